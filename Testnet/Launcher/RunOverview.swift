@@ -24,7 +24,8 @@ struct RunOverview {
     ]
     if run.fleet.isDelivered, let example = run.plan.example, let renter = run.fleet.renters.first {
       lines += [
-        "Buy an hour of a GPU in the console of node \(renter.number), and have a shell in its container:", "  \(example)",
+        "Buy an hour of a GPU in the console of node \(renter.number), and have a shell in its container:",
+        "  \(example)",
         "  \(executable) ssh --data \(renter.directory) ID",
       ]
     }

@@ -91,5 +91,7 @@ extension LeaseEvent {
 
 extension LeaseEffect {
   /// A lease prepared with the setup of ``LeaseEvent/sold(_:kept:)``.
-  static func prepare(_ sale: Sale, on gpus: [String]) -> LeaseEffect { .prepare(sale, on: gpus, sale.setup().setup) }
+  static func prepare(_ sale: Sale, on gpus: [String]) -> LeaseEffect {
+    .prepare(sale, on: gpus, sale.setup().setup, after: nil)
+  }
 }

@@ -16,12 +16,14 @@ struct ContainerPlanTests {
     #expect(share(8).memoryBytes == 480 << 30)
   }
 
-  @Test("a renter's image comes from a public registry alone", arguments: [
-    ("debian", true), ("pytorch/pytorch:latest", true), ("ghcr.io/owner/image:1", true),
-    ("registry.example.com:5000/image@sha256:00", true), ("localhost/image", false), ("localhost:5000/image", false),
-    ("192.0.2.1/image", false), ("192.0.2.1:5000/image", false), ("registry:5000/image", false),
-    ("nas.local/image", false), ("registry.internal/image", false),
-  ])
+  @Test(
+    "a renter's image comes from a public registry alone",
+    arguments: [
+      ("debian", true), ("pytorch/pytorch:latest", true), ("ghcr.io/owner/image:1", true),
+      ("registry.example.com:5000/image@sha256:00", true), ("localhost/image", false), ("localhost:5000/image", false),
+      ("192.0.2.1/image", false), ("192.0.2.1:5000/image", false), ("registry:5000/image", false),
+      ("nas.local/image", false), ("registry.internal/image", false),
+    ])
   func registries(_ name: String, isPublic: Bool) {
     #expect(ImageStore.isPublic(name) == isPublic)
   }

@@ -11,7 +11,8 @@ private final class TwoHosts {
 
   init(addresses: [String]) throws {
     for host in [inside, outside] { try Program.run("ip", ["netns", "add", host]) }
-    try Program.run("ip", ["-n", inside, "link", "add", "eth0", "type", "veth", "peer", "name", "eth0", "netns", outside])
+    try Program.run(
+      "ip", ["-n", inside, "link", "add", "eth0", "type", "veth", "peer", "name", "eth0", "netns", outside])
     for host in [inside, outside] {
       for link in ["lo", "eth0"] { try Program.run("ip", ["-n", host, "link", "set", link, "up"]) }
     }

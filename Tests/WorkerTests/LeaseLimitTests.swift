@@ -25,7 +25,9 @@ struct LeaseLimitTests {
     #expect(try await node.send(WorkerCommand(prepare: other)).outcome == .prepared)
     #expect(try await node.send(WorkerCommand(stop: bomb.lease)).outcome == .stopped)
 
-    #expect(try await worker.shell(other.lease, "python3 -c 'b\"x\" * (1 << 33)'; echo $?") == "137\n", "killed by the kernel")
+    #expect(
+      try await worker.shell(other.lease, "python3 -c 'b\"x\" * (1 << 33)'; echo $?") == "137\n", "killed by the kernel"
+    )
     // Orphans are the first process's to collect.
     let orphans = "for n in 1 2 3 4 5 6 7 8 9; do (true &); done; while ps -o stat | grep -q Z; do :; done; echo none"
     #expect(try await worker.shell(other.lease, orphans) == "none\n")
@@ -74,7 +76,8 @@ struct LeaseLimitTests {
     #expect(writable.map { String($0[1]) } == ["/", "/workspace"])
 
     let process = try #require(ContainerEngine(runtime: nil, passwords: "").process(of: ContainerPlan.name(of: id)))
-    let rules = try Program.run("nsenter", ["--net=/proc/\(process)/ns/net", "nft", "list", "table", "inet", "p2pnode"])
+    let rules = try Program.run(
+      "nsenter", ["--net=/proc/\(process)/ns/net", "nft", "list", "table", "inet", "p2pnode"])
     for network in ["10.0.0.0/8", "169.254.0.0/16", "192.168.0.0/16", "fc00::/7", "policy drop"] {
       #expect(rules.contains(network))
     }

@@ -17,14 +17,17 @@ struct LeaseTests {
     #expect(machine.gpus == worker.gpus)
     #expect(machine.running == [:])
 
-    let first = try worker.lease(id, command: "echo \"$GREETING\" from $(nvidia-smi -L)", environment: ["GREETING": "it's on"])
+    let first = try worker.lease(
+      id, command: "echo \"$GREETING\" from $(nvidia-smi -L)", environment: ["GREETING": "it's on"])
     let prepared = try await node.send(WorkerCommand(prepare: first))
     #expect(prepared == WorkerReportDocument(lease: id, .prepared, gpus: [worker.gpus[0]]))
     let check: GPUCheckDocument = try NodeJSON.decode(from: try await worker.read(.check, of: id).utf8)
     #expect(check.gpus == [worker.gpus[0]])
     #expect(check.problem == nil)
     // What is in memory lives as long as the container, and what is in /root as long as the setup.
-    #expect(try await worker.shell(id, "pwd; echo \"$GREETING\"; touch /dev/shm/here /root/here kept") == "/workspace\nit's on\n")
+    #expect(
+      try await worker.shell(id, "pwd; echo \"$GREETING\"; touch /dev/shm/here /root/here kept")
+        == "/workspace\nit's on\n")
 
     try await worker.kill()
     try await worker.start()

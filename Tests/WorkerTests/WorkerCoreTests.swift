@@ -34,7 +34,9 @@ struct WorkerCoreTests {
 
   private struct Unexpected: Error {}
 
-  private static func lease(_ id: String = "aaaaaaaa", gpus: Int64 = 1, among: [String] = [], image: String? = nil) -> WorkerLease {
+  private static func lease(_ id: String = "aaaaaaaa", gpus: Int64 = 1, among: [String] = [], image: String? = nil)
+    -> WorkerLease
+  {
     WorkerLease(lease: id, gpus: gpus, among: among, endMs: 9_000_000, setup: LeaseSetupDocument(image: image))
   }
 
@@ -121,5 +123,15 @@ struct WorkerCoreTests {
     #expect(machine(.timer, after: WorkerCore.patience) == [.wipe("aaaaaaaa")])
     #expect(Self.outcomes(machine(.wiped("aaaaaaaa"))) == [.failed])
     #expect(machine.core.running == ["bbbbbbbb"])
+  }
+}
+
+extension WorkerCore {
+  /// The leases that a node is told to be running when it connects.
+  fileprivate var running: [String] {
+    var (core, effects) = (self, [WorkerEffect]())
+    core.handle(.nodeConnected, now: 0, into: &effects)
+    guard case .report(let report)? = effects.first else { return [] }
+    return (report.running ?? [:]).keys.sorted()
   }
 }

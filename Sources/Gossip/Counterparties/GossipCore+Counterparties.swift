@@ -5,7 +5,9 @@ extension GossipCore {
   /// Sends a message to a node if it is connected and takes such messages. Otherwise the message is lost, and the sender
   /// repeats it.
   public mutating func send(_ message: CounterpartyMessage, to node: NodeID, into effects: inout [GossipEffect]) {
-    guard let connection = connectionByNode[node], let peer = peers[connection], peer.delivery != .unknown else { return }
+    guard let connection = connectionByNode[node], let peer = peers[connection], peer.delivery != .unknown else {
+      return
+    }
     send(message.wire, to: connection, priority: .urgent, into: &effects)
   }
 

@@ -1,6 +1,7 @@
 /// The words that begin a command line.
 public enum CommandName: String, CaseIterable, Sendable {
-  case offer, bid, amend, cancel, quote, book, depth, index, candles, orders, trades, receipts, leases, lease, extend, end,
+  case offer, bid, amend, cancel, quote, book, depth, index, candles, orders, trades, receipts, leases, lease, extend,
+    end,
     why, record, verify, proofs, peers, status, classes, devices, watch, help
   case stop, quit
 

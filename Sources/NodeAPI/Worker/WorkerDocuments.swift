@@ -82,7 +82,9 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   public var after: String?
 
   /// A lease on `gpus` of the GPUs with the ids `among`.
-  public init(lease: String, gpus: Int64, among: [String], endMs: Int64, setup: LeaseSetupDocument, after: String? = nil) {
+  public init(
+    lease: String, gpus: Int64, among: [String], endMs: Int64, setup: LeaseSetupDocument, after: String? = nil
+  ) {
     self.lease = lease
     self.gpus = gpus
     self.among = among

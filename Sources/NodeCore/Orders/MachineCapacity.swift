@@ -65,8 +65,10 @@ extension NodeCore {
     let name = genesis.gpuClass(at: offer.gpuClass).id
     return PolicyViolation(
       rule: "worker",
-      value: "\(offer.gpus) \(name)" + (promised > Int64(offer.gpus) ? ", \(promised) with what is promised already," : ""),
-      allowed: there == 0 ? "none of this class, since the worker has none" : "\(there) at a time, all that the worker has")
+      value: "\(offer.gpus) \(name)"
+        + (promised > Int64(offer.gpus) ? ", \(promised) with what is promised already," : ""),
+      allowed: there == 0
+        ? "none of this class, since the worker has none" : "\(there) at a time, all that the worker has")
   }
 }
 

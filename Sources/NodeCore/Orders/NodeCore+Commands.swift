@@ -37,7 +37,9 @@ extension NodeCore {
     switch command {
     case .place(let body, _):
       do { try OrderRules.check(body, placedAt: time, genesis: genesis) } catch { return .order(error) }
-      if let violation = violation(of: body, replacing: nil) ?? shortage(for: body, replacing: nil) { return .policy(violation) }
+      if let violation = violation(of: body, replacing: nil) ?? shortage(for: body, replacing: nil) {
+        return .policy(violation)
+      }
       if let refusal = refusal(ofSize: body, replacing: nil, at: time) { return refusal }
       let position = nextPosition(at: time)
       return refusal(

@@ -138,7 +138,8 @@ extension ConfigurationKey {
   /// All settings, in the order in which they are shown.
   static let all =
     [
-      listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat, acceptOffers,
+      listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat,
+      acceptOffers,
       minimumPrice, maximumOpenGPUs,
     ] + Attribute.allCases.map(attribute)
 

@@ -102,12 +102,14 @@ package struct NodeHost {
     // A killed node may have left its address and token, which are no longer valid.
     unlink(directory.accessFile)
     try await serve(
-      runtime, leases, transport: transport, genesis: genesis, listening: listening, known: known, socketPath: socketPath,
+      runtime, leases, transport: transport, genesis: genesis, listening: listening, known: known,
+      socketPath: socketPath,
       hangups: hangups)
   }
 
   private func serve(
-    _ runtime: NodeRuntime, _ leases: LeaseRuntime, transport: Transport, genesis: Genesis, listening: HostPort, known: [PeerAddress],
+    _ runtime: NodeRuntime, _ leases: LeaseRuntime, transport: Transport, genesis: Genesis, listening: HostPort,
+    known: [PeerAddress],
     socketPath: String, hangups: UnixSignalsSequence
   ) async throws {
     let stop = StopTrigger()

@@ -71,7 +71,8 @@ extension LeaseRuntime: LeaseDesk {
     let state = lease?.state(now: now)
     var document = LeaseDocument(
       id: sale.trade.hex, host: host, role: isProvider ? "provider" : "renter",
-      counterparty: (isProvider ? terms.buyer : terms.provider).hex, state: state?.name ?? handState(of: terms, now: now),
+      counterparty: (isProvider ? terms.buyer : terms.provider).hex,
+      state: state?.name ?? handState(of: terms, now: now),
       gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start.milliseconds,
       endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)

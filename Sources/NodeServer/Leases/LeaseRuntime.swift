@@ -112,7 +112,9 @@ final class LeaseRuntime: @unchecked Sendable {
   /// Gives the core a sale that a worker delivers, unless it has it.
   private func take(up sale: Sale) {
     let isRenter = sale.terms.buyer == own
-    guard core.lease(sale.trade) == nil, isRenter ? deliveries[sale.terms.provider] == .worker : worker != nil else { return }
+    guard core.lease(sale.trade) == nil, isRenter ? deliveries[sale.terms.provider] == .worker : worker != nil else {
+      return
+    }
     var kept = LeaseRecord()
     do {
       if let stored = try node.store.lease(sale.trade) { kept = try LeaseMessage(decoding: stored.record).record }
@@ -137,7 +139,8 @@ final class LeaseRuntime: @unchecked Sendable {
       lease.sale.canGoOn(in: sale) && !core.leases.contains { $0.record.setup?.setup.continues == lease.sale.trade }
     }
     let wanted = extensions.removeValue(forKey: sale.terms.bid)
-    guard let former = extended.first(where: { $0.sale.trade == wanted }) ?? (extended.count == 1 ? extended.first : nil)
+    guard
+      let former = extended.first(where: { $0.sale.trade == wanted }) ?? (extended.count == 1 ? extended.first : nil)
     else { return own }
     guard let setup = former.record.setup?.setup else { return own }
     return Setup(

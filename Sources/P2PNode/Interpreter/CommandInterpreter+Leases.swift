@@ -28,7 +28,8 @@ extension CommandInterpreter {
     _ id: String, by milliseconds: Int64, at priceMicros: Int64?, _ text: DocumentText
   ) async throws(NodeClientError) -> CommandResult {
     let lease = try await client.lease(id)
-    let provider = RequirementsDocument(providers: [lease.counterparty])
+    var provider = RequirementsDocument()
+    provider.providers = [lease.counterparty]
     var price = priceMicros
     if price == nil {
       var question = QuoteRequest(gpuClasses: [lease.gpuClass], gpus: lease.gpus)

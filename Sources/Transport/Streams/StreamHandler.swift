@@ -28,7 +28,8 @@ final class StreamHandler: ChannelDuplexHandler {
 
   /// Grows up to what fills the frames of a fast copy. Other connections of the event loop wait while that is decrypted,
   /// some 0.1 ms.
-  private static let readAllocator = AdaptiveRecvByteBufferAllocator(minimum: 2 << 10, initial: 4 << 10, maximum: 128 << 10)
+  private static let readAllocator = AdaptiveRecvByteBufferAllocator(
+    minimum: 2 << 10, initial: 4 << 10, maximum: 128 << 10)
   /// Enough for a turn of the event loop to find something to send.
   private static let writeWindow = ChannelOptions.Types.WriteBufferWaterMark(low: 256 << 10, high: 512 << 10)
   /// After how many seconds of silence TCP asks whether the peer is there, how often it asks again, and how many times.

@@ -67,7 +67,9 @@ public struct WorkerCore: Sendable {
       wipe(held.id, reason: reason, failed: true, into: &effects)
     case .exited(let id): exited(id, now: now)
     case .wiped(let id):
-      guard let entry = leases.removeValue(forKey: id), case .wiping(let reason, let failed) = entry.phase else { return }
+      guard let entry = leases.removeValue(forKey: id), case .wiping(let reason, let failed) = entry.phase else {
+        return
+      }
       effects.append(.report(WorkerReportDocument(lease: entry.lease, failed ? .failed : .stopped, reason: reason)))
       // The node asks for it again, and it gets a machine of its own.
       if let next = entry.held.next { effects.append(.report(WorkerReportDocument(lease: next.lease, .stopped))) }

@@ -15,15 +15,19 @@ struct ContainerEngine: Sendable {
     unless problem: (() -> String?)? = nil
   ) throws(Program.Failure) -> String {
     let options = runtime.map { ["--runtime", $0] } ?? []
-    return try Program.run(Self.program, options + arguments, within: limit, cancellation: cancellation, unless: problem)
-      .trimmingCharacters(in: .whitespacesAndNewlines)
+    return try Program.run(
+      Self.program, options + arguments, within: limit, cancellation: cancellation, unless: problem
+    )
+    .trimmingCharacters(in: .whitespacesAndNewlines)
   }
 
   /// The process id of a container's first process; nil when it does not run.
   func process(of name: String) -> pid_t? {
     let format = "{{.State.Status}} {{.State.Pid}}"
     let words = (try? run(["container", "inspect", "--format", format, name]))?.split(separator: " ")
-    guard let words, words.first == "running", let process = words.last.flatMap({ pid_t($0) }), process > 0 else { return nil }
+    guard let words, words.first == "running", let process = words.last.flatMap({ pid_t($0) }), process > 0 else {
+      return nil
+    }
     return process
   }
 
@@ -44,7 +48,9 @@ struct ContainerEngine: Sendable {
   func pull(_ image: String, _ cancellation: Program.Cancellation) throws(Program.Failure) {
     let folder = try run(["info", "--format", "{{.Store.GraphRoot}}"])
     // Other transports than a registry's would read the machine's files.
-    _ = try run(["pull", "--quiet", "--authfile", passwords, "docker://\(image)"], within: .seconds(3600), cancellation) {
+    _ = try run(
+      ["pull", "--quiet", "--authfile", passwords, "docker://\(image)"], within: .seconds(3600), cancellation
+    ) {
       var status = statvfs()
       guard statvfs(folder, &status) == 0, status.f_bavail < status.f_blocks / 20 else { return nil }
       return "the machine has no room for the image"

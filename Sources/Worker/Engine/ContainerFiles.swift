@@ -77,7 +77,8 @@ enum ContainerFiles {
   static func environment(image: [String: String], setup: [String: String]) -> String {
     var variables = image.merging(setup) { $1 }
     variables["HOME"] = setup["HOME"] ?? "/workspace"
-    variables["PATH"] = (variables["PATH"] ?? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin") + ":\(tools)/bin"
+    variables["PATH"] =
+      (variables["PATH"] ?? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin") + ":\(tools)/bin"
     let lines = variables.sorted { $0.key < $1.key }.map { "export \($0.key)=\(quoted($0.value))\n" }
     let shell = "SHELL=/bin/sh\n[ ! -x /bin/bash ] || SHELL=/bin/bash\nexport SHELL\n"
     return shell + lines.joined()

@@ -66,7 +66,8 @@ struct ContainerPlan: Equatable {
     var arguments = [
       "--name", Self.name(of: lease), "--hostname", Self.hostname(of: lease),
       "--label", "\(Self.leaseLabel)=\(lease)", "--label", "\(Self.storageLabel)=\(storage)",
-      "--network", network, "--no-hosts", "--dns", "none", "--cap-drop", "all", "--cap-add", Self.capabilities.joined(separator: ","),
+      "--network", network, "--no-hosts", "--dns", "none", "--cap-drop", "all", "--cap-add",
+      Self.capabilities.joined(separator: ","),
       "--security-opt", "no-new-privileges",
       "--cpus", "\(share.milliCPUs / 1000).\(String(share.milliCPUs % 1000 + 1000).dropFirst())",
       "--memory", "\(share.memoryBytes)", "--memory-swap", "\(share.memoryBytes)",

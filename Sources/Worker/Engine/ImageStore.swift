@@ -49,19 +49,24 @@ final class ImageStore: Sendable {
   }
 
   private func change(_ change: (inout Set<String>) -> Void) throws {
-    let former = FileManager.default.contents(atPath: path).flatMap { try? NodeJSON.decode([String].self, from: $0) } ?? []
+    let former =
+      FileManager.default.contents(atPath: path).flatMap { try? NodeJSON.decode([String].self, from: $0) } ?? []
     var images = Set(former)
     change(&images)
-    if images != Set(former) { try NodeJSON.encode(images.sorted()).write(to: URL(fileURLWithPath: path), options: .atomic) }
+    if images != Set(former) {
+      try NodeJSON.encode(images.sorted()).write(to: URL(fileURLWithPath: path), options: .atomic)
+    }
   }
 
   /// Whether an image's registry has a name of the internet, and is neither this machine nor its neighbour.
   static func isPublic(_ image: String) -> Bool {
     let words = image.split(separator: "/", omittingEmptySubsequences: false)
-    guard words.count > 1, let registry = words.first, registry == "localhost" || registry.contains(where: { ".:".contains($0) })
+    guard words.count > 1, let registry = words.first,
+      registry == "localhost" || registry.contains(where: { ".:".contains($0) })
     else { return true }
     let labels = registry.prefix { $0 != ":" }.split(separator: ".")
     guard labels.count > 1, let last = labels.last?.lowercased() else { return false }
-    return !["local", "localdomain", "internal", "lan", "home", "arpa"].contains(last) && last.contains(where: \.isLetter)
+    return !["local", "localdomain", "internal", "lan", "home", "arpa"].contains(last)
+      && last.contains(where: \.isLetter)
   }
 }

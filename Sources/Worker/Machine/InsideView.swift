@@ -22,6 +22,7 @@ public enum InsideView {
     let problems = report.sources.flatMap { source in
       if case .failed(let reason) = source.outcome { ["\(source.source.rawValue): \(reason)"] } else { source.problems }
     }
-    return GPUCheckDocument(gpus: gpus, milliseconds: 0, problem: problems.isEmpty ? nil : problems.joined(separator: "; "))
+    return GPUCheckDocument(
+      gpus: gpus, milliseconds: 0, problem: problems.isEmpty ? nil : problems.joined(separator: "; "))
   }
 }

@@ -26,7 +26,10 @@ public enum MachineCheck {
 
   private static func rights() -> [Finding] {
     let isRoot = geteuid() == 0
-    return [Finding(name: "rights", detail: isRoot ? "root" : "only root may run containers with GPUs; use sudo", isFine: isRoot)]
+    return [
+      Finding(
+        name: "rights", detail: isRoot ? "root" : "only root may run containers with GPUs; use sudo", isFine: isRoot)
+    ]
   }
 
   // MARK: Programs
@@ -77,7 +80,9 @@ public enum MachineCheck {
     statvfs(folder.path, &status)
     let free = Int64(clamping: UInt64(status.f_bavail) * UInt64(status.f_frsize)) / 1_000_000_000
     let isFine = free >= min(settings.diskGB ?? leastDiskGB, leastDiskGB)
-    let detail = "\(free) GB are free in \(folder.path)" + (isFine ? "" : "; give it at least \(leastDiskGB), or another --storage")
+    let detail =
+      "\(free) GB are free in \(folder.path)"
+      + (isFine ? "" : "; give it at least \(leastDiskGB), or another --storage")
     return [Finding(name: "disk", detail: detail, isFine: isFine)]
   }
 
@@ -88,7 +93,10 @@ public enum MachineCheck {
       }
       let found = try MachineGPUs.ask(settings.program)
       if found.isEmpty {
-        return [Finding(name: "GPUs", detail: "no driver reports one; p2pnode devices says what each driver answers", isFine: false)]
+        return [
+          Finding(
+            name: "GPUs", detail: "no driver reports one; p2pnode devices says what each driver answers", isFine: false)
+        ]
       }
       return found.map { gpu, device in
         Finding(
@@ -103,7 +111,9 @@ public enum MachineCheck {
     if gpu.partitioned { return "it is cut into instances (MIG), and only whole GPUs are leased" }
     if gpu.uuid == nil { return "its driver gives it no unchanging id" }
     let isAMD = gpu.vendor == "AMD"
-    let command = isAMD ? "amd-ctk cdi generate --output=/etc/cdi/amd.json" : "nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml"
+    let command =
+      isAMD
+      ? "amd-ctk cdi generate --output=/etc/cdi/amd.json" : "nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml"
     return "containers do not know it; install the maker's container toolkit and run \(command)"
   }
 }

@@ -24,7 +24,8 @@ enum StandInGPUs {
     do { documents = try NodeJSON.decodeStrictly(from: bytes) } catch { throw StorageError("\(path): \(error)") }
     for (index, document) in documents.enumerated() {
       guard isName(document.id) else {
-        throw StorageError("\(path): the id is \"\(document.id)\"; allowed: 1 to 64 of A-Z, a-z, 0-9, \".\", \"_\" and \"-\"")
+        throw StorageError(
+          "\(path): the id is \"\(document.id)\"; allowed: 1 to 64 of A-Z, a-z, 0-9, \".\", \"_\" and \"-\"")
       }
       guard !documents[..<index].contains(where: { $0.id == document.id }) else {
         throw StorageError("\(path): the id \"\(document.id)\" is there twice")

@@ -23,7 +23,8 @@ final class MachineGPUs: Sendable {
   private static func real(_ program: String) throws -> [MachineGPU] {
     try ask(program).compactMap { gpu, device in
       guard let device, let id = gpu.uuid else { return nil }
-      return MachineGPU(document: LeasedGPUDocument(id: id, name: gpu.name, memoryMib: gpu.vramMib), access: .device(device))
+      return MachineGPU(
+        document: LeasedGPUDocument(id: id, name: gpu.name, memoryMib: gpu.vramMib), access: .device(device))
     }
   }
 

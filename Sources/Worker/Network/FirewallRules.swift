@@ -11,7 +11,8 @@ struct FirewallRules: Equatable {
   ]
   /// The same of IPv6, and the prefixes that lead to IPv4 addresses.
   static let closedNetworks6 = [
-    "::/96", "::ffff:0:0/96", "64:ff9b::/96", "64:ff9b:1::/48", "100::/64", "2001:db8::/32", "2002::/16", "fc00::/7", "fe80::/10", "ff00::/8",
+    "::/96", "::ffff:0:0/96", "64:ff9b::/96", "64:ff9b:1::/48", "100::/64", "2001:db8::/32", "2002::/16", "fc00::/7",
+    "fe80::/10", "ff00::/8",
   ]
 
   /// Servers of names that may be asked although they are in a closed network.

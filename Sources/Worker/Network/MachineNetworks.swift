@@ -10,7 +10,9 @@ enum MachineNetworks {
     var networks: Set<String> = []
     for entry in sequence(first: first, next: { $0?.pointee.ifa_next }) {
       guard let address = entry?.pointee.ifa_addr, let mask = entry?.pointee.ifa_netmask else { continue }
-      guard let own = bytes(of: address), let maskBytes = bytes(of: mask, as: address.pointee.sa_family) else { continue }
+      guard let own = bytes(of: address), let maskBytes = bytes(of: mask, as: address.pointee.sa_family) else {
+        continue
+      }
       let length = maskBytes.reduce(0) { $0 + $1.nonzeroBitCount }
       // A tunnel may claim the whole internet as its network.
       guard length >= 8 else { continue }

@@ -61,7 +61,9 @@ extension LeaseRunner {
     defer { disk.reserve() }
     let plan = try plan(gpus, of: all)
     let process = try engine.create(plan, cancellation)
-    guard let network = NetworkNamespace(of: process) else { throw StorageError("the container has no network of its own") }
+    guard let network = NetworkNamespace(of: process) else {
+      throw StorageError("the container has no network of its own")
+    }
     if plan.network != "none" { try network.apply(settings.firewall, holding: process) }
     try engine.start(name, cancellation)
     try adopt(Live(process: process, network: network), cancellation)
@@ -140,7 +142,8 @@ extension LeaseRunner {
         let file = "gpu-\(gpu.document.id).json"
         try folder.put(try NodeJSON.text(gpu.document) + "\n", as: file, mode: 0o644)
         mounts.append(
-          ContainerPlan.Mount(source: "\(folder.files)/\(file)", target: "\(ContainerFiles.standIns)/\(gpu.document.id).json"))
+          ContainerPlan.Mount(
+            source: "\(folder.files)/\(file)", target: "\(ContainerFiles.standIns)/\(gpu.document.id).json"))
       }
     }
     return ContainerPlan(

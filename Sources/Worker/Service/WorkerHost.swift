@@ -48,7 +48,9 @@ public final class WorkerHost: Sendable {
       while let connection = socket.accept() { Thread.detachNewThread { self.serve(NodeConnection(connection)) } }
     }
     every(1000) {
-      for (lease, runner) in self.state.withLock({ $0.runners }) where runner.hasExited() { self.handle(.exited(lease)) }
+      for (lease, runner) in self.state.withLock({ $0.runners }) where runner.hasExited() {
+        self.handle(.exited(lease))
+      }
       self.handle(.timer)
     }
     every(settings.standIns == nil ? 30_000 : 2000) { self.lookForGPUs() }

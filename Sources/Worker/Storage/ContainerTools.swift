@@ -19,7 +19,8 @@ final class ContainerTools: Sendable {
     Tool(
       name: "sftp-server",
       places: [
-        "/usr/lib/openssh/sftp-server", "/usr/lib/sftp-server", "/usr/libexec/openssh/sftp-server", "/usr/lib/ssh/sftp-server",
+        "/usr/lib/openssh/sftp-server", "/usr/lib/sftp-server", "/usr/libexec/openssh/sftp-server",
+        "/usr/lib/ssh/sftp-server",
       ], package: "openssh-sftp-server"),
     Tool(name: "rsync", places: ["rsync"], isCommand: true),
     Tool(name: "scp", places: ["scp"], isCommand: true),
@@ -113,7 +114,9 @@ final class ContainerTools: Sendable {
     var files: [String: String] = [:]
     for line in output.split(separator: "\n") {
       // `libz.so.1 => /lib/libz.so.1 (0x…)`, and for the loader `/lib64/ld-linux-x86-64.so.2 (0x…)`.
-      guard let path = line.split(separator: " ").first(where: { $0.drop { $0 == "\t" }.hasPrefix("/") }) else { continue }
+      guard let path = line.split(separator: " ").first(where: { $0.drop { $0 == "\t" }.hasPrefix("/") }) else {
+        continue
+      }
       let file = String(path.drop { $0 == "\t" })
       let name = file.split(separator: "/").last.map(String.init) ?? file
       files[name.hasPrefix("ld-linux") || name.hasPrefix("ld64") ? "ld.so" : "lib/\(name)"] = file

@@ -33,7 +33,8 @@ struct LeaseDisk: Sendable {
     }
     try Program.run(
       "mkfs.ext4",
-      ["-q", "-F", "-m", "0", "-E", "nodiscard,lazy_itable_init=1,lazy_journal_init=1", unfinished], within: .seconds(300))
+      ["-q", "-F", "-m", "0", "-E", "nodiscard,lazy_itable_init=1,lazy_journal_init=1", unfinished],
+      within: .seconds(300))
     guard rename(unfinished, folder.diskImage) == 0 else { throw StorageError(errno: errno, folder.diskImage) }
   }
 
@@ -75,7 +76,9 @@ struct LeaseDisk: Sendable {
     try Self.unmount(folder.root)
     try Self.unmount(folder.disk)
     let devices = try Program.run("losetup", ["--noheadings", "--output", "NAME", "--associated", folder.diskImage])
-    for device in devices.split(whereSeparator: \.isWhitespace) { try Program.run("losetup", ["--detach", String(device)]) }
+    for device in devices.split(whereSeparator: \.isWhitespace) {
+      try Program.run("losetup", ["--detach", String(device)])
+    }
     try Program.run("rm", ["-rf", "--one-file-system", folder.path], within: .seconds(600))
   }
 

@@ -7,7 +7,9 @@ final class TestWorker: Sendable {
   static let obstacle: String? = {
     if geteuid() != 0 { return "only root can run containers" }
     let needed = ["/usr/bin/podman", "/usr/sbin/dropbear", "/usr/bin/ssh"]
-    return needed.first { !FileManager.default.isExecutableFile(atPath: $0) }.map { "\($0) is not here; run: make setup" }
+    return needed.first { !FileManager.default.isExecutableFile(atPath: $0) }.map {
+      "\($0) is not here; run: make setup"
+    }
   }()
 
   let directory: TemporaryDirectory

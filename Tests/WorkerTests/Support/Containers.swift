@@ -19,7 +19,8 @@ enum Containers {
   static let isAtLength = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == "1"
 
   private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().path
+    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+    .path
   /// The program that joins `ssh` to a lease.
   static let stream = root + "/Tests/WorkerTests/Client/stream"
 

@@ -56,7 +56,9 @@ final class TestWorker: Sendable {
       environment: ProcessInfo.processInfo.environment, output: FileHandle.nullDevice)
     image = try await blocking { try Containers.image() }
     try Program.run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key])
-    if let device { try describe(device) } else {
+    if let device {
+      try describe(device)
+    } else {
       try NodeJSON.encode(gpus).write(to: URL(fileURLWithPath: folder + "/gpus.json"))
     }
     try await start()
@@ -146,7 +148,8 @@ final class TestWorker: Sendable {
   func shell(_ lease: String, _ command: String) async throws -> String {
     let proxy = "\(Containers.stream) \(socket) \(lease) ssh"
     let options = [
-      "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR", "BatchMode=yes", "ProxyCommand=\(proxy)",
+      "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR", "BatchMode=yes",
+      "ProxyCommand=\(proxy)",
     ]
     let arguments = ["-F", "none", "-i", key] + options.flatMap { ["-o", $0] } + ["root@lease", command]
     return try await blocking { try Program.run("ssh", arguments, within: .seconds(60)) }

@@ -86,7 +86,8 @@ extension APIServer {
     guard let text = request.extends else { return nil }
     let lease = await leases?.leases().first { $0.id == text }
     guard let lease, lease.role == "renter", request.side == "bid" else {
-      throw Problem.badRequest("extends is \"\(text.excerpt)\"; allowed: in a bid, the id of a lease that this node rents")
+      throw Problem.badRequest(
+        "extends is \"\(text.excerpt)\"; allowed: in a bid, the id of a lease that this node rents")
     }
     return TradeID(hex: lease.id)
   }
