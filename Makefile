@@ -60,8 +60,8 @@ test-package:
 # Three runs, since tests that compute take time from those that wait for an answer with a deadline, and both from those
 # that measure it.
 TEST = swift test --skip-build
-WAITING = ProcessTests|TransportTests|ConsoleTests
-MEASURED = MeasuredNodeTests|BrowserTests
+WAITING = ProcessTests|TransportTests|ConsoleTests|NodeServerTests|WorkerTests
+MEASURED = MeasuredNodeTests|MeasuredStreamTests|BrowserTests
 test:
 	@scripts/setup --tests
 	swift build --build-tests
@@ -135,7 +135,7 @@ mutants:
 	@scripts/mutants $(ARGS)
 
 # The node's rows need the whole package, all others its core. Standard output is the table's or the JSON document's.
-BENCH_NODE = $(if $(findstring --only,$(ARGS)),$(findstring node,$(ARGS)),$(if $(filter --replay --help,$(ARGS)),,node))
+BENCH_NODE = $(if $(findstring --only,$(ARGS)),$(findstring node,$(ARGS))$(findstring streams,$(ARGS)),$(if $(filter --replay --help,$(ARGS)),,node))
 BENCH_BUILD = $(if $(BENCH_NODE),swift build -c release,$(CORE_BUILD))
 bench:
 	@scripts/setup

@@ -48,6 +48,7 @@ let package = Package(
     .systemLibrary(name: "CMalloc"),
     .systemLibrary(name: "CMemory"),
     .systemLibrary(name: "CNVML"),
+    .systemLibrary(name: "COpenCL"),
     .target(name: "CVersion", cSettings: commit),
 
     // Named NodeCrypto because a module named Crypto would clash with swift-crypto's.
@@ -110,8 +111,10 @@ let package = Package(
       ]),
     // The page is served as it stands: no build step, no dependency.
     .target(name: "Dashboard", dependencies: ["NodeCrypto"], resources: [.copy("Site")]),
-    .target(name: "Hardware", dependencies: ["CNVML"]),
-    .target(name: "Worker", dependencies: ["CLinux", "Hardware", "NodeAPI", .product(name: "Yams", package: "Yams")]),
+    .target(name: "Hardware", dependencies: ["CNVML", "COpenCL"]),
+    .target(
+      name: "Worker",
+      dependencies: ["CLinux", "Hardware", "Leases", "NodeAPI", .product(name: "Yams", package: "Yams")]),
     .target(
       name: "NodeServer",
       dependencies: [
@@ -138,11 +141,11 @@ let package = Package(
         .product(name: "Logging", package: "swift-log"),
       ]),
     .target(name: "MarketFiles", dependencies: ["Market"], path: "Testnet/MarketFiles"),
-    .target(name: "NodeProcesses", path: "Testnet/Processes"),
+    .target(name: "NodeProcesses", dependencies: ["NodeAPI", "Worker"], path: "Testnet/Processes"),
     .executableTarget(
       name: "Testnet",
       dependencies: [
-        "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "Worker",
+        "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       path: "Testnet/Launcher"),
@@ -162,7 +165,7 @@ let package = Package(
       name: "Benchmarks",
       dependencies: [
         "CMalloc", "CSodium", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement", "NodeAPI", "Gossip",
-        "NodeCore", "Store", "NodeClient", "NodeProcesses", "NodeServer", "Transport",
+        "NodeCore", "Store", "NodeClient", "NodeProcesses", "Transport",
         .product(name: "GRDB", package: "GRDB.swift"),
         .product(name: "Logging", package: "swift-log"),
         .product(name: "NIOCore", package: "swift-nio"),
@@ -222,7 +225,9 @@ let package = Package(
       ]),
     .testTarget(name: "NodeAPITests", dependencies: ["NodeAPI", "Market", "NodeCrypto", "Settlement"]),
     .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
-    .testTarget(name: "WorkerTests", dependencies: ["Worker", "NodeAPI", "NodeProcesses"], exclude: ["Client"]),
+    .testTarget(
+      name: "WorkerTests", dependencies: ["Worker", "Hardware", "Leases", "NodeAPI", "NodeProcesses"],
+      exclude: ["Client"]),
     .testTarget(
       name: "ConsoleTests",
       dependencies: [
@@ -257,7 +262,7 @@ let package = Package(
       ]),
     .testTarget(
       name: "BenchmarksTests",
-      dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto"]),
+      dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses"]),
     .testTarget(
       name: "DocsTests",
       dependencies: [
@@ -270,7 +275,7 @@ let package = Package(
       name: "ProcessTests",
       dependencies: [
         "NodeServer", "NodeAPI", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement", "Store", "Transport",
-        "Gossip", "NodeCore", "Wire",
+        "Gossip", "NodeCore", "Wire", "NodeProcesses",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),
@@ -321,7 +326,7 @@ for target in package.targets where target.name == "Benchmarks" {
     target.exclude = ["Node", "Streams"]
     target.dependencies.removeAll { dependency in
       guard case .byNameItem(let name, _) = dependency else { return true }
-      return ["Store", "Transport", "NodeClient", "NodeProcesses", "NodeServer"].contains(name)
+      return ["Store", "Transport", "NodeClient", "NodeProcesses"].contains(name)
     }
   } else {
     target.swiftSettings = (target.swiftSettings ?? []) + [.define("NODE_BENCHMARKS")]

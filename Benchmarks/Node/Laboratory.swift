@@ -85,7 +85,7 @@ final class Subject {
   let name: String
   let identity: Identity
   let client: NodeClient
-  private let directory: String
+  let directory: String
   private let binary: String
   private var process: NodeProcess?
 

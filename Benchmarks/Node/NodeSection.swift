@@ -11,10 +11,7 @@ struct NodeSection: Section {
   /// A section of the workloads that `options` select.
   init(options: Options) {
     self.options = options
-    let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-    binary =
-      options.nodeBinary
-      ?? URL(fileURLWithPath: program).deletingLastPathComponent().appendingPathComponent("p2pnode").path
+    binary = options.nodeProgram
   }
 
   nonisolated func measure(progress: Progress) async throws -> [Row] {
@@ -79,4 +76,12 @@ enum NodeBenchmarkError: Error, CustomStringConvertible {
 extension Duration {
   /// As a number of seconds.
   var seconds: Double { Double(components.seconds) + Double(components.attoseconds) * 1e-18 }
+}
+
+extension Options {
+  /// The path of the node's program: the one that was named, or the one beside this program.
+  var nodeProgram: String {
+    let own = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
+    return nodeBinary ?? URL(fileURLWithPath: own).deletingLastPathComponent().appendingPathComponent("p2pnode").path
+  }
 }

@@ -1,86 +1,127 @@
 import Foundation
 import NodeAPI
-import NodeClient
+import NodeProcesses
 
-/// What a program notices of the two nodes between it and a lease's container: how long a copy and a keystroke take.
+/// What a renter's `ssh` notices of the two nodes and the worker between it and a lease's container. The floor is the
+/// same `ssh` to the same server, started in the container's network.
 struct StreamsSection: Section {
   let name = "streams"
-  private static let pieceByteCount = 256 << 10
-  private let options: Options
+  let options: Options
 
-  /// A section with the sizes that `options` say.
-  init(options: Options) { self.options = options }
+  /// The times of one way into the container.
+  private struct Times {
+    var (copy, keystroke, start) = (Series(), Series(), Series())
+  }
 
-  func measure(progress: Progress) async throws -> [Row] {
-    let ways = try await StreamWays()
-    var (copy, plainCopy, keystroke, directKeystroke) = (Series(), Series(), Series(), Series())
-    for run in 1...options.runs {
-      progress("run \(run) of \(options.runs): \(name)")
-      copy.append(try await copyTime(ways.nodes))
-      plainCopy.append(try await copyTime(ways.relays))
-      keystroke.append(try await keystrokeTime(ways.nodes))
-      directKeystroke.append(try await keystrokeTime(ways.direct))
+  nonisolated func measure(progress: Progress) async throws -> [Row] {
+    if let obstacle = WorkerProcess.obstacle {
+      progress("\(name): left out, since no containers can run: \(obstacle)")
+      return []
     }
-    try await ways.close()
+    let image = try await WorkerProcess.makeImage()
+    let laboratory = try Laboratory(binary: options.nodeProgram, seed: options.seed) { progress("\(name): \($0)") }
+    // With the only GPU a lease has all cores.
+    let worker = try WorkerProcess(
+      executable: options.nodeProgram, directory: laboratory.path(""), image: image, gpus: WorkerProcess.standIns(1))
+    let rows: Result<[Row], any Error>
+    do { rows = .success(try await measure(worker, in: laboratory)) } catch { rows = .failure(error) }
+    if let problem = await worker.stop() { progress(problem) }
+    await laboratory.close()
+    return try rows.get()
+  }
+
+  private func measure(_ worker: WorkerProcess, in laboratory: Laboratory) async throws -> [Row] {
+    try await worker.start()
+    let (provider, renter) = (try laboratory.subject("provider"), try laboratory.subject("renter"))
+    try "worker: \(worker.socket)\n".write(
+      toFile: provider.directory + "/config.yaml", atomically: true, encoding: .utf8)
+    try await renter.start(peers: [try await provider.start()])
+    var (nodes, direct) = (Times(), Times())
+    for run in 1...options.runs {
+      laboratory.tell("run \(run) of \(options.runs)")
+      let lease = try await trade(provider, renter)
+      try time([options.nodeProgram, "ssh", "--data", renter.directory, lease], into: &nodes)
+      let container = try await worker.containerProcesses(".State.Pid").first ?? 0
+      try time(
+        [
+          "nsenter", "--target", "\(container)", "--net", "ssh", "-p", "2222", "-i",
+          renter.directory + "/ssh/id_ed25519",
+        ]
+          + ["-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "-oLogLevel=ERROR", "root@127.0.0.1"],
+        into: &direct)
+      _ = try await provider.client.end(lease, note: nil)
+      try await provider.poll("the GPU is free", seconds: 60, every: .milliseconds(50)) {
+        worker.logTail.contains("\(lease.prefix(8)): stopped") ? () : nil
+      }
+    }
     return [
-      Row("\(name)/copy", copy, "us/MiB", floor: plainCopy, goal: .atMost(2 * plainCopy.minimum)),
-      Row("\(name)/keystroke", keystroke, "us", floor: directKeystroke, goal: .atMost(directKeystroke.minimum + 1000)),
+      Row("\(name)/copy", nodes.copy, "us/MiB", floor: direct.copy, goal: .atMost(2 * direct.copy.minimum)),
+      Row(
+        "\(name)/keystroke", nodes.keystroke, "us", floor: direct.keystroke,
+        goal: .atMost(direct.keystroke.minimum + 1000)),
+      Row("\(name)/start", nodes.start, "ms", floor: direct.start, goal: .atMost(3000)),
     ]
   }
 
-  /// Microseconds for each MiB that the service sends.
-  private func copyTime(_ directory: String) async throws -> Double {
-    let byteCount = options.scale.streamedMiB << 20
-    return try await Self.blocking {
-      try Self.connected(directory, to: .log) { socket in
-        // The service begins to send with the first byte.
-        let start = Stopwatch.now()
-        var request = UInt64(byteCount)
-        guard write(socket, &request, 8) == 8 else { throw BrokenStream() }
-        var piece = [UInt8](repeating: 0, count: Self.pieceByteCount)
-        var received = 0
-        while received < byteCount {
-          let count = read(socket, &piece, piece.count)
-          guard count > 0 else { throw BrokenStream() }
-          received += count
-        }
-        return Double(Stopwatch.now() - start) / 1000 / Double(options.scale.streamedMiB)
-      }
+  /// Sells an hour, and returns its lease as soon as the trade has settled.
+  private func trade(_ provider: Subject, _ renter: Subject) async throws -> String {
+    let known = Set(try await renter.client.leases().map(\.id))
+    var order = OrderRequest(side: "offer", gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
+    order.durationMs = 7_200_000
+    let offer = try await provider.client.place(order)
+    (order.side, order.durationMs) = ("bid", 3_600_000)
+    _ = try await renter.client.place(order)
+    let lease = try await renter.poll("the trade settles", seconds: 60, every: .milliseconds(2)) {
+      try await renter.client.leases().first { !known.contains($0.id) }?.id
     }
+    _ = try await provider.client.cancel(offer.id)
+    return lease
   }
 
-  /// The median of the microseconds until a byte has come back.
-  private func keystrokeTime(_ directory: String) async throws -> Double {
-    try await Self.blocking {
-      try Self.connected(directory, to: .ssh) { socket in
-        var times = Series()
-        for _ in 1...options.scale.keystrokes {
-          var key: UInt8 = 0x61
-          let start = Stopwatch.now()
-          guard write(socket, &key, 1) == 1, read(socket, &key, 1) == 1 else { throw BrokenStream() }
-          times.append(Double(Stopwatch.now() - start) / 1000)
-        }
-        return times.median
-      }
-    }
-  }
+  private func time(_ ssh: [String], into times: inout Times) throws {
+    let (keys, mebibytes) = (options.scale.keystrokes, options.scale.streamedMiB)
+    var start = Stopwatch.now()
+    let session = try SSHSession(ssh + ["echo; dd bs=1 count=\(keys) status=none; cat > /dev/null; echo"])
+    try session.readByte()
+    times.start.append(Double(Stopwatch.now() - start) / 1e6)
 
-  private static func connected(
-    _ directory: String, to service: WorkerStream.Service, _ body: (Int32) throws -> Double
-  ) throws -> Double {
-    let socket = try LeaseStream.open(lease: StreamWays.lease.hex, dataDirectory: directory, service: service)
-    defer { close(socket) }
-    return try body(socket)
-  }
-
-  private static func blocking(_ body: @escaping @Sendable () throws -> Double) async throws -> Double {
-    try await withCheckedThrowingContinuation { continuation in
-      Thread.detachNewThread { continuation.resume(with: Result { try body() }) }
+    var trips = Series()
+    for _ in 1...keys {
+      start = Stopwatch.now()
+      try session.input.write(contentsOf: [0x61])
+      try session.readByte()
+      trips.append(Double(Stopwatch.now() - start) / 1000)
     }
+    times.keystroke.append(trips.median)
+
+    let piece = Data(count: 1 << 20)
+    start = Stopwatch.now()
+    for _ in 1...mebibytes { try session.input.write(contentsOf: piece) }
+    try session.input.close()
+    try session.readByte()
+    times.copy.append(Double(Stopwatch.now() - start) / 1000 / Double(mebibytes))
   }
 }
 
-/// A stream ended in the middle of a measurement.
-struct BrokenStream: Error, CustomStringConvertible {
-  let description = "a stream ended before everything had come"
+/// A running `ssh`, which ends with its input.
+private struct SSHSession {
+  private let process = Process()
+  private let there = Pipe()
+  private let back = Pipe()
+
+  init(_ words: [String]) throws {
+    process.executableURL = URL(fileURLWithPath: "/usr/bin/timeout")
+    process.arguments = ["300"] + words
+    (process.standardInput, process.standardOutput) = (there, back)
+    try process.run()
+  }
+
+  var input: FileHandle { there.fileHandleForWriting }
+
+  func readByte() throws {
+    var byte: UInt8 = 0
+    guard read(back.fileHandleForReading.fileDescriptor, &byte, 1) == 1 else {
+      throw NodeBenchmarkError.wrong(what: "ssh ended in the middle of a measurement")
+    }
+  }
 }

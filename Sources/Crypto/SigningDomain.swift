@@ -18,7 +18,7 @@ public enum SigningDomain: CaseIterable, Sendable {
   case setup
   /// The statement that a leased machine can be used, signed by the provider.
   case ready
-  /// What the renter's check of that machine found, signed by the renter.
+  /// What the renter's check of that machine found, signed by the renter and then the provider.
   case check
   /// The end of a lease before its window's end, signed by one party or by both.
   case end

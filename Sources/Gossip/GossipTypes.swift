@@ -139,7 +139,9 @@ public struct Peer: Sendable {
   /// The last measured round trip in milliseconds.
   public internal(set) var roundTripMilliseconds: Int64?
 
-  var hasGreeted = false
+  /// Whether its hello has come.
+  public internal(set) var hasGreeted = false
+
   var lastHeard: Timestamp
   var nextPing: Timestamp
   /// The salt of the comparison that this node last began with the peer.
@@ -204,7 +206,7 @@ public enum GossipEffect: Sendable {
   case freeze(FraudProof)
   /// Send these parts of feeds from the store, as answers to a peer's request.
   case serve(connection: UInt64, request: UInt64, ranges: [FeedRange])
-  /// A peer has greeted, and takes messages about leases.
+  /// A peer has greeted, and said how it delivers.
   case greeted(NodeID, Delivery)
   /// A peer has sent a message about a lease.
   case heard(CounterpartyMessage, from: NodeID)

@@ -16,6 +16,8 @@ public struct GPUDevice: Hashable, Sendable {
   public var driver: String?
   /// Its power limit in watts, rounded up; nil when the driver does not report it.
   public var powerCapWatts: Int64?
+  /// How busy it is, 0 to 100; nil when the driver does not report it.
+  public var loadPercent: Int64?
   /// `nvlink` when a link is up, otherwise `pcie`; nil when the driver does not report it.
   public var interconnect: String?
   /// Whether it is cut into instances (MIG), so that it cannot be sold as a whole.

@@ -30,7 +30,13 @@ enum ROCmSMI {
       }
       var report = SourceReport(.rocmSMI, .read)
       report.problems = reading.problems
-      return HardwareProbe.Finding(devices: reading.devices, report: report)
+      let kernel = AMDRenderDevice.all()
+      let devices = reading.devices.map { device in
+        var device = device
+        device.loadPercent = kernel.first { $0.id == device.uuid }?.loadPercent
+        return device
+      }
+      return HardwareProbe.Finding(devices: devices, report: report)
     } catch {
       guard result.status == 0 else {
         let said = ROCmSMIOutput.firstLine(of: result.output).map { ": \($0)" } ?? ""

@@ -52,6 +52,10 @@ public protocol NodeAPIClient: Sendable {
   func end(_ id: String, note: String?) async throws(NodeClientError) -> LeaseDocument
   /// `POST /v1/leases/{id}/report`: tells the provider what is wrong with the machine.
   func report(_ id: String, note: String) async throws(NodeClientError) -> LeaseDocument
+  /// `POST /v1/leases/{id}/check`: checks a rented machine again.
+  func check(lease id: String) async throws(NodeClientError) -> LeaseCheckDocument
+  /// `GET /v1/leases/{id}/load`: how busy the GPUs of a lease are.
+  func load(ofLease id: String) async throws(NodeClientError) -> [GPULoadDocument]
   /// `GET /v1/leases/{id}/log`: the end of what the start command has written.
   func log(ofLease id: String) async throws(NodeClientError) -> String
   /// `GET /v1/proofs`.

@@ -29,6 +29,16 @@ extension NodeClient {
     String(decoding: try await send(.GET, Self.target(id, "/log")), as: UTF8.self)
   }
 
+  /// Checks a rented machine again: `POST /v1/leases/{id}/check`.
+  public func check(lease id: String) async throws(NodeClientError) -> LeaseCheckDocument {
+    try await send(.POST, Self.target(id, "/check"), [String: String]())
+  }
+
+  /// How busy the GPUs of a lease are: `GET /v1/leases/{id}/load`.
+  public func load(ofLease id: String) async throws(NodeClientError) -> [GPULoadDocument] {
+    try await get(Self.target(id, "/load"))
+  }
+
   private static func target(_ id: String, _ part: String = "") -> String {
     "/v1/leases/\(percentEncoded(id))\(part)"
   }

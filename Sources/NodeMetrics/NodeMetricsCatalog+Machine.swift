@@ -48,6 +48,15 @@ extension NodeMetricsCatalog {
       "Connections that this node ended, by the gossip's cause"),
     MetricDefinition("p2pnode_connections", .gauge, "Established connections"),
     MetricDefinition("p2pnode_streams", .gauge, "Open streams between this node and others"),
+    MetricDefinition(
+      "p2pnode_leases", .gauge,
+      labels: [
+        .init("role", ["provider", "renter"]), .init("state", ["scheduled", "preparing", "ready", "ended", "failed"]),
+      ],
+      "Leases of this node, until a week after their end"),
+    MetricDefinition(
+      "p2pnode_lease_problems", .gauge, "Leases that are not over and whose renter has reported a problem"),
+    MetricDefinition("p2pnode_worker_connected", .gauge, "Whether the node is connected with a worker"),
     MetricDefinition("p2pnode_peers", .gauge, "Connected peers"),
     MetricDefinition("p2pnode_peers_agreeing", .gauge, "Connected peers whose book is known to equal this node's"),
     MetricDefinition(

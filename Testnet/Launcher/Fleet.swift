@@ -11,10 +11,10 @@ final class Fleet: Sendable {
   private let directory: RunDirectory
   private let count: Int
   private let output: Narrator
-  private let delivery: Delivery?
+  private let image: String?
   private let offers: [[ReplayPlan.PlannedOffer]]
   private let started = Mutex<[TestnetNode]>([])
-  private let workers = Mutex<[ProviderWorker]>([])
+  private let workers = Mutex<[WorkerProcess]>([])
 
   /// How long a node may take to find a peer, in seconds.
   static let peerSeconds: Int64 = 30
@@ -22,14 +22,14 @@ final class Fleet: Sendable {
   /// A fleet of `count` nodes that are not started yet.
   ///
   /// - Parameters:
-  ///   - delivery: how the providers deliver; nil when they do it by hand.
+  ///   - image: that of the providers' containers; nil when they deliver by hand.
   ///   - offers: what they will offer together.
   init(
     count: Int, installation: Installation, genesis: Genesis, directory: RunDirectory, output: Narrator,
-    delivery: Delivery?, offers: [ReplayPlan.PlannedOffer]
+    image: String?, offers: [ReplayPlan.PlannedOffer]
   ) {
     precondition(count >= 2, "a market of one")
-    self.delivery = delivery
+    self.image = image
     self.offers = ReplayPlan.deal(offers, to: count / 2)
     self.count = count
     self.installation = installation
@@ -43,7 +43,7 @@ final class Fleet: Sendable {
   /// The nodes that place offers.
   var providers: [TestnetNode] { nodes.filter { $0.role == .provider } }
   /// Whether a provider has a worker.
-  var isDelivered: Bool { workers.withLock { $0.contains(where: \.isRunning) } }
+  var isDelivered: Bool { workers.withLock { $0.contains { $0.identifier != nil } } }
   /// The nodes that place bids.
   var renters: [TestnetNode] { nodes.filter { $0.role == .renter } }
 
@@ -77,7 +77,7 @@ final class Fleet: Sendable {
       return await group.reduce(into: [Int: String]()) { $0[$1.0] = $1.1 }
     }
     // One that has ended before was reported then.
-    let workers = workers.withLock { $0.filter(\.isRunning) }
+    let workers = workers.withLock { $0.filter { $0.identifier != nil } }
     return await withTaskGroup(of: String?.self) { group in
       for worker in workers { group.addTask { await worker.stop() } }
       return await group.reduce(into: nodes.compactMap { complaints[$0.number] }) { complaints, complaint in
@@ -137,17 +137,17 @@ final class Fleet: Sendable {
   ///
   /// - Returns: its socket; nil when the provider delivers by hand.
   private func startWorker(of number: Int) async throws -> String? {
-    guard let delivery else { return nil }
+    guard let image else { return nil }
     let path = directory.nodeDirectory(number)
     let gpus = StandInGPUs.of(
-      offers[number - 1], node: number, genesis: genesis, kept: ProviderWorker.keptGPUs(in: path))
+      offers[number - 1], node: number, genesis: genesis, kept: WorkerProcess.keptGPUs(in: path))
     do {
-      let worker = try ProviderWorker(
-        executable: installation.nodeExecutable, directory: path, image: delivery.image, gpus: gpus)
+      let worker = try WorkerProcess(
+        executable: installation.nodeExecutable, directory: path, image: image, gpus: gpus)
       workers.withLock { $0.append(worker) }
-      try await worker.waitUntilListening()
+      try await worker.start()
       return worker.socket
-    } catch let error as TestnetError {
+    } catch let error as ProcessError {
       output.say("Node \(number) delivers by hand: \(error)")
       return nil
     }

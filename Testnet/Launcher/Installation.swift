@@ -12,11 +12,6 @@ struct Installation: Sendable {
   let dataDirectory: String
   /// The launcher's own executable.
   let ownExecutable: String
-  /// The script that makes the image of the providers' containers; nil outside of the project.
-  let imageScript: String?
-
-  /// The script's place in the project.
-  static let imageScriptName = "scripts/testnet-image"
 
   /// Finds the files that the options do not name: in `Testnet` of the working directory, or else of a directory above
   /// the executable, as in a build of the project.
@@ -34,7 +29,7 @@ struct Installation: Sendable {
     }
     self.networkFile = try Self.find(networkFile, "Testnet/network.json", in: roots, option: "--network FILE")
     self.dataDirectory = try Self.find(dataDirectory, "Testnet/data", in: roots, option: "--data DIR")
-    imageScript = roots.map { $0 + Self.imageScriptName }.first { access($0, X_OK) == 0 }
+
   }
 
   private static func findOwnExecutable() -> String {

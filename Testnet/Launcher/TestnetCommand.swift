@@ -3,6 +3,7 @@ import Foundation
 import Market
 import MarketFiles
 import NodeAPI
+import NodeProcesses
 
 /// `testnet`: a market of several nodes on this machine, with real offers and real demand.
 @main
@@ -96,14 +97,14 @@ struct TestnetCommand: AsyncParsableCommand {
   ) async throws -> Outcome {
     let installation = try Installation(networkFile: networkFile, dataDirectory: dataDirectory)
     let genesis = try installation.genesis()
-    let delivery = exits ? nil : await prepareDelivery(installation, output: output)
+    let image = exits ? nil : await makeImage(output: output)
     let plan = try plan(
-      installation: installation, genesis: genesis, isDelivered: delivery != nil, output: output)
+      installation: installation, genesis: genesis, isDelivered: image != nil, output: output)
     let directory = try RunDirectory(keeping: keptDirectory, nodes: nodes)
     if directory.isKept { output.say("The passphrase of the nodes is in \(directory.passphraseFile).") }
     let fleet = Fleet(
       count: nodes, installation: installation, genesis: genesis, directory: directory, output: output,
-      delivery: delivery, offers: plan.offers)
+      image: image, offers: plan.offers)
     let isTerminal = isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
     let run = TestnetRun(
       installation: installation, genesis: genesis, plan: plan, directory: directory, fleet: fleet, output: output,
@@ -121,9 +122,9 @@ struct TestnetCommand: AsyncParsableCommand {
     }
   }
 
-  private func prepareDelivery(_ installation: Installation, output: Narrator) async -> Delivery? {
-    do throws(Delivery.Obstacle) {
-      return try await Delivery.prepare(installation)
+  private func makeImage(output: Narrator) async -> String? {
+    do {
+      return try await WorkerProcess.makeImage()
     } catch {
       output.say("The providers deliver by hand: \(error).")
       return nil

@@ -30,8 +30,6 @@ enum TestnetError: Error, CustomStringConvertible {
   case died(node: Int, exit: ChildProcess.Exit, log: String, tail: String)
   /// A node's API did not answer in time.
   case notReady(node: Int, seconds: Int64, log: String, tail: String)
-  /// A provider's worker ended, or did not do in time what it should.
-  case worker(exit: ChildProcess.Exit?, log: String, tail: String)
   /// A kept node belongs to another network.
   case otherNetwork(node: Int, directory: String, network: String, allowed: String)
   /// A node found no peer.
@@ -69,8 +67,6 @@ enum TestnetError: Error, CustomStringConvertible {
       "node \(node) ended with \(exit) before its API answered; the end of \(log):\n\(tail)"
     case .notReady(let node, let seconds, let log, let tail):
       "node \(node)'s API did not answer within \(seconds) s; the end of \(log):\n\(tail)"
-    case .worker(let exit, let log, let tail):
-      "the worker \(exit.map { "ended with \($0)" } ?? "took too long"); the end of \(log):\n\(tail)"
     case .otherNetwork(let node, let directory, let network, let allowed):
       "node \(node) in \(directory) is of the network \(network); allowed: \(allowed), that of the network file"
     case .isolated(let node, let seconds): "node \(node) found no peer within \(seconds) s"

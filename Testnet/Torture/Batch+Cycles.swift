@@ -35,6 +35,7 @@ extension Batch {
     case .clock: try await wrongClock(number, victim, &generator, &tally)
     case .backup: try await oldCopy(number, victim, &generator, &tally)
     case .page: try await damagedPage(victim, &generator, &tally)
+    case .lease: preconditionFailure("leases have a batch of their own")
     case .upgrade: try await oldVersion(number, victim, &generator, &tally)
     }
   }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import NodeAPI
+import NodeProcesses
 
 /// `torture`: markets of real nodes that are killed, lose power, and get bad disks and clocks while they trade.
 @main
@@ -70,7 +71,11 @@ struct TortureCommand: AsyncParsableCommand {
 
   private func runBatches(seed: UInt64) async throws -> [Done] {
     let products = try Self.products()
-    let chosen = TortureKind.allCases.filter { kinds.isEmpty || kinds.contains($0) }
+    var chosen = TortureKind.allCases.filter { kinds.isEmpty || kinds.contains($0) }
+    if kinds.isEmpty, let obstacle = WorkerProcess.obstacle {
+      Self.say("Leases are left out: \(obstacle).")
+      chosen.removeAll { $0 == .lease }
+    }
     let plans =
       if let batch { [Batch.Plan(kind: chosen[0], cycles: batch, first: first, seed: seed)] } else {
         TorturePlan.batches(kinds: chosen, kills: cycles, seed: seed)
@@ -84,7 +89,8 @@ struct TortureCommand: AsyncParsableCommand {
         if index >= parallel, let one = try await group.next() { finished.append(one) }
         group.addTask {
           let directory = "\(root)/\(index)"
-          let tally = try await Batch.run(plan, in: directory, products: products)
+          let run = plan.kind == .lease ? LeaseBatch.run : Batch.run
+          let tally = try await run(plan, directory, products)
           let done = Done(plan: plan, directory: directory, tally: tally)
           Self.tell(done)
           return (index, done)

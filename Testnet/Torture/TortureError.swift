@@ -31,7 +31,7 @@ struct Violation: Error, Codable, Equatable, Sendable {
     case fork = "forks"
     /// A peer has an entry that is missing on its author's own disk.
     case leak = "leaks"
-    /// A node does not come back, or a trade is never decided.
+    /// A node does not come back, a trade is never decided, or a lease does not go on or end as it should.
     case stuck
     /// A quantity is neither sold nor free.
     case reserved

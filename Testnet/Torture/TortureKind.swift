@@ -22,6 +22,8 @@ enum TortureKind: String, CaseIterable, Codable, Sendable, ExpressibleByArgument
   case page
   /// The store is turned into one of an earlier version of the software.
   case upgrade
+  /// Leases run in real containers, through each ``LeaseFault`` in turn.
+  case lease
 
   /// The number of cycles of this kind in a run with `kills` cycles of `kill`.
   func cycles(kills: Int) -> Int {
@@ -29,6 +31,7 @@ enum TortureKind: String, CaseIterable, Codable, Sendable, ExpressibleByArgument
     case .kill: kills
     case .lost: max(1, kills / 5)
     case .torn, .eio: max(1, kills / 10)
+    case .lease: min(kills, max(LeaseFault.allCases.count, kills / 10))
     case .page: max(1, kills / 20)
     case .full, .readOnly, .clock, .backup, .upgrade: max(1, kills / 50)
     }
@@ -37,7 +40,7 @@ enum TortureKind: String, CaseIterable, Codable, Sendable, ExpressibleByArgument
   /// Whether the nodes use the disk and clock of a ``FaultyMachine``.
   var needsFaults: Bool {
     switch self {
-    case .lost, .torn, .eio, .full, .readOnly, .clock: true
+    case .lost, .torn, .eio, .full, .readOnly, .clock, .lease: true
     case .kill, .backup, .page, .upgrade: false
     }
   }

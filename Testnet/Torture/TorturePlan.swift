@@ -4,6 +4,7 @@ enum TorturePlan {
   static func batchCycles(_ kind: TortureKind) -> Int {
     switch kind {
     case .kill, .lost, .torn, .eio: 25
+    case .lease: LeaseFault.allCases.count
     case .page, .backup: 10
     case .full, .readOnly, .clock, .upgrade: 6
     }

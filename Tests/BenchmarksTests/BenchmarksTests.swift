@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeCrypto
+import NodeProcesses
 import Testing
 
 @testable import Benchmarks
@@ -105,13 +106,6 @@ private func report(_ arguments: String...) async throws -> Report {
       #expect(isCounted || (row.ratio ?? 0) > 0, "\(row)")
       #expect(row.name.hasSuffix("/processor") || row.isMet != nil, "\(row)")
     }
-  }
-
-  @Test("streams through two nodes are measured beside the same way without them")
-  func streams() async throws {
-    let rows = try await report("--only", "streams").rows
-    #expect(rows.map(\.name) == ["streams/copy", "streams/keystroke"])
-    #expect(rows.allSatisfy { ($0.ratio ?? 0) > 0 && $0.isMet != nil })
   }
 
   @Test("a workload can be selected alone")
@@ -225,5 +219,15 @@ private func report(_ arguments: String...) async throws -> Report {
     #expect(walk.fill(bid, earliestStart: first + 3) == [.init(offer: dear.id, gpus: 2, slots: slots(3))])
     walk.remove(dear.id)
     #expect(walk.fill(bid, earliestStart: first) == [])
+  }
+}
+
+@Suite(.enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
+struct MeasuredStreamTests {
+  @Test("ssh through two nodes is measured beside the same ssh without them")
+  func streams() async throws {
+    let rows = try await report("--only", "streams").rows
+    #expect(rows.map(\.name) == ["streams/copy", "streams/keystroke", "streams/start"])
+    #expect(rows.allSatisfy { ($0.ratio ?? 0) > 0 && $0.isMet != nil })
   }
 }

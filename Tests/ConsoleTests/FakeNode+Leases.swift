@@ -40,6 +40,14 @@ extension FakeNode {
     try answer("log \(id)") { _ in "epoch\t1\r\n\u{1B}[31mred\n" }
   }
 
+  func check(lease id: String) async throws(NodeClientError) -> LeaseCheckDocument {
+    try answer("check \(id)") { _ in LeaseCheckDocument(problem: "1 GPUs; bought: 4") }
+  }
+
+  func load(ofLease id: String) async throws(NodeClientError) -> [GPULoadDocument] {
+    try answer("load \(id)") { _ in [GPULoadDocument(id: "GPU-1", loadPercent: 87)] }
+  }
+
   /// A lease of an hour from noon on.
   static func lease(_ state: String, change: (inout LeaseDocument) -> Void = { _ in }) -> LeaseDocument {
     var lease = LeaseDocument(

@@ -13,13 +13,13 @@ struct LeaseVectors {
     sale = Sale(terms, memoryMiB: 81_559)
     let gpus = (1...3).map { LeasedGPU(id: "GPU-\($0)", name: "NVIDIA H100 80GB HBM3", memoryMiB: 81_559) }
     let ready = Ready(trade: sale.trade, time: terms.start, gpus: gpus)
-    let check = Check(of: ready, time: terms.start + 2000, found: gpus)
+    let check = Check(of: ready, time: terms.start + 2000, found: gpus, milliseconds: 850)
     let end = End(
       trade: sale.trade, time: terms.start + 30_000, reason: .givenUp, fault: .provider, note: "maintenance")
     var record = LeaseRecord()
     record.insert(
       SignedReady(ready, by: vectors.provider, network: network)
-        .countersigned(check, by: vectors.buyer, network: network))
+        .countersigned(check, by: vectors.buyer, network: network).acknowledged(by: vectors.provider, network: network))
     record.insert(
       SignedEnd(end, by: vectors.provider, as: .provider, network: network)
         .countersigned(by: vectors.buyer, as: .renter, network: network))

@@ -90,6 +90,8 @@ static nvmlReturn_t copy(const char *text, char *to, unsigned length) {
 
 nvmlReturn_t nvmlInit_v2(void) {
   const char *path = getenv("FAKE_NVML");
+  // What an engine runs in a container does not get the variables of its devices.
+  if (path == NULL && access("/etc/fake-nvml", R_OK) == 0) path = "/etc/fake-nvml";
   if (path == NULL) return driver_not_loaded;
   FILE *file = fopen(path, "r");
   if (file == NULL) abort();
@@ -147,6 +149,12 @@ nvmlReturn_t nvmlDeviceGetMemoryInfo(nvmlDevice_t device, nvmlMemory_t *memory) 
   memory->used = 1 << 20;
   memory->free = memory->total - memory->used;
   return success;
+}
+
+nvmlReturn_t nvmlDeviceGetUtilizationRates(nvmlDevice_t device, unsigned int *percentages) {
+  percentages[0] = 87;
+  percentages[1] = 12;
+  return outcome("nvmlDeviceGetUtilizationRates", device);
 }
 
 nvmlReturn_t nvmlDeviceGetEnforcedPowerLimit(nvmlDevice_t device, unsigned int *milliwatts) {

@@ -44,7 +44,7 @@ struct ProviderTests {
     #expect(desk.wait(until: start + 20 * second).acts == [.prepare(next, on: [])])
   }
 
-  @Test("there is no shell before the ready is countersigned, and none after the end")
+  @Test("there is no shell before the ready is countersigned, and after the end only the files, for an hour")
   func shell() {
     var desk = desk(at: 0)
     _ = desk.post(.sold(sale))
@@ -54,7 +54,9 @@ struct ProviderTests {
     #expect(desk.core.access(to: sale.trade, now: desk.now) == .check)
     #expect(desk.post(received(LeaseRecord(sale.countersigned()))).notices == [.ready])
     #expect(desk.core.access(to: sale.trade, now: desk.now) == .shell)
-    #expect(desk.core.access(to: sale.trade, now: start + 60 * minute) == .none)
+    #expect(desk.disk.ready?.countersignature?.providerSignature != nil, "both sign what was found")
+    #expect(desk.core.access(to: sale.trade, now: start + 60 * minute) == .fetch)
+    #expect(desk.core.access(to: sale.trade, now: start + 120 * minute) == .none)
   }
 
   @Test("nothing is sent, and nobody is let in, before it is on disk")

@@ -85,7 +85,7 @@ struct RenterTests {
   @Test("a renter with a restored backup gets back what both had signed")
   func restored() {
     var (desk, other) = (Desk(.renter, at: start + 5 * minute), Desk(.provider, at: start + 5 * minute))
-    let known = LeaseRecord(sale.countersigned())
+    let known = LeaseRecord(sale.countersigned().acknowledged(by: provider, network: networkID))
     _ = other.post(.settled(sale, kept: known))
     let question = desk.post(.settled(sale))
     #expect(question.sent == LeaseRecord())

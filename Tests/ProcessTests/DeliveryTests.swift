@@ -1,69 +1,166 @@
 import Foundation
 import NodeAPI
+import NodeProcesses
 import Testing
 
+/// A provider that offers the two GPUs of its worker, and a renter.
+private struct Rental {
+  let provider: TestNode
+  let renter: TestNode
+  let worker: WorkerProcess
+
+  /// - Parameter isProviderHidden: whether the provider is the one that dials, as behind NAT; otherwise the renter is.
+  static func with(isProviderHidden: Bool = false, _ body: (Rental) async throws -> Void) async throws {
+    try await TestMarket.with { market in
+      let (provider, renter) = (try market.node("provider"), try market.node("renter"))
+      let worker = try WorkerProcess(
+        executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
+        gpus: WorkerProcess.standIns(2))
+      do {
+        let rental = Rental(provider: provider, renter: renter, worker: worker)
+        try await rental.start(isProviderHidden: isProviderHidden)
+        let _: OrderDocument = try await provider.document("offer", "2 h100-sxm-80g at 2 for 2h")
+        try await agreement(of: [provider, renter])
+        try await body(rental)
+      } catch { Issue.record(error, "\(worker.logTail)\n\(provider.logTail())\n\(renter.logTail())") }
+      #expect(await worker.stop() == nil)
+    }
+  }
+
+  func start(isProviderHidden: Bool = false) async throws {
+    try await worker.start()
+    let (open, hidden) = isProviderHidden ? (renter, provider) : (provider, renter)
+    let options = { (node: TestNode) in node === provider ? ["--worker", worker.socket] : [] }
+    try await open.start(options: options(open))
+    try await hidden.start(peers: [try await open.address()], options: options(hidden) + nobodyAnswers)
+  }
+
+  func buy(for duration: String = "1h") async throws -> LeaseDocument {
+    let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 2 for \(duration) within 2h")
+    return try await lease(at: renter, "ready") { $0.state == "ready" }
+  }
+
+  @discardableResult
+  func lease(at node: TestNode, _ what: String, _ holds: (LeaseDocument) -> Bool) async throws -> LeaseDocument {
+    try await eventually("a lease at \(node.name) is \(what)", within: .seconds(120)) {
+      try await node.client.leases().first(where: holds)
+    }
+  }
+
+  /// What a command in the lease writes, once it succeeds.
+  func shell(_ lease: LeaseDocument, _ command: String) async throws -> String {
+    try await eventually("`\(command)` succeeds") {
+      let result = try await NodeBinary.run(["ssh", "--data", renter.directory, lease.name, command])
+      return result.isSuccess ? result.output : nil
+    }
+  }
+}
+
+/// The options of a node that cannot be dialled.
+private let nobodyAnswers = ["--advertise", "127.0.0.2"]
+
 extension NodeProcessTests {
-  @Suite("Delivery", .timeLimit(.minutes(5)), .enabled(if: TestWorker.obstacle == nil, "\(TestWorker.obstacle ?? "")"))
+  @Suite(
+    "Delivery", .timeLimit(.minutes(10)), .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
   struct DeliveryTests {
-    private func lease(of node: TestNode, in state: String) async throws -> LeaseDocument {
-      try await eventually("the lease at \(node.name) is \(state)", within: .seconds(90)) {
-        let leases: [LeaseDocument] = try await node.document("leases")
-        return leases.first { $0.state == state }
-      }
-    }
-
-    private func shell(_ node: TestNode, _ lease: LeaseDocument, _ words: String...) async throws -> FinishedCommand {
-      try await NodeBinary.run(["ssh", "--data", node.directory, lease.name] + words)
-    }
-
     @Test("what was bought is a machine with the GPUs, also after all processes were killed, until the renter ends it")
     func delivery() async throws {
-      let worker = try await TestWorker(gpus: 2)
-      var running = try await worker.start()
-      do {
-        try await TestMarket.with { market in
-          let (provider, renter) = (try market.node("provider"), try market.node("renter"))
-          try await provider.start(options: ["--worker", worker.socket])
-          try await renter.start(peers: [try await provider.address()])
-          let _: OrderDocument = try await provider.document("offer", "2 h100-sxm-80g at 2 for 2h")
-          try await agreement(of: [provider, renter])
-          let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 2 for 1h")
-
-          let ready = try await lease(of: renter, in: "ready")
-          #expect(ready.role == "renter" && ready.devices.count == 1)
-          let device = try #require(ready.devices.first)
-          let found = try await shell(renter, ready, "nvidia-smi", "-L")
-          #expect(found.output == "GPU 0: \(device.name) (UUID: \(device.id))\n", "\(found)\n\(worker.log)")
-          #expect(try await shell(renter, ready, "echo kept > /workspace/file").isSuccess)
-
-          // Nobody gets a chance to say goodbye.
-          running.send(SIGKILL)
-          try await eventually("the worker ends") { running.exit != nil }
-          try await provider.kill()
-          try await renter.kill()
-          running = try await worker.start()
-          try await provider.start(options: ["--worker", worker.socket])
-          try await renter.start(peers: [try await provider.address()])
-          let again = try await eventually("the machine can be used again") {
-            let result = try await shell(renter, ready, "cat /workspace/file")
-            return result.isSuccess ? result : nil
-          }
-          #expect(again.output == "kept\n")
-
-          let ended = try await renter.command("end", ready.name)
-          #expect(ended.isSuccess, "\(ended)")
-          for node in [provider, renter] {
-            #expect(try await lease(of: node, in: "ended").isAgreed == true, "\(node.name)")
-          }
-          let closed = try await shell(renter, ready, "true")
-          #expect(!closed.isSuccess)
+      try await Rental.with { rental in
+        let (provider, renter) = (rental.provider, rental.renter)
+        let quote: QuoteDocument = try await renter.document("quote", "1 h100-sxm-80g for 1h")
+        #expect(quote.cheapest.pieces.map(\.delivery) == [.worker])
+        let lease = try await rental.buy()
+        let device = try #require(lease.devices.first)
+        #expect(lease.role == "renter" && lease.devices.count == 1 && lease.checkMs != nil)
+        #expect(
+          try await rental.shell(lease, "nvidia-smi -L | tee file") == "GPU 0: \(device.name) (UUID: \(device.id))\n")
+        #expect(try await !provider.command("offer", "1 h100-sxm-80g at 2 for 1h").isSuccess, "it has only two")
+        for node in [provider, renter] {
+          #expect(try await node.client.load(ofLease: lease.id).map(\.id) == [device.id])
         }
-      } catch {
-        Issue.record("the worker's log:\n\(worker.log)")
-        try await worker.remove(running)
-        throw error
+
+        await rental.worker.kill()
+        try await provider.kill()
+        try await renter.kill()
+        try await rental.start()
+        #expect(try await rental.shell(lease, "ls") == "file\n")
+
+        #expect(try await renter.command("end", lease.name).isSuccess)
+        for node in [provider, renter] {
+          try await rental.lease(at: node, "ended by both") { $0.state == "ended" && $0.isAgreed == true }
+        }
+        #expect(try await rental.shell(lease, "! nvidia-smi && ls") == "file\n", "its files can still be fetched")
       }
-      try await worker.remove(running)
+    }
+
+    @Test("a provider behind NAT delivers, the log outlives containers and lease, and a drained machine says why")
+    func drained() async throws {
+      try await Rental.with(isProviderHidden: true) { rental in
+        let (renter, lease) = (rental.renter, try await rental.buy())
+        for word in ["first", "second"] {
+          #expect(try await renter.command("lease", lease.name, "command", "echo \(word)").isSuccess)
+          try await eventually("the log has it") { try await renter.client.log(ofLease: lease.id).contains(word) }
+        }
+        #expect(
+          try await NodeBinary.run(["worker", "--storage", rental.worker.storage, "--drain", "new fans"]).isSuccess)
+        let ended = try await rental.lease(at: renter, "ended") { $0.isAgreed == true }
+        #expect(ended.reason == "the provider cannot deliver: the machine is drained: new fans")
+        try await eventually("the offer is gone") { try await renter.client.status().orders == 0 }
+        let log = try await renter.client.log(ofLease: lease.id)
+        #expect(log.split(separator: "\n").filter { !$0.hasPrefix("[") } == ["first", "second"])
+      }
+    }
+
+    @Test("the check can be repeated, and another card than was bought is reported to the provider")
+    func check() async throws {
+      try await Rental.with { rental in
+        let lease = try await rental.buy()
+        _ = try await rental.shell(lease, "true")
+        #expect(try await rental.renter.command("lease", lease.name, "check").output.contains("The check passed"))
+        var card = try #require(lease.devices.first)
+        card.name = "NVIDIA A100-SXM4-80GB"
+        let file = "\(rental.worker.storage)/leases/\(lease.id)/files/gpu-\(card.id).json"
+        try NodeJSON.encode(card).write(to: URL(fileURLWithPath: file))
+        #expect(try await !rental.renter.command("lease", lease.name, "check").isSuccess)
+        let told = try await rental.lease(at: rental.provider, "reported") { $0.problem != nil }
+        #expect(told.problem == "a check failed: NVIDIA A100-SXM4-80GB; bought: h100-sxm-80g")
+      }
+    }
+
+    @Test("in an extension the same container goes on, under the same name")
+    func extending() async throws {
+      try await Rental.with { rental in
+        let lease = try await rental.buy(for: "1m")
+        _ = try await rental.shell(lease, "touch /dev/shm/memory")
+        let extended = try await rental.renter.command("extend", lease.name, "by", "1h")
+        try #require(extended.isSuccess, "\(extended)")
+        let next = try await rental.lease(at: rental.renter, "the next one") {
+          $0.id != lease.id && $0.state == "ready"
+        }
+        #expect(next.devices == lease.devices)
+        #expect(try await rental.shell(lease, "ls /dev/shm") == "memory\n")
+      }
+    }
+  }
+
+  @Suite("Before buying")
+  struct OutlookTests {
+    @Test("a buyer learns that a provider delivers by hand, or that neither of the two can be dialled")
+    func outlooks() async throws {
+      try await TestMarket.with { market in
+        let (open, hidden, buyer) = (try market.node("open"), try market.node("hidden"), try market.node("buyer"))
+        try await open.start()
+        for node in [hidden, buyer] { try await node.start(peers: [try await open.address()], options: nobodyAnswers) }
+        let _: OrderDocument = try await open.document("offer", "1 h100-sxm-80g at 2 for 2h")
+        let _: OrderDocument = try await hidden.document("offer", "2 h100-sxm-80g at 2.1 for 2h")
+        try await eventually("the buyer has both") { try await buyer.client.status().orders == 2 }
+        for (gpus, words) in [(1, "delivers by hand"), (2, "both are behind NAT")] {
+          #expect(try await buyer.command("quote", "\(gpus) h100-sxm-80g for 1h").output.contains(words))
+          var bid = OrderRequest(side: "bid", gpuClasses: ["h100-sxm-80g"], gpus: Int64(gpus), priceMicros: 2_100_000)
+          bid.durationMs = 3_600_000
+          #expect(try await buyer.client.check(bid).warnings.joined().contains(words))
+        }
+      }
     }
   }
 }

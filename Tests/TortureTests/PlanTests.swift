@@ -9,7 +9,7 @@ struct PlanTests {
   func proportion() {
     let plans = TorturePlan.batches(kinds: TortureKind.allCases, kills: 1000, seed: 7)
     func cycles(_ kind: TortureKind) -> Int { plans.filter { $0.kind == kind }.map(\.cycles).reduce(0, +) }
-    #expect(TortureKind.allCases.map(cycles) == [1000, 200, 100, 100, 20, 20, 20, 20, 50, 20])
+    #expect(TortureKind.allCases.map(cycles) == [1000, 200, 100, 100, 20, 20, 20, 20, 50, 20, 100])
     #expect(plans.allSatisfy { $0.cycles > 0 && $0.cycles <= TorturePlan.batchCycles($0.kind) })
     #expect(Set(plans.map(\.seed)).count == plans.count)
     #expect(

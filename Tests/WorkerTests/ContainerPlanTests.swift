@@ -1,3 +1,6 @@
+import Foundation
+import Hardware
+import NodeAPI
 import Testing
 
 @testable import Worker
@@ -34,5 +37,33 @@ struct ContainerPlanTests {
     let script = ContainerFiles.environment(image: ["A": "image", "B": "image"], setup: ["A": value])
     let output = try Program.run("sh", ["-c", script + "printf '%s|%s|%s' \"$A\" \"$B\" \"$HOME\""])
     #expect(output == value + "|image|/workspace")
+  }
+
+  @Test("without CDI a GPU comes by the engine's own option, and only the lease's own do")
+  func ownOptions() throws {
+    let root = NSTemporaryDirectory() + "amd-\(UUID())"
+    defer { try? Program.remove(root) }
+    let files = """
+      mkdir -p $0/dev/dri/renderD129 $0/sys/class/drm/renderD129/device && cd $0/sys/class/drm/renderD129/device
+      echo 0a1b > unique_id; echo 206141652992 > mem_info_vram_total; echo 40 > gpu_busy_percent
+      """
+    try Program.run("sh", ["-c", files, root])
+    let amd = AMDRenderDevice.all(root: root)
+    #expect(amd.map(\.memoryMiB) == [196_592] && amd.map(\.loadPercent) == [40])
+    func options(_ vendor: String, _ ids: String...) -> [String] {
+      let gpus = ids.compactMap { id in
+        var gpu = DeviceDocument(source: "test", index: 0, vendor: vendor, name: "GPU", vramMib: 1)
+        gpu.uuid = id
+        return MachineGPUs.access(to: gpu, CDIDevices(in: []), amd: amd, hasDockerOption: true).map {
+          MachineGPU(document: LeasedGPUDocument(id: id, name: "GPU", memoryMib: 1), access: $0)
+        }
+      }
+      return ContainerPlan(
+        lease: "aaaaaaaa", storage: "/s", root: "/r", tools: "/t", share: .forFetching, mounts: [], gpus: gpus,
+        network: "none", openFiles: 1, userProcesses: 1
+      ).options
+    }
+    #expect(options("NVIDIA", "GPU-1", "GPU-2").suffix(2) == ["--gpus", "\"device=GPU-1,GPU-2\""])
+    #expect(options("AMD", "0xa1b", "0xfff").suffix(4) == ["--device", "/dev/dri/renderD129", "--device", "/dev/kfd"])
   }
 }

@@ -31,8 +31,8 @@ private final class TwoHosts {
 
   deinit { for host in [inside, outside] { _ = try? Program.run("ip", ["netns", "delete", host]) } }
 
-  func apply(_ rules: FirewallRules) throws {
-    try Program.run("ip", ["netns", "exec", inside, "nft", "--file", "-"], input: rules.text)
+  func apply(_ rules: String) throws {
+    try Program.run("ip", ["netns", "exec", inside, "nft", "--file", "-"], input: rules)
   }
 
   /// Which of the addresses, on all of which the other host listens, a program inside reaches.
@@ -50,7 +50,7 @@ private final class TwoHosts {
       client = '''
       import socket, sys
       for address in sys.argv[2:]:
-          try: socket.create_connection((address, int(sys.argv[1])), timeout=5).close()
+          try: socket.create_connection((address, int(sys.argv[1])), timeout=2).close()
           except OSError: continue
           print(address)
       '''
@@ -69,12 +69,17 @@ struct FirewallTests {
   /// Nobody has the first one: it stands for the internet.
   private static let addresses = ["4000::2", "10.77.1.2", "192.168.77.2", "169.254.77.2", "fd00:77::2", "4000:1::2"]
 
-  @Test("the internet, and neither private networks nor those of the machine, but for servers of names")
-  func closed() throws {
-    let hosts = try TwoHosts(addresses: Self.addresses)
-    #expect(try hosts.reached(Self.addresses, port: 80) == Self.addresses)
-    try hosts.apply(FirewallRules(nameServers: ["192.168.77.2"], machineNetworks: ["4000:1::/32"]))
-    #expect(try hosts.reached(Self.addresses, port: 80) == ["4000::2"])
-    #expect(try hosts.reached(Self.addresses, port: 53) == ["4000::2", "192.168.77.2"])
+  @Test(
+    "the internet, and neither private networks nor those of the machine, but for servers of names",
+    arguments: [false, true])
+  func closed(isSandbox: Bool) async throws {
+    let reached = try await blocking {
+      let hosts = try TwoHosts(addresses: Self.addresses)
+      let open = try hosts.reached(Self.addresses, port: 80)
+      let rules = FirewallRules(nameServers: ["192.168.77.2"], machineNetworks: ["4000:1::/32"])
+      try hosts.apply(isSandbox ? rules.text(forDevices: ["eth0"]) : rules.text)
+      return try [open] + [80, 53].map { try hosts.reached(Self.addresses, port: $0) }
+    }
+    #expect(reached == [Self.addresses, ["4000::2"], ["4000::2", "192.168.77.2"]])
   }
 }

@@ -16,7 +16,7 @@ struct ImageStoreTests {
     try NodeJSON.encode([own, fetched]).write(to: URL(fileURLWithPath: list))
     defer { unlink(list) }
 
-    let engine = ContainerEngine(runtime: Containers.runtime, passwords: "")
+    let engine = Podman(runtime: Containers.runtime, storage: "")
     let store = ImageStore(engine, own: [own], list: list)
     try store.removeUnused()
     #expect(engine.hasImage(own))

@@ -11,9 +11,9 @@ struct LeaseLimitTests {
   /// A machine with so many GPUs that the share of one is used up in no time.
   private static let gpus = 64
 
-  @Test("what uses up its share harms no other lease, and ends with its own")
-  func greed() async throws {
-    let worker = try await TestWorker(gpus: Self.gpus)
+  @Test("what uses up its share harms no other lease, and ends with its own", arguments: Containers.engines)
+  func greed(engine: EngineKind) async throws {
+    let worker = try await TestWorker(gpus: Self.gpus, engine: engine)
     let node = try await worker.connect()
     _ = try await node.report()
     // Each process becomes two, and none of them ends when it is asked to.
@@ -34,9 +34,9 @@ struct LeaseLimitTests {
     try await worker.remove()
   }
 
-  @Test("a full disk is full, and the renter still gets in, also after a new start")
-  func fullDisk() async throws {
-    let worker = try await TestWorker(gpus: 1)
+  @Test("a full disk is full, and the renter still gets in, also after a new start", arguments: Containers.engines)
+  func fullDisk(engine: EngineKind) async throws {
+    let worker = try await TestWorker(gpus: 1, engine: engine)
     let node = try await worker.connect()
     _ = try await node.report()
     let id = "cccccccc"
@@ -53,9 +53,9 @@ struct LeaseLimitTests {
     try await worker.remove()
   }
 
-  @Test("a container has no rights over the machine, and sees nothing of it")
-  func rights() async throws {
-    let worker = try await TestWorker(gpus: 1)
+  @Test("a container has no rights over the machine, and sees nothing of it", arguments: Containers.engines)
+  func rights(engine: EngineKind) async throws {
+    let worker = try await TestWorker(gpus: 1, engine: engine)
     let node = try await worker.connect()
     _ = try await node.report()
     let id = "dddddddd"
@@ -73,9 +73,13 @@ struct LeaseLimitTests {
     // Of the machine's own files it can write none.
     let mounts = try await worker.shell(id, "grep -v -E ' (proc|sysfs|tmpfs|devpts|mqueue|cgroup2?) ' /proc/mounts")
     let writable = mounts.split(separator: "\n").map { $0.split(separator: " ") }.filter { $0[3].hasPrefix("rw") }
-    #expect(writable.map { String($0[1]) } == ["/", "/workspace"])
+    #expect(
+      writable.filter { !$0[3].contains("upperdir=\(worker.storage)/leases/\(id)/disk/") }.map { $0[1] } == [
+        "/workspace"
+      ])
 
-    let process = try #require(ContainerEngine(runtime: nil, passwords: "").process(of: ContainerPlan.name(of: id)))
+    let process = try await worker.engine(
+      "inspect", "--type", "container", "--format", "{{.State.Pid}}", ContainerPlan.name(of: id))
     let rules = try Program.run(
       "nsenter", ["--net=/proc/\(process)/ns/net", "nft", "list", "table", "inet", "p2pnode"])
     for network in ["10.0.0.0/8", "169.254.0.0/16", "192.168.0.0/16", "fc00::/7", "policy drop"] {

@@ -8,9 +8,11 @@ import Testing
   "Leases in containers", .enabled(if: Containers.obstacle == nil, Comment(rawValue: Containers.obstacle ?? "")),
   .timeLimit(.minutes(5)))
 struct LeaseTests {
-  @Test("a renter gets in, changes what runs, and keeps its files, until nothing is left of the lease")
-  func course() async throws {
-    let worker = try await TestWorker(gpus: 2)
+  @Test(
+    "a renter gets in, changes what runs, and keeps its files, until nothing is left of the lease",
+    arguments: Containers.engines)
+  func course(engine: EngineKind) async throws {
+    let worker = try await TestWorker(gpus: 2, engine: engine)
     let id = "0123456789abcdef"
     var node = try await worker.connect()
     let machine = try await node.report()
@@ -21,9 +23,7 @@ struct LeaseTests {
       id, command: "echo \"$GREETING\" from $(nvidia-smi -L)", environment: ["GREETING": "it's on"])
     let prepared = try await node.send(WorkerCommand(prepare: first))
     #expect(prepared == WorkerReportDocument(lease: id, .prepared, gpus: [worker.gpus[0]]))
-    let check: GPUCheckDocument = try NodeJSON.decode(from: try await worker.read(.check, of: id).utf8)
-    #expect(check.gpus == [worker.gpus[0]])
-    #expect(check.problem == nil)
+    #expect(try await worker.check(id) == (GPUCheckDocument(gpus: [worker.gpus[0]]), true))
     // What is in memory lives as long as the container, and what is in /root as long as the setup.
     #expect(
       try await worker.shell(id, "pwd; echo \"$GREETING\"; touch /dev/shm/here /root/here kept")
@@ -35,6 +35,12 @@ struct LeaseTests {
     // It says that the lease runs at once, or as soon as it has taken it up.
     if try await node.report().running?[id] == nil { #expect(try await node.report().outcome == .prepared) }
     #expect(try await worker.shell(id, "ls /dev/shm/here /root/here kept") == "/dev/shm/here\n/root/here\nkept\n")
+
+    var shared = first
+    shared.setup.keys.append(first.setup.keys[0] + " again")
+    #expect(try await node.send(WorkerCommand(prepare: shared)).outcome == .prepared)
+    #expect(
+      try await worker.shell(id, "ls /dev/shm; wc -l < .ssh/authorized_keys") == "here\n2\n", "a key stops nothing")
 
     let other = try await node.send(WorkerCommand(prepare: try worker.lease("fedcba98", gpus: 2)))
     #expect(other.outcome == .busy)
@@ -53,7 +59,7 @@ struct LeaseTests {
     let short = try worker.lease("eeeeeeee", milliseconds: 2000)
     #expect(try await node.send(WorkerCommand(prepare: short)).outcome == .prepared)
     #expect(try await node.report() == WorkerReportDocument(lease: "eeeeeeee", .stopped, reason: "its time is over"))
-    try Self.expectNothing(of: worker)
+    try await Self.expectNothing(of: worker)
     try await worker.remove()
   }
 
@@ -65,15 +71,52 @@ struct LeaseTests {
     let lease = try worker.lease("ffffffff")
     #expect(try await node.send(WorkerCommand(prepare: lease)).gpus == worker.gpus)
     #expect(try await worker.shell(lease.lease, "ls /dev | grep nvidia") == "nvidia0\n")
+    let check = try await worker.check(lease.lease)
+    #expect(check.found == GPUCheckDocument(gpus: worker.gpus))
+    #expect(check.isRight, "it computes through OpenCL")
+    #expect(try await worker.read(.load, of: lease.lease).contains("\"load_percent\":87"))
+    try await worker.remove()
+  }
+
+  @Test("after the end only /workspace is left, to be read, without GPUs and network", arguments: Containers.engines)
+  func fetching(engine: EngineKind) async throws {
+    let worker = try await TestWorker(gpus: 1, engine: engine)
+    let node = try await worker.connect()
+    _ = try await node.report()
+    var lease = try worker.lease("abababab")
+    lease.fetchMs = 3_600_000
+    #expect(try await node.send(WorkerCommand(prepare: lease)).outcome == .prepared)
+    _ = try await worker.shell(lease.lease, "echo result > file; touch /root/secret")
+    #expect(try await node.send(WorkerCommand(stop: lease.lease)).outcome == .stopped)
+    let look = "exec 2> /dev/null; cat file; rm file || ls /root/secret || nvidia-smi || ip route | wc -l"
+    #expect(try await worker.shell(lease.lease, look) == "result\n0\n")
+
+    var later = WorkerCommand(stop: "00000000")
+    later.nowMs = lease.endMs + 3_600_000
+    _ = try await node.send(later)
+    #expect(try await node.report().reason == "its /workspace is wiped")
+    try await Self.expectNothing(of: worker)
+    try await worker.remove()
+  }
+
+  @Test("a lease runs in gVisor by one setting", .enabled(if: Containers.isAtLength))
+  func sandbox() async throws {
+    let worker = try await TestWorker(gpus: 1, isSandbox: true)
+    let node = try await worker.connect()
+    _ = try await node.report()
+    let report = try await node.send(WorkerCommand(prepare: try worker.lease("cdcdcdcd")))
+    try #require(report.outcome == .prepared, "\(report)")
+    #expect(try await worker.shell("cdcdcdcd", "dmesg").contains("gVisor"))
+    #expect(try await worker.check("cdcdcdcd").isRight)
     try await worker.remove()
   }
 
   /// No container, mount, device or file of a lease.
-  private static func expectNothing(of worker: TestWorker) throws {
-    let engine = ContainerEngine(runtime: nil, passwords: "")
-    #expect(try engine.leases(of: worker.storage).isEmpty)
+  private static func expectNothing(of worker: TestWorker) async throws {
+    #expect(
+      try await worker.engine("ps", "--all", "--quiet", "--filter", "label=p2pnode.storage=\(worker.storage)") == "")
     #expect(LeaseFolder.all(in: worker.storage).isEmpty)
-    #expect(try !String(contentsOfFile: "/proc/self/mountinfo", encoding: .utf8).contains(worker.storage))
+    #expect(try !Program.run("findmnt", ["--raw"]).contains(worker.storage))
     #expect(try !Program.run("losetup", ["--list"]).contains(worker.storage))
   }
 }

@@ -34,7 +34,9 @@ struct WorkerCoreTests {
 
   private struct Unexpected: Error {}
 
-  private static func lease(_ id: String = "aaaaaaaa", gpus: Int64 = 1, among: [String] = [], image: String? = nil)
+  private static func lease(
+    _ id: String = "aaaaaaaa", gpus: Int64 = 1, among: [String] = gpus.map(\.id), image: String? = nil
+  )
     -> WorkerLease
   {
     WorkerLease(lease: id, gpus: gpus, among: among, endMs: 9_000_000, setup: LeaseSetupDocument(image: image))
@@ -110,6 +112,63 @@ struct WorkerCoreTests {
       #expect(machine(.timer, after: 1) == [.start(held)])
       _ = machine(.started(held))
     }
+  }
+
+  /// A machine whose first lease, of all GPUs, has just ended and left its files for a minute.
+  private static func closed() throws -> Machine {
+    var lease = lease(gpus: 4)
+    lease.fetchMs = 60_000
+    var machine = try Machine.running(lease)
+    #expect(machine(.command(WorkerCommand(stop: "aaaaaaaa"))).last == .close("aaaaaaaa"))
+    #expect(outcomes(machine(.wiped("aaaaaaaa"))) == [.stopped])
+    return machine
+  }
+
+  @Test("/workspace outlives its lease for the stated time, and holds no GPUs")
+  func workspace() throws {
+    var machine = try Self.closed()
+    let next = Self.lease("bbbbbbbb", gpus: 4)
+    #expect(machine(.command(WorkerCommand(prepare: next))).last == .start(Self.held(next, 1, 2, 3, 4)))
+    #expect(machine(.timer, after: 59_999).isEmpty)
+    #expect(machine(.timer, after: 1) == [.wipe("aaaaaaaa")])
+    _ = machine(.wiped("aaaaaaaa"))
+    #expect(machine.core.entry(of: "aaaaaaaa") == nil)
+  }
+
+  @Test("files that nobody has fetched give way to a lease that has no room")
+  func room() throws {
+    var machine = try Self.closed()
+    let held = Self.held(Self.lease("bbbbbbbb"), 1)
+    _ = machine(.command(WorkerCommand(prepare: held.lease)))
+    #expect(machine(.noRoom(held)) == [.wipe("aaaaaaaa")])
+    #expect(machine(.timer, after: WorkerCore.firstWait) == [.start(held)])
+  }
+
+  @Test("an extension takes over the container at the end, or the files if it comes late, and never an early end")
+  func extending() throws {
+    var next = Self.lease("bbbbbbbb")
+    (next.after, next.endMs) = ("aaaaaaaa", 10_000_000)
+    var machine = try Machine.running(Self.lease())
+    _ = machine(.command(WorkerCommand(prepare: next)))
+    var early = machine
+    #expect(early(.command(WorkerCommand(stop: "aaaaaaaa"))) == [.wipe("aaaaaaaa")])
+    #expect(Self.outcomes(machine(.timer, after: 8_000_000)) == [.stopped, .prepared])
+    #expect(machine.core.running == ["bbbbbbbb"])
+    var late = try Self.closed()
+    _ = late(.command(WorkerCommand(prepare: next)))
+    #expect(late.core.entry(of: "bbbbbbbb")?.held.id == "aaaaaaaa")
+  }
+
+  @Test("a start that fails is tried again before the lease fails")
+  func failedStart() throws {
+    var machine = try Machine.running()
+    let held = Self.held(Self.lease(), 1)
+    _ = machine(.command(WorkerCommand(prepare: held.lease)))
+    for _ in 0..<WorkerCore.firstTries {
+      #expect(machine(.startFailed(held, reason: "no engine")).isEmpty)
+      #expect(machine(.timer, after: WorkerCore.longestWait) == [.start(held)])
+    }
+    #expect(machine(.startFailed(held, reason: "no engine")) == [.wipe("aaaaaaaa")])
   }
 
   @Test("a GPU may be missing for a while, and then its lease fails")

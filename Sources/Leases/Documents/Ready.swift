@@ -56,7 +56,7 @@ public struct Ready: Signable {
 
 /// What the renter's node has found on the machine of a ready. With its signature the ready is countersigned.
 public struct Check: Signable {
-  /// The purpose of the renter's signature.
+  /// The purpose of the parties' signatures.
   public static let domain = SigningDomain.check
 
   /// The BLAKE2b-256 of the encoded ready.
@@ -67,9 +67,12 @@ public struct Check: Signable {
   public let gpus: UInt32
   /// The memory in MiB of the GPU with the least.
   public let memoryMiB: UInt32
+  /// How long the capacity check took by the renter's clock, in milliseconds; 0 when it was left out.
+  public let milliseconds: UInt32
 
   /// A check that found `gpus` on the machine of `ready`.
-  public init(of ready: Ready, time: Timestamp, found gpus: [LeasedGPU]) {
+  public init(of ready: Ready, time: Timestamp, found gpus: [LeasedGPU], milliseconds: UInt32 = 0) {
+    self.milliseconds = milliseconds
     self.ready = Blake2b.hash(ready.encoded())
     self.time = time
     self.gpus = UInt32(clamping: gpus.count)
@@ -83,13 +86,14 @@ public struct Check: Signable {
     out.append(2, time.wire)
     out.append(3, UInt64(gpus))
     out.append(4, UInt64(memoryMiB))
+    out.append(5, UInt64(milliseconds))
     return out.encoded
   }
 
   init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
     var reader = CanonicalReader(bytes)
     let (ready, timeMs) = (reader.bytes(1), reader.uint64(2))
-    (gpus, memoryMiB) = (reader.uint32(3), reader.uint32(4))
+    (gpus, memoryMiB, milliseconds) = (reader.uint32(3), reader.uint32(4), reader.uint32(5))
     guard reader.isComplete else { throw .notCanonical("Check", bytes) }
     self.ready = try identifier(ready, "ready")
     time = try Leases.time(timeMs)

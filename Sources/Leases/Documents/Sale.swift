@@ -43,13 +43,14 @@ public struct Sale: Hashable, Sendable {
   }
 
   /// What the GPUs lack of what was bought, for people; nil if they lack nothing.
-  ///
-  /// Drivers keep a part of a board's memory, so a tenth may be missing, as when a GPU's class is found.
   public func shortfall(of gpus: [LeasedGPU]) -> String? {
     if gpus.count < terms.gpus { return "\(gpus.count) GPUs; bought: \(terms.gpus)" }
-    guard let least = gpus.map(\.memoryMiB).min(), UInt64(least) * 10 < UInt64(memoryMiB) * 9 else { return nil }
+    guard let least = gpus.map(\.memoryMiB).min(), !isEnough(memoryMiB: least) else { return nil }
     return "a GPU with \(least) MiB; bought: \(memoryMiB) MiB"
   }
+
+  /// Drivers keep a part of a board's memory, so a tenth may be missing, as when a GPU's class is found.
+  func isEnough(memoryMiB found: UInt32) -> Bool { UInt64(found) * 10 >= UInt64(memoryMiB) * 9 }
 
   /// When the machine may be used: in the window, and before it for at most the lease's length.
   var useTimes: Range<Timestamp> { terms.start - milliseconds..<terms.end }
@@ -77,5 +78,10 @@ public struct Sale: Hashable, Sendable {
     guard let key = try? VerifyingKey(node(party)),
       key.isValid(signature, over: statement.encoded(), domain: domain, network: network)
     else { throw .signature(party, node(party), purpose: "\(domain)") }
+  }
+
+  /// What is wrong with the GPUs that were found on the machine of a ready, for people; nil if nothing is.
+  public func fault(of gpus: [LeasedGPU], against ready: Ready) -> String? {
+    shortfall(of: gpus) ?? (ready.isOn(gpus) ? nil : "other GPUs than the provider has signed")
   }
 }

@@ -18,6 +18,8 @@ public struct SignedReady: Hashable, Sendable {
     public let check: Check
     /// The renter's signature over it.
     public let signature: Signature
+    /// The provider's signature over it; nil until its node has seen the check.
+    public fileprivate(set) var providerSignature: Signature?
   }
 
   /// A ready that the provider signs.
@@ -40,9 +42,16 @@ public struct SignedReady: Hashable, Sendable {
       Countersignature(check: check, signature: renter.sign(check.encoded(), domain: .check, network: network)))
   }
 
+  /// The same with the provider's signature over what the renter has found.
+  public func acknowledged(by provider: Identity, network: NetworkID) -> SignedReady {
+    guard var both = countersignature else { return self }
+    both.providerSignature = provider.sign(both.check.encoded(), domain: .check, network: network)
+    return SignedReady(ready, signature, both)
+  }
+
   /// Checks that this belongs to the sale, and the signatures.
   ///
-  /// Complexity: a hash and up to two Ed25519 verifications.
+  /// Complexity: a hash and up to three Ed25519 verifications.
   public func verify(_ sale: Sale, network: NetworkID) throws(LeaseError) {
     try sale.checkTrade(ready.trade)
     try sale.checkUse(ready.time)
@@ -52,6 +61,9 @@ public struct SignedReady: Hashable, Sendable {
     guard check.ready == digest else { throw .field("ready", value: check.ready.hex, allowed: digest.hex) }
     try sale.checkUse(check.time)
     try sale.check(countersignature.signature, of: .renter, over: check, network: network)
+    if let signature = countersignature.providerSignature {
+      try sale.check(signature, of: .provider, over: check, network: network)
+    }
   }
 
   func encoded() -> [UInt8] {
@@ -61,6 +73,7 @@ public struct SignedReady: Hashable, Sendable {
     if let countersignature {
       out.append(3, countersignature.check.encoded())
       out.append(4, countersignature.signature.bytes)
+      out.append(5, countersignature.providerSignature?.bytes ?? [])
     }
     return out.encoded
   }
@@ -68,16 +81,17 @@ public struct SignedReady: Hashable, Sendable {
   init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
     var reader = CanonicalReader(bytes)
     let (ready, providerSignature) = (reader.bytes(1), reader.bytes(2))
-    let (check, renterSignature) = (reader.bytes(3), reader.bytes(4))
+    let (check, renterSignature, second) = (reader.bytes(3), reader.bytes(4), reader.bytes(5))
     guard reader.isComplete else { throw .notCanonical("SignedReady", bytes) }
     self.ready = try Ready(ready)
     signature = try Leases.signature(providerSignature, "provider_signature")
-    guard !check.isEmpty || !renterSignature.isEmpty else {
+    guard !check.isEmpty || !renterSignature.isEmpty || !second.isEmpty else {
       countersignature = nil
       return
     }
     countersignature = Countersignature(
-      check: try Check(check), signature: try Leases.signature(renterSignature, "renter_signature"))
+      check: try Check(check), signature: try Leases.signature(renterSignature, "renter_signature"),
+      providerSignature: second.isEmpty ? nil : try Leases.signature(second, "provider_check_signature"))
   }
 }
 

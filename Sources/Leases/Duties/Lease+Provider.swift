@@ -13,7 +13,7 @@ extension Lease {
   /// | asked, running | the lease is over, or runs on other GPUs than the ready names | stopping |
   /// | any | stopped | nothing |
   /// | any | the worker connects | running or nothing, as it says |
-  enum Work: Equatable {
+  enum Work: Hashable {
     case nothing, asked, stopping
     case running([LeasedGPU])
   }
@@ -56,7 +56,7 @@ extension Lease {
 
   /// Until when the renter has to come; nil unless the provider waits for it.
   func patienceEnd(_ rules: LeaseRules) -> Timestamp? {
-    guard hasWorker, !record.isCountersigned, !record.hasEnd else { return nil }
+    guard own == .provider, hasWorker, !record.isCountersigned, !record.hasEnd else { return nil }
     if record.setup != nil {
       guard case .running = work, record.ready != nil else { return nil }
     }
@@ -74,6 +74,14 @@ extension Lease {
       return end(.notPrepared, fault: .provider, note: shortfall, signer, now: now)
     }
     add(SignedReady(ready, by: signer.identity, network: signer.network))
+  }
+
+  /// Signs what the renter has found, unless that is less than the ready says.
+  mutating func acknowledge(_ signer: LeaseSigner) {
+    guard let ready = record.ready, let found = ready.countersignature, found.providerSignature == nil,
+      found.check.gpus == ready.ready.gpus.count, sale.isEnough(memoryMiB: found.check.memoryMiB)
+    else { return }
+    add(ready.acknowledged(by: signer.identity, network: signer.network))
   }
 
   /// Stops what runs past the lease's end, or on other GPUs than the ready names: a lease keeps its GPUs.

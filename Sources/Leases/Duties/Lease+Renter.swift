@@ -28,13 +28,11 @@ extension Lease {
     switch result {
     case .unreachable: nextTry = now + rules.retryMilliseconds
     case .broken(let what): end(.notAsSold, fault: .provider, note: what, signer, now: now)
-    case .found(let gpus):
-      if let shortfall = sale.shortfall(of: gpus) {
-        end(.notAsSold, fault: .provider, note: shortfall, signer, now: now)
-      } else if !ready.isOn(gpus) {
-        end(.notAsSold, fault: .provider, note: "other GPUs than the provider has signed", signer, now: now)
+    case .found(let gpus, let milliseconds):
+      if let fault = sale.fault(of: gpus, against: ready) {
+        end(.notAsSold, fault: .provider, note: fault, signer, now: now)
       } else {
-        let check = Check(of: ready, time: now, found: gpus)
+        let check = Check(of: ready, time: now, found: gpus, milliseconds: milliseconds)
         add(known.countersigned(check, by: signer.identity, network: signer.network))
       }
     }

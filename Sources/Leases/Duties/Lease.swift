@@ -3,7 +3,7 @@ import NodeCrypto
 import Settlement
 
 /// One lease, as one of its two nodes sees it. What only one side does is in `Lease+Provider` and `Lease+Renter`.
-struct Lease: Sendable {
+struct Lease: Hashable, Sendable {
   let sale: Sale
   let own: Party
 
@@ -43,6 +43,11 @@ struct Lease: Sendable {
     self.own = own
     record = kept
     written = kept
+  }
+
+  /// Until when the renter can fetch `/workspace`.
+  func fetchEnd(_ rules: LeaseRules) -> Timestamp {
+    (record.ends.map(\.end.time).min() ?? sale.terms.end) + rules.fetchMilliseconds
   }
 
   var counterparty: NodeID { sale.node(own.other) }
@@ -89,9 +94,13 @@ struct Lease: Sendable {
   }
 
   /// The other node is connected.
-  mutating func met() { if !isShared { (nextQuestion, unanswered) = (.zero, 0) } }
+  mutating func met() {
+    if !isShared { (nextQuestion, unanswered) = (.zero, 0) }
+    if own == .renter { nextTry = .zero }
+  }
 
-  func isOver(now: Timestamp) -> Bool { record.hasEnd || now >= sale.terms.end }
+  /// Whether it was ended before it could be used.
+  var hasFailed: Bool { record.hasEnd && !record.isCountersigned }
 
   private mutating func hasNews() {
     isShared = false
@@ -118,6 +127,7 @@ struct Lease: Sendable {
   ) {
     hasWorker = room != .unknown
     agree(signer)
+    if own == .provider { acknowledge(signer) }
     if !record.hasEnd, sale.useTimes.contains(now) {
       if own == .provider { decideAsProvider(signer, rules, now: now) } else { decideAsRenter(signer, now: now) }
     }

@@ -18,13 +18,13 @@ public struct LeaseCore: Sendable {
   /// How long this node waits.
   public let rules: LeaseRules
 
-  private var held: [TradeID: Lease] = [:]
+  private(set) var held: [TradeID: Lease] = [:]
   /// Whether the worker has said what it runs.
   private var isWorkerKnown = false
   /// What the worker runs for trades that are not known yet: a node with a restored backup learns of them from its peers.
   private var unclaimed: [TradeID: [LeasedGPU]] = [:]
 
-  /// A node without held.
+  /// A node without leases.
   public init(identity: Identity, network: NetworkID, rules: LeaseRules = LeaseRules()) {
     signer = LeaseSigner(identity: identity, network: network)
     self.rules = rules
@@ -52,8 +52,15 @@ public struct LeaseCore: Sendable {
     case .worker(let trade, let report):
       held[trade]?.workerSays(report, signer, rules, now: now)
       proceed(trade, now: now, into: &effects)
+      guard case .stopped = report else { return }
+      // GPUs are free, so whoever waits for some need not wait for its next try.
+      for other in inOrder(held.filter { $0.key != trade && $0.value.own == .provider && $0.value.nextTry > now }.keys)
+      {
+        held[other]?.nextTry = now
+        proceed(other, now: now, into: &effects)
+      }
     case .met(let node):
-      for trade in inOrder(held.filter({ $0.value.counterparty == node && !$0.value.isOver(now: now) }).keys) {
+      for trade in inOrder(held.filter({ $0.value.counterparty == node && now < $0.value.fetchEnd(rules) }).keys) {
         held[trade]?.met()
         proceed(trade, now: now, into: &effects)
       }
@@ -75,18 +82,26 @@ public struct LeaseCore: Sendable {
     }
   }
 
-  /// The next moment at which ``LeaseEvent/timer`` is due; nil without held.
+  /// The next moment at which ``LeaseEvent/timer`` is due; nil without leases.
   public var nextWake: Timestamp? { held.values.compactMap(\.wake).min() }
 
   /// What is known of a lease; nil if that is nothing.
-  public func lease(_ trade: TradeID) -> LeaseView? { held[trade].map(LeaseView.init) }
+  public func lease(_ trade: TradeID) -> LeaseView? { held[trade].map { LeaseView($0, rules) } }
+
+  /// The lease in which the machine of a lease goes on; nil when it is not extended.
+  public func successor(of sale: Sale) -> LeaseView? {
+    let next = held.filter {
+      $0.value.record.setup?.setup.continues == sale.trade && !$0.value.hasFailed && sale.canGoOn(in: $0.value.sale)
+    }
+    return next.keys.min().flatMap(lease)
+  }
 
   /// What is known of all leases, in the order of their starts.
   public var leases: [LeaseView] { inOrder(held.keys).compactMap(lease) }
 
-  /// The other parties of the leases that are not over, ascending: the node stays connected with them.
+  /// The other parties of the leases that can be used or fetched from, ascending: the node stays connected with them.
   public func counterparties(now: Timestamp) -> [NodeID] {
-    Set(held.values.filter { !$0.isOver(now: now) }.map(\.counterparty)).sorted()
+    Set(held.values.filter { $0.opening(rules) <= now && now < $0.fetchEnd(rules) }.map(\.counterparty)).sorted()
   }
 
   /// What the provider lets the renter do now. Without a ready that both have signed there is no shell.
@@ -95,6 +110,7 @@ public struct LeaseCore: Sendable {
     switch LeaseState(of: lease.sale, record: lease.record, now: now) {
     case .ready: return .shell
     case .preparing where lease.record.ready != nil: return .check
+    case .ended where now < lease.fetchEnd(rules): return .fetch
     default: return .none
     }
   }
@@ -125,9 +141,11 @@ public struct LeaseCore: Sendable {
     guard isWorkerKnown else { return .unknown }
     // Only the same renter's, whatever the setup says.
     if let former = lease.record.setup?.setup.continues, let before = held[former], before.sale.canGoOn(in: lease.sale),
-      !before.record.hasEnd, case .running = before.work
+      !before.record.hasEnd
     {
-      return .held(former)
+      if case .running = before.work { return .held(former) }
+      // After its end the worker still has its files; before, it may be starting again.
+      return now >= before.sale.terms.end ? .held(former) : .taken
     }
     guard now < lease.sale.terms.start else { return .free }
     guard lease.opening(rules) <= now else { return .taken }

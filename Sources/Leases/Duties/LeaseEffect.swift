@@ -43,4 +43,6 @@ public enum LeaseAccess: Hashable, Sendable {
   case check
   /// Everything.
   case shell
+  /// Copy `/workspace`, after the end.
+  case fetch
 }

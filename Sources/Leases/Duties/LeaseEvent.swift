@@ -40,8 +40,8 @@ public enum WorkerReport: Sendable {
 
 /// What a renter's node has found on the machine.
 public enum CheckResult: Sendable {
-  /// These GPUs, all of which work.
-  case found([LeasedGPU])
+  /// These GPUs, all of which work, and how long the capacity check took.
+  case found([LeasedGPU], milliseconds: UInt32 = 0)
   /// Something that was bought does not work.
   case broken(String)
   /// Nothing: the machine could not be reached.

@@ -14,6 +14,8 @@ public struct LeaseRules: Hashable, Sendable {
   public var questionMilliseconds: Int64 = 5000
   /// After how many milliseconds a question is repeated at the latest.
   public var longestQuestionMilliseconds: Int64 = 300_000
+  /// How long after its end the renter can fetch `/workspace`, in milliseconds.
+  public var fetchMilliseconds: Int64 = 3_600_000
   /// How long after its end a lease is forgotten, in milliseconds. What was kept stays on disk.
   public var memoryMilliseconds: Int64 = 7 * 86_400_000
 

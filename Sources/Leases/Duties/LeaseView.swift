@@ -9,7 +9,11 @@ public struct LeaseView: Sendable {
   /// What the parties have signed.
   public let record: LeaseRecord
 
-  init(_ lease: Lease) {
+  /// Until when the renter can fetch `/workspace`, once the lease has ended.
+  public let fetchEnd: Timestamp
+
+  init(_ lease: Lease, _ rules: LeaseRules) {
+    fetchEnd = lease.fetchEnd(rules)
     (sale, own, record) = (lease.sale, lease.own, lease.record)
   }
 

@@ -32,6 +32,8 @@ public struct DeviceDocument: Codable, Hashable, Sendable {
   public var driver: String?
   /// Its power limit in watts.
   public var wattsPerGpu: Int64?
+  /// How busy it is, 0 to 100; nil when the driver does not report it.
+  public var loadPercent: Int64?
   /// Whether it is cut into instances (MIG) and therefore not for sale as a whole.
   public var partitioned: Bool
   /// Its class; nil when the network has none for it, or when no network is known.

@@ -30,6 +30,12 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var endMs: Int64
   /// When both parties had signed that the machine can be used; nil before.
   public var readyMs: Int64?
+  /// How long the capacity check took at the start, in milliseconds; nil without one.
+  public var checkMs: Int64?
+  /// Until when `/workspace` can be fetched; nil before the end, and when that time is over.
+  public var fetchEndMs: Int64?
+  /// The id of the lease in which the machine goes on; nil when it is not extended.
+  public var extendedBy: String?
   /// The GPUs as their driver names them; empty until the provider has said so.
   public var devices: [LeasedGPUDocument]
   /// What runs, or will run; nil when this node does not know it.
@@ -86,7 +92,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
 
   /// Whether it is time to tell the lease's users that it ends.
   public func isEndingSoon(atMs now: Int64) -> Bool {
-    state == "ready" && endMs - startMs > Self.noticeMs && now >= endMs - Self.noticeMs
+    state == "ready" && extendedBy == nil && endMs - startMs > Self.noticeMs && now >= endMs - Self.noticeMs
   }
 }
 
@@ -136,5 +142,36 @@ public struct LeaseSetupDocument: Codable, Hashable, Sendable {
     self.command = command
     self.environment = environment
     self.keys = keys
+  }
+}
+
+/// How busy a leased GPU is, as its provider's worker says: the element of `GET /v1/leases/{id}/load`.
+public struct GPULoadDocument: Codable, Hashable, Sendable {
+  /// The GPU's id.
+  public var id: String
+  /// How busy it is, 0 to 100; nil when the driver does not report it.
+  public var loadPercent: Int64?
+
+  /// The load of a GPU.
+  public init(id: String, loadPercent: Int64?) {
+    self.id = id
+    self.loadPercent = loadPercent
+  }
+}
+
+/// What a repeated check has found: the answer of `POST /v1/leases/{id}/check`.
+public struct LeaseCheckDocument: Codable, Hashable, Sendable {
+  /// The GPUs in the container.
+  public var devices: [LeasedGPUDocument]
+  /// How long the capacity check took, in milliseconds.
+  public var checkMs: Int64?
+  /// What is not as it was bought; nil when everything is.
+  public var problem: String?
+
+  /// The result of a check.
+  public init(devices: [LeasedGPUDocument] = [], checkMs: Int64? = nil, problem: String? = nil) {
+    self.devices = devices
+    self.checkMs = checkMs
+    self.problem = problem
   }
 }

@@ -45,6 +45,8 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var provider: String
     /// The provider's public record.
     public var providerRecord: RecordDocument
+    /// How the buyer would get at the machine.
+    public var delivery: DeliveryOutlook?
     /// The offer's class.
     public var gpuClass: String
     /// GPUs in each slot of the lease.

@@ -42,6 +42,10 @@ public enum Command: Hashable, Sendable {
   case setUp(lease: String, SetupDraft)
   /// `lease LEASE log`.
   case leaseLog(String)
+  /// `lease LEASE load`.
+  case leaseLoad(String)
+  /// `lease LEASE check`.
+  case leaseCheck(String)
   /// `lease LEASE report TEXT`.
   case report(lease: String, note: String)
   /// `extend LEASE by DURATION`, with or without a price.

@@ -136,10 +136,11 @@ public struct CommandCompletion: Sendable {
   /// The words that may follow `words`, which come after `lease LEASE`.
   private func inSetup(_ words: ArraySlice<String>) -> [String] {
     guard let last = words.last else {
-      return SetupDraft.Part.allCases.map(\.rawValue) + [LeaseWord.log, LeaseWord.report]
+      return SetupDraft.Part.allCases.map(\.rawValue) + LeaseWord.all
     }
+    if last == SetupDraft.Part.template.rawValue { return LeaseTemplate.allCases.map(\.rawValue) }
     if last == SetupDraft.Part.without.rawValue { return SetupDraft.removable }
-    let isValue = SetupDraft.Part(rawValue: last) != nil || [LeaseWord.log, LeaseWord.report].contains(words.first)
+    let isValue = SetupDraft.Part(rawValue: last) != nil || LeaseWord.all.contains(words.first ?? "")
     return isValue ? [] : SetupDraft.Part.allCases.map(\.rawValue)
   }
 

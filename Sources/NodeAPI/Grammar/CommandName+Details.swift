@@ -25,7 +25,7 @@ extension CommandName {
         + "they cost now. Nothing is bought when they are not free.\n\nExample: extend 52c1 by 2h\nExample: extend 52c1 by 2h "
         + "at 0.50"
     case .end:
-      "\(Self.leaseID) The machine is wiped, and what is left of the window is lost. NOTE tells the other party why.\n\n"
+      "\(Self.leaseID) What runs is stopped, and what is left of the window is lost. NOTE tells the other party why.\n\n"
         + "Example: end 52c1\nExample: end 52c1 \"the second GPU is broken\""
     case .why:
       "\(Self.orderID) Each counter-order counts once, under the first condition that rules it out.\n\n"
@@ -64,12 +64,15 @@ extension CommandName {
     \(leaseID) What stands behind it changes what the lease runs; the rest stays.
     If it runs already, its container starts anew, and /workspace is kept.
 
+      template NAME          pytorch, cuda, vllm (with env MODEL=NAME) or jupyter
       image NAME             an image of any registry
       command TEXT           the start command, quoted
       env NAME=VALUE         a variable for the start command and for shells; several times for several
       key LINE               one more public key that may come in, as a .pub file has it, quoted
       without PART[,PART]    take something out: image, command, env or the name of a variable
       log                    show the end of what the start command has written
+      load                   show how busy the GPUs are
+      check                  count, name and try the GPUs again
       report TEXT            tell the provider what is wrong with the machine
 
     Example: lease 52c1

@@ -27,7 +27,7 @@ public enum CommandName: String, CaseIterable, Sendable {
     case .trades: "trades [all]"
     case .receipts: "receipts [all]"
     case .leases: "leases [all]"
-    case .lease: "lease LEASE [image NAME] [command TEXT] [env NAME=VALUE] [key LINE] | log | report TEXT"
+    case .lease: "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | load | check | report TEXT"
     case .extend: "extend LEASE by DURATION [at PRICE]"
     case .end: "end LEASE [NOTE]"
     case .why: "why ORDER"

@@ -4,6 +4,9 @@ import Market
 enum LeaseWord {
   static let log = "log"
   static let report = "report"
+  static let check = "check"
+  static let load = "load"
+  static let all = [log, load, check, report]
 }
 
 /// Lines about leases.
@@ -12,6 +15,8 @@ extension CommandParser {
     let id = try leaseID(&reader)
     if reader.isAtEnd { return .lease(id) }
     if reader.accept(LeaseWord.log) { return .leaseLog(id) }
+    if reader.accept(LeaseWord.load) { return .leaseLoad(id) }
+    if reader.accept(LeaseWord.check) { return .leaseCheck(id) }
     if reader.accept(LeaseWord.report) {
       guard let note = reader.rest() else {
         throw reader.failure(.missing("what is wrong", after: LeaseWord.report), at: reader.position)
@@ -44,6 +49,13 @@ extension CommandParser {
         throw reader.failure(.unknownWord(word, allowed: SetupDraft.Part.allCases.map(\.rawValue)))
       }
       switch part {
+      case .template:
+        guard draft.template == nil else { throw reader.failure(.repeated(word)) }
+        let name = try reader.next("a template's name")
+        guard let template = LeaseTemplate(rawValue: name.lowercased()) else {
+          throw reader.failure(.unknownWord(name, allowed: LeaseTemplate.allCases.map(\.rawValue)))
+        }
+        draft.template = template
       case .image:
         guard draft.image == nil else { throw reader.failure(.repeated(word)) }
         draft.image = try reader.next("an image's name")

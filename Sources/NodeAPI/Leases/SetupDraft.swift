@@ -2,6 +2,8 @@
 public struct SetupDraft: Hashable, Sendable {
   /// The words that begin a change.
   public enum Part: String, CaseIterable, Sendable {
+    /// An image and a start command by one name.
+    case template
     /// An image.
     case image
     /// A start command.
@@ -17,6 +19,8 @@ public struct SetupDraft: Hashable, Sendable {
   /// What `without` can take out, besides single variables.
   static let removable = [Part.image, .command, .env].map(\.rawValue)
 
+  /// Replaces image and start command, unless the line states them too.
+  var template: LeaseTemplate?
   /// The image; nil to keep it.
   public var image: String?
   /// The start command; nil to keep it.
@@ -40,9 +44,10 @@ public struct SetupDraft: Hashable, Sendable {
       case .image: setup.image = nil
       case .command: setup.command = nil
       case .env: variables = [:]
-      case .key, .without, nil: variables[part] = nil
+      case .template, .key, .without, nil: variables[part] = nil
       }
     }
+    if let template { (setup.image, setup.command) = (template.image, template.command) }
     setup.image = image ?? setup.image
     setup.command = command ?? setup.command
     variables.merge(environment) { $1 }

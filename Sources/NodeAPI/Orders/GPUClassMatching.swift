@@ -30,6 +30,17 @@ public enum GPUClassMatching {
     return candidates.min { difference(device, $0) < difference(device, $1) }?.id
   }
 
+  /// Whether a GPU can be what is sold as a class: it is of that class, or of none and has the model in its name.
+  public static func fits(_ gpu: LeasedGPUDocument, _ id: String, among classes: [NetworkDocument.GPUClassDocument])
+    -> Bool
+  {
+    guard let sold = classes.first(where: { $0.id == id }),
+      Set(Board(sold.model).words).isSubset(of: Board(gpu.name).words)
+    else { return false }
+    let device = DeviceDocument(source: "worker", index: 0, vendor: sold.vendor, name: gpu.name, vramMib: gpu.memoryMib)
+    return gpuClass(of: device, among: classes) ?? id == id
+  }
+
   /// A board's name in parts.
   private struct Board {
     /// The words that name the model.

@@ -34,7 +34,9 @@ extension DocumentText {
       ("from", time.short(milliseconds: lease.startMs)),
       ("to", "\(time.short(milliseconds: lease.endMs))\(left(lease))"),
     ]
-    rows += lease.devices.map { ("GPU", "\($0.name), \(MemoryText.format(mebibytes: $0.memoryMib)), \($0.id)") }
+    if let next = lease.extendedBy { rows.append(("then", "lease \(Self.short(next))")) }
+    rows += lease.devices.map { ("GPU", Self.words($0)) }
+    if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
     if let setup = lease.setup { rows += Self.rows(setup) }
     var table = TextTable([.init(""), .init("")])
     for (name, value) in rows { table.append([.init(name, .dim), .init(value)]) }
@@ -42,6 +44,7 @@ extension DocumentText {
     for note in [reason(lease), problem(lease)].compactMap({ $0 }) { lines.append(TerminalText.clean(note)) }
     lines.append(table.render(colours: colours))
     if lease.role != "provider", !lease.isOver { lines.append(use(lease, login: login)) }
+    if let line = fetching(lease) { lines.append(line) }
     return lines.joined(separator: "\n")
   }
 
@@ -58,7 +61,31 @@ extension DocumentText {
     } else if lease.role != "provider", !lease.isOver {
       line += ". \(use(lease, login: login))"
     }
-    return line
+    return [line, fetching(lease)].compactMap { $0 }.joined(separator: ". ")
+  }
+
+  /// What a repeated check has found.
+  public func check(_ found: LeaseCheckDocument) -> String {
+    let verdict =
+      found.problem.map { "The check failed, and the provider is told: \($0)" }
+      ?? "The check passed in \(found.checkMs ?? 0) ms."
+    return (found.devices.map(Self.words) + [verdict]).map(TerminalText.clean).joined(separator: "\n")
+  }
+
+  /// How busy the GPUs of a lease are.
+  public func load(_ gpus: [GPULoadDocument]) -> String {
+    var table = TextTable([.init("GPU"), .init("LOAD", .right)])
+    for gpu in gpus { table.append([.init(gpu.id), .init(gpu.loadPercent.map { "\($0) %" } ?? "not measured")]) }
+    return table.render(colours: colours)
+  }
+
+  private static func words(_ gpu: LeasedGPUDocument) -> String {
+    "\(gpu.name), \(MemoryText.format(mebibytes: gpu.memoryMib)), \(gpu.id)"
+  }
+
+  private func fetching(_ lease: LeaseDocument) -> String? {
+    guard lease.role != "provider" else { return nil }
+    return lease.fetchEndMs.map { "/workspace can be fetched until \(time.short(milliseconds: $0))." }
   }
 
   /// How to use a lease that this node rents.

@@ -29,6 +29,7 @@ extension DocumentText {
     append(quote.cheapest, isOnePlan ? "cheapest and soonest" : "cheapest", to: &table)
     if !isOnePlan { append(quote.soonest, "soonest", to: &table) }
     lines += [table.render(colours: colours), saving(quote, isOnePlan: isOnePlan)]
+    lines += (quote.cheapest.pieces + quote.soonest.pieces).deliveryWarnings.map { style($0, .yellow) }
     return lines.joined(separator: "\n")
   }
 

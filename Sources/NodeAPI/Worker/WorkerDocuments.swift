@@ -26,10 +26,12 @@ public struct WorkerStream: Codable, Hashable, Sendable {
   public enum Service: String, Codable, Hashable, Sendable, CaseIterable {
     /// Its ssh server.
     case ssh
-    /// Looks which GPUs the container has: one ``GPUCheckDocument`` as a line, then the end of the stream.
+    /// Takes a ``GPUCheckRequest`` as a line, and answers with a ``GPUCheckDocument`` as a line and the products.
     case check
-    /// What the start command has written and writes, until the container ends.
+    /// A line that names this start of the container, then what the start command writes, until the container ends.
     case log
+    /// A list of ``GPULoadDocument`` as a line.
+    case load
   }
 
   /// The lease's id in hexadecimal.
@@ -53,12 +55,14 @@ public struct WorkerAnswer: Codable, Hashable, Sendable {
   public init(error: String? = nil) { self.error = error }
 }
 
-/// What the node wants of the worker; one of the two is given.
+/// What the node wants of the worker: one of ``prepare`` and ``stop``.
 public struct WorkerCommand: Codable, Hashable, Sendable {
   /// A lease to run. If it runs already with another setup, the worker starts it anew with this one.
   public var prepare: WorkerLease?
   /// The id of a lease to stop and to wipe.
   public var stop: String?
+  /// The time by the node's clock, which it compares with its peers'. The worker goes by it.
+  public var nowMs: Int64?
 
   /// Runs a lease.
   public init(prepare: WorkerLease) { self.prepare = prepare }
@@ -72,7 +76,7 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   public var lease: String
   /// How many GPUs it gets.
   public var gpus: Int64
-  /// The ids of the GPUs of which it gets them; none for all of the machine's.
+  /// The ids of the GPUs of which it gets them.
   public var among: [String]
   /// When it ends by itself, in milliseconds since 1970.
   public var endMs: Int64
@@ -80,6 +84,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   public var setup: LeaseSetupDocument
   /// The id of a lease: with its machine and its files this one goes on when that one is over. Left out: a new start.
   public var after: String?
+  /// For how many milliseconds after its end the renter can fetch `/workspace`; nil when it is wiped at once.
+  public var fetchMs: Int64?
 
   /// A lease on `gpus` of the GPUs with the ids `among`.
   public init(
@@ -105,7 +111,7 @@ public struct WorkerReportDocument: Codable, Hashable, Sendable {
     case busy
     /// It cannot run, for ``WorkerReportDocument/reason``.
     case failed
-    /// It does not run any more, and nothing of it is left.
+    /// It does not run any more, and its GPUs are free.
     case stopped
   }
 
@@ -135,19 +141,26 @@ public struct WorkerReportDocument: Codable, Hashable, Sendable {
   }
 }
 
+/// What a renter's node wants to have checked.
+public struct GPUCheckRequest: Codable, Hashable, Sendable {
+  /// The seed of the capacity check; nil to have the GPUs only named.
+  public var seed: UInt64?
+
+  /// A request.
+  public init(seed: UInt64?) { self.seed = seed }
+}
+
 /// What was found inside a lease's container.
 public struct GPUCheckDocument: Codable, Hashable, Sendable {
   /// The GPUs that it has.
   public var gpus: [LeasedGPUDocument]
-  /// How long the check took in milliseconds.
-  public var milliseconds: Int64
+
   /// What did not work; nil when everything did.
   public var problem: String?
 
   /// The result of a check.
-  public init(gpus: [LeasedGPUDocument], milliseconds: Int64, problem: String? = nil) {
+  public init(gpus: [LeasedGPUDocument], problem: String? = nil) {
     self.gpus = gpus
-    self.milliseconds = milliseconds
     self.problem = problem
   }
 }

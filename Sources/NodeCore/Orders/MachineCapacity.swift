@@ -36,10 +36,14 @@ public struct MachineCapacity: Hashable, Sendable {
 
   /// The most GPUs of the offer's class that are promised in one of its slots, the offer itself among them.
   ///
-  /// - Parameter open: the other open offers. What they have sold already is part of them.
-  func promised(with offer: Offer, besides open: [OrderID: Offer]) -> Int64 {
+  /// - Parameters:
+  ///   - id: the offer's id, if it is placed.
+  ///   - open: the other open offers. What an open offer has sold already is part of it.
+  func promised(with offer: Offer, id: OrderID? = nil, besides open: [OrderID: Offer]) -> Int64 {
     let offers = open.values.filter { $0.gpuClass == offer.gpuClass }.map { (slots: $0.window, gpus: Int64($0.gpus)) }
-    let leases = owed.filter { $0.gpuClass == offer.gpuClass && open[$0.offer] == nil }.map { ($0.slots, $0.gpus) }
+    let leases = owed.filter { $0.gpuClass == offer.gpuClass && $0.offer != id && open[$0.offer] == nil }.map {
+      ($0.slots, $0.gpus)
+    }
     let others = (offers + leases).filter { $0.slots.start < offer.window.end && offer.window.start < $0.slots.end }
     // The sum is highest where something begins.
     let starts = [offer.window.start] + others.map { max($0.slots.start, offer.window.start) }
@@ -60,7 +64,7 @@ extension NodeCore {
     for held in exchange.book.orders(ownedBy: own) where held.isOpen && held.order.id != id {
       if case .offer(let offer) = held.order.body { open[held.order.id] = offer }
     }
-    let (promised, there) = (machine.promised(with: offer, besides: open), machine.gpus[offer.gpuClass] ?? 0)
+    let (promised, there) = (machine.promised(with: offer, id: id, besides: open), machine.gpus[offer.gpuClass] ?? 0)
     guard promised > there else { return nil }
     let name = genesis.gpuClass(at: offer.gpuClass).id
     return PolicyViolation(
@@ -81,7 +85,7 @@ extension NodeCore {
     var found: [(offer: Order, gpus: Int32)] = []
     for held in exchange.book.orders(ownedBy: own) where held.isOpen {
       guard case .offer(var offer) = held.order.body else { continue }
-      let excess = machine.promised(with: offer, besides: open) - (machine.gpus[offer.gpuClass] ?? 0)
+      let excess = machine.promised(with: offer, id: held.order.id, besides: open) - (machine.gpus[offer.gpuClass] ?? 0)
       if excess > 0 {
         offer.gpus = Int32(clamping: max(0, Int64(offer.gpus) - excess))
         found.append((held.order, offer.gpus))

@@ -19,6 +19,15 @@ protocol LeaseDesk: Sendable {
   /// The last bytes that the start command has written, at most `limit`; also after the lease.
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8]
 
+  /// Checks a rented machine again, and tells its provider of what is wrong.
+  func check(_ lease: TradeID) async throws(LeaseRefusal) -> LeaseCheckDocument
+
+  /// How busy the GPUs of a lease are.
+  func load(of lease: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument]
+
+  /// How this node would get at the machines of these providers.
+  func outlooks(of providers: Set<NodeID>) async -> [NodeID: DeliveryOutlook]
+
   /// Says that a bid of this node buys the hours after a rented lease.
   func extend(_ lease: TradeID, by bid: OrderID)
 

@@ -2,7 +2,7 @@ import Dispatch
 import Foundation
 import NodeCrypto
 
-/// What the start commands of rented leases have written: a file each in the data directory, of which the end is kept.
+/// What the start commands of rented leases have written: files in the data directory, of which the ends are kept.
 final class LeaseLogs: Sendable {
   /// How much of a log is kept at least.
   static let keptBytes = 1 << 20
@@ -12,12 +12,23 @@ final class LeaseLogs: Sendable {
 
   init(_ directory: DataDirectory) { self.directory = directory.leaseLogs }
 
-  /// Adds bytes to a log. The first ones of a stream replace what there was: a stream begins with the log's beginning.
+  /// A stream begins, which repeats all that this start of the container has written. What earlier starts wrote stays.
+  func begin(_ trade: TradeID, start: UInt32) {
+    queue.async {
+      let (path, name) = (self.path(of: trade), Array("\(start)".utf8))
+      let isNew = Self.tail(of: path + ".start", limit: 16) != name
+      if isNew { self.write(Data(Self.tail(of: path, limit: Self.keptBytes)), to: path + ".earlier") }
+      unlink(path)
+      if isNew { try? PrivateFile.write("\(start)", to: path + ".start") }
+    }
+  }
+
+  /// Adds bytes to a log.
   ///
   /// - Parameter done: called when the bytes are written, or lost because the disk does not take them.
-  func append(_ bytes: Data, to trade: TradeID, isBeginning: Bool, done: @escaping @Sendable () -> Void) {
+  func append(_ bytes: Data, to trade: TradeID, done: @escaping @Sendable () -> Void) {
     queue.async {
-      self.write(bytes, to: self.path(of: trade), isBeginning: isBeginning)
+      self.write(bytes, to: self.path(of: trade))
       done()
     }
   }
@@ -25,18 +36,23 @@ final class LeaseLogs: Sendable {
   /// The last bytes of a log, at most `limit`; empty when there is none.
   func tail(of trade: TradeID, limit: Int) async -> [UInt8] {
     await withCheckedContinuation { continuation in
-      queue.async { continuation.resume(returning: Self.tail(of: self.path(of: trade), limit: limit)) }
+      queue.async {
+        let last = Self.tail(of: self.path(of: trade), limit: limit)
+        continuation.resume(
+          returning: Self.tail(of: self.path(of: trade) + ".earlier", limit: limit - last.count) + last)
+      }
     }
   }
 
-  /// Deletes the logs that have not grown for `milliseconds`: nobody can ask for them any more.
-  func forget(olderThan milliseconds: Int64) {
+  /// Deletes the logs of all other leases that have not grown for `milliseconds`: nobody can ask for them any more.
+  func forget(olderThan milliseconds: Int64, except trades: [TradeID]) {
     queue.async {
-      let files = FileManager.default
+      let (files, kept) = (FileManager.default, Set(trades.map(\.hex)))
       let oldest = Date(timeIntervalSinceNow: -Double(milliseconds) / 1000)
       for name in (try? files.contentsOfDirectory(atPath: self.directory)) ?? [] {
         let path = self.directory + "/" + name
-        guard let changed = (try? files.attributesOfItem(atPath: path))?[.modificationDate] as? Date, changed < oldest
+        guard !kept.contains(String(name.prefix { $0 != "." })),
+          let changed = (try? files.attributesOfItem(atPath: path))?[.modificationDate] as? Date, changed < oldest
         else { continue }
         try? files.removeItem(atPath: path)
       }
@@ -45,9 +61,9 @@ final class LeaseLogs: Sendable {
 
   private func path(of trade: TradeID) -> String { "\(directory)/\(trade.hex).log" }
 
-  private func write(_ bytes: Data, to path: String, isBeginning: Bool) {
+  private func write(_ bytes: Data, to path: String) {
     mkdir(directory, 0o700)
-    let file = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | (isBeginning ? O_TRUNC : 0), 0o600)
+    let file = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
     guard file >= 0 else { return }
     let failure = WholeWrite.write(bytes, to: file)
     let length = lseek(file, 0, SEEK_END)

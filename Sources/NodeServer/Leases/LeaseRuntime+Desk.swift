@@ -10,7 +10,11 @@ extension LeaseRuntime: LeaseDesk {
       let now = NodeRuntime.now
       let sales = self.sales.all
       let names = LeaseNames(sales.map(\.trade))
-      return sales.map { self.document($0, host: names.host(of: $0.trade), now: now) }
+      let extended = Set(sales.compactMap { self.core.lease($0.trade)?.record.setup?.setup.continues })
+      return sales.map { sale in
+        let next = extended.contains(sale.trade) ? self.core.successor(of: sale)?.sale.trade : nil
+        return self.document(sale, host: names.host(of: sale.trade), extendedBy: next, now: now)
+      }
     }
   }
 
@@ -20,8 +24,12 @@ extension LeaseRuntime: LeaseDesk {
       throw .notNow("the setup has \(length) bytes in all; allowed: at most \(Setup.maximumBytes)")
     }
     return try await change(lease, by: .renter) { leases in
-      let problem = leases.core.lease(lease)?.record.setup?.setup.problem ?? ""
-      leases.handle(.setUp(Setup(lease, setup, problem: problem)))
+      // Also for its extensions, or the container would go back to the old setup when they begin.
+      var next = leases.core.lease(lease)
+      while let known = next {
+        leases.handle(.setUp(Setup(known.sale.trade, setup, problem: known.record.setup?.setup.problem ?? "")))
+        next = leases.core.successor(of: known.sale)
+      }
     }
   }
 
@@ -64,7 +72,7 @@ extension LeaseRuntime: LeaseDesk {
 
   // MARK: Documents
 
-  private func document(_ sale: Sale, host: String, now: Timestamp) -> LeaseDocument {
+  private func document(_ sale: Sale, host: String, extendedBy next: TradeID?, now: Timestamp) -> LeaseDocument {
     let terms = sale.terms
     let isProvider = terms.provider == own
     let lease = core.lease(sale.trade)
@@ -78,12 +86,23 @@ extension LeaseRuntime: LeaseDesk {
       currency: terms.currency)
     guard let lease, let state else {
       let delivery = isProvider ? .byHand : deliveries[terms.provider]
-      if delivery != nil { document.byHand = true }
+      if delivery != nil {
+        document.byHand = true
+      } else if now < terms.end {
+        document.reason = "the provider's node has not been reached yet"
+      }
       return document
     }
     (document.reason, document.isAgreed) = Self.reason(state)
     document.reason = document.reason ?? waiting(lease, state)
     document.readyMs = lease.record.ready?.countersignature?.check.time.milliseconds
+    if let check = lease.record.ready?.countersignature?.check, check.milliseconds > 0 {
+      document.checkMs = Int64(check.milliseconds)
+    }
+    document.extendedBy = next?.hex
+    if case .ended = state, now < lease.fetchEnd, next == nil || lease.record.hasEnd {
+      document.fetchEndMs = lease.fetchEnd.milliseconds
+    }
     document.devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     if let setup = lease.record.setup?.setup {
       document.setup = LeaseSetupDocument(setup)
@@ -125,7 +144,7 @@ extension LeaseRuntime: LeaseDesk {
       switch end.reason {
       case .renterAbsent: "the renter did not come"
       case .notAsSold: "the machine is not what was sold"
-      case .notPrepared: "the machine could not be prepared"
+      case .notPrepared: "the provider cannot deliver"
       case .givenUp: "the \(end.fault) has ended it"
       }
     return end.note.isEmpty ? reason : "\(reason): \(end.note)"

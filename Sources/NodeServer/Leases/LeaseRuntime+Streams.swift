@@ -8,12 +8,11 @@ import NodeCore
 import NodeCrypto
 import Transport
 
-/// What a lease's streams are for: the renter's way in, the check of the machine, and the log.
+/// What a lease's streams are for: the renter's way in and the log.
 extension LeaseRuntime {
-  /// How long the look into a container may take.
-  private static let checkSeconds: Int64 = 90
+
   /// How long to wait before a log is asked for again.
-  private static let logPause = Duration.seconds(5)
+  private static let logPause = Duration.seconds(1)
 
   /// Prepares what opens and serves streams. To be called before the first event.
   func connect(over transport: Transport) {
@@ -33,48 +32,30 @@ extension LeaseRuntime {
       path: try NodeSocket.streamPath(inDataDirectory: directory.path), opener: opener, logger: logger)
   }
 
-  /// Looks at the machine that a ready describes, from inside of the container.
-  func check(_ ready: Ready) {
-    Task {
-      let result = await look(at: ready.trade)
-      queue.async { self.handle(.checked(ready, result)) }
-    }
-  }
-
-  private func look(at trade: TradeID) async -> CheckResult {
-    guard let opener else { return .unreachable }
-    do {
-      let stream = try await opener.open(.check, of: trade.hex)
-      defer { stream.close(promise: nil) }
-      let found = try await stream.line(GPUCheckDocument.self, within: Self.checkSeconds)
-      if let problem = found.problem { return .broken(problem) }
-      logger.info(
-        "a leased machine is checked",
-        metadata: ["lease": "\(trade.short())", "gpus": "\(found.gpus.count)", "ms": "\(found.milliseconds)"])
-      return .found(found.gpus.map(LeasedGPU.init))
-    } catch {
-      logger.info(
-        "a leased machine could not be checked; trying again",
-        metadata: ["lease": "\(trade.short())", "why": "\(error)"])
-      return .unreachable
-    }
-  }
-
   /// Keeps what the start command writes, as long as the lease can be used.
   func keepLog(of trade: TradeID) {
     guard let opener else { return }
     Task {
+      var pause = Self.logPause
       while await onQueue({ self.core.lease(trade)?.state(now: NodeRuntime.now) == .ready }) {
         if let stream = try? await opener.open(.log, of: trade.hex) {
-          try? await stream.eventLoop.submit { [logs] in
-            try stream.pipeline.syncOperations.addHandler(LogWriter(trade: trade, logs: logs))
-            stream.read()
-          }.get()
-          try? await stream.closeFuture.get()
+          try? await copyLog(of: trade, from: stream)
+          pause = Self.logPause
+          stream.close(promise: nil)
         }
-        try? await Task.sleep(for: Self.logPause)
+        try? await Task.sleep(for: pause)
+        pause = min(pause * 2, Self.logPause * 30)
       }
     }
+  }
+
+  private func copyLog(of trade: TradeID, from stream: any Channel) async throws {
+    logs.begin(trade, start: try await stream.line(UInt32.self, within: StreamServer.workerSeconds))
+    try await stream.eventLoop.submit { [logs] in
+      try stream.pipeline.syncOperations.addHandler(LogWriter(trade: trade, logs: logs))
+      stream.read()
+    }.get()
+    try await stream.closeFuture.get()
   }
 
   /// Opens a stream for a renter that cannot reach this node.
@@ -99,7 +80,8 @@ extension LeaseRuntime: LeaseGate {
       switch self.core.access(to: lease, now: NodeRuntime.now) {
       case .shell: return nil
       case .check where service == .check: return nil
-      case .check, .none:
+      case .fetch where service == .ssh: return nil
+      case .check, .fetch, .none:
         let state = known.state(now: NodeRuntime.now)
         return "lease \(lease.short()) is \(state.name); it can be used when it is ready"
       }
@@ -126,14 +108,17 @@ extension LeaseRuntime: LeaseRoutes {
   /// The lease in which the machine of a lease that is over goes on.
   private func current(_ sale: Sale) -> Sale {
     guard NodeRuntime.now >= sale.terms.end,
-      let next = core.leases.first(where: { $0.record.setup?.setup.continues == sale.trade })
+      let next = core.successor(of: sale)
     else { return sale }
     return current(next.sale)
   }
 
   private func route(to sale: Sale) async -> LeaseRoute {
     let provider = sale.terms.provider
-    let address = await node.read { core, _ in core.address(of: provider) }
+    // A provider that has dialled this node can do so again, while a dial to it may hang at its router.
+    let address = await node.read { core, _ in
+      core.peers.contains { $0.node == provider && $0.direction == .inbound } ? nil : core.address(of: provider)
+    }
     return LeaseRoute(trade: sale.trade, node: provider, addresses: address.map { [$0] } ?? [])
   }
 }
@@ -144,7 +129,6 @@ private final class LogWriter: ChannelInboundHandler {
 
   private let trade: TradeID
   private let logs: LeaseLogs
-  private var isBeginning = true
 
   init(trade: TradeID, logs: LeaseLogs) {
     self.trade = trade
@@ -154,8 +138,7 @@ private final class LogWriter: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let channel = context.channel
     let bytes = Data(unwrapInboundIn(data).readableBytesView)
-    logs.append(bytes, to: trade, isBeginning: isBeginning) { channel.read() }
-    isBeginning = false
+    logs.append(bytes, to: trade) { channel.read() }
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {

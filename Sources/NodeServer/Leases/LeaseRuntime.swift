@@ -18,6 +18,7 @@ final class LeaseRuntime: @unchecked Sendable {
   private static let longestWait: Int64 = 10_000
   /// The shortest time between two timers in milliseconds.
   private static let shortestWait: Int64 = 5
+  private static let mostDeliveries = 8192
 
   let node: NodeRuntime
   let keys: LeaseKeys
@@ -40,6 +41,8 @@ final class LeaseRuntime: @unchecked Sendable {
   private var extensions: [OrderID: TradeID] = [:]
   /// The GPUs of this machine, as its worker knows them.
   private var machine: WorkerMachine
+  /// The providers that a buyer has asked about, and when first.
+  private var interests: [NodeID: Timestamp] = [:]
   private var counterparties: [NodeID] = []
   private var capacity: MachineCapacity?
   private var timerDeadline = Timestamp.maximum
@@ -71,8 +74,12 @@ final class LeaseRuntime: @unchecked Sendable {
   /// A peer is connected that says how it delivers.
   func greeted(_ node: NodeID, _ delivery: Delivery) {
     queue.async {
+      // Anybody can greet under ever new keys.
+      if self.deliveries.count >= Self.mostDeliveries { self.forgetStrangers() }
       self.deliveries[node] = delivery
-      for sale in self.sales.all where sale.terms.provider == node { self.take(up: sale) }
+      let sales = self.sales.with(node)
+      guard !sales.isEmpty else { return }
+      for sale in sales { self.take(up: sale) }
       self.handle(.met(node))
     }
   }
@@ -107,14 +114,26 @@ final class LeaseRuntime: @unchecked Sendable {
   /// A bid buys the hours after a lease.
   func extend(_ lease: TradeID, by bid: OrderID) { queue.async { self.extensions[bid] = lease } }
 
+  /// Connects with providers that a buyer asks about. On the queue only.
+  ///
+  /// - Returns: since when each is being dialled.
+  func ask(about providers: Set<NodeID>) -> [NodeID: Timestamp] {
+    for provider in providers where interests[provider] == nil { interests[provider] = NodeRuntime.now }
+    proceed()
+    return interests.filter { providers.contains($0.key) }
+  }
+
+  private func forgetStrangers() {
+    let parties = Set(sales.all.flatMap { [$0.terms.provider, $0.terms.buyer] })
+    deliveries = deliveries.filter { parties.contains($0.key) }
+  }
+
   // MARK: Leases
 
   /// Gives the core a sale that a worker delivers, unless it has it.
   private func take(up sale: Sale) {
     let isRenter = sale.terms.buyer == own
-    guard core.lease(sale.trade) == nil, isRenter ? deliveries[sale.terms.provider] == .worker : worker != nil else {
-      return
-    }
+    guard core.lease(sale.trade) == nil else { return }
     var kept = LeaseRecord()
     do {
       if let stored = try node.store.lease(sale.trade) { kept = try LeaseMessage(decoding: stored.record).record }
@@ -123,6 +142,10 @@ final class LeaseRuntime: @unchecked Sendable {
         "what was kept of a lease is not readable; the other party has it",
         metadata: ["lease": "\(sale.trade.short())", "why": "\(error)"])
     }
+    // A buyer whose node knows no leases gets its machine by hand.
+    let hasWorker =
+      isRenter ? deliveries[sale.terms.provider] == .worker : worker != nil && deliveries[sale.terms.buyer] != .unknown
+    guard hasWorker || kept != LeaseRecord() else { return }
     var effects: [LeaseEffect] = []
     core.handle(.settled(sale, kept: kept), now: NodeRuntime.now, into: &effects)
     if isRenter, kept.setup == nil, sale.terms.end > NodeRuntime.now {
@@ -136,7 +159,7 @@ final class LeaseRuntime: @unchecked Sendable {
   private func firstSetup(of sale: Sale) -> Setup {
     let own = Setup(trade: sale.trade, revision: 1, keys: keys.authorized())
     let extended = core.leases.filter { lease in
-      lease.sale.canGoOn(in: sale) && !core.leases.contains { $0.record.setup?.setup.continues == lease.sale.trade }
+      lease.sale.canGoOn(in: sale) && !lease.record.hasEnd && core.successor(of: lease.sale) == nil
     }
     let wanted = extensions.removeValue(forKey: sale.terms.bid)
     guard
@@ -151,7 +174,10 @@ final class LeaseRuntime: @unchecked Sendable {
   /// What follows from every change: who has to stay connected, and when to look again.
   private func proceed() {
     let now = NodeRuntime.now
-    let open = core.counterparties(now: now)
+    interests = interests.filter { now < $0.value + Self.interestMilliseconds }
+    // Only a provider's hello tells whether it has a worker.
+    let strangers = sales.open(at: now).map(\.terms.provider).filter { $0 != own && deliveries[$0] == nil }
+    let open = Set(core.counterparties(now: now) + strangers + interests.keys).sorted()
     if open != counterparties {
       counterparties = open
       node.post(.leasesOpen(with: open))
@@ -163,16 +189,16 @@ final class LeaseRuntime: @unchecked Sendable {
   /// Tells the node's core what its new offers may promise.
   private func updateCapacity(now: Timestamp) {
     guard worker != nil, machine.isKnown else { return }
-    let new = MachineCapacity(
-      machine, leases: core.leases.filter { $0.own == .provider && !$0.state(now: now).isOver }, in: node.genesis)
+    let owed = sales.open(at: now).filter { $0.terms.provider == own && core.lease($0.trade)?.record.hasEnd != true }
+    let new = MachineCapacity(machine, sales: owed.sorted { $0.trade < $1.trade }, in: node.genesis)
     guard new != capacity else { return }
     capacity = new
     promise(new)
   }
 
   private func schedule(now: Timestamp) {
-    guard let wake = core.nextWake, !isStopped else { return }
-    let due = min(wake, now + Self.longestWait)
+    guard core.nextWake != nil || !counterparties.isEmpty, !isStopped else { return }
+    let due = min(core.nextWake ?? .maximum, now + Self.longestWait)
     // A timer that fires too early sets the next one.
     guard due < timerDeadline || timerDeadline < now else { return }
     timerDeadline = due
@@ -195,11 +221,11 @@ final class LeaseRuntime: @unchecked Sendable {
     case .send(let message, let counterparty): node.post(.tell(counterparty, .lease(message.encoded())))
     case .prepare(let sale, let ids, let setup, let former):
       let among = ids.isEmpty ? machine.ids(of: sale.terms.gpuClass) : ids
-      worker?.send(
-        WorkerCommand(
-          prepare: WorkerLease(
-            lease: sale.trade.hex, gpus: Int64(sale.terms.gpus), among: among, endMs: sale.terms.end.milliseconds,
-            setup: LeaseSetupDocument(setup), after: former?.hex)))
+      var lease = WorkerLease(
+        lease: sale.trade.hex, gpus: Int64(sale.terms.gpus), among: among, endMs: sale.terms.end.milliseconds,
+        setup: LeaseSetupDocument(setup), after: former?.hex)
+      lease.fetchMs = core.rules.fetchMilliseconds
+      worker?.send(WorkerCommand(prepare: lease))
     case .stop(let trade): worker?.send(WorkerCommand(stop: trade.hex))
     case .check(let ready, _): check(ready)
     case .tell(let trade, let notice): tell(trade, notice)
@@ -214,7 +240,10 @@ final class LeaseRuntime: @unchecked Sendable {
 
   private func tell(_ trade: TradeID, _ notice: LeaseNotice) {
     guard let lease = core.lease(trade) else { return }
-    if notice == .ready, lease.own == .renter { keepLog(of: trade) }
+    if notice == .ready, lease.own == .renter {
+      logs.forget(olderThan: SaleList.memoryMilliseconds, except: sales.all.map(\.trade))
+      keepLog(of: trade)
+    }
     logger.info("a lease has changed", metadata: ["lease": "\(trade.short())", "what": "\(notice.name)"])
   }
 
@@ -224,7 +253,7 @@ final class LeaseRuntime: @unchecked Sendable {
   private func workerSaid(_ report: WorkerReportDocument, isFirst: Bool) {
     if let gpus = report.gpus, let running = report.running {
       machine.update(gpus)
-      guard isFirst else { return }
+      guard isFirst else { return proceed() }
       let leases = running.compactMap { id, gpus in TradeID(hex: id).map { ($0, machine.leased(gpus)) } }
       return handle(.workerConnected(running: Dictionary(leases) { $1 }))
     }

@@ -16,6 +16,14 @@ struct SaleList: Sendable {
   /// All of them, in the order of their ends.
   var all: [Sale] { sales.values.sorted { ($0.terms.end, $0.trade) < ($1.terms.end, $1.trade) } }
 
+  /// Those whose window is not over, in any order.
+  func open(at now: Timestamp) -> [Sale] { sales.values.filter { now < $0.terms.end } }
+
+  /// Those with another node, in the order of their ends.
+  func with(_ node: NodeID) -> [Sale] {
+    sales.values.filter { $0.terms.provider == node || $0.terms.buyer == node }.sorted { $0.terms.end < $1.terms.end }
+  }
+
   /// The sale with this id.
   subscript(trade: TradeID) -> Sale? { sales[trade] }
 

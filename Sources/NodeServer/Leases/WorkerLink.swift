@@ -25,6 +25,8 @@ final class WorkerLink: Sendable {
 
   /// Sends a command; without a connection it is lost, and the core repeats it when there is one.
   func send(_ command: WorkerCommand) {
+    var command = command
+    command.nowMs = NodeRuntime.now.milliseconds
     channel.withLock { $0 }?.writeAndFlush(Self.line(command), promise: nil)
   }
 
@@ -39,6 +41,9 @@ final class WorkerLink: Sendable {
         logger.notice("the worker is connected", metadata: ["socket": "\(path)"])
         wasConnected = true
         channel.withLock { $0 = connection }
+        // Only now, since what a report leads to needs the connection. The first one may have come with the answer.
+        try? await connection.setOption(.autoRead, value: true).get()
+        connection.read()
         await withTaskCancellationHandler {
           try? await connection.closeFuture.get()
         } onCancel: {
@@ -68,7 +73,6 @@ final class WorkerLink: Sendable {
         try connection.pipeline.syncOperations.addHandler(
           LineReader(maximumBytes: Self.maximumLineBytes, logger: logger, take: report))
       }.get()
-      try await connection.setOption(.autoRead, value: true).get()
       return connection
     } catch {
       connection.close(promise: nil)

@@ -7,37 +7,33 @@ import NodeCrypto
 /// The GPUs of this machine, as its worker names them, with the class of each.
 struct WorkerMachine: Sendable {
   private let classes: [NetworkDocument.GPUClassDocument]
-  /// All of them, free or not. The class is nil where the GPU's name does not tell it.
-  private(set) var gpus: [(gpu: LeasedGPUDocument, gpuClass: String?)] = []
+  /// All of them, free or not.
+  private var gpus: [LeasedGPUDocument] = []
+  private var idsByClass: [String: [String]] = [:]
 
   /// Whether the worker has said what there is.
   private(set) var isKnown = false
 
   init(_ genesis: Genesis) { classes = genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init) }
 
-  /// Takes what the worker says of the machine.
+  /// Takes what the worker says of the machine. A GPU counts for one class, or it could be sold once for each.
   mutating func update(_ gpus: [LeasedGPUDocument]) {
-    self.gpus = gpus.map { ($0, gpuClass(of: $0)) }
-    isKnown = true
+    (self.gpus, idsByClass, isKnown) = (gpus, [:], true)
+    for (kind, same) in Dictionary(
+      grouping: gpus, by: { LeasedGPUDocument(id: "", name: $0.name, memoryMib: $0.memoryMib) })
+    {
+      let fitting = classes.filter { GPUClassMatching.fits(kind, $0.id, among: classes) }
+      guard let nearest = fitting.min(by: { abs($0.vramMib - kind.memoryMib) < abs($1.vramMib - kind.memoryMib) })
+      else { continue }
+      idsByClass[nearest.id, default: []] += same.map(\.id)
+    }
   }
 
-  /// The ids of the GPUs that can deliver a class. One whose class is unknown may be of any.
-  func ids(of gpuClass: String) -> [String] {
-    let same = gpus.filter { $0.gpuClass == gpuClass }
-    return (same.isEmpty ? gpus.filter { $0.gpuClass == nil } : same).map(\.gpu.id)
-  }
+  /// The ids of the GPUs that can deliver a class.
+  func ids(of gpuClass: String) -> [String] { idsByClass[gpuClass] ?? [] }
 
   /// The GPUs with these ids, those that are gone left out.
-  func leased(_ ids: [String]) -> [LeasedGPU] { gpus.filter { ids.contains($0.gpu.id) }.map { LeasedGPU($0.gpu) } }
-
-  private func gpuClass(of gpu: LeasedGPUDocument) -> String? {
-    // The driver's name contains the model, and models of different makers differ.
-    for vendor in Set(classes.map(\.vendor)).sorted() {
-      let device = DeviceDocument(source: "worker", index: 0, vendor: vendor, name: gpu.name, vramMib: gpu.memoryMib)
-      if let found = GPUClassMatching.gpuClass(of: device, among: classes) { return found }
-    }
-    return nil
-  }
+  func leased(_ ids: [String]) -> [LeasedGPU] { gpus.filter { ids.contains($0.id) }.map(LeasedGPU.init) }
 }
 
 extension LeasedGPU {
@@ -75,15 +71,14 @@ extension Setup {
 
 extension MachineCapacity {
   /// What the machine has and owes.
-  init(_ machine: WorkerMachine, leases: [LeaseView], in genesis: Genesis) {
+  init(_ machine: WorkerMachine, sales: [Sale], in genesis: Genesis) {
     let classes = genesis.gpuClasses.indices.map { GPUClassIndex(UInt16($0)) }
     let byID = Dictionary(uniqueKeysWithValues: classes.map { (genesis.gpuClass(at: $0).id, $0) })
     let gpus = classes.map { ($0, Int64(machine.ids(of: genesis.gpuClass(at: $0).id).count)) }
     self.init(
       gpus: Dictionary(uniqueKeysWithValues: gpus.filter { $0.1 > 0 }),
-      owed: leases.compactMap { lease in
-        let terms = lease.sale.terms
-        return byID[terms.gpuClass].map {
+      owed: sales.map(\.terms).compactMap { terms in
+        byID[terms.gpuClass].map {
           Owed(
             offer: terms.offer, gpuClass: $0, gpus: Int64(terms.gpus),
             slots: SlotRange(start: genesis.slot(containing: terms.start), end: genesis.slot(startingFrom: terms.end)))

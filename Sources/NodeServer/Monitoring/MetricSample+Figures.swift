@@ -1,3 +1,4 @@
+import NodeAPI
 import NodeMetrics
 
 /// The runtime's and the core's figures as metrics.
@@ -13,6 +14,18 @@ extension MetricSample {
       MetricSample("p2pnode_traffic_messages_total", ["sent"], traffic.sentMessageCount),
     ] + figures.gauges.map { MetricSample("p2pnode_gossip_held", [$0.name], $0.value) }
       + figures.gauges.map { MetricSample("p2pnode_gossip_limit", [$0.name], $0.limit) }
+  }
+
+  static func leases(_ leases: [LeaseDocument], hasWorker: Bool) -> [MetricSample] {
+    let counts = ["provider", "renter"].flatMap { role in
+      LeaseDocument.states.map { state in
+        MetricSample("p2pnode_leases", [role, state], leases.count { $0.role == role && $0.state == state })
+      }
+    }
+    return counts + [
+      MetricSample("p2pnode_lease_problems", leases.count { !$0.isOver && $0.problem != nil }),
+      MetricSample("p2pnode_worker_connected", isTrue: hasWorker),
+    ]
   }
 
   static func core(_ core: CoreFigures) -> [MetricSample] {

@@ -112,6 +112,8 @@ final class NodeOperations: Service {
     let figures = await runtime.figures()
     samples.append(MetricSample("p2pnode_event_listeners", events.listeners))
     samples += queueSamples(figures) + MetricSample.core(figures.core) + MetricSample.runtime(figures)
+    let desk = runtime.leases
+    samples += MetricSample.leases(await desk?.leases() ?? [], hasWorker: desk?.worker?.isConnected ?? false)
     samples.append(MetricSample("p2pnode_ready", isTrue: obstacles(figures.core).isEmpty))
     samples += [
       ("store", figures.core.storeTrouble), ("clock", NodeClock.trouble), ("configuration", configurationTrouble.text),

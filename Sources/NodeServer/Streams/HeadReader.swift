@@ -145,6 +145,11 @@ extension Channel {
     }
   }
 
+  /// Waits for so many bytes.
+  func bytes(_ count: Int, within seconds: Int64) async throws -> [UInt8] {
+    try await head(within: seconds) { $0.readBytes(length: count) }
+  }
+
   /// Writes a message behind its length.
   func writeMessage(_ message: [UInt8]) async throws {
     var bytes = ByteBuffer(integer: UInt16(message.count))

@@ -3,7 +3,7 @@ import NodeAPI
 import NodeCrypto
 
 /// Decides who may use a lease of this machine.
-package protocol LeaseGate: Sendable {
+protocol LeaseGate: Sendable {
   /// Whether a node may have a service of a lease now.
   ///
   /// - Returns: why not, for people; nil when it may.
@@ -11,7 +11,7 @@ package protocol LeaseGate: Sendable {
 }
 
 /// Knows where the leases are that this node has rented.
-package protocol LeaseRoutes: Sendable {
+protocol LeaseRoutes: Sendable {
   /// The way to a lease.
   ///
   /// - Parameter lease: its id, or the first digits.
@@ -20,15 +20,15 @@ package protocol LeaseRoutes: Sendable {
 }
 
 /// The way to a lease that this node has rented.
-package struct LeaseRoute: Hashable, Sendable {
+struct LeaseRoute: Hashable, Sendable {
   /// The lease.
-  package var trade: TradeID
+  var trade: TradeID
   /// Its provider.
-  package var node: NodeID
+  var node: NodeID
   /// Where the provider's node listens, the best address first; empty when it cannot be dialled.
-  package var addresses: [PeerAddress]
+  var addresses: [PeerAddress]
 
-  package init(trade: TradeID, node: NodeID, addresses: [PeerAddress]) {
+  init(trade: TradeID, node: NodeID, addresses: [PeerAddress]) {
     self.trade = trade
     self.node = node
     self.addresses = addresses

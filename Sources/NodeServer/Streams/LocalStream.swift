@@ -10,7 +10,7 @@ private enum LocalStream {
 
 extension ClientBootstrap {
   /// Connects to a Unix socket for bytes.
-  package func localStream() -> Self {
+  func localStream() -> Self {
     channelOption(.autoRead, value: false)
       .channelOption(.allowRemoteHalfClosure, value: true)
       .channelOption(.maxMessagesPerRead, value: 1)
@@ -21,7 +21,7 @@ extension ClientBootstrap {
 
 extension ServerBootstrap {
   /// Accepts bytes on a Unix socket.
-  package func localStream() -> Self {
+  func localStream() -> Self {
     childChannelOption(.autoRead, value: false)
       .childChannelOption(.allowRemoteHalfClosure, value: true)
       .childChannelOption(.maxMessagesPerRead, value: 1)

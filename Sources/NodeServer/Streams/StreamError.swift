@@ -1,5 +1,5 @@
 /// Why a stream to a service of a lease was not opened. The text goes to the program that has asked for it.
-package enum StreamError: Error, Hashable, Sendable, CustomStringConvertible {
+enum StreamError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The other side closed before it had said what it must say first.
   case closed
   /// The other side has said too little for too long.
@@ -15,7 +15,7 @@ package enum StreamError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The worker of this machine does not answer.
   case noWorker(String)
 
-  package var description: String {
+  var description: String {
     switch self {
     case .closed: "the other side closed the connection before it had answered"
     case .silent(let seconds): "the other side did not answer within \(seconds) s"

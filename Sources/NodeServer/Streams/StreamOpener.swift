@@ -6,7 +6,7 @@ import NodeCrypto
 import Transport
 
 /// Opens streams to the services of leases that this node has rented.
-package struct StreamOpener: Sendable {
+struct StreamOpener: Sendable {
   /// How long a provider may take to answer: its worker's time, and that of the way.
   static let answerSeconds = StreamServer.workerSeconds + 10
 
@@ -15,7 +15,7 @@ package struct StreamOpener: Sendable {
   private let tickets: StreamTickets
 
   /// - Parameter tickets: asks providers that cannot be dialled to open the stream.
-  package init(transport: Transport, routes: any LeaseRoutes, tickets: StreamTickets) {
+  init(transport: Transport, routes: any LeaseRoutes, tickets: StreamTickets) {
     self.transport = transport
     self.routes = routes
     self.tickets = tickets
@@ -27,7 +27,7 @@ package struct StreamOpener: Sendable {
   ///   - lease: the lease's id, or its first digits.
   ///   - eventLoop: runs the channel; nil for any.
   /// - Returns: a channel of the service's bytes, as `Transport.openStream` describes it.
-  package func open(
+  func open(
     _ service: WorkerStream.Service, of lease: String, on eventLoop: (any EventLoop)? = nil
   ) async throws -> any Channel {
     let route = try await routes.route(to: lease)

@@ -10,7 +10,7 @@ import Transport
 ///
 /// A stream begins with a ``StreamOpening``, which is answered with a ``StreamAnswer`` once the gate has let the renter in
 /// and the worker has the service. From then on the bytes pass without a look at them.
-package struct StreamServer: Sendable {
+struct StreamServer: Sendable {
   /// How long a renter may take to say what it wants.
   static let openingSeconds: Int64 = 10
   /// How long the worker may take to find the service.
@@ -24,7 +24,7 @@ package struct StreamServer: Sendable {
   /// - Parameters:
   ///   - workerSocket: the path of the worker's socket; nil when this machine has no worker.
   ///   - tickets: the streams that this node has asked others to open.
-  package init(gate: any LeaseGate, workerSocket: String?, tickets: StreamTickets, logger: Logger) {
+  init(gate: any LeaseGate, workerSocket: String?, tickets: StreamTickets, logger: Logger) {
     self.gate = gate
     self.workerSocket = workerSocket
     self.tickets = tickets
@@ -32,7 +32,7 @@ package struct StreamServer: Sendable {
   }
 
   /// Takes a stream that a node has opened, see `TransportDelegate`. Returns at once.
-  package func accept(_ stream: any Channel, from node: NodeID) {
+  func accept(_ stream: any Channel, from node: NodeID) {
     Task {
       do {
         switch try await Self.opening(on: stream) {
@@ -48,7 +48,7 @@ package struct StreamServer: Sendable {
   /// Opens a stream that a renter has asked for because it cannot reach this node, and serves it.
   ///
   /// - Parameter route: where the renter's node listens.
-  package func call(_ node: NodeID, at route: LeaseRoute, ticket: StreamTicket, transport: Transport) async {
+  func call(_ node: NodeID, at route: LeaseRoute, ticket: StreamTicket, transport: Transport) async {
     let stream: any Channel
     do {
       stream = try await transport.openStream(to: route)
@@ -103,7 +103,7 @@ package struct StreamServer: Sendable {
   }
 
   /// The worker's end of a service, behind its answer.
-  private func service(
+  func service(
     _ name: String, of trade: TradeID, for node: NodeID, on eventLoop: any EventLoop
   ) async throws(StreamError) -> any Channel {
     guard let service = WorkerStream.Service(rawValue: name) else {

@@ -7,7 +7,7 @@ import ServiceLifecycle
 import Transport
 
 /// The socket in the data directory where programs of this machine get streams to leases, see ``NodeSocket``.
-package struct StreamSocket: Service {
+struct StreamSocket: Service {
   /// How long a program may take to say what it wants.
   static let questionSeconds: Int64 = 10
 
@@ -16,14 +16,14 @@ package struct StreamSocket: Service {
   private let logger: Logger
 
   /// - Parameter path: where to listen. What is there is removed first: the caller holds the directory's lock.
-  package init(path: String, opener: StreamOpener, logger: Logger) {
+  init(path: String, opener: StreamOpener, logger: Logger) {
     self.path = path
     self.opener = opener
     self.logger = logger
   }
 
   /// Serves until the node stops. Streams that are open then end with the transport.
-  package func run() async throws {
+  func run() async throws {
     unlink(path)
     defer { unlink(path) }
     let listener: any Channel
@@ -37,7 +37,7 @@ package struct StreamSocket: Service {
   }
 
   /// Serves until the channel that it returns is closed.
-  package func listen() async throws -> any Channel {
+  func listen() async throws -> any Channel {
     let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .localStream()
       .serverChannelInitializer { [logger] channel in

@@ -5,7 +5,7 @@ import Synchronization
 
 /// Streams that this node has asked others to open, because it cannot reach them: each waits for the one that names its
 /// ticket.
-package final class StreamTickets: Sendable {
+final class StreamTickets: Sendable {
   /// How long the other node may take to open the stream.
   static let seconds: Int64 = 15
   /// How many streams may be waited for.
@@ -23,7 +23,7 @@ package final class StreamTickets: Sendable {
   /// - Parameters:
   ///   - eventLoop: measures the time.
   ///   - ask: asks a node for a stream with a ticket; false when there is no way to ask it.
-  package init(eventLoop: any EventLoop, ask: @escaping @Sendable (NodeID, StreamTicket) async -> Bool) {
+  init(eventLoop: any EventLoop, ask: @escaping @Sendable (NodeID, StreamTicket) async -> Bool) {
     self.eventLoop = eventLoop
     self.ask = ask
   }

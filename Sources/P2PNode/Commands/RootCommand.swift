@@ -39,7 +39,7 @@ struct P2PNode: AsyncParsableCommand {
         name: "Checking",
         subcommands: [
           VerifyCommand.self, ExportCommand.self, RecordCommand.self, ProofsCommand.self, StatusCommand.self,
-          PeersCommand.self, GPUsInsideCommand.self,
+          PeersCommand.self, InsideCommand.self,
         ]),
     ])
 }

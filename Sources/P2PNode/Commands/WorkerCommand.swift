@@ -22,6 +22,9 @@ struct WorkerCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("The folder for the leases' disks.", valueName: "dir"), completion: .directory)
   var storage = "/var/lib/p2pnode-worker"
 
+  @Option(help: ArgumentHelp("What runs the containers (default: the first that is installed).", valueName: "name"))
+  var engine: EngineKind?
+
   @Option(help: ArgumentHelp("The OCI runtime: runc, runsc (gVisor), kata (default: the engine's).", valueName: "name"))
   var runtime: String?
 
@@ -47,16 +50,35 @@ struct WorkerCommand: AsyncParsableCommand {
   @Flag(help: "Say what this machine has for leases and what is missing, and leave.")
   var check = false
 
+  @Option(
+    help: ArgumentHelp(
+      "Take the machine out of service, and leave: its offers go, and its leases end with this reason.",
+      valueName: "reason"))
+  var drain: String?
+
+  @Flag(help: "Put a drained machine back into service, and leave.")
+  var resume = false
+
   @Flag(help: "Stop and wipe all leases of the storage folder, and leave.")
   var clear = false
 
   @Flag(help: "Stop when standard input closes: for a program that starts workers and must not leave any behind.")
   var stopWithStdin = false
 
+  func validate() throws {
+    if let diskGB, !(1...1_000_000).contains(diskGB) {
+      throw ValidationError("--disk is \(diskGB); allowed: 1 to 1000000 GB")
+    }
+    guard [check, clear, resume, drain != nil].count(where: \.self) <= 1 else {
+      throw ValidationError("several of --check, --clear, --drain and --resume are given; allowed: one")
+    }
+  }
+
   func run() async throws {
     let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
     var settings = WorkerSettings(socket: socket, storage: storage, program: program)
     settings.group = group
+    if let engine { settings.engine = engine }
     settings.runtime = runtime
     if !image.isEmpty { settings.images = image }
     settings.network = network
@@ -64,6 +86,11 @@ struct WorkerCommand: AsyncParsableCommand {
     settings.standIns = standIn
     if check { return try Self.show(MachineCheck.all(settings)) }
     do {
+      if drain != nil || resume {
+        try DrainNote(in: settings.storage).set(drain)
+        let next = resume ? "in service: place its offers again" : "drained: --resume puts it back into service"
+        return try Terminal.put("The machine is \(next).", to: .output)
+      }
       let worker = try WorkerHost(settings) { Terminal.write(TerminalText.clean($0), to: .error) }
       if clear { return try worker.clear() }
       try worker.start()
@@ -95,10 +122,21 @@ struct WorkerCommand: AsyncParsableCommand {
   }
 }
 
-/// `p2pnode gpus-inside`: what the worker runs inside of a container to see what the renter sees.
-struct GPUsInsideCommand: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "gpus-inside", abstract: "Print the GPUs of the container that this runs in.", shouldDisplay: false)
+extension EngineKind: ExpressibleByArgument {}
 
-  func run() async throws { try Terminal.put(NodeJSON.text(await InsideView.look()), to: .output) }
+/// `p2pnode inside`: what the worker runs in a lease's container, where it sees what the renter sees.
+struct InsideCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "inside", abstract: "Check the GPUs of the container that this runs in.", shouldDisplay: false)
+
+  @Option(help: "The seed of the capacity check.")
+  var seed: UInt64?
+
+  @Flag(help: "Join standard input and output to the container's ssh server instead.")
+  var ssh = false
+
+  func run() async throws {
+    if ssh { return try InsideRelay.run() }
+    try FileHandle.standardOutput.write(contentsOf: await InsideView.check(seed: seed))
+  }
 }

@@ -26,6 +26,7 @@ extension CommandInterpreter {
       document.interconnect = device.interconnect
       document.driver = device.driver
       document.wattsPerGpu = device.powerCapWatts
+      document.loadPercent = device.loadPercent
       document.partitioned = device.isPartitioned
       if !device.isPartitioned { document.gpuClass = GPUClassMatching.gpuClass(of: document, among: classes) }
       return document

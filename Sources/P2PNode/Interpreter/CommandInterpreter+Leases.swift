@@ -27,7 +27,13 @@ extension CommandInterpreter {
   func extend(
     _ id: String, by milliseconds: Int64, at priceMicros: Int64?, _ text: DocumentText
   ) async throws(NodeClientError) -> CommandResult {
-    let lease = try await client.lease(id)
+    var lease = try await client.lease(id)
+    while let next = lease.extendedBy { lease = try await client.lease(next) }
+    guard lease.role == "renter", !lease.isOver else {
+      let what = lease.isOver ? "over" : "let by this node"
+      return CommandResult(
+        failure: "Lease \(lease.name) is \(what); allowed: one that you rent now or later.", isSuccess: false)
+    }
     var provider = RequirementsDocument()
     provider.providers = [lease.counterparty]
     var price = priceMicros
@@ -59,12 +65,20 @@ extension CommandInterpreter {
     let lease = try await client.lease(id)
     if let question, !lease.isOver {
       let loss =
-        "\(text.lease(lease, login: login(lease)))\nThe machine is wiped, and what is left of the window is lost."
+        "\(text.lease(lease, login: login(lease)))\nWhat runs is stopped, and what is left of the window is lost."
       guard await question("\(loss) End it?") else {
         return CommandResult(failure: "The lease was not ended.", isSuccess: false)
       }
     }
     return show(try await client.end(lease.id, note: note), text)
+  }
+
+  /// Checks a rented machine again; fails when it is not what was bought.
+  func check(lease id: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    let found = try await client.check(lease: id)
+    var result = show(found, text.check)
+    result.isSuccess = found.problem == nil
+    return result
   }
 
   /// The end of what the start command has written, which a program of the renter's or of its image wrote.

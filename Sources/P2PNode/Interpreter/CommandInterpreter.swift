@@ -175,6 +175,8 @@ final class CommandInterpreter: Sendable {
       case .lease(let id): self.show(try await self.client.lease(id), text)
       case .setUp(let id, let draft): try await self.setUp(id, draft, text)
       case .leaseLog(let id): try await self.log(ofLease: id)
+      case .leaseLoad(let id): self.show(try await self.client.load(ofLease: id), text.load)
+      case .leaseCheck(let id): try await self.check(lease: id, text)
       case .report(let id, let note): self.show(try await self.client.report(id, note: note), text)
       case .extend(let id, let span, let price): try await self.extend(id, by: span, at: price, text)
       case .end(let id, let note): try await self.end(id, note: note, text)

@@ -17,6 +17,7 @@ enum LeaseEntry: Equatable {
     let start = time.short(milliseconds: lease.startMs)
     switch lease.state {
     case _ where lease.role == "provider": self = .closed("this node lets \(name); allowed: its renter alone")
+    case "ended" where lease.fetchEndMs != nil: self = .open
     case "ended": self = .closed("\(name) is over\(reason)")
     case "failed": self = .closed("\(name) has failed\(reason)")
     case "ready": self = .open
@@ -37,12 +38,13 @@ enum LeaseEntry: Equatable {
   ///   - tell: tells a person what is waited for.
   /// - Returns: the lease.
   static func wait(
-    for name: String, _ client: any NodeAPIClient, pause: Duration = .milliseconds(250), tell: (String) -> Void
+    for name: String, _ client: any NodeAPIClient, pause: Duration = .milliseconds(100), tell: (String) -> Void
   ) async throws -> LeaseDocument {
     let network = try await client.network()
     var lease = try await client.lease(LeaseDocument.digits(of: name))
     var isTold = false
     while true {
+      while lease.isOver, lease.fetchEndMs == nil, let next = lease.extendedBy { lease = try await client.lease(next) }
       let text = DocumentText(
         network: network, now: CommandInterpreter.systemClock(), calendar: LocalCalendar(), colours: false)
       switch LeaseEntry(lease, time: text.time) {

@@ -12,6 +12,8 @@ public struct HeldLease: Codable, Hashable, Sendable {
   public var folder: String?
   /// The lease that goes on with all of it when this one is over.
   public var next: WorkerLease?
+  /// Of a lease that is over: until when its `/workspace` can be fetched.
+  public var fetchEndMs: Int64?
 
   /// A lease with its GPUs.
   public init(lease: WorkerLease, gpus: [LeasedGPUDocument]) {

@@ -7,10 +7,12 @@ import NodeAPI
 /// |---|---|---|
 /// | nothing | `prepare`, with enough free GPUs; a lease kept from before a restart | starting |
 /// | starting | started with the setup that is wanted | running |
-/// | starting | start failed | wiping |
+/// | starting | start failed several times | wiping |
 /// | running | `prepare` with another setup; its container has ended | starting |
-/// | starting, running | `stop`; its end has come; a GPU is missing for too long | wiping |
-/// | wiping | wiped | nothing |
+/// | starting, running | `stop`; its end has come; a GPU is missing for too long; the machine is drained | wiping |
+/// | wiping | wiped | closed, or nothing if `/workspace` is not to be fetched |
+/// | closed | `prepare` of the same lease, or of one after it | starting |
+/// | closed | the time to fetch is over; a lease needs the room | wiping |
 ///
 /// A lease holds its GPUs until it is wiped. One that is over and has a next one is not wiped: the next one has all of it.
 public struct WorkerCore: Sendable {
@@ -20,6 +22,8 @@ public struct WorkerCore: Sendable {
     case running
     /// It is over, for the reason that the node is told.
     case wiping(reason: String, failed: Bool)
+    /// Only `/workspace` is left.
+    case closed
   }
 
   struct Entry {
@@ -28,6 +32,8 @@ public struct WorkerCore: Sendable {
     /// How often its container has ended by itself in a row, and when it last began to run.
     var exits = 0
     var runsSince: Int64 = 0
+    /// How often a start may still fail: the engine may be restarting.
+    var tries = WorkerCore.firstTries
     /// Since when one of its GPUs is missing; nil while all are there.
     var incompleteSince: Int64?
   }
@@ -36,12 +42,18 @@ public struct WorkerCore: Sendable {
   private var leases: [String: Entry] = [:]
   private var machine: [LeasedGPUDocument] = []
   private var isMachineKnown = false
+  /// What renters are told while the machine is drained.
+  private var drain: String?
 
   /// How long the container that ended by itself waits before it starts again: doubled each time, in milliseconds.
   static let firstWait: Int64 = 500
   static let longestWait: Int64 = 60_000
   /// How long a GPU may be missing before its lease fails: a driver that is loaded anew brings it back. In milliseconds.
   static let patience: Int64 = 300_000
+
+  /// How often a start is tried again. A lease that has run has more to lose, and waits some five minutes.
+  static let firstTries = 2
+  static let laterTries = 11
 
   /// A worker that knows nothing yet.
   public init() {}
@@ -51,28 +63,23 @@ public struct WorkerCore: Sendable {
     switch event {
     case .kept(let held):
       for held in held {
-        leases[held.id] = Entry(held: held, phase: .starting(notBefore: nil))
-        effects.append(.start(held))
+        let isOver = held.fetchEndMs != nil
+        let phase: Phase = isOver ? .wiping(reason: "it is over", failed: false) : .starting(notBefore: nil)
+        leases[held.id] = Entry(held: held, phase: phase, tries: Self.laterTries)
+        effects.append(isOver ? .close(held.id) : .start(held))
       }
       stopOverdue(now: now, into: &effects)
     case .gpus(let gpus): update(gpus, now: now, into: &effects)
+    case .drained(let reason): drain(for: reason.map { "the machine is drained: \($0)" }, now: now, into: &effects)
     case .nodeConnected: if isMachineKnown { effects.append(.report(machineReport)) }
     case .command(let command):
       if let lease = command.prepare { prepare(lease, now: now, into: &effects) }
-      if let id = command.stop { stop(id, into: &effects) }
+      if let id = command.stop { stop(id, now: now, into: &effects) }
     case .started(let held): started(held, now: now, into: &effects)
-    case .startFailed(let held, let reason):
-      // What was started with an older setup says nothing about the one that is wanted now.
-      guard let entry = leases[held.id], entry.isStarting, entry.held.lease.setup == held.lease.setup else { return }
-      wipe(held.id, reason: reason, failed: true, into: &effects)
+    case .startFailed(let held, let reason): startFailed(held, reason: reason, now: now, into: &effects)
+    case .noRoom(let held): makeRoom(for: held, now: now, into: &effects)
     case .exited(let id): exited(id, now: now)
-    case .wiped(let id):
-      guard let entry = leases.removeValue(forKey: id), case .wiping(let reason, let failed) = entry.phase else {
-        return
-      }
-      effects.append(.report(WorkerReportDocument(lease: entry.lease, failed ? .failed : .stopped, reason: reason)))
-      // The node asks for it again, and it gets a machine of its own.
-      if let next = entry.held.next { effects.append(.report(WorkerReportDocument(lease: next.lease, .stopped))) }
+    case .wiped(let id): wiped(id, into: &effects)
     case .timer:
       stopOverdue(now: now, into: &effects)
       stopIncomplete(now: now, into: &effects)
@@ -84,14 +91,17 @@ public struct WorkerCore: Sendable {
     }
   }
 
-  /// The folder of a lease that holds GPUs.
-  func folder(of lease: String) -> String? { leases.first { $0.value.lease == lease }?.key }
+  /// The folder of a lease.
+  private func folder(of lease: String) -> String? { entry(of: lease)?.held.id }
+
+  /// What the machine has of a lease.
+  func entry(of lease: String) -> Entry? { leases.values.first { $0.lease == lease } }
 
   // MARK: GPUs
 
   private var machineReport: WorkerReportDocument {
     let running = leases.values.filter { $0.phase == .running }.map { ($0.lease, $0.held.gpus.map(\.id)) }
-    return WorkerReportDocument(gpus: machine, running: Dictionary(running) { $1 })
+    return WorkerReportDocument(gpus: drain == nil ? machine : [], running: Dictionary(running) { $1 })
   }
 
   private mutating func update(_ gpus: [LeasedGPUDocument], now: Int64, into effects: inout [WorkerEffect]) {
@@ -104,6 +114,16 @@ public struct WorkerCore: Sendable {
     }
   }
 
+  private mutating func drain(for reason: String?, now: Int64, into effects: inout [WorkerEffect]) {
+    guard reason != drain else { return }
+    drain = reason
+    if isMachineKnown { effects.append(.report(machineReport)) }
+    guard let reason else { return }
+    for (id, entry) in leases.sorted(by: { $0.key < $1.key }) where !entry.isOver {
+      end(id, reason: reason, failed: true, now: now, into: &effects)
+    }
+  }
+
   /// The GPUs of a lease that the machine does not have any more.
   private func missing(of entry: Entry) -> [String] {
     entry.held.gpus.map(\.id).filter { id in !machine.contains { $0.id == id } }
@@ -111,9 +131,9 @@ public struct WorkerCore: Sendable {
 
   private mutating func stopIncomplete(now: Int64, into effects: inout [WorkerEffect]) {
     for (id, entry) in leases.sorted(by: { $0.key < $1.key }) {
-      guard let since = entry.incompleteSince, now - since >= Self.patience, !entry.isWiping else { continue }
+      guard let since = entry.incompleteSince, now - since >= Self.patience, !entry.isOver else { continue }
       let reason = "the machine has lost \(missing(of: entry).joined(separator: " and "))"
-      wipe(id, reason: reason, failed: true, into: &effects)
+      end(id, reason: reason, failed: true, now: now, into: &effects)
     }
   }
 
@@ -124,15 +144,17 @@ public struct WorkerCore: Sendable {
       effects.append(.report(WorkerReportDocument(lease: lease.lease, outcome, reason: reason)))
     }
     do throws(LeaseProblem) { try lease.check(now: now) } catch { return answer(.failed, error.description) }
-    if let entry = folder(of: lease.lease).flatMap({ leases[$0] }) { return change(entry, to: lease, into: &effects) }
-    if let former = lease.after.flatMap(folder), let held = leases[former]?.held, leases[former]?.isWiping == false,
-      held.gpus.count == lease.gpus
-    {
-      guard held.next != lease else { return }
-      return keep(lease, after: former, into: &effects)
+    if let drain { return answer(.failed, drain) }
+    let known = entry(of: lease.lease) ?? lease.after.flatMap(entry)
+    if let known, known.phase != .closed {
+      if known.isOver { return answer(.busy, "what ran before is being wiped") }
+      if known.lease == lease.lease { return change(known, to: lease, into: &effects) }
+      guard known.held.gpus.count == lease.gpus else { return answer(.failed, "the lease before it has other GPUs") }
+      if known.held.next != lease { keep(lease, after: known.held.id, into: &effects) }
+      return
     }
     guard isMachineKnown else { return answer(.busy, "the worker is still looking for the machine's GPUs") }
-    let suitable = machine.filter { lease.among.isEmpty || lease.among.contains($0.id) }
+    let suitable = machine.filter { lease.among.contains($0.id) }
     guard suitable.count >= lease.gpus else {
       return answer(.failed, "the machine has \(suitable.count) of the GPUs, and the lease needs \(lease.gpus)")
     }
@@ -141,7 +163,8 @@ public struct WorkerCore: Sendable {
     guard free.count >= lease.gpus else {
       return answer(.busy, "\(free.count) of the GPUs are free, and the lease needs \(lease.gpus)")
     }
-    let held = HeldLease(lease: lease, gpus: Array(free.prefix(Int(lease.gpus))))
+    var held = HeldLease(lease: lease, gpus: Array(free.prefix(Int(lease.gpus))))
+    held.folder = known?.held.id
     leases[held.id] = Entry(held: held, phase: .starting(notBefore: nil))
     effects += [.keep(held), .start(held)]
   }
@@ -152,9 +175,7 @@ public struct WorkerCore: Sendable {
     held.lease = lease
     let hasNewSetup = entry.held.lease.setup != lease.setup
     switch entry.phase {
-    case .wiping:
-      let reason = "the lease is being wiped"
-      return effects.append(.report(WorkerReportDocument(lease: entry.lease, .busy, reason: reason)))
+    case .wiping, .closed: preconditionFailure("a lease that is over is changed")
     case .running where !hasNewSetup: effects.append(.report(prepared(held)))
     case .starting where !hasNewSetup: break
     case .running, .starting:
@@ -167,7 +188,7 @@ public struct WorkerCore: Sendable {
     if hasNewSetup { effects.append(.start(held)) }
   }
 
-  private mutating func stop(_ lease: String, into effects: inout [WorkerEffect]) {
+  private mutating func stop(_ lease: String, now: Int64, into effects: inout [WorkerEffect]) {
     guard let id = folder(of: lease), let entry = leases[id] else {
       let former = leases.first { $0.value.held.next?.lease == lease }?.key
       if let former { keep(nil, after: former, into: &effects) }
@@ -176,9 +197,11 @@ public struct WorkerCore: Sendable {
     switch entry.phase {
     // The node has changed its mind about a failure; it hears of the end when there is nothing left.
     case .wiping(let reason, _): leases[id]?.phase = .wiping(reason: reason, failed: false)
+    case .closed: effects.append(.report(WorkerReportDocument(lease: lease, .stopped)))
     case .starting, .running:
-      if entry.held.next != nil { return goOn(id, into: &effects) }
-      wipe(id, reason: "the node has stopped it", failed: false, into: &effects)
+      // What is ended early must not run on until the next lease begins.
+      if entry.held.next != nil, now >= entry.held.lease.endMs { return goOn(id, into: &effects) }
+      end(id, reason: "the node has stopped it", failed: false, now: now, into: &effects)
     }
   }
 
@@ -215,31 +238,77 @@ public struct WorkerCore: Sendable {
     guard let entry = leases[held.id], entry.isStarting, entry.held.lease.setup == held.lease.setup else { return }
     leases[held.id]?.phase = .running
     leases[held.id]?.runsSince = now
+    leases[held.id]?.tries = Self.laterTries
     effects.append(.report(prepared(entry.held)))
+  }
+
+  private mutating func startFailed(_ held: HeldLease, reason: String, now: Int64, into effects: inout [WorkerEffect]) {
+    // What was started with an older setup says nothing about the one that is wanted now.
+    guard let entry = leases[held.id], entry.isStarting, entry.held.lease.setup == held.lease.setup else { return }
+    guard entry.tries > 0 else { return end(held.id, reason: reason, failed: true, now: now, into: &effects) }
+    leases[held.id]?.tries -= 1
+    startLater(held.id, exits: entry.exits, now: now)
+  }
+
+  /// Who has paid for a disk comes before those who have not fetched their files. The oldest go first.
+  private mutating func makeRoom(for held: HeldLease, now: Int64, into effects: inout [WorkerEffect]) {
+    guard leases[held.id]?.isStarting == true else { return }
+    let over = leases.values.filter(\.isOver)
+    guard let oldest = over.map({ ($0.held.fetchEndMs ?? 0, $0.held.id) }).min(by: <) else {
+      return startFailed(held, reason: "the machine has no room for the lease's disk", now: now, into: &effects)
+    }
+    if over.allSatisfy({ $0.phase == .closed }) { discard(oldest.1, into: &effects) }
+    startLater(held.id, exits: 0, now: now)
   }
 
   /// A renter may end the container from inside, and the kernel does when its memory is used up: it starts again.
   private mutating func exited(_ id: String, now: Int64) {
     guard let entry = leases[id], entry.phase == .running else { return }
-    let exits = now - entry.runsSince > Self.longestWait ? 0 : entry.exits
-    let wait = min(Self.firstWait << Int64(min(exits, 16)), Self.longestWait)
-    leases[id]?.exits = exits + 1
-    leases[id]?.phase = .starting(notBefore: now + wait)
+    startLater(id, exits: now - entry.runsSince > Self.longestWait ? 0 : entry.exits, now: now)
   }
 
+  private mutating func startLater(_ id: String, exits: Int, now: Int64) {
+    leases[id]?.exits = exits + 1
+    leases[id]?.phase = .starting(notBefore: now + min(Self.firstWait << Int64(min(exits, 16)), Self.longestWait))
+  }
+
+  // MARK: The end
+
   private mutating func stopOverdue(now: Int64, into effects: inout [WorkerEffect]) {
-    for (id, entry) in leases.sorted(by: { $0.key < $1.key }) where entry.held.lease.endMs <= now && !entry.isWiping {
+    for (id, entry) in leases.sorted(by: { $0.key < $1.key }) {
+      if entry.phase == .closed, entry.held.fetchEndMs ?? 0 <= now { discard(id, into: &effects) }
+      guard entry.held.lease.endMs <= now, !entry.isOver else { continue }
       if let next = entry.held.next, next.endMs > now {
         goOn(id, into: &effects)
         continue
       }
-      wipe(id, reason: "its time is over", failed: false, into: &effects)
+      end(id, reason: "its time is over", failed: false, now: now, into: &effects)
     }
   }
 
-  private mutating func wipe(_ id: String, reason: String, failed: Bool, into effects: inout [WorkerEffect]) {
+  private mutating func end(_ id: String, reason: String, failed: Bool, now: Int64, into effects: inout [WorkerEffect])
+  {
     leases[id]?.phase = .wiping(reason: reason, failed: failed)
+    guard var held = leases[id]?.held, let span = held.lease.fetchMs else { return effects.append(.wipe(id)) }
+    held.fetchEndMs = min(now, held.lease.endMs) + min(span, .max / 2)
+    leases[id]?.held = held
+    effects += [.keep(held), .close(id)]
+  }
+
+  private mutating func discard(_ id: String, into effects: inout [WorkerEffect]) {
+    leases[id]?.held.fetchEndMs = nil
+    leases[id]?.phase = .wiping(reason: "its /workspace is wiped", failed: false)
     effects.append(.wipe(id))
+  }
+
+  private mutating func wiped(_ id: String, into effects: inout [WorkerEffect]) {
+    guard var entry = leases[id], case .wiping(let reason, let failed) = entry.phase else { return }
+    effects.append(.report(WorkerReportDocument(lease: entry.lease, failed ? .failed : .stopped, reason: reason)))
+    // The node asks for it again, and it gets GPUs of its own.
+    if let next = entry.held.next { effects.append(.report(WorkerReportDocument(lease: next.lease, .stopped))) }
+    (entry.phase, entry.held.gpus, entry.held.next) = (.closed, [], nil)
+    leases[id] = entry.held.fetchEndMs == nil ? nil : entry
+    if entry.held.fetchEndMs != nil { effects.append(.keep(entry.held)) }
   }
 }
 
@@ -249,7 +318,5 @@ extension WorkerCore.Entry {
   var isStarting: Bool {
     if case .starting = phase { true } else { false }
   }
-  var isWiping: Bool {
-    if case .wiping = phase { true } else { false }
-  }
+  var isOver: Bool { !isStarting && phase != .running }
 }

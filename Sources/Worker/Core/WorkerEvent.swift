@@ -6,6 +6,8 @@ public enum WorkerEvent: Sendable {
   case kept([HeldLease])
   /// The machine has these GPUs.
   case gpus([LeasedGPUDocument])
+  /// The owner has drained the machine for this reason; with nil it is in service.
+  case drained(String?)
   /// The node's control connection has begun.
   case nodeConnected
   /// The node wants something.
@@ -14,9 +16,11 @@ public enum WorkerEvent: Sendable {
   case started(HeldLease)
   /// The lease cannot run, for a reason that people can read.
   case startFailed(HeldLease, reason: String)
+  /// The machine has no room for the lease's disk.
+  case noRoom(HeldLease)
   /// The lease's container has ended without being told to.
   case exited(String)
-  /// Nothing of the lease is left on the machine.
+  /// Nothing of the lease is left on the machine, or after ``WorkerEffect/close(_:)`` only its `/workspace`.
   case wiped(String)
   /// Time has passed; due once a second.
   case timer
@@ -33,4 +37,6 @@ public enum WorkerEffect: Equatable, Sendable {
   case start(HeldLease)
   /// Kill everything of the lease and wipe it, also while it is being started. Comes back as ``WorkerEvent/wiped(_:)``.
   case wipe(String)
+  /// The same, but `/workspace` stays.
+  case close(String)
 }

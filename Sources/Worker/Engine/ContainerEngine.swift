@@ -1,61 +1,84 @@
 import Foundation
 
-/// Podman, driven by its command line.
-struct ContainerEngine: Sendable {
-  /// The program's name.
-  static let program = "podman"
+/// The programs that can run containers, in the order in which they are looked for.
+public enum EngineKind: String, CaseIterable, Sendable {
+  case podman, docker
 
-  /// The OCI runtime, such as `runc`, `runsc` or `kata`; nil for the engine's own choice.
-  var runtime: String?
-  /// An empty list of passwords for registries: the provider's own are not for renters.
-  var passwords: String
+  /// The first one that is installed; podman when none is.
+  public static var installed: EngineKind { allCases.first { Program.find($0.rawValue) != nil } ?? .podman }
 
-  private func run(
+  /// The engine for a worker's storage, with an OCI runtime or the engine's own choice.
+  func engine(runtime: String?, storage: String) -> any ContainerEngine {
+    switch self {
+    case .podman: Podman(runtime: runtime, storage: storage)
+    case .docker: Docker(runtime: runtime, storage: storage)
+    }
+  }
+}
+
+/// An engine, driven by its command line. What both engines do alike is in the extension.
+protocol ContainerEngine: Sendable {
+  /// The program, and the options before each of its commands.
+  var command: (program: String, options: [String]) { get }
+  /// Whether it takes devices of the Container Device Interface.
+  var hasCDI: Bool { get }
+
+  /// Fetches an image from its registry, without the provider's passwords: they are not for renters.
+  func pull(_ image: String, _ cancellation: Program.Cancellation) throws
+
+  /// The folder with the files of the image that a container holds.
+  func files(heldBy holder: String, _ cancellation: Program.Cancellation) throws -> String
+
+  /// Removes what ``files(heldBy:_:)`` has made for images that are gone.
+  func removeUnusedFiles() throws
+
+  /// Starts a container. This cannot be cancelled: an engine that is killed halfway leaves things behind.
+  ///
+  /// - Parameter secure: gets a process in the container's network before anything of the image runs.
+  func start(_ plan: ContainerPlan, secure: (pid_t) throws -> Void) throws
+
+  /// Kills all that runs in a container, and removes it if it is there.
+  func remove(_ name: String) throws
+}
+
+extension ContainerEngine {
+  @discardableResult
+  func run(
     _ arguments: [String], within limit: Duration = .seconds(120), _ cancellation: Program.Cancellation? = nil,
     unless problem: (() -> String?)? = nil
   ) throws(Program.Failure) -> String {
-    let options = runtime.map { ["--runtime", $0] } ?? []
-    return try Program.run(
-      Self.program, options + arguments, within: limit, cancellation: cancellation, unless: problem
-    )
-    .trimmingCharacters(in: .whitespacesAndNewlines)
+    try Program.run(
+      command.program, command.options + arguments, within: limit, cancellation: cancellation, unless: problem
+    ).trimmingCharacters(in: .whitespacesAndNewlines)
   }
 
-  /// The process id of a container's first process; nil when it does not run.
-  func process(of name: String) -> pid_t? {
-    let format = "{{.State.Status}} {{.State.Pid}}"
-    let words = (try? run(["container", "inspect", "--format", format, name]))?.split(separator: " ")
-    guard let words, words.first == "running", let process = words.last.flatMap({ pid_t($0) }), process > 0 else {
-      return nil
-    }
-    return process
-  }
-
-  /// The leases with containers that belong to a worker's storage.
-  func leases(of storage: String) throws(Program.Failure) -> [String] {
-    let format = "{{index .Labels \"\(ContainerPlan.leaseLabel)\"}}"
-    let filter = "label=\(ContainerPlan.storageLabel)=\(storage)"
-    return try run(["ps", "--all", "--filter", filter, "--format", format]).split(separator: "\n").map(String.init)
-  }
-
-  /// Whether an image is on this machine.
-  func hasImage(_ image: String) -> Bool { (try? run(["image", "exists", image])) != nil }
-
-  /// Removes an image; false when a container has it.
-  func removeImage(_ image: String) -> Bool { (try? run(["image", "rm", image])) != nil }
-
-  /// Fetches an image from its registry, as long as it leaves some of the disk free.
-  func pull(_ image: String, _ cancellation: Program.Cancellation) throws(Program.Failure) {
-    let folder = try run(["info", "--format", "{{.Store.GraphRoot}}"])
-    // Other transports than a registry's would read the machine's files.
-    _ = try run(
-      ["pull", "--quiet", "--authfile", passwords, "docker://\(image)"], within: .seconds(3600), cancellation
-    ) {
+  /// Runs a command that writes an image into `folder`, as long as a twentieth of that disk stays free.
+  func fill(_ folder: String, by arguments: [String], _ cancellation: Program.Cancellation) throws {
+    try run(arguments, within: .seconds(3600), cancellation) {
       var status = statvfs()
       guard statvfs(folder, &status) == 0, status.f_bavail < status.f_blocks / 20 else { return nil }
       return "the machine has no room for the image"
     }
   }
+
+  /// The process id of a container's first process; nil when it has none.
+  func process(of name: String) -> pid_t? {
+    let text = try? run(["container", "inspect", "--format", "{{.State.Pid}}", name])
+    return text.flatMap { pid_t($0) }.flatMap { $0 > 0 ? $0 : nil }
+  }
+
+  /// The leases with containers that belong to a worker's storage.
+  func leases(of storage: String) throws(Program.Failure) -> [String] {
+    let filter = "label=\(ContainerPlan.storageLabel)=\(storage)"
+    return try run(["ps", "--all", "--filter", filter, "--format", "{{.Names}}"]).split(separator: "\n")
+      .map { String($0.dropFirst(ContainerPlan.name(of: "").count)) }
+  }
+
+  /// Whether an image is on this machine.
+  func hasImage(_ image: String) -> Bool { (try? run(["image", "inspect", "--format", "{{.Id}}", image])) != nil }
+
+  /// Removes an image; false when a container has it.
+  func removeImage(_ image: String) -> Bool { (try? run(["image", "rm", image])) != nil }
 
   /// The variables that an image sets.
   func environment(of image: String) throws -> [String: String] {
@@ -65,37 +88,13 @@ struct ContainerEngine: Sendable {
     return Dictionary(pairs.filter { $0.count == 2 }.map { ($0[0], $0[1]) }) { $1 }
   }
 
-  /// Where the machine sees an image's files. A container that never runs holds the image, so that nobody removes it.
-  func mount(_ image: String, as name: String) throws(Program.Failure) -> String {
-    if (try? run(["container", "exists", name])) == nil {
-      _ = try run(["create", "--name", name, "--network", "none", "--pull", "never", image, "true"])
+  /// Lets a container that never runs hold an image, so that nobody removes it.
+  func hold(_ image: String, as name: String) throws(Program.Failure) {
+    do { try run(["create", "--name", name, "--network", "none", "--pull", "never", image, "true"]) } catch {
+      guard (try? run(["container", "inspect", "--format", "{{.Name}}", name])) != nil else { throw error }
     }
-    return try run(["mount", name])
-  }
-
-  /// Makes a container whose namespaces exist and in which nothing runs yet.
-  ///
-  /// - Returns: the process that holds the namespaces.
-  func create(_ plan: ContainerPlan, _ cancellation: Program.Cancellation) throws -> pid_t {
-    _ = try run(["create"] + plan.arguments, cancellation)
-    let name = ContainerPlan.name(of: plan.lease)
-    _ = try run(["init", name], cancellation)
-    let text = try run(["container", "inspect", "--format", "{{.State.Pid}}", name])
-    guard let process = pid_t(text), process > 0 else { throw StorageError("the container has no process") }
-    return process
-  }
-
-  func start(_ name: String, _ cancellation: Program.Cancellation) throws(Program.Failure) {
-    _ = try run(["start", name], cancellation)
-  }
-
-  /// Kills all that runs in a container, and removes it.
-  func remove(_ name: String) throws(Program.Failure) {
-    _ = try run(["rm", "--force", "--time", "0", "--ignore", name])
   }
 
   /// The last lines that a container's first process has written.
-  func lastWords(of name: String) -> String {
-    (try? run(["logs", "--tail", "3", name])) ?? ""
-  }
+  func lastWords(of name: String) -> String { (try? run(["logs", "--tail", "3", name])) ?? "" }
 }

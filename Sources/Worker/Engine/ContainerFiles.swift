@@ -11,11 +11,18 @@ enum ContainerFiles {
   /// The port of the ssh server, on the container's loopback address.
   static let port: UInt16 = 2222
 
+  /// The command line of one of the worker's programs.
+  static func tool(_ name: String) -> [String] {
+    ["\(tools)/ld.so", "--library-path", "\(tools)/lib", "\(tools)/\(name)"]
+  }
+
+  /// The commands that let the setup's keys in, and no others.
+  static let letKeysIn = "rm -rf /workspace/.ssh/authorized_keys; cat \(folder)/keys > /workspace/.ssh/authorized_keys"
+
   /// The first process of the container: it starts the start command, and becomes the ssh server, which also collects
   /// processes that lost their parent. Its output is the lease's log.
   ///
-  /// The server looks in `/etc/passwd` for root's home and shell, so root's line is written anew. The files of `/etc` that an
-  /// engine would mount are written here: on the machine's own disk they would have no limit.
+  /// The server looks in `/etc/passwd` for root's home and shell, so root's line is written anew.
   static let start = """
     #!/bin/sh
     exec 2>&1
@@ -28,17 +35,12 @@ enum ContainerFiles {
       done < /etc/passwd
     fi
     mkdir -p /etc /tmp /workspace/.ssh
-    for name in hosts resolv.conf; do
-      rm -f "/etc/$name"
-      cat "\(folder)/$name" > "/etc/$name"
-    done
     printf 'root:x:0:0:root:/workspace:/bin/sh\\n%s' "$others" > /etc/passwd
     chown 0:0 /workspace /workspace/.ssh
     chmod 755 /workspace
     chmod 700 /workspace/.ssh
     chmod 1777 /tmp
-    rm -rf /workspace/.ssh/authorized_keys
-    cat \(folder)/keys > /workspace/.ssh/authorized_keys
+    \(letKeysIn)
     [ ! -f \(folder)/notice ] || cat \(folder)/notice
     if [ -f \(folder)/command ]; then
       (

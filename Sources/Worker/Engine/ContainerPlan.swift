@@ -9,12 +9,15 @@ struct ContainerPlan: Equatable {
     var memoryBytes: Int64
     var processes: Int64
 
+    /// What is enough to copy files out.
+    static let forFetching = Share(gpus: 1, of: 1, cores: 1, memoryBytes: 512 << 20, processes: 256)
+
     /// The share of `gpus` in a machine with `all` GPUs. A sixteenth of the memory, at least 256 MiB, is for the machine
     /// itself.
     init(gpus: Int, of all: Int, cores: Int, memoryBytes: Int64, processes: Int64) {
       precondition(gpus > 0 && gpus <= all)
       let (part, whole) = (Int64(gpus), Int64(all))
-      milliCPUs = max(Int64(cores) * 1000 * part / whole, 100)
+      milliCPUs = max(Int64(cores) * 1000 * part / whole, 500)
       let own = max(memoryBytes / 16, 256 << 20)
       self.memoryBytes = max((memoryBytes - own) * part / whole, 64 << 20)
       self.processes = min(max(processes * part / whole, 256), 65_536)
@@ -34,20 +37,18 @@ struct ContainerPlan: Equatable {
   var storage: String
   /// The folder with the container's root.
   var root: String
-  /// The file for what the container's first process writes.
-  var log: String
+  /// The folder with the worker's programs.
+  var tools: String
   var share: Share
   var mounts: [Mount]
-  /// The engine's options for the GPUs.
-  var gpuOptions: [String]
+  var gpus: [MachineGPU]
   var network: String
   /// The most files that a process may have open.
   var openFiles: UInt64
   /// The most processes that a user may have by the machine's own limits.
   var userProcesses: UInt64
 
-  /// The labels with a lease's id and with the storage of its worker.
-  static let leaseLabel = "p2pnode.lease"
+  /// The label with the storage of a container's worker.
   static let storageLabel = "p2pnode.storage"
 
   /// The container's name.
@@ -61,25 +62,43 @@ struct ContainerPlan: Equatable {
     "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID",
   ]
 
-  /// The arguments after `podman create`.
-  var arguments: [String] {
+  /// What the container runs.
+  static let firstProcess = ["/bin/sh", "\(ContainerFiles.folder)/start"]
+
+  var name: String { Self.name(of: lease) }
+  var hostname: String { Self.hostname(of: lease) }
+
+  /// The options that both engines take.
+  var options: [String] {
     var arguments = [
-      "--name", Self.name(of: lease), "--hostname", Self.hostname(of: lease),
-      "--label", "\(Self.leaseLabel)=\(lease)", "--label", "\(Self.storageLabel)=\(storage)",
-      "--network", network, "--no-hosts", "--dns", "none", "--cap-drop", "all", "--cap-add",
-      Self.capabilities.joined(separator: ","),
+      "--name", name, "--label", "\(Self.storageLabel)=\(storage)",
+      "--cap-drop", "all",
       "--security-opt", "no-new-privileges",
       "--cpus", "\(share.milliCPUs / 1000).\(String(share.milliCPUs % 1000 + 1000).dropFirst())",
       "--memory", "\(share.memoryBytes)", "--memory-swap", "\(share.memoryBytes)",
       "--shm-size", "\(share.memoryBytes / 2)", "--pids-limit", "\(share.processes)",
       "--ulimit", "nofile=\(openFiles):\(openFiles)", "--ulimit", "nproc=\(userProcesses):\(userProcesses)",
-      "--ulimit", "core=0:0", "--log-driver", "k8s-file", "--log-opt", "path=\(log)", "--log-opt", "max-size=64mb",
-      // NVIDIA's own runtime would add whatever GPUs this variable names.
-      "--env", "NVIDIA_VISIBLE_DEVICES=void",
+      "--ulimit", "core=0:0", "--log-opt", "max-size=64m",
     ]
-    for mount in mounts {
+    arguments += Self.capabilities.flatMap { ["--cap-add", $0] }
+    for mount in [Mount(source: tools, target: ContainerFiles.tools)] + mounts {
       arguments += ["--volume", "\(mount.source):\(mount.target)\(mount.isReadOnly ? ":ro" : "")"]
     }
-    return arguments + gpuOptions + ["--rootfs", root, "/bin/sh", "\(ContainerFiles.folder)/start"]
+    return arguments + gpuOptions
+  }
+
+  private var gpuOptions: [String] {
+    var (devices, ids): (Set<String>, [String]) = ([], [])
+    for gpu in gpus {
+      switch gpu.access {
+      case .devices(let names): devices.formUnion(names)
+      case .dockerOption: ids.append(gpu.document.id)
+      case .standIn: break
+      }
+    }
+    // NVIDIA's own runtime would add whatever GPUs the variable names. Docker reads its option as a line of CSV.
+    let nvidia =
+      ids.isEmpty ? ["--env", "NVIDIA_VISIBLE_DEVICES=void"] : ["--gpus", "\"device=\(ids.joined(separator: ","))\""]
+    return nvidia + devices.sorted().flatMap { ["--device", $0] }
   }
 }

@@ -4,7 +4,7 @@ import Synchronization
 
 /// The images of leases: fetched when they are wanted, and removed when no lease has them.
 final class ImageStore: Sendable {
-  private let engine: ContainerEngine
+  private let engine: any ContainerEngine
   /// The images that the provider has named, which stay.
   private let own: [String]
   /// The list of those that were fetched for renters.
@@ -12,7 +12,7 @@ final class ImageStore: Sendable {
   /// How many leases are about to use an image.
   private let wanted = Mutex<[String: Int]>([:])
 
-  init(_ engine: ContainerEngine, own: [String], list path: String) {
+  init(_ engine: any ContainerEngine, own: [String], list path: String) {
     self.engine = engine
     self.own = own
     self.path = path
@@ -45,6 +45,7 @@ final class ImageStore: Sendable {
           if own.contains(image) || !engine.hasImage(image) || engine.removeImage(image) { fetched.remove(image) }
         }
       }
+      try engine.removeUnusedFiles()
     }
   }
 

@@ -68,6 +68,21 @@ enum Program {
     _ name: String, _ arguments: [String], input: String = "", within limit: Duration = .seconds(60),
     cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
   ) throws(Failure) -> String {
+    let bytes = try output(
+      of: name, arguments, input: input, within: limit, cancellation: cancellation, unless: problem)
+    return String(decoding: bytes, as: UTF8.self)
+  }
+
+  /// Removes a folder with all that is in it, except for what is mounted there.
+  static func remove(_ path: String) throws(Failure) {
+    try run("rm", ["-rf", "--one-file-system", path], within: .seconds(600))
+  }
+
+  /// Like ``run(_:_:input:within:cancellation:unless:)``, for a program that writes bytes.
+  static func output(
+    of name: String, _ arguments: [String], input: String = "", within limit: Duration,
+    cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
+  ) throws(Failure) -> [UInt8] {
     func failure(_ reason: String) -> Failure {
       Failure(program: name.split(separator: "/").last.map(String.init) ?? name, reason: reason)
     }
@@ -81,7 +96,9 @@ enum Program {
     case .failure(let error): throw failure(error.localizedDescription)
     }
     if cancellation?.enter(child) == false { kill(-child, SIGKILL) }
-    let obstacle = wait(for: child, within: limit, unless: problem)
+    let obstacle = wait(for: child, within: limit) {
+      output.isTooLong || errors.isTooLong ? "it writes too much" : problem?()
+    }
     if obstacle != nil { kill(-child, SIGKILL) }
     // Whoever cancels must not kill a process that has the id after this one.
     cancellation?.leave()
@@ -90,10 +107,12 @@ enum Program {
     if cancellation?.isCancelled == true { throw failure("it was stopped") }
     if let obstacle { throw failure(obstacle) }
     guard status == 0 else {
-      let said = errors.text.split(separator: "\n").last.map { String($0.prefix(500)) }
+      let said = String(decoding: errors.bytes.suffix(4096), as: UTF8.self).split(separator: "\n").last.map {
+        String($0.prefix(500))
+      }
       throw failure(said ?? "it ended with status \(status >> 8 & 0xFF)")
     }
-    return output.text
+    return output.bytes
   }
 
   /// Starts a program in a process group of its own with the given standard input, output and error.
@@ -131,7 +150,7 @@ enum Program {
   /// Waits until a child has ended, without collecting it.
   ///
   /// - Returns: why it should not go on; nil when it has ended.
-  private static func wait(for child: pid_t, within limit: Duration, unless problem: (() -> String?)?) -> String? {
+  private static func wait(for child: pid_t, within limit: Duration, unless problem: () -> String?) -> String? {
     let deadline = ContinuousClock.now + limit
     let process = linux_open_process(child)
     guard process >= 0 else { return nil }
@@ -141,7 +160,7 @@ enum Program {
       guard left > 0 else { return "it did not end within \(limit.components.seconds) s" }
       var descriptor = pollfd(fd: process, events: Int16(POLLIN), revents: 0)
       if poll(&descriptor, 1, Int32(min(left.rounded(.up), 1000))) > 0 { return nil }
-      if let problem = problem?() { return problem }
+      if let problem = problem() { return problem }
     }
   }
 }

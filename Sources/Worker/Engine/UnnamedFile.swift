@@ -23,15 +23,21 @@ final class UnnamedFile {
 
   deinit { close(descriptor) }
 
-  /// What is in it, up to 16 MiB.
-  var text: String {
+  /// Enough for the capacity check of 255 GPUs.
+  private static let maximumBytes = 256 << 20
+
+  /// Whether more was written than anybody reads.
+  var isTooLong: Bool { lseek(descriptor, 0, SEEK_CUR) > Self.maximumBytes }
+
+  /// What is in it.
+  var bytes: [UInt8] {
     var bytes: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 65_536)
-    while bytes.count < 16 << 20 {
+    while bytes.count < Self.maximumBytes {
       let count = pread(descriptor, &buffer, buffer.count, off_t(bytes.count))
       guard count > 0 else { break }
       bytes += buffer.prefix(count)
     }
-    return String(decoding: bytes, as: UTF8.self)
+    return bytes
   }
 }

@@ -1,28 +1,56 @@
 import Foundation
 import Hardware
+import Leases
 import NodeAPI
 
 /// The GPUs that a program in a lease's container has.
 public enum InsideView {
-  /// Looks at the GPUs, or at the files that stand in for them.
-  public static func look() async -> GPUCheckDocument {
-    let folder = ContainerFiles.standIns
-    if let names = try? FileManager.default.contentsOfDirectory(atPath: folder) {
-      let gpus = names.sorted().compactMap { name in
-        FileManager.default.contents(atPath: "\(folder)/\(name)").flatMap {
-          try? NodeJSON.decode(LeasedGPUDocument.self, from: $0)
-        }
+  /// Names the GPUs, and lets each do the capacity check.
+  ///
+  /// - Parameter seed: that of the capacity check; nil to leave it out.
+  /// - Returns: the answer of the service `check`.
+  public static func check(seed: UInt64?) async throws -> [UInt8] {
+    let standIns = descriptions(in: ContainerFiles.standIns)
+    var found = standIns.isEmpty ? await realGPUs() : GPUCheckDocument(gpus: standIns)
+    var products: [[UInt8]] = []
+    if let seed, found.problem == nil {
+      let checks = found.gpus.indices.map { CapacityCheck(seed: seed, gpu: $0) }
+      do { products = try standIns.isEmpty ? compute(checks) : checks.map { $0.product() } } catch {
+        found.problem = "the GPUs do not compute: \(error)"
       }
-      return GPUCheckDocument(gpus: gpus, milliseconds: 0)
     }
+    return products.reduce(Array(try NodeJSON.encode(found)) + [0x0A], +)
+  }
+
+  private static func realGPUs() async -> GPUCheckDocument {
+    // The kernel knows no names of boards, so they come from the worker.
+    let named = descriptions(in: ContainerFiles.folder)
+    let amd = AMDRenderDevice.all().map { gpu in
+      LeasedGPUDocument(id: gpu.id, name: named.first { $0.id == gpu.id }?.name ?? "unknown", memoryMib: gpu.memoryMiB)
+    }
+    guard amd.isEmpty else { return GPUCheckDocument(gpus: amd) }
     let report = await HardwareProbe.read()
     let gpus = report.devices.compactMap { gpu in
       gpu.uuid.map { LeasedGPUDocument(id: $0, name: gpu.name, memoryMib: gpu.memoryMiB) }
     }
-    let problems = report.sources.flatMap { source in
-      if case .failed(let reason) = source.outcome { ["\(source.source.rawValue): \(reason)"] } else { source.problems }
+    let problems = report.sources.filter { $0.source == .nvml }.flatMap { source in
+      if case .failed(let reason) = source.outcome { [reason] } else { source.problems }
     }
-    return GPUCheckDocument(
-      gpus: gpus, milliseconds: 0, problem: problems.isEmpty ? nil : problems.joined(separator: "; "))
+    return GPUCheckDocument(gpus: gpus, problem: problems.isEmpty ? nil : problems.joined(separator: "; "))
+  }
+
+  private static func compute(_ checks: [CapacityCheck]) throws -> [[UInt8]] {
+    // Only the makers' drivers: the image may have one that computes on the processor.
+    setenv("OCL_ICD_VENDORS", ContainerFiles.tools + "/vendors", 1)
+    let devices = try OpenCLDevice.all()
+    guard devices.count == checks.count else { throw StorageError("OpenCL finds \(devices.count) of \(checks.count)") }
+    return try zip(devices, checks).map { try $0.multiply($1.left, $1.right, size: CapacityCheck.size) }
+  }
+
+  private static func descriptions(in folder: String) -> [LeasedGPUDocument] {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+    return names.filter { $0.hasSuffix(".json") }.sorted().compactMap { name in
+      FileManager.default.contents(atPath: "\(folder)/\(name)").flatMap { try? NodeJSON.decode(from: $0) }
+    }
   }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import Hardware
 import NodeAPI
 
 /// What a worker needs of its machine: whether it is there, and how to get it.
@@ -15,7 +16,7 @@ public enum MachineCheck {
 
   /// Looks at everything.
   public static func all(_ settings: WorkerSettings) -> [Finding] {
-    rights() + programs(settings) + disk(settings) + gpus(settings)
+    rights() + programs(settings) + [engine(settings)] + disk(settings) + gpus(settings)
   }
 
   /// What keeps a worker from running leases that it has; nil when nothing does.
@@ -45,17 +46,28 @@ public enum MachineCheck {
 
   private static func programs(_ settings: WorkerSettings) -> [Finding] {
     var needs = [
-      Need(name: ContainerEngine.program, package: "podman"), Need(name: "nft", package: "nftables"),
+      Need(name: settings.engine.rawValue, package: settings.engine == .docker ? "docker.io" : "podman"),
+      Need(name: "nft", package: "nftables"),
       Need(name: "nsenter", package: "util-linux"), Need(name: "losetup", package: "mount"),
       Need(name: "mkfs.ext4", package: "e2fsprogs"), Need(name: "dropbearkey", package: "dropbear-bin"),
     ]
     needs += ContainerTools.needs.map { Need(name: $0.name, package: $0.package, places: $0.places) }
-    let runtime = settings.runtime ?? "runc"
-    needs.append(Need(name: runtime, package: runtime, places: settings.runtime == nil ? ["crun"] : []))
-    if settings.network == "bridge" { needs += bridge() }
+    // Docker brings its runtime and its network.
+    if settings.engine == .podman {
+      let runtime = settings.runtime ?? "runc"
+      needs.append(Need(name: runtime, package: runtime, places: settings.runtime == nil ? ["crun"] : []))
+      if settings.network == "bridge" { needs += bridge() }
+    }
     return needs.map { need in
       Finding(name: need.name, detail: need.path ?? "apt install \(need.package)", isFine: need.path != nil)
     }
+  }
+
+  private static func engine(_ settings: WorkerSettings) -> Finding {
+    do { _ = try settings.containers.leases(of: settings.storage) } catch {
+      return Finding(name: "engine", detail: "\(error)", isFine: false)
+    }
+    return Finding(name: "engine", detail: "\(settings.engine) answers", isFine: true)
   }
 
   /// What podman needs for its own network. Before version 1.10 its helper makes the rules with `iptables`.
@@ -91,19 +103,32 @@ public enum MachineCheck {
       if let file = settings.standIns {
         return [Finding(name: "GPUs", detail: "\(try StandInGPUs.read(file).count) stand-ins", isFine: true)]
       }
-      let found = try MachineGPUs.ask(settings.program)
+      let found = try MachineGPUs.ask(settings)
       if found.isEmpty {
         return [
           Finding(
             name: "GPUs", detail: "no driver reports one; p2pnode devices says what each driver answers", isFine: false)
         ]
       }
-      return found.map { gpu, device in
-        Finding(
-          name: "GPU \(gpu.index)", detail: gpu.name + (device.map { ", \($0)" } ?? ": " + obstacle(of: gpu)),
-          isFine: device != nil)
-      }
+      return openCL(for: Set(found.map(\.gpu.vendor)))
+        + found.map { gpu, access in
+          Finding(
+            name: "GPU \(gpu.index)", detail: gpu.name + (access == nil ? ": " + obstacle(of: gpu) : ""),
+            isFine: access != nil)
+        }
     } catch { return [Finding(name: "GPUs", detail: "\(error)", isFine: false)] }
+  }
+
+  /// What a renter's capacity check needs: without it every lease fails.
+  private static func openCL(for vendors: Set<String>) -> [Finding] {
+    let drivers = vendors.sorted().map {
+      $0 == "AMD"
+        ? (ContainerTools.amdOpenCL, "rocm-opencl-runtime") : (ContainerTools.nvidiaOpenCL, "nvidia-opencl-icd")
+    }
+    return ([(OpenCLDevice.libraryName, "ocl-icd-libopencl1")] + drivers).map { library, package in
+      let path = ContainerTools.installed([library]).first
+      return Finding(name: "OpenCL", detail: path ?? "apt install \(package)", isFine: path != nil)
+    }
   }
 
   /// Why a container cannot get a GPU.

@@ -5,14 +5,18 @@ import NodeAPI
 public struct MachineGPU: Hashable, Sendable {
   /// How a container gets a GPU.
   enum Access: Hashable, Sendable {
-    /// A device of the Container Device Interface, such as `nvidia.com/gpu=GPU-…`.
-    case device(String)
+    /// A device of the Container Device Interface, such as `nvidia.com/gpu=GPU-…`, or files in `/dev`.
+    case devices([String])
+    /// Docker's own `--gpus`, which NVIDIA's toolkit carries out.
+    case dockerOption
     /// There is no such GPU: the container gets a file that describes it.
     case standIn
   }
 
   var document: LeasedGPUDocument
   var access: Access
+  /// How busy it was when it was found, 0 to 100.
+  var loadPercent: Int64?
 }
 
 /// GPUs that only exist in a file, for a test network on machines without any.

@@ -1,4 +1,5 @@
 import Foundation
+import Hardware
 import NodeAPI
 import Synchronization
 
@@ -16,28 +17,43 @@ final class MachineGPUs: Sendable {
   ///
   /// - Throws: when nobody can say which GPUs there are; the list then stays as it was.
   func look() throws {
-    let gpus = try settings.standIns.map(StandInGPUs.read) ?? Self.real(settings.program)
+    let gpus = try settings.standIns.map(StandInGPUs.read) ?? Self.real(settings)
     found.withLock { $0 = gpus }
   }
 
-  private static func real(_ program: String) throws -> [MachineGPU] {
-    try ask(program).compactMap { gpu, device in
-      guard let device, let id = gpu.uuid else { return nil }
+  private static func real(_ settings: WorkerSettings) throws -> [MachineGPU] {
+    try ask(settings).compactMap { gpu, access in
+      guard let access, let id = gpu.uuid else { return nil }
       return MachineGPU(
-        document: LeasedGPUDocument(id: id, name: gpu.name, memoryMib: gpu.vramMib), access: .device(device))
+        document: LeasedGPUDocument(id: id, name: gpu.name, memoryMib: gpu.vramMib), access: access,
+        loadPercent: gpu.loadPercent)
     }
   }
 
   /// Asks the drivers in a process of its own, so that one that crashes or hangs takes no lease with it.
   ///
-  /// - Returns: the GPUs, each with the device by which a container gets it; nil when it cannot be leased.
-  static func ask(_ program: String) throws -> [(gpu: DeviceDocument, device: String?)] {
-    let text = try Program.run(program, ["devices", "--json", "--data", "/nonexistent"], within: .seconds(30))
+  /// - Returns: the GPUs, each with the way in which a container gets it; nil when it cannot be leased.
+  static func ask(_ settings: WorkerSettings) throws -> [(gpu: DeviceDocument, access: MachineGPU.Access?)] {
+    let text = try Program.run(
+      settings.program, ["devices", "--json", "--data", "/nonexistent"], within: HardwareProbe.deadline * 2)
     let document = try NodeJSON.decode(DevicesDocument.self, from: text.utf8)
-    if let failed = document.sources.first(where: { $0.state == "failed" }) {
+    // One maker's driver may be installed and broken beside the GPUs of the other.
+    if document.devices.isEmpty, let failed = document.sources.first(where: { $0.state == "failed" }) {
       throw StorageError("\(failed.source): \(failed.detail ?? "it failed")")
     }
-    let devices = CDIDevices()
-    return document.devices.map { ($0, $0.partitioned || $0.uuid == nil ? nil : devices.name(of: $0)) }
+    let described = settings.containers.hasCDI ? CDIDevices() : CDIDevices(in: [])
+    let hasOption = settings.engine == .docker && Program.find("nvidia-container-runtime-hook") != nil
+    let amd = AMDRenderDevice.all()
+    return document.devices.map { ($0, access(to: $0, described, amd: amd, hasDockerOption: hasOption)) }
+  }
+
+  /// CDI comes first: what an engine's own option adds can vanish from a running container when systemd reloads.
+  static func access(
+    to gpu: DeviceDocument, _ described: CDIDevices, amd: [AMDRenderDevice], hasDockerOption: Bool
+  ) -> MachineGPU.Access? {
+    guard !gpu.partitioned, let id = gpu.uuid else { return nil }
+    if let name = described.name(of: gpu) { return .devices([name]) }
+    if gpu.vendor == "AMD" { return amd.first { $0.id == id }.map { .devices(["/dev/kfd", $0.path]) } }
+    return hasDockerOption ? .dockerOption : nil
   }
 }

@@ -22,34 +22,59 @@ struct FirewallRules: Equatable {
 
   /// The rules as `nft` reads them.
   var text: String {
-    let isSixth = { (address: String) in address.contains(":") }
-    let fourth = Self.closedNetworks + machineNetworks.filter { !isSixth($0) }
-    let sixth = Self.closedNetworks6 + machineNetworks.filter(isSixth)
-    let exceptions = nameServers.map { server in
-      "    \(isSixth(server) ? "ip6" : "ip") daddr \(server) meta l4proto { tcp, udp } th dport 53 accept\n"
+    """
+    table inet p2pnode {
+    \(sets)
+      chain leaving {
+        type filter hook output priority 0; policy accept;
+        oifname "lo" accept
+    \(leaving(verdict: "reject with icmpx type admin-prohibited"))
+      }
+      chain entering {
+        type filter hook input priority 0; policy drop;
+        iifname "lo" accept
+        ct state established,related accept
+        icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-advert } accept
+      }
+    }
+
+    """
+  }
+
+  /// The same for a sandbox. Its own kernel hands whole frames to the devices, which the rules above never see. Needs
+  /// Linux 5.16.
+  func text(forDevices devices: [String]) -> String {
+    """
+    table netdev p2pnode {
+    \(sets)
+      chain leaving {
+        type filter hook egress devices = { \(devices.joined(separator: ", ")) } priority 0; policy accept;
+        meta protocol != { ip, ip6, arp } drop
+    \(leaving(verdict: "drop"))
+      }
+    }
+
+    """
+  }
+
+  private var sets: String {
+    let fourth = Self.closedNetworks + machineNetworks.filter { !$0.contains(":") }
+    let sixth = Self.closedNetworks6 + machineNetworks.filter { $0.contains(":") }
+    return """
+      set closed4 { type ipv4_addr; flags interval; auto-merge; elements = { \(fourth.joined(separator: ", ")) }; }
+      set closed6 { type ipv6_addr; flags interval; auto-merge; elements = { \(sixth.joined(separator: ", ")) }; }
+      """
+  }
+
+  private func leaving(verdict: String) -> String {
+    let exceptions = nameServers.map {
+      "\($0.contains(":") ? "ip6" : "ip") daddr \($0) meta l4proto { tcp, udp } th dport 53 accept"
     }
     return """
-      table inet p2pnode
-      delete table inet p2pnode
-      table inet p2pnode {
-        set closed4 { type ipv4_addr; flags interval; auto-merge; elements = { \(fourth.joined(separator: ", ")) }; }
-        set closed6 { type ipv6_addr; flags interval; auto-merge; elements = { \(sixth.joined(separator: ", ")) }; }
-        chain leaving {
-          type filter hook output priority 0; policy accept;
-          oifname "lo" accept
-          icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-solicit } accept
-      \(exceptions.joined())\
-          ip daddr @closed4 reject with icmp type admin-prohibited
-          ip6 daddr @closed6 reject with icmpv6 type admin-prohibited
-        }
-        chain entering {
-          type filter hook input priority 0; policy drop;
-          iifname "lo" accept
-          ct state established,related accept
-          icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-advert } accept
-        }
-      }
-
+      icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-solicit } accept
+      \(exceptions.joined(separator: "\n"))
+      ip daddr @closed4 \(verdict)
+      ip6 daddr @closed6 \(verdict)
       """
   }
 }

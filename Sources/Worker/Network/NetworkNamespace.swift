@@ -30,7 +30,11 @@ final class NetworkNamespace: Sendable {
   /// A TCP connection to a port of its loopback address; nil when nobody listens. The calling thread moves into the
   /// network and has to end with the connection.
   func connect(to port: UInt16) -> Int32? {
-    guard linux_join_network(descriptor) == 0 else { return nil }
+    linux_join_network(descriptor) == 0 ? Self.connectHere(to: port) : nil
+  }
+
+  /// The same in the network that the calling thread is in.
+  static func connectHere(to port: UInt16) -> Int32? {
     let connection = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     guard connection >= 0 else { return nil }
     var address = sockaddr_in()
@@ -52,9 +56,19 @@ final class NetworkNamespace: Sendable {
     return connection
   }
 
-  /// Puts rules for packets in place of those before.
-  func apply(_ rules: FirewallRules, holding process: pid_t) throws {
-    guard has(process) else { throw StorageError("the container has ended") }
-    try Program.run("nsenter", ["--net=/proc/\(process)/ns/net", "nft", "--file", "-"], input: rules.text)
+  /// Puts rules for packets in place in the network of a process.
+  ///
+  /// - Parameter isSandbox: whether a kernel of its own will write to the network's devices.
+  static func apply(_ rules: FirewallRules, to process: pid_t, isSandbox: Bool) throws {
+    guard NetworkNamespace(of: process) != nil else { throw StorageError("the container has no network of its own") }
+    var text = rules.text
+    if isSandbox {
+      // Two lines of headings, then `  eth0: 1296 16 …`.
+      let lines = try String(contentsOfFile: "/proc/\(process)/net/dev", encoding: .utf8).split(separator: "\n")
+      let devices = lines.dropFirst(2).map { String($0.drop { $0 == " " }.prefix { $0 != ":" }) }.filter { $0 != "lo" }
+      guard !devices.isEmpty else { throw StorageError("the runtime hides its network from the firewall") }
+      text += rules.text(forDevices: devices)
+    }
+    try Program.run("nsenter", ["--net=/proc/\(process)/ns/net", "nft", "--file", "-"], input: text)
   }
 }

@@ -7,7 +7,6 @@ final class LeaseRunner: Sendable {
   /// What all leases of a worker have in common.
   struct Surroundings: Sendable {
     var settings: WorkerSettings
-    var engine: ContainerEngine
     var images: ImageStore
     var tools: ContainerTools
     var machine: MachineGPUs
@@ -37,7 +36,7 @@ final class LeaseRunner: Sendable {
     queue = DispatchQueue(label: "p2pnode.worker.lease")
   }
 
-  var engine: ContainerEngine { surroundings.engine }
+  var engine: any ContainerEngine { surroundings.settings.containers }
   /// The container's name.
   var name: String { ContainerPlan.name(of: lease) }
   /// The name of the container that never runs and keeps the image.
@@ -61,25 +60,38 @@ final class LeaseRunner: Sendable {
   }
 
   /// Lets the container run with the lease's setup.
-  func start(_ held: HeldLease, done: @escaping @Sendable (String?) -> Void) {
+  func start(_ held: HeldLease, done: @escaping @Sendable ((any Error)?) -> Void) {
     let cancellation = Program.Cancellation()
     state.withLock { state in
       // What is still being started has another setup.
       state.cancellation.cancel()
       state.cancellation = cancellation
+      state.live = nil
     }
     queue.async {
       do {
         try self.run(held, cancellation)
         done(nil)
       } catch {
-        done("\(error)")
+        done(error)
       }
     }
   }
 
+  /// The container from which the renter fetches the `/workspace` of a closed lease. It starts when somebody comes.
+  func openForFetching(_ held: HeldLease) throws -> Live? {
+    try queue.sync {
+      // The lease may have been wiped or started again meanwhile.
+      guard folder.held?.fetchEndMs != nil else { return nil }
+      if live == nil { try runForFetching(held) }
+      return live
+    }
+  }
+
   /// Kills everything and removes what there is of the lease; tries again until it is so.
-  func wipe(done: @escaping @Sendable () -> Void, failed: @escaping @Sendable (String) -> Void) {
+  func wipe(
+    keepsWorkspace: Bool = false, done: @escaping @Sendable () -> Void, failed: @escaping @Sendable (String) -> Void
+  ) {
     state.withLock { state in
       state.cancellation.cancel()
       state.live = nil
@@ -87,13 +99,18 @@ final class LeaseRunner: Sendable {
     queue.async {
       do {
         try self.engine.remove(self.name)
+        try self.folder.note(nil)
+        let disk = LeaseDisk(folder: self.folder)
+        try disk.detachRoot()
         try self.engine.remove(self.imageHolder)
-        try LeaseDisk(folder: self.folder).wipe()
+        try keepsWorkspace ? disk.shrink() : disk.wipe()
         try self.surroundings.images.removeUnused()
         done()
       } catch {
         failed("\(error)")
-        self.queue.asyncAfter(deadline: .now() + 1) { self.wipe(done: done, failed: failed) }
+        self.queue.asyncAfter(deadline: .now() + 1) {
+          self.wipe(keepsWorkspace: keepsWorkspace, done: done, failed: failed)
+        }
       }
     }
   }

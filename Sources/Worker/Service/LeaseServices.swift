@@ -5,6 +5,7 @@ import NodeAPI
 /// Serves one stream of a lease on the thread of its connection.
 struct LeaseServices {
   let runner: LeaseRunner
+  let held: HeldLease
   let live: LeaseRunner.Live
   let connection: NodeConnection
 
@@ -13,10 +14,15 @@ struct LeaseServices {
     case .ssh: serveShell()
     case .check: serveCheck()
     case .log: serveLog()
+    case .load: serveLoad()
     }
   }
 
   private func serveShell() {
+    if runner.surroundings.settings.isSandbox {
+      connection.put(WorkerAnswer())
+      return join(runner.inside("--ssh"))
+    }
     guard let server = live.network.connect(to: ContainerFiles.port) else {
       return connection.put(WorkerAnswer(error: "the container's ssh server does not answer"))
     }
@@ -28,28 +34,48 @@ struct LeaseServices {
   /// Runs this program inside of the container, where it sees what the renter sees.
   private func serveCheck() {
     connection.put(WorkerAnswer())
-    let start = ContinuousClock.now
-    var result: GPUCheckDocument
-    do {
-      let tools = ContainerFiles.tools
-      let program = ["\(tools)/ld.so", "--library-path", "\(tools)/lib", "\(tools)/p2pnode", "gpus-inside"]
-      let text = try Program.run(ContainerEngine.program, ["exec", runner.name] + program, within: .seconds(60))
-      result = try NodeJSON.decode(from: text.utf8)
-    } catch {
-      result = GPUCheckDocument(gpus: [], milliseconds: 0, problem: "\(error)")
+    var buffer: [UInt8] = []
+    guard let line = connection.line(isLast: true, from: &buffer),
+      let request = try? NodeJSON.decode(GPUCheckRequest.self, from: line)
+    else { return }
+    connection.waitForReader()
+    let (program, options) = runner.engine.command
+    let arguments = options + (request.seed.map { runner.inside("--seed", "\($0)") } ?? runner.inside())
+    func check() throws -> [UInt8] { try Program.output(of: program, arguments, within: .seconds(60)) }
+    // A problem ends the lease. An engine that was killed once, or a container that is starting anew, is no reason for that.
+    do { connection.put(bytes: try (try? check()) ?? check()) } catch {
+      guard runner.live?.process == live.process, runner.engine.process(of: runner.name) == live.process,
+        live.network.has(live.process)
+      else { return }
+      connection.put(GPUCheckDocument(gpus: [], problem: "\(error)"))
     }
-    result.milliseconds = Int64((ContinuousClock.now - start) / .milliseconds(1))
-    connection.put(result)
   }
 
-  /// Lets the engine write the log into the connection.
+  private func serveLoad() {
+    connection.put(WorkerAnswer())
+    let machine = runner.surroundings.machine.gpus
+    connection.put(
+      held.gpus.map { gpu in
+        GPULoadDocument(id: gpu.id, loadPercent: machine.first { $0.document.id == gpu.id }?.loadPercent)
+      })
+  }
+
   private func serveLog() {
     connection.put(WorkerAnswer())
+    connection.put(runner.folder.made?.start ?? 0)
+    join(["logs", "--follow", runner.name])
+  }
+
+  /// Runs the engine with the connection as its input and output, until one of the two ends.
+  private func join(_ arguments: [String]) {
     connection.waitForReader()
     let socket = connection.descriptor
-    guard let engine = Program.find(ContainerEngine.program), let nothing = UnnamedFile(),
+    let (program, options) = runner.engine.command
+    guard let engine = Program.find(program), let nothing = FileHandle(forWritingAtPath: "/dev/null") else { return }
+    defer { try? nothing.close() }
+    guard
       case .success(let child) = Program.spawn(
-        engine, ["logs", "--follow", runner.name], streams: [nothing.descriptor, socket, nothing.descriptor])
+        engine, options + arguments, streams: [socket, socket, nothing.fileDescriptor])
     else { return }
     let process = linux_open_process(child)
     // Of the socket only its end is of interest, which is always reported.

@@ -53,7 +53,12 @@ final class NodeConnection: Sendable {
   /// Sends a document before it returns.
   func put(_ document: some Encodable) {
     guard let json = try? NodeJSON.encode(document) else { return }
-    var rest = (Array(json) + [0x0A])[...]
+    put(bytes: Array(json) + [0x0A])
+  }
+
+  /// Sends bytes before it returns.
+  func put(bytes: [UInt8]) {
+    var rest = bytes[...]
     while !rest.isEmpty {
       let count = rest.withUnsafeBytes { Glibc.send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
       if count < 0, errno == EINTR { continue }

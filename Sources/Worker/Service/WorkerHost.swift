@@ -10,7 +10,9 @@ public final class WorkerHost: Sendable {
     var core = WorkerCore()
     var runners: [String: LeaseRunner] = [:]
     var node: NodeConnection?
-    var hasFailedToLook = false
+    var clock = WorkerClock()
+    /// How often in a row the GPUs could not be read.
+    var failedLooks = 0
   }
 
   private let surroundings: LeaseRunner.Surroundings
@@ -28,12 +30,9 @@ public final class WorkerHost: Sendable {
     self.log = log
     if let obstacle = MachineCheck.obstacle(settings) { throw StorageError(obstacle) }
     lock = try StorageLock(settings.storage)
-    let passwords = settings.storage + "/no-passwords.json"
-    try "{}".write(toFile: passwords, atomically: true, encoding: .utf8)
-    let engine = ContainerEngine(runtime: settings.runtime, passwords: passwords)
     surroundings = LeaseRunner.Surroundings(
-      settings: settings, engine: engine,
-      images: ImageStore(engine, own: settings.images, list: settings.storage + "/fetched-images.json"),
+      settings: settings,
+      images: ImageStore(settings.containers, own: settings.images, list: settings.storage + "/fetched-images.json"),
       tools: ContainerTools(in: settings.storage, program: settings.program), machine: MachineGPUs(settings))
   }
 
@@ -51,9 +50,10 @@ public final class WorkerHost: Sendable {
       for (lease, runner) in self.state.withLock({ $0.runners }) where runner.hasExited() {
         self.handle(.exited(lease))
       }
+      self.handle(.drained(DrainNote(in: settings.storage).reason))
       self.handle(.timer)
     }
-    every(settings.standIns == nil ? 30_000 : 2000) { self.lookForGPUs() }
+
   }
 
   /// Kills and wipes all leases of a storage folder on which no worker runs.
@@ -69,7 +69,8 @@ public final class WorkerHost: Sendable {
   /// All leases of which something is on this machine.
   private func leases() throws -> [String] {
     let storage = surroundings.settings.storage
-    return Set(LeaseFolder.all(in: storage).map(\.lease) + (try surroundings.engine.leases(of: storage))).sorted()
+    return Set(LeaseFolder.all(in: storage).map(\.lease) + (try surroundings.settings.containers.leases(of: storage)))
+      .sorted()
   }
 
   private static func group(_ name: String) throws -> gid_t {
@@ -78,10 +79,8 @@ public final class WorkerHost: Sendable {
   }
 
   private func every(_ milliseconds: Int, _ action: @escaping @Sendable () -> Void) {
-    queue.asyncAfter(deadline: .now() + .milliseconds(milliseconds)) {
-      action()
-      self.every(milliseconds, action)
-    }
+    queue.async(execute: action)
+    queue.asyncAfter(deadline: .now() + .milliseconds(milliseconds)) { self.every(milliseconds, action) }
   }
 
   /// - Returns: the number of leases of which something is on this machine.
@@ -100,20 +99,24 @@ public final class WorkerHost: Sendable {
     return all.count
   }
 
-  private func lookForGPUs() {
-    looking.async {
+  /// Looks at the GPUs again and again.
+  private func lookForGPUs(after seconds: Int = 0) {
+    looking.asyncAfter(deadline: .now() + .seconds(seconds)) {
+      defer { self.lookForGPUs(after: self.surroundings.settings.standIns == nil ? 15 : 2) }
       let machine = self.surroundings.machine
       do {
         try machine.look()
-        self.state.withLock { $0.hasFailedToLook = false }
+        self.state.withLock { $0.failedLooks = 0 }
         let gpus = machine.gpus.map(\.document)
         self.queue.async { self.handle(.gpus(gpus)) }
       } catch {
-        let isNews = self.state.withLock { state in
-          defer { state.hasFailedToLook = true }
-          return !state.hasFailedToLook
+        let count = self.state.withLock { state in
+          state.failedLooks += 1
+          return state.failedLooks
         }
-        if isNews { self.log("the GPUs cannot be read: \(error)") }
+        if count == 1 { self.log("the GPUs cannot be read: \(error)") }
+        // A GPU that falls off the bus often takes its driver with it.
+        if count == 3 { self.queue.async { self.handle(.gpus([])) } }
       }
     }
   }
@@ -123,8 +126,10 @@ public final class WorkerHost: Sendable {
   /// Gives the core an event and carries out what it wants. On the queue only.
   private func handle(_ event: WorkerEvent) {
     var effects: [WorkerEffect] = []
-    let now = Int64(Date().timeIntervalSince1970 * 1000)
-    state.withLock { $0.core.handle(event, now: now, into: &effects) }
+    state.withLock { state in
+      if case .command(let command) = event, let nowMs = command.nowMs { state.clock = WorkerClock(nowMs: nowMs) }
+      state.core.handle(event, now: state.clock.nowMs, into: &effects)
+    }
     for effect in effects { carryOut(effect) }
   }
 
@@ -137,22 +142,27 @@ public final class WorkerHost: Sendable {
       state.withLock { $0.node }?.send(report)
     case .keep(let held):
       do { try LeaseFolder(of: held.id, in: surroundings.settings.storage).keep(held) } catch {
-        // After the start that follows, which it stops.
-        let reason = "\(error)"
-        queue.async { self.handle(.startFailed(held, reason: reason)) }
+        // What runs goes on. A new lease finds no room for its disk either, and fails for that.
+        log("lease \(held.id.prefix(8)) is not written down: \(error)")
       }
     case .start(let held):
       runner(held.id).start(held) { problem in
-        self.queue.async { self.handle(problem.map { .startFailed(held, reason: $0) } ?? .started(held)) }
+        if let problem { self.log("lease \(held.id.prefix(8)) has not started: \(problem)") }
+        let failure: WorkerEvent? = problem.map {
+          $0 is LeaseDisk.NoRoom ? .noRoom(held) : .startFailed(held, reason: "\($0)")
+        }
+        self.queue.async { self.handle(failure ?? .started(held)) }
       }
+    case .close(let lease): wipe(lease, keepsWorkspace: true) { self.queue.async { self.handle(.wiped(lease)) } }
     case .wipe(let lease): wipe(lease) { self.queue.async { self.handle(.wiped(lease)) } }
     }
   }
 
-  private func wipe(_ lease: String, done: @escaping @Sendable () -> Void) {
+  private func wipe(_ lease: String, keepsWorkspace: Bool = false, done: @escaping @Sendable () -> Void) {
     runner(lease).wipe(
+      keepsWorkspace: keepsWorkspace,
       done: {
-        self.state.withLock { $0.runners[lease] = nil }
+        if !keepsWorkspace { self.state.withLock { $0.runners[lease] = nil } }
         done()
       }, failed: { self.log("lease \(lease.prefix(8)) is not wiped yet: \($0)") })
   }
@@ -205,10 +215,22 @@ public final class WorkerHost: Sendable {
   }
 
   private func serve(_ stream: WorkerStream, on connection: NodeConnection) {
-    let runner = state.withLock { state in state.core.folder(of: stream.lease).flatMap { state.runners[$0] } }
-    guard let runner, let live = runner.live else {
-      return connection.put(WorkerAnswer(error: "the lease does not run"))
+    // A container that is being started or closed is waited for, but not for as long as the node waits.
+    let deadline = ContinuousClock.now + .seconds(15)
+    while ContinuousClock.now < deadline, let entry = state.withLock({ $0.core.entry(of: stream.lease) }),
+      let runner = state.withLock({ $0.runners[entry.held.id] }), !entry.isOver || stream.service == .ssh
+    {
+      do {
+        if let live = try entry.phase == .closed ? runner.openForFetching(entry.held) : runner.live {
+          return LeaseServices(runner: runner, held: entry.held, live: live, connection: connection).serve(
+            stream.service)
+        }
+      } catch { return connection.put(WorkerAnswer(error: "/workspace cannot be opened: \(error)")) }
+      poll(nil, 0, 20)
     }
-    LeaseServices(runner: runner, live: live, connection: connection).serve(stream.service)
+    let isStarting = state.withLock { $0.core.entry(of: stream.lease)?.isStarting } == true
+    let reason =
+      isStarting ? "the container is being started, which takes minutes with a new image" : "the lease does not run"
+    connection.put(WorkerAnswer(error: reason))
   }
 }

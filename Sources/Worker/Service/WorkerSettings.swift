@@ -8,6 +8,8 @@ public struct WorkerSettings: Sendable {
   public var group: String?
   /// The folder with everything that leases leave on the machine.
   public var storage: String
+  /// What runs the containers.
+  public var engine = EngineKind.installed
   /// The OCI runtime; nil for the engine's own choice.
   public var runtime: String?
   /// The images that renters get without a download, if they are on this machine; the first one is for those who name none.
@@ -43,9 +45,16 @@ public struct WorkerSettings: Sendable {
     // The leases that run have reserved theirs already.
     let reserved = LeaseFolder.all(in: storage).reduce(Int64(0)) { total, folder in
       var status = stat()
-      return stat(folder.diskImage, &status) == 0 ? total + Int64(status.st_size) : total
+      return stat(folder.diskImage, &status) == 0 ? total + Int64(status.st_blocks) * 512 : total
     }
     return (free + reserved) / 4 * 3 * Int64(gpus) / Int64(all)
+  }
+
+  var containers: any ContainerEngine { engine.engine(runtime: runtime, storage: storage) }
+
+  /// Whether containers may have a kernel of their own, as with gVisor and Kata.
+  var isSandbox: Bool {
+    !["runc", "crun", "nvidia"].contains(URL(fileURLWithPath: runtime ?? "runc").lastPathComponent)
   }
 
   var firewall: FirewallRules {

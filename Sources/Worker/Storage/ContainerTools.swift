@@ -1,4 +1,5 @@
 import Foundation
+import Hardware
 import Synchronization
 
 /// The worker's programs that run inside of containers, with the libraries and the loader that they need: an image may have
@@ -22,6 +23,7 @@ final class ContainerTools: Sendable {
         "/usr/lib/openssh/sftp-server", "/usr/lib/sftp-server", "/usr/libexec/openssh/sftp-server",
         "/usr/lib/ssh/sftp-server",
       ], package: "openssh-sftp-server"),
+    Tool(name: "sleep", places: ["sleep"]),
     Tool(name: "rsync", places: ["rsync"], isCommand: true),
     Tool(name: "scp", places: ["scp"], isCommand: true),
   ]
@@ -58,7 +60,7 @@ final class ContainerTools: Sendable {
   func removeFormer() throws {
     let current = try path()
     for name in try FileManager.default.contentsOfDirectory(atPath: storage) where name.hasPrefix("tools-") {
-      if "\(storage)/\(name)" != current { try Program.run("rm", ["-rf", "\(storage)/\(name)"]) }
+      if "\(storage)/\(name)" != current { try Program.remove("\(storage)/\(name)") }
     }
   }
 
@@ -70,11 +72,15 @@ final class ContainerTools: Sendable {
       files[tool.name] = path
       for (name, library) in try Self.libraries(of: path) { files[name] = library }
     }
+    for library in Self.driverLibraries() {
+      files["lib/" + URL(fileURLWithPath: library).lastPathComponent] = library
+      files.merge(try Self.libraries(of: library)) { known, _ in known }
+    }
     let path = "\(storage)/tools-\(try Self.mark(of: files))"
     guard !FileManager.default.fileExists(atPath: path) else { return path }
     let unfinished = path + ".new"
-    try Program.run("rm", ["-rf", unfinished])
-    for folder in [unfinished, unfinished + "/lib", unfinished + "/bin"] {
+    try Program.remove(unfinished)
+    for folder in [unfinished, unfinished + "/lib", unfinished + "/bin", unfinished + "/vendors"] {
       try FileManager.default.createDirectory(
         atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o755])
     }
@@ -83,6 +89,9 @@ final class ContainerTools: Sendable {
       // The loader alone can be executed. The ssh server would execute itself again for each connection, with the image's
       // loader; it goes on without when it cannot.
       chmod("\(unfinished)/\(name)", name == "ld.so" ? 0o755 : 0o644)
+    }
+    for driver in [Self.nvidiaOpenCL, Self.amdOpenCL] {
+      try (driver + "\n").write(toFile: "\(unfinished)/vendors/\(driver).icd", atomically: false, encoding: .utf8)
     }
     let inside = ContainerFiles.tools
     for (tool, _) in programs where tool.isCommand {
@@ -93,6 +102,27 @@ final class ContainerTools: Sendable {
     }
     guard rename(unfinished, path) == 0 else { throw StorageError(errno: errno, path) }
     return path
+  }
+
+  /// The makers' drivers for OpenCL.
+  static let nvidiaOpenCL = "libnvidia-opencl.so.1"
+  static let amdOpenCL = "libamdocl64.so"
+
+  /// What the capacity check loads while it runs. NVIDIA's toolkit brings its driver into the container, which needs the
+  /// parts of this C library; AMD's brings only the devices.
+  private static func driverLibraries() -> [String] {
+    let ofC = ["libdl.so.2", "libpthread.so.0", "librt.so.1"]
+    return installed(ofC + [OpenCLDevice.libraryName, amdOpenCL, "libamd_comgr.so.2", "libamd_comgr.so.3"])
+  }
+
+  /// The paths of those libraries that the machine has.
+  static func installed(_ names: [String]) -> [String] {
+    // `libdl.so.2 (libc6,x86-64) => /lib/x86_64-linux-gnu/libdl.so.2`, with those for 32 bits after it.
+    let lines = ((try? Program.run("ldconfig", ["-p"])) ?? "").utf8.split(separator: 0x0A)
+    let paths = lines.compactMap { $0.split(separator: 0x20).last.flatMap { String($0) } }
+    return names.compactMap { name in
+      (paths.filter { $0.hasSuffix("/" + name) } + ["/opt/rocm/lib/" + name]).first { access($0, R_OK) == 0 }
+    }
   }
 
   /// A number that changes with the files (FNV-1a).

@@ -4,6 +4,11 @@ import Foundation
 ///
 /// Its blocks are reserved when it is made, so that no lease takes another's.
 struct LeaseDisk: Sendable {
+  /// The machine has no room for the disk.
+  struct NoRoom: Error, CustomStringConvertible {
+    let description = "there is no room for its disk"
+  }
+
   let folder: LeaseFolder
 
   /// Makes the file system unless there is one, and mounts it unless it is mounted.
@@ -29,6 +34,7 @@ struct LeaseDisk: Sendable {
     close(file)
     guard problem == 0 else {
       unlink(unfinished)
+      if problem == ENOSPC { throw NoRoom() }
       throw StorageError("the lease's disk of \(bytes >> 20) MiB: \(String(cString: strerror(problem)))")
     }
     try Program.run(
@@ -54,14 +60,33 @@ struct LeaseDisk: Sendable {
   }
 
   /// Takes the container's root away from its image, which can then be removed.
-  func detachRoot() throws { try Self.unmount(folder.root) }
+  func detachRoot() throws {
+    try Self.unmount(folder.root)
+    try Self.unmount(folder.changes)
+  }
+
+  /// Wipes everything but `/workspace`, and gives the machine back the blocks that are not used.
+  func shrink() throws {
+    try detachRoot()
+    guard Self.isMounted(folder.disk) else { return }
+    try Program.remove(folder.changes)
+    // Where the machine's file system cannot have holes, the blocks stay until a lease needs them.
+    _ = try? Program.run("sync", ["--file-system", folder.disk])
+    _ = try? Program.run("fstrim", [folder.disk])
+  }
+
+  /// Lets the container write a few megabytes of memory instead of the disk, whose blocks are no longer reserved.
+  func keepChangesInMemory() throws {
+    try folder.make(folder.changes)
+    guard mount("tmpfs", folder.changes, "tmpfs", Self.flags, "size=16m,nr_inodes=4k") == 0 else {
+      throw StorageError(errno: errno, folder.changes)
+    }
+  }
 
   /// Puts what the container changes on top of its image, unless it is there.
-  ///
-  /// - Parameter isNew: whether changes from before are removed.
-  func mountRoot(on image: String, isNew: Bool) throws {
+  func mountRoot(on image: String) throws {
     guard !Self.isMounted(folder.root) else { return }
-    if isNew { try Program.run("rm", ["-rf", "--one-file-system", folder.changes], within: .seconds(600)) }
+
     for path in [folder.root, folder.changes + "/upper", folder.changes + "/work"] { try folder.make(path) }
     chmod(folder.changes + "/upper", 0o755)
     let options = "lowerdir=\(image),upperdir=\(folder.changes)/upper,workdir=\(folder.changes)/work"
@@ -73,13 +98,13 @@ struct LeaseDisk: Sendable {
   /// Unmounts and removes everything of the lease.
   func wipe() throws {
     folder.giveUp()
-    try Self.unmount(folder.root)
+    try detachRoot()
     try Self.unmount(folder.disk)
     let devices = try Program.run("losetup", ["--noheadings", "--output", "NAME", "--associated", folder.diskImage])
     for device in devices.split(whereSeparator: \.isWhitespace) {
       try Program.run("losetup", ["--detach", String(device)])
     }
-    try Program.run("rm", ["-rf", "--one-file-system", folder.path], within: .seconds(600))
+    try Program.remove(folder.path)
   }
 
   private static func unmount(_ path: String) throws {
@@ -90,15 +115,7 @@ struct LeaseDisk: Sendable {
 
   /// Whether something is mounted at `path`.
   static func isMounted(_ path: String) -> Bool {
-    guard let mounts = try? String(contentsOfFile: "/proc/self/mountinfo", encoding: .utf8) else { return false }
-    let wanted = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
-    return mounts.split(separator: "\n").contains { line in
-      line.split(separator: " ").dropFirst(4).first.map { unescaped($0) } == wanted
-    }
-  }
-
-  /// A path as the kernel writes it: blanks are octal numbers.
-  private static func unescaped(_ text: Substring) -> String {
-    text.replacingOccurrences(of: "\\040", with: " ").replacingOccurrences(of: "\\134", with: "\\")
+    var (own, parent) = (stat(), stat())
+    return stat(path, &own) == 0 && stat(path + "/..", &parent) == 0 && own.st_dev != parent.st_dev
   }
 }

@@ -22,8 +22,6 @@ struct LeaseFolder: Sendable {
   var root: String { path + "/root" }
   /// What the container reads at its start.
   var files: String { path + "/files" }
-  /// What the start command has written; it outlives the container that starts again.
-  var log: String { path + "/log" }
 
   /// The folders of all leases in a worker's storage.
   static func all(in storage: String) -> [LeaseFolder] {

@@ -8,4 +8,6 @@ struct MadeContainer: Codable, Equatable {
   var image: String
   /// What the renter should know of it: that it has another image than the setup, for example.
   var notice: String?
+  /// Tells this start, and so its log, from the others of the lease.
+  var start = UInt32.random(in: .min ... .max)
 }

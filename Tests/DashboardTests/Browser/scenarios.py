@@ -293,9 +293,10 @@ def leases(stage):
     lease = {
         "id": "52c1" * 16, "host": "lease-52c1", "role": "renter", "counterparty": "ab" * 32, "state": "ready",
         "gpu_class": CLASS, "gpus": 2, "start_ms": begin, "end_ms": begin + 7_200_000, "price_micros": 2_100_000,
-        "total_micros": 8_400_000, "currency": "USD", "devices": [
+        "total_micros": 8_400_000, "ready_ms": begin, "currency": "USD", "devices": [
             {"id": f"GPU-{number}", "name": "NVIDIA H100 80GB HBM3", "memory_mib": 81559} for number in (1, 2)]}
-    let = {**lease, "id": "7c" * 32, "host": "lease-7c7c", "role": "provider", "counterparty": "cd" * 32}
+    let = {**lease, "id": "7c" * 32, "host": "lease-7c7c", "role": "provider", "counterparty": "cd" * 32,
+           "problem": "GPU 2 is slow"}
     ended = []
 
     def answer(route):
@@ -303,6 +304,10 @@ def leases(stage):
             ended.append((route.request.url.rsplit("/v1/", 1)[1], route.request.post_data_json))
             lease.update(state="ended", reason="given up by the renter", is_agreed=True)
             route.fulfill(json=lease)
+        elif route.request.url.endswith("/load"):
+            route.fulfill(json=[{"id": "GPU-1", "load_percent": 87}, {"id": "GPU-2", "load_percent": 0}])
+        elif route.request.url.endswith("/log"):
+            route.fulfill(body="<b>epoch 1</b>", content_type="text/plain")
         else:
             route.fulfill(json=[lease, let])
 
@@ -313,6 +318,11 @@ def leases(stage):
     expect(row).to_contain_text("1 h 49 min left")
     expect(row).to_contain_text("2 × NVIDIA H100 80GB HBM3, 80 GiB")
     expect(panel(page, "What I let").locator("tbody tr td.id")).to_have_text("cdcdcdcd")
+    expect(panel(page, "What I let")).to_contain_text("Its renter reports: GPU 2 is slow")
+    expect(row).to_contain_text("load 87 %, 0 %")
+    row.get_by_role("button", name="Log of lease-52c1").click()
+    expect(page.get_by_role("dialog")).to_contain_text("<b>epoch 1</b>")
+    page.keyboard.press("Escape")
     row.get_by_role("button", name="Copy ssh lease-52c1").click()
     expect(row.get_by_role("status")).to_have_text("Copied: ssh lease-52c1")
     assert page.evaluate("navigator.clipboard.readText()") == "ssh lease-52c1"
@@ -325,7 +335,7 @@ def leases(stage):
     dialog.get_by_label("Why").fill("done early")
     dialog.get_by_role("button", name="End lease").click()
     expect(row).to_contain_text("ended: given up by the renter")
-    expect(row.get_by_role("button")).to_have_count(0)
+    expect(row.get_by_role("button")).to_have_text(["Log"])
     assert ended == [(f"leases/{lease['id']}/end", {"note": "done early"})], ended
     page.unroute_all(behavior="wait")
     visitor.close()

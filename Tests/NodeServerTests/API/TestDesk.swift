@@ -48,4 +48,10 @@ final class TestDesk: LeaseDesk {
   func report(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
     try change(lease) { $0.reason = note }
   }
+
+  func check(_ lease: TradeID) async throws(LeaseRefusal) -> LeaseCheckDocument { throw .notNow("there is no machine") }
+
+  func load(of lease: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] { throw .notNow("there is no machine") }
+
+  func outlooks(of providers: Set<NodeID>) async -> [NodeID: DeliveryOutlook] { [:] }
 }

@@ -15,6 +15,9 @@ enum Containers {
     return MachineCheck.obstacle(settings).map { "no containers: \($0)" }
   }()
 
+  /// The engines that are tried. Docker needs a daemon, so it is among those that take longer.
+  static let engines: [EngineKind] = isAtLength ? EngineKind.allCases : [.podman]
+
   /// Whether the tests that take a minute run, too.
   static let isAtLength = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == "1"
 

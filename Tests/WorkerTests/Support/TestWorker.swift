@@ -1,4 +1,5 @@
 import Foundation
+import Leases
 import NodeAPI
 import NodeProcesses
 import Synchronization
@@ -16,6 +17,9 @@ final class TestWorker: Sendable {
   let gpus: [LeasedGPUDocument]
   let folder: String
   private let image: String
+  private let kind: EngineKind
+  private let runtime: String
+  private let network: String
   private let environment: [String: String]
   private let process = Mutex<ChildProcess?>(nil)
   private let cleaner: ChildProcess
@@ -29,13 +33,18 @@ final class TestWorker: Sendable {
     return URL(fileURLWithPath: bundle).deletingLastPathComponent().appendingPathComponent("p2pnode").path
   }()
 
-  /// Waits for the end of its input, and then until no worker uses the storage.
+  /// Runs a docker daemon of its own if that is the engine, in a network without a way out. Waits for the end of its input,
+  /// and then until no worker uses the storage.
   private static let cleaning = """
+    if [ "$3" = docker ]; then
+      unshare --net dockerd --data-root "$1/docker" --exec-root "$1/run" --pidfile "$1/pid" --host "$DOCKER_HOST" &
+    fi
     cat > /dev/null
     for try in 1 2 3 4 5 6 7 8 9 10; do
-      "$0" worker --runtime "$2" --storage "$1/storage" --clear && break
+      "$0" worker --engine "$3" --runtime "$2" --storage "$1/storage" --clear && break
       sleep 1
     done
+    [ -z "$!" ] || { kill $!; wait; }
     rm -rf "$1" "/etc/cdi/$(basename "$1").json"
     """
 
@@ -43,18 +52,29 @@ final class TestWorker: Sendable {
   ///
   /// - Parameter device: the file that stands for a GPU in its container. The GPUs then come from a driver, which is none,
   ///   and into the container as the engine's devices; without it, files stand in for them.
-  init(gpus count: Int, device: String? = nil) async throws {
+  /// - Parameter isSandbox: whether gVisor runs the containers.
+  init(gpus count: Int, engine: EngineKind = .podman, isSandbox: Bool = false, device: String? = nil) async throws {
     let prefix = device == nil ? "GPU-test-" : "GPU-00000000-0000-4000-8000-00000000000"
     gpus = (0..<count).map { LeasedGPUDocument(id: "\(prefix)\($0)", name: "NVIDIA H100 80GB HBM3", memoryMib: 81_559) }
     folder = FileManager.default.temporaryDirectory.path + "/p2pnode-worker-\(UInt32.random(in: 0...(.max)))"
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
     var environment = ProcessInfo.processInfo.environment
     if device != nil { environment.merge(["LD_LIBRARY_PATH": folder, "FAKE_NVML": folder + "/machine"]) { $1 } }
+    environment["DOCKER_HOST"] = "unix://\(folder)/docker.sock"
     self.environment = environment
+    (kind, runtime, network) = isSandbox ? (engine, folder + "/gvisor", "none") : (engine, Containers.runtime, "bridge")
+    // Debian's gVisor cannot take over a network on recent kernels. It has a loopback address of its own all the same.
+    try "#!/bin/sh\nexec /usr/bin/runsc --network=none \"$@\"\n".write(
+      toFile: folder + "/gvisor", atomically: true, encoding: .utf8)
+    chmod(folder + "/gvisor", 0o755)
     cleaner = try ChildProcess(
-      executable: "/bin/sh", arguments: ["-c", Self.cleaning, Self.program, folder, Containers.runtime],
-      environment: ProcessInfo.processInfo.environment, output: FileHandle.nullDevice)
+      executable: "/bin/sh", arguments: ["-c", Self.cleaning, Self.program, folder, runtime, engine.rawValue],
+      environment: environment, output: FileHandle.nullDevice)
     image = try await blocking { try Containers.image() }
+    if engine == .docker {
+      let load = "until docker -H $0 info; do sleep 0.1; done; podman save $1 | docker -H $0 load"
+      try await ChildProcess.run(["sh", "-c", load, "unix://\(folder)/docker.sock", image], within: .seconds(120))
+    }
     try Program.run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key])
     if let device {
       try describe(device)
@@ -65,14 +85,26 @@ final class TestWorker: Sendable {
   }
 
   /// Puts a library in the place of NVIDIA's, and describes the GPUs to the container engine. Each is a `/dev/null`.
+  /// As NVIDIA's toolkit does, the description mounts the driver; PoCL computes in its place.
   private func describe(_ device: String) throws {
     let library = URL(fileURLWithPath: Self.program).deletingLastPathComponent().path + "/libfakenvml.so"
     try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-ml.so.1", withDestinationPath: library)
     let machine = "driver 550.54.15\n" + gpus.map { "gpu \($0.memoryMib) 700000 0 18 \($0.name)\n" }.joined()
     try machine.write(toFile: folder + "/machine", atomically: true, encoding: .utf8)
+    let pocl = ContainerTools.installed(["libpocl.so.2"]).first ?? "/no/pocl"
+    let libraries = URL(fileURLWithPath: pocl).resolvingSymlinksInPath().deletingLastPathComponent().path
+    let same = ["/usr/bin", "/usr/lib/gcc", "/usr/lib/llvm-15", libraries]
+    let places =
+      same.map { ($0, $0) } + [
+        (library, "/usr/lib/libnvidia-ml.so.1"), (pocl, "/usr/lib/libnvidia-opencl.so.1"),
+        (libraries + "/pocl", "/usr/lib/pocl"), ("/usr/share/pocl", "/share/pocl"),
+        (folder + "/machine", "/etc/fake-nvml"),
+      ]
+    let mounts = places.map { #"{"hostPath": "\#($0)", "containerPath": "\#($1)", "options": ["ro", "bind"]}"# }
+    let driver = #""mounts": [\#(mounts.joined(separator: ", "))]"#
     let devices = gpus.map { gpu in
       let node = #"{"path": "\#(device)", "type": "c", "major": 1, "minor": 3}"#
-      return #"{"name": "\#(gpu.id)", "containerEdits": {"deviceNodes": [\#(node)]}}"#
+      return #"{"name": "\#(gpu.id)", "containerEdits": {"deviceNodes": [\#(node)], \#(driver)}}"#
     }
     let text = #"{"cdiVersion": "0.3.0", "kind": "nvidia.com/gpu", "devices": [\#(devices.joined(separator: ", "))]}"#
     try FileManager.default.createDirectory(atPath: "/etc/cdi", withIntermediateDirectories: true)
@@ -89,7 +121,7 @@ final class TestWorker: Sendable {
       executable: Self.program,
       arguments: [
         "worker", "--stop-with-stdin", "--socket", socket, "--storage", storage, "--image", image, "--runtime",
-        Containers.runtime, "--disk", "1",
+        runtime, "--engine", kind.rawValue, "--network", network, "--disk", "1",
       ] + options, environment: environment, output: try log.open())
     process.withLock { $0 = child }
     try await blocking { [socket] in
@@ -109,6 +141,11 @@ final class TestWorker: Sendable {
     let child = process.withLock { $0 }
     child?.send(SIGKILL)
     guard await child?.waitForExit(atMost: .seconds(20)) != nil else { throw Failure(description: "it does not end") }
+  }
+
+  /// Runs a command of its engine.
+  func engine(_ arguments: String...) async throws -> String {
+    try await ChildProcess.run(["DOCKER_HOST=unix://\(folder)/docker.sock", kind.rawValue] + arguments)
   }
 
   /// Wipes everything.
@@ -172,6 +209,19 @@ final class TestWorker: Sendable {
       }
       return lines.joined(separator: "\n")
     }
+  }
+
+  /// What the check finds in a lease of one GPU, and whether that computes the right product.
+  func check(_ lease: String) async throws -> (found: GPUCheckDocument, isRight: Bool) {
+    let arguments = [socket, lease, "check"]
+    let bytes = try await blocking {
+      try Program.output(of: Containers.stream, arguments, input: "{\"seed\":7}\n", within: .seconds(120))
+    }
+    let line = bytes.prefix { $0 != 0x0A }
+    return (
+      try NodeJSON.decode(from: Array(line)),
+      CapacityCheck(seed: 7, gpu: 0).accepts(bytes.dropFirst(line.count + 1), secret: 1)
+    )
   }
 
   /// Everything that a service sends until it ends.

@@ -2,6 +2,7 @@ import Hummingbird
 import Market
 import NodeAPI
 import NodeCore
+import NodeCrypto
 
 /// What could be bought now, and how much is offered at which price.
 extension APIServer {
@@ -25,10 +26,25 @@ extension APIServer {
     } catch {
       throw Problem.badOrder(error.description)
     }
-    return await runtime.read { core, now in
-      let quote = core.quote(bid, isApart: request.apart ?? false, now: now)
-      return DocumentBuilder(core: core, now: now).quote(bid, quote, hasLimit: request.priceMicros != nil)
+    return await quote(bid, isApart: request.apart ?? false, hasLimit: request.priceMicros != nil)
+  }
+
+  /// What a bid would buy now, and how its providers deliver.
+  func quote(_ bid: Bid, isApart: Bool, hasLimit: Bool) async -> QuoteDocument {
+    var quote = await runtime.read { core, now in
+      let quote = core.quote(bid, isApart: isApart, now: now)
+      return DocumentBuilder(core: core, now: now).quote(bid, quote, hasLimit: hasLimit)
     }
+    let providers = (quote.cheapest.pieces + quote.soonest.pieces).compactMap { NodeID(hex: $0.provider) }
+    let outlooks = await leases?.outlooks(of: Set(providers)) ?? [:]
+    func complete(_ pieces: inout [QuoteDocument.Piece]) {
+      for index in pieces.indices {
+        pieces[index].delivery = NodeID(hex: pieces[index].provider).flatMap { outlooks[$0] }
+      }
+    }
+    complete(&quote.cheapest.pieces)
+    complete(&quote.soonest.pieces)
+    return quote
   }
 
   private func depthRows(_ request: Request) throws -> DepthRows {

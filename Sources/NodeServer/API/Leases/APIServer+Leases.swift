@@ -31,6 +31,14 @@ extension APIServer {
       }
       return try await answer { () async throws(LeaseRefusal) in try await desk.report(lease, note: note) }
     }
+    api.post("leases/:id/check") { _, context in
+      let lease = try await identifier(context, desk)
+      return try await answer { () async throws(LeaseRefusal) in try await desk.check(lease) }
+    }
+    api.get("leases/:id/load") { _, context in
+      let lease = try await identifier(context, desk)
+      return try await answer { () async throws(LeaseRefusal) in try await desk.load(of: lease) }
+    }
     api.get("leases/:id/log") { request, context in
       let lease = try await identifier(context, desk)
       let limit = try number(request, "bytes", allowed: 1...Self.maximumLogBytes) ?? Self.defaultLogBytes
@@ -110,10 +118,10 @@ extension APIServer {
     return document.note
   }
 
-  private func answer(_ change: () async throws(LeaseRefusal) -> LeaseDocument) async throws -> Response {
-    let lease: LeaseDocument
-    do throws(LeaseRefusal) { lease = try await change() } catch { throw Problem(error) }
-    return try json(lease)
+  private func answer<Document: Encodable>(_ ask: () async throws(LeaseRefusal) -> Document) async throws -> Response {
+    let document: Document
+    do throws(LeaseRefusal) { document = try await ask() } catch { throw Problem(error) }
+    return try json(document)
   }
 }
 

@@ -113,8 +113,11 @@ extension APIServer {
     if let refusal = await runtime.read({ core, now in core.refusal(ofTrying: command, now: now) }) {
       throw Problem(refusal)
     }
-    let doubts = await doubts(about: command)
-    return try json(OrderCheckDocument(warnings: doubts.warnings))
+    var warnings = await doubts(about: command).warnings
+    if case .place(.bid(let bid), let isApart) = command {
+      warnings += await quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces.deliveryWarnings
+    }
+    return try json(OrderCheckDocument(warnings: warnings))
   }
 
   /// `POST /v1/orders/{id}/check`: the same for a change to an own order.

@@ -29,7 +29,7 @@ export class Unreachable extends Error {
 
 const PATIENCE_MS = 20_000;
 
-async function call(method, path, body, headers = {}) {
+async function call(method, path, body, headers = {}, isText = false) {
   let response;
   let text;
   try {
@@ -43,6 +43,7 @@ async function call(method, path, body, headers = {}) {
     throw new Unreachable();
   }
   if (response.status === 401) throw new SessionEnded();
+  if (isText && response.ok) return text;
   let document = null;
   try {
     document = decode(text);
@@ -54,6 +55,9 @@ async function call(method, path, body, headers = {}) {
 }
 
 const query = (parameters) => new URLSearchParams(parameters).toString();
+
+/** Fetches plain text. */
+export const getText = (path) => call("GET", path, undefined, {}, true);
 
 /** Fetches a document. */
 export const get = (path, parameters) => call("GET", parameters ? `${path}?${query(parameters)}` : path);

@@ -1,6 +1,6 @@
 // Leases in words: how far each has come, how long it lasts, and which GPUs it has.
 
-import { plural } from "./text.js";
+import { plural, shortID } from "./text.js";
 import { HOUR, MINUTE, duration } from "./time.js";
 
 const states = {
@@ -56,3 +56,30 @@ export function summary(leases) {
 
 /** What ending a lease stops: "2 GPUs, 1 h 20 min left". */
 export const whatEnds = (lease, now) => [plural(lease.gpus, "GPU"), timeLeft(lease, now)].filter(Boolean).join(", ");
+
+/** How busy the GPUs are: "load 87 %, 90 %". */
+export function loadText(gpus) {
+  const known = gpus.filter(({ load_percent: percent }) => percent !== undefined);
+  return `load ${known.map(({ load_percent: percent }) => `${percent} %`).join(", ") || "not measured"}`;
+}
+
+/** What else there is to know of a lease's state; "" for nothing. */
+export function leaseNote(lease, now) {
+  const isRenter = lease.role === "renter";
+  const left = Math.floor((lease.fetch_end_ms - now) / MINUTE) * MINUTE;
+  return [
+    lease.problem && `${isRenter ? "You have reported" : "Its renter reports"}: ${lease.problem}`,
+    lease.extended_by && `Goes on in lease-${lease.extended_by.slice(0, 4)}`,
+    isRenter && left > 0 && `/workspace can be fetched for ${duration(left)}`,
+  ].filter(Boolean).join(". ");
+}
+
+const outlooks = {
+  by_hand: "delivers by hand: you get no shell until you ask it for the way in",
+  unknown: "cannot be dialled, so it shows only after the trade whether it runs a worker",
+  unreachable: "cannot be dialled, and nobody has dialled this node: if both are behind NAT, you cannot use the machine",
+};
+
+/** A sentence for each provider of a quote's pieces from which a buyer may get no shell. */
+export const deliveryWarnings = (pieces) => [...new Set(pieces.filter(({ delivery }) => outlooks[delivery])
+  .map(({ provider, delivery }) => `Provider ${shortID(provider)} ${outlooks[delivery]}.`))];

@@ -3,6 +3,7 @@
 import { h } from "../core/dom.js";
 import { post } from "../core/api.js";
 import { currency, now, state } from "../core/state.js";
+import { deliveryWarnings } from "../lib/leases.js";
 import { decimalsOf, formatMicros, roundMicros } from "../lib/money.js";
 import { plural, shortID } from "../lib/text.js";
 import { duration, span, utc } from "../lib/time.js";
@@ -49,6 +50,7 @@ export function quoteDetails(quote) {
         `${formatMicros(soonest.total_micros)} ${quote.currency}, ${span(soonest.start_ms, soonest.end_ms, now())}`],
     ]),
     pieces(cheapest),
+    ...deliveryWarnings(cheapest.pieces).map((text) => h("p", { class: "doubts", text })),
   ];
 }
 

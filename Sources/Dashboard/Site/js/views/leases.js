@@ -1,22 +1,26 @@
 // My leases: the machines that I rent, with the line that opens each, and what I let to whom.
 
 import { h, keyedRows, setAttribute, setChildren, setText } from "../core/dom.js";
-import { post } from "../core/api.js";
+import { get, getText, post } from "../core/api.js";
 import { mark } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
-import { deviceNames, inOrder, isCurrent, isOver, leaseState, summary, timeLeft, whatEnds } from "../lib/leases.js";
+import {
+  deviceNames, inOrder, isCurrent, isOver, leaseNote, leaseState, loadText, summary, timeLeft, whatEnds,
+} from "../lib/leases.js";
 import { formatMicros } from "../lib/money.js";
 import { count, plural } from "../lib/text.js";
 import { span, utc } from "../lib/time.js";
 import { copyLine } from "../panels/copy.js";
 import { emptyLine, onView, panel, setAmount, setID, table } from "../panels/ui.js";
-import { ask, facts } from "../ticket/dialog.js";
+import { ask, explainQuestion, facts } from "../ticket/dialog.js";
 import { field, segments, word } from "../ticket/fields.js";
 import { moreButton } from "./orders.js";
 
 /** How many rows are shown before the person asks for more. */
 const PAGE = 100;
+/** How often a row asks for the load of its GPUs: as often as a worker measures it. */
+const LOAD_MS = 15_000;
 
 export function leasesView() {
   const rented = leasesPanel("renter", "What I rent", "You rent nothing now. What you buy stands here.",
@@ -80,16 +84,23 @@ function leaseRow(list, headings, isRenter) {
   const [where, time, gpus, sum, other, actions] = cells;
   const [rest, window_, amount, devices] = [h("span"), h("small"), h("span"), h("small")];
   time.append(rest, window_);
-  gpus.append(amount, devices);
+  const [stage, note, load] = [h("span"), h("small"), h("small")];
+  where.append(stage, note);
+  gpus.append(amount, devices, load);
+  const showLoad = loadWatcher(load);
   let current = null;
   let command = "";
   const end = h("button", { type: "button", class: "danger", text: "End", onclick: () => confirmEnd(current) });
-  actions?.append(end);
+  const log = h("button", { type: "button", text: "Log", onclick: () => showLog(current) });
+  const report = h("button", { type: "button", text: "Report", onclick: () => askReport(current) });
+  actions?.append(log, report, end);
   line.update = (lease) => {
     current = lease;
     setText(name, lease.host);
     setAttribute(name, "title", lease.id);
-    setText(where, leaseState(lease));
+    setText(stage, leaseState(lease));
+    setText(note, leaseNote(lease, now()));
+    showLoad(lease);
     setAttribute(where, "data-state", lease.state);
     setText(rest, timeLeft(lease, now()));
     setAttribute(rest, "data-soon", lease.ends_soon);
@@ -101,19 +112,64 @@ function leaseRow(list, headings, isRenter) {
     setAmount(sum, lease.total_micros, lease.currency);
     setID(other, lease.counterparty);
     if (!isRenter) return;
-    const wanted = lease.state === "ready" ? `ssh ${lease.host}` : "";
+    const wanted = lease.state === "ready" || lease.fetch_end_ms ? `ssh ${lease.host}` : "";
     if (wanted !== command) {
       command = wanted;
       setChildren(use, command ? copyLine(command) : null);
     }
-    setAttribute(end, "hidden", isOver(lease));
+    setAttribute(log, "hidden", !lease.ready_ms);
+    setAttribute(log, "aria-label", `Log of ${lease.host}`);
+    for (const button of [report, end]) setAttribute(button, "hidden", isOver(lease) || Boolean(lease.by_hand));
+    setAttribute(report, "aria-label", `Report a problem with ${lease.host}`);
     setAttribute(end, "aria-label", `End ${lease.host}`);
   };
   return line;
 }
 
+/** Loads are asked for one at a time: a browser has few connections, and a provider may be slow to answer. */
+let loading = Promise.resolve();
+
+/** Returns a function that keeps the load of a lease in `element`, for as long as it is called. */
+function loadWatcher(element) {
+  let due = 0;
+  return (lease) => {
+    setAttribute(element, "hidden", lease.state !== "ready");
+    if (lease.state !== "ready" || now() < due) return;
+    due = Infinity;
+    loading = loading.then(async () => {
+      setText(element, await get(`leases/${lease.id}/load`).then(loadText, () => "the machine does not answer"));
+      due = now() + LOAD_MS;
+    });
+  };
+}
+
+/** Shows what the start command writes, until the dialog is closed. */
+async function showLog(lease) {
+  const text = h("pre", { class: "log", tabindex: 0, role: "region", "aria-label": "Log", text: "Loading…" });
+  const update = async () => {
+    const log = await getText(`leases/${lease.id}/log`).catch(explainQuestion);
+    const isAtEnd = text.scrollTop + text.clientHeight >= text.scrollHeight - 4;
+    setText(text, log || "The start command has written nothing.");
+    if (isAtEnd) text.scrollTop = text.scrollHeight;
+  };
+  const timer = setInterval(update, 2000);
+  update();
+  await ask({ title: `Log of ${lease.host}`, body: [text] });
+  clearInterval(timer);
+}
+
 /** The longest note to the other party, in characters. */
 const NOTE_LENGTH = 256;
+
+/** Asks what is wrong with the machine, and tells its provider. */
+function askReport(lease) {
+  const note = word({ maxlength: NOTE_LENGTH, required: true });
+  return ask({
+    title: `What is wrong with ${lease.host}?`, action: "Report",
+    body: [field("For the provider", note, "The lease goes on.")],
+    run: () => post(`leases/${lease.id}/report`, { note: note.value.trim() }),
+  });
+}
 
 /** Asks whether to end `lease`, and ends it. */
 function confirmEnd(lease) {
@@ -125,7 +181,7 @@ function confirmEnd(lease) {
         ["Given back", whatEnds(lease, now()), "strong"],
         ["Its price stays", `${formatMicros(lease.total_micros)} ${lease.currency ?? currency()}`],
       ]),
-      h("p", { text: "What runs on the machine is stopped, and its files are deleted. Copy what you need before." }),
+      h("p", { text: "What runs on the machine is stopped, and wiped. /workspace can be fetched for an hour." }),
       field("Why, for the provider", note, "May be empty."),
     ],
     run: async () => {

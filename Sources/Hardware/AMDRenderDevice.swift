@@ -1,0 +1,30 @@
+import Foundation
+
+/// An AMD GPU as the kernel's driver shows it. This needs none of AMD's programs, which a container may lack.
+public struct AMDRenderDevice: Hashable, Sendable {
+  /// The file through which programs use it, such as `/dev/dri/renderD128`.
+  public let path: String
+  /// The board's unchanging id, written as `rocm-smi` does.
+  public let id: String
+  /// Its memory in MiB.
+  public let memoryMiB: Int64
+  /// How busy it is, 0 to 100; nil when the driver does not say.
+  public let loadPercent: Int64?
+
+  /// Those whose file this process has.
+  ///
+  /// - Parameter root: the folder with `dev` and `sys`.
+  public static func all(root: String = "") -> [AMDRenderDevice] {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: root + "/dev/dri")) ?? []
+    return names.filter { $0.hasPrefix("renderD") }.sorted().compactMap { name in
+      func number(_ file: String, radix: Int = 10) -> UInt64? {
+        let text = try? String(contentsOfFile: "\(root)/sys/class/drm/\(name)/device/\(file)", encoding: .utf8)
+        return text.flatMap { UInt64($0.trimmingCharacters(in: .whitespacesAndNewlines), radix: radix) }
+      }
+      guard let id = number("unique_id", radix: 16), let bytes = number("mem_info_vram_total") else { return nil }
+      return AMDRenderDevice(
+        path: "/dev/dri/\(name)", id: "0x" + String(id, radix: 16), memoryMiB: Int64(bytes >> 20),
+        loadPercent: number("gpu_busy_percent").map { Int64(min($0, 100)) })
+    }
+  }
+}

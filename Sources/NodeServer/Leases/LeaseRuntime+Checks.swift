@@ -1,0 +1,77 @@
+import Leases
+import NIOCore
+import NIOPosix
+import NodeAPI
+import NodeCrypto
+
+/// Looking at a leased machine: whether it is what was bought, and how busy it is.
+extension LeaseRuntime {
+  /// Checks the machine that a ready describes. On the queue only.
+  func check(_ ready: Ready) {
+    guard let lease = core.lease(ready.trade) else { return }
+    // In an extension the renter's own programs may have all the memory of GPUs that were tried before.
+    let former = lease.record.setup?.setup.continues.flatMap(core.lease)?.record
+    let isTried = former?.isCountersigned == true && former?.ready?.ready.gpus == ready.gpus
+    Task {
+      let result: CheckResult
+      do { result = try await inspect(lease.sale, ready, computes: !isTried) } catch {
+        logger.info(
+          "a leased machine could not be checked; trying again",
+          metadata: ["lease": "\(ready.trade.short())", "why": "\(error)"])
+        result = .unreachable
+      }
+      queue.async { self.handle(.checked(ready, result)) }
+    }
+  }
+
+  func check(_ trade: TradeID) async throws(LeaseRefusal) -> LeaseCheckDocument {
+    let (lease, ready) = try await usable(trade)
+    guard lease.own == .renter else { throw .rentersOnly(trade) }
+    switch try? await inspect(lease.sale, ready, computes: true) {
+    case .found(let gpus, let milliseconds):
+      return LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init), checkMs: Int64(milliseconds))
+    case .broken(let problem):
+      _ = try await report(trade, note: "a check failed: \(problem)")
+      return LeaseCheckDocument(problem: problem)
+    case .unreachable, nil: throw .notNow("the machine of lease \(trade.short()) does not answer; try again")
+    }
+  }
+
+  func load(of trade: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] {
+    let (lease, ready) = try await usable(trade)
+    do {
+      let stream = try await open(.load, of: lease.sale)
+      defer { stream.close(promise: nil) }
+      let said = try await stream.line([GPULoadDocument].self, within: StreamServer.workerSeconds)
+      return ready.gpus.map { gpu in
+        GPULoadDocument(
+          id: gpu.id, loadPercent: said.first { $0.id == gpu.id }?.loadPercent.map { max(0, min($0, 100)) })
+      }
+    } catch { throw .notNow("the machine of lease \(trade.short()) does not answer: \(error)") }
+  }
+
+  private func usable(_ trade: TradeID) async throws(LeaseRefusal) -> (LeaseView, Ready) {
+    let (sale, lease) = await onQueue { (self.sales[trade], self.core.lease(trade)) }
+    guard sale != nil else { throw .unknown(trade) }
+    let state = lease?.state(now: NodeRuntime.now)
+    guard let lease, state == .ready, let ready = lease.record.ready?.ready else {
+      throw .notNow("lease \(trade.short()) is \(state?.name ?? "without a worker"); allowed: one that is ready")
+    }
+    return (lease, ready)
+  }
+
+  private func inspect(_ sale: Sale, _ ready: Ready, computes: Bool) async throws -> CheckResult {
+    let stream = try await open(.check, of: sale)
+    defer { stream.close(promise: nil) }
+    let classes = node.genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init)
+    return try await MachineInspection(sale: sale, ready: ready, classes: classes).run(on: stream, computes: computes)
+  }
+
+  /// A service of a lease: through the provider's node, or from this node's own worker.
+  private func open(_ service: WorkerStream.Service, of sale: Sale) async throws -> any Channel {
+    guard let opener, let server else { preconditionFailure("a stream before the node has begun") }
+    guard sale.terms.provider == own else { return try await opener.open(service, of: sale.trade.hex) }
+    return try await server.service(
+      service.rawValue, of: sale.trade, for: sale.terms.buyer, on: MultiThreadedEventLoopGroup.singleton.any())
+  }
+}

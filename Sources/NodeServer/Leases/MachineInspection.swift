@@ -1,0 +1,40 @@
+import Leases
+import NIOCore
+import NodeAPI
+
+/// The renter's side of the service `check`.
+struct MachineInspection {
+  /// How long the answer may take, and then the products.
+  private static let seconds: Int64 = 150
+
+  let sale: Sale
+  let ready: Ready
+  /// All classes of the market.
+  let classes: [NetworkDocument.GPUClassDocument]
+
+  /// Has the GPUs named and, if it `computes`, lets them do the capacity check.
+  ///
+  /// - Throws: when the stream breaks, which says nothing about the machine.
+  func run(on stream: any Channel, computes: Bool) async throws -> CheckResult {
+    // Every reader of JSON keeps 53 bits of a number.
+    let seed = computes ? UInt64.random(in: 0..<1 << 53) : nil
+    let start = ContinuousClock.now
+    let found = try await stream.line(GPUCheckDocument.self, within: Self.seconds, after: GPUCheckRequest(seed: seed))
+    let gpus = found.gpus.map(LeasedGPU.init)
+    if let problem = found.problem ?? sale.fault(of: gpus, against: ready) { return .broken(problem) }
+    if let other = found.gpus.first(where: { !GPUClassMatching.fits($0, sale.terms.gpuClass, among: classes) }) {
+      return .broken("\(other.name); bought: \(sale.terms.gpuClass)")
+    }
+    guard let seed else { return .found(gpus) }
+    // As many as were bought: the provider does not get to choose how much this node holds in memory.
+    let (count, length) = (Int(sale.terms.gpus), CapacityCheck.productBytes)
+    let products = try await stream.bytes(count * length, within: Self.seconds)
+    let milliseconds = UInt32(((.now - start) / .milliseconds(1)).rounded(.up))
+    let wrong = (0..<count).count { gpu in
+      !CapacityCheck(seed: seed, gpu: gpu).accepts(
+        products[gpu * length..<(gpu + 1) * length], secret: .random(in: .min ... .max))
+    }
+    return wrong == 0
+      ? .found(gpus, milliseconds: milliseconds) : .broken("wrong results from \(wrong) of \(count) GPUs")
+  }
+}

@@ -1,0 +1,99 @@
+import Foundation
+
+/// Docker, which lacks two things that a lease needs.
+///
+/// It cannot run a container in a folder, and has no limit for its own layers on most file systems. So a container has
+/// a read-only image with only the top of the lease's root, and each folder below that is mounted from the lease's disk.
+///
+/// It cannot pause between making a network and starting what runs in it. So a second container, with nothing of the
+/// renter's, holds the network, and the lease joins it behind the firewall.
+struct Docker: ContainerEngine {
+  var runtime: String?
+  var storage: String
+
+  /// An empty folder for its settings keeps the provider's passwords and proxies from renters.
+  var command: (program: String, options: [String]) { ("docker", ["--config", storage + "/no-settings"]) }
+  var hasCDI: Bool { (try? run(["info", "--format", "{{json .CDISpecDirs}}"]))?.contains("/") ?? false }
+
+  /// Has a folder for each unpacked image, named by the image's id.
+  private var unpacked: String { storage + "/images" }
+  private static let emptyImage = "p2pnode-empty"
+
+  func pull(_ image: String, _ cancellation: Program.Cancellation) throws {
+    try fill(run(["info", "--format", "{{.DockerRootDir}}"]), by: ["pull", "--quiet", image], cancellation)
+  }
+
+  func files(heldBy holder: String, _ cancellation: Program.Cancellation) throws -> String {
+    let id = try run(["container", "inspect", "--format", "{{.Image}}", holder]).trimmingPrefix("sha256:")
+    let folder = "\(unpacked)/\(id)"
+    guard access(folder, F_OK) != 0 else { return folder }
+    let work = "\(folder).\(holder)"
+    try Program.remove(work)
+    defer { try? Program.remove(work) }
+    try FileManager.default.createDirectory(
+      atPath: work + "/root", withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+    // The image may have devices and programs with root's rights: no user of the machine may get at them.
+    chmod(unpacked, 0o700)
+    try fill(work, by: ["export", "--output", work + "/tar", holder], cancellation)
+    try Program.run(
+      "tar", ["--extract", "--numeric-owner", "--file", work + "/tar", "--directory", work + "/root"],
+      within: .seconds(3600), cancellation: cancellation)
+    try Program.run("sync", ["--file-system", work], within: .seconds(600))
+    // Another lease with the same image may have been faster.
+    guard rename(work + "/root", folder) == 0 || errno == ENOTEMPTY else { throw StorageError(errno: errno, folder) }
+    return folder
+  }
+
+  func removeUnusedFiles() throws {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: unpacked)) ?? []
+    let images = try run(["image", "ls", "--all", "--quiet", "--no-trunc"])
+    for name in names where !images.contains(name.prefix { $0 != "." }) { try Program.remove("\(unpacked)/\(name)") }
+  }
+
+  func start(_ plan: ContainerPlan, secure: (pid_t) throws -> Void) throws {
+    let holder = Self.networkHolder(of: plan.name)
+    if !hasImage(Self.emptyImage) { try makeImage(Self.emptyImage, of: [], in: plan.root) }
+    try run(
+      ["run", "--detach", "--name", holder, "--hostname", plan.hostname, "--network", plan.network, "--read-only"]
+        + ["--cap-drop", "all", "--volume", "\(plan.tools):\(ContainerFiles.tools):ro", Self.emptyImage]
+        + ContainerFiles.tool("sleep") + ["infinity"])
+    guard let process = process(of: holder) else { throw StorageError("the container has no network") }
+    try secure(process)
+
+    let (folders, others) = try top(of: plan.root)
+    try makeImage(plan.name, of: others, in: plan.root)
+    let own = ["--read-only", "--network", "container:\(holder)", "--log-driver", "json-file"]
+    let mounts = folders.flatMap { ["--volume", "\(plan.root)/\($0):/\($0)"] }
+    let runtime = runtime.map { ["--runtime", $0] } ?? []
+    try run(["run", "--detach"] + own + runtime + mounts + plan.options + [plan.name] + ContainerPlan.firstProcess)
+  }
+
+  func remove(_ name: String) throws {
+    try run(["rm", "--force", "--volumes", name, Self.networkHolder(of: name)])
+    _ = removeImage(name)
+  }
+
+  private static func networkHolder(of name: String) -> String { name + "-network" }
+
+  /// The names at the top of a root. A link never counts as a folder, since the engine would follow it on the machine.
+  private func top(of root: String) throws -> (folders: [String], others: [String]) {
+    for name in ["etc", "root", "run", "tmp"] { mkdir("\(root)/\(name)", 0o755) }
+    var (folders, others): ([String], [String]) = ([], [])
+    for name in try FileManager.default.contentsOfDirectory(atPath: root).sorted() {
+      var status = stat()
+      guard !["dev", "proc", "sys", "workspace"].contains(name), !name.utf8.contains(UInt8(ascii: ":")),
+        lstat("\(root)/\(name)", &status) == 0
+      else { continue }
+      if status.st_mode & S_IFMT == S_IFDIR { folders.append(name) } else { others.append(name) }
+    }
+    return (folders, others)
+  }
+
+  private func makeImage(_ image: String, of names: [String], in root: String) throws {
+    let archive = root + ".tar"
+    defer { unlink(archive) }
+    try Program.run(
+      "tar", ["--create", "--no-recursion", "--file", archive, "--directory", root, "."] + names.map { "./" + $0 })
+    try run(["import", archive, image])
+  }
+}

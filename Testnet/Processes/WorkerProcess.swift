@@ -1,0 +1,134 @@
+import Foundation
+import NodeAPI
+import Synchronization
+import Worker
+
+/// One `p2pnode worker` with stand-in GPUs and real containers, over all its restarts. All that it runs and keeps is
+/// wiped when this process ends, however it ends.
+public final class WorkerProcess: Sendable {
+  /// Its socket.
+  public let socket: String
+  /// Its storage.
+  public let storage: String
+
+  private let executable: String
+  private let arguments: [String]
+  private let log: ProcessLog
+  private let process = Mutex<ChildProcess?>(nil)
+  private let cleaner: ChildProcess
+
+  /// The other runtime that podman may choose refuses some machines' control groups.
+  private static let runtime = "runc"
+  /// How long a worker may take until it listens, and until all its leases are wiped.
+  private static let patience = Duration.seconds(120)
+
+  /// Waits for the end of its input, which is a pipe from this process, and then until the worker has let go.
+  private static let cleaning = """
+    cat > /dev/null
+    flock "$1/worker.lock" true && exec "$0" worker --runtime \(runtime) --storage "$1" --clear
+    """
+
+  /// Why no worker can run here; nil where one can.
+  public static var obstacle: String? {
+    var settings = WorkerSettings(socket: "", storage: "/", program: "")
+    (settings.engine, settings.runtime) = (.podman, runtime)
+    return MachineCheck.obstacle(settings)
+  }
+
+  /// Makes the image of the containers, unless there is one of the same recipe.
+  ///
+  /// - Returns: its name.
+  public static func makeImage() async throws(ProcessError) -> String {
+    if let obstacle { throw .noContainers(obstacle) }
+    let script = URL(fileURLWithPath: #filePath + "/../../../scripts/testnet-image").standardized.path
+    let output = try await ChildProcess.run([script], within: .seconds(300))
+    return String(output.split(separator: "\n").last ?? "")
+  }
+
+  /// So many stand-ins of the class `h100-sxm-80g`.
+  public static func standIns(_ count: Int) -> [LeasedGPUDocument] {
+    (1...count).map { LeasedGPUDocument(id: "stand-in-\($0)", name: "NVIDIA H100 80GB HBM3", memoryMib: 81_559) }
+  }
+
+  /// The stand-in GPUs of a former run in the same directory.
+  public static func keptGPUs(in directory: String) -> [LeasedGPUDocument] {
+    let data = FileManager.default.contents(atPath: standInFile(in: directory))
+    return data.flatMap { try? NodeJSON.decode([LeasedGPUDocument].self, from: $0) } ?? []
+  }
+
+  private static func standInFile(in directory: String) -> String { "\(directory)/stand-ins.json" }
+
+  /// A worker with its files in `directory`, not started yet.
+  public init(executable: String, directory: String, image: String, gpus: [LeasedGPUDocument]) throws(ProcessError) {
+    // The node takes only an absolute path.
+    let directory = URL(fileURLWithPath: directory).path
+    (self.executable, socket, storage) = (executable, "\(directory)/worker.sock", "\(directory)/worker")
+    log = ProcessLog(path: "\(directory)/worker.log")
+    let standIns = Self.standInFile(in: directory)
+    do { try NodeJSON.encode(gpus).write(to: URL(fileURLWithPath: standIns), options: .atomic) } catch {
+      throw .system("write", path: standIns, reason: error.localizedDescription)
+    }
+    arguments = [
+      "worker", "--stop-with-stdin", "--storage", storage, "--socket", socket, "--runtime", Self.runtime, "--image",
+      image,
+      "--stand-in", standIns, "--disk", "1",
+    ]
+    cleaner = try ChildProcess(
+      executable: "/bin/sh", arguments: ["-c", Self.cleaning, executable, storage],
+      environment: ProcessInfo.processInfo.environment, output: try log.open())
+  }
+
+  /// The process's id; nil while it does not run.
+  public var identifier: Int32? { process.withLock { $0?.exit == nil ? $0?.identifier : nil } }
+
+  /// The last lines of its log.
+  public var logTail: String { log.tail() }
+
+  /// Starts the worker with some more variables, and waits until it listens.
+  public func start(environment: [String: String] = [:]) async throws {
+    // What a killed worker has left would look like one that listens.
+    unlink(socket)
+    let child = try ChildProcess(
+      executable: executable, arguments: arguments,
+      environment: ProcessInfo.processInfo.environment.merging(environment) { $1 }, output: try log.open())
+    process.withLock { $0 = child }
+    let deadline = ContinuousClock.now + Self.patience
+    while access(socket, F_OK) != 0 {
+      guard child.exit == nil, .now < deadline else {
+        throw ProcessError.failed("the worker", exit: child.exit, tail: logTail)
+      }
+      try await Task.sleep(for: .milliseconds(20))
+    }
+  }
+
+  /// Kills the worker; its leases go on.
+  public func kill() async {
+    let child = process.withLock { $0 }
+    child?.send(SIGKILL)
+    _ = await child?.waitForExit(atMost: Self.patience)
+  }
+
+  /// The processes that a field of the engine's names for each running container, such as `.State.Pid`.
+  public func containerProcesses(_ field: String) async throws(ProcessError) -> [Int32] {
+    let names = try await ChildProcess.run(["podman", "ps", "--quiet", "--filter", "label=p2pnode.storage=\(storage)"])
+    var found: [Int32] = []
+    for name in names.split(separator: "\n") {
+      // It may be gone by now.
+      let text = try? await ChildProcess.run([
+        "podman", "container", "inspect", "--format", "{{\(field)}}", String(name),
+      ])
+      if let process = text.flatMap({ Int32($0) }), process > 0 { found.append(process) }
+    }
+    return found
+  }
+
+  /// Stops the worker and wipes all its leases, even when the task is cancelled.
+  ///
+  /// - Returns: what went wrong; nil for a clean stop.
+  public func stop() async -> String? {
+    process.withLock { $0 }?.closeInput()
+    cleaner.closeInput()
+    let exit = await cleaner.waitForExit(atMost: Self.patience)
+    return exit == .status(0) ? nil : "\(ProcessError.failed("wiping the leases", exit: exit, tail: logTail))"
+  }
+}
