@@ -79,6 +79,7 @@ struct LeaseBatch {
         try await use(long, "ls file && \(fault.stopsContainers ? "touch" : "ls") /dev/shm/memory")
         try await use(new, "test ! -e file && touch file")
         tally.slowestReturn = max(tally.slowestReturn, (.now - healed) / .seconds(1))
+        try await expect("the check passes") { try await renter.client.check(lease: long).problem == nil }
         try await end(new, by: Bool.random(using: &generator) ? provider : renter)
       } catch { throw Violation(.stuck, "after the fault \(fault): \((error as? Violation)?.text ?? "\(error)")") }
       tally.cycles += 1
@@ -99,12 +100,13 @@ struct LeaseBatch {
     try await agree(on: last) { $0.state == "ended" }
   }
 
-  /// The processes in the worker's containers, by what the kernel says and not the engine.
-  func leaseProcesses() -> [Int32] {
+  /// The processes of a lease or of all, by what the kernel says and not the engine.
+  func leaseProcesses(of lease: String = "") -> [Int32] {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
     return names.compactMap { Int32($0) }.filter { process in
       let mounts = (try? String(contentsOfFile: "/proc/\(process)/mounts", encoding: .utf8)) ?? ""
-      return mounts.hasPrefix("overlay / ") && mounts.prefix { $0 != "\n" }.contains(worker.storage + "/")
+      return mounts.hasPrefix("overlay / ")
+        && mounts.prefix { $0 != "\n" }.contains(worker.storage + "/leases/" + lease)
     }
   }
 
@@ -143,8 +145,10 @@ struct LeaseBatch {
   }
 
   private func end(_ lease: String, by member: Member) async throws {
+    try await expect("the lease runs") { !leaseProcesses(of: lease).isEmpty }
     _ = try await member.client.end(lease, note: "done")
     try await agree(on: lease) { $0.state == "ended" && $0.isAgreed == true }
+    try await expect("nothing of the lease runs") { leaseProcesses(of: lease).isEmpty }
   }
 
   private func agree(on lease: String, _ holds: (LeaseDocument) -> Bool) async throws {

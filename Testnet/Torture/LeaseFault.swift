@@ -38,9 +38,10 @@ extension LeaseBatch {
         kill(process, SIGKILL)
       }
     case .split:
-      let rules = "add table inet split; add chain inet split all { type filter hook input priority 0; policy drop; }"
+      let rules =
+        "add table inet split; add chain inet split entering { type filter hook input priority 0; policy drop; }"
       try await ChildProcess.run(inNetwork + ["nft", rules])
-      try await Task.sleep(for: Self.broken)
+      try await expect("the nodes give each other up") { try await renter.client.status().peers == 0 }
       try await ChildProcess.run(inNetwork + ["nft", "delete table inet split"])
     case .clocks:
       try provider.machine?.setClock(offset: .seconds(3600))

@@ -85,8 +85,9 @@ struct TortureCommand: AsyncParsableCommand {
     Self.say("Seed \(seed), \(plans.count) markets, in \(root).")
     return try await withThrowingTaskGroup(of: (Int, Done).self) { group in
       var finished: [(Int, Done)] = []
-      for (index, plan) in plans.enumerated() {
-        if index >= parallel, let one = try await group.next() { finished.append(one) }
+      // The last kinds wait more than they compute, so they begin first and the others run beside them.
+      for (index, plan) in plans.enumerated().reversed() {
+        if plans.count - index > parallel, let one = try await group.next() { finished.append(one) }
         group.addTask {
           let directory = "\(root)/\(index)"
           let run = plan.kind == .lease ? LeaseBatch.run : Batch.run

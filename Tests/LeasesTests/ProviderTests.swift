@@ -73,6 +73,10 @@ struct ProviderTests {
     desk.core.handle(.kept(sale.trade, revision: 2), now: start, into: &effects)
     #expect(effects.sent?.isCountersigned == true)
     #expect(desk.core.access(to: sale.trade, now: start) == .shell)
+    var changed = LeaseRecord()
+    changed.insert(sale.setup(revision: 2))
+    desk.core.handle(received(changed), now: start, into: &effects)
+    #expect(desk.core.access(to: sale.trade, now: start) == .shell, "what waits for the disk later locks nobody out")
   }
 
   @Test("a renter that does not come in time ends the lease as its fault")

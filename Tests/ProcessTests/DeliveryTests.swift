@@ -51,7 +51,8 @@ private struct Rental {
   func shell(_ lease: LeaseDocument, _ command: String) async throws -> String {
     try await eventually("`\(command)` succeeds") {
       let result = try await NodeBinary.run(["ssh", "--data", renter.directory, lease.name, command])
-      return result.isSuccess ? result.output : nil
+      guard result.isSuccess else { throw UnexpectedResult(command: [command], result: result) }
+      return result.output
     }
   }
 }
@@ -74,7 +75,7 @@ extension NodeProcessTests {
         #expect(lease.role == "renter" && lease.devices.count == 1 && lease.checkMs != nil)
         #expect(
           try await rental.shell(lease, "nvidia-smi -L | tee file") == "GPU 0: \(device.name) (UUID: \(device.id))\n")
-        #expect(try await !provider.command("offer", "1 h100-sxm-80g at 2 for 1h").isSuccess, "it has only two")
+        #expect(try await provider.command("offer", "1 h100-sxm-80g at 2 for 1h").error.contains("2 at a time"))
         for node in [provider, renter] {
           #expect(try await node.client.load(ofLease: lease.id).map(\.id) == [device.id])
         }
@@ -89,7 +90,9 @@ extension NodeProcessTests {
         for node in [provider, renter] {
           try await rental.lease(at: node, "ended by both") { $0.state == "ended" && $0.isAgreed == true }
         }
-        #expect(try await rental.shell(lease, "! nvidia-smi && ls") == "file\n", "its files can still be fetched")
+        #expect(
+          try await rental.shell(lease, "! nvidia-smi 2> /dev/null && ls") == "file\n", "its files can still be fetched"
+        )
       }
     }
 

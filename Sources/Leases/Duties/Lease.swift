@@ -12,6 +12,8 @@ struct Lease: Hashable, Sendable {
   private var written: LeaseRecord
   private var revision = 0
   var kept = 0
+  /// Whether a countersigned ready is on disk. From then on a slow or full disk locks no renter out.
+  private(set) var isOpened = false
 
   /// Whether the other node is known to have the same record.
   private var isShared = false
@@ -138,6 +140,7 @@ struct Lease: Hashable, Sendable {
     }
     if own == .provider { stopIfOver(now: now, into: &effects) }
     if isKept {
+      isOpened = record.isCountersigned
       if own == .provider { prepare(rules, room: room, now: now, into: &effects) }
       if own == .renter { check(now: now, into: &effects) }
       compare(rules, now: now, into: &effects)

@@ -106,7 +106,7 @@ public struct LeaseCore: Sendable {
 
   /// What the provider lets the renter do now. Without a ready that both have signed there is no shell.
   public func access(to trade: TradeID, now: Timestamp) -> LeaseAccess {
-    guard let lease = held[trade], lease.isKept else { return .none }
+    guard let lease = held[trade], lease.isKept || lease.isOpened else { return .none }
     switch LeaseState(of: lease.sale, record: lease.record, now: now) {
     case .ready: return .shell
     case .preparing where lease.record.ready != nil: return .check

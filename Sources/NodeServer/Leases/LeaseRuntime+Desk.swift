@@ -133,7 +133,7 @@ extension LeaseRuntime: LeaseDesk {
     case .failed(.windowOver): ("the machine could not be used before the lease's end", nil)
     case .ended(.agreed(let end)), .failed(.agreed(let end)): (text(end), true)
     case .ended(.claimed(let end, let party)), .failed(.claimed(let end, let party)):
-      ("the \(party) says: \(text(end))", false)
+      (party == end.fault ? text(end) : "the \(party) says: \(text(end))", false)
     case .ended(.disputed(let provider, let renter)), .failed(.disputed(let provider, let renter)):
       ("the provider says: \(text(provider)); the renter says: \(text(renter))", false)
     }

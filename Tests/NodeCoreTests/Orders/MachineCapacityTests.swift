@@ -60,6 +60,7 @@ struct MachineCapacityTests {
       .init(offer: offer, gpuClass: TestMarket.h100, gpus: gpus, slots: slots)
     }
     core.machine?.owed = [lease(of: open, 3, offer.window)]
+    #expect(core.overpromised().isEmpty)
     #expect(
       answers(&core, to: [.place(genesis.offer(1, at: 2)), .place(genesis.offer(1, at: 2))]).map { $0 == nil } == [
         true, false,
