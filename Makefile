@@ -10,8 +10,14 @@ testnet: ARGS ?= --nodes 5 --replay 60
 # One debug build serves all, with the targets that decide optimized in it (Package.swift).
 export P2PNODE_OPTIMIZE = 1
 
+# Each module is compiled in one go, without an index for editors and without what a debugger needs: a first build takes
+# little more than half the time. QUICK= builds as SwiftPM does by itself.
+QUICK ?= --disable-index-store -debug-info-format none \
+  $(addprefix -Xswiftc ,-whole-module-optimization -num-threads 2 -disable-batch-mode -suppress-remarks)
+BUILD = swift build -c $(CONFIG) $(if $(filter debug,$(CONFIG)),$(QUICK))
+
 # The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts.
-CORE_BUILD = P2PNODE_ONLY=core swift build --scratch-path .build-core -c release
+CORE_BUILD = P2PNODE_ONLY=core swift build --scratch-path .build-core -c release -debug-info-format none
 CORE = $$($(CORE_BUILD) --show-bin-path)
 
 help:
@@ -39,14 +45,14 @@ help:
 	@echo 'make fuzz      run each parser under libFuzzer for a minute (ARGS="--seconds 10 --only entry"; ARGS=--help)'
 	@echo 'make lint      check the format of all sources'
 	@echo 'make setup     install the system packages that the build and the tests need, when any is missing'
-	@echo 'CONFIG=release makes build, testnet and torture optimize.'
+	@echo 'CONFIG=release makes build, testnet and torture optimize. QUICK= builds for a debugger.'
 
 setup:
 	@scripts/setup --tests
 
 build:
 	@scripts/setup
-	swift build -c $(CONFIG)
+	$(BUILD)
 
 # Standard output is the file's path.
 deb image:
@@ -59,12 +65,12 @@ test-package:
 
 # Three runs, since tests that compute take time from those that wait for an answer with a deadline, and both from those
 # that measure it.
-TEST = swift test --skip-build
+TEST = swift test --skip-build $(QUICK)
 WAITING = ProcessTests|TransportTests|ConsoleTests|NodeServerTests|WorkerTests
 MEASURED = MeasuredNodeTests|MeasuredStreamTests|BrowserTests
 test:
 	@scripts/setup --tests
-	swift build --build-tests
+	swift build --build-tests $(QUICK)
 ifdef ARGS
 	$(TEST) $(ARGS)
 else
@@ -93,12 +99,12 @@ attacks: export P2PNODE_SHOW_ROUND_TRIPS = 1
 attacks:
 	@scripts/setup --tests
 	swift build -c release --product p2pnode
-	swift test --filter AttackTests
+	swift test $(QUICK) --filter AttackTests
 
 # Standard output is the table's or the JSON document's.
 torture:
 	@scripts/setup
-	@for product in p2pnode faults torture; do swift build -c $(CONFIG) --product $$product >&2 || exit 1; done
+	@for product in p2pnode faults torture; do $(BUILD) --product $$product >&2 || exit 1; done
 	@"$$(swift build -c $(CONFIG) --show-bin-path)/torture" $(ARGS)
 
 lint:
@@ -112,7 +118,7 @@ testnet: CONTAINERS = { [ "$$(id -u)" -eq 0 ] && scripts/setup --testnet && scri
 testnet:
 	@scripts/setup
 	@$(if $(findstring --exit,$(ARGS)),,$(CONTAINERS) > /dev/null 2>&1 &) \
-	  for product in p2pnode testnet; do swift build -c $(CONFIG) --product $$product >&2 || exit 1; done; wait
+	  for product in p2pnode testnet; do $(BUILD) --product $$product >&2 || exit 1; done; wait
 	@"$$(swift build -c $(CONFIG) --show-bin-path)/testnet" $(ARGS)
 
 simulate: ARGS ?= --seeds 100
