@@ -10,10 +10,10 @@ testnet: ARGS ?= --nodes 5 --replay 60
 # One debug build serves all, with the targets that decide optimized in it (Package.swift).
 export P2PNODE_OPTIMIZE = 1
 
-# Each module is compiled in one go, without an index for editors and without what a debugger needs: a first build takes
-# little more than half the time. QUICK= builds as SwiftPM does by itself.
-QUICK ?= --disable-index-store -debug-info-format none \
-  $(addprefix -Xswiftc ,-whole-module-optimization -num-threads 2 -disable-batch-mode -suppress-remarks)
+# Each module is compiled in one go and without what a debugger needs, which makes a first build quicker. QUICK= builds as
+# SwiftPM does by itself. The index stays, since tests are found through it.
+QUICK ?= -debug-info-format none \
+  $(addprefix -Xswiftc ,-whole-module-optimization -num-threads 2 -disable-batch-mode -index-ignore-system-modules)
 BUILD = swift build -c $(CONFIG) $(if $(filter debug,$(CONFIG)),$(QUICK))
 
 # The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts.
