@@ -47,7 +47,7 @@ struct CommandErrorTests {
     ("offer 8 h100-sxm-80g 2.10", "\"2.10\" is not understood; allowed here: at"),
     ("offer 8 h100-sxm-80g at", "after \"at\", a price is missing"),
     ("offer 8 h100-sxm-80g at -1 for 12h", "the price is \"-1\"; \(price)"),
-    ("offer 8 h100-sxm-80g at 2,10 for 12h", "the price is \"2,10\"; \(price)"),
+    ("offer 8 h100-sxm-80g at 2,100 for 12h", "the price is \"2,100\"; \(price)"),
     ("offer 8 h100-sxm-80g at 2.1000001 for 12h", "the price is \"2.1000001\"; \(price)"),
     ("offer 8 h100-sxm-80g at 1e3 for 12h", "the price is \"1e3\"; \(price)"),
     ("offer 8 h100-sxm-80g at 99999999999999 for 12h", "the price is \"99999999999999\"; \(price)"),

@@ -18,8 +18,8 @@ struct TimeTests {
   @Test(
     "an invalid duration is refused",
     arguments: [
-      "", "h", "3", "3x", "-3h", "+3h", "3.5h", "30m1h", "1h1h", "0s", "0h0m", "1h30", "３h", "106751991168d",
-      "9223372036854775808s", "1 h",
+      "", "h", "3", "3x", "-3h", "+3h", "3.5s", "30m1h", "1h1h", "0s", "0h0m", "1h30", "３h", "106751991168d",
+      "9223372036854775808s", "1 1h",
     ])
   func notDurations(text: String) {
     #expect(DurationText.parse(text) == nil)

@@ -37,8 +37,8 @@ extension NodeProcessTests {
         words: "bid 8 h100-sxm-80g at 1000.000001 for 12h",
         start: "price is 1000.000001; allowed: 0.000001 to 1000.00 USD per GPU-hour"),
       Line(
-        words: "offer 8 h100-sxm-80g at 2,10 for 12h",
-        start: "the price is \"2,10\"; allowed: a number per GPU-hour with at most 6 decimals, such as 2.10"),
+        words: "offer 8 h100-sxm-80g at 2,100 for 12h",
+        start: "the price is \"2,100\"; allowed: a number per GPU-hour with at most 6 decimals, such as 2.10"),
       Line(
         words: "offer 8 h100-sxm-80g at 2.10 from 2020-01-01T00:00Z for 12h", start: "start is ",
         then: " s in the past; allowed: now or later; leave it out for now"),

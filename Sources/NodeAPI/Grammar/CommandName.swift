@@ -8,8 +8,20 @@ public enum CommandName: String, CaseIterable, Sendable {
   /// The command named `word`, in upper or lower case; `exit` means `quit`.
   public init?(word: String) {
     let word = word.lowercased()
-    guard let name = word == "exit" ? .quit : CommandName(rawValue: word) else { return nil }
+    guard let name = CommandName(rawValue: word) ?? Self.allCases.first(where: { $0.aliases.contains(word) }) else {
+      return nil
+    }
     self = name
+  }
+
+  /// Other words for the command.
+  public var aliases: [String] {
+    switch self {
+    case .offer: ["sell"]
+    case .bid: ["buy"]
+    case .quit: ["exit"]
+    default: []
+    }
   }
 
   /// The form of the command's line.

@@ -8,11 +8,13 @@ extension CommandParser {
       return .place(try order(.offer, &reader))
     }
     var stated: Int64?
-    if let word = reader.upcoming, word.isDigits {
+    if let word = reader.upcoming, word.first?.isNumber == true, !gpuClasses.contains(word) {
       stated = try gpus(&reader)
     }
     var named: String?
-    if let word = reader.upcoming, word != "at" { named = try gpuClass(try reader.next("a GPU class"), reader) }
+    if let word = reader.upcoming, OrderClause(word: word) == nil {
+      named = try gpuClass(try reader.next("a GPU class"), reader)
+    }
     let order = try order(.offer, gpus: stated ?? 0, gpuClasses: named.map { [$0] } ?? [], &reader)
     return .offerHardware(HardwareOffer(gpus: stated, gpuClass: named, order: order))
   }
@@ -23,13 +25,17 @@ extension CommandParser {
     return try order(side, gpus: gpus, gpuClasses: try gpuClasses(OrderForm(side), &reader), &reader)
   }
 
-  /// Reads `at PRICE` and the clauses after it.
+  /// Reads `at PRICE` and the other clauses, in any order.
   private func order(
     _ side: Side, gpus: Int64, gpuClasses classes: [String], _ reader: inout WordReader
   ) throws(CommandError) -> OrderRequest {
-    _ = try reader.expect("at")
-    let price = try price(&reader)
+    // What is no clause is most likely a price without its word.
+    if reader.upcoming.flatMap(OrderClause.init) == nil { _ = try reader.expect("at") }
     let clauses = try clauses(OrderForm(side), &reader)
+    guard let price = clauses.priceMicros else {
+      throw reader.failure(
+        .lacks(command: side == .offer ? .offer : .bid, part: "\"at PRICE\""), at: reader.words.count)
+    }
     let times = try times(clauses, reader)
     try checkLength(OrderForm(side), clauses, reader)
 
@@ -58,8 +64,8 @@ extension CommandParser {
   func quote(_ reader: inout WordReader) throws(CommandError) -> QuoteRequest {
     let gpus = try gpus(&reader)
     var request = QuoteRequest(gpuClasses: try gpuClasses(.quote, &reader), gpus: gpus)
-    if reader.accept("at") { request.priceMicros = try price(&reader) }
     let clauses = try clauses(.quote, &reader)
+    request.priceMicros = clauses.priceMicros
     let times = try times(clauses, reader)
     try checkLength(.quote, clauses, reader)
     request.durationMs = clauses.durationMs
@@ -87,8 +93,8 @@ extension CommandParser {
   }
 
   private func gpus(_ reader: inout WordReader) throws(CommandError) -> Int64 {
-    let gpus = try reader.number("number of GPUs", in: 1...Int64.max)
-    _ = reader.accept("x")
+    let gpus = try reader.number("number of GPUs", in: 1...Int64.max, suffixes: "xX×")
+    _ = reader.accept("x") || reader.accept("×")
     return gpus
   }
 
@@ -117,12 +123,13 @@ extension CommandParser {
   /// Reads a price, and the currency that may follow it.
   func price(_ reader: inout WordReader) throws(CommandError) -> Int64 {
     let word = try reader.next("a price")
-    guard let micros = Decimal.parse(word.hasPrefix("$") ? word.dropFirst() : word[...]) else {
+    let number = word.hasPrefix("$") ? word.dropFirst() : word.hasSuffix("$") ? word.dropLast() : word[...]
+    guard let micros = TypedNumber.micros(number) else {
       throw reader.failure(
         .notAllowed(
           name: "price", value: word, allowed: "a number per GPU-hour with at most 6 decimals, such as 2.10"))
     }
-    _ = reader.accept(currency)
+    _ = reader.accept(currency) || reader.accept("$")
     return micros
   }
 

@@ -26,6 +26,9 @@ public struct CommandParser: Sendable {
   /// The longest line in bytes, far more than an order that names all the nodes that it may.
   public static let maximumLineBytes = 64 << 10
 
+  /// The marks that open a quotation, also those of web pages, each with the one that closes it.
+  private static let closingQuotes: [Character: Character] = ["\"": "\"", "'": "'", "“": "”", "‘": "’", "„": "“"]
+
   /// The words of `line`, separated by blanks; single or double quotes keep blanks in a word. An empty line and a
   /// comment, which begins with `#`, have none.
   public static func words(of line: String) throws(CommandError) -> [String] {
@@ -38,8 +41,8 @@ public struct CommandParser: Sendable {
     for character in line {
       if let open = quote {
         if character == open { quote = nil } else { word?.append(character) }
-      } else if character == "\"" || character == "'" {
-        quote = character
+      } else if let closing = closingQuotes[character] {
+        quote = closing
         word = word ?? ""
       } else if character.isWhitespace {
         if let complete = word { words.append(complete) }

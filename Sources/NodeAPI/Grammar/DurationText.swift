@@ -1,4 +1,6 @@
-/// Spans of time as a person writes them: `90s`, `30m`, `3h`, `2d`, `1h30m`.
+import Market
+
+/// Spans of time as a person writes them: `90s`, `1h30m`, `1.5h`, `2 days`.
 public enum DurationText {
   /// The forms that are allowed, for an error.
   public static let allowed = "a span such as 90s, 30m, 3h, 2d or 1h30m"
@@ -7,28 +9,29 @@ public enum DurationText {
     ("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1000),
   ]
 
-  /// The milliseconds that `text` means; nil unless it has whole days, hours, minutes and seconds, each at most once,
-  /// the larger first, and is positive.
+  /// The longer names of the units, without a plural's s.
+  private static let longNames: [String: Character] = [
+    "day": "d", "hour": "h", "hr": "h", "minute": "m", "min": "m", "second": "s", "sec": "s",
+  ]
+
+  /// The milliseconds that `text` means; nil unless it has days, hours, minutes and seconds, each at most once, the larger
+  /// first, and is a positive number of whole seconds.
   public static func parse(_ text: some StringProtocol) -> Int64? {
-    var total: Int64 = 0
+    var total: Int128 = 0
     var remaining = units[...]
-    var digits = ""
-    for character in text {
-      if ("0"..."9").contains(character) {
-        digits.append(character)
-        continue
-      }
-      guard let index = remaining.firstIndex(where: { $0.name == character }), let count = Int64(digits) else {
-        return nil
-      }
-      let (span, tooLong) = count.multipliedReportingOverflow(by: units[index].milliseconds)
-      let (sum, overflow) = total.addingReportingOverflow(span)
-      guard !tooLong, !overflow else { return nil }
-      total = sum
-      digits = ""
+    var rest = Substring(text)
+    while !rest.isEmpty {
+      let number = rest.prefix { !$0.isLetter }
+      let word = rest[number.endIndex...].prefix(while: \.isLetter)
+      let name = word.count == 1 ? word.first : longNames[String(word.hasSuffix("s") ? word.dropLast() : word)]
+      guard let index = remaining.firstIndex(where: { $0.name == name }),
+        let micros = TypedNumber.micros(number.hasSuffix(" ") ? number.dropLast() : number)
+      else { return nil }
+      total += Int128(micros) * Int128(units[index].milliseconds)
       remaining = units[(index + 1)...]
+      rest = rest[word.endIndex...].trimmingPrefix(" ")
     }
-    return digits.isEmpty && total > 0 ? total : nil
+    return total > 0 && total.isMultiple(of: 1_000_000_000) ? Int64(exactly: total / 1_000_000) : nil
   }
 
   /// `milliseconds` in the form that ``parse(_:)`` reads, rounded down to seconds; less than a second is `340ms`.

@@ -8,7 +8,7 @@ enum OrderForm: Sendable {
   init(_ side: Side) { self = side == .offer ? .offer : .bid }
 }
 
-/// A part of an order, behind the price; in an amend, behind the order's id.
+/// A part of an order, behind its class; in an amend, behind the order's id.
 enum OrderClause: Hashable {
   case gpus, `class`, at, `for`, from, until, within, by, pieces, split, apart, coLocated, allOrNone, lease
   /// What an offer states of its machine, or what a bid demands of it.
@@ -45,13 +45,13 @@ enum OrderClause: Hashable {
   /// Whether a line of `form` may have the part.
   func isAllowed(in form: OrderForm) -> Bool {
     switch self {
-    case .gpus, .class, .at, .without: form == .amend
+    case .gpus, .class, .without: form == .amend
     case .until, .lease, .attribute(.driver): form == .offer || form == .amend
     case .within, .by, .split, .apart, .coLocated, .probed, .providers, .notProviders, .trades, .failures:
       form != .offer
     case .gtc, .postOnly, .expires: form != .quote
     case .ioc, .fok: form == .offer || form == .bid
-    case .for, .from, .pieces, .allOrNone, .attribute: true
+    case .at, .for, .from, .pieces, .allOrNone, .attribute: true
     }
   }
 
@@ -64,9 +64,9 @@ enum OrderClause: Hashable {
     }
   }
 
-  /// The parts that a line of `form` may have.
+  /// The parts that are suggested for a line of `form`. A new order's price is asked for apart from them.
   static func allowed(in form: OrderForm) -> [OrderClause] {
-    words.map(\.clause).filter { $0.isAllowed(in: form) }
+    words.map(\.clause).filter { $0.isAllowed(in: form) && ($0 != .at || form == .amend) }
   }
 
   /// Why a part that other orders may have makes no sense in a line of `form`; nil when it is just unknown there.

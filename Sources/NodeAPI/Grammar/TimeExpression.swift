@@ -7,9 +7,11 @@ public enum TimeExpression: Hashable, Sendable {
   case now
   /// `+2h`: a span from now, in milliseconds.
   case fromNow(milliseconds: Int64)
-  /// `14:00` or `14:00:30`: the next moment at which a local clock shows it.
+  /// `14:00`, `14:00:30` or `2pm`: the next moment at which a local clock shows it.
   case clock(hour: Int, minute: Int, second: Int)
-  /// `2026-11-24T14:00Z`, with `+01:00`, or without either in local time.
+  /// `today 14:00`, `tomorrow 9am`: that time of day, so many days from now.
+  case day(after: Int, hour: Int, minute: Int, second: Int)
+  /// `2026-11-24T14:00Z`, with `+01:00`, or without either in local time; a blank may stand for the `T`.
   case moment(Timestamp)
 
   /// The forms that are allowed, for an error.
@@ -19,12 +21,17 @@ public enum TimeExpression: Hashable, Sendable {
   ///
   /// - Parameter calendar: the calendar of dates without a time zone.
   public init?(_ text: String, calendar: LocalCalendar) {
-    if text.lowercased() == "now" {
+    let text = text.lowercased()
+    let words = text.split(separator: " ", maxSplits: 1)
+    if text == "now" {
       self = .now
     } else if text.hasPrefix("+") {
-      guard let span = DurationText.parse(text.dropFirst().lowercased()) else { return nil }
+      guard let span = DurationText.parse(text.dropFirst()) else { return nil }
       self = .fromNow(milliseconds: span)
-    } else if let time = Self.clockTime(text[...]) {
+    } else if words.count == 2, let days = ["today", "tomorrow"].firstIndex(of: words[0]) {
+      guard let time = Self.timeOfDay(words[1]) else { return nil }
+      self = .day(after: days, hour: time.hour, minute: time.minute, second: time.second)
+    } else if let time = Self.timeOfDay(text[...]) {
       self = .clock(hour: time.hour, minute: time.minute, second: time.second)
     } else if let moment = Self.iso8601(text, calendar: calendar) {
       self = .moment(moment)
@@ -45,8 +52,26 @@ public enum TimeExpression: Hashable, Sendable {
       return span <= Timestamp.maximum.milliseconds - now.milliseconds ? now + span : nil
     case .clock(let hour, let minute, let second):
       return calendar.next(hour: hour, minute: minute, second: second, after: reference)
+    case .day(let days, let hour, let minute, let second):
+      // By way of noon, since a day may have 23 or 25 hours.
+      var reading = calendar.reading(at: now)
+      reading.hour = 12
+      guard let noon = calendar.moment(of: reading) else { return nil }
+      reading = calendar.reading(at: noon + Int64(days) * 86_400_000)
+      (reading.hour, reading.minute, reading.second) = (hour, minute, second)
+      return calendar.moment(of: reading)
     case .moment(let moment): return moment
     }
+  }
+
+  /// A time on a clock of 24 hours, or of 12 with `am` or `pm`.
+  private static func timeOfDay(_ text: Substring) -> (hour: Int, minute: Int, second: Int)? {
+    guard let half = ["am", "pm"].firstIndex(of: text.suffix(2)) else { return clockTime(text) }
+    let digits = text.dropLast(text.dropLast(2).hasSuffix(" ") ? 3 : 2)
+    guard let time = clockTime(digits.contains(":") ? digits : digits + ":00"), (1...12).contains(time.hour) else {
+      return nil
+    }
+    return (time.hour % 12 + half * 12, time.minute, time.second)
   }
 
   private static func clockTime(_ text: Substring) -> (hour: Int, minute: Int, second: Int)? {
@@ -60,7 +85,7 @@ public enum TimeExpression: Hashable, Sendable {
   }
 
   private static func iso8601(_ text: String, calendar: LocalCalendar) -> Timestamp? {
-    let halves = text.split(whereSeparator: { $0 == "T" || $0 == "t" })
+    let halves = text.split(maxSplits: 1, whereSeparator: { $0 == "t" || $0 == " " })
     guard halves.count == 2 else { return nil }
     let date = halves[0].split(separator: "-", omittingEmptySubsequences: false)
     guard
@@ -70,7 +95,7 @@ public enum TimeExpression: Hashable, Sendable {
 
     var clock = halves[1]
     var zoned = calendar
-    if clock.hasSuffix("Z") || clock.hasSuffix("z") {
+    if clock.hasSuffix("z") {
       clock = clock.dropLast()
       zoned = LocalCalendar(timeZone: .gmt)
     } else if let sign = clock.lastIndex(where: { $0 == "+" || $0 == "-" }) {
@@ -82,7 +107,7 @@ public enum TimeExpression: Hashable, Sendable {
       clock = clock[..<sign]
       zoned = LocalCalendar(timeZone: zone)
     }
-    guard let time = clockTime(clock) else { return nil }
+    guard let time = timeOfDay(clock) else { return nil }
     return zoned.moment(
       of: LocalCalendar.Reading(
         year: year, month: month, day: day, hour: time.hour, minute: time.minute, second: time.second))

@@ -45,11 +45,13 @@ struct WordReader {
     return word.lowercased()
   }
 
-  /// Reads a whole number within `allowed`.
-  mutating func number(_ name: String, in allowed: ClosedRange<Int64>) throws(CommandError) -> Int64 {
+  /// Reads a whole number within `allowed`, which may end in one of `suffixes`.
+  mutating func number(_ name: String, in allowed: ClosedRange<Int64>, suffixes: String = "") throws(CommandError)
+    -> Int64
+  {
     let word = try next("the \(name)")
-    guard
-      word.isDigits, let number = Int64(word), allowed.contains(number)
+    let digits = word.last.map(suffixes.contains) == true ? word.dropLast() : word[...]
+    guard digits.isDigits, let number = Int64(digits), allowed.contains(number)
     else {
       let limit = allowed.upperBound == .max ? "" : " to \(allowed.upperBound)"
       throw failure(
@@ -58,10 +60,10 @@ struct WordReader {
     return number
   }
 
-  /// Reads a span of time, such as `1h30m`, in milliseconds.
+  /// Reads a span of time, such as `1h30m` or `12 hours`, in milliseconds.
   mutating func duration() throws(CommandError) -> Int64 {
     let word = try next(DurationText.allowed)
-    guard let span = DurationText.parse(word.lowercased()) else {
+    guard let span = longest(ofWords: 8, Self.span) else {
       throw failure(.notAllowed(name: "duration", value: word, allowed: DurationText.allowed))
     }
     return span
@@ -70,10 +72,25 @@ struct WordReader {
   /// Reads a moment.
   mutating func time(in calendar: LocalCalendar) throws(CommandError) -> TimeExpression {
     let word = try next("a time such as " + TimeExpression.allowed)
-    guard let time = TimeExpression(word, calendar: calendar) else {
+    guard let time = longest(ofWords: 3, { TimeExpression($0.joined(separator: " "), calendar: calendar) }) else {
       throw failure(.notAllowed(name: "time", value: word, allowed: TimeExpression.allowed))
     }
     return time
+  }
+
+  /// Reads on from the last word for as far as the words together have a meaning.
+  private mutating func longest<Value>(ofWords count: Int, _ meaning: (ArraySlice<String>) -> Value?) -> Value? {
+    let start = position - 1
+    for end in (position...min(start + count, words.count)).reversed() {
+      guard let value = meaning(words[start..<end]) else { continue }
+      position = end
+      return value
+    }
+    return nil
+  }
+
+  private static func span(_ words: ArraySlice<String>) -> Int64? {
+    DurationText.parse(words.joined(separator: " ").lowercased())
   }
 
   /// Reads words that are separated by commas, with or without blanks around them. `element` is called after each one

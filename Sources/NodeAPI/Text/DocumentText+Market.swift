@@ -32,15 +32,16 @@ extension DocumentText {
       let example = "offer 8 \(book.gpuClass) at 2.10 for 12h"
       return "Nobody offers or wants \(book.gpuClass). Place the first order: \(example)"
     }
-    var table = TextTable([
-      .init(""), .init("PRICE", .decimal), .init("GPUS", .right), .init("GPUH LEFT", .decimal),
-      .init("FOR", .right), .init("FROM"), .init("TO"), .init("OWNER"), .init("TRADES"), .init("ORDER"),
-      .init("DETAILS"),
-    ])
+    var table = TextTable(
+      [
+        .init(""), .init("PRICE", .decimal), .init("GPUS", .right), .init("GPUH LEFT", .decimal),
+        .init("FOR", .right), .init("FROM"), .init("TO"), .init("OWNER"), .init("TRADES"), .init("ORDER"),
+        .init("DETAILS"),
+      ], spare: ["TRADES", "GPUH LEFT", "FOR", "TO"])
     for order in book.offers.reversed() { table.append(rung(order)) }
     table.appendRule(spread(book))
     for order in book.bids { table.append(rung(order)) }
-    return table.render(colours: colours)
+    return table.render(colours: colours, width: width)
   }
 
   private func rung(_ order: OrderDocument) -> [TextTable.Cell] {
@@ -76,11 +77,12 @@ extension DocumentText {
         ? "You have no trades yet. why ORDER explains what an open order waits for."
         : "No trades are known yet. book shows the market."
     }
-    var table = TextTable([
-      .init("TRADE"), .init("STATE"), .init("YOU"), .init("CLASS"), .init("GPUS", .right), .init("PRICE", .decimal),
-      .init("TOTAL", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right), .init("PROVIDER"), .init("BUYER"),
-      .init("PURCHASE"),
-    ])
+    var table = TextTable(
+      [
+        .init("TRADE"), .init("STATE"), .init("YOU"), .init("CLASS"), .init("GPUS", .right), .init("PRICE", .decimal),
+        .init("TOTAL", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right), .init("PROVIDER"), .init("BUYER"),
+        .init("PURCHASE"),
+      ], spare: ["TO", "BUYER", "PROVIDER", "PURCHASE", "PRICE", "FOR"])
     for trade in trades {
       table.append([
         .init(Self.short(trade.id), .cyan), .init(trade.state, state(trade.state)),
@@ -92,7 +94,7 @@ extension DocumentText {
       ])
     }
     let notes = held(trades) + ["Money in \(currency), prices per GPU-hour."]
-    return ([table.render(colours: colours)] + notes.map { style($0, .dim) }).joined(separator: "\n")
+    return ([table.render(colours: colours, width: width)] + notes.map { style($0, .dim) }).joined(separator: "\n")
   }
 
   /// What held trades wait for, one line for each reason.

@@ -37,10 +37,11 @@ extension DocumentText {
       return ([first] + unreached.map { style("\($0.address) is not reached: \($0.why)", .yellow) })
         .joined(separator: "\n")
     }
-    var table = TextTable([
-      .init("NODE"), .init("ADDRESS"), .init("DIRECTION"), .init("AGENT"), .init("BOOK"), .init("AGREES"),
-      .init("ENTRIES", .right), .init("ROUND TRIP", .right), .init("CONNECTED", .right), .init("TRADES"),
-    ])
+    var table = TextTable(
+      [
+        .init("NODE"), .init("ADDRESS"), .init("DIRECTION"), .init("AGENT"), .init("BOOK"), .init("AGREES"),
+        .init("ENTRIES", .right), .init("ROUND TRIP", .right), .init("CONNECTED", .right), .init("TRADES"),
+      ], spare: ["AGENT", "BOOK", "ENTRIES", "CONNECTED", "TRADES", "DIRECTION"])
     for peer in peers {
       let agrees: TextTable.Cell =
         switch peer.agrees {
@@ -55,7 +56,7 @@ extension DocumentText {
         .init(DurationText.brief(milliseconds: peer.connectedMs)), record(peer.record),
       ])
     }
-    return table.render(colours: colours)
+    return table.render(colours: colours, width: width)
   }
 
   /// What the console says when it opens.

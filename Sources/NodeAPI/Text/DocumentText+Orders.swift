@@ -207,12 +207,13 @@ extension DocumentText {
         ? "You have no orders. Place one: offer 8 h100-sxm-80g at 2.10 for 12h"
         : "The book is empty. Place the first order: offer 8 h100-sxm-80g at 2.10 for 12h"
     }
-    var table = TextTable([
-      .init("ORDER"), .init("SIDE"), .init("STATE"), .init("CLASS"), .init("GPUS", .right), .init("LEFT", .right),
-      .init("GPUH LEFT", .decimal), .init("PRICE", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right),
-      .init("EXPIRES"), .init("OWNER"), .init("TRADES"),
-      .init("DETAILS"),
-    ])
+    var table = TextTable(
+      [
+        .init("ORDER"), .init("SIDE"), .init("STATE"), .init("CLASS"), .init("GPUS", .right), .init("LEFT", .right),
+        .init("GPUH LEFT", .decimal), .init("PRICE", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right),
+        .init("EXPIRES"), .init("OWNER"), .init("TRADES"),
+        .init("DETAILS"),
+      ], spare: ["TRADES", "EXPIRES", "TO", "GPUH LEFT", "LEFT", "FOR", "FROM"])
     for order in orders {
       table.append([
         .init(Self.short(order.id), .cyan), .init(order.side, side(order.side)),
@@ -224,7 +225,7 @@ extension DocumentText {
         scope == .all ? record(order.ownerRecord) : "", .init(details(order)),
       ])
     }
-    return table.render(colours: colours)
+    return table.render(colours: colours, width: width)
   }
 
   /// GPU-hours with two decimals, rounded down; empty when they are not known.

@@ -22,13 +22,14 @@ extension DocumentText {
       lines.append("Only \(most) of \(Self.count(quote.gpus, "GPU")) can be had now; a bid would wait for the rest.")
     }
     let isOnePlan = quote.cheapest.pieces == quote.soonest.pieces
-    var table = TextTable([
-      .init(""), .init("GPUS", .right), .init("CLASS"), .init("PRICE", .decimal), .init("TOTAL", .decimal),
-      .init("FROM"), .init("TO"), .init("PROVIDER"), .init("TRADES"), .init("OFFER"),
-    ])
+    var table = TextTable(
+      [
+        .init(""), .init("GPUS", .right), .init("CLASS"), .init("PRICE", .decimal), .init("TOTAL", .decimal),
+        .init("FROM"), .init("TO"), .init("PROVIDER"), .init("TRADES"), .init("OFFER"),
+      ], spare: ["OFFER", "TO", "TRADES", "PRICE", "CLASS"])
     append(quote.cheapest, isOnePlan ? "cheapest and soonest" : "cheapest", to: &table)
     if !isOnePlan { append(quote.soonest, "soonest", to: &table) }
-    lines += [table.render(colours: colours), saving(quote, isOnePlan: isOnePlan)]
+    lines += [table.render(colours: colours, width: width), saving(quote, isOnePlan: isOnePlan)]
     lines += (quote.cheapest.pieces + quote.soonest.pieces).deliveryWarnings.map { style($0, .yellow) }
     return lines.joined(separator: "\n")
   }
@@ -68,11 +69,12 @@ extension DocumentText {
       let last = depth.hours.last.map { " until \(time.short(milliseconds: $0.endMs))" } ?? ""
       return "Nobody offers or wants \(depth.gpuClass)\(last). book shows the market."
     }
-    var table = TextTable([
-      .init("FROM"), .init("TO"), .init("OFFERED", .right), .init("BEST OFFER", .decimal),
-      .init("cost of \(Self.count(depth.gpus, "GPU"))".uppercased(), .decimal), .init("WANTED", .right),
-      .init("BEST BID", .decimal),
-    ])
+    var table = TextTable(
+      [
+        .init("FROM"), .init("TO"), .init("OFFERED", .right), .init("BEST OFFER", .decimal),
+        .init("cost of \(Self.count(depth.gpus, "GPU"))".uppercased(), .decimal), .init("WANTED", .right),
+        .init("BEST BID", .decimal),
+      ], spare: ["TO"])
     for hour in depth.hours {
       table.append([
         .init(time.short(milliseconds: hour.startMs)), .init(time.short(milliseconds: hour.endMs)),
@@ -82,6 +84,6 @@ extension DocumentText {
       ])
     }
     let note = "Offers and bids in \(currency) per GPU-hour; the cost is of the whole row."
-    return table.render(colours: colours) + "\n" + style(note, .dim)
+    return table.render(colours: colours, width: width) + "\n" + style(note, .dim)
   }
 }

@@ -3,18 +3,19 @@ import Market
 extension DocumentText {
   /// The list that `receipts` shows.
   public static func receipts(
-    _ receipts: [ReceiptDocument], scope: ListScope, time: TimeText, colours: Bool
+    _ receipts: [ReceiptDocument], scope: ListScope, time: TimeText, colours: Bool, width: Int? = nil
   ) -> String {
     guard !receipts.isEmpty else {
       return scope == .mine
         ? "You have no receipts yet: a trade gives one when both sides have signed. trades shows what is under way."
         : "No receipts are known yet. book shows the market."
     }
-    var table = TextTable([
-      .init("TRADE"), .init("CLASS"), .init("GPUS", .right), .init("PRICE", .decimal), .init("TOTAL", .decimal),
-      .init("CURRENCY"), .init("FROM"), .init("TO"), .init("PROVIDER"), .init("BUYER"), .init("SIGNED"),
-      .init("PURCHASE"),
-    ])
+    var table = TextTable(
+      [
+        .init("TRADE"), .init("CLASS"), .init("GPUS", .right), .init("PRICE", .decimal), .init("TOTAL", .decimal),
+        .init("CURRENCY"), .init("FROM"), .init("TO"), .init("PROVIDER"), .init("BUYER"), .init("SIGNED"),
+        .init("PURCHASE"),
+      ], spare: ["SIGNED", "PURCHASE", "BUYER", "PROVIDER", "PRICE", "TO"])
     for document in receipts {
       let lease = document.decoded
       table.append([
@@ -26,7 +27,7 @@ extension DocumentText {
         .init(lease.purchase.map(short) ?? ""),
       ])
     }
-    return table.render(colours: colours)
+    return table.render(colours: colours, width: width)
   }
 
   /// A line for each receipt of some files, and the sum where there is more than one.

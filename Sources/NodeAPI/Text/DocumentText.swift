@@ -15,9 +15,12 @@ public struct DocumentText: Sendable {
   public let time: TimeText
   /// Whether the text goes to a terminal that shows colours.
   public let colours: Bool
+  /// The terminal's columns; nil when the text goes elsewhere.
+  let width: Int?
 
   /// Text for a reader on `network` whose clock shows `now`.
-  public init(network: NetworkDocument, now: Timestamp, calendar: LocalCalendar, colours: Bool) {
+  public init(network: NetworkDocument, now: Timestamp, calendar: LocalCalendar, colours: Bool, width: Int? = nil) {
+    self.width = width
     currency = network.currency
     slotMs = network.slotMs
     classCount = network.gpuClasses.count

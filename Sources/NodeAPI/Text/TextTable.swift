@@ -53,10 +53,14 @@ public struct TextTable: Sendable {
   }
 
   private let columns: [Column]
+  private let spare: [String]
   private var rows: [Row] = []
 
   /// A table with the given columns and no rows.
-  public init(_ columns: [Column]) {
+  ///
+  /// - Parameter spare: the headings of the columns that a narrow terminal does without, the least needed first.
+  public init(_ columns: [Column], spare: [String] = []) {
+    self.spare = spare
     self.columns = columns
   }
 
@@ -74,18 +78,33 @@ public struct TextTable: Sendable {
   /// The table's lines, without a line break after the last.
   ///
   /// Complexity: O(cells).
-  public func render(colours: Bool) -> String {
+  ///
+  /// - Parameter width: the terminal's columns; nil for a file or a pipe, which get everything.
+  public func render(colours: Bool, width: Int? = nil) -> String {
     let shapes = columns.indices.map { shape(ofColumn: $0) }
-    let shown = columns.indices.filter { shapes[$0].isUsed }
+    var shown = columns.indices.filter { shapes[$0].isUsed }
+    var leftOut: [String] = []
+    var below: Int?
+    for title in [Self.details] + spare {
+      guard let width, shown.reduce(-Self.gap, { $0 + shapes[$1].width + Self.gap }) > width else { break }
+      guard let index = shown.first(where: { columns[$0].title == title }) else { continue }
+      shown.removeAll { $0 == index }
+      if title == Self.details { below = index } else { leftOut.append(title) }
+    }
     var lines: [String] = []
     if columns.contains(where: { !$0.title.isEmpty }) {
       lines.append(line(columns.map { Cell($0.title, .dim) }, shown: shown, shapes: shapes, colours: colours))
     }
     for row in rows {
       switch row {
-      case .cells(let cells): lines.append(line(cells, shown: shown, shapes: shapes, colours: colours))
+      case .cells(let cells):
+        lines.append(line(cells, shown: shown, shapes: shapes, colours: colours))
+        if let below, !cells[below].text.isEmpty { lines.append("  " + cells[below].text) }
       case .rule(let cell): lines.append(cell.style.apply(to: cell.text, colours: colours))
       }
+    }
+    if !leftOut.isEmpty {
+      lines.append(TextStyle.dim.apply(to: "No room for \(leftOut.joined(separator: ", ")).", colours: colours))
     }
     return lines.joined(separator: "\n")
   }
@@ -145,4 +164,6 @@ public struct TextTable: Sendable {
   }
 
   private static let gap = 2
+  /// The heading of free text, which moves below its row where there is no room beside it.
+  private static let details = "DETAILS"
 }

@@ -38,7 +38,7 @@ extension NodeCommand {
   static var configuration: CommandConfiguration {
     CommandConfiguration(
       commandName: name.rawValue, abstract: name.summary, usage: "p2pnode \(name.usage) [--data <dir>] [--json]",
-      discussion: name.details)
+      discussion: name.details, aliases: name.aliases)
   }
 
   func run() async throws {
@@ -47,7 +47,7 @@ extension NodeCommand {
       client: client, format: line.format, screen: Terminal.isInteractive ? TerminalScreen() : nil,
       readsStandardInput: true, patience: Self.patience,
       question: Terminal.isInteractive && !line.isJSON ? TerminalQuestion.ask : nil,
-      login: SSHHosts.login(by: line.data.directory))
+      login: SSHHosts.login(by: line.data.directory), width: { Terminal.width })
     let result = await interpreter.run([Self.name.rawValue] + beginning + words)
     try result.finish()
   }

@@ -29,7 +29,7 @@ struct ConsoleCommand: AsyncParsableCommand {
       interpreter: CommandInterpreter(
         client: client, format: format, screen: screen,
         question: Terminal.isInteractive && !isJSON ? TerminalQuestion.ask : nil,
-        login: SSHHosts.login(by: directory)), feed: feed
+        login: SSHHosts.login(by: directory), width: { Terminal.width }), feed: feed
     ) { Terminal.show($1, to: $0) }
     let isSuccess: Bool
     if Terminal.isInteractive, let lines = EditedLines(historyPath: directory.historyFile, feed: feed) {

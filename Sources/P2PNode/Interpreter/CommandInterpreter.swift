@@ -34,6 +34,8 @@ final class CommandInterpreter: Sendable {
   let probe: @Sendable () async -> HardwareReport
   /// The command that opens a shell in a lease.
   let login: @Sendable (LeaseDocument) -> String
+  /// The terminal's columns; nil without one.
+  private let width: @Sendable () -> Int?
   /// The network, which never changes, after the first request for it.
   private let knownNetwork = Mutex<NetworkDocument?>(nil)
 
@@ -48,13 +50,15 @@ final class CommandInterpreter: Sendable {
   ///   - clock: the present time.
   ///   - probe: reads this machine's GPUs.
   ///   - login: the command that opens a shell in a lease.
+  ///   - width: the terminal's columns; nil without one.
   init(
     client: any NodeAPIClient, format: Format, calendar: LocalCalendar = LocalCalendar(),
     screen: (any LiveScreen)? = nil, readsStandardInput: Bool = false, patience: Duration? = nil,
     pollInterval: Duration = .milliseconds(50), question: (@Sendable (String) async -> Bool)? = nil,
     clock: @escaping @Sendable () -> Timestamp = CommandInterpreter.systemClock,
     probe: @escaping @Sendable () async -> HardwareReport = { await HardwareProbe.read() },
-    login: @escaping @Sendable (LeaseDocument) -> String = { "p2pnode ssh \($0.name)" }
+    login: @escaping @Sendable (LeaseDocument) -> String = { "p2pnode ssh \($0.name)" },
+    width: @escaping @Sendable () -> Int? = { nil }
   ) {
     self.client = client
     self.format = format
@@ -67,6 +71,7 @@ final class CommandInterpreter: Sendable {
     self.clock = clock
     self.probe = probe
     self.login = login
+    self.width = width
   }
 
   /// The system's clock.
@@ -228,7 +233,7 @@ final class CommandInterpreter: Sendable {
   }
 
   func documentText() async throws(NodeClientError) -> DocumentText {
-    DocumentText(network: try await network(), now: clock(), calendar: calendar, colours: colours)
+    DocumentText(network: try await network(), now: clock(), calendar: calendar, colours: colours, width: width())
   }
 
   private func help(_ name: CommandName?) -> CommandResult {
@@ -249,7 +254,7 @@ final class CommandInterpreter: Sendable {
 
   /// Shows a list of receipts.
   func receipts(_ receipts: [ReceiptDocument], scope: ListScope) -> CommandResult {
-    show(receipts) { DocumentText.receipts($0, scope: scope, time: offlineTime, colours: colours) }
+    show(receipts) { DocumentText.receipts($0, scope: scope, time: offlineTime, colours: colours, width: width()) }
   }
 
   private var offlineTime: TimeText { TimeText(calendar: calendar, now: clock(), showsSeconds: true) }

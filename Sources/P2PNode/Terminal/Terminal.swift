@@ -28,6 +28,9 @@ enum Terminal {
     return (Int(size.ws_row), Int(size.ws_col))
   }
 
+  /// The columns of standard output; nil when it is no terminal.
+  static var width: Int? { isatty(STDOUT_FILENO) == 1 ? size.columns : nil }
+
   /// Writes `text` and a line break.
   ///
   /// - Throws: when not all of it was written, because of a full disk or a closed pipe, for example.
@@ -41,7 +44,8 @@ enum Terminal {
       try put(text, to: stream)
       return true
     } catch {
-      write("error: \(error)", to: .error)
+      // A reader such as `head` has all that it wants.
+      if error.errno != EPIPE { write("error: \(error)", to: .error) }
       return false
     }
   }
