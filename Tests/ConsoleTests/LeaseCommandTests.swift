@@ -37,6 +37,24 @@ struct LeaseCommandTests {
       ])
   }
 
+  @Test("a template sets image and command, unless the line states its own")
+  func template() async {
+    give(FakeNode.lease("ready") { $0.setup = LeaseSetupDocument(command: "ls") })
+    for words in ["jupyter", "PyTorch", "vllm command serve"] {
+      _ = await interpreter().run(line: "lease abab template \(words)")
+    }
+    let setups = node.state.withLock { $0.setups }
+    #expect(setups.map { $0.image?.split(separator: "/")[1] } == ["jupyter", "pytorch", "vllm"])
+    #expect(setups.map { $0.command?.prefix(11) } == ["jupyter lab", nil, "serve"])
+  }
+
+  @Test("a check that finds a problem fails, and the load is shown for each GPU")
+  func looking() async {
+    let check = await interpreter().run(line: "lease abab check")
+    #expect(!check.isSuccess && check.output.hasSuffix("1 GPUs; bought: 4"))
+    #expect(await interpreter().run(line: "lease abab load").output.hasSuffix("GPU-1  87 %"))
+  }
+
   @Test("a lease is ended only after a yes, where somebody can answer")
   func end() async {
     give(FakeNode.lease("ready"))

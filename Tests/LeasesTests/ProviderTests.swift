@@ -150,6 +150,20 @@ struct ProviderTests {
     #expect(desk.core.access(to: sale.trade, now: desk.now) == .shell)
   }
 
+  @Test("the worker hears of an extension at once, and of each later setup for it")
+  func extended() {
+    var desk = desk(at: 0)
+    let next = makeSale(from: 60 * minute, number: 1)
+    _ = desk.post(.sold(sale), .worker(sale.trade, .prepared(makeGPUs(2))), .settled(next))
+    for revision in UInt64(1)...2 {
+      let setup = Setup(trade: next.trade, revision: revision, command: "run \(revision)", continues: sale.trade)
+      var record = LeaseRecord()
+      record.insert(SignedSetup(setup, by: renter, network: networkID))
+      let effects = desk.post(.received(LeaseMessage(trade: next.trade, record: record), from: renter.nodeID))
+      #expect(effects.acts == [.prepare(next, on: [], setup, after: sale.trade)])
+    }
+  }
+
   @Test("what runs for a trade that is not known yet is left alone")
   func unclaimed() {
     var desk = Desk(.provider, at: start)

@@ -68,6 +68,7 @@ extension NodeProcessTests {
       small.uuid = "GPU-00000000-0000-4000-8000-000000000002"
       small.interconnect = "pcie"
       small.driver = "550.54.15"
+      (h100.loadPercent, small.loadPercent) = (87, 87)
       var mi300x = DeviceDocument(
         source: "rocm-smi", index: 0, vendor: "AMD", name: "AMD Instinct MI300X OAM", vramMib: 196_592)
       mi300x.uuid = "0xab"

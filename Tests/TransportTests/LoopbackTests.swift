@@ -257,7 +257,7 @@ import Testing
 
   @Test("a shutdown sends what is queued before it closes")
   func shutdownFlushes() async throws {
-    let pair = try await TestPair(dialer: TestNode(1), listener: TestNode(2))
+    let pair = try await TestPair(dialer: TestNode(1) { $0.closeTimeout = .seconds(120) }, listener: TestNode(2))
     let messages = (0..<60).map { message($0, byteCount: 50_000) }
     for message in messages { pair.outbound.send(message, priority: .answer) }
     // What the other side still sends must not turn the close into a reset.

@@ -100,15 +100,13 @@ extension Lease {
       givenSetup = setup
       effects.append(.prepare(sale, on: gpus.map(\.id), setup, after: nil))
     }
-    guard work == .nothing else { return }
-    guard opening(rules) <= now, now < sale.terms.end else { return }
-    let former: TradeID?
-    switch room {
-    case .unknown, .taken:
+    guard work == .nothing || work == .asked && givenSetup != setup, now < sale.terms.end else { return }
+    // The worker hears of an extension at once, so that it needs no node at the moment of the change.
+    let former: TradeID? = if case .held(let lease) = room { lease } else { nil }
+    guard former != nil || opening(rules) <= now else { return }
+    guard room != .taken else {
       nextTry = now + rules.retryMilliseconds
       return
-    case .free: former = nil
-    case .held(let lease): former = lease
     }
     work = .asked
     givenSetup = setup

@@ -56,7 +56,9 @@ final class LeaseRuntime: @unchecked Sendable {
     keys = LeaseKeys(directory)
     logs = LeaseLogs(directory)
     worker = workerSocket.map { WorkerLink(path: $0, logger: logger) }
-    core = LeaseCore(identity: identity, network: node.genesis.networkID)
+    var rules = LeaseRules()
+    rules.earlyMilliseconds = min(rules.earlyMilliseconds, node.genesis.slotMilliseconds)
+    core = LeaseCore(identity: identity, network: node.genesis.networkID, rules: rules)
   }
 
   var own: NodeID { node.own }

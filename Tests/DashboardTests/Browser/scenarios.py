@@ -23,6 +23,8 @@ class Stage:
 
 def modules(stage):
     visitor = Visitor(stage.browser)
+    # The leases of these tests are not the node's.
+    visitor.context.route(re.compile("/v1/leases/.*/load"), lambda route: route.fulfill(json=[]))
     results = run_modules(visitor.page(stage.provider.link))
     failed = [f"{result['name']}: {result['error']}" for result in results if result["error"]]
     assert not failed, "\n".join(failed)
