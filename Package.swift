@@ -43,6 +43,7 @@ let package = Package(
       name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
     .systemLibrary(
       name: "CLibedit", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
+    .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
     .systemLibrary(name: "CFiles"),
     .systemLibrary(name: "CLinux"),
     .systemLibrary(name: "CMalloc"),
@@ -66,6 +67,7 @@ let package = Package(
     .target(name: "MarketData", dependencies: ["NodeCrypto", "Market"]),
     .target(name: "Settlement", dependencies: ["NodeCrypto", "Market", "Wire", "MarketData"]),
     .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement"]),
+    .target(name: "Accounts", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Leases"]),
     .target(
       name: "NodeCore",
       dependencies: [
@@ -118,7 +120,8 @@ let package = Package(
     .target(
       name: "NodeServer",
       dependencies: [
-        "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook", "Gossip", "MarketData", "Settlement", "Leases",
+        "Accounts", "CQREncode", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook", "Gossip", "MarketData",
+        "Settlement", "Leases",
         "NodeCore", "Store", "Transport", "NodeAPI", "NodeMetrics",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
@@ -202,7 +205,8 @@ let package = Package(
     .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Wire"]),
     .testTarget(name: "MarketDataTests", dependencies: ["MarketData", "Market", "NodeCrypto"]),
     .testTarget(name: "SettlementTests", dependencies: ["Settlement", "Market", "NodeCrypto", "Wire"]),
-    .testTarget(name: "LeasesTests", dependencies: ["Leases", "Settlement", "Market", "NodeCrypto", "Wire"]),
+    .testTarget(
+      name: "LeasesTests", dependencies: ["Accounts", "Leases", "Settlement", "Market", "NodeCrypto", "Wire"]),
     .testTarget(
       name: "NodeCoreTests",
       dependencies: [
@@ -239,7 +243,8 @@ let package = Package(
     .testTarget(
       name: "NodeServerTests",
       dependencies: [
-        "NodeServer", "NodeMetrics", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "Gossip", "Settlement",
+        "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "Gossip",
+        "Settlement",
         "Leases", "Market", "Store", "Transport",
         .product(name: "Logging", package: "swift-log"),
         .product(name: "Metrics", package: "swift-metrics"),
@@ -266,7 +271,8 @@ let package = Package(
     .testTarget(
       name: "DocsTests",
       dependencies: [
-        "NodeCore", "NodeAPI", "Gossip", "Leases", "MarketData", "Settlement", "OrderBook", "Market", "NodeCrypto",
+        "Accounts", "NodeCore", "NodeAPI", "Gossip", "Leases", "MarketData", "Settlement", "OrderBook", "Market",
+        "NodeCrypto",
         "Wire",
       ],
       exclude: ["vectors"]),
@@ -275,7 +281,7 @@ let package = Package(
       name: "ProcessTests",
       dependencies: [
         "NodeServer", "NodeAPI", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement", "Store", "Transport",
-        "Gossip", "NodeCore", "Wire", "NodeProcesses",
+        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Leases",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),
@@ -292,7 +298,8 @@ for target in package.targets where target.type != .system {
 // The Makefile sets the variable. What decides is optimized in the debug build too: simulations of whole networks take a
 // quarter of the time. Not by default, since a package with unsafe flags cannot be a dependency.
 let optimized: Set = [
-  "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Leases", "NodeCore", "Simulator",
+  "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Leases", "Accounts", "NodeCore",
+  "Simulator",
   "BookChecking",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {

@@ -22,6 +22,16 @@ public enum SigningDomain: CaseIterable, Sendable {
   case check
   /// The end of a lease before its window's end, signed by one party or by both.
   case end
+  /// The GPU time that a lease has delivered, signed by the provider and then the renter.
+  case reading
+  /// How a node takes money and how much credit it gives, signed by that node.
+  case conditions
+  /// A payment, signed by its payer and its payee.
+  case payment
+  /// A payment that has not come, signed by its payee.
+  case decline
+  /// A month's invoice, signed by the node that has written it.
+  case invoice
   /// A Noise static public key, signed by the identity that owns it.
   case transport
 
@@ -37,6 +47,11 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .ready: "p2pnode/ready/v1"
     case .check: "p2pnode/check/v1"
     case .end: "p2pnode/end/v1"
+    case .reading: "p2pnode/reading/v1"
+    case .conditions: "p2pnode/conditions/v1"
+    case .payment: "p2pnode/payment/v1"
+    case .decline: "p2pnode/decline/v1"
+    case .invoice: "p2pnode/invoice/v1"
     case .transport: "p2pnode/transport/v1"
     }
   }

@@ -48,6 +48,7 @@ extension GossipCore {
       .whoisAnswer:
       receivedMembership(kind, from: peer, now: now, into: &effects)
     case .lease(let bytes): effects.append(.heard(.lease([UInt8](bytes)), from: peer.node))
+    case .account(let bytes): effects.append(.heard(.account([UInt8](bytes)), from: peer.node))
     case .streamRequest(let ticket): effects.append(.heard(.streamRequest([UInt8](ticket)), from: peer.node))
     case .ping(let ping):
       receivedSummary(ping.summary, from: peer, now: now)

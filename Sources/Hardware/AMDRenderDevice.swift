@@ -10,6 +10,10 @@ public struct AMDRenderDevice: Hashable, Sendable {
   public let memoryMiB: Int64
   /// How busy it is, 0 to 100; nil when the driver does not say.
   public let loadPercent: Int64?
+  /// The power that it draws now.
+  public let drawWatts: Int64?
+  /// The memory that is in use.
+  public let usedMiB: Int64?
 
   /// Those whose file this process has.
   ///
@@ -22,9 +26,16 @@ public struct AMDRenderDevice: Hashable, Sendable {
         return text.flatMap { UInt64($0.trimmingCharacters(in: .whitespacesAndNewlines), radix: radix) }
       }
       guard let id = number("unique_id", radix: 16), let bytes = number("mem_info_vram_total") else { return nil }
+      let sensors =
+        (try? FileManager.default.contentsOfDirectory(atPath: "\(root)/sys/class/drm/\(name)/device/hwmon")) ?? []
+      let microwatts = sensors.first.flatMap {
+        number("hwmon/\($0)/power1_average") ?? number("hwmon/\($0)/power1_input")
+      }
       return AMDRenderDevice(
         path: "/dev/dri/\(name)", id: "0x" + String(id, radix: 16), memoryMiB: Int64(bytes >> 20),
-        loadPercent: number("gpu_busy_percent").map { Int64(min($0, 100)) })
+        loadPercent: number("gpu_busy_percent").map { Int64(min($0, 100)) },
+        drawWatts: microwatts.map { Int64($0 / 1_000_000) },
+        usedMiB: number("mem_info_vram_used").map { Int64($0 >> 20) })
     }
   }
 }

@@ -18,6 +18,10 @@ public struct GPUDevice: Hashable, Sendable {
   public var powerCapWatts: Int64?
   /// How busy it is, 0 to 100; nil when the driver does not report it.
   public var loadPercent: Int64?
+  /// The power that it draws now; nil when the driver does not report it.
+  public var drawWatts: Int64?
+  /// The memory that is in use; nil when the driver does not report it.
+  public var usedMiB: Int64?
   /// `nvlink` when a link is up, otherwise `pcie`; nil when the driver does not report it.
   public var interconnect: String?
   /// Whether it is cut into instances (MIG), so that it cannot be sold as a whole.

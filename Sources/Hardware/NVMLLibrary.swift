@@ -17,6 +17,7 @@ struct NVMLLibrary {
   let driverVersion: p2pnvml_system_text?
   let uuid: p2pnvml_device_text?
   let powerLimit: p2pnvml_device_number?
+  let power: p2pnvml_device_number?
   let load: p2pnvml_device_load?
   let migMode: p2pnvml_device_mig?
   let linkState: p2pnvml_device_link?
@@ -53,6 +54,7 @@ struct NVMLLibrary {
     driverVersion = Self.function("nvmlSystemGetDriverVersion", of: library, as: p2pnvml_system_text.self)
     uuid = Self.function("nvmlDeviceGetUUID", of: library, as: p2pnvml_device_text.self)
     powerLimit = Self.function("nvmlDeviceGetEnforcedPowerLimit", of: library, as: p2pnvml_device_number.self)
+    power = Self.function("nvmlDeviceGetPowerUsage", of: library, as: p2pnvml_device_number.self)
     load = Self.function("nvmlDeviceGetUtilizationRates", of: library, as: p2pnvml_device_load.self)
     migMode = Self.function("nvmlDeviceGetMigMode", of: library, as: p2pnvml_device_mig.self)
     linkState = Self.function("nvmlDeviceGetNvLinkState", of: library, as: p2pnvml_device_link.self)

@@ -75,6 +75,8 @@ struct NVMLProbe {
     {
       device.powerCapWatts = (Int64(milliwatts) + 999) / 1000
     }
+    if library.power?(handle, &milliwatts) == 0 { device.drawWatts = (Int64(milliwatts) + 500) / 1000 }
+    device.usedMiB = Int64(memory.used >> 20)
     var percentages: [UInt32] = [0, 0]
     if library.load?(handle, &percentages) == 0 { device.loadPercent = Int64(min(percentages[0], 100)) }
     var mode: UInt32 = 0

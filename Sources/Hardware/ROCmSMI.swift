@@ -33,7 +33,8 @@ enum ROCmSMI {
       let kernel = AMDRenderDevice.all()
       let devices = reading.devices.map { device in
         var device = device
-        device.loadPercent = kernel.first { $0.id == device.uuid }?.loadPercent
+        let found = kernel.first { $0.id == device.uuid }
+        (device.loadPercent, device.drawWatts, device.usedMiB) = (found?.loadPercent, found?.drawWatts, found?.usedMiB)
         return device
       }
       return HardwareProbe.Finding(devices: devices, report: report)

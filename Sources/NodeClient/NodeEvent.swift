@@ -14,6 +14,8 @@ public struct NodeEvent: Equatable, Sendable {
     case owner(OwnerEventDocument)
     /// An own lease is new or changed.
     case lease(LeaseDocument)
+    /// An account is new or changed.
+    case account(AccountDocument)
     /// Another event of this topic.
     case other(EventTopic)
   }
@@ -37,6 +39,7 @@ public struct NodeEvent: Equatable, Sendable {
     case .orders: news = .order(try NodeJSON.decode(OrderDocument.self, from: event.data.utf8))
     case .owners: news = .owner(try NodeJSON.decode(OwnerEventDocument.self, from: event.data.utf8))
     case .leases: news = .lease(try NodeJSON.decode(LeaseDocument.self, from: event.data.utf8))
+    case .accounts: news = .account(try NodeJSON.decode(AccountDocument.self, from: event.data.utf8))
     case let topic?: news = .other(topic)
     case nil:
       guard event.name == "reset" else { return nil }

@@ -51,11 +51,20 @@ extension NodeMetricsCatalog {
     MetricDefinition(
       "p2pnode_leases", .gauge,
       labels: [
-        .init("role", ["provider", "renter"]), .init("state", ["scheduled", "preparing", "ready", "ended", "failed"]),
+        .init("role", ["provider", "renter"]),
+        .init("state", ["scheduled", "preparing", "ready", "paused", "ended", "failed"]),
       ],
       "Leases of this node, until a week after their end"),
     MetricDefinition(
       "p2pnode_lease_problems", .gauge, "Leases that are not over and whose renter has reported a problem"),
+    MetricDefinition(
+      "p2pnode_money_micros", .gauge,
+      labels: [.init("kind", ["sold", "bought", "received", "paid"]), .init("state", ["agreed", "claimed"])],
+      "Sums of all accounts, in millionths of the market's currency"),
+    MetricDefinition(
+      "p2pnode_debt_micros", .gauge, labels: [.init("debtor", ["others", "own"])],
+      "Agreed balances, in millionths of the market's currency"),
+    MetricDefinition("p2pnode_credit_stops", .gauge, "Accounts in which one side has used up its credit"),
     MetricDefinition("p2pnode_worker_connected", .gauge, "Whether the node is connected with a worker"),
     MetricDefinition("p2pnode_peers", .gauge, "Connected peers"),
     MetricDefinition("p2pnode_peers_agreeing", .gauge, "Connected peers whose book is known to equal this node's"),

@@ -64,6 +64,16 @@ extension EntryStore {
     migrator.registerMigration("8 leases") { database in
       try database.execute(sql: "CREATE TABLE lease (trade BLOB PRIMARY KEY, record BLOB NOT NULL) WITHOUT ROWID")
     }
+    migrator.registerMigration("9 accounts") { database in
+      try database.execute(
+        sql: """
+          CREATE TABLE account (
+            own BLOB NOT NULL, other BLOB NOT NULL, record BLOB NOT NULL, PRIMARY KEY (own, other));
+          CREATE TABLE gpu_service (
+            gpu TEXT NOT NULL, since INTEGER NOT NULL, until INTEGER NOT NULL, class TEXT NOT NULL,
+            machine TEXT NOT NULL, PRIMARY KEY (gpu, since)) WITHOUT ROWID;
+          """)
+    }
     return migrator
   }
 }

@@ -64,7 +64,7 @@ public struct StoredBase: Hashable, Sendable {
 /// What ``append(_:)`` has returned from survives the loss of power: every commit is synced (`synchronous = FULL`). The
 /// caller makes that cheap by handing over many entries at once. Everything else that the node knows is derived from
 /// the entries, so there is nothing else to keep but proofs of fraud, addresses to dial, the keys under which clients have
-/// placed orders, which bids may be delivered in pieces that lie apart, and the records of own leases.
+/// placed orders, which bids may be delivered in pieces that lie apart, and the records of own leases and accounts.
 public final class EntryStore: Sendable {
   /// The database's path.
   public let path: String
@@ -139,12 +139,12 @@ public final class EntryStore: Sendable {
 
   // MARK: Writing
 
-  /// Keeps entries, proofs, bases, records of leases and what is noted of orders in one synced transaction; either all of them or, when it
+  /// Keeps entries, proofs, bases, records and what is noted of orders in one synced transaction; either all of them or, when it
   /// throws, none. Keeping an entry again changes nothing. Entries before the base of their feed are no longer restored, and
   /// ``deletePruned(maximum:)`` deletes them.
   public func append(
     _ entries: [StoredEntry], proofs: [StoredProof] = [], bases: [StoredBase] = [], keys: [StoredKey] = [],
-    pieces: [StoredPieces] = [], leases: [StoredLease] = []
+    pieces: [StoredPieces] = [], records: [StoredRecord] = []
   ) throws(StoreError) {
     try using { pool in
       try pool.write { database in
@@ -152,7 +152,7 @@ public final class EntryStore: Sendable {
         for proof in proofs { try Self.insert(proof, into: database) }
         for key in keys { try Self.insert(key, into: database) }
         for bid in pieces { try Self.note(bid, in: database) }
-        for lease in leases { try Self.insert(lease, into: database) }
+        for record in records { try Self.insert(record, into: database) }
         for base in bases {
           try database.execute(
             sql: """

@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeClient
 import NodeProcesses
 
 /// A provider with a worker and a renter, in a network of their own. One lease runs throughout. In each cycle another one
@@ -16,6 +17,7 @@ struct LeaseBatch {
 
   /// Far more than anything needs on a busy machine.
   private static let patience = Duration.seconds(120)
+  private static let paymentMicros: Int64 = 2_000_000
 
   /// Runs a batch on its own market. Its files are removed unless something was wrong.
   static func run(_ plan: Batch.Plan, in directory: String, products: Batch.Products) async throws
@@ -71,15 +73,22 @@ struct LeaseBatch {
     for number in plan.first..<plan.first + plan.cycles {
       let fault = LeaseFault.allCases[number % LeaseFault.allCases.count]
       let new = try await buy(gpus: 1, seconds: 3000)
+      let payment = try await pay("CYCLE-\(number)")
       try await Task.sleep(for: .milliseconds(Int.random(in: 0...1500, using: &generator)))
       do {
+        // The fault meets the confirmation wherever it is.
+        async let confirming = try? provider.client.money(.answer(payment, hasCome: true))
         try await suffer(fault)
+        _ = await confirming
         let healed = ContinuousClock.now
         // What is in memory lives as long as the container.
         try await use(long, "ls file && \(fault.stopsContainers ? "touch" : "ls") /dev/shm/memory")
         try await use(new, "test ! -e file && touch file")
         tally.slowestReturn = max(tally.slowestReturn, (.now - healed) / .seconds(1))
         try await expect("the check passes") { try await renter.client.check(lease: long).problem == nil }
+        _ = try await wait("the payment is confirmed") {
+          try await provider.client.money(.answer(payment, hasCome: true))
+        }
         try await end(new, by: Bool.random(using: &generator) ? provider : renter)
       } catch { throw Violation(.stuck, "after the fault \(fault): \((error as? Violation)?.text ?? "\(error)")") }
       tally.cycles += 1
@@ -87,7 +96,28 @@ struct LeaseBatch {
     }
     try await end(long, by: renter)
     try await runOut()
+    try await settleAccounts(payments: Int64(plan.cycles))
     tally.receipts = try await renter.client.leases().count
+  }
+
+  /// Notes a payment that covers a lease.
+  private func pay(_ reference: String) async throws -> String {
+    var request = PaymentRequest()
+    (request.amountMicros, request.reference) = (Self.paymentMicros, reference)
+    return try await renter.client.money(.note(provider.client.status().node, request)).id
+  }
+
+  /// Both accounts are the sum of the leases' readings and of each payment once, and nothing is only claimed.
+  private func settleAccounts(payments: Int64) async throws {
+    try await expect("the accounts agree") {
+      let owed = try await renter.client.leases().compactMap(\.reading?.agreedMicros).reduce(0, +)
+      let net = owed - payments * Self.paymentMicros
+      let accounts = try await provider.client.money(.accounts()) + renter.client.money(.accounts())
+      if owed > 0, accounts.map(\.agreed.netMicros) == [net, -net], accounts.map(\.claimed.netMicros) == [0, 0] {
+        return true
+      }
+      throw Violation(.stuck, "the balance should be \(net): \(accounts)")
+    }
   }
 
   /// All GPUs are free for one more lease, which stops at its end though no node is there to say so.

@@ -48,6 +48,11 @@ extension FakeNode {
     try answer("load \(id)") { _ in [GPULoadDocument(id: "GPU-1", loadPercent: 87)] }
   }
 
+  /// A node of the last release, which has no accounts.
+  func money<Answer>(_ route: MoneyRoute<Answer>) async throws(NodeClientError) -> Answer {
+    throw .problem(ProblemDocument(type: "urn:p2pnode:http", title: "Not Found", status: 404, detail: route.target))
+  }
+
   /// A lease of an hour from noon on.
   static func lease(_ state: String, change: (inout LeaseDocument) -> Void = { _ in }) -> LeaseDocument {
     var lease = LeaseDocument(

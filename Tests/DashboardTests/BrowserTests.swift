@@ -21,7 +21,7 @@ struct BrowserTests {
 
 /// The functions of `Browser/scenarios.py`, with what they check.
 enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
-  case modules, trade, forward, change, once, keyboard, peers, leases, load, phone, reconnect, restart
+  case modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart
 
   var testDescription: String {
     switch self {
@@ -34,6 +34,7 @@ enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
     case .keyboard: "an offer is placed and the charts are read with the keyboard alone"
     case .peers: "a peer with another book stands out"
     case .leases: "the line that opens a rented machine is copied, and the machine is given back after a question"
+    case .money: "a debt is paid by its QR code, confirmed, and stands in an invoice that verifies"
     case .load: "ten thousand orders and a thousand changes a second are drawn once a frame"
     case .phone: "no view is wider than a phone"
     case .reconnect: "a lost connection is told and taken up where it broke"

@@ -157,6 +157,11 @@ nvmlReturn_t nvmlDeviceGetUtilizationRates(nvmlDevice_t device, unsigned int *pe
   return outcome("nvmlDeviceGetUtilizationRates", device);
 }
 
+nvmlReturn_t nvmlDeviceGetPowerUsage(nvmlDevice_t device, unsigned int *milliwatts) {
+  *milliwatts = 61600;
+  return outcome("nvmlDeviceGetPowerUsage", device);
+}
+
 nvmlReturn_t nvmlDeviceGetEnforcedPowerLimit(nvmlDevice_t device, unsigned int *milliwatts) {
   nvmlReturn_t status = outcome("nvmlDeviceGetEnforcedPowerLimit", device);
   if (status != success) return status;

@@ -243,7 +243,7 @@ extension WirePeerMessage.OneOf_Message {
     switch self {
     case .hello: "hello"
     case .lease: "lease"
-    case .streamRequest: "request for a stream"
+    case .streamRequest, .account: "request for a stream"
     case .push: "push"
     case .compare: "compare"
     case .tree: "tree"

@@ -10,13 +10,13 @@ import Wire
 struct DocumentTests {
   private let sale = makeSale()
 
-  private func error(_ check: () throws(LeaseError) -> Void) -> String? {
-    do throws(LeaseError) { try check() } catch { return error.description }
+  private func error(_ check: () throws(DocumentError) -> Void) -> String? {
+    do throws(DocumentError) { try check() } catch { return error.description }
     return nil
   }
 
   private func verify(_ record: LeaseRecord, _ sale: Sale? = nil, network: NetworkID = networkID) -> String? {
-    error { () throws(LeaseError) in try record.verify(sale ?? self.sale, network: network) }
+    error { () throws(DocumentError) in try record.verify(sale ?? self.sale, network: network) }
   }
 
   @Test("what both have signed is valid for its sale and network, and for no other")
@@ -59,7 +59,7 @@ struct DocumentTests {
     func read(_ ready: Ready) -> String? {
       let message = LeaseMessage(
         trade: sale.trade, record: LeaseRecord(SignedReady(ready, by: provider, network: networkID)))
-      return error { () throws(LeaseError) in _ = try LeaseMessage(decoding: message.encoded()) }
+      return error { () throws(DocumentError) in _ = try LeaseMessage(decoding: message.encoded()) }
     }
     #expect(read(Ready(trade: sale.trade, time: start, gpus: [])) == "gpus is 0; allowed: 1 or more")
     #expect(
@@ -71,7 +71,7 @@ struct DocumentTests {
     let wrong = sale.end(by: .renter, .renterAbsent, fault: .provider)
     let message = LeaseMessage(trade: sale.trade, record: LeaseRecord(nil, wrong))
     #expect(
-      error { () throws(LeaseError) in _ = try LeaseMessage(decoding: message.encoded()) }
+      error { () throws(DocumentError) in _ = try LeaseMessage(decoding: message.encoded()) }
         == "fault is 1; allowed: 2 (renter) with the reason 1")
   }
 
@@ -122,7 +122,7 @@ struct DocumentTests {
       for end in ends { out.append(4, message: end.encoded()) }
       let encoded = out.encoded
       #expect(
-        error { () throws(LeaseError) in _ = try LeaseMessage(decoding: encoded) }?.hasPrefix("ends is 2") == true)
+        error { () throws(DocumentError) in _ = try LeaseMessage(decoding: encoded) }?.hasPrefix("ends is 2") == true)
     }
   }
 

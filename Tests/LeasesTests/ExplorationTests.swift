@@ -17,6 +17,7 @@ private struct Node: Hashable {
   /// A later message takes the place of one that has not arrived.
   var sending: LeaseMessage?
   var checking: Ready?
+  var isLooking = false
   /// Whether the worker is to run the lease or to stop it; nil when it has answered.
   var wantsToRun: Bool?
 
@@ -59,6 +60,7 @@ private struct Moment: Hashable {
           }
         },
         node.checking.map { _ in after { $0.checked(isRunning ? .found(makeGPUs(2)) : .unreachable) } },
+        node.isLooking ? after { $0.looked() } : nil,
         node.wantsToRun.map { runs in after { $0.report(runs ? .prepared(makeGPUs(2)) : .stopped) } },
       ].compactMap { $0 }
     }
@@ -87,7 +89,13 @@ private struct Moment: Hashable {
 
   mutating func pass(_ milliseconds: Int64) {
     now = now + milliseconds
+    if isRunning { post(.metered(sale.trade, Usage(since: start, until: now)), to: 0) }
     for side in 0...1 { post(.timer, to: side) }
+  }
+
+  private mutating func looked() {
+    nodes[1].isLooking = false
+    post(.looked(sale.trade, answers: isRunning), to: 1)
   }
 
   private mutating func checked(_ result: CheckResult) {
@@ -121,6 +129,7 @@ private struct Moment: Hashable {
       case .stop: nodes[side].wantsToRun = false
       case .check(let ready, _): nodes[side].checking = ready
       case .refuse(_, let error): Issue.record("an honest node is refused: \(error)")
+      case .look: nodes[side].isLooking = true
       case .tell: break
       }
     }
@@ -129,9 +138,17 @@ private struct Moment: Hashable {
 
 @Suite("All that can happen to one lease")
 struct ExplorationTests {
-  @Test("in every order of disks, messages, worker and faults, no shell comes too early and both sides end alike")
-  func everyOrder() throws {
-    let first = Moment(faults: ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == nil ? 1 : 2)
+  @Test(
+    "in every order of disks, messages, worker and faults, no shell comes too early and both sides end alike",
+    arguments: [false, true])
+  func everyOrder(hasRun: Bool) throws {
+    let faults = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == nil ? 1 : 2
+    var first = Moment(faults: faults)
+    // From the trade on, or from the first reading on.
+    if hasRun {
+      while let next = first.steps.first { first = next }
+      first.pass(minute)
+    }
     var (seen, open) = (Set([first]), [first])
     var outcomes: Set<LeaseState> = []
     while let moment = open.popLast() {
@@ -144,7 +161,7 @@ struct ExplorationTests {
       open += (steps + moment.faults).filter { seen.insert($0).inserted }
     }
     print("\(seen.count) states of a lease, \(outcomes.count) outcomes")
-    #expect(outcomes.contains(.ended(.windowOver)) && outcomes.count > 5)
+    #expect(outcomes.contains(.ended(.windowOver)) && outcomes.count > (hasRun ? 3 : 5))
   }
 
   /// How a lease ends when nothing more goes wrong.
@@ -157,6 +174,10 @@ struct ExplorationTests {
       let state = LeaseState(of: sale, record: moment.nodes[0].disk, now: moment.now)
       try #require(moment.isRunning ? state == .ready : state.isOver)
     }
-    return LeaseState(of: sale, record: moment.nodes[0].disk, now: moment.now)
+    let record = moment.nodes[0].disk
+    if !record.hasEnd, record.ready?.countersignature?.check.time == start {
+      try #require(sale.micros(for: record.agreedReading?.reading) == sale.terms.total.micros)
+    }
+    return LeaseState(of: sale, record: record, now: moment.now)
   }
 }

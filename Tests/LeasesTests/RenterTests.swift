@@ -115,7 +115,7 @@ struct RenterTests {
       desk.post(.received(message, from: renter.nodeID))
         == [.refuse(renter.nodeID, .stranger(renter.nodeID, allowed: provider.nodeID))])
     let forged = SignedReady(sale.ready().ready, by: renter, network: networkID)
-    let error = LeaseError.signature(.provider, provider.nodeID, purpose: "ready")
+    let error = DocumentError.signature(.provider, provider.nodeID, purpose: "ready")
     #expect(desk.post(received(LeaseRecord(forged))) == [.refuse(provider.nodeID, error)])
     #expect(desk.disk == LeaseRecord())
   }

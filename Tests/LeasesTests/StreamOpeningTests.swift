@@ -28,7 +28,7 @@ struct StreamOpeningTests {
       [0x12, 0x03, 0x73, 0x73, 0x68, 0x0a, 0x20] + id, [UInt8](repeating: 1, count: 65),
     ] as [[UInt8]])
   func refusedOpenings(bytes: [UInt8]) {
-    #expect(throws: LeaseError.self) { try StreamOpening(decoding: bytes) }
+    #expect(throws: DocumentError.self) { try StreamOpening(decoding: bytes) }
   }
 
   @Test("an answer says why there is no stream, in text that any terminal can show")
@@ -40,6 +40,6 @@ struct StreamOpeningTests {
     #expect(refusal.refusal?.hasPrefix("?[2J??") == true && refusal.refusal?.utf8.count == 400)
     #expect(refusal.encoded().count == StreamAnswer.maximumBytes)
     #expect(try StreamAnswer(decoding: refusal.encoded()) == refusal)
-    #expect(throws: LeaseError.self) { try StreamAnswer(decoding: [0x0a, 0x01, 0x1b]) }
+    #expect(throws: DocumentError.self) { try StreamAnswer(decoding: [0x0a, 0x01, 0x1b]) }
   }
 }

@@ -17,6 +17,7 @@ final class World {
     /// Counts the restarts; what is under way for an earlier life is lost.
     var life = 0
     var isUp = true
+    var busyUntil = Timestamp.zero
   }
 
   private struct Event {
@@ -33,6 +34,7 @@ final class World {
 
   // The worker. It never stops a lease by itself, so that its node has to.
   private(set) var running: [TradeID: [LeasedGPU]] = [:]
+  private(set) var meters: [TradeID: Usage] = [:]
   private let gpus = makeGPUs(4)
   /// Counts the worker's connections to the node; nil while there is none.
   private var connection: Int? = 0
@@ -118,18 +120,24 @@ final class World {
   private func carryOut(_ effect: LeaseEffect, of side: Int) {
     switch effect {
     case .keep(let message, let revision):
-      after(draw(50), on: side) {
+      // A disk writes in order.
+      sides[side].busyUntil = max(now, sides[side].busyUntil) + 1 + draw(50)
+      after(sides[side].busyUntil - now, on: side) {
         $0.sides[side].disk[message.trade] = message.encoded()
         $0.post(.kept(message.trade, revision: revision), to: side)
       }
     case .send(let message, _): send(message, from: side)
-    case .prepare(let sale, let ids, _, _): toWorker { $0.prepare(sale, on: ids) }
+    case .prepare(let sale, let ids, _, _, _): toWorker { $0.prepare(sale, on: ids) }
     case .stop(let trade):
       toWorker {
         $0.running[trade] = nil
         $0.fromWorker(trade, .stopped)
       }
     case .check(let ready, _): after(draw(20 * second), on: side) { $0.post(.checked(ready, $0.look(ready)), to: side) }
+    case .look(let trade):
+      after(draw(second), on: side) {
+        $0.post(.looked(trade, answers: $0.sides[0].isUp && $0.running[trade] != nil && !$0.fails(4)), to: side)
+      }
     case .tell(_, let notice): notices.append(notice)
     case .refuse(_, let error): violations.append("refused: \(error)")
     }
@@ -156,6 +164,15 @@ final class World {
     let access = sides[0].core.access(to: ready.trade, now: now)
     guard sides[0].isUp, access != .none, let gpus = running[ready.trade], !fails(4) else { return .unreachable }
     return .found(gpus)
+  }
+
+  /// The worker reports its meters, every minute.
+  func meter() {
+    after(minute) { $0.meter() }
+    for sale in sales {
+      if running[sale.trade] != nil { meters[sale.trade] = Usage(since: meters[sale.trade]?.since ?? now, until: now) }
+      if connection != nil, let usage = meters[sale.trade] { post(.metered(sale.trade, usage), to: 0) }
+    }
   }
 
   /// A user tries to open a shell, every half minute.

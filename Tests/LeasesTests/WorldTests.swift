@@ -15,6 +15,7 @@ struct WorldTests {
     let world = World(seed: seed, sales: Self.sales, from: start - 20 * minute, peace: peace)
     world.disconnect()
     world.connect()
+    world.meter()
     for sale in Self.sales {
       let settled = world.draw(15 * minute)
       for side in 0...1 { world.after(settled + world.draw(second)) { $0.settle(sale, on: side) } }
@@ -29,6 +30,10 @@ struct WorldTests {
     return Self.sales.map { sale in
       let records = (0...1).map { world.record(sale, on: $0) }
       #expect(records[0] == records[1], "seed \(seed), \(sale.trade.short())")
+      if !records[0].ends.contains(where: { $0.end.reason == .givenUp }) {
+        let ran = world.meters[sale.trade].map { sale.gpuSeconds(from: $0.since, to: $0.until) } ?? 0
+        #expect(records[0].agreedReading?.reading.gpuSeconds ?? 0 <= ran, "seed \(seed): more is owed than ran")
+      }
       return LeaseState(of: sale, record: records[0], now: world.now)
     }
   }
@@ -39,6 +44,7 @@ struct WorldTests {
       let world = world(seed: seed, peace: start - 20 * minute)
       world.run(until: start + 2 * 60 * minute)
       #expect(expectAgreement(world, seed: seed) == Self.sales.map { _ in .ended(.windowOver) })
+      #expect(world.record(Self.sales[0], on: 1).agreedReading?.reading.gpuSeconds == 3600, "seed \(seed)")
       // The last lease has to wait for the GPUs of the second.
       #expect(world.uses >= 2 * (30 + 30 + 14), "seed \(seed)")
     }

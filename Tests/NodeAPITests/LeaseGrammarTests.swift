@@ -75,7 +75,7 @@ struct LeaseGrammarTests {
     #expect(completion.candidates(before: "end 5").words == ["52c1"])
     #expect(
       completion.candidates(before: "lease 52c1 ").words == [
-        "template", "image", "command", "env", "key", "without", "log", "load", "check", "report",
+        "template", "image", "command", "env", "key", "without", "log", "load", "check", "sign", "report",
       ])
     #expect(completion.candidates(before: "lease 52c1 image ").words == [])
     #expect(completion.candidates(before: "lease 52c1 image x c").words == ["command"])

@@ -69,6 +69,7 @@ extension NodeProcessTests {
       small.interconnect = "pcie"
       small.driver = "550.54.15"
       (h100.loadPercent, small.loadPercent) = (87, 87)
+      (h100.drawWatts, small.drawWatts, h100.usedMib, small.usedMib) = (62, 62, 1, 1)
       var mi300x = DeviceDocument(
         source: "rocm-smi", index: 0, vendor: "AMD", name: "AMD Instinct MI300X OAM", vramMib: 196_592)
       mi300x.uuid = "0xab"

@@ -13,8 +13,8 @@ struct StoredLeaseTests {
   func roundTrip() throws {
     try inTemporaryDirectory { directory in
       let first = try EntryStore(in: directory)
-      try first.append([], leases: [lease(1, [1]), lease(2, [2])])
-      try first.append([entry(1, 1)], leases: [lease(1, [3, 4])])
+      try first.append([], records: [lease(1, [1]), lease(2, [2])].map(StoredRecord.lease))
+      try first.append([entry(1, 1)], records: [lease(1, [3, 4])].map(StoredRecord.lease))
       try first.close()
       let store = try EntryStore(in: directory)
       #expect(try store.lease(lease(1, []).trade) == lease(1, [3, 4]))
@@ -38,7 +38,7 @@ struct StoredLeaseTests {
       try file.close()
       let store = try EntryStore(in: directory)
       #expect(try store.allEntries().count == 1)
-      try store.append([], leases: [lease(1, [1])])
+      try store.append([], records: [lease(1, [1])].map(StoredRecord.lease))
       #expect(try store.lease(lease(1, []).trade) == lease(1, [1]))
     }
   }

@@ -19,6 +19,7 @@ enum StyleRules {
     "MarketData": [],
     "Settlement": [],
     "Leases": [],
+    "Accounts": [],
     "NodeCore": [],
     "Simulator": [],
   ]

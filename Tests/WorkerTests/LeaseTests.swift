@@ -37,10 +37,14 @@ struct LeaseTests {
     #expect(try await worker.shell(id, "ls /dev/shm/here /root/here kept") == "/dev/shm/here\n/root/here\nkept\n")
 
     var shared = first
+    shared.isPaused = true
+    #expect(try await node.send(WorkerCommand(prepare: shared)).outcome == .prepared)
+    shared.isPaused = nil
     shared.setup.keys.append(first.setup.keys[0] + " again")
     #expect(try await node.send(WorkerCommand(prepare: shared)).outcome == .prepared)
     #expect(
-      try await worker.shell(id, "ls /dev/shm; wc -l < .ssh/authorized_keys") == "here\n2\n", "a key stops nothing")
+      try await worker.shell(id, "ls /dev/shm; wc -l < .ssh/authorized_keys") == "here\n2\n",
+      "a pause and a key end nothing")
 
     let other = try await node.send(WorkerCommand(prepare: try worker.lease("fedcba98", gpus: 2)))
     #expect(other.outcome == .busy)
@@ -56,7 +60,11 @@ struct LeaseTests {
 
     #expect(try await node.send(WorkerCommand(stop: id)).outcome == .stopped)
     #expect(try await node.send(WorkerCommand(prepare: try worker.lease("eeeeeeee"))).outcome == .prepared)
-    let short = try worker.lease("eeeeeeee", milliseconds: 2000)
+    var short = try worker.lease("eeeeeeee")
+    // What is frozen has to end all the same.
+    short.isPaused = true
+    #expect(try await node.send(WorkerCommand(prepare: short)).outcome == .prepared)
+    short.endMs = try worker.lease("eeeeeeee", milliseconds: 2000).endMs
     #expect(try await node.send(WorkerCommand(prepare: short)).outcome == .prepared)
     #expect(try await node.report() == WorkerReportDocument(lease: "eeeeeeee", .stopped, reason: "its time is over"))
     try await Self.expectNothing(of: worker)

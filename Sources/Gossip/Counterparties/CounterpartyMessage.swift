@@ -6,11 +6,14 @@ public enum CounterpartyMessage: Hashable, Sendable {
   case lease([UInt8])
   /// The sender wants a stream and cannot dial the receiver, which is to open one with this ticket.
   case streamRequest([UInt8])
+  /// What the sender knows of the account between the two, encoded.
+  case account([UInt8])
 
   var wire: WirePeerMessage.OneOf_Message {
     switch self {
     case .lease(let bytes): .lease(.init(bytes))
     case .streamRequest(let ticket): .streamRequest(.init(ticket))
+    case .account(let bytes): .account(.init(bytes))
     }
   }
 }

@@ -26,9 +26,10 @@ struct DirectLinks: Sendable {
 }
 
 extension Membership {
-  /// Keeps direct connections to these nodes, and no longer to others.
+  /// Keeps direct connections to these nodes, and no longer to others. Of too many the first ones count.
   mutating func want(_ nodes: [NodeID], now: Timestamp, into actions: inout [MembershipAction]) {
-    let wanted = Array(Set(nodes).subtracting([own]).sorted().prefix(parameters.direct.maximumWanted))
+    var seen: Set = [own]
+    let wanted = nodes.filter { seen.insert($0).inserted }.prefix(parameters.direct.maximumWanted).sorted()
     guard wanted != direct.wanted else { return }
     direct.want(wanted)
     plan(now: now, into: &actions)

@@ -13,11 +13,13 @@ public enum EndReason: UInt8, Hashable, Sendable, CaseIterable {
   case notPrepared = 3
   /// An owner ended it.
   case givenUp = 4
+  /// It was paused for too long, because readings were not signed or the credit was used up.
+  case unpaid = 5
 
   /// Whose fault it can be.
   var faults: [Party] {
     switch self {
-    case .renterAbsent: [.renter]
+    case .renterAbsent, .unpaid: [.renter]
     case .notAsSold, .notPrepared: [.provider]
     case .givenUp: [.provider, .renter]
     }
@@ -62,16 +64,14 @@ public struct End: Signable {
     return out.encoded
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     var reader = CanonicalReader(bytes)
     let (trade, timeMs) = (reader.bytes(1), reader.uint64(2))
     let (reason, fault, note) = (reader.uint64(3), reader.uint64(4), reader.string(5))
     guard reader.isComplete else { throw .notCanonical("End", bytes) }
     self.trade = try identifier(trade, "trade")
     time = try Leases.time(timeMs)
-    guard let known = UInt8(exactly: reason).flatMap(EndReason.init) else {
-      throw .field("reason", value: "\(reason)", allowed: "1 to \(EndReason.allCases.count)")
-    }
+    let known: EndReason = try choice(reason, "reason")
     guard let party = UInt8(exactly: fault).flatMap(Party.init), known.faults.contains(party) else {
       let allowed = known.faults.map { "\($0.rawValue) (\($0))" }.joined(separator: " or ")
       throw .field("fault", value: "\(fault)", allowed: "\(allowed) with the reason \(reason)")
@@ -117,7 +117,7 @@ public struct SignedEnd: Hashable, Sendable {
   /// Checks that this belongs to the sale, and the signatures.
   ///
   /// Complexity: up to two Ed25519 verifications.
-  public func verify(_ sale: Sale, network: NetworkID) throws(LeaseError) {
+  public func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(end.trade)
     guard end.time < sale.terms.end else {
       throw .field(
@@ -136,7 +136,7 @@ public struct SignedEnd: Hashable, Sendable {
     return out.encoded
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     var reader = CanonicalReader(bytes)
     let (end, provider, renter) = (reader.bytes(1), reader.bytes(2), reader.bytes(3))
     guard reader.isComplete else { throw .notCanonical("SignedEnd", bytes) }

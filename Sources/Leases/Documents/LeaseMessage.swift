@@ -28,17 +28,18 @@ public struct LeaseMessage: Hashable, Sendable {
     if let ready = record.ready { out.append(3, message: ready.encoded()) }
     for end in record.ends { out.append(4, message: end.encoded()) }
     if let setup = record.setup { out.append(5, message: setup.encoded()) }
+    for reading in record.readings { out.append(6, message: reading.encoded()) }
     return out.encoded
   }
 
   /// Reads a message, and checks all that can be checked without the receipt. ``LeaseRecord/verify(_:network:known:)``
   /// checks the rest.
-  public init(decoding bytes: [UInt8]) throws(LeaseError) {
+  public init(decoding bytes: [UInt8]) throws(DocumentError) {
     guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes.count, maximum: Self.maximumBytes) }
-    self = try bytes.withBytes { (memory) throws(LeaseError) in try LeaseMessage(memory) }
+    self = try bytes.withBytes { (memory) throws(DocumentError) in try LeaseMessage(memory) }
   }
 
-  private init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  private init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     var reader = CanonicalReader(bytes)
     let trade = reader.bytes(1)
     asks = reader.bool(2)
@@ -46,12 +47,19 @@ public struct LeaseMessage: Hashable, Sendable {
     var ends: [UnsafeRawBufferPointer] = []
     while let end = reader.message(4) { ends.append(end) }
     let setup = reader.message(5)
+    var readings: [SignedReading] = []
+    while let reading = reader.message(6) { readings.append(try SignedReading(reading)) }
     guard reader.isComplete else { throw .notCanonical("Lease", bytes) }
     self.trade = try identifier(trade, "trade")
     record = LeaseRecord()
     if let setup { record.insert(try SignedSetup(setup)) }
     if let ready { record.insert(try SignedReady(ready)) }
     for end in ends { record.insert(try SignedEnd(end)) }
+    for reading in readings { record.insert(reading) }
+    guard record.readings == readings else {
+      throw .field(
+        "readings", value: "\(readings.count)", allowed: "one of the provider, then one that both have signed")
+    }
     // A record has nothing that does not count, and one order.
     guard encoded().elementsEqual(bytes) else {
       throw .field(

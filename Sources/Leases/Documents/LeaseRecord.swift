@@ -17,6 +17,10 @@ public struct LeaseRecord: Hashable, Sendable {
   public private(set) var providerClaim: SignedEnd?
   /// The end that only the renter has signed; nil once there is one that both have.
   public private(set) var renterClaim: SignedEnd?
+  /// The provider's latest reading, with its signature alone.
+  private(set) var latestReading: SignedReading?
+  /// The highest reading that both parties have signed.
+  public private(set) var agreedReading: SignedReading?
 
   /// The record of a lease of which nothing is known but its receipt.
   public init() {}
@@ -29,14 +33,43 @@ public struct LeaseRecord: Hashable, Sendable {
   /// The end that only this party has signed.
   public func claim(of party: Party) -> SignedEnd? { party == .provider ? providerClaim : renterClaim }
 
+  /// The reading that waits for the renter's signature.
+  public var claimedReading: SignedReading? {
+    guard let latest = latestReading?.reading, let agreed = agreedReading?.reading else { return latestReading }
+    return (latest.gpuSeconds, latest.number) > (agreed.gpuSeconds, agreed.number) ? latestReading : nil
+  }
+
+  /// Where the meter stands according to the provider.
+  public var reading: Reading? { (claimedReading ?? agreedReading)?.reading }
+  /// Whether the provider has paused the machine.
+  public var isPaused: Bool { reading?.isPaused == true }
+
+  /// What can be shown to strangers: the agreed reading and the ends. A setup may have secrets.
+  public var proof: LeaseRecord {
+    var proof = self
+    (proof.setup, proof.ready, proof.latestReading) = (nil, nil, nil)
+    return proof
+  }
+
+  var readings: [SignedReading] { [latestReading, agreedReading].compactMap { $0 } }
+
   /// All ends, the provider's claim first.
-  var ends: [SignedEnd] { [agreedEnd, providerClaim, renterClaim].compactMap { $0 } }
+  public var ends: [SignedEnd] { [agreedEnd, providerClaim, renterClaim].compactMap { $0 } }
 
   /// Adds a setup.
   public mutating func insert(_ other: SignedSetup) { setup = Self.greatest(setup, other) }
 
   /// Adds a ready.
   public mutating func insert(_ other: SignedReady) { ready = Self.greatest(ready, other) }
+
+  /// Adds a reading.
+  public mutating func insert(_ other: SignedReading) {
+    if other.isAgreed {
+      agreedReading = Self.greatest(agreedReading, other)
+    } else {
+      latestReading = Self.greatest(latestReading, other)
+    }
+  }
 
   /// Adds an end.
   public mutating func insert(_ other: SignedEnd) {
@@ -57,6 +90,7 @@ public struct LeaseRecord: Hashable, Sendable {
     if let setup = other.setup { insert(setup) }
     if let ready = other.ready { insert(ready) }
     for end in other.ends { insert(end) }
+    for reading in other.readings { insert(reading) }
   }
 
   private static func greatest<Document: Comparable>(_ known: Document?, _ other: Document) -> Document {
@@ -66,9 +100,10 @@ public struct LeaseRecord: Hashable, Sendable {
   /// Checks every document in it that `known`, which was checked before, does not have.
   public func verify(
     _ sale: Sale, network: NetworkID, known: LeaseRecord = LeaseRecord()
-  ) throws(LeaseError) {
+  ) throws(DocumentError) {
     if let setup, setup != known.setup { try setup.verify(sale, network: network) }
     if let ready, ready != known.ready { try ready.verify(sale, network: network) }
     for end in ends where !known.ends.contains(end) { try end.verify(sale, network: network) }
+    for reading in readings where !known.readings.contains(reading) { try reading.verify(sale, network: network) }
   }
 }

@@ -9,7 +9,7 @@ import Market
 /// |---|---|---|
 /// | an end | failed | ended |
 /// | the window is over | failed | ended |
-/// | nothing of that | see below | ready |
+/// | nothing of that | see below | ready, or paused if the last reading says so |
 /// | the provider's ready, or the window has begun | preparing | |
 /// | only the receipt | scheduled | |
 public enum LeaseState: Hashable, Sendable {
@@ -19,6 +19,8 @@ public enum LeaseState: Hashable, Sendable {
   case preparing
   /// The renter can use the machine.
   case ready
+  /// The machine stands still until the renter signs or pays.
+  case paused
   /// The machine could be used, and the lease is over.
   case ended(LeaseEnding)
   /// The lease is over, and the machine could never be used.
@@ -29,7 +31,7 @@ public enum LeaseState: Hashable, Sendable {
     if let ending = LeaseEnding(record) ?? (now >= sale.terms.end ? .windowOver : nil) {
       self = record.isCountersigned ? .ended(ending) : .failed(ending)
     } else if record.isCountersigned {
-      self = .ready
+      self = record.isPaused ? .paused : .ready
     } else {
       self = record.ready != nil || now >= sale.terms.start ? .preparing : .scheduled
     }
@@ -38,7 +40,7 @@ public enum LeaseState: Hashable, Sendable {
   /// Whether the lease is over.
   public var isOver: Bool {
     switch self {
-    case .scheduled, .preparing, .ready: false
+    case .scheduled, .preparing, .ready, .paused: false
     case .ended, .failed: true
     }
   }

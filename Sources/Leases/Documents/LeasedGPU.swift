@@ -27,14 +27,14 @@ public struct LeasedGPU: Hashable, Sendable {
     return out.encoded
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     var reader = CanonicalReader(bytes)
     (id, name, memoryMiB) = (reader.string(1), reader.string(2), reader.uint32(3))
     guard reader.isComplete else { throw .notCanonical("LeasedGPU", bytes) }
   }
 
   /// Checks the GPUs of a ready: each once, in ascending order, so that equal GPUs are equal bytes.
-  static func check(_ gpus: [LeasedGPU]) throws(LeaseError) {
+  static func check(_ gpus: [LeasedGPU]) throws(DocumentError) {
     guard var last = gpus.first else { throw .field("gpus", value: "0", allowed: "1 or more") }
     for (index, gpu) in gpus.enumerated() {
       try checkText(gpu.id, "gpus.id", 1...maximumTextBytes)

@@ -33,7 +33,7 @@ public struct Ready: Signable {
     return out.encoded
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes.count, maximum: Self.maximumBytes) }
     var reader = CanonicalReader(bytes)
     let (trade, timeMs) = (reader.bytes(1), reader.uint64(2))
@@ -47,7 +47,7 @@ public struct Ready: Signable {
   }
 
   /// Checks what the driver has said about the GPUs, before it is signed.
-  func check() throws(LeaseError) {
+  func check() throws(DocumentError) {
     try LeasedGPU.check(gpus)
     let count = encoded().count
     guard count <= Self.maximumBytes else { throw .tooLong(count, maximum: Self.maximumBytes) }
@@ -90,7 +90,7 @@ public struct Check: Signable {
     return out.encoded
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     var reader = CanonicalReader(bytes)
     let (ready, timeMs) = (reader.bytes(1), reader.uint64(2))
     (gpus, memoryMiB, milliseconds) = (reader.uint32(3), reader.uint32(4), reader.uint32(5))

@@ -56,7 +56,7 @@ public struct Sale: Hashable, Sendable {
   var useTimes: Range<Timestamp> { terms.start - milliseconds..<terms.end }
 
   /// Checks that the machine may be used at a moment.
-  func checkUse(_ time: Timestamp) throws(LeaseError) {
+  func checkUse(_ time: Timestamp) throws(DocumentError) {
     guard useTimes.contains(time) else {
       throw .field(
         "time_ms", value: "\(time.milliseconds)",
@@ -66,14 +66,14 @@ public struct Sale: Hashable, Sendable {
   }
 
   /// Checks that a statement is about this trade.
-  func checkTrade(_ other: TradeID) throws(LeaseError) {
+  func checkTrade(_ other: TradeID) throws(DocumentError) {
     guard other == trade else { throw .field("trade", value: other.hex, allowed: trade.hex) }
   }
 
   /// Checks a party's signature over a statement.
   func check(
     _ signature: Signature, of party: Party, over statement: some Signable, network: NetworkID
-  ) throws(LeaseError) {
+  ) throws(DocumentError) {
     let domain = type(of: statement).domain
     guard let key = try? VerifyingKey(node(party)),
       key.isValid(signature, over: statement.encoded(), domain: domain, network: network)

@@ -33,7 +33,7 @@ public struct Setup: Signable {
       return out.encoded
     }
 
-    fileprivate init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+    fileprivate init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
       var reader = CanonicalReader(bytes)
       (name, value) = (reader.string(1), reader.string(2))
       guard reader.isComplete else { throw .notCanonical("Variable", bytes) }
@@ -86,7 +86,7 @@ public struct Setup: Signable {
     return out.encoded
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes.count, maximum: Self.maximumBytes) }
     var reader = CanonicalReader(bytes)
     let (trade, revision) = (reader.bytes(1), reader.uint64(2))
@@ -104,7 +104,7 @@ public struct Setup: Signable {
   }
 
   /// Checks what a person or a node has given.
-  public func check() throws(LeaseError) {
+  public func check() throws(DocumentError) {
     guard revision > 0 else { throw .field("revision", value: "0", allowed: "1 or more") }
     try checkText(image, "image", 0...Self.maximumImageBytes)
     guard !image.hasPrefix("-"), !image.utf8.contains(UInt8(ascii: " ")) else {
@@ -149,7 +149,7 @@ public struct Setup: Signable {
   }
 
   /// A zero byte would end the text for the system.
-  private static func checkValue(_ text: String, _ name: String) throws(LeaseError) {
+  private static func checkValue(_ text: String, _ name: String) throws(DocumentError) {
     guard !text.utf8.contains(0) else { throw .field(name, value: "text with a zero byte", allowed: "any other text") }
   }
 }
@@ -172,7 +172,7 @@ public struct SignedSetup: Sendable {
   /// Checks that this belongs to the sale, and the signature.
   ///
   /// Complexity: an Ed25519 verification.
-  public func verify(_ sale: Sale, network: NetworkID) throws(LeaseError) {
+  public func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(setup.trade)
     try sale.check(signature, of: .renter, over: setup, network: network)
   }
@@ -184,7 +184,7 @@ public struct SignedSetup: Sendable {
     return out.encoded
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     var reader = CanonicalReader(bytes)
     let (setup, signature) = (reader.bytes(1), reader.bytes(2))
     guard reader.isComplete else { throw .notCanonical("SignedSetup", bytes) }

@@ -52,7 +52,7 @@ public struct SignedReady: Hashable, Sendable {
   /// Checks that this belongs to the sale, and the signatures.
   ///
   /// Complexity: a hash and up to three Ed25519 verifications.
-  public func verify(_ sale: Sale, network: NetworkID) throws(LeaseError) {
+  public func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(ready.trade)
     try sale.checkUse(ready.time)
     try sale.check(signature, of: .provider, over: ready, network: network)
@@ -78,7 +78,7 @@ public struct SignedReady: Hashable, Sendable {
     return out.encoded
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     var reader = CanonicalReader(bytes)
     let (ready, providerSignature) = (reader.bytes(1), reader.bytes(2))
     let (check, renterSignature, second) = (reader.bytes(3), reader.bytes(4), reader.bytes(5))

@@ -35,12 +35,12 @@ public enum StreamOpening: Hashable, Sendable {
   }
 
   /// Reads an opening.
-  public init(decoding bytes: [UInt8]) throws(LeaseError) {
+  public init(decoding bytes: [UInt8]) throws(DocumentError) {
     guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes.count, maximum: Self.maximumBytes) }
-    self = try bytes.withBytes { (memory) throws(LeaseError) in try StreamOpening(memory) }
+    self = try bytes.withBytes { (memory) throws(DocumentError) in try StreamOpening(memory) }
   }
 
-  private init(_ bytes: UnsafeRawBufferPointer) throws(LeaseError) {
+  private init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
     var reader = CanonicalReader(bytes)
     let (trade, service, ticket) = (reader.bytes(1), reader.string(2), reader.bytes(3))
     guard reader.isComplete else { throw .notCanonical("StreamOpening", bytes) }
@@ -77,9 +77,9 @@ public struct StreamAnswer: Hashable, Sendable {
   }
 
   /// Reads an answer.
-  public init(decoding bytes: [UInt8]) throws(LeaseError) {
+  public init(decoding bytes: [UInt8]) throws(DocumentError) {
     guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes.count, maximum: Self.maximumBytes) }
-    refusal = try bytes.withBytes { (memory) throws(LeaseError) in
+    refusal = try bytes.withBytes { (memory) throws(DocumentError) in
       var reader = CanonicalReader(memory)
       let text = reader.string(1)
       guard reader.isComplete else { throw .notCanonical("StreamAnswer", memory) }

@@ -67,7 +67,7 @@ extension Lease {
     if let end = patienceEnd(rules), end <= now { return self.end(.renterAbsent, fault: .renter, signer, now: now) }
     guard record.ready == nil, case .running(let gpus) = work else { return }
     let ready = Ready(trade: sale.trade, time: now, gpus: gpus)
-    do throws(LeaseError) { try ready.check() } catch {
+    do throws(DocumentError) { try ready.check() } catch {
       return end(.notPrepared, fault: .provider, note: "\(error)", signer, now: now)
     }
     if let shortfall = sale.shortfall(of: gpus) {
@@ -96,9 +96,9 @@ extension Lease {
 
   mutating func prepare(_ rules: LeaseRules, room: Room, now: Timestamp, into effects: inout [LeaseEffect]) {
     guard let setup = record.setup?.setup, room != .unknown, !record.hasEnd, now >= nextTry else { return }
-    if case .running(let gpus) = work, givenSetup != setup {
-      givenSetup = setup
-      effects.append(.prepare(sale, on: gpus.map(\.id), setup, after: nil))
+    if case .running(let gpus) = work, givenSetup != setup || givenPause != record.isPaused {
+      (givenSetup, givenPause) = (setup, record.isPaused)
+      effects.append(.prepare(sale, on: gpus.map(\.id), setup, after: nil, isPaused: givenPause))
     }
     guard work == .nothing || work == .asked && givenSetup != setup, now < sale.terms.end else { return }
     // The worker hears of an extension at once, so that it needs no node at the moment of the change.
@@ -109,8 +109,9 @@ extension Lease {
       return
     }
     work = .asked
-    givenSetup = setup
-    effects.append(.prepare(sale, on: record.ready?.ready.gpus.map(\.id) ?? [], setup, after: former))
+    (givenSetup, givenPause) = (setup, record.isPaused)
+    effects.append(
+      .prepare(sale, on: record.ready?.ready.gpus.map(\.id) ?? [], setup, after: former, isPaused: givenPause))
   }
 }
 

@@ -32,6 +32,10 @@ struct Lease: Hashable, Sendable {
   var runsSince = Timestamp.zero
   /// Of a renter: whether the machine is being checked.
   var isChecking = false
+  /// Of a provider: whether the worker was last told to pause the lease.
+  var givenPause = false
+  var meter = Meter()
+  var watch = Watch()
   /// When the worker or the machine is tried again.
   var nextTry = Timestamp.zero
   /// When the lease has to be looked at again.
@@ -89,6 +93,15 @@ struct Lease: Hashable, Sendable {
     hasNews()
   }
 
+  /// Adds a reading that this node has signed.
+  mutating func add(_ reading: SignedReading) {
+    record.insert(reading)
+    hasNews()
+  }
+
+  /// Whether the two nodes may differ in what is owed.
+  var hasOpenReading: Bool { !isShared && record.reading != nil }
+
   /// Adds an end that this node has signed.
   private mutating func add(_ end: SignedEnd) {
     record.insert(end)
@@ -117,7 +130,11 @@ struct Lease: Hashable, Sendable {
     add(SignedEnd(end, by: signer.identity, as: own, network: signer.network))
   }
 
+  /// A renter that has reported a problem blames the provider, and does not owe the rest of the window.
   mutating func giveUp(_ note: String, _ signer: LeaseSigner, now: Timestamp) {
+    if own == .renter, let problem = record.setup?.setup.problem, !problem.isEmpty {
+      return end(.notAsSold, fault: .provider, note: note.isEmpty ? problem : note, signer, now: now)
+    }
     end(.givenUp, fault: own, note: note, signer, now: now)
   }
 
@@ -133,6 +150,9 @@ struct Lease: Hashable, Sendable {
     if !record.hasEnd, sale.useTimes.contains(now) {
       if own == .provider { decideAsProvider(signer, rules, now: now) } else { decideAsRenter(signer, now: now) }
     }
+    // While the disk takes nothing, readings would pile up unsent and count against the renter.
+    if own == .provider, isKept { read(signer, rules, now: now) }
+    if own == .renter { countersign(signer, rules, now: now, into: &effects) }
     if record != written {
       written = record
       revision += 1
@@ -149,7 +169,8 @@ struct Lease: Hashable, Sendable {
     let end = sale.terms.end
     wake = [
       opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, end + rules.memoryMilliseconds, nextTry,
-      isShared ? .zero : nextQuestion, patienceEnd(rules) ?? .zero,
+      isShared ? .zero : nextQuestion, patienceEnd(rules) ?? .zero, record.reading?.pause?.deadline ?? .zero,
+      watch.waiting.map { min($0.reading.time, stopTime) } ?? .zero,
     ].filter { $0 > now }.min()
   }
 
@@ -183,7 +204,7 @@ struct Lease: Hashable, Sendable {
       }
     case .failed(let ending): tell(.failed(ending), .failed, into: &effects)
     case .ended(let ending): tell(.ended(ending), .ended, into: &effects)
-    case .scheduled, .preparing, .ready: break
+    case .scheduled, .preparing, .ready, .paused: break
     }
   }
 

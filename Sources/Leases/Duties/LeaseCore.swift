@@ -16,13 +16,19 @@ import Settlement
 public struct LeaseCore: Sendable {
   let signer: LeaseSigner
   /// How long this node waits.
-  public let rules: LeaseRules
+  public var rules: LeaseRules
 
   private(set) var held: [TradeID: Lease] = [:]
   /// Whether the worker has said what it runs.
   private var isWorkerKnown = false
   /// What the worker runs for trades that are not known yet: a node with a restored backup learns of them from its peers.
   private var unclaimed: [TradeID: [LeasedGPU]] = [:]
+  private var earlyUsage: [TradeID: Usage] = [:]
+
+  /// The renters whose credit is short. For look-up only.
+  private var credit: [NodeID: CreditLevel] = [:]
+  /// How far a renter's clock may be ahead, in milliseconds.
+  private static let skew: Int64 = 60_000
 
   /// A node without leases.
   public init(identity: Identity, network: NetworkID, rules: LeaseRules = LeaseRules()) {
@@ -39,6 +45,7 @@ public struct LeaseCore: Sendable {
       guard held[sale.trade] == nil else { return }
       var lease = Lease(sale, own: party(in: sale), kept: kept)
       if let gpus = unclaimed.removeValue(forKey: sale.trade) { lease.workerHas(gpus, now: now) }
+      lease.meter.usage = earlyUsage.removeValue(forKey: sale.trade)
       held[sale.trade] = lease
       proceed(sale.trade, now: now, into: &effects)
     case .kept(let trade, let revision):
@@ -60,7 +67,7 @@ public struct LeaseCore: Sendable {
         proceed(other, now: now, into: &effects)
       }
     case .met(let node):
-      for trade in inOrder(held.filter({ $0.value.counterparty == node && now < $0.value.fetchEnd(rules) }).keys) {
+      for trade in inOrder(held.filter({ $0.value.counterparty == node }).keys) {
         held[trade]?.met()
         proceed(trade, now: now, into: &effects)
       }
@@ -74,6 +81,21 @@ public struct LeaseCore: Sendable {
     case .givenUp(let trade, let note):
       held[trade]?.giveUp(note, signer, now: now)
       proceed(trade, now: now, into: &effects)
+    case .metered(let trade, let usage):
+      if held[trade] == nil { earlyUsage[trade] = usage }
+      held[trade]?.meter.usage = usage
+      proceed(trade, now: now, into: &effects)
+    case .looked(let trade, let answers):
+      held[trade]?.looked(answers: answers, rules, now: now)
+      proceed(trade, now: now, into: &effects)
+    case .accepted(let reading):
+      held[reading.trade]?.accept(reading, signer)
+      proceed(reading.trade, now: now, into: &effects)
+    case .credit(let node, let level):
+      credit[node] = level == .enough ? nil : level
+      for trade in inOrder(held.filter { $0.value.counterparty == node }.keys) {
+        proceed(trade, now: now, into: &effects)
+      }
     case .timer:
       held = held.filter { now < $0.value.sale.terms.end + rules.memoryMilliseconds }
       for trade in inOrder(held.filter { ($0.value.wake ?? .maximum) <= now }.keys) {
@@ -104,6 +126,9 @@ public struct LeaseCore: Sendable {
     Set(held.values.filter { $0.opening(rules) <= now && now < $0.fetchEnd(rules) }.map(\.counterparty)).sorted()
   }
 
+  /// The nodes that may not know the last reading of a lease, ascending.
+  public var uninformed: [NodeID] { Set(held.values.filter(\.hasOpenReading).map(\.counterparty)).sorted() }
+
   /// What the provider lets the renter do now. Without a ready that both have signed there is no shell.
   public func access(to trade: TradeID, now: Timestamp) -> LeaseAccess {
     guard let lease = held[trade], lease.isKept || lease.isOpened else { return .none }
@@ -120,19 +145,24 @@ public struct LeaseCore: Sendable {
   ) {
     // The trade of an unknown lease may become known; the sender asks again.
     guard let lease = held[message.trade] else { return }
-    do throws(LeaseError) {
+    do throws(DocumentError) {
       guard node == lease.counterparty else { throw .stranger(node, allowed: lease.counterparty) }
       try message.record.verify(lease.sale, network: signer.network, known: lease.record)
     } catch {
       effects.append(.refuse(node, error))
       return
     }
+    // Money runs from the check, so one that is dated ahead has to wait.
+    let checked = message.record.ready?.countersignature?.check.time ?? .zero
+    if lease.own == .provider, message.record.ready != lease.record.ready, checked > now + Self.skew { return }
     held[message.trade]?.received(message)
     proceed(message.trade, now: now, into: &effects)
   }
 
   private mutating func proceed(_ trade: TradeID, now: Timestamp, into effects: inout [LeaseEffect]) {
-    guard let room = held[trade].map({ room(for: $0, now: now) }) else { return }
+    guard let lease = held[trade] else { return }
+    let room = room(for: lease, now: now)
+    held[trade]?.meter.credit = credit[lease.counterparty] ?? .enough
     held[trade]?.proceed(signer, rules, room: room, now: now, into: &effects)
   }
 

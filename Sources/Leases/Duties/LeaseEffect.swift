@@ -12,15 +12,17 @@ public enum LeaseEffect: Equatable, Sendable {
   /// the lease runs already, it is started anew only for another setup. With a lease `after` which it comes, it goes on with
   /// the machine and the files of that one as soon as that is over. The worker stops the lease at the end of its terms even
   /// if nobody tells it to.
-  case prepare(Sale, on: [String], Setup, after: TradeID?)
+  case prepare(Sale, on: [String], Setup, after: TradeID?, isPaused: Bool = false)
   /// Let the worker stop a lease, whether it runs or is being prepared.
   case stop(TradeID)
   /// Look at the machine that the ready describes; always comes back as ``LeaseEvent/checked(_:_:)``.
   case check(Ready, at: NodeID)
+  /// See whether a rented machine answers; always comes back as ``LeaseEvent/looked(_:answers:)``.
+  case look(TradeID)
   /// Tell the user. After a restart the last notice may come again.
   case tell(TradeID, LeaseNotice)
   /// A node has sent what no honest node sends.
-  case refuse(NodeID, LeaseError)
+  case refuse(NodeID, DocumentError)
 }
 
 /// What the user is told of a lease.

@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 import Settlement
 
@@ -22,6 +23,14 @@ public enum LeaseEvent: Sendable {
   case setUp(Setup)
   /// The owner of this node ends the lease; the note says why.
   case givenUp(TradeID, note: String)
+  /// The worker says for how long a lease's machine has been there.
+  case metered(TradeID, Usage)
+  /// The look at a rented machine has ended.
+  case looked(TradeID, answers: Bool)
+  /// The owner of this node, who rents the machine, signs this reading whatever the node has seen.
+  case accepted(Reading)
+  /// A renter's credit with this node has changed.
+  case credit(NodeID, CreditLevel)
   /// ``LeaseCore/nextWake`` has come.
   case timer
 }
@@ -46,4 +55,28 @@ public enum CheckResult: Sendable {
   case broken(String)
   /// Nothing: the machine could not be reached.
   case unreachable
+}
+
+/// The time for which a lease's machine has been there without a break.
+public struct Usage: Hashable, Sendable {
+  let since: Timestamp
+  let until: Timestamp
+  let evidence: Evidence?
+
+  /// What the worker says.
+  public init(since: Timestamp, until: Timestamp, evidence: Evidence? = nil) {
+    self.since = since
+    self.until = until
+    self.evidence = evidence
+  }
+}
+
+/// How much is left of what a renter may owe.
+public enum CreditLevel: Hashable, Sendable {
+  /// More than its leases cost during a notice.
+  case enough
+  /// Less than that.
+  case low
+  /// Nothing.
+  case usedUp
 }

@@ -19,6 +19,15 @@ public struct LeaseRules: Hashable, Sendable {
   /// How long after its end a lease is forgotten, in milliseconds. What was kept stays on disk.
   public var memoryMilliseconds: Int64 = 7 * 86_400_000
 
+  /// The milliseconds between two readings.
+  public var readingMilliseconds: Int64 = 60_000
+  /// How long before a pause a provider gives notice, in milliseconds.
+  public var pauseAfterMilliseconds: Int64 = 900_000
+  /// After how many milliseconds of a pause a provider ends the lease.
+  public var endAfterMilliseconds: Int64 = 3_600_000
+  /// For how many milliseconds of a lease a renter signs without having seen the machine in between.
+  public var unseenMilliseconds: Int64 = 3_600_000
+
   /// The usual times.
   public init() {}
 }

@@ -11,9 +11,12 @@ public struct LeaseView: Sendable {
 
   /// Until when the renter can fetch `/workspace`, once the lease has ended.
   public let fetchEnd: Timestamp
+  /// Of a renter: why its node does not sign the last reading.
+  public let objection: Objection?
 
   init(_ lease: Lease, _ rules: LeaseRules) {
     fetchEnd = lease.fetchEnd(rules)
+    objection = lease.watch.objection
     (sale, own, record) = (lease.sale, lease.own, lease.record)
   }
 

@@ -34,6 +34,10 @@ public struct DeviceDocument: Codable, Hashable, Sendable {
   public var wattsPerGpu: Int64?
   /// How busy it is, 0 to 100; nil when the driver does not report it.
   public var loadPercent: Int64?
+  /// The power that it draws now; nil when the driver does not report it.
+  public var drawWatts: Int64?
+  /// The memory that is in use; nil when the driver does not report it.
+  public var usedMib: Int64?
   /// Whether it is cut into instances (MIG) and therefore not for sale as a whole.
   public var partitioned: Bool
   /// Its class; nil when the network has none for it, or when no network is known.

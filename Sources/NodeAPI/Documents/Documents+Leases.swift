@@ -8,7 +8,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var role: String
   /// The other party's node id.
   public var counterparty: String
-  /// `scheduled`, `preparing`, `ready`, `ended` or `failed`.
+  /// `scheduled`, `preparing`, `ready`, `paused`, `ended` or `failed`.
   public var state: String
   /// Why it is over before its end, or what it waits for; nil when there is nothing to say.
   public var reason: String?
@@ -46,6 +46,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var totalMicros: Int64
   /// The currency's code.
   public var currency: String
+  /// What it has cost so far; nil before the first reading.
+  public var reading: ReadingDocument?
 
   /// A lease with the given facts.
   public init(
@@ -79,7 +81,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   }
 
   /// The names of all states.
-  public static let states = ["scheduled", "preparing", "ready", "ended", "failed"]
+  public static let states = ["scheduled", "preparing", "ready", "paused", "ended", "failed"]
 
   /// Whether the lease is over.
   public var isOver: Bool { state == "ended" || state == "failed" }

@@ -2,7 +2,7 @@
 public struct AwaitedOwnerDocument: Codable, Hashable, Sendable {
   /// The owner's node id.
   public var owner: String
-  /// Why the owner's orders are not taken, or a proposal is not decided: `silent`, `no_answer` or `false_checkpoint`.
+  /// Why the owner's orders are not taken, or a proposal is not decided: `silent`, `no_answer`, `credit` or `false_checkpoint`.
   public var because: String
   /// The time of the last entry in the owner's feed.
   public var lastEntryMs: Int64
@@ -15,6 +15,8 @@ public struct AwaitedOwnerDocument: Codable, Hashable, Sendable {
   public static let silent = "silent"
   /// The owner did not answer this node.
   public static let noAnswer = "no_answer"
+  /// The credit between the two nodes is used up.
+  public static let credit = "credit"
 
   /// An owner with the given facts.
   public init(owner: String, because: String, lastEntryMs: Int64, retryMs: Int64?, trades: Int) {

@@ -47,6 +47,8 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var providerRecord: RecordDocument
     /// How the buyer would get at the machine.
     public var delivery: DeliveryOutlook?
+    /// What is open with the provider, and the credit that it gives.
+    public var account: AccountDocument?
     /// The offer's class.
     public var gpuClass: String
     /// GPUs in each slot of the lease.

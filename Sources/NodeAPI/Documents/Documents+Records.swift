@@ -65,6 +65,8 @@ public struct NodeRecordDocument: Codable, Hashable, Sendable {
   public var record: RecordDocument
   /// What this node may have open while it is a newcomer; nil otherwise.
   public var newcomer: NewcomerDocument?
+  /// This node's account with it; nil without one.
+  public var account: AccountDocument?
   /// The keys from which it took over, whose records are in it, the newest first; nil without any.
   public var predecessors: [String]?
   /// The key to which it handed over; nil while its feed goes on.

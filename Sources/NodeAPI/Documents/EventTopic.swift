@@ -14,4 +14,6 @@ public enum EventTopic: String, CaseIterable, Sendable {
   case owners
   /// This node's leases.
   case leases
+  /// This node's accounts.
+  case accounts
 }

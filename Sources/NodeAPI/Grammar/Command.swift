@@ -52,6 +52,8 @@ public enum Command: Hashable, Sendable {
   case extend(lease: String, milliseconds: Int64, priceMicros: Int64?)
   /// `end LEASE`.
   case end(lease: String, note: String?)
+  /// A line about money.
+  case money(MoneyCommand)
   /// `why ORDER`.
   case why(order: String)
   /// `record`: one node's, or without a name this node's.

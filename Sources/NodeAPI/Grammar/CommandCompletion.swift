@@ -83,6 +83,8 @@ public struct CommandCompletion: Sendable {
     case .watch:
       return isFirstArgument ? CommandName.watchable.map(\.rawValue) : following(Array(words.dropFirst()))
     case .help: return isFirstArgument ? CommandName.allCases.map(\.rawValue) : []
+    case .pay, .paid: return isFirstArgument ? [] : MoneyCommand.parts
+    case .accounts, .confirm, .decline, .correct, .earnings: return []
     case .index, .record, .verify, .proofs, .peers, .status, .classes, .devices, .stop, .quit: return []
     }
   }

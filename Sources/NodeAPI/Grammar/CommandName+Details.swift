@@ -4,6 +4,15 @@ extension CommandName {
   /// How to use the command, with an example.
   public var details: String {
     switch self {
+    case .pay: Self.paymentDetails + "\nExample: pay 7f3a 50 by bank"
+    case .paid: Self.paymentDetails + "\nExample: paid 7f3a 50 by bank reference GPU-1"
+    case .accounts:
+      "A balance is what both nodes have signed. What only one has signed is claimed.\n\nExample: accounts 7f3a"
+    case .confirm, .decline:
+      "PAYMENT is the id that accounts NODE shows. Look at your wallet or bank first.\n\nExample: \(rawValue) 9c1e"
+    case .correct:
+      "It lets a renter off a part of its debt, or admits a debt of your own.\n\nExample: correct 7f3a 2.50 slow disk"
+    case .earnings: "A lease counts in the month in which its window ends, in UTC.\n\nExample: earnings"
     case .offer: Self.offerDetails
     case .bid: Self.bidDetails
     case .amend: Self.amendDetails

@@ -1,8 +1,9 @@
 /// The words that begin a command line.
 public enum CommandName: String, CaseIterable, Sendable {
   case offer, bid, amend, cancel, quote, book, depth, index, candles, orders, trades, receipts, leases, lease, extend,
-    end,
-    why, record, verify, proofs, peers, status, classes, devices, watch, help
+    end
+  case accounts, pay, paid, confirm, decline, correct, earnings
+  case why, record, verify, proofs, peers, status, classes, devices, watch, help
   case stop, quit
 
   /// The command named `word`, in upper or lower case; `exit` means `quit`.
@@ -39,9 +40,16 @@ public enum CommandName: String, CaseIterable, Sendable {
     case .trades: "trades [all]"
     case .receipts: "receipts [all]"
     case .leases: "leases [all]"
-    case .lease: "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | load | check | report TEXT"
+    case .lease: "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | load | check | sign | report TEXT"
     case .extend: "extend LEASE by DURATION [at PRICE]"
     case .end: "end LEASE [NOTE]"
+    case .accounts: "accounts [NODE]"
+    case .pay: "pay NODE [AMOUNT] [by WAY] […]"
+    case .paid: "paid NODE AMOUNT reference TEXT [by WAY] […]"
+    case .confirm: "confirm PAYMENT"
+    case .decline: "decline PAYMENT"
+    case .correct: "correct NODE AMOUNT [NOTE]"
+    case .earnings: "earnings"
     case .why: "why ORDER"
     case .record: "record [NODE]"
     case .verify: "verify FILE"
@@ -71,9 +79,16 @@ public enum CommandName: String, CaseIterable, Sendable {
     case .lease: "Show a lease and how to use it, change what it runs, or show its log."
     case .extend: "Buy the hours after a lease; its machine and files go on."
     case .end: "End a lease before its window is over."
+    case .accounts: "Show what is owed and paid, or the history with one node."
+    case .pay: "Show how to pay a node, as a link and a QR code."
+    case .paid: "Note a payment that you have made."
+    case .confirm: "Sign that a payment has come, which makes it final."
+    case .decline: "Sign that a payment has not come."
+    case .correct: "Change an account in the other node's favour."
+    case .earnings: "Show what your GPUs have earned, by month, class and machine."
     case .why: "Explain why an open order has not traded."
     case .record: "Show a node's public record: how it has dealt with its trades; your own without NODE."
-    case .verify: "Check the receipts or proofs of fraud in a file; no node is needed."
+    case .verify: "Check the receipts, proofs of fraud or invoice in a file; no node is needed."
     case .proofs: "List the authors that are proven to be frauds."
     case .peers: "List the connected peers and whether their books agree."
     case .status: "Show the node's state and the digest of its book."
@@ -88,6 +103,6 @@ public enum CommandName: String, CaseIterable, Sendable {
 
   /// The commands that change nothing, so that `watch` can repeat them.
   public static let watchable: [CommandName] = [
-    .book, .depth, .index, .candles, .orders, .trades, .leases, .why, .record, .proofs, .peers, .status,
+    .book, .depth, .index, .candles, .orders, .trades, .leases, .accounts, .why, .record, .proofs, .peers, .status,
   ]
 }

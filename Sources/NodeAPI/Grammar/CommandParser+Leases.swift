@@ -6,7 +6,8 @@ enum LeaseWord {
   static let report = "report"
   static let check = "check"
   static let load = "load"
-  static let all = [log, load, check, report]
+  static let sign = "sign"
+  static let all = [log, load, check, sign, report]
 }
 
 /// Lines about leases.
@@ -17,6 +18,7 @@ extension CommandParser {
     if reader.accept(LeaseWord.log) { return .leaseLog(id) }
     if reader.accept(LeaseWord.load) { return .leaseLoad(id) }
     if reader.accept(LeaseWord.check) { return .leaseCheck(id) }
+    if reader.accept(LeaseWord.sign) { return .money(.sign(lease: id)) }
     if reader.accept(LeaseWord.report) {
       guard let note = reader.rest() else {
         throw reader.failure(.missing("what is wrong", after: LeaseWord.report), at: reader.position)

@@ -91,6 +91,15 @@ public struct CommandParser: Sendable {
     case .lease: try lease(&reader)
     case .extend: try extend(&reader)
     case .end: .end(lease: try leaseID(&reader), note: reader.rest())
+    case .accounts: .money(reader.isAtEnd ? .accounts : .account(try counterparty(&reader)))
+    case .pay: .money(.pay(try counterparty(&reader), try payment(&reader)))
+    case .paid: .money(.note(try counterparty(&reader), try payment(&reader)))
+    case .correct: .money(.note(try counterparty(&reader), try correction(&reader)))
+    case .confirm, .decline:
+      .money(
+        .answer(
+          try identifier(try reader.next("a payment's id"), name: "payment's id", reader), hasCome: name == .confirm))
+    case .earnings: .money(.earnings)
     case .record: .record(node: try nodeID(&reader))
     case .verify: .verify(file: try reader.next("a file's path"))
     case .proofs: .proofs

@@ -7,9 +7,9 @@ public struct IdentifierPrefix: Hashable, Sendable {
 
   private let digits: [UInt8]
 
-  /// The digits, in upper or lower case; nil when they are too few, not hexadecimal, or as many as a whole id has.
+  /// The digits, in upper or lower case; nil when they are too few, too many or not hexadecimal.
   public init?(_ text: some StringProtocol) {
-    guard (Self.shortest..<64).contains(text.utf8.count) else { return nil }
+    guard (Self.shortest...64).contains(text.utf8.count) else { return nil }
     digits = text.utf8.compactMap { Hex.digit(ofCharacter: $0) }
     guard digits.count == text.utf8.count else { return nil }
   }

@@ -16,6 +16,8 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
   public var decoded: ReceiptDocument.Decoded?
   /// What is proven, when the document is a proof of fraud instead of a receipt.
   public var fraud: FraudProofDocument.Decoded?
+  /// Its sums, when the document is an invoice instead of a receipt.
+  public var invoice: InvoiceSumDocument?
   /// The parties' keys that were handed over since, as far as the asked node knows; nil without any.
   public var handovers: [Handover]?
 
@@ -167,7 +169,7 @@ public struct ReceiptSum: Hashable, Sendable {
   /// The sum of `verdicts`.
   public init(_ verdicts: [ReceiptVerdict]) {
     var trades: Set<String> = []
-    for verdict in verdicts {
+    for verdict in verdicts where verdict.invoice == nil {
       guard verdict.fraud == nil else {
         frauds += 1
         continue

@@ -116,14 +116,15 @@ public struct TradeExport: Codable, Hashable, Sendable {
         row.receipt.confirmation ?? "", row.receipt.confirmationSignature ?? "",
       ]
     }
-    return ([header] + lines).map { $0.map(Self.field).joined(separator: ",") }.joined(separator: "\n")
+    return ([header] + lines).map { $0.map { Self.field($0) }.joined(separator: ",") }.joined(separator: "\n")
   }
 
   /// A value as a field: in quotes when it contains a separator, and with an apostrophe in front when a spreadsheet
   /// would take it for a formula.
-  static func field(_ value: String) -> String {
+  static func field(_ value: String, separators: String = ",") -> String {
     let isFormula = value.first.map { "=+-@".contains($0) } ?? false
-    guard isFormula || value.utf8.contains(where: { #",""#.utf8.contains($0) || $0 == 0x0A || $0 == 0x0D }) else {
+    guard isFormula || value.utf8.contains(where: { (separators + "\"").utf8.contains($0) || $0 == 0x0A || $0 == 0x0D })
+    else {
       return value
     }
     return "\"\((isFormula ? "'" : "") + value.replacing("\"", with: "\"\""))\""

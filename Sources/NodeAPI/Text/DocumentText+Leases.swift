@@ -37,13 +37,14 @@ extension DocumentText {
     if let next = lease.extendedBy { rows.append(("then", "lease \(Self.short(next))")) }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
+    if let reading = lease.reading { rows += meter(reading) }
     if let setup = lease.setup { rows += Self.rows(setup) }
     var table = TextTable([.init(""), .init("")])
     for (name, value) in rows { table.append([.init(name, .dim), .init(value)]) }
     var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(money(lease.totalMicros))"]
     for note in [reason(lease), problem(lease)].compactMap({ $0 }) { lines.append(TerminalText.clean(note)) }
     lines.append(table.render(colours: colours))
-    if lease.role != "provider", !lease.isOver { lines.append(use(lease, login: login)) }
+    if lease.role != "provider", !lease.isOver, lease.state != "paused" { lines.append(use(lease, login: login)) }
     if let line = fetching(lease) { lines.append(line) }
     return lines.joined(separator: "\n")
   }
@@ -51,7 +52,7 @@ extension DocumentText {
   /// What is new of a lease, in one line.
   public func leaseNotice(_ lease: LeaseDocument, login: String) -> String {
     var line = heading(lease)
-    if lease.endsSoon == true {
+    if lease.endsSoon == true, lease.reading?.deadlineMs == nil {
       line += ", and ends \(time.short(milliseconds: lease.endMs))"
       if lease.role != "provider" { line += ": copy what you want to keep" }
     } else if let reason = reason(lease) {
@@ -104,7 +105,9 @@ extension DocumentText {
 
   /// Why a lease is over or what it waits for, and whether the other party says the same.
   private func reason(_ lease: LeaseDocument) -> String? {
-    lease.reason.map { lease.isAgreed == false ? "\($0) (only one party has signed that)" : $0 }
+    let reason = lease.reason.map { lease.isAgreed == false ? "\($0) (only one party has signed that)" : $0 }
+    let all = [reason, pause(lease)].compactMap { $0 }
+    return all.isEmpty ? nil : all.joined(separator: "; ")
   }
 
   /// What the renter says to be wrong with the machine.
@@ -135,7 +138,7 @@ extension DocumentText {
   private func leaseState(_ state: String) -> TextStyle {
     switch state {
     case "ready": .green
-    case "preparing", "scheduled": .yellow
+    case "preparing", "scheduled", "paused": .yellow
     case "failed": .red
     default: .dim
     }

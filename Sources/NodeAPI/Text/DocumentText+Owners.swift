@@ -27,6 +27,8 @@ extension DocumentText {
       let effect =
         if owner.trades > 0 {
           "\(Self.count(owner.trades, "trade")) proposed to it \(owner.trades == 1 ? "is" : "are") not decided"
+        } else if owner.because == AwaitedOwnerDocument.credit {
+          "a matching \(counter) of it is not taken until the debt is paid"
         } else if let retry = owner.retryMs {
           "a matching \(counter) of it is not taken before \(time.short(milliseconds: retry))"
         } else {
@@ -42,6 +44,7 @@ extension DocumentText {
     switch owner.because {
     case AwaitedOwnerDocument.silent: "silent since \(time.short(milliseconds: owner.lastEntryMs))"
     case AwaitedOwnerDocument.noAnswer: "which did not answer this node"
+    case AwaitedOwnerDocument.credit: "with which the credit is used up"
     default: "whose feed contradicts itself"
     }
   }

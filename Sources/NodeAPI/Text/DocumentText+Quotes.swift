@@ -30,6 +30,8 @@ extension DocumentText {
     append(quote.cheapest, isOnePlan ? "cheapest and soonest" : "cheapest", to: &table)
     if !isOnePlan { append(quote.soonest, "soonest", to: &table) }
     lines += [table.render(colours: colours, width: width), saving(quote, isOnePlan: isOnePlan)]
+    lines += providers(quote.cheapest.pieces + quote.soonest.pieces)
+    lines += quote.cheapest.pieces.creditWarnings.map { style($0, .yellow) }
     lines += (quote.cheapest.pieces + quote.soonest.pieces).deliveryWarnings.map { style($0, .yellow) }
     return lines.joined(separator: "\n")
   }

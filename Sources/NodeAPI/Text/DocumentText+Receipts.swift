@@ -41,6 +41,12 @@ extension DocumentText {
   /// The line for one receipt.
   public static func verdict(_ verdict: ReceiptVerdict, time: TimeText, colours: Bool) -> String {
     let file = verdict.file.map { "\(TerminalText.clean($0)) " } ?? ""
+    if let invoice = verdict.invoice {
+      let text =
+        "invoice \(invoice.month) of \(short(invoice.issuer)): \(count(invoice.lines, "line")), "
+        + "\(Decimal.format(micros: invoice.grossMicros)) \(invoice.currency) charged, \(Decimal.format(micros: invoice.paidMicros)) paid"
+      return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"
+    }
     if let fraud = verdict.fraud {
       let text = Self.verdict(fraud, verdict.receipt, time: time)
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"

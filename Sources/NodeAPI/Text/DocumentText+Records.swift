@@ -36,7 +36,7 @@ extension DocumentText {
       "fraud", record.proofs == 0 ? "none proven" : "proven, \(Self.count(record.proofs, "proof"))",
       record.proofs == 0 ? .plain : .red)
     let lines = [table.render(colours: colours)] + (document.newcomer.map { [newcomerText($0)] } ?? [])
-    return lines.joined(separator: "\n")
+    return (lines + (document.account.map { [balance($0), conduct($0)] } ?? [])).joined(separator: "\n")
   }
 
   private func share(_ percent: Int?, _ whole: String) -> String { percent.map { ", \($0)% \(whole)" } ?? "" }

@@ -1,5 +1,5 @@
 /// Decides what to tell a person of a lease: that it is ready, that it ends soon, and that it is over, each once; and to the
-/// provider whatever its renter reports.
+/// provider whatever its renter reports. Each step towards a pause and back is told too.
 public struct LeaseNotices: Sendable {
   private enum Step: Int {
     case nothing, ready, endsSoon, over
@@ -7,6 +7,7 @@ public struct LeaseNotices: Sendable {
 
   private var told: [String: Step] = [:]
   private var problems: [String: String] = [:]
+  private var deadlines: [String: Int64] = [:]
 
   /// What `leases` show is already known.
   public init(after leases: [LeaseDocument]) {
@@ -19,8 +20,10 @@ public struct LeaseNotices: Sendable {
       lease.isOver ? .over : lease.endsSoon == true ? .endsSoon : lease.state == "ready" ? .ready : .nothing
     let isReported = lease.role == "provider" && lease.problem != nil && problems[lease.id] != lease.problem
     problems[lease.id] = lease.problem
+    let hasNewDeadline = !lease.isOver && deadlines[lease.id] != lease.reading?.deadlineMs
+    deadlines[lease.id] = lease.reading?.deadlineMs
     if isReported { return true }
-    guard step.rawValue > told[lease.id, default: .nothing].rawValue else { return false }
+    guard step.rawValue > told[lease.id, default: .nothing].rawValue else { return hasNewDeadline }
     told[lease.id] = step
     return true
   }

@@ -86,6 +86,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   public var after: String?
   /// For how many milliseconds after its end the renter can fetch `/workspace`; nil when it is wiped at once.
   public var fetchMs: Int64?
+  /// `true` while its processes are to stand still.
+  public var isPaused: Bool?
 
   /// A lease on `gpus` of the GPUs with the ids `among`.
   public init(
@@ -101,7 +103,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
 }
 
 /// What the worker tells the node on the control connection. The first report has ``gpus`` and ``running``; so has one
-/// after each change of the machine's GPUs. Every other report is about one ``lease``.
+/// after each change of the machine's GPUs. ``meters`` come every second, before that first report and before
+/// a lease is reported as over. Every other report is about one ``lease``.
 public struct WorkerReportDocument: Codable, Hashable, Sendable {
   /// What became of a lease.
   public enum Outcome: String, Codable, Hashable, Sendable {
@@ -125,6 +128,16 @@ public struct WorkerReportDocument: Codable, Hashable, Sendable {
   public var gpus: [LeasedGPUDocument]?
   /// In a report about the machine: the leases that run, with the ids of their GPUs.
   public var running: [String: [String]]?
+  /// The meters of the leases, by their ids.
+  public var meters: [String: LeaseMeter]?
+  /// With the meters: the machine's name.
+  public var machine: String?
+
+  /// A report of the meters.
+  public init(meters: [String: LeaseMeter], machine: String) {
+    self.meters = meters
+    self.machine = machine
+  }
 
   /// A report about the machine.
   public init(gpus: [LeasedGPUDocument], running: [String: [String]]) {

@@ -84,7 +84,10 @@ extension NodeCore {
   func matchContext(for id: OrderID, at time: Timestamp) -> MatchContext {
     var excluded = duties.sent.makerOrders
     for (pair, _) in duties.matching.failures where pair.own == id { excluded.insert(pair.counter) }
-    var context = context(at: time, staleOwners: duties.stale.owners, excluding: excluded)
+    let stopped = exchange.ownOrders[id].map { creditStops[$0.order.body.side] } ?? []
+    var context = context(
+      at: time, staleOwners: stopped.isEmpty ? duties.stale.owners : duties.stale.owners.union(stopped),
+      excluding: excluded)
     context.hours = pieceHours(of: id)
     return context
   }
@@ -123,7 +126,7 @@ extension NodeCore {
     let time = max(now, head.time)
     let position = OperationPosition(author: own, time: time, sequence: head.sequence + 1, index: 0)
     let order = Order(id: position.orderID(network: genesis.networkID), priority: position.priority, body: .bid(bid))
-    let stale = staleOwners(now: now)
+    let stale = staleOwners(now: now).union(creditStops.providers)
     var excluded = duties.sent.makerOrders
     while true {
       var context = context(at: time, staleOwners: stale, excluding: excluded)

@@ -61,6 +61,8 @@ public struct NodeCore: Sendable {
   var writeGuard: WriteGuard
   /// The other parties of open leases.
   private var leaseParties: [NodeID] = []
+  /// With whom nothing is traded until a debt is paid.
+  public private(set) var creditStops = CreditStops()
   /// What waits for the next own entry, and the one on its way to the disk.
   var outbox = Outbox()
   /// Nonces are public and would reveal the generator's state, so they come from a separate generator.
@@ -137,6 +139,9 @@ public struct NodeCore: Sendable {
     case .leasesOpen(let nodes):
       leaseParties = nodes
       gossip.wants(directly: duties.counterparties + leaseParties, now: now, into: &gossipEffects)
+    case .creditStops(let stops):
+      creditStops = stops
+      matchAgain()
     case .tell(let node, let message): gossip.send(message, to: node, into: &gossipEffects)
     case .timer: gossip.timer(now: now, into: &gossipEffects)
     case .stop: stop(into: &effects)

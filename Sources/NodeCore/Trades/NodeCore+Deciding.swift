@@ -42,6 +42,9 @@ extension NodeCore {
       // Its pieces belong together: in other hours nothing is wanted.
       write(.reject(trade.id, .noCapacity, gpusLeft: 0), &builder)
     case .reject(let reason, let left): write(.reject(trade.id, reason, gpusLeft: left), &builder)
+    case .accept where creditStops[trade.terms.takerSide.opposite].contains(trade.terms.taker):
+      // Every release knows this reason, and it counts as nobody's failure.
+      write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)
     case .accept where trade.terms.leg != nil && isStale(trade.terms.taker, now: builder.time):
       // A buyer whose feed is silent may never confirm.
       write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)

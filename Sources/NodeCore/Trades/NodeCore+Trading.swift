@@ -134,7 +134,7 @@ extension NodeCore {
   }
 
   /// Matches all own orders again, because more orders of others may be taken now.
-  private mutating func matchAgain() {
+  mutating func matchAgain() {
     for held in exchange.book.orders(ownedBy: own) { duties.matching.match(held.id) }
   }
 

@@ -15,6 +15,8 @@ struct APIServer: Sendable {
   let keyedOrders: KeyedOrders
   /// The node's leases; without them there are no routes for them.
   let leases: (any LeaseDesk)?
+  /// The same for its accounts.
+  var accounts: AccountRuntime?
   let requestStop: @Sendable () -> Void
   let spotIndex = SpotIndexSource()
 
@@ -42,6 +44,7 @@ struct APIServer: Sendable {
     addBookRoutes(api)
     addTradeRoutes(api)
     if let leases { addLeaseRoutes(api, leases) }
+    if let accounts { addMoneyRoutes(api, accounts) }
     addQuoteRoutes(api)
     addMarketDataRoutes(api)
     addRecordRoutes(api)

@@ -67,7 +67,7 @@ struct ConfigurationFile: Sendable {
         guard value.mapping == nil else {
           throw .shape(key: name, location: location(path, line), expected: "one value; allowed: \(setting.allowed)")
         }
-        let isList = setting.kind == .addresses
+        let isList = setting.kind == .list
         guard (value.sequence != nil) == isList else {
           throw .shape(
             key: name, location: location(path, line),

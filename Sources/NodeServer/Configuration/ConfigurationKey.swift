@@ -7,8 +7,10 @@ package struct ConfigurationKey: Hashable, Sendable {
   enum Kind: Hashable, Sendable {
     /// `HOST:PORT`.
     case address
-    /// A list of `HOST:PORT`.
-    case addresses
+    /// Several values.
+    case list
+    /// A text with a form of its own.
+    case text
     /// A host without a port.
     case host
     /// A file.
@@ -48,7 +50,7 @@ package struct ConfigurationKey: Hashable, Sendable {
   /// The flag's name.
   var flag: String {
     // The flag of a list is in the singular, because it is given once for each element.
-    let word = kind == .addresses && name.hasSuffix("s") ? String(name.dropLast()) : name
+    let word = kind == .list && name.hasSuffix("s") ? String(name.dropLast()) : name
     return "--\(word.replacing("_", with: "-"))"
   }
 
@@ -81,7 +83,7 @@ extension ConfigurationKey {
     name: "advertise", kind: .host, standard: nil, allowed: "a host name or an address without a port",
     summary: "The host under which others reach this node, when it is behind NAT")
   package static let peers = ConfigurationKey(
-    name: "peers", kind: .addresses, standard: nil, allowed: "a list of HOST:PORT",
+    name: "peers", kind: .list, standard: nil, allowed: "a list of HOST:PORT",
     summary: "Nodes to dial first, instead of the network's bootstrap addresses")
   package static let keepHistory = ConfigurationKey(
     name: "keep_history", kind: .flag, standard: "false", allowed: "true or false",
@@ -93,7 +95,7 @@ extension ConfigurationKey {
     name: "http_allow_remote", kind: .flag, standard: "false", allowed: "true or false",
     summary: "Let `http` be an address that other machines reach; it is not encrypted")
   package static let httpNames = ConfigurationKey(
-    name: "http_names", kind: .addresses, standard: nil, allowed: "a list of HOST:PORT",
+    name: "http_names", kind: .list, standard: nil, allowed: "a list of HOST:PORT",
     summary: "Further names under which browsers reach `http`")
   package static let worker = ConfigurationKey(
     name: "worker", kind: .path, standard: nil, allowed: "the path of a Unix socket, such as /run/p2pnode/worker.sock",
@@ -141,7 +143,7 @@ extension ConfigurationKey {
       listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat,
       acceptOffers,
       minimumPrice, maximumOpenGPUs,
-    ] + Attribute.allCases.map(attribute)
+    ] + Attribute.allCases.map(attribute) + MoneySettings.keys
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.

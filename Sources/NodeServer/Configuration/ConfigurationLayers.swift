@@ -78,7 +78,7 @@ package struct ConfigurationLayers: Sendable {
 
   private static func texts(of key: ConfigurationKey, in reader: ConfigReader) -> [String] {
     let name = ConfigKey(key.components)
-    if key.kind == .addresses { return reader.stringArray(forKey: name) ?? [] }
+    if key.kind == .list { return reader.stringArray(forKey: name) ?? [] }
     return reader.string(forKey: name).map { [$0] } ?? []
   }
 
@@ -86,7 +86,7 @@ package struct ConfigurationLayers: Sendable {
     var values: [AbsoluteConfigKey: ConfigValue] = [:]
     for key in known {
       guard let texts = flags[key.name], let first = texts.first else { continue }
-      let content: ConfigContent = key.kind == .addresses ? .stringArray(texts) : .string(first)
+      let content: ConfigContent = key.kind == .list ? .stringArray(texts) : .string(first)
       values[AbsoluteConfigKey(key.components)] = ConfigValue(content, isSecret: false)
     }
     return InMemoryProvider(name: "flags", values: values)

@@ -25,6 +25,7 @@ package struct NodeSettings: Equatable, Sendable {
   /// Nil chooses the format that suits standard error.
   package var logFormat: LogFormat?
   var offers = OfferPolicy()
+  var money = MoneySettings()
 
   /// Reads the settings from the layers, and checks them by the market's rules.
   package init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
@@ -39,6 +40,7 @@ package struct NodeSettings: Equatable, Sendable {
     logLevel = try layers.value(.logLevel) { Logger.Level(rawValue: $0) } ?? .notice
     logFormat = try layers.value(.logFormat) { ["auto", "human", "json"].contains($0) ? $0 : nil }
       .flatMap(LogFormat.init(rawValue:))
+    money = try MoneySettings(layers, genesis: genesis)
     offers.acceptsOffers = try layers.flag(.acceptOffers) ?? true
     offers.maximumOpenGPUs = try layers.number(.maximumOpenGPUs)
     for attribute in Attribute.allCases {
@@ -86,13 +88,13 @@ extension NodeSettings {
 
 extension ConfigurationLayers {
   /// The value of a setting; nil without one. `read` returns nil for text that is not allowed.
-  fileprivate func value<Value>(
+  func value<Value>(
     _ key: ConfigurationKey, _ read: (String) -> Value?
   ) throws(ConfigurationError) -> Value? {
     try values(key, read).first
   }
 
-  fileprivate func values<Value>(
+  func values<Value>(
     _ key: ConfigurationKey, _ read: (String) -> Value?
   ) throws(ConfigurationError) -> [Value] {
     guard let entry = self[key] else { return [] }
@@ -108,7 +110,7 @@ extension ConfigurationLayers {
     try value(key) { ["true": true, "false": false][$0] }
   }
 
-  fileprivate func number(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64? {
+  func number(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64? {
     guard case .number(let range) = key.kind else { preconditionFailure("\(key.name) is no number") }
     return try value(key) { text in Int64(text).flatMap { range.contains($0) ? $0 : nil } }
   }

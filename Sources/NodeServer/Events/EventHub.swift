@@ -1,3 +1,4 @@
+import Accounts
 import Foundation
 import Market
 import NIOCore
@@ -87,7 +88,8 @@ final class EventHub: Sendable {
     if !isRunning {
       // Taken before the client fetches the leases, so that it misses no change.
       let shown = await leaseDocuments()
-      Task { await self.run(leases: shown) }
+      let accounts = await accountDocuments()
+      Task { await self.run(leases: shown, accounts: accounts) }
     }
     continuation.yield()
     return listener
@@ -138,8 +140,8 @@ final class EventHub: Sendable {
 
   // MARK: Collecting
 
-  private func run(leases: [LeaseDocument]) async {
-    var shown = leases
+  private func run(leases: [LeaseDocument], accounts: [AccountDocument]) async {
+    var (leases, accounts) = (leases, accounts)
     var nextTick = ContinuousClock.now
     while true {
       let started = ContinuousClock.now
@@ -150,9 +152,8 @@ final class EventHub: Sendable {
       if isTick {
         nextTick = started + Self.tick
         append(await status.document(runtime))
-        let leases = await leaseDocuments()
-        append(leases, since: shown)
-        shown = leases
+        append(.leases, await leaseDocuments(), since: &leases)
+        append(.accounts, await accountDocuments(), since: &accounts)
       }
       if isTick || !news.isEmpty { wake() }
       try? await Task.sleep(for: max(Self.shortestPause, duration * Self.pauseFactor))
@@ -201,12 +202,19 @@ final class EventHub: Sendable {
     await leases?.documents(nowMs: NodeRuntime.now.milliseconds) ?? []
   }
 
-  /// The leases that are new or changed.
-  private func append(_ leases: [LeaseDocument], since before: [LeaseDocument]) {
-    let changed = Set(leases).subtracting(before)
-    let lines = leases.filter(changed.contains).map(EventCollector.json)
+  private func accountDocuments() async -> [AccountDocument] {
+    await runtime.leases?.accounts.snapshot.documents(now: NodeRuntime.now) ?? []
+  }
+
+  /// The documents that are new or changed.
+  private func append<Document: Encodable & Hashable & Sendable>(
+    _ topic: EventTopic, _ documents: [Document], since before: inout [Document]
+  ) {
+    let changed = Set(documents).subtracting(before)
+    before = documents
+    let lines = documents.filter(changed.contains).map(EventCollector.json)
     guard !lines.isEmpty else { return }
-    state.withLock { state in for json in lines { state.log.append(.leases, json: json) } }
+    state.withLock { state in for json in lines { state.log.append(topic, json: json) } }
   }
 
   private func append(_ document: StatusDocument) {

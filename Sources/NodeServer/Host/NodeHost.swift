@@ -97,7 +97,7 @@ package struct NodeHost {
     let endpoint = try await listen(on: transport, genesis: genesis)
     let listening = HostPort(host: endpoint.host, port: endpoint.port)
     let known = try store.addresses().compactMap { PeerAddress($0) }
-    let leases = await leases(of: runtime, identity: identity, over: transport)
+    let leases = try await leases(of: runtime, identity: identity, over: transport)
     try prepareSocket(socketPath)
     // A killed node may have left its address and token, which are no longer valid.
     unlink(directory.accessFile)
@@ -125,7 +125,7 @@ package struct NodeHost {
     operations.observe(events)
     let api = APIServer(
       runtime: runtime, status: status, events: events, keyedOrders: KeyedOrders(runtime: runtime), leases: leases,
-      requestStop: stop.pull)
+      accounts: leases.accounts, requestStop: stop.pull)
     let node = NodeService(
       runtime: runtime, transport: transport, port: listening.port, known: known, events: events)
     let announcements = Announcements()
@@ -143,6 +143,7 @@ package struct NodeHost {
             .init(service: node, successTerminationBehavior: .gracefullyShutdownGroup),
             .init(service: leases, successTerminationBehavior: .ignore),
             .init(service: try leases.streamSocket(of: options.directory), successTerminationBehavior: .ignore),
+            .init(service: leases.accounts, successTerminationBehavior: .ignore),
             .init(service: reloader, successTerminationBehavior: .ignore),
             .init(service: operations, successTerminationBehavior: .ignore),
           ],
@@ -157,10 +158,15 @@ package struct NodeHost {
   }
 
   /// The node's leases, with the streams to them.
-  private func leases(of runtime: NodeRuntime, identity: Identity, over transport: Transport) async -> LeaseRuntime {
+  private func leases(of runtime: NodeRuntime, identity: Identity, over transport: Transport) async throws
+    -> LeaseRuntime
+  {
+    let accounts = try AccountRuntime(
+      node: runtime, identity: identity, settings: settings.money, directory: options.directory, logger: logger)
     let leases = LeaseRuntime(
-      node: runtime, identity: identity, directory: options.directory, workerSocket: settings.worker, logger: logger)
+      accounts: accounts, directory: options.directory, workerSocket: settings.worker, logger: logger)
     leases.connect(over: transport)
+
     let delivery: Delivery = settings.worker == nil ? .byHand : .worker
     await runtime.onQueue {
       runtime.leases = leases

@@ -22,6 +22,9 @@ protocol LeaseDesk: Sendable {
   /// Checks a rented machine again, and tells its provider of what is wrong.
   func check(_ lease: TradeID) async throws(LeaseRefusal) -> LeaseCheckDocument
 
+  /// Signs the claimed reading of a rented lease, unless it adds more micro-units than the owner has seen.
+  func sign(_ lease: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument
+
   /// How busy the GPUs of a lease are.
   func load(of lease: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument]
 

@@ -50,6 +50,14 @@ extension LeaseRuntime {
     } catch { throw .notNow("the machine of lease \(trade.short()) does not answer: \(error)") }
   }
 
+  /// Sees whether the container of a rented lease runs: only then does the worker serve its load.
+  func look(at trade: TradeID) {
+    Task {
+      let answers = (try? await load(of: trade)) != nil
+      queue.async { self.handle(.looked(trade, answers: answers)) }
+    }
+  }
+
   private func usable(_ trade: TradeID) async throws(LeaseRefusal) -> (LeaseView, Ready) {
     let (sale, lease) = await onQueue { (self.sales[trade], self.core.lease(trade)) }
     guard sale != nil else { throw .unknown(trade) }

@@ -1,3 +1,4 @@
+import Accounts
 import Leases
 import Market
 import NodeAPI
@@ -44,6 +45,23 @@ extension LeaseRuntime: LeaseDesk {
     try await change(lease, by: nil) { $0.handle(.givenUp(lease, note: note)) }
   }
 
+  func sign(_ trade: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {
+    let refusal = await onQueue { () -> LeaseRefusal? in
+      guard let lease = self.core.lease(trade), let claim = lease.record.claimedReading else {
+        return .notNow("no reading of lease \(trade.short()) waits for a signature")
+      }
+      guard lease.own == .renter else { return .rentersOnly(trade) }
+      let claimed = Charge(lease.sale, lease.record).claimedMicros
+      guard claimed <= micros else {
+        return .notNow(
+          "the claim is \(Decimal.format(micros: claimed)) \(lease.sale.terms.currency) by now; look at it again")
+      }
+      self.handle(.accepted(claim.reading))
+      return nil
+    }
+    return try await document(of: trade, unless: refusal)
+  }
+
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8] {
     guard let sale = await onQueue({ self.sales[lease] }) else { throw .unknown(lease) }
     guard sale.terms.buyer == own else { throw .rentersOnly(lease) }
@@ -65,6 +83,10 @@ extension LeaseRuntime: LeaseDesk {
       body(self)
       return nil
     }
+    return try await document(of: lease, unless: refusal)
+  }
+
+  private func document(of lease: TradeID, unless refusal: LeaseRefusal?) async throws(LeaseRefusal) -> LeaseDocument {
     if let refusal { throw refusal }
     guard let document = await leases().first(where: { $0.id == lease.hex }) else { throw .unknown(lease) }
     return document
@@ -100,6 +122,7 @@ extension LeaseRuntime: LeaseDesk {
       document.checkMs = Int64(check.milliseconds)
     }
     document.extendedBy = next?.hex
+    document.reading = ReadingDocument(lease, isOver: state.isOver)
     if case .ended = state, now < lease.fetchEnd, next == nil || lease.record.hasEnd {
       document.fetchEndMs = lease.fetchEnd.milliseconds
     }
@@ -128,7 +151,7 @@ extension LeaseRuntime: LeaseDesk {
   /// Why a lease is over, and whether both parties have signed it.
   private static func reason(_ state: LeaseState) -> (String?, Bool?) {
     switch state {
-    case .scheduled, .preparing, .ready: (nil, nil)
+    case .scheduled, .preparing, .ready, .paused: (nil, nil)
     case .ended(.windowOver): (nil, nil)
     case .failed(.windowOver): ("the machine could not be used before the lease's end", nil)
     case .ended(.agreed(let end)), .failed(.agreed(let end)): (text(end), true)
@@ -145,6 +168,7 @@ extension LeaseRuntime: LeaseDesk {
       case .renterAbsent: "the renter did not come"
       case .notAsSold: "the machine is not what was sold"
       case .notPrepared: "the provider cannot deliver"
+      case .unpaid: "it was paused for too long"
       case .givenUp: "the \(end.fault) has ended it"
       }
     return end.note.isEmpty ? reason : "\(reason): \(end.note)"

@@ -37,7 +37,7 @@ extension LeaseRuntime {
     guard let opener else { return }
     Task {
       var pause = Self.logPause
-      while await onQueue({ self.core.lease(trade)?.state(now: NodeRuntime.now) == .ready }) {
+      while await onQueue({ self.core.lease(trade)?.state(now: NodeRuntime.now).isOver == false }) {
         if let stream = try? await opener.open(.log, of: trade.hex) {
           try? await copyLog(of: trade, from: stream)
           pause = Self.logPause
@@ -155,6 +155,7 @@ extension LeaseState {
     case .scheduled: "scheduled"
     case .preparing: "preparing"
     case .ready: "ready"
+    case .paused: "paused"
     case .ended: "ended"
     case .failed: "failed"
     }

@@ -1,3 +1,4 @@
+import Accounts
 import Dispatch
 import Gossip
 import Leases
@@ -21,6 +22,7 @@ final class LeaseRuntime: @unchecked Sendable {
   private static let mostDeliveries = 8192
 
   let node: NodeRuntime
+  let accounts: AccountRuntime
   let keys: LeaseKeys
   let logs: LeaseLogs
   let logger: Logger
@@ -32,7 +34,7 @@ final class LeaseRuntime: @unchecked Sendable {
   var server: StreamServer?
 
   /// The properties below are used on this queue only.
-  let queue = DispatchQueue(label: "p2pnode.leases")
+  var queue: DispatchQueue { accounts.queue }
   private(set) var core: LeaseCore
   private(set) var sales = SaleList()
   /// How the nodes deliver that have been connected since the start. For look-up only.
@@ -49,16 +51,16 @@ final class LeaseRuntime: @unchecked Sendable {
   private var isStopped = false
 
   /// - Parameter workerSocket: the path of the worker's socket; nil without a worker.
-  init(node: NodeRuntime, identity: Identity, directory: DataDirectory, workerSocket: String?, logger: Logger) {
-    self.node = node
+  init(accounts: AccountRuntime, directory: DataDirectory, workerSocket: String?, logger: Logger) {
+    self.accounts = accounts
+    node = accounts.node
     self.logger = logger
     machine = WorkerMachine(node.genesis)
     keys = LeaseKeys(directory)
     logs = LeaseLogs(directory)
     worker = workerSocket.map { WorkerLink(path: $0, logger: logger) }
-    var rules = LeaseRules()
-    rules.earlyMilliseconds = min(rules.earlyMilliseconds, node.genesis.slotMilliseconds)
-    core = LeaseCore(identity: identity, network: node.genesis.networkID, rules: rules)
+    core = LeaseCore(identity: accounts.identity, network: node.genesis.networkID)
+    accounts.leases = self
   }
 
   var own: NodeID { node.own }
@@ -68,6 +70,7 @@ final class LeaseRuntime: @unchecked Sendable {
   /// Trades of this node have been settled, or were before its start.
   func settled(_ sales: [Sale]) {
     queue.async {
+      for sale in sales { self.accounts.handle(.traded(sale.node(sale.terms.buyer == self.own ? .provider : .renter))) }
       for sale in sales where self.sales.add(sale, now: NodeRuntime.now) { self.take(up: sale) }
       self.proceed()
     }
@@ -79,6 +82,7 @@ final class LeaseRuntime: @unchecked Sendable {
       // Anybody can greet under ever new keys.
       if self.deliveries.count >= Self.mostDeliveries { self.forgetStrangers() }
       self.deliveries[node] = delivery
+      self.accounts.handle(.met(node))
       let sales = self.sales.with(node)
       guard !sales.isEmpty else { return }
       for sale in sales { self.take(up: sale) }
@@ -91,11 +95,17 @@ final class LeaseRuntime: @unchecked Sendable {
     switch message {
     case .lease(let bytes):
       queue.async {
-        do throws(LeaseError) {
+        do throws(DocumentError) {
           self.handle(.received(try LeaseMessage(decoding: bytes), from: node))
         } catch {
           self.refuse(node, error)
         }
+      }
+    case .account(let bytes):
+      queue.async {
+        do throws(DocumentError) {
+          self.accounts.handle(.received(try AccountMessage(decoding: bytes), from: node))
+        } catch { self.refuse(node, error) }
       }
     case .streamRequest(let ticket): call(node, ticket)
     }
@@ -110,8 +120,11 @@ final class LeaseRuntime: @unchecked Sendable {
   }
 
   func onQueue<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value {
-    await withCheckedContinuation { continuation in queue.async { continuation.resume(returning: body()) } }
+    await accounts.onQueue(body)
   }
+
+  /// Takes the owner's settings. On the queue only.
+  func go(by rules: LeaseRules) { core.rules = rules }
 
   /// A bid buys the hours after a lease.
   func extend(_ lease: TradeID, by bid: OrderID) { queue.async { self.extensions[bid] = lease } }
@@ -174,12 +187,14 @@ final class LeaseRuntime: @unchecked Sendable {
   }
 
   /// What follows from every change: who has to stay connected, and when to look again.
-  private func proceed() {
+  func proceed() {
     let now = NodeRuntime.now
     interests = interests.filter { now < $0.value + Self.interestMilliseconds }
     // Only a provider's hello tells whether it has a worker.
     let strangers = sales.open(at: now).map(\.terms.provider).filter { $0 != own && deliveries[$0] == nil }
-    let open = Set(core.counterparties(now: now) + strangers + interests.keys).sorted()
+    let open =
+      Set(core.counterparties(now: now) + strangers + interests.keys).sorted() + core.uninformed
+      + accounts.core.uninformed
     if open != counterparties {
       counterparties = open
       node.post(.leasesOpen(with: open))
@@ -219,25 +234,33 @@ final class LeaseRuntime: @unchecked Sendable {
     switch effect {
     case .keep(let message, let revision):
       let lease = StoredLease(trade: message.trade, record: message.encoded())
-      node.writer.keep(lease) { self.queue.async { self.handle(.kept(message.trade, revision: revision)) } }
+      let charge = core.lease(message.trade).map { Charge($0.sale, message.record) }
+      node.writer.keep(.lease(lease)) {
+        self.queue.async {
+          self.handle(.kept(message.trade, revision: revision))
+          if let charge { self.accounts.handle(.charged(charge)) }
+        }
+      }
     case .send(let message, let counterparty): node.post(.tell(counterparty, .lease(message.encoded())))
-    case .prepare(let sale, let ids, let setup, let former):
+    case .prepare(let sale, let ids, let setup, let former, let isPaused):
       let among = ids.isEmpty ? machine.ids(of: sale.terms.gpuClass) : ids
       var lease = WorkerLease(
         lease: sale.trade.hex, gpus: Int64(sale.terms.gpus), among: among, endMs: sale.terms.end.milliseconds,
         setup: LeaseSetupDocument(setup), after: former?.hex)
       lease.fetchMs = core.rules.fetchMilliseconds
+      lease.isPaused = isPaused ? true : nil
       worker?.send(WorkerCommand(prepare: lease))
     case .stop(let trade): worker?.send(WorkerCommand(stop: trade.hex))
     case .check(let ready, _): check(ready)
+    case .look(let trade): look(at: trade)
     case .tell(let trade, let notice): tell(trade, notice)
     case .refuse(let counterparty, let error): refuse(counterparty, error)
     }
   }
 
-  private func refuse(_ node: NodeID, _ error: LeaseError) {
+  func refuse(_ node: NodeID, _ error: DocumentError) {
     logger.warning(
-      "a message about a lease was refused", metadata: ["node": "\(node.short())", "why": "\(error)"])
+      "a message about a lease or an account was refused", metadata: ["node": "\(node.short())", "why": "\(error)"])
   }
 
   private func tell(_ trade: TradeID, _ notice: LeaseNotice) {
@@ -251,8 +274,21 @@ final class LeaseRuntime: @unchecked Sendable {
 
   // MARK: The worker
 
+  private func metered(_ meters: [String: LeaseMeter], machine name: String) {
+    let now = NodeRuntime.now
+    for time in accounts.service.note(machine.idsByClass, machine: name, nowMs: now.milliseconds) {
+      node.writer.keep(.service(time)) {}
+    }
+    var effects: [LeaseEffect] = []
+    for (id, meter) in meters.sorted(by: { $0.key < $1.key }) {
+      if let trade = TradeID(hex: id) { core.handle(.metered(trade, Usage(meter)), now: now, into: &effects) }
+    }
+    perform(effects)
+  }
+
   /// Takes what the worker says. On the queue only.
   private func workerSaid(_ report: WorkerReportDocument, isFirst: Bool) {
+    if let meters = report.meters { return metered(meters, machine: report.machine ?? "") }
     if let gpus = report.gpus, let running = report.running {
       machine.update(gpus)
       guard isFirst else { return proceed() }

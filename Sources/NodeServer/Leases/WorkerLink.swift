@@ -6,8 +6,8 @@ import Synchronization
 
 /// The node's control connection to its worker. It is opened again whenever it ends.
 final class WorkerLink: Sendable {
-  /// The longest line of the worker's in bytes: a machine with a thousand GPUs.
-  private static let maximumLineBytes = 1 << 20
+  /// The longest line of the worker's in bytes: the meters of a busy week.
+  private static let maximumLineBytes = 16 << 20
   private static let pause = Duration.seconds(1)
   private static let answerSeconds: Int64 = 10
 
@@ -32,7 +32,7 @@ final class WorkerLink: Sendable {
 
   /// Keeps the connection until the task is cancelled.
   ///
-  /// - Parameter report: takes the worker's reports; the first one of each connection is marked.
+  /// - Parameter report: takes the worker's reports; up to the first about the machine they are marked.
   func run(_ report: @escaping @Sendable (WorkerReportDocument, _ isFirst: Bool) -> Void) async {
     var wasConnected: Bool?
     while !Task.isCancelled {
@@ -109,8 +109,9 @@ private final class LineReader: ChannelInboundHandler {
       let line = held.readBytes(length: end - held.readerIndex) ?? []
       held.moveReaderIndex(forwardBy: 1)
       do {
-        take(try NodeJSON.decode(WorkerReportDocument.self, from: line), isFirst)
-        isFirst = false
+        let report = try NodeJSON.decode(WorkerReportDocument.self, from: line)
+        take(report, isFirst)
+        if report.running != nil { isFirst = false }
       } catch {
         logger.error("the worker has sent what is no report", metadata: ["why": "\(error)"])
         return context.close(promise: nil)

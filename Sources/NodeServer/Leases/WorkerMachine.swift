@@ -9,7 +9,7 @@ struct WorkerMachine: Sendable {
   private let classes: [NetworkDocument.GPUClassDocument]
   /// All of them, free or not.
   private var gpus: [LeasedGPUDocument] = []
-  private var idsByClass: [String: [String]] = [:]
+  private(set) var idsByClass: [String: [String]] = [:]
 
   /// Whether the worker has said what there is.
   private(set) var isKnown = false
@@ -84,5 +84,17 @@ extension MachineCapacity {
             slots: SlotRange(start: genesis.slot(containing: terms.start), end: genesis.slot(startingFrom: terms.end)))
         }
       })
+  }
+}
+
+extension Usage {
+  /// What the worker's meter says.
+  init(_ meter: LeaseMeter) {
+    let evidence = meter.source.map {
+      Evidence(
+        source: $0, joules: meter.millijoules / 1000, loadPercent: meter.loadSum / max(1, meter.samples),
+        memoryMiB: meter.memoryMib)
+    }
+    self.init(since: .zero + meter.sinceMs, until: .zero + meter.untilMs, evidence: evidence)
   }
 }

@@ -61,6 +61,7 @@ struct ConfigurationReloader: Service {
       return
     }
     await runtime.go(by: new.offers)
+    runtime.leases?.accounts.go(by: new.money)
     log.level = new.logLevel
     operations.configurationTrouble.set(nil)
     operations.instruments.reloads["done"].increment()

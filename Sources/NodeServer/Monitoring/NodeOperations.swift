@@ -113,6 +113,7 @@ final class NodeOperations: Service {
     samples.append(MetricSample("p2pnode_event_listeners", events.listeners))
     samples += queueSamples(figures) + MetricSample.core(figures.core) + MetricSample.runtime(figures)
     let desk = runtime.leases
+    samples += await desk?.accounts.samples ?? []
     samples += MetricSample.leases(await desk?.leases() ?? [], hasWorker: desk?.worker?.isConnected ?? false)
     samples.append(MetricSample("p2pnode_ready", isTrue: obstacles(figures.core).isEmpty))
     samples += [

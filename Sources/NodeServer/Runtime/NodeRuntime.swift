@@ -140,6 +140,7 @@ final class NodeRuntime: @unchecked Sendable {
       for address in known { self.core.learn(address, now: Self.now) }
       self.core.finishRestore(now: Self.now, into: &self.effects)
       self.core.handle(.timer, now: Self.now, into: &self.effects)
+      self.leases?.accounts.begin()
       self.leases?.settled(self.core.ownSales(now: Self.now))
       self.performAll()
       self.drain()

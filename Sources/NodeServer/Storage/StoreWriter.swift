@@ -27,8 +27,8 @@ final class StoreWriter: Sendable {
     var isPruning = false
     var proofs: [FraudProof] = []
     var bases: [StoredBase] = []
-    /// Records of leases, and what follows when they are on disk.
-    var leases: [(record: StoredLease, done: @Sendable () -> Void)] = []
+    /// Records of leases and accounts, and what follows when they are on disk.
+    var records: [(record: StoredRecord, done: @Sendable () -> Void)] = []
     /// What is noted of the orders in own entries, by the entry's sequence.
     var notes: [UInt64: OrderNotes] = [:]
     var isScheduled = false
@@ -85,8 +85,10 @@ final class StoreWriter: Sendable {
   /// Queues a proof of fraud.
   func keep(_ proof: FraudProof) { schedule { $0.proofs.append(proof) } }
 
-  /// Queues the record of a lease; `done` is called when it is on disk.
-  func keep(_ lease: StoredLease, done: @escaping @Sendable () -> Void) { schedule { $0.leases.append((lease, done)) } }
+  /// Queues a record; `done` is called when it is on disk.
+  func keep(_ record: StoredRecord, done: @escaping @Sendable () -> Void) {
+    schedule { $0.records.append((record, done)) }
+  }
 
   /// Prunes a feed below `first`, after everything that was queued before.
   func prune(_ author: NodeID, below first: UInt64) {
@@ -118,8 +120,8 @@ final class StoreWriter: Sendable {
 
   private func commitWaiting() {
     while true {
-      let (entries, proofs, bases, notes, leases) = state.withLock { state in
-        if state.entries.isEmpty, state.proofs.isEmpty, state.bases.isEmpty, state.leases.isEmpty {
+      let (entries, proofs, bases, notes, records) = state.withLock { state in
+        if state.entries.isEmpty, state.proofs.isEmpty, state.bases.isEmpty, state.records.isEmpty {
           state.isScheduled = false
         }
         // A base must not be written before the entries that were queued before it.
@@ -127,14 +129,14 @@ final class StoreWriter: Sendable {
         let entries = Array(state.entries.prefix(Self.batch))
         let notes =
           state.notes.isEmpty ? [] : entries.filter { $0.author == own }.compactMap { state.notes[$0.sequence] }
-        return (entries, state.proofs, bases, notes, state.leases)
+        return (entries, state.proofs, bases, notes, state.records)
       }
-      guard !entries.isEmpty || !proofs.isEmpty || !bases.isEmpty || !leases.isEmpty else { return }
+      guard !entries.isEmpty || !proofs.isEmpty || !bases.isEmpty || !records.isEmpty else { return }
       let started = MonotonicTime.nanoseconds
       do {
         try store.append(
           entries.map(\.stored), proofs: proofs.map(\.stored), bases: bases, keys: notes.flatMap(\.keys),
-          pieces: notes.flatMap(\.pieces), leases: leases.map(\.record))
+          pieces: notes.flatMap(\.pieces), records: records.map(\.record))
       } catch {
         instruments.storeFailures.increment()
         let isNew = state.withLock { state in
@@ -151,7 +153,7 @@ final class StoreWriter: Sendable {
         state.entries.removeFirst(entries.count)
         state.proofs.removeFirst(proofs.count)
         state.bases.removeFirst(bases.count)
-        state.leases.removeFirst(leases.count)
+        state.records.removeFirst(records.count)
         for entry in entries where entry.author == own { state.notes[entry.sequence] = nil }
         state.byteCount -= entries.reduce(0) { $0 + $1.bytes.count }
         let hasDrained = state.isOverBound && state.byteCount <= Self.maximumBytes / 2
@@ -162,7 +164,7 @@ final class StoreWriter: Sendable {
       if hasRecovered { report(.recovered) }
       if hasDrained { report(.drained) }
       for entry in entries where entry.author == own { report(.durable(entry.sequence)) }
-      for lease in leases { lease.done() }
+      for record in records { record.done() }
       if !bases.isEmpty { startPruning() }
     }
   }

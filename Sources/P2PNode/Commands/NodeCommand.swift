@@ -149,6 +149,41 @@ struct EndCommand: NodeCommand {
   @OptionGroup var line: NodeCommandLine
 }
 
+struct AccountsCommand: NodeCommand {
+  static let name = CommandName.accounts
+  @OptionGroup var line: NodeCommandLine
+}
+
+struct PayCommand: NodeCommand {
+  static let name = CommandName.pay
+  @OptionGroup var line: NodeCommandLine
+}
+
+struct PaidCommand: NodeCommand {
+  static let name = CommandName.paid
+  @OptionGroup var line: NodeCommandLine
+}
+
+struct ConfirmCommand: NodeCommand {
+  static let name = CommandName.confirm
+  @OptionGroup var line: NodeCommandLine
+}
+
+struct DeclineCommand: NodeCommand {
+  static let name = CommandName.decline
+  @OptionGroup var line: NodeCommandLine
+}
+
+struct CorrectCommand: NodeCommand {
+  static let name = CommandName.correct
+  @OptionGroup var line: NodeCommandLine
+}
+
+struct EarningsCommand: NodeCommand {
+  static let name = CommandName.earnings
+  @OptionGroup var line: NodeCommandLine
+}
+
 struct WhyCommand: NodeCommand {
   static let name = CommandName.why
   @OptionGroup var line: NodeCommandLine

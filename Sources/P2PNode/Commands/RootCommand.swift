@@ -36,6 +36,12 @@ struct P2PNode: AsyncParsableCommand {
           EndCommand.self,
         ]),
       CommandGroup(
+        name: "Money",
+        subcommands: [
+          AccountsCommand.self, PayCommand.self, PaidCommand.self, ConfirmCommand.self, DeclineCommand.self,
+          CorrectCommand.self, EarningsCommand.self, InvoiceCommand.self,
+        ]),
+      CommandGroup(
         name: "Checking",
         subcommands: [
           VerifyCommand.self, ExportCommand.self, RecordCommand.self, ProofsCommand.self, StatusCommand.self,

@@ -35,6 +35,9 @@ struct FillListener {
     case .trade(let trade): await tell(trade, told)
     case .order(let order): feed.note(order)
     case .lease(let lease): await tell(lease, told)
+    case .account(let account):
+      guard let text = try? await interpreter.documentText() else { return }
+      for line in await told.news(account, text) { feed.post(line) }
     case .owner(let event):
       guard await told.isNews(event), let text = try? await interpreter.documentText() else { return }
       feed.post(text.owner(event))
@@ -62,6 +65,7 @@ struct FillListener {
     private var fills: FillNotices?
     private var owners = OwnerNotices()
     private var leases = LeaseNotices(after: [])
+    private var accounts = AccountNotices(after: [])
     /// What to listen to. A node refuses a topic that its version does not have.
     private(set) var topics: [EventTopic] = [.trades, .orders, .owners, .leases]
     /// The id of the last event.
@@ -72,6 +76,9 @@ struct FillListener {
       guard fills == nil else { return }
       fills = FillNotices(after: try await interpreter.client.trades(.mine))
       leases = LeaseNotices(after: (try? await interpreter.client.leases()) ?? [])
+      guard let known = try? await interpreter.client.money(.accounts()) else { return }
+      accounts = AccountNotices(after: known)
+      topics.append(.accounts)
     }
 
     func leaveOutLeases() { topics.removeAll { $0 == .leases } }
@@ -81,6 +88,8 @@ struct FillListener {
     func isNews(_ trade: TradeDocument) -> Bool { fills?.isNews(trade) ?? false }
 
     func isNews(_ lease: LeaseDocument) -> Bool { leases.isNews(lease) }
+
+    func news(_ account: AccountDocument, _ text: DocumentText) -> [String] { accounts.news(account, text) }
 
     func isNews(_ event: OwnerEventDocument) -> Bool { owners.isNews(event, now: CommandInterpreter.systemClock()) }
   }

@@ -27,6 +27,7 @@ extension CommandInterpreter {
       document.driver = device.driver
       document.wattsPerGpu = device.powerCapWatts
       document.loadPercent = device.loadPercent
+      (document.drawWatts, document.usedMib) = (device.drawWatts, device.usedMiB)
       document.partitioned = device.isPartitioned
       if !device.isPartitioned { document.gpuClass = GPUClassMatching.gpuClass(of: document, among: classes) }
       return document

@@ -66,6 +66,8 @@ extension CommandInterpreter {
     if let question, !lease.isOver {
       let loss =
         "\(text.lease(lease, login: login(lease)))\nWhat runs is stopped, and what is left of the window is lost."
+        + (lease.role == "renter" && lease.problem == nil
+          ? " You still owe its price, unless you report a problem first." : "")
       guard await question("\(loss) End it?") else {
         return CommandResult(failure: "The lease was not ended.", isSuccess: false)
       }

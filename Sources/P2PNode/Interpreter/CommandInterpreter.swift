@@ -134,7 +134,7 @@ final class CommandInterpreter: Sendable {
     var currency = ""
     let name = CommandName(word: words[0])
     switch name == .watch ? words.dropFirst().first.flatMap(CommandName.init(word:)) : name {
-    case .offer, .bid, .amend, .quote, .book, .depth, .candles:
+    case .offer, .bid, .amend, .quote, .book, .depth, .candles, .pay, .paid, .correct:
       let network = try await ask { () async throws(NodeClientError) in try await self.network() }
       gpuClasses = network.gpuClasses.map(\.id)
       currency = network.currency
@@ -185,6 +185,7 @@ final class CommandInterpreter: Sendable {
       case .report(let id, let note): self.show(try await self.client.report(id, note: note), text)
       case .extend(let id, let span, let price): try await self.extend(id, by: span, at: price, text)
       case .end(let id, let note): try await self.end(id, note: note, text)
+      case .money(let command): try await self.perform(command, text)
       case .why(let id): self.show(try await self.client.why(id), text.why)
       case .proofs: self.show(try await self.client.proofs(), text.proofs)
       case .record(let node): self.show(try await self.client.record(node), text.record)

@@ -21,6 +21,7 @@ enum ReceiptFile {
     } catch {
       throw .file(error)
     }
+    if let verdict = ReceiptChecks.verdict(ofInvoice: bytes) { return [verdict] }
     return ReceiptChecks.verdicts(of: [(nil, try documents(in: bytes, of: path))])
   }
 

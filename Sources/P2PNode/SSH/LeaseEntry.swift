@@ -21,6 +21,7 @@ enum LeaseEntry: Equatable {
     case "ended": self = .closed("\(name) is over\(reason)")
     case "failed": self = .closed("\(name) has failed\(reason)")
     case "ready": self = .open
+    case "paused": self = .closed("\(name) is paused; `p2pnode \(name)` says what helps")
     case _ where lease.byHand == true:
       self = .closed("the provider of \(name) runs no worker: ask it for the way in")
     case "preparing": self = .soon("Waiting until \(name) is prepared\(reason)")

@@ -365,6 +365,15 @@ public nonisolated struct WirePeerMessage: Sendable {
     set {message = .streamRequest(newValue)}
   }
 
+  /// an encoded Account, between its two parties
+  public var account: Data {
+    get {
+      if case .account(let v)? = message {return v}
+      return Data()
+    }
+    set {message = .account(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Message: Equatable, Sendable {
@@ -392,6 +401,8 @@ public nonisolated struct WirePeerMessage: Sendable {
     case lease(Data)
     /// the ticket of a stream that the receiver is to open to the sender
     case streamRequest(Data)
+    /// an encoded Account, between its two parties
+    case account(Data)
 
   }
 
@@ -885,7 +896,7 @@ nonisolated extension WireLinkKind: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".PeerMessage"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}push\0\u{1}compare\0\u{1}fetch\0\u{3}fetch_answer\0\u{3}fraud_proof_part\0\u{2}\u{2}ping\0\u{1}pong\0\u{1}tree\0\u{2}\u{a}neighbour\0\u{3}neighbour_answer\0\u{1}join\0\u{3}forward_join\0\u{3}shuffle_request\0\u{3}shuffle_answer\0\u{1}disconnect\0\u{1}whois\0\u{3}whois_answer\0\u{3}fraud_notice\0\u{3}fraud_request\0\u{1}lease\0\u{3}stream_request\0\u{c}\u{7}\u{1}")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}push\0\u{1}compare\0\u{1}fetch\0\u{3}fetch_answer\0\u{3}fraud_proof_part\0\u{2}\u{2}ping\0\u{1}pong\0\u{1}tree\0\u{2}\u{a}neighbour\0\u{3}neighbour_answer\0\u{1}join\0\u{3}forward_join\0\u{3}shuffle_request\0\u{3}shuffle_answer\0\u{1}disconnect\0\u{1}whois\0\u{3}whois_answer\0\u{3}fraud_notice\0\u{3}fraud_request\0\u{1}lease\0\u{3}stream_request\0\u{1}account\0\u{c}\u{7}\u{1}")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1169,6 +1180,14 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
           self.message = .streamRequest(v)
         }
       }()
+      case 33: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.message != nil {try decoder.handleConflictingOneOf()}
+          self.message = .account(v)
+        }
+      }()
       default: break
       }
     }
@@ -1267,6 +1286,10 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
     case .streamRequest?: try {
       guard case .streamRequest(let v)? = self.message else { preconditionFailure() }
       try visitor.visitSingularBytesField(value: v, fieldNumber: 32)
+    }()
+    case .account?: try {
+      guard case .account(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 33)
     }()
     case nil: break
     }

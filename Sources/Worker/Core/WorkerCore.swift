@@ -8,7 +8,7 @@ import NodeAPI
 /// | nothing | `prepare`, with enough free GPUs; a lease kept from before a restart | starting |
 /// | starting | started with the setup that is wanted | running |
 /// | starting | start failed several times | wiping |
-/// | running | `prepare` with another setup; its container has ended | starting |
+/// | running | `prepare` with another setup or a pause; its container has ended | starting |
 /// | starting, running | `stop`; its end has come; a GPU is missing for too long; the machine is drained | wiping |
 /// | wiping | wiped | closed, or nothing if `/workspace` is not to be fetched |
 /// | closed | `prepare` of the same lease, or of one after it | starting |
@@ -90,6 +90,9 @@ public struct WorkerCore: Sendable {
       }
     }
   }
+
+  /// The leases that are not over and have all their GPUs, in any order.
+  var delivered: [Entry] { leases.values.filter { !$0.isOver && $0.incompleteSince == nil } }
 
   /// The folder of a lease.
   private func folder(of lease: String) -> String? { entry(of: lease)?.held.id }
@@ -173,7 +176,7 @@ public struct WorkerCore: Sendable {
   private mutating func change(_ entry: Entry, to lease: WorkerLease, into effects: inout [WorkerEffect]) {
     var held = entry.held
     held.lease = lease
-    let hasNewSetup = entry.held.lease.setup != lease.setup
+    let hasNewSetup = entry.held.lease.setup != lease.setup || entry.held.lease.isPaused != lease.isPaused
     switch entry.phase {
     case .wiping, .closed: preconditionFailure("a lease that is over is changed")
     case .running where !hasNewSetup: effects.append(.report(prepared(held)))
@@ -223,6 +226,7 @@ public struct WorkerCore: Sendable {
     // From here on it is the next lease, with the setup of the former one until that is changed.
     leases[id]?.held.lease = next
     leases[id]?.held.lease.setup = entry.held.lease.setup
+    leases[id]?.held.lease.isPaused = entry.held.lease.isPaused
     guard let entry = leases[id] else { return }
     if next.setup == entry.held.lease.setup { effects.append(.keep(entry.held)) }
     change(entry, to: next, into: &effects)

@@ -67,6 +67,11 @@ extension ContainerEngine {
     return text.flatMap { pid_t($0) }.flatMap { $0 > 0 ? $0 : nil }
   }
 
+  /// Whether a container's processes are frozen.
+  func isPaused(_ name: String) -> Bool {
+    (try? run(["container", "inspect", "--format", "{{.State.Paused}}", name])) == "true"
+  }
+
   /// The leases with containers that belong to a worker's storage.
   func leases(of storage: String) throws(Program.Failure) -> [String] {
     let filter = "label=\(ContainerPlan.storageLabel)=\(storage)"

@@ -15,8 +15,8 @@ public struct MachineGPU: Hashable, Sendable {
 
   var document: LeasedGPUDocument
   var access: Access
-  /// How busy it was when it was found, 0 to 100.
-  var loadPercent: Int64?
+  /// What it did when it was found; nil of a stand-in.
+  var sample: GPUSample?
 }
 
 /// GPUs that only exist in a file, for a test network on machines without any.

@@ -26,7 +26,7 @@ final class MachineGPUs: Sendable {
       guard let access, let id = gpu.uuid else { return nil }
       return MachineGPU(
         document: LeasedGPUDocument(id: id, name: gpu.name, memoryMib: gpu.vramMib), access: access,
-        loadPercent: gpu.loadPercent)
+        sample: GPUSample(source: gpu.source, loadPercent: gpu.loadPercent, watts: gpu.drawWatts, usedMiB: gpu.usedMib))
     }
   }
 

@@ -3,8 +3,19 @@ import NodeAPI
 import Synchronization
 
 extension LeaseRunner {
-  /// Lets the container run with the lease's setup: takes up the one that does, starts it again, or makes it anew.
+  /// Lets the container run or stand still. A pause freezes its processes, which keep their memory.
   func run(_ held: HeldLease, _ cancellation: Program.Cancellation) throws {
+    let isPaused = held.lease.isPaused == true
+    if folder.made != nil, engine.isPaused(name) {
+      if isPaused { return note(runningContainer(), cancellation) }
+      try engine.run(["unpause", name])
+    }
+    try bringUp(held, cancellation)
+    if isPaused { try engine.run(["pause", name]) }
+  }
+
+  /// Lets the container run with the lease's setup: takes up the one that does, starts it again, or makes it anew.
+  private func bringUp(_ held: HeldLease, _ cancellation: Program.Cancellation) throws {
     let setup = held.lease.setup
     var made = folder.made
     // Another key is no reason to stop what runs.

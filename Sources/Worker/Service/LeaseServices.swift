@@ -56,7 +56,7 @@ struct LeaseServices {
     let machine = runner.surroundings.machine.gpus
     connection.put(
       held.gpus.map { gpu in
-        GPULoadDocument(id: gpu.id, loadPercent: machine.first { $0.document.id == gpu.id }?.loadPercent)
+        GPULoadDocument(id: gpu.id, loadPercent: machine.first { $0.document.id == gpu.id }?.sample?.loadPercent)
       })
   }
 

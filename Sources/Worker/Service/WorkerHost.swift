@@ -7,6 +7,7 @@ import Synchronization
 /// The core is used on one serial queue. What takes time for a lease happens on the lease's own queue.
 public final class WorkerHost: Sendable {
   private struct State {
+    var file: MeterFile
     var core = WorkerCore()
     var runners: [String: LeaseRunner] = [:]
     var node: NodeConnection?
@@ -16,7 +17,7 @@ public final class WorkerHost: Sendable {
   }
 
   private let surroundings: LeaseRunner.Surroundings
-  private let state = Mutex(State())
+  private let state: Mutex<State>
   private let queue = DispatchQueue(label: "p2pnode.worker")
   private let looking = DispatchQueue(label: "p2pnode.worker.gpus")
   private let log: @Sendable (String) -> Void
@@ -30,6 +31,7 @@ public final class WorkerHost: Sendable {
     self.log = log
     if let obstacle = MachineCheck.obstacle(settings) { throw StorageError(obstacle) }
     lock = try StorageLock(settings.storage)
+    state = Mutex(State(file: MeterFile(in: settings.storage)))
     surroundings = LeaseRunner.Surroundings(
       settings: settings,
       images: ImageStore(settings.containers, own: settings.images, list: settings.storage + "/fetched-images.json"),
@@ -95,6 +97,8 @@ public final class WorkerHost: Sendable {
       }
     }
     let held = kept
+    let alive = held.filter { surroundings.settings.containers.process(of: ContainerPlan.name(of: $0.id)) != nil }
+    state.withLock { $0.file.meters.stop(except: Set(alive.map(\.lease.lease))) }
     queue.async { self.handle(.kept(held)) }
     return all.count
   }
@@ -130,8 +134,30 @@ public final class WorkerHost: Sendable {
       if case .command(let command) = event, let nowMs = command.nowMs { state.clock = WorkerClock(nowMs: nowMs) }
       state.core.handle(event, now: state.clock.nowMs, into: &effects)
     }
+    meter(after: event)
     for effect in effects { carryOut(effect) }
   }
+
+  /// Tells the node of the meters: of all when it connects, otherwise of those that run.
+  private func meter(after event: WorkerEvent) {
+    let samples = Dictionary(surroundings.machine.gpus.map { ($0.document.id, $0.sample) }) { $1 }.compactMapValues {
+      $0
+    }
+    let (node, meters) = state.withLock { state -> (NodeConnection?, [String: LeaseMeter]?) in
+      let now = state.clock.nowMs
+      let (changed, hasSwitched) = state.file.meters.advance(state.core.delivered, samples: samples, now: now)
+      if !changed.isEmpty { state.file.write(atOnce: hasSwitched, now: now) }
+      switch event {
+      case .nodeConnected: return (state.node, state.file.meters.meters)
+      case .timer: return (state.node, changed)
+      default: return (state.node, hasSwitched ? changed : nil)
+      }
+    }
+    if let meters { node?.send(WorkerReportDocument(meters: meters, machine: Self.machineName)) }
+  }
+
+  private static let machineName =
+    (try? String(contentsOfFile: "/proc/sys/kernel/hostname", encoding: .utf8))?.filter { !$0.isNewline } ?? ""
 
   private func carryOut(_ effect: WorkerEffect) {
     switch effect {

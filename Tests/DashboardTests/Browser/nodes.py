@@ -192,6 +192,8 @@ def market(binary, directory):
         json.dump(GENESIS, file)
     provider = Node(binary, os.path.join(directory, "provider"), genesis)
     renter = Node(binary, os.path.join(directory, "renter"), genesis)
+    (provider.directory / "config.yaml").write_text(
+        "pay: {bank: {iban: DE89370400440532013000, holder: <b>Example</b>, rate: 1.25 from ECB}}")
     try:
         provider.start()
         renter.start([provider.get("status")["listen"]])

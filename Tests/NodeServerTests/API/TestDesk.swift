@@ -51,6 +51,10 @@ final class TestDesk: LeaseDesk {
 
   func check(_ lease: TradeID) async throws(LeaseRefusal) -> LeaseCheckDocument { throw .notNow("there is no machine") }
 
+  func sign(_ lease: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {
+    throw .rentersOnly(lease)
+  }
+
   func load(of lease: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] { throw .notNow("there is no machine") }
 
   func outlooks(of providers: Set<NodeID>) async -> [NodeID: DeliveryOutlook] { [:] }

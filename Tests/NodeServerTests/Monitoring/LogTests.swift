@@ -68,10 +68,11 @@ struct LogTests {
     close(ends[1])
     read(atLeast: .max)
     let lines = String(decoding: got, as: UTF8.self).split(separator: "\n").map(String.init)
-    // The writing thread may empty the queue once while lines are being dropped. Then the log reports drops twice.
+    // The writing thread may empty the queue once while lines are being dropped. Then the log reports drops at that
+    // point, and again before the last line if there were more.
     let notices = lines.filter { $0.hasPrefix("dropped ") }
     #expect(notices.compactMap { Int64($0.dropFirst("dropped ".count)) }.reduce(0, +) == dropped)
-    #expect(lines.suffix(2) == [notices.last, "last"])
+    #expect(lines.last == "last")
     #expect(lines.count { $0 == line } == 4000 - Int(dropped))
     #expect(lines.count == 4000 - Int(dropped) + notices.count + 1)
   }

@@ -98,6 +98,11 @@ def main():
     assert not node.ask(f"/v1/orders/{placed}/check", "POST", {"gpus": 2})["warnings"], "fewer GPUs are doubted"
     node.ask(f"/v1/orders/{placed}", "PATCH", {"gpus": 2})
     node.ask(f"/v1/orders/{placed}", "DELETE")
+    other = node.ask("/v1/peers")[0]["node"]
+    bill = node.ask(f"/v1/accounts/{other}/bill", "POST", {"amount_micros": 1})
+    node.ask(f"/v1/accounts/{other}/payments", "POST", bill["payment"])
+    for path in ("accounts", f"accounts/{other}", f"records/{other}", "earnings", "invoices/2026-12"):
+        node.ask(f"/v1/{path}")
     print(json.dumps(sorted(node.checked)))
 
 

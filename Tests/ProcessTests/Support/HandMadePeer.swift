@@ -11,12 +11,15 @@ import Wire
 
 /// A peer that sends given messages over a real connection.
 final class HandMadePeer: TransportDelegate {
-  let identity = Identity.generate()
+  let identity: Identity
 
   private let network: NetworkID
   private let ended = Mutex<DisconnectReason?>(nil)
 
-  init(network: NetworkID) { self.network = network }
+  init(network: NetworkID, identity: Identity = .generate()) {
+    self.network = network
+    self.identity = identity
+  }
 
   /// Connects, sends `messages`, and waits until the node ends the connection.
   ///

@@ -32,6 +32,11 @@ final class TestNode: Sendable {
 
   func file(_ name: String) -> String { directory + "/" + name }
 
+  /// Writes its `config.yaml`.
+  func configure(_ settings: String) throws {
+    try settings.write(toFile: file("config.yaml"), atomically: true, encoding: .utf8)
+  }
+
   // MARK: Its process
 
   /// Starts the node without waiting for it.

@@ -2,9 +2,11 @@ import Foundation
 
 /// The Python environment in which `scripts/setup --tests` installs packages from PyPI.
 enum TestPython {
-  private static let path = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
+  /// The repository.
+  static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    .appendingPathComponent(".build-python/bin/python3").path
+    .path
+  static let path = root + "/.build-python/bin/python3"
 
   /// Whether it is installed.
   static let isInstalled = FileManager.default.isExecutableFile(atPath: path)

@@ -254,8 +254,13 @@ final class ControlConnection: Sendable {
     return try NodeJSON.decode(from: line)
   }
 
-  /// Waits for the next report.
-  func report() async throws -> WorkerReportDocument { try await blocking { try self.next() } }
+  /// Waits for the next report that is not about the meters.
+  func report() async throws -> WorkerReportDocument {
+    while true {
+      let report: WorkerReportDocument = try await blocking { try self.next() }
+      if report.meters == nil { return report }
+    }
+  }
 
   /// Sends a command and waits for the next report.
   func send(_ command: WorkerCommand) async throws -> WorkerReportDocument {

@@ -8,6 +8,7 @@ import { state } from "./core/state.js";
 import { start } from "./core/sync.js";
 import { capacityView } from "./views/capacity.js";
 import { leasesView } from "./views/leases.js";
+import { moneyView } from "./views/money.js";
 import { marketView } from "./views/market.js";
 import { networkView } from "./views/network.js";
 import { nodeView } from "./views/node.js";
@@ -16,7 +17,7 @@ import { receiptsView } from "./views/receipts.js";
 
 const makers = {
   market: marketView, orders: ordersView, leases: leasesView, capacity: capacityView, receipts: receiptsView,
-  network: networkView, node: nodeView,
+  network: networkView, node: nodeView, money: moneyView,
 };
 
 setTheme(keptTheme());

@@ -1,3 +1,4 @@
+import Accounts
 import Hummingbird
 import Market
 import NodeAPI
@@ -37,9 +38,12 @@ extension APIServer {
     }
     let providers = (quote.cheapest.pieces + quote.soonest.pieces).compactMap { NodeID(hex: $0.provider) }
     let outlooks = await leases?.outlooks(of: Set(providers)) ?? [:]
+    let core = await accounts?.ask(Set(outlooks.filter { $1 == .worker }.keys), opens: false)
     func complete(_ pieces: inout [QuoteDocument.Piece]) {
       for index in pieces.indices {
-        pieces[index].delivery = NodeID(hex: pieces[index].provider).flatMap { outlooks[$0] }
+        guard let provider = NodeID(hex: pieces[index].provider) else { continue }
+        pieces[index].delivery = outlooks[provider]
+        if outlooks[provider] != .byHand { pieces[index].account = core?.document(of: provider, now: NodeRuntime.now) }
       }
     }
     complete(&quote.cheapest.pieces)

@@ -35,6 +35,10 @@ extension APIServer {
       let lease = try await identifier(context, desk)
       return try await answer { () async throws(LeaseRefusal) in try await desk.check(lease) }
     }
+    api.post("leases/:id/sign") { request, context in
+      let (lease, seen) = try await (identifier(context, desk), document(SignRequest.self, of: request))
+      return try await answer { () async throws(LeaseRefusal) in try await desk.sign(lease, upTo: seen.claimedMicros) }
+    }
     api.get("leases/:id/load") { _, context in
       let lease = try await identifier(context, desk)
       return try await answer { () async throws(LeaseRefusal) in try await desk.load(of: lease) }

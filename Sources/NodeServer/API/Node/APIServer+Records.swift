@@ -1,3 +1,4 @@
+import Accounts
 import Hummingbird
 import Market
 import NodeAPI
@@ -12,7 +13,11 @@ extension APIServer {
     }
     api.get("records/:node") { _, context in
       let node = try await node(context)
-      return try await json(runtime.read { core, now in DocumentBuilder(core: core, now: now).nodeRecord(of: node) })
+      var record = await runtime.read { core, now in DocumentBuilder(core: core, now: now).nodeRecord(of: node) }
+      if let core = await accounts?.snapshot, core.ledger.pages[node] != nil {
+        record.account = core.document(of: node, now: NodeRuntime.now)
+      }
+      return try json(record)
     }
   }
 

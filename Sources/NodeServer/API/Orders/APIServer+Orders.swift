@@ -115,7 +115,8 @@ extension APIServer {
     }
     var warnings = await doubts(about: command).warnings
     if case .place(.bid(let bid), let isApart) = command {
-      warnings += await quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces.deliveryWarnings
+      let pieces = await quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces
+      warnings += pieces.deliveryWarnings + pieces.creditWarnings
     }
     return try json(OrderCheckDocument(warnings: warnings))
   }

@@ -57,8 +57,9 @@ extension DocumentBuilder {
 
   private func awaited(_ owner: NodeID, trades: Int) -> AwaitedOwnerDocument {
     let staleness = core.staleness(of: owner, now: now)
+    let isStopped = trades == 0 && core.creditStops.buyers.union(core.creditStops.providers).contains(owner)
     return AwaitedOwnerDocument(
-      owner: owner.hex, because: (staleness?.reason ?? .noAnswer).rawValue,
+      owner: owner.hex, because: isStopped ? AwaitedOwnerDocument.credit : (staleness?.reason ?? .noAnswer).rawValue,
       lastEntryMs: core.feeds.head(of: owner).time.milliseconds, retryMs: staleness?.until?.milliseconds, trades: trades
     )
   }

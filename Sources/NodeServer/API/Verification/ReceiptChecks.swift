@@ -18,11 +18,31 @@ package enum ReceiptChecks {
     }
   }
 
-  /// A document that is not a valid receipt may be a proof of fraud.
+  /// The verdict on a file; nil unless it is an invoice.
+  package static func verdict(ofInvoice file: [UInt8]) -> ReceiptVerdict? {
+    var verdict = ReceiptVerdict(position: 1, checking: [])
+    return checkInvoice(&verdict, file) ? verdict : nil
+  }
+
+  /// - Returns: whether it is an invoice.
+  private static func checkInvoice(_ verdict: inout ReceiptVerdict, _ file: [UInt8]) -> Bool {
+    do {
+      guard let (invoice, isUnchanged) = try InvoiceFormat.read(file) else { return false }
+      let sum = try invoice.verify()
+      guard isUnchanged else { throw InvoiceError("the file shows something else than its proofs say") }
+      (verdict.invoice, verdict.valid, verdict.error) = (sum, true, nil)
+    } catch {
+      verdict.error = "in this invoice, \(error)"
+    }
+    return true
+  }
+
+  /// A document that is not a valid receipt may be an invoice or a proof of fraud.
   @Sendable
   private static func checkProof(
     _ verdict: inout ReceiptVerdict, _ bytes: ArraySlice<UInt8>, _ keys: VerifyingKeyCache
   ) {
+    if checkInvoice(&verdict, Array(bytes)) { return }
     guard let document = try? NodeJSON.decode(FraudProofDocument.self, from: bytes) else { return }
     do {
       verdict.fraud = try document.verify(keys: keys)

@@ -7,7 +7,7 @@ import { refresh, showClass } from "./sync.js";
 /** The views, in the order of the navigation. */
 export const views = [
   ["market", "Market"], ["orders", "Orders"], ["leases", "Leases"], ["capacity", "Capacity"], ["receipts", "Receipts"],
-  ["network", "Network"], ["node", "Node"],
+  ["network", "Network"], ["node", "Node"], ["money", "Money"],
 ];
 
 /** Whether the node has what a view shows. */

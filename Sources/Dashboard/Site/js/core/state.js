@@ -13,6 +13,7 @@ import { Book } from "../lib/book.js";
  * | `candles`, `series` | `candles` | trades and index of the selected class, by interval |
  * | `orders`, `trades` | `orders`, `trades` | own orders; own trades and recent ones of others |
  * | `leases` | `leases` | what this node rents and lets; null when it knows no leases |
+ * | `accounts` | `accounts` | what is owed and paid, by counterparty |
  * | `receipts`, `peers`, `proofs` | the same | |
  */
 export const state = {
@@ -36,6 +37,7 @@ export const state = {
   orders: new Map(),
   trades: new Map(),
   leases: new Map(),
+  accounts: new Map(),
   receipts: [],
   peers: [],
   proofs: [],

@@ -71,6 +71,9 @@ const fetches = {
       state.leases = null;
     }
   },
+  accounts: async () => {
+    state.accounts = new Map((await get("accounts")).map((account) => [account.node, account]));
+  },
   receipts: async () => {
     state.receipts = await get("receipts", { scope: "mine", limit: OWN_TRADES });
   },
@@ -139,7 +142,9 @@ function take(topic, change) {
 /** Fetches everything, at the beginning and after missed events. */
 async function refreshAll() {
   if (!state.network) await refresh("network");
-  const topics = ["status", "orders", "trades", "leases", "summaries", "index", "receipts", "peers", "proofs"];
+  const topics = [
+    "status", "orders", "trades", "leases", "accounts", "summaries", "index", "receipts", "peers", "proofs",
+  ];
   if (state.gpuClass) topics.push("book", "candles");
   await Promise.all(topics.map(refresh));
 }
@@ -190,6 +195,7 @@ const handlers = {
   },
   orders: (order) => take("orders", () => state.orders.set(order.id, order)),
   leases: (lease) => take("leases", () => state.leases?.set(lease.id, lease)),
+  accounts: (account) => take("accounts", () => state.accounts.set(account.node, account)),
   peers: () => {
     refreshSoon("peers");
     refreshSoon("proofs");

@@ -1,14 +1,14 @@
 // Leases in words: how far each has come, how long it lasts, and which GPUs it has.
 
 import { plural, shortID } from "./text.js";
-import { HOUR, MINUTE, duration } from "./time.js";
+import { HOUR, MINUTE, duration, moment } from "./time.js";
 
 const states = {
-  scheduled: "scheduled", preparing: "being prepared", ready: "ready", ended: "ended", failed: "failed",
+  scheduled: "scheduled", preparing: "being prepared", ready: "ready", paused: "paused", ended: "ended", failed: "failed",
 };
 
 /** The states of leases that are not over, the nearest to use first. */
-const OPEN = ["ready", "preparing", "scheduled"];
+const OPEN = ["ready", "paused", "preparing", "scheduled"];
 
 /** Whether a lease can no longer be used. */
 export const isOver = ({ state }) => state === "ended" || state === "failed";
@@ -68,10 +68,19 @@ export function leaseNote(lease, now) {
   const isRenter = lease.role === "renter";
   const left = Math.floor((lease.fetch_end_ms - now) / MINUTE) * MINUTE;
   return [
+    pauseNote(lease, now),
+    lease.reading?.objection && `Not signed: ${lease.reading.objection}`,
     lease.problem && `${isRenter ? "You have reported" : "Its renter reports"}: ${lease.problem}`,
     lease.extended_by && `Goes on in lease-${lease.extended_by.slice(0, 4)}`,
     isRenter && left > 0 && `/workspace can be fetched for ${duration(left)}`,
   ].filter(Boolean).join(". ");
+}
+
+function pauseNote({ state, role, reading }, now) {
+  if (!reading?.deadline_ms) return "";
+  const remedy = reading.pause_reason !== "credit" ? "its readings are signed"
+    : role === "renter" ? "you pay, under Money" : "its renter pays";
+  return `${state === "paused" ? "Ends at" : "May be paused from"} ${moment(reading.deadline_ms, now)} unless ${remedy}`;
 }
 
 const outlooks = {

@@ -51,6 +51,7 @@ export function ruledOut(why) {
 
 const absences = {
   silent: "is silent", no_answer: "did not answer this node", false_checkpoint: "contradicts its own feed",
+  credit: "and this node have used up their credit",
 };
 
 /** For whom an order waits that could trade otherwise, or "". */

@@ -3,6 +3,7 @@
 import { h } from "../core/dom.js";
 import { post } from "../core/api.js";
 import { currency, now, state } from "../core/state.js";
+import { creditNotes } from "../lib/accounts.js";
 import { deliveryWarnings } from "../lib/leases.js";
 import { decimalsOf, formatMicros, roundMicros } from "../lib/money.js";
 import { plural, shortID } from "../lib/text.js";
@@ -50,6 +51,7 @@ export function quoteDetails(quote) {
         `${formatMicros(soonest.total_micros)} ${quote.currency}, ${span(soonest.start_ms, soonest.end_ms, now())}`],
     ]),
     pieces(cheapest),
+    ...creditNotes(cheapest.pieces).map((text) => h("p", { class: "note", text })),
     ...deliveryWarnings(cheapest.pieces).map((text) => h("p", { class: "doubts", text })),
   ];
 }

@@ -179,7 +179,7 @@ function confirmEnd(lease) {
     body: [
       facts([
         ["Given back", whatEnds(lease, now()), "strong"],
-        ["Its price stays", `${formatMicros(lease.total_micros)} ${lease.currency ?? currency()}`],
+        !lease.problem && ["Its price stays", `${formatMicros(lease.total_micros)} ${lease.currency ?? currency()}`],
       ]),
       h("p", { text: "What runs on the machine is stopped, and wiped. /workspace can be fetched for an hour." }),
       field("Why, for the provider", note, "May be empty."),

@@ -2,8 +2,8 @@ import Market
 import NodeCrypto
 import Wire
 
-/// Why a document of a lease is invalid.
-public enum LeaseError: Error, Equatable, CustomStringConvertible {
+/// Why a document between two nodes is invalid.
+public enum DocumentError: Error, Equatable, CustomStringConvertible {
   /// More bytes than an honest node makes.
   case tooLong(Int, maximum: Int)
   /// Not a canonical encoding.
@@ -28,28 +28,28 @@ public enum LeaseError: Error, Equatable, CustomStringConvertible {
   }
 
   /// Bytes that are not the canonical encoding of a message.
-  static func notCanonical(_ message: String, _ bytes: UnsafeRawBufferPointer) -> LeaseError {
+  package static func notCanonical(_ message: String, _ bytes: UnsafeRawBufferPointer) -> DocumentError {
     .malformed(.notCanonical(message: "p2pnode.v1.\(message)", byteCount: bytes.count))
   }
 }
 
 // Fields that several messages have.
 
-func identifier<Tag>(_ bytes: UnsafeRawBufferPointer, _ name: String) throws(LeaseError) -> Identifier<Tag> {
+package func identifier<Tag>(_ bytes: UnsafeRawBufferPointer, _ name: String) throws(DocumentError) -> Identifier<Tag> {
   guard let value = Identifier<Tag>(bytes: bytes) else {
     throw .field(name, value: "\(bytes.count) bytes", allowed: "32 bytes")
   }
   return value
 }
 
-func signature(_ bytes: UnsafeRawBufferPointer, _ name: String) throws(LeaseError) -> Signature {
+package func signature(_ bytes: UnsafeRawBufferPointer, _ name: String) throws(DocumentError) -> Signature {
   guard let value = Signature(bytes: bytes) else {
     throw .field(name, value: "\(bytes.count) bytes", allowed: "64 bytes")
   }
   return value
 }
 
-func time(_ value: UInt64) throws(LeaseError) -> Timestamp {
+package func time(_ value: UInt64) throws(DocumentError) -> Timestamp {
   guard let time = Timestamp(wire: value) else {
     throw .field("time_ms", value: "\(value)", allowed: "at most \(Timestamp.maximum.milliseconds)")
   }
@@ -58,7 +58,7 @@ func time(_ value: UInt64) throws(LeaseError) -> Timestamp {
 
 /// Checks text of another node: printable ASCII, so that texts are equal exactly if their bytes are, and cannot take over
 /// a terminal.
-func checkText(_ text: String, _ name: String, _ bytes: ClosedRange<Int>) throws(LeaseError) {
+package func checkText(_ text: String, _ name: String, _ bytes: ClosedRange<Int>) throws(DocumentError) {
   guard bytes.contains(text.utf8.count) else {
     throw .field(name, value: "\(text.utf8.count) bytes", allowed: "\(bytes.lowerBound) to \(bytes.upperBound) bytes")
   }
@@ -73,4 +73,21 @@ func printable(_ text: String, maximumBytes: Int) -> String {
 
 extension UInt8 {
   fileprivate var isPrintable: Bool { (0x20...0x7E).contains(self) }
+}
+
+package func number(_ value: UInt64, _ name: String, _ allowed: ClosedRange<Int64>) throws(DocumentError) -> Int64 {
+  guard let number = Int64(exactly: value), allowed.contains(number) else {
+    throw .field(name, value: "\(value)", allowed: "\(allowed.lowerBound) to \(allowed.upperBound)")
+  }
+  return number
+}
+
+/// The case of an enumeration whose cases count from 1.
+package func choice<Choice: RawRepresentable<UInt8> & CaseIterable>(_ value: UInt64, _ name: String)
+  throws(DocumentError) -> Choice
+{
+  guard let known = UInt8(exactly: value).flatMap(Choice.init) else {
+    throw .field(name, value: "\(value)", allowed: "1 to \(Choice.allCases.count)")
+  }
+  return known
 }

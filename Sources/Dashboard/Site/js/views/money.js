@@ -1,0 +1,128 @@
+// Money: what is owed and paid with each node, the history with one, what the GPUs have earned, and invoices.
+
+import { get, post } from "../core/api.js";
+import { h, keyedRows, setAttribute, setChildren, setText } from "../core/dom.js";
+import { mark } from "../core/frames.js";
+import { currency, now, state } from "../core/state.js";
+import { balanceText, conductText, taskText } from "../lib/accounts.js";
+import { formatMicros, micros, roundMicros } from "../lib/money.js";
+import { gpuHours, shortID } from "../lib/text.js";
+import { moment } from "../lib/time.js";
+import { emptyLine, onView, panel, table } from "../panels/ui.js";
+import { ask, explainQuestion, facts } from "../ticket/dialog.js";
+import { pay } from "../ticket/pay.js";
+
+/** The node whose history is shown. */
+let chosen = null;
+
+export const moneyView = () => h("div", { class: "stack" }, accountsPanel(), historyPanel(), earningsPanel());
+
+const button = (text, label, onclick) => h("button", { type: "button", text, "aria-label": label, onclick });
+
+/** A table of `columns`, each `[heading, class, text of an item]`, and of the buttons that `actions` makes for a row. */
+function list(title, key, columns, actions = () => []) {
+  const headings = [...columns, ["", "actions"]];
+  const element = table(title, headings);
+  const scroll = h("div", { class: "scroll" }, element);
+  scroll.show = keyedRows(element.body, key, (first) => {
+    const row = element.row(headings.map(([, kind]) => kind));
+    setChildren(row.lastChild, actions(first));
+    row.update = (item) => columns.forEach(([, , text], index) => setText(row.cells[index], text(item)));
+    return row;
+  });
+  return scroll;
+}
+
+function accountsPanel() {
+  const rows = list("Accounts", ({ node }) => node, [
+    ["Node", "what", ({ node, name = "" }) => `${shortID(node)} ${name}`], ["Balance", "strong", balanceText],
+    ["Claimed", "number", ({ claimed }) => formatMicros(claimed.net_micros)],
+    ["Received", "number", ({ agreed }) => formatMicros(agreed.received_micros)],
+    ["Paid", "number", ({ agreed }) => formatMicros(agreed.paid_micros)],
+    ["Leases", "", conductText], ["To do", "what", taskText],
+  ], ({ node }) => [
+    button("History", `History with ${shortID(node)}`, () => {
+      chosen = node;
+      mark("accounts");
+    }),
+    button("Pay", `Pay ${shortID(node)}`, () => pay(state.accounts.get(node))),
+  ]);
+  const empty = emptyLine("accounts", "Nothing is owed or paid yet: an account begins with a lease.");
+  onView("money", ["accounts"], () => {
+    rows.show([...state.accounts.values()]);
+    empty.update(state.accounts.size === 0);
+  });
+  return panel("Accounts", { tools: invoiceTools(() => ({})) }, h("p", {
+    class: "note lead-note", text: "A balance is what both nodes have signed. What only one has signed is claimed.",
+  }), rows, empty);
+}
+
+/** Keeps `rows` filled with what `load` gives, and returns the line that tells of a failure. */
+function follow(rows, load) {
+  const problem = h("p", { class: "empty-line", hidden: true });
+  let latest = 0;
+  onView("money", ["accounts"], async () => {
+    const turn = (latest += 1);
+    const [items, text] = await load().then((found) => [found, "Nothing yet."], (error) => [[], explainQuestion(error)]);
+    if (turn !== latest) return;
+    rows.show(items);
+    setText(problem, text);
+    setAttribute(problem, "hidden", items.length > 0);
+  });
+  return problem;
+}
+
+function historyPanel() {
+  const rows = list("History", (line) => line.id + line.state, [
+    ["When", "", (line) => moment(line.time_ms, now())], ["Kind", "", ({ kind, id }) => `${kind} ${shortID(id)}`],
+    ["Amount", "number", (line) => formatMicros(line.amount_micros)], ["State", "strong", (line) => line.state],
+    ["What", "what", ({ text }) => text],
+  ], answers);
+  const element = panel("History", { tools: invoiceTools(() => ({ node: chosen })) }, rows, follow(rows, async () => {
+    chosen ??= state.accounts.keys().next().value;
+    setAttribute(element, "hidden", !chosen);
+    if (!chosen) return [];
+    setText(element.heading, `History with ${shortID(chosen)}`);
+    return (await get(`accounts/${chosen}`)).lines;
+  }));
+  return element;
+}
+
+/** The buttons for a payment that another node says it has made. */
+function answers(line) {
+  if (line.state === "agreed" || line.amount_micros > 0 || !["payment", "refund"].includes(line.kind)) return [];
+  const answer = (action, text) => button(action, `${action} ${line.reference}`, () => ask({
+    title: `${action} ${line.reference}?`, action,
+    body: [facts([["Amount", `${formatMicros(-micros(line.amount_micros))} ${currency()}`, "strong"], ["What", line.text]]),
+      h("p", { text })],
+    run: () => post(`payments/${line.id}/${action.toLowerCase()}`, {}),
+  }));
+  return [answer("Confirm", "Look at your wallet or your bank first: this is final."),
+    line.state === "claimed" ? answer("Decline", "If it comes after all, you can still confirm it.") : null];
+}
+
+function earningsPanel() {
+  const rows = list("Earnings", (row) => [row.month, row.gpu_class, row.machine].join(), [
+    ["Month", "", (row) => row.month], ["Class", "", (row) => row.gpu_class], ["Machine", "", (row) => row.machine],
+    ["GPU-hours sold", "number", (row) => gpuHours(row.sold_gpu_seconds)],
+    ["Idle", "number", (row) => gpuHours(row.idle_gpu_seconds)],
+    ["Earned", "number", (row) => formatMicros(row.agreed_micros)],
+    ["Claimed", "number", (row) => formatMicros(row.claimed_micros)],
+    ["Per kWh", "number", (row) => (row.joules ? roundMicros(row.per_kwh_micros) : "not measured")],
+  ]);
+  return panel("Earnings", {}, rows, follow(rows, () => get("earnings")));
+}
+
+/** A month, and buttons that download its invoice. */
+function invoiceTools(parameters) {
+  const month = h("input", {
+    type: "month", required: true, pattern: "\\d{4}-\\d\\d", "aria-label": "Month of the invoice",
+    value: new Date().toISOString().slice(0, 7),
+  });
+  const save = (format) => month.reportValidity() && h("a", {
+    href: `/v1/invoices/${month.value}?${new URLSearchParams({ format, ...parameters() })}`,
+    download: `invoice-${month.value}.${format}`,
+  }).click();
+  return [h("span", { class: "note", text: "Invoice" }), month,
+    ["csv", "html", "json"].map((format) => button(format.toUpperCase(), `Invoice as ${format}`, () => save(format)))];
+}

@@ -1,0 +1,189 @@
+import Market
+
+/// Accounts, bills and earnings.
+extension DocumentText {
+  /// The list that `accounts` shows.
+  public func accounts(_ accounts: [AccountDocument]) -> String {
+    guard !accounts.isEmpty else { return "Nothing is owed or paid yet: an account begins with a lease." }
+    let titles = ["CHARGED", "PAID", "BALANCE", "CLAIMED"]
+    var table = TextTable([.init("NODE")] + titles.map { .init($0, .decimal) } + [.init("NAME")], spare: ["NAME"])
+    for account in accounts {
+      let (net, paid) = (account.agreed.netMicros, account.agreed.receivedMicros - account.agreed.paidMicros)
+      table.append([
+        .init(Self.short(account.node), .cyan), cell(net + paid), cell(paid), cell(net, .bold),
+        cell(account.claimed.netMicros, .yellow), .init(account.name ?? ""),
+      ])
+    }
+    let legend = "In \(currency). A positive balance is owed to you, a negative one by you."
+    return ([table.render(colours: colours, width: width), style(legend, .dim)] + accounts.flatMap(tasks)).joined(
+      separator: "\n")
+  }
+
+  /// What an account waits for.
+  public func tasks(_ account: AccountDocument) -> [String] {
+    let node = Self.short(account.node)
+    let claimed = account.claimed.receivedMicros
+    return [
+      claimed > 0 ? "\(node) says it has paid \(money(claimed)): accounts \(node)" : nil,
+      account.sells ? nil : "\(node) has used up its credit; nothing more is sold to it.",
+      account.buys ? nil : "You have used up your credit with \(node): pay \(node)",
+    ].compactMap { $0 }
+  }
+
+  /// An account with its lines.
+  public func history(_ history: AccountHistoryDocument) -> String {
+    let account = history.account
+    var lines =
+      [balance(account), "It may owe you \(money(account.limitMicros))."] + credit(account) + [conduct(account), ""]
+    lines += history.lines.map(line)
+    for line in history.lines
+    where line.state == "claimed" && line.amountMicros < 0 && ["payment", "refund"].contains(line.kind) {
+      lines.append("When \(line.reference ?? "") has come: confirm \(Self.short(line.id))")
+    }
+    return lines.joined(separator: "\n")
+  }
+
+  /// A lease or a payment, in two lines.
+  public func line(_ line: AccountLineDocument) -> String {
+    "\(time.short(milliseconds: line.timeMs))  \(line.kind) \(style(Self.short(line.id), .cyan))  \(money(line.amountMicros))  "
+      + "\(style(line.state, line.state == "agreed" ? .green : .yellow))\n  \(style(line.text, .dim))"
+  }
+
+  /// Who owes whom, in a sentence.
+  public func balance(_ account: AccountDocument) -> String {
+    let node = TerminalText.clean(Self.short(account.node) + (account.name.map { " (\($0))" } ?? ""))
+    let net = account.agreed.netMicros
+    return net == 0
+      ? "You are even with \(node)." : net > 0 ? "\(node) owes you \(money(net))." : "You owe \(node) \(money(-net))."
+  }
+
+  func conduct(_ account: AccountDocument) -> String {
+    "Leases with you: \(account.leasesKept) kept, \(account.leasesBroken) broken"
+      + (account.leasesAccused > 0 ? ", \(account.leasesAccused) more by one side's word." : ".")
+  }
+
+  private func credit(_ account: AccountDocument) -> [String] {
+    guard let credit = account.credit else { return [] }
+    return [
+      "\(Self.short(account.node)) lets you owe \(money(credit.limitMicros)); then \(span(0, credit.pauseAfterMs)) notice, "
+        + "\(span(0, credit.endAfterMs)) pause, the end."
+    ]
+  }
+
+  /// What a buyer should know of the providers in a quote.
+  func providers(_ pieces: [QuoteDocument.Piece]) -> [String] {
+    var seen: Set<String> = []
+    return pieces.compactMap(\.account).filter { seen.insert($0.node).inserted }.flatMap { account in
+      let hasHistory =
+        account.agreed.netMicros != 0 || account.leasesKept + account.leasesBroken + account.leasesAccused > 0
+      return credit(account) + (hasHistory ? ["\(balance(account)) \(conduct(account))"] : [])
+    }
+  }
+
+  /// How to pay.
+  public func bill(_ bill: BillDocument) -> String {
+    let (payment, node) = (bill.payment, Self.short(bill.node))
+    if let former = bill.formerDestination {
+      return [
+        "\(node) names an address that you have not paid to before.", "before  \(former)",
+        "now     \(bill.destination ?? "")", "Ask its owner. If it is right, repeat the line with: to ADDRESS",
+      ]
+      .map(TerminalText.clean).joined(separator: "\n")
+    }
+    let others = bill.ways.filter { $0 != payment.way }
+    let rows: [String?] = [
+      bill.link, "send       \(bill.sent ?? money(bill.amountMicros))",
+      "to         \(bill.destination ?? "\(node), which names no way: ask its owner")",
+      payment.reference.map { "reference  \($0)" },
+      payment.rateMicros.map {
+        "worth      \(money(bill.amountMicros)) at \(Decimal.format(micros: $0)), from \(payment.rateSource ?? "")"
+      },
+      others.isEmpty ? nil : "or by      \(others.joined(separator: ", "))",
+    ]
+    return (code(bill.code ?? []) + rows.compactMap { $0 }.map(TerminalText.clean)).joined(separator: "\n")
+  }
+
+  /// The line that notes the payment of a bill. Of a stranger's words it keeps none that a shell would act on.
+  public func noting(_ bill: BillDocument) -> String {
+    let payment = bill.payment
+    let source =
+      payment.rateSource?.filter { $0.isASCII && ($0.isLetter || $0.isNumber || " .,:/-".contains($0)) } ?? ""
+    let parts: [String?] = [
+      "paid \(Self.short(bill.node)) \(Decimal.format(micros: bill.amountMicros))", payment.way.map { "by \($0)" },
+      payment.rateMicros.map { "rate \(Decimal.format(micros: $0)) from '\(source)'" },
+      payment.reference.map { "reference \($0)" }, payment.kind == "refund" ? "refund" : nil,
+    ]
+    return "When you have paid:\n  " + parts.compactMap { $0 }.joined(separator: " ")
+  }
+
+  /// A QR code with two rows in a line. The blocks are the light parts, as `qrencode -t UTF8` has them.
+  private func code(_ rows: [String]) -> [String] {
+    guard !rows.isEmpty else { return [] }
+    let (margin, dark) = (4, rows.map { $0.map { $0 == "1" } })
+    func bit(_ x: Int, _ y: Int) -> Int {
+      dark.indices.contains(y) && dark[y].indices.contains(x) && dark[y][x] ? 1 : 0
+    }
+    let blocks = ["█", "▀", "▄", " "]
+    return stride(from: -margin, to: rows.count + margin, by: 2).map { y in
+      let line = (-margin..<rows.count + margin).map { x -> String in blocks[2 * bit(x, y) + bit(x, y + 1)] }.joined()
+      return colours ? "\u{1B}[97;40m\(line)\u{1B}[0m" : line
+    }
+  }
+
+  /// The table that `earnings` shows.
+  public func earnings(_ rows: [EarningsDocument]) -> String {
+    guard !rows.isEmpty else { return "Nothing is earned yet: only leases that a worker runs are metered." }
+    let figures = ["SOLD", "IDLE", "EARNED", "CLAIMED", "PER kWh"].map { TextTable.Column($0, .decimal) }
+    var table = TextTable([.init("MONTH"), .init("CLASS"), .init("MACHINE")] + figures, spare: ["CLAIMED", "MACHINE"])
+    for row in rows {
+      table.append([
+        .init(row.month), .init(row.gpuClass), .init(String(row.machine.prefix(16))),
+        .init(gpuHours(row.soldGpuSeconds)), .init(gpuHours(row.idleGpuSeconds)),
+        cell(row.agreedMicros, .bold), cell(row.claimedMicros, .yellow),
+        row.perKwhMicros.map { cell($0 / 10_000 * 10_000) } ?? "",
+      ])
+    }
+    return table.render(colours: colours, width: width) + "\n" + style("In GPU-hours and \(currency).", .dim)
+  }
+
+  /// The rows of `lease ID` about its meter.
+  func meter(_ reading: ReadingDocument) -> [(String, String)] {
+    var rows = [("charged", "\(money(reading.agreedMicros)) for \(gpuHours(reading.gpuSeconds)) GPU-hours")]
+    if reading.claimedMicros > 0 { rows.append(("claimed", "\(money(reading.claimedMicros)) more")) }
+    guard let source = reading.source else { return rows }
+    let memory = MemoryText.format(mebibytes: reading.memoryMib ?? 0)
+    return rows + [
+      (source, "\(reading.loadPercent ?? 0) % load, \((reading.joules ?? 0) / 3600) Wh, \(memory) at most")
+    ]
+  }
+
+  /// What is about to stop for money, and what helps.
+  func pause(_ lease: LeaseDocument) -> String? {
+    let objection = lease.reading?.objection.map { "\($0); to sign all the same: lease \(lease.name) sign" }
+    guard let deadline = lease.reading?.deadlineMs else { return objection }
+    let moment = time.short(milliseconds: deadline)
+    let what = lease.state == "paused" ? "it is ended \(moment)" : "it may be paused from \(moment) on"
+    guard lease.reading?.pauseReason == "credit" else {
+      return "\(what): \(objection ?? "its readings are not signed")"
+    }
+    return lease.role == "provider"
+      ? "\(what) unless its renter pays" : "\(what) unless you pay: pay \(Self.short(lease.counterparty))"
+  }
+
+  private func cell(_ micros: Int64, _ style: TextStyle = .plain) -> TextTable.Cell {
+    .init(Decimal.format(micros: micros), micros == 0 ? .dim : style)
+  }
+}
+
+extension [QuoteDocument.Piece] {
+  /// A sentence for each provider whose credit does not cover what would be bought from it.
+  public var creditWarnings: [String] {
+    Dictionary(grouping: self, by: \.provider).sorted { $0.key < $1.key }.compactMap { provider, pieces in
+      guard let account = pieces[0].account, let credit = account.credit else { return nil }
+      let left = Swift.max(0, credit.limitMicros + account.agreed.netMicros - account.claimed.boughtMicros)
+      guard pieces.reduce(Int128(0), { $0 + Int128($1.totalMicros) }) > left else { return nil }
+      return
+        "Provider \(DocumentText.short(provider)) pauses the lease after \(Decimal.format(micros: left)) \(account.currency) unless you pay meanwhile."
+    }
+  }
+}

@@ -1,0 +1,254 @@
+/// What is open with one node: the element of `GET /v1/accounts`.
+public struct AccountDocument: Codable, Hashable, Sendable {
+  /// The other node's present key.
+  public var node: String
+  /// What it calls itself.
+  public var name: String?
+  /// The currency's code.
+  public var currency: String
+  /// What both have signed.
+  public var agreed: BalanceDocument
+  /// What only one has signed.
+  public var claimed: BalanceDocument
+  /// How much it may owe this node.
+  public var limitMicros: Int64
+  /// The credit that it gives this node; nil until it has said so.
+  public var credit: CreditDocument?
+  /// The ways in which it takes money; nil until it has said so.
+  public var ways: [String]?
+  /// Whether this node makes new sales to it.
+  public var sells: Bool
+  /// Whether this node makes new purchases from it.
+  public var buys: Bool
+  /// Leases with it that are over and signed, and for which it is not blamed.
+  public var leasesKept: Int
+  /// Leases that failed by its fault, as both have signed.
+  public var leasesBroken: Int
+  /// Leases that failed by its fault, as only one has signed.
+  public var leasesAccused: Int
+
+  /// One with the fields that are always there.
+  public init(
+    node: String, currency: String, agreed: BalanceDocument, claimed: BalanceDocument, limitMicros: Int64, sells: Bool,
+    buys: Bool, leasesKept: Int, leasesBroken: Int, leasesAccused: Int
+  ) {
+    self.node = node
+    self.currency = currency
+    self.agreed = agreed
+    self.claimed = claimed
+    self.limitMicros = limitMicros
+    self.sells = sells
+    self.buys = buys
+    self.leasesKept = leasesKept
+    self.leasesBroken = leasesBroken
+    self.leasesAccused = leasesAccused
+  }
+}
+
+/// The sums of an account in micro-units.
+public struct BalanceDocument: Codable, Hashable, Sendable {
+  /// Leases that this node has let.
+  public var soldMicros: Int64
+  /// Leases that it has rented.
+  public var boughtMicros: Int64
+  /// Money that has come.
+  public var receivedMicros: Int64
+  /// Money that has gone.
+  public var paidMicros: Int64
+  /// Corrections in this node's favour, less those in the other's.
+  public var correctedMicros: Int64
+  /// What the other node owes this one; negative when it is the other way round.
+  public var netMicros: Int64
+
+  /// One with the fields that are always there.
+  public init(
+    soldMicros: Int64, boughtMicros: Int64, receivedMicros: Int64, paidMicros: Int64, correctedMicros: Int64,
+    netMicros: Int64
+  ) {
+    self.soldMicros = soldMicros
+    self.boughtMicros = boughtMicros
+    self.receivedMicros = receivedMicros
+    self.paidMicros = paidMicros
+    self.correctedMicros = correctedMicros
+    self.netMicros = netMicros
+  }
+}
+
+/// The credit that a provider has stated.
+public struct CreditDocument: Codable, Hashable, Sendable {
+  /// How much this node may owe.
+  public var limitMicros: Int64
+  /// How long before a pause it gives notice.
+  public var pauseAfterMs: Int64
+  /// How long a pause lasts before it ends the lease.
+  public var endAfterMs: Int64
+
+  /// One with the fields that are always there.
+  public init(limitMicros: Int64, pauseAfterMs: Int64, endAfterMs: Int64) {
+    self.limitMicros = limitMicros
+    self.pauseAfterMs = pauseAfterMs
+    self.endAfterMs = endAfterMs
+  }
+}
+
+/// An account with its lines: `GET /v1/accounts/{node}`.
+public struct AccountHistoryDocument: Codable, Hashable, Sendable {
+  /// The sums.
+  public var account: AccountDocument
+  /// The leases and payments, the latest first.
+  public var lines: [AccountLineDocument]
+
+  /// One with the fields that are always there.
+  public init(account: AccountDocument, lines: [AccountLineDocument]) {
+    self.account = account
+    self.lines = lines
+  }
+}
+
+/// A lease or a payment in an account. A lease has a second line for what is only claimed.
+public struct AccountLineDocument: Codable, Hashable, Sendable {
+  /// The lease's id, or the payment's.
+  public var id: String
+  /// `lease`, `payment`, `refund` or `correction`.
+  public var kind: String
+  /// `agreed`, `claimed` or `declined`.
+  public var state: String
+  /// When it was read or noted.
+  public var timeMs: Int64
+  /// By how much the other node owes more; negative for less.
+  public var amountMicros: Int64
+  /// What it is, for people.
+  public var text: String
+  /// The reference of a payment.
+  public var reference: String?
+
+  /// One with the fields that are always there.
+  public init(id: String, kind: String, state: String, timeMs: Int64, amountMicros: Int64, text: String) {
+    self.id = id
+    self.kind = kind
+    self.state = state
+    self.timeMs = timeMs
+    self.amountMicros = amountMicros
+    self.text = text
+  }
+}
+
+/// A payment to make or to note: the body of `POST /v1/accounts/{node}/bill` and `…/payments`.
+public struct PaymentRequest: Codable, Hashable, Sendable {
+  /// `payment`, `refund` or `correction`; nil for a payment.
+  public var kind: String?
+  /// In the market's currency; nil in a bill for what is owed.
+  public var amountMicros: Int64?
+  /// `bitcoin`, `lightning`, `token`, `bank` or `other`; nil in a bill for the payee's first way.
+  public var way: String?
+  /// What a unit of the way's currency is worth; nil for the payee's rate.
+  public var rateMicros: Int64?
+  /// Where that rate is from.
+  public var rateSource: String?
+  /// The payee's address, with which the payer agrees to a new one.
+  public var address: String?
+  /// Letters, digits and hyphens. A payment needs the one of its bill, or any other new one.
+  public var reference: String?
+  /// For people.
+  public var note: String?
+
+  /// One that states nothing.
+  public init() {}
+}
+
+/// How to pay a node: the answer of `POST /v1/accounts/{node}/bill`.
+public struct BillDocument: Codable, Hashable, Sendable {
+  /// The payee.
+  public var node: String
+  /// What to note once it is paid.
+  public var payment: PaymentRequest
+  /// What will be credited, in the market's currency.
+  public var amountMicros: Int64
+  /// All ways in which the payee takes money.
+  public var ways: [String]
+  /// The amount to send, with its currency; nil when the payee names no way.
+  public var sent: String?
+  /// Where to, for people.
+  public var destination: String?
+  /// Where the last payment went, when this address is new. There is no link until the payer agrees.
+  public var formerDestination: String?
+  /// What a wallet opens.
+  public var link: String?
+  /// The QR code's rows without a margin, `1` for dark.
+  public var code: [String]?
+
+  /// One with the fields that are always there.
+  public init(node: String, payment: PaymentRequest, amountMicros: Int64, ways: [String]) {
+    self.node = node
+    self.payment = payment
+    self.amountMicros = amountMicros
+    self.ways = ways
+  }
+}
+
+/// Where the meter of a lease stands.
+public struct ReadingDocument: Codable, Hashable, Sendable {
+  /// What both have signed.
+  public var agreedMicros: Int64
+  /// What only the provider has signed, on top of that.
+  public var claimedMicros: Int64
+  /// The GPU-seconds that both have signed.
+  public var gpuSeconds: Int64
+  /// Why the renter's node does not sign the claim, for people.
+  public var objection: String?
+  /// Why a pause is announced or has begun: `credit` or `unsigned`.
+  public var pauseReason: String?
+  /// When the pause begins at the earliest; of a paused lease, when it is ended.
+  public var deadlineMs: Int64?
+  /// Who has measured the figures below; nil when nobody has.
+  public var source: String?
+  /// The energy of the GPUs.
+  public var joules: Int64?
+  /// Their mean load.
+  public var loadPercent: Int64?
+  /// The most memory that was in use on one of them.
+  public var memoryMib: Int64?
+
+  /// One with the fields that are always there.
+  public init(agreedMicros: Int64, claimedMicros: Int64, gpuSeconds: Int64) {
+    self.agreedMicros = agreedMicros
+    self.claimedMicros = claimedMicros
+    self.gpuSeconds = gpuSeconds
+  }
+}
+
+/// What the GPUs of one class and machine have earned in a month: the element of `GET /v1/earnings`.
+public struct EarningsDocument: Codable, Hashable, Sendable {
+  /// The month in UTC, such as `2026-12`.
+  public var month: String
+  /// The class's id.
+  public var gpuClass: String
+  /// The machine's name; empty for leases that never had one.
+  public var machine: String
+  /// The GPU time that both have signed.
+  public var soldGpuSeconds: Int64
+  /// The GPU time in which node and worker ran and nothing was charged.
+  public var idleGpuSeconds: Int64
+  /// What both have signed.
+  public var agreedMicros: Int64
+  /// What only this node has signed.
+  public var claimedMicros: Int64
+  /// The energy of the leases in which it was measured.
+  public var joules: Int64?
+  /// What those leases have earned for each kWh.
+  public var perKwhMicros: Int64?
+
+  /// One with the fields that are always there.
+  public init(
+    month: String, gpuClass: String, machine: String, soldGpuSeconds: Int64, idleGpuSeconds: Int64, agreedMicros: Int64,
+    claimedMicros: Int64
+  ) {
+    self.month = month
+    self.gpuClass = gpuClass
+    self.machine = machine
+    self.soldGpuSeconds = soldGpuSeconds
+    self.idleGpuSeconds = idleGpuSeconds
+    self.agreedMicros = agreedMicros
+    self.claimedMicros = claimedMicros
+  }
+}

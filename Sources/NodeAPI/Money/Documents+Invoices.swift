@@ -1,0 +1,135 @@
+/// What both sides have signed in a month, with the proofs: `GET /v1/invoices/{month}`.
+public struct InvoiceDocument: Codable, Hashable, Sendable {
+  /// `p2pnode-invoice-v1`.
+  public var format: String
+  /// The network's id.
+  public var network: String
+  /// The month in UTC, such as `2026-12`.
+  public var month: String
+  /// The currency's code.
+  public var currency: String
+  /// The node that has written it.
+  public var issuer: InvoicePartyDocument
+  /// The other nodes.
+  public var parties: [InvoicePartyDocument]
+  /// The oldest first.
+  public var lines: [InvoiceLineDocument]
+  /// The sum of the lines' amounts with tax.
+  public var grossMicros: Int64
+  /// The sum of their tax.
+  public var taxMicros: Int64
+  /// The sum of their payments.
+  public var paidMicros: Int64
+  /// The issuer's, over the rest as JSON with sorted keys and without blanks.
+  public var signature: String?
+
+  /// One with the fields that are always there.
+  public init(
+    format: String, network: String, month: String, currency: String, issuer: InvoicePartyDocument,
+    parties: [InvoicePartyDocument], lines: [InvoiceLineDocument], grossMicros: Int64, taxMicros: Int64,
+    paidMicros: Int64
+  ) {
+    self.format = format
+    self.network = network
+    self.month = month
+    self.currency = currency
+    self.issuer = issuer
+    self.parties = parties
+    self.lines = lines
+    self.grossMicros = grossMicros
+    self.taxMicros = taxMicros
+    self.paidMicros = paidMicros
+  }
+}
+
+/// A node's owner, as it describes itself.
+public struct InvoicePartyDocument: Codable, Hashable, Sendable {
+  /// The node's key, then its former keys.
+  public var keys: [String]
+  /// Its name; may be empty.
+  public var name: String
+  /// Its postal address; may be empty.
+  public var address: String
+  /// Its tax number; may be empty.
+  public var taxId: String
+  /// The tax that its prices include, in hundredths of a percent.
+  public var taxBasisPoints: Int64
+
+  /// One with the fields that are always there.
+  public init(keys: [String], name: String, address: String, taxId: String, taxBasisPoints: Int64) {
+    self.keys = keys
+    self.name = name
+    self.address = address
+    self.taxId = taxId
+    self.taxBasisPoints = taxBasisPoints
+  }
+}
+
+/// A lease or a payment. What the issuer has sold or received is positive.
+public struct InvoiceLineDocument: Codable, Hashable, Sendable {
+  /// The lease's id, or the payment's.
+  public var id: String
+  /// `lease`, `payment`, `refund` or `correction`.
+  public var kind: String
+  /// The last moment of a lease's window, or when a payment was noted.
+  public var timeMs: Int64
+  /// The other party's key.
+  public var counterparty: String
+  /// What it is, for people.
+  public var text: String
+  /// The GPU time of a lease.
+  public var gpuSeconds: Int64
+  /// What a lease or a correction charges, with tax.
+  public var grossMicros: Int64
+  /// The tax in that, at the seller's rate.
+  public var taxMicros: Int64
+  /// What a payment or a refund has moved.
+  public var paidMicros: Int64
+  /// The receipt of a lease.
+  public var receipt: ReceiptDocument?
+  /// In Base64: a `Lease` with the reading and the ends, or a `SignedPayment`.
+  public var proof: String
+
+  /// One with the fields that are always there.
+  public init(
+    id: String, kind: String, timeMs: Int64, counterparty: String, text: String, gpuSeconds: Int64, grossMicros: Int64,
+    taxMicros: Int64, paidMicros: Int64, proof: String
+  ) {
+    self.id = id
+    self.kind = kind
+    self.timeMs = timeMs
+    self.counterparty = counterparty
+    self.text = text
+    self.gpuSeconds = gpuSeconds
+    self.grossMicros = grossMicros
+    self.taxMicros = taxMicros
+    self.paidMicros = paidMicros
+    self.proof = proof
+  }
+}
+
+/// What `verify` says of a valid invoice.
+public struct InvoiceSumDocument: Codable, Hashable, Sendable {
+  /// The key that has signed it.
+  public var issuer: String
+  /// Its month.
+  public var month: String
+  /// How many lines it has.
+  public var lines: Int
+  /// The currency's code.
+  public var currency: String
+  /// What they charge.
+  public var grossMicros: Int64
+  /// What was paid.
+  public var paidMicros: Int64
+
+  /// One with the fields that are always there.
+  public init(issuer: String, month: String, lines: Int, currency: String, grossMicros: Int64, paidMicros: Int64) {
+    self.issuer = issuer
+    self.month = month
+    self.lines = lines
+    self.currency = currency
+    self.grossMicros = grossMicros
+    self.paidMicros = paidMicros
+  }
+}

@@ -1,0 +1,10 @@
+/// The body of `POST /v1/leases/{id}/sign`.
+public struct SignRequest: Codable, Hashable, Sendable {
+  /// The claim that the owner has seen. A higher one is not signed.
+  public var claimedMicros: Int64
+
+  /// One with the fields that are always there.
+  public init(claimedMicros: Int64) {
+    self.claimedMicros = claimedMicros
+  }
+}

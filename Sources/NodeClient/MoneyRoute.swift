@@ -1,0 +1,56 @@
+import NIOHTTP1
+import NodeAPI
+
+/// A request about money, with the type of its answer.
+public struct MoneyRoute<Answer: Decodable & Sendable>: Sendable {
+  /// The path behind `/v1/`.
+  public let target: String
+  /// What is posted; nil for a `GET`.
+  var body: (any Encodable & Sendable)?
+
+  /// `GET /v1/accounts`.
+  public static func accounts() -> Self where Answer == [AccountDocument] { Self(target: "accounts") }
+
+  /// `GET /v1/accounts/{node}`.
+  public static func account(_ node: String) -> Self where Answer == AccountHistoryDocument {
+    Self(target: "accounts/\(part(node))")
+  }
+
+  /// `POST /v1/accounts/{node}/bill`.
+  public static func bill(_ node: String, _ request: PaymentRequest) -> Self where Answer == BillDocument {
+    Self(target: "accounts/\(part(node))/bill", body: request)
+  }
+
+  /// `POST /v1/accounts/{node}/payments`.
+  public static func note(_ node: String, _ request: PaymentRequest) -> Self where Answer == AccountLineDocument {
+    Self(target: "accounts/\(part(node))/payments", body: request)
+  }
+
+  /// `POST /v1/payments/{id}/confirm` or `…/decline`.
+  public static func answer(_ payment: String, hasCome: Bool) -> Self where Answer == AccountLineDocument {
+    Self(target: "payments/\(part(payment))/\(hasCome ? "confirm" : "decline")", body: [String: String]())
+  }
+
+  /// `POST /v1/leases/{id}/sign`.
+  public static func sign(_ lease: String, _ request: SignRequest) -> Self where Answer == LeaseDocument {
+    Self(target: "leases/\(part(lease))/sign", body: request)
+  }
+
+  /// `GET /v1/earnings`.
+  public static func earnings() -> Self where Answer == [EarningsDocument] { Self(target: "earnings") }
+
+  /// `GET /v1/invoices/{month}`, with all nodes or with one.
+  public static func invoice(_ month: Month, node: String? = nil) -> Self where Answer == InvoiceDocument {
+    Self(target: "invoices/\(month)" + (node.map { "?node=\(part($0))" } ?? ""))
+  }
+
+  private static func part(_ text: String) -> String { NodeClient.percentEncoded(text) }
+}
+
+extension NodeClient {
+  /// Makes a request about money.
+  public func money<Answer>(_ route: MoneyRoute<Answer>) async throws(NodeClientError) -> Answer {
+    guard let body = route.body else { return try await get("/v1/" + route.target) }
+    return try await send(.POST, "/v1/" + route.target, body)
+  }
+}

@@ -1,0 +1,160 @@
+import Accounts
+import Leases
+import Market
+import NodeAPI
+import NodeCrypto
+
+/// The settings under `credit`, `pay` and `invoice`, checked.
+struct MoneySettings: Equatable, Sendable {
+  var policy = MoneyPolicy()
+  /// The command that says which payments have come.
+  var confirmCommand: String?
+}
+
+extension MoneySettings {
+  init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
+    func amount(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
+      try layers.required(key) {
+        Decimal.parse($0).flatMap { (0...Payment.amounts.upperBound).contains($0) ? $0 : nil }
+      }
+    }
+    func span(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
+      try layers.required(key) { DurationText.parse($0).flatMap { Conditions.spans.contains($0) ? $0 : nil } }
+    }
+    func text(_ key: ConfigurationKey) throws(ConfigurationError) -> String {
+      try layers.value(key, Self.line(Business.longestText)) ?? ""
+    }
+    policy.strangerMicros = try amount(Self.stranger)
+    policy.knownMicros = try amount(Self.known)
+    policy.known = Set(try layers.values(Self.nodes) { NodeID(hex: $0.lowercased()) })
+    policy.rules.pauseAfterMilliseconds = try span(Self.pauseAfter)
+    policy.rules.endAfterMilliseconds = try span(Self.endAfter)
+    policy.rules.unseenMilliseconds = try span(Self.unseen)
+    policy.rules.earlyMilliseconds = min(policy.rules.earlyMilliseconds, genesis.slotMilliseconds)
+    policy.rules.readingMilliseconds = min(policy.rules.readingMilliseconds, max(1000, genesis.slotMilliseconds / 2))
+    policy.business.name = try text(Self.name)
+    policy.business.address = try text(Self.address)
+    policy.business.taxID = try text(Self.taxID)
+    policy.business.taxBasisPoints = try layers.required(Self.tax) {
+      Decimal.parse($0).flatMap { (0...100_000_000).contains($0) && $0.isMultiple(of: 10_000) ? $0 / 10_000 : nil }
+    }
+    for kind in Way.Kind.allCases {
+      if let way = try Self.way(kind, layers, currency: genesis.currency) { policy.ways.append(way) }
+    }
+    confirmCommand = try layers.value(Self.confirm) { $0 }
+  }
+
+  private static func way(_ kind: Way.Kind, _ layers: ConfigurationLayers, currency: String) throws(ConfigurationError)
+    -> Way?
+  {
+    let (key, rate): (ConfigurationKey, ConfigurationKey?) =
+      switch kind {
+      case .bitcoin: (bitcoin, bitcoinRate)
+      case .lightning: (lightning, bitcoinRate)
+      case .token: (token, tokenRate)
+      case .bank: (iban, bankRate)
+      case .other: (other, nil)
+      }
+    func checked(_ text: String) -> String? {
+      let text = kind == .bank ? text.uppercased().filter { !$0.isWhitespace } : text
+      return Way.isAddress(text, of: kind) ? text : nil
+    }
+    guard let address = try layers.value(key, checked) else { return nil }
+    var way = Way(kind, address: address, currency: kind.currency ?? currency)
+    if kind == .bank { way.holder = try layers.required(holder, line(70)) }
+    if kind == .token {
+      way.contract = try layers.required(contract, checked)
+      way.currency = try layers.required(symbol, line(16))
+      let (id, places) = (try layers.number(chain), try layers.number(decimals))
+      (way.chain, way.decimals) = (
+        try layers.required(chain) { _ in id }, try layers.required(decimals) { _ in places }
+      )
+    }
+    guard let rate, way.currency != currency else { return way }
+    way.rate = try layers.value(rate) { text in
+      let parts = text.split(separator: " from ", maxSplits: 1)
+      return parts.first.flatMap { Decimal.parse($0) }.flatMap {
+        Rate(micros: $0, source: parts.count == 2 ? String(parts[1]) : "the payee")
+      }
+    }
+    return way
+  }
+
+  private static func line(_ bytes: Int) -> (String) -> String? { { isLine($0, atMost: bytes) ? $0 : nil } }
+
+  // MARK: Keys
+
+  private static let anAmount = "0 to 1000000000 in the market's currency, such as 12.50"
+  private static let aSpan = "1s to 30d, such as 15m"
+  private static let aRate = "an amount in the market's currency and its source, such as: 1.08 from ECB"
+  private static let anAddress = "0x and 40 hexadecimal digits"
+  private static let aLine = "one line of at most 200 bytes"
+
+  private static let stranger = key(
+    "credit.stranger", standard: "20", allowed: anAmount,
+    "How much a node may owe that has never paid; it grows by what the node pays")
+  private static let known = key(
+    "credit.known", standard: "500", allowed: anAmount, "How much a known node may owe, and a stranger at most")
+  private static let nodes = key(
+    "credit.nodes", kind: .list, allowed: "a list of node ids, 64 hexadecimal digits each",
+    "The nodes that count as known")
+  private static let pauseAfter = key(
+    "credit.pause_after", standard: "15m", allowed: aSpan, "How long before a pause a renter gets notice")
+  private static let endAfter = key(
+    "credit.end_after", standard: "1h", allowed: aSpan, "How long a pause lasts before the lease is ended")
+  private static let unseen = key(
+    "credit.unseen", standard: "1h", allowed: aSpan,
+    "How much of a rented lease the node signs for without having seen the machine")
+  private static let bitcoin = key(
+    "pay.bitcoin.address", allowed: "a bitcoin address, 26 to 90 letters and digits", "Where the node takes bitcoin")
+  private static let lightning = key(
+    "pay.bitcoin.lightning", allowed: "a Lightning address, NAME@HOST", "Where it takes bitcoin over Lightning")
+  private static let bitcoinRate = key("pay.bitcoin.rate", allowed: aRate, "What it takes a bitcoin for")
+  private static let token = key("pay.token.address", allowed: anAddress, "Where it takes a token on an EVM chain")
+  private static let contract = key("pay.token.contract", allowed: anAddress, "The token's contract")
+  private static let chain = key(
+    "pay.token.chain", kind: .number(1...1 << 53), allowed: "the id of a chain, such as 1 for Ethereum",
+    "The token's chain")
+  private static let symbol = key(
+    "pay.token.symbol", standard: "USDC", allowed: "at most 16 bytes", "The token's symbol")
+  private static let decimals = key(
+    "pay.token.decimals", kind: .number(6...18), standard: "6", allowed: "6 to 18", "The token's decimals")
+  private static let tokenRate = key("pay.token.rate", allowed: aRate, "What it takes a token for")
+  private static let iban = key("pay.bank.iban", allowed: "an IBAN with the right check digits", "Where it takes euros")
+  private static let holder = key(
+    "pay.bank.holder", allowed: "a name of at most 70 bytes", "Whose bank account that is")
+  private static let bankRate = key("pay.bank.rate", allowed: aRate, "What it takes a euro for")
+  private static let other = key("pay.other", allowed: aLine, "Another way to pay, in words")
+  private static let confirm = key(
+    "pay.confirm", allowed: "a command for /bin/sh", "The program that says which payments have come")
+  private static let name = key("invoice.name", allowed: aLine, "The owner's name, for invoices and counterparties")
+  private static let address = key("invoice.address", allowed: aLine, "The owner's postal address")
+  private static let taxID = key("invoice.tax_id", allowed: aLine, "The owner's tax number")
+  private static let tax = key(
+    "invoice.tax_percent", standard: "0", allowed: "0 to 100, with at most 2 decimals",
+    "The tax that the node's prices include")
+
+  static let keys = [
+    stranger, known, nodes, pauseAfter, endAfter, unseen, bitcoin, lightning, bitcoinRate, token, contract, chain,
+    symbol, decimals, tokenRate, iban, holder, bankRate, other, confirm, name, address, taxID, tax,
+  ]
+
+  private static func key(
+    _ name: String, kind: ConfigurationKey.Kind = .text, standard: String? = nil, allowed: String, _ summary: String
+  ) -> ConfigurationKey {
+    ConfigurationKey(
+      name: name, kind: kind, standard: standard, allowed: allowed, summary: summary, isReloadable: true, hasFlag: false
+    )
+  }
+}
+
+extension ConfigurationLayers {
+  fileprivate func required<Value>(_ key: ConfigurationKey, _ read: (String) -> Value?) throws(ConfigurationError)
+    -> Value
+  {
+    guard let found = try value(key, read) else {
+      throw .value(name: key.name, location: nil, value: "", allowed: key.allowed)
+    }
+    return found
+  }
+}

@@ -1,0 +1,181 @@
+import Accounts
+import Foundation
+import Leases
+import Market
+import NodeAPI
+import NodeCrypto
+import Settlement
+
+/// Why an invoice is invalid.
+struct InvoiceError: Error, CustomStringConvertible {
+  let description: String
+
+  init(_ description: String) { self.description = description }
+}
+
+/// Writing an invoice, and checking one by writing its lines again from their proofs.
+extension InvoiceDocument {
+  /// The invoice of a month, with all nodes or with one.
+  init(
+    _ month: Month, with node: NodeID?, of core: AccountCore, receipts: [TradeID: Receipt], by identity: Identity,
+    network: NetworkID
+  ) throws {
+    self.init(
+      format: InvoiceFormat.name, network: network.hex, month: "\(month)", currency: core.currency,
+      issuer: InvoicePartyDocument(core.policy.business, keys: core.ledger.ownKeys), parties: [], lines: [],
+      grossMicros: 0, taxMicros: 0, paidMicros: 0)
+    for (other, page) in core.ledger.pages.sorted(by: { $0.key < $1.key }) where node ?? other == other {
+      let charges = page.charges.filter { month.times.contains($0.time) && $0.proof != LeaseRecord() }
+      let payments = page.payments.filter { month.times.contains($0.payment.time) && $0.state == .agreed }
+      let keys = Set(
+        charges.flatMap { [$0.sale.terms.provider, $0.sale.terms.buyer] }
+          + payments.flatMap { [$0.payment.payer, $0.payment.payee] })
+      guard !keys.isEmpty else { continue }
+      parties.append(
+        InvoicePartyDocument(
+          core.conditions(of: other)?.business ?? Business(),
+          keys: [other] + keys.subtracting(core.ledger.ownKeys + [other]).sorted()))
+      for charge in charges {
+        guard let receipt = receipts[charge.sale.trade] else {
+          throw InvoiceError("the receipt of \(charge.sale.trade) is missing")
+        }
+        lines.append(try line(charge, ReceiptDocument(receipt, network: network)))
+      }
+      lines += try payments.map(line)
+    }
+    lines.sort { ($0.timeMs, $0.id) < ($1.timeMs, $1.id) }
+    (grossMicros, taxMicros, paidMicros) = sums
+    signature = identity.sign(try signedBytes(), domain: .invoice, network: network).hex
+  }
+
+  /// Checks all signatures, and that each line and each sum follows from what is signed.
+  func verify() throws -> InvoiceSumDocument {
+    guard format == InvoiceFormat.name, let network = NetworkID(hex: network), let times = Month(month)?.times,
+      let author = issuer.keys.first.flatMap({ NodeID(hex: $0) }),
+      ([issuer] + parties).allSatisfy({ (0...10_000).contains($0.taxBasisPoints) })
+    else { throw InvoiceError("the format, the network, the month or a party is malformed") }
+    var seen: Set<String> = []
+    for (index, shown) in lines.enumerated() {
+      do {
+        let (proven, key) = try proven(shown, network: network)
+        guard proven == shown else {
+          throw InvoiceError(
+            "it differs from what is signed: \(proven.text), \(Market.Decimal.format(micros: proven.grossMicros + proven.paidMicros))"
+          )
+        }
+        guard times.contains(.zero + proven.timeMs) else { throw InvoiceError("it belongs to another month") }
+        guard seen.insert(key).inserted else { throw InvoiceError("it is there twice") }
+      } catch { throw InvoiceError("line \(index + 1): \(error)") }
+    }
+    guard sums == (grossMicros, taxMicros, paidMicros) else {
+      throw InvoiceError("the sums are not those of the lines")
+    }
+    guard let signature = signature.flatMap({ Signature(hex: $0) }),
+      try VerifyingKey(author).isValid(signature, over: signedBytes(), domain: .invoice, network: network)
+    else { throw InvoiceError("the issuer has not signed these names and lines") }
+    return InvoiceSumDocument(
+      issuer: author.hex, month: month, lines: lines.count, currency: currency, grossMicros: grossMicros,
+      paidMicros: paidMicros)
+  }
+
+  /// The line that a proof gives, and the key under which it counts once.
+  private func proven(_ shown: InvoiceLineDocument, network: NetworkID) throws -> (InvoiceLineDocument, String) {
+    guard let proof = Data(base64Encoded: shown.proof) else { throw InvoiceError("the proof is not Base64") }
+    guard let receipt = shown.receipt else {
+      let signed = try SignedPayment(decoding: Array(proof))
+      try signed.verify(network: network)
+      guard signed.state == .agreed else { throw InvoiceError("only one party has signed it") }
+      return (try line(signed), signed.payment.key.hex)
+    }
+    guard receipt.network == self.network else { throw InvoiceError("the receipt is of another network") }
+    let (sale, record) = (
+      Sale(try receipt.verify().terms, memoryMiB: 0), try LeaseMessage(decoding: Array(proof)).record
+    )
+    try record.verify(sale, network: network)
+    return (try line(Charge(sale, record), receipt), sale.trade.hex)
+  }
+
+  private var sums: (Int64, Int64, Int64) {
+    (lines.sum(\.grossMicros), lines.sum(\.taxMicros), lines.sum(\.paidMicros))
+  }
+
+  private func signedBytes() throws -> [UInt8] {
+    var rest = self
+    rest.signature = nil
+    return Array(try NodeJSON.encode(rest))
+  }
+
+  // MARK: Lines
+
+  private func line(_ charge: Charge, _ receipt: ReceiptDocument) throws -> InvoiceLineDocument {
+    let (trade, terms) = (charge.sale.trade, charge.sale.terms)
+    let side = try side(seller: terms.provider, buyer: terms.buyer, currency: terms.currency)
+    var line = InvoiceLineDocument(
+      id: trade.hex, kind: "lease", timeMs: charge.time.milliseconds, counterparty: side.other, text: charge.text,
+      gpuSeconds: charge.reading?.gpuSeconds ?? 0,
+      grossMicros: side.sign * charge.agreedMicros, taxMicros: side.sign * side.seller.tax(in: charge.agreedMicros),
+      paidMicros: 0,
+      proof: Data(LeaseMessage(trade: trade, record: charge.proof).encoded()).base64EncodedString())
+    line.receipt = receipt
+    return line
+  }
+
+  private func line(_ signed: SignedPayment) throws -> InvoiceLineDocument {
+    let payment = signed.payment
+    let side = try side(seller: payment.payee, buyer: payment.payer, currency: payment.currency)
+    let (waived, paid) = payment.kind == .correction ? (payment.micros, 0) : (0, payment.micros)
+    return InvoiceLineDocument(
+      id: payment.id.hex, kind: "\(payment.kind)", timeMs: payment.time.milliseconds, counterparty: side.other,
+      text: payment.text, gpuSeconds: 0,
+      grossMicros: -side.sign * waived, taxMicros: -side.sign * side.seller.tax(in: waived),
+      paidMicros: side.sign * paid, proof: Data(signed.encoded()).base64EncodedString())
+  }
+
+  private func side(seller: NodeID, buyer: NodeID, currency: String) throws -> (
+    sign: Int64, other: String, seller: InvoicePartyDocument
+  ) {
+    guard currency == self.currency else { throw InvoiceError("it is in \(currency); allowed: \(self.currency)") }
+    if issuer.keys.contains(seller.hex), party(buyer.hex) != nil { return (1, buyer.hex, issuer) }
+    guard issuer.keys.contains(buyer.hex), let party = party(seller.hex) else {
+      throw InvoiceError("it is between other nodes")
+    }
+    return (-1, seller.hex, party)
+  }
+}
+
+extension InvoicePartyDocument {
+  fileprivate init(_ business: Business, keys: [NodeID]) {
+    self.init(
+      keys: keys.map(\.hex), name: business.name, address: business.address, taxId: business.taxID,
+      taxBasisPoints: business.taxBasisPoints)
+  }
+
+  /// The tax that an amount includes, to the nearest micro-unit.
+  fileprivate func tax(in gross: Int64) -> Int64 {
+    let whole = Int128(10_000 + taxBasisPoints)
+    return Int64((Int128(gross) * Int128(taxBasisPoints) + whole / 2) / whole)
+  }
+}
+
+// `verify` compares these texts, so they are part of the invoice's format.
+
+extension Charge {
+  var text: String {
+    let terms = sale.terms
+    let seconds = (reading?.gpuSeconds ?? 0) / Int64(terms.gpus)
+    let faults = [Party.provider, .renter].compactMap { party in
+      blame(of: party).map { "; the \(party)'s fault, as \($0.isAgreed ? "both have" : "one has") signed" }
+    }
+    return
+      "\(terms.gpus) x \(terms.gpuClass) for \(seconds > 0 ? DurationText.format(milliseconds: seconds * 1000) : "0s") at \(Market.Decimal.format(micros: terms.price.micros))"
+      + faults.joined()
+  }
+}
+
+extension Payment {
+  var text: String {
+    let rate = way?.rate.map { "rate \(Market.Decimal.format(micros: $0.micros)) from \($0.source)" }
+    return [reference, way.map { "\(sentText) \($0.currency) by \($0.kind)" }, rate, note.isEmpty ? nil : note]
+      .compactMap { $0 }.joined(separator: ", ")
+  }
+}

@@ -1,0 +1,38 @@
+import ArgumentParser
+import NodeAPI
+import NodeClient
+import NodeServer
+
+/// `p2pnode invoice`: a month's leases and payments with their proofs.
+struct InvoiceCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "invoice", abstract: "Print a month's leases and payments with their proofs, for bookkeeping.",
+    discussion: """
+      It has what both sides have signed. p2pnode verify checks the file, in any of the formats. csv-de is for a \
+      spreadsheet with German settings.
+
+      Example: p2pnode invoice --month 2026-12 --node 7f3a --format html > december.html
+      """)
+
+  @OptionGroup var data: DataOption
+  @Option(help: "The month in UTC; the present one when left out.")
+  var month: String?
+  @Option(help: "Only the lines with this node.")
+  var node: String?
+  @Option(help: "The form of the output.")
+  var format = InvoiceFormat.csv
+
+  func run() async throws {
+    guard let wanted = month.map({ Month($0) }) ?? Month(of: CommandInterpreter.systemClock()) else {
+      throw ValidationError("--month is \"\(month ?? "")\"; allowed: \(Month.allowed)")
+    }
+    let client = NodeClient(dataDirectory: data.directory.path)
+    do {
+      try CommandResult(output: format.text(await client.money(.invoice(wanted, node: node)))).finish()
+    } catch let error as NodeClientError {
+      try CommandInterpreter(client: client, format: .text(colours: false)).failure(error.problem).finish()
+    }
+  }
+}
+
+extension InvoiceFormat: ExpressibleByArgument {}

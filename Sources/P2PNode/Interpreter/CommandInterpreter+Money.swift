@@ -1,0 +1,43 @@
+import NodeAPI
+import NodeClient
+
+/// Accounts and payments.
+extension CommandInterpreter {
+  func perform(_ command: MoneyCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    switch command {
+    case .accounts: show(try await client.money(.accounts()), text.accounts)
+    case .account(let node): show(try await client.money(.account(node)), text.history)
+    case .pay(let node, let request): try await pay(node, request, text)
+    case .note(let node, let request): show(try await client.money(.note(node, request)), text.line)
+    case .answer(let id, let hasCome): show(try await client.money(.answer(id, hasCome: hasCome)), text.line)
+    case .sign(let id): try await sign(id, text)
+    case .earnings: show(try await client.money(.earnings()), text.earnings)
+    }
+  }
+
+  /// Shows a bill. A person who pays it at once has it noted; for anybody else there is the line that does.
+  private func pay(_ node: String, _ request: PaymentRequest, _ text: DocumentText) async throws(NodeClientError)
+    -> CommandResult
+  {
+    let bill = try await client.money(.bill(node, request))
+    guard bill.formerDestination == nil else {
+      var result = show(bill, text.bill)
+      result.isSuccess = false
+      return result
+    }
+    guard let question else { return show(bill) { text.bill($0) + "\n" + text.noting($0) } }
+    guard await question(text.bill(bill) + "\nHave you paid it?") else { return show(bill, text.noting) }
+    return show(try await client.money(.note(bill.node, bill.payment)), text.line)
+  }
+
+  private func sign(_ id: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    let lease = try await client.lease(id)
+    let claimed = lease.reading?.claimedMicros ?? 0
+    if let question, claimed > 0,
+      await !question("\(text.lease(lease, login: login(lease)))\nSign that you owe what is claimed?")
+    {
+      return CommandResult(failure: "The reading was not signed.", isSuccess: false)
+    }
+    return show(try await client.money(.sign(lease.id, SignRequest(claimedMicros: claimed))), text)
+  }
+}

@@ -1,0 +1,55 @@
+import NodeAPI
+
+/// What a driver says of a GPU at a moment.
+struct GPUSample: Hashable, Sendable {
+  var source: String
+  var loadPercent: Int64?
+  var watts: Int64?
+  var usedMiB: Int64?
+}
+
+/// The meters of all leases, as a value. They outlive their leases, since the node may be away at the end.
+struct LeaseMeters: Codable, Equatable {
+  /// How long a meter is kept after its lease, in milliseconds: as long as the node keeps the lease.
+  private static let memory: Int64 = 7 * 86_400_000
+  /// A sample says nothing of a longer time than this.
+  private static let longestSample: Int64 = 60_000
+
+  private(set) var meters: [String: LeaseMeter] = [:]
+  /// The leases whose meters run, with their ends.
+  private var running: [String: Int64] = [:]
+
+  /// Stops the meters of leases whose containers did not outlive the last worker.
+  mutating func stop(except alive: Set<String>) { running = running.filter { alive.contains($0.key) } }
+
+  /// Lets the meters run up to now.
+  ///
+  /// - Parameter leases: all leases that are there for their renters from now on.
+  /// - Returns: the meters that have changed, and whether one has started or stopped.
+  mutating func advance(_ leases: [WorkerCore.Entry], samples: [String: GPUSample], now: Int64) -> (
+    changed: [String: LeaseMeter], hasSwitched: Bool
+  ) {
+    let before = running
+    running = [:]
+    // A container that starts again counts, or a renter could stop the meter from inside.
+    for entry in leases where entry.phase == .running || before[entry.lease] != nil {
+      var meter = meters[entry.lease] ?? LeaseMeter(atMs: now)
+      if before[entry.lease] == nil {
+        // An extension follows without a gap.
+        meter.sinceMs = min(now, entry.held.lease.after.flatMap { before[$0] } ?? now)
+        meter.untilMs = now
+      }
+      for sample in entry.held.gpus.compactMap({ samples[$0.id] }) {
+        meter.source = sample.source
+        meter.millijoules += (sample.watts ?? 0) * max(0, min(now - meter.untilMs, Self.longestSample))
+        meter.loadSum += sample.loadPercent ?? 0
+        meter.samples += 1
+        meter.memoryMib = max(meter.memoryMib, sample.usedMiB ?? 0)
+      }
+      (meters[entry.lease], running[entry.lease]) = (meter, entry.held.lease.endMs)
+    }
+    for (lease, end) in before { meters[lease]?.untilMs = min(now, end) }
+    meters = meters.filter { now - $1.untilMs < Self.memory }
+    return (meters.filter { before[$0.key] != nil || running[$0.key] != nil }, before != running)
+  }
+}

@@ -1,0 +1,206 @@
+import Market
+import Settlement
+import Testing
+
+@testable import Leases
+
+/// A provider and a renter with a lease that is ready at its start, and a worker that reports every `step`.
+private struct Pair {
+  let sale: Sale
+  var desks = [Desk(.provider), Desk(.renter)]
+  var (isConnected, isProviderUp, machineAnswers) = (true, true, true)
+  var (since, step, rentersLag) = (start, 10 * second, Int64(0))
+  private(set) var isFrozen = false
+
+  init(minutes: Int64 = 60, price: Int64 = 2_000_000) throws {
+    var terms = makeSale(minutes: minutes).terms
+    terms.price = Price(micros: price)
+    terms.total = try #require(terms.price.total(gpus: 2, seconds: minutes * 60))
+    sale = Sale(terms, memoryMiB: 0)
+    var record = LeaseRecord()
+    record.insert(sale.setup())
+    record.insert(sale.countersigned(checked: start))
+    for side in 0...1 { post(.settled(sale, kept: record), to: side) }
+    post(.workerConnected(running: [sale.trade: makeGPUs(2)]), to: 0)
+  }
+
+  var now: Timestamp { desks[0].now }
+  var state: LeaseState { LeaseState(of: sale, record: desks[0].disk, now: now) }
+  var agreedMinutes: [Int64] { desks.map { ($0.disk.agreedReading?.reading.gpuSeconds ?? 0) / 120 } }
+  var objection: Objection? { desks[1].core.lease(sale.trade)?.objection }
+
+  mutating func post(_ event: LeaseEvent, to side: Int) {
+    guard side == 1 || isProviderUp else { return }
+    for effect in desks[side].post(event) {
+      switch effect {
+      case .send(let message, _):
+        if isConnected { post(.received(message, from: side == 0 ? provider.nodeID : renter.nodeID), to: 1 - side) }
+      case .look(let trade): post(.looked(trade, answers: machineAnswers), to: 1)
+      case .prepare(_, _, _, _, let isPaused): isFrozen = isPaused
+      case .stop(let trade): post(.worker(trade, .stopped), to: 0)
+      case .refuse(_, let error): Issue.record(error)
+      case .keep, .check, .tell: break
+      }
+    }
+  }
+
+  mutating func run(to minutes: Int64) {
+    while now < start + minutes * minute {
+      desks[0].now = min(now + step, start + minutes * minute)
+      desks[1].now = now - rentersLag
+      post(.metered(sale.trade, Usage(since: since, until: min(now, sale.terms.end))), to: 0)
+      for side in 0...1 { post(.timer, to: side) }
+    }
+  }
+
+  /// What the renter does with a reading that the provider makes up.
+  mutating func claim(minutes: Int64, at time: Int64) -> [LeaseEffect] {
+    var record = LeaseRecord()
+    let reading = Reading(
+      trade: sale.trade, number: 1000 + minutes, time: start + time * minute, gpuSeconds: minutes * 120)
+    record.insert(SignedReading(reading, by: provider, network: networkID))
+    return desks[1].post(
+      .received(LeaseMessage(trade: sale.trade, record: record), from: provider.nodeID),
+      .looked(sale.trade, answers: true))
+  }
+}
+
+@Suite("Readings")
+struct ReadingTests {
+  @Test(
+    "a lease that is delivered in full costs its receipt's total, in whatever pieces",
+    arguments: [1777, 59_999, 421_003] as [Int64], [1, 2_345_677] as [Int64])
+  func full(step: Int64, price: Int64) throws {
+    var pair = try Pair(minutes: 17, price: price)
+    pair.step = step
+    pair.run(to: 18)
+    #expect(pair.desks[0].disk == pair.desks[1].disk && pair.agreedMinutes == [17, 17])
+    #expect(pair.sale.micros(for: pair.desks[0].disk.agreedReading?.reading) == pair.sale.terms.total.micros)
+  }
+
+  @Test("a renter that is away gets notice, then a pause that costs nothing, and goes on when it is back")
+  func renterAway() throws {
+    var pair = try Pair()
+    pair.run(to: 10)
+    pair.isConnected = false
+    pair.run(to: 26)
+    #expect(!pair.isFrozen && pair.desks[0].disk.reading?.pause?.deadline == start + 27 * minute)
+    pair.run(to: 40)
+    #expect(pair.isFrozen && pair.agreedMinutes == [10, 10])
+    #expect(pair.desks[0].core.access(to: pair.sale.trade, now: pair.now) == .none)
+    pair.isConnected = true
+    pair.post(.met(renter.nodeID), to: 0)
+    #expect(!pair.isFrozen && pair.agreedMinutes == [27, 27])
+    pair.run(to: 61)
+    #expect(pair.agreedMinutes == [47, 47])
+  }
+
+  @Test("a renter that signs nothing owes nothing, is claimed the notice, and loses the lease")
+  func signsNothing() throws {
+    var pair = try Pair(minutes: 600)
+    pair.isConnected = false
+    pair.run(to: 76)
+    #expect(pair.state == .paused)
+    pair.run(to: 78)
+    #expect(pair.desks[0].disk.providerClaim?.end.reason == .unpaid)
+    #expect(pair.agreedMinutes == [0, 0] && pair.desks[0].disk.reading?.gpuSeconds == Int64(17 * 120))
+  }
+
+  @Test(
+    "while the provider's node is away, a container that ran on counts, and one that was down does not",
+    arguments: [true, false])
+  func providerAway(ranOn: Bool) throws {
+    var pair = try Pair()
+    pair.run(to: 10)
+    pair.isProviderUp = false
+    pair.run(to: 30)
+    (pair.isProviderUp, pair.since) = (true, ranOn ? start : pair.now)
+    pair.run(to: 61)
+    #expect(pair.agreedMinutes == (ranOn ? [60, 60] : [40, 40]))
+  }
+
+  @Test("hours in the dark stay a claim until the renter's owner signs")
+  func dark() throws {
+    var pair = try Pair(minutes: 300)
+    pair.isProviderUp = false
+    pair.run(to: 200)
+    pair.isProviderUp = true
+    pair.run(to: 201)
+    #expect(pair.agreedMinutes == [0, 0] && pair.objection == .unseen)
+    pair.post(.accepted(try #require(pair.desks[1].disk.reading)), to: 1)
+    #expect(pair.agreedMinutes == [200, 200] && pair.objection == nil)
+  }
+
+  @Test("nothing is signed while the machine does not answer")
+  func noAnswer() throws {
+    var pair = try Pair()
+    pair.run(to: 5)
+    pair.machineAnswers = false
+    pair.run(to: 10)
+    #expect(pair.agreedMinutes == [5, 5] && pair.objection == .noAnswer)
+  }
+
+  @Test("a renter whose clock is behind signs later, and the same")
+  func clocks() throws {
+    var pair = try Pair(minutes: 10)
+    pair.rentersLag = 90 * second
+    pair.run(to: 3)
+    #expect(pair.agreedMinutes == [1, 1])
+    pair.run(to: 12)
+    #expect(pair.agreedMinutes == [10, 10])
+  }
+
+  @Test("at the limit comes a notice and then a pause, in which no claim is signed, until it is paid")
+  func credit() throws {
+    var pair = try Pair()
+    pair.post(.credit(renter.nodeID, .low), to: 0)
+    pair.run(to: 20)
+    #expect(!pair.isFrozen && pair.desks[1].disk.reading?.pause?.reason == .credit)
+    pair.post(.credit(renter.nodeID, .usedUp), to: 0)
+    pair.run(to: 30)
+    #expect(pair.isFrozen && pair.agreedMinutes == [20, 20])
+    var cheated = pair
+    _ = cheated.claim(minutes: 21, at: 30)
+    #expect(cheated.agreedMinutes == [20, 20] && cheated.objection == .tooMuch)
+    pair.post(.credit(renter.nodeID, .enough), to: 0)
+    pair.run(to: 61)
+    #expect(pair.agreedMinutes == [50, 50])
+  }
+
+  @Test("an older total, time that has not come, and more than was sold change nothing")
+  func hostile() throws {
+    var pair = try Pair()
+    pair.run(to: 10)
+    let old = pair.desks[1].disk
+    pair.run(to: 20)
+    pair.post(.received(LeaseMessage(trade: pair.sale.trade, record: old), from: renter.nodeID), to: 0)
+    _ = pair.claim(minutes: 5, at: 20)
+    _ = pair.claim(minutes: 30, at: 30)
+    let effects = pair.claim(minutes: 61, at: 60)
+    #expect(effects.contains(.refuse(provider.nodeID, .field("gpu_seconds", value: "7320", allowed: "0 to 7200"))))
+    #expect(pair.agreedMinutes == [20, 20])
+  }
+
+  @Test("a check that is dated ahead opens nothing")
+  func lateCheck() {
+    let sale = makeSale()
+    var (desk, record) = (Desk(.provider), LeaseRecord())
+    record.insert(sale.countersigned(checked: start + 59 * minute))
+    _ = desk.post(.settled(sale), .received(LeaseMessage(trade: sale.trade, record: record), from: renter.nodeID))
+    #expect(desk.core.access(to: sale.trade, now: start) == .none)
+  }
+
+  @Test(
+    "a renter that ends a lease owes the rest, unless it has reported a problem",
+    arguments: [(1, "", 60), (1, "slow", 10), (0, "", 10)] as [(Int, String, Int64)])
+  func ended(by side: Int, problem: String, minutes: Int64) throws {
+    var pair = try Pair()
+    pair.step = 7 * second
+    pair.run(to: 10)
+    pair.post(.setUp(Setup(trade: pair.sale.trade, revision: 1, keys: [], problem: problem)), to: 1)
+    pair.post(.givenUp(pair.sale.trade, note: ""), to: side)
+    #expect(pair.agreedMinutes == [minutes, minutes])
+    pair.run(to: 61)
+    #expect(pair.agreedMinutes == [minutes, minutes] && pair.desks[0].disk.claimedReading == nil)
+  }
+}

@@ -1,0 +1,43 @@
+import Accounts
+import Leases
+import Market
+import NodeAPI
+import NodeCrypto
+import Settlement
+import Store
+import Testing
+
+@testable import NodeServer
+
+@Suite("Earnings")
+struct EarningsTests {
+  @Test("a lease over the turn of the year earns in January, and is idle time in neither month")
+  func months() throws {
+    let (hour, turn) = (Int64(3_600_000), try #require(Month("2026-12")).times.upperBound)
+    let (key, network) = (Identity.generate(), NetworkID(word0: 1, word1: 2, word2: 3, word3: 4))
+    let sale = Sale(
+      Terms(
+        offer: Blake2b.hash([1]), bid: Blake2b.hash([2]), provider: key.nodeID, buyer: Blake2b.hash([3]),
+        takerSide: .bid, gpuClass: "h100", gpus: 1,
+        start: turn - hour, end: turn + 2 * hour, price: Price(micros: 2_000_000), total: Amount(micros: 6_000_000),
+        currency: "USD",
+        deadline: .zero, makerSequence: 1, makerHead: Blake2b.hash([4]), nonce: .init(high: 0, low: 0)), memoryMiB: 0)
+    var reading = Reading(trade: sale.trade, number: 1, time: sale.terms.end, gpuSeconds: 10_800)
+    reading.evidence = Evidence(source: "nvml", joules: 500 * 10_800, loadPercent: 90, memoryMiB: 1)
+    var record = LeaseRecord()
+    record.insert(
+      SignedReady(
+        Ready(trade: sale.trade, time: turn, gpus: [LeasedGPU(id: "G", name: "H", memoryMiB: 1)]), by: key,
+        network: network))
+    record.insert(SignedReading(reading, by: key, network: network).countersigned(by: key, network: network))
+    var log = ServiceLog([])
+    // The last report comes after a day without the worker.
+    for time in Array(stride(from: -5 * hour, through: 5 * hour, by: 30_000)) + [30 * hour] {
+      _ = log.note(["h100": ["G"]], machine: "rack", nowMs: (turn + time).milliseconds)
+    }
+    let rows = log.earnings([Charge(sale, record)])
+    #expect(rows.map { "\($0.month) \($0.machine)" } == ["2027-01 rack", "2026-12 rack"])
+    #expect(rows.map(\.idleGpuSeconds) == [10_800, 14_400] && rows.map(\.agreedMicros) == [6_000_000, 0])
+    #expect(rows.map(\.perKwhMicros) == [4_000_000, nil])
+  }
+}

@@ -1,0 +1,230 @@
+import Foundation
+import Leases
+import Market
+import NodeAPI
+import NodeClient
+import NodeCrypto
+import NodeProcesses
+import Testing
+import Wire
+
+@testable import Accounts
+
+/// At 900 USD an hour a renter has used up this credit with the first reading.
+private let shortCredit = "credit: {stranger: 1, known: 1, pause_after: 1s}\n"
+
+extension TestNode {
+  fileprivate func id() throws -> String { try IdentityFile.nodeID(inDirectory: directory).hex }
+
+  @discardableResult
+  fileprivate func account(_ what: String, _ holds: (AccountDocument) -> Bool) async throws -> AccountDocument {
+    try await eventually("at \(name), \(what)") { try await client.money(.accounts()).first(where: holds) }
+  }
+
+  /// Notes the payment of a bill, which the payee then confirms by hand.
+  fileprivate func pay(_ bill: BillDocument, to payee: TestNode) async throws {
+    let line = try await client.money(.note(bill.node, bill.payment))
+    try await eventually("the payee confirms") { try await payee.command("confirm", line.id).isSuccess }
+  }
+
+  /// Says something to another node under the key of this one, which does not run.
+  fileprivate func lie(to other: TestNode, _ messages: (Identity, NetworkID) throws -> [WirePeerMessage.OneOf_Message])
+    async throws
+  {
+    let identity = try IdentityFile.load(
+      fromDirectory: directory, passphrase: SecretBytes(copying: Array(Self.passphrase.utf8)))
+    let network = try #require(NetworkID(hex: try await other.client.status().network))
+    try await eventually("the real node is gone") { try await other.client.status().peers == 0 }
+    // The second hello ends the connection, after all before it was read.
+    _ = try await HandMadePeer(network: network, identity: identity).talk(
+      to: other.address(), [HandMadePeer.hello] + messages(identity, network) + [HandMadePeer.hello])
+  }
+
+  /// What the Python lines of docs/MONEY.md make of its invoices: charged less paid.
+  fileprivate func recomputed(_ lease: LeaseDocument) async throws -> Int64 {
+    let page = try String(contentsOfFile: TestPython.root + "/docs/MONEY.md", encoding: .utf8)
+    let program = page.components(separatedBy: "```python\n")[1].components(separatedBy: "```")[0]
+    var sum: Int64 = 0
+    for month in Set([lease.startMs, lease.endMs - 1].map { Month(of: .zero + $0) }) {
+      let file = try await command("invoice", "--month", "\(month)", "--format", "json").output
+      #expect(try await command("verify", "-", input: file).isSuccess)
+      await #expect(throws: (any Error).self) {
+        try await TestPython.run(program, on: file.replacing("USD", with: "EUR"))
+      }
+      let numbers = try await TestPython.run(program, on: file).split(separator: " ").compactMap { Int64($0) }
+      sum += numbers[0] - numbers[1]
+    }
+    return sum
+  }
+}
+
+extension NodeProcessTests {
+  @Suite(
+    "Money for leases", .timeLimit(.minutes(10)),
+    .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
+  struct MoneyTests {
+    @Test(
+      "a lease is paused at its limit, paid on a chain and by hand, and both accounts are what the documents add up to")
+    func paying() async throws {
+      let chain = try await TestChain()
+      try await Rental.with(
+        price: 900,
+        settings: shortCredit + "invoice: {name: Ärger & Co, tax_percent: 19}\npay:\n  other: cash\n" + chain.settings
+      ) { rental in
+        let (provider, renter, payee) = (rental.provider, rental.renter, try rental.provider.id())
+        try await eventually("the buyer is told") {
+          try await renter.command("quote", "1 h100-sxm-80g for 1h").output.contains("lets you owe 1.00 USD")
+        }
+        let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 900 for 30m within 2h")
+        let lease = try await rental.lease(at: renter, "paused") { $0.state == "paused" }
+        try await eventually("its processes are frozen") {
+          try await NodeProcesses.ChildProcess.run(["podman", "ps", "--all", "--filter", "status=paused"]).contains(
+            lease.id)
+        }
+        for node in [provider, renter] { try await node.kill() }
+        await rental.worker.kill()
+        try await rental.start()
+        try await renter.account("all is signed, and no more is bought") { !$0.buys && $0.claimed.netMicros == 0 }
+        #expect(try await renter.command("leases").output.contains("unless you pay"))
+
+        var bill: BillDocument = try await renter.document("pay", payee, "300")
+        try await chain.pay(#require(bill.link))
+        _ = try await renter.client.money(.note(payee, bill.payment))
+        // The same transfer once more, under a new reference.
+        bill.payment.reference = "AGAIN"
+        _ = try await renter.client.money(.note(payee, bill.payment))
+        #expect(try await rental.shell(lease, "echo back") == "back\n")
+        try await renter.pay(renter.document("pay", payee, "5", "by", "other", "to", "cash"), to: provider)
+        #expect(try await provider.command("correct", renter.id(), "0.25", "slow start").isSuccess)
+        #expect(try await renter.command("end", lease.name).isSuccess)
+
+        let account = try await provider.account("the rest is owed") {
+          $0.agreed.soldMicros > 300_000_000 && $0.agreed.correctedMicros == -250_000
+        }
+        #expect(account.agreed.soldMicros < lease.totalMicros, "the pause costs nothing")
+        #expect(account.agreed.receivedMicros == 305_000_001 && account.claimed.receivedMicros == 300_000_001)
+        try await renter.account("the balance is the same") { $0.agreed.netMicros == -account.agreed.netMicros }
+        #expect(
+          try await [provider.recomputed(lease), -renter.recomputed(lease)] == [
+            account.agreed.netMicros, account.agreed.netMicros,
+          ])
+        #expect(try await provider.client.money(.earnings()).first?.agreedMicros == account.agreed.soldMicros)
+      }
+    }
+
+    @Test("a renter that signs nothing is paused, and a provider's older or higher total is not signed")
+    func hostile() async throws {
+      try await Rental.with(settings: shortCredit) { rental in
+        let (provider, renter, lease) = (rental.provider, rental.renter, try await rental.buy())
+        try await provider.account("a reading is agreed") { $0.agreed.soldMicros > 0 }
+        try await renter.kill()
+        let paused = try await rental.lease(at: provider, "paused") { $0.state == "paused" }
+        #expect(paused.reading?.pauseReason == "unsigned" && paused.reading?.claimedMicros != 0)
+        try await provider.kill()
+        try await renter.start()
+        let before = try await renter.account("it is kept") { $0.agreed.boughtMicros > 0 }
+        let trade = try #require(TradeID(hex: lease.id))
+        try await provider.lie(to: renter) { key, network in
+          [1, 3600].map { (seconds: Int64) in
+            var record = LeaseRecord()
+            record.insert(
+              SignedReading(
+                Reading(trade: trade, number: 1000 + seconds, time: .zero + lease.endMs, gpuSeconds: seconds), by: key,
+                network: network))
+            return .lease(Data(LeaseMessage(trade: trade, record: record).encoded()))
+          }
+        }
+        let after = try await renter.account("the rest is claimed") { $0.claimed.boughtMicros > 1_000_000 }
+        #expect(after.agreed == before.agreed)
+        #expect(try await renter.command("lease", lease.name, "sign").isSuccess)
+        try await renter.account("its owner has signed") { $0.agreed.boughtMicros == lease.totalMicros }
+      }
+    }
+  }
+
+  @Suite("Payments", .timeLimit(.minutes(10)))
+  struct PaymentTests {
+    private func bank(_ iban: String) -> String {
+      "pay: {bank: {iban: \(iban), holder: Example Ltd, rate: 1.25 from ECB}}\ninvoice: {name: '=1+1; <b>'}"
+    }
+
+    /// Two nodes, of which one has paid the other 10 USD ahead.
+    private func paid(in market: TestMarket) async throws -> (payee: TestNode, payer: TestNode, bill: BillDocument) {
+      let (payee, payer) = (try market.node("payee"), try market.node("payer"))
+      try payee.configure(bank("DE89 3704 0044 0532 0130 00"))
+      try await payee.start()
+      try await payer.start(peers: [try await payee.address()])
+      let bill: BillDocument = try await eventually("there is a bill") {
+        try await payer.document("pay", payee.id(), "10", "by", "bank") as BillDocument
+      }
+      try await payer.pay(bill, to: payee)
+      try await payer.account("it is final") { $0.agreed.netMicros == 10_000_000 }
+      return (payee, payer, bill)
+    }
+
+    @Test("a payment outlives a kill and a new key, its reference counts once, and a new address has to be agreed to")
+    func once() async throws {
+      try await TestMarket.with { market in
+        let (payee, payer, bill) = try await paid(in: market)
+        let reference = try #require(bill.payment.reference)
+        #expect(bill.sent == "8.00 EUR")
+        #expect(
+          try await payer.command("paid", bill.node, "11", "reference", reference).error.contains("not used before"))
+        for node in [payee, payer] { try await node.kill() }
+        try payee.configure(bank("GB82WEST12345698765432"))
+        try await payee.start()
+        try await payer.lie(to: payee) { key, network in
+          var message = AccountMessage()
+          for text in [reference, "NEW"] {
+            let payment = Payment(
+              .payment, payer: key.nodeID, payee: try #require(NodeID(hex: bill.node)), reference: text, time: .zero,
+              micros: 70_000_000, currency: "USD")
+            message.record.insert(SignedPayment(payment, by: key, network: network))
+          }
+          return [.account(Data(message.encoded()))]
+        }
+        try await payee.account("one more is claimed") {
+          $0.claimed.receivedMicros == 70_000_000 && $0.agreed.receivedMicros == 10_000_000
+        }
+        try await payee.kill()
+        try await payee.start()
+        try await payer.start(peers: [try await payee.address()])
+        try await eventually("the payer is warned") {
+          try await payer.command("pay", bill.node, "1").output.contains("not paid to before")
+        }
+        #expect(
+          try await payer.command("pay", bill.node, "1", "to", "GB82WEST12345698765432").output.contains(
+            "payto://iban/GB82"))
+
+        #expect(
+          try await NodeBinary.run(["key", "rotate", "--data", payer.directory], environment: TestNode.environment)
+            .isSuccess)
+        _ = try await payer.stop()
+        let new = try await payer.start(peers: [try await payee.address()]).node
+        try await payee.account("the new key has the balance") { $0.node == new && $0.agreed.netMicros == -10_000_000 }
+        try await payer.account("so it says itself") { $0.agreed.netMicros == 10_000_000 }
+      }
+    }
+
+    @Test("an invoice verifies in every format and as people save it, and not with another amount or name")
+    func invoices() async throws {
+      try await TestMarket.with { market in
+        let payer = try await paid(in: market).payer
+        for (format, amount, name) in [
+          ("csv", "-10.00", "\"'=1+1; <b>\""), ("csv-de", "-10,00", "\"'=1+1"), ("html", "-10.00", "&#60;b"),
+          ("json", "-10000000", "=1+1"),
+        ] {
+          let file = try await payer.command("invoice", "--format", format).output
+          for (text, isValid) in [
+            ("\u{FEFF}" + file.replacing("\n", with: "\r\n"), true), (file.replacing(amount, with: "-11"), false),
+            (file.replacing(name, with: "x"), false),
+          ] {
+            let result = try await payer.command("verify", "-", input: text)
+            #expect(result.output.hasPrefix(isValid ? "valid" : "invalid"), "\(format): \(result)")
+          }
+        }
+        #expect(try await payer.command("invoice", "--month", "2026-13").error.contains("allowed: a month such as"))
+      }
+    }
+  }
+}

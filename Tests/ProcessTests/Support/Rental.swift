@@ -1,0 +1,65 @@
+import Foundation
+import NodeAPI
+import NodeProcesses
+import Testing
+
+/// A provider that offers the two GPUs of its worker, and a renter.
+struct Rental {
+  let provider: TestNode
+  let renter: TestNode
+  let worker: WorkerProcess
+  let price: Int
+
+  /// - Parameter isProviderHidden: whether the provider is the one that dials, as behind NAT; otherwise the renter is.
+  static func with(
+    isProviderHidden: Bool = false, price: Int = 2, settings: String = "", _ body: (Rental) async throws -> Void
+  ) async throws {
+    try await TestMarket.with { market in
+      let (provider, renter) = (try market.node("provider"), try market.node("renter"))
+      try provider.configure(settings)
+      let worker = try WorkerProcess(
+        executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
+        gpus: WorkerProcess.standIns(2))
+      do {
+        let rental = Rental(provider: provider, renter: renter, worker: worker, price: price)
+        try await rental.start(isProviderHidden: isProviderHidden)
+        let _: OrderDocument = try await provider.document("offer", "2 h100-sxm-80g at \(price) for 2h")
+        try await agreement(of: [provider, renter])
+        try await body(rental)
+      } catch { Issue.record(error, "\(worker.logTail)\n\(provider.logTail())\n\(renter.logTail())") }
+      #expect(await worker.stop() == nil)
+    }
+  }
+
+  func start(isProviderHidden: Bool = false) async throws {
+    try await worker.start()
+    let (open, hidden) = isProviderHidden ? (renter, provider) : (provider, renter)
+    let options = { (node: TestNode) in node === provider ? ["--worker", worker.socket] : [] }
+    try await open.start(options: options(open))
+    try await hidden.start(peers: [try await open.address()], options: options(hidden) + nobodyAnswers)
+  }
+
+  func buy(for duration: String = "1h") async throws -> LeaseDocument {
+    let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at \(price) for \(duration) within 2h")
+    return try await lease(at: renter, "ready") { $0.state == "ready" }
+  }
+
+  @discardableResult
+  func lease(at node: TestNode, _ what: String, _ holds: (LeaseDocument) -> Bool) async throws -> LeaseDocument {
+    try await eventually("a lease at \(node.name) is \(what)", within: .seconds(120)) {
+      try await node.client.leases().first(where: holds)
+    }
+  }
+
+  /// What a command in the lease writes, once it succeeds.
+  func shell(_ lease: LeaseDocument, _ command: String) async throws -> String {
+    try await eventually("`\(command)` succeeds") {
+      let result = try await NodeBinary.run(["ssh", "--data", renter.directory, lease.name, command])
+      guard result.isSuccess else { throw UnexpectedResult(command: [command], result: result) }
+      return result.output
+    }
+  }
+}
+
+/// The options of a node that cannot be dialled.
+let nobodyAnswers = ["--advertise", "127.0.0.2"]
