@@ -101,6 +101,7 @@ let package = Package(
         .product(name: "Logging", package: "swift-log"),
       ]),
     .target(name: "NodeAPI", dependencies: ["NodeCrypto", "Market", "Settlement"]),
+    .target(name: "Jobs", dependencies: ["Market", "NodeAPI"]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: [.product(name: "CoreMetrics", package: "swift-metrics")]),
     .target(
@@ -114,13 +115,15 @@ let package = Package(
     // The page is served as it stands: no build step, no dependency.
     .target(name: "Dashboard", dependencies: ["NodeCrypto"], resources: [.copy("Site")]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL"]),
+    .target(name: "Programs", dependencies: ["CLinux"]),
     .target(
       name: "Worker",
-      dependencies: ["CLinux", "Hardware", "Leases", "NodeAPI", .product(name: "Yams", package: "Yams")]),
+      dependencies: ["Programs", "CLinux", "Hardware", "Leases", "NodeAPI", .product(name: "Yams", package: "Yams")]),
     .target(
       name: "NodeServer",
       dependencies: [
-        "Accounts", "CQREncode", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook", "Gossip", "MarketData",
+        "Accounts", "CQREncode", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook", "Gossip",
+        "MarketData",
         "Settlement", "Leases",
         "NodeCore", "Store", "Transport", "NodeAPI", "NodeMetrics",
         .product(name: "Configuration", package: "swift-configuration"),
@@ -140,6 +143,8 @@ let package = Package(
       name: "P2PNode",
       dependencies: [
         "CLibedit", "NodeCrypto", "Market", "Settlement", "NodeAPI", "NodeClient", "NodeServer", "Hardware", "Worker",
+        "Jobs", "Programs", "Store",
+        .product(name: "Yams", package: "Yams"),
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "Logging", package: "swift-log"),
       ]),
@@ -167,7 +172,8 @@ let package = Package(
     .executableTarget(
       name: "Benchmarks",
       dependencies: [
-        "CMalloc", "CSodium", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement", "NodeAPI", "Gossip",
+        "CMalloc", "CSodium", "Jobs", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement", "NodeAPI",
+        "Gossip",
         "NodeCore", "Store", "NodeClient", "NodeProcesses", "Transport",
         .product(name: "GRDB", package: "GRDB.swift"),
         .product(name: "Logging", package: "swift-log"),
@@ -230,12 +236,12 @@ let package = Package(
     .testTarget(name: "NodeAPITests", dependencies: ["NodeAPI", "Market", "NodeCrypto", "Settlement"]),
     .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
     .testTarget(
-      name: "WorkerTests", dependencies: ["Worker", "Hardware", "Leases", "NodeAPI", "NodeProcesses"],
+      name: "WorkerTests", dependencies: ["Programs", "Worker", "Hardware", "Leases", "NodeAPI", "NodeProcesses"],
       exclude: ["Client"]),
     .testTarget(
       name: "ConsoleTests",
       dependencies: [
-        "P2PNode", "NodeServer", "NodeAPI", "NodeClient", "NodeCrypto", "Market",
+        "P2PNode", "NodeServer", "Jobs", "NodeAPI", "NodeClient", "NodeCrypto", "Market",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),

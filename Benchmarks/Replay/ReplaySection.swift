@@ -26,6 +26,7 @@ struct ReplaySection: Section {
         "\(name)/x\(load): \(week.offers.count) machines, \(week.bids.count) bids in \(options.scale.replayDays) days; "
           + "\(week.cutJobs) jobs cut")
       return rows("\(name)/x\(load)", week)
+        + (load == 1 ? LaunchReplay(week: week, seed: options.seed).rows("\(name)/launch") : [])
     }
   }
 

@@ -36,7 +36,7 @@ struct StreamsSection: Section {
     try "worker: \(worker.socket)\n".write(
       toFile: provider.directory + "/config.yaml", atomically: true, encoding: .utf8)
     try await renter.start(peers: [try await provider.start()])
-    var (nodes, direct) = (Times(), Times())
+    var (nodes, direct, launches) = (Times(), Times(), Series())
     for run in 1...options.runs {
       laboratory.tell("run \(run) of \(options.runs)")
       let lease = try await trade(provider, renter)
@@ -50,9 +50,10 @@ struct StreamsSection: Section {
           + ["-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "-oLogLevel=ERROR", "root@127.0.0.1"],
         into: &direct)
       _ = try await provider.client.end(lease, note: nil)
-      try await provider.poll("the GPU is free", seconds: 60, every: .milliseconds(50)) {
-        worker.logTail.contains("\(lease.prefix(8)): stopped") ? () : nil
-      }
+      try await waitForEnd(of: lease, provider, worker)
+    }
+    for _ in 1...options.runs {
+      launches.append(try await launch(provider, renter, worker, in: laboratory.path("project")))
     }
     return [
       Row("\(name)/copy", nodes.copy, "us/MiB", floor: direct.copy, goal: .atMost(2 * direct.copy.minimum)),
@@ -60,7 +61,38 @@ struct StreamsSection: Section {
         "\(name)/keystroke", nodes.keystroke, "us", floor: direct.keystroke,
         goal: .atMost(direct.keystroke.minimum + 1000)),
       Row("\(name)/start", nodes.start, "ms", floor: direct.start, goal: .atMost(3000)),
+      Row("\(name)/launch", launches, "ms", floor: nodes.start),
     ]
+  }
+
+  /// The milliseconds from `launch` to the first line of its task.
+  private func launch(_ provider: Subject, _ renter: Subject, _ worker: WorkerProcess, in folder: String) async throws
+    -> Double
+  {
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    var order = OrderRequest(side: "offer", gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
+    order.durationMs = 7_200_000
+    let offer = try await provider.client.place(order)
+    _ = try await renter.poll("the offer is known", seconds: 60, every: .milliseconds(10)) {
+      try? await renter.client.order(offer.id)
+    }
+    let known = Set(try await renter.client.leases().map(\.id))
+    let start = Stopwatch.now()
+    let line = #"cd "$0" && "$1" launch --data "$2" --yes -- echo first 2> /dev/null | grep --line-buffered -x first"#
+    try SSHSession(["sh", "-c", line, folder, URL(fileURLWithPath: options.nodeProgram).path, renter.directory])
+      .readByte()
+    let milliseconds = Double(Stopwatch.now() - start) / 1e6
+    _ = try await provider.client.cancel(offer.id)
+    for lease in Set(try await renter.client.leases().map(\.id)).subtracting(known) {
+      try await waitForEnd(of: lease, provider, worker)
+    }
+    return milliseconds
+  }
+
+  private func waitForEnd(of lease: String, _ provider: Subject, _ worker: WorkerProcess) async throws {
+    try await provider.poll("the GPU is free", seconds: 60, every: .milliseconds(50)) {
+      worker.logTail.contains("\(lease.prefix(8)): stopped") ? () : nil
+    }
   }
 
   /// Sells an hour, and returns its lease as soon as the trade has settled.

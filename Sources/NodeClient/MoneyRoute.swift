@@ -44,6 +44,19 @@ public struct MoneyRoute<Answer: Decodable & Sendable>: Sendable {
     Self(target: "invoices/\(month)" + (node.map { "?node=\(part($0))" } ?? ""))
   }
 
+  /// `GET /v1/tokens`.
+  public static func tokens() -> Self where Answer == [TokenDocument] { Self(target: "tokens") }
+
+  /// `POST /v1/tokens`.
+  public static func create(_ request: TokenRequest) -> Self where Answer == TokenDocument {
+    Self(target: "tokens", body: request)
+  }
+
+  /// `POST /v1/tokens/{name}/revoke`.
+  public static func revoke(_ name: String) -> Self where Answer == TokenDocument {
+    Self(target: "tokens/\(part(name))/revoke", body: [String: String]())
+  }
+
   private static func part(_ text: String) -> String { NodeClient.percentEncoded(text) }
 }
 

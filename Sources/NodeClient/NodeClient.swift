@@ -20,6 +20,8 @@ public struct NodeClient: NodeAPIClient {
   ]
 
   let retryPauses: [Duration]
+  /// The secret of the API token under which it asks; nil asks as the owner.
+  public var token: String?
 
   /// A client of the node at `dataDirectory`. Nothing is sent yet, and the node need not run.
   ///
@@ -54,6 +56,7 @@ public struct NodeClient: NodeAPIClient {
       let exchange = HTTPExchange(
         server: try SocketAddress(unixDomainSocketPath: path), silence: .seconds(Self.timeoutSeconds))
       var headers = headers
+      if let token { headers.add(name: "Authorization", value: "Bearer \(token)") }
       headers.add(name: "Accept", value: "\(type), application/problem+json")
       return try await exchange.send(method, target, headers: headers, body: body) { answer in
         guard (200..<300).contains(answer.status) else { throw try await problem(in: &answer, to: request) }

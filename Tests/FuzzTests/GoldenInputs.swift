@@ -243,6 +243,7 @@ struct GoldenInputs {
       "lease": [
         message { $0.lease = Data(self["lease_message"]) },
         message { $0.streamRequest = Data(repeating: 7, count: 32) },
+        message { $0.account = Data([0x08, 0x01]) },
       ],
       "parting": [message { $0.disconnect.addresses = [address] }],
       "ping": [message { ($0.ping.id, $0.ping.summary) = (1, summary) }, message { $0.pong.id = 1 }],

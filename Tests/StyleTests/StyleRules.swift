@@ -20,6 +20,7 @@ enum StyleRules {
     "Settlement": [],
     "Leases": [],
     "Accounts": [],
+    "Jobs": [],
     "NodeCore": [],
     "Simulator": [],
   ]

@@ -1,6 +1,7 @@
 import Foundation
 import Hardware
 import NodeAPI
+import Programs
 import Testing
 
 @testable import Worker

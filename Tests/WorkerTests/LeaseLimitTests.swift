@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import Programs
 import Testing
 
 @testable import Worker

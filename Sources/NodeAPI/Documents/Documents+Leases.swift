@@ -4,6 +4,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var id: String
   /// The name under which ssh reaches it, such as `lease-52c1`.
   public var host: String
+  /// The id of the bid that has bought it.
+  public var bid: String?
   /// This node's part: `provider` or `renter`.
   public var role: String
   /// The other party's node id.
@@ -14,6 +16,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var reason: String?
   /// Whether both parties have signed the reason.
   public var isAgreed: Bool?
+  /// `true` when the renter has ended it and owes the rest.
+  public var isGivenBack: Bool?
   /// What the renter has reported to be wrong with the machine; nil when it is nothing.
   public var problem: String?
   /// `true` in the last ten minutes of a lease that can be used, unless the whole lease is no longer.

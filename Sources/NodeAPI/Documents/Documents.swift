@@ -156,6 +156,8 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   /// The id of a rented lease whose machine and files a bid's hours go on with. Only needed when several leases could go on
   /// in them.
   public var extends: String?
+  /// The value of ``extends`` that asks for a new machine.
+  public static let newMachine = "none"
 
   /// In `gpuClasses`, all classes of the network.
   public static let anyClass = Genesis.anyClass
@@ -252,6 +254,8 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var staleBecause: String?
   /// In the answer to an amend, whether the order kept its place in time; nil elsewhere.
   public var keptPriority: Bool?
+  /// The name of the API token under which it was placed; nil for the owner's.
+  public var token: String?
   /// In the answer to a new offer, the most GPUs of its class that this node now has on offer at a moment of its window;
   /// nil without another offer for that time, and elsewhere.
   public var gpusOnOffer: Int64?

@@ -1,9 +1,9 @@
 import Market
 
 /// Numbers with a decimal point or a decimal comma.
-enum TypedNumber {
+package enum TypedNumber {
   /// The millionths that `text` means. `2,100` is refused: it is two thousand for some and two for others.
-  static func micros(_ text: Substring) -> Int64? {
+  package static func micros(_ text: Substring) -> Int64? {
     let parts = text.split(separator: ",", omittingEmptySubsequences: false)
     guard parts.count == 2 else { return Decimal.parse(text) }
     guard parts.allSatisfy(\.isDigits), parts[1].count != 3 || parts[0] == "0" else { return nil }

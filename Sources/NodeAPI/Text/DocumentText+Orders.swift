@@ -212,7 +212,7 @@ extension DocumentText {
         .init("ORDER"), .init("SIDE"), .init("STATE"), .init("CLASS"), .init("GPUS", .right), .init("LEFT", .right),
         .init("GPUH LEFT", .decimal), .init("PRICE", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right),
         .init("EXPIRES"), .init("OWNER"), .init("TRADES"),
-        .init("DETAILS"),
+        .init("TOKEN"), .init("DETAILS"),
       ], spare: ["TRADES", "EXPIRES", "TO", "GPUH LEFT", "LEFT", "FOR", "FROM"])
     for order in orders {
       table.append([
@@ -222,7 +222,7 @@ extension DocumentText {
         .init(time.short(milliseconds: order.startMs)), .init(time.short(milliseconds: order.endMs)),
         .init(DurationText.format(milliseconds: order.durationMs ?? order.endMs - order.startMs)),
         .init(time.short(milliseconds: order.expiryMs)), scope == .all ? owner(order) : "",
-        scope == .all ? record(order.ownerRecord) : "", .init(details(order)),
+        scope == .all ? record(order.ownerRecord) : "", .init(order.token ?? ""), .init(details(order)),
       ])
     }
     return table.render(colours: colours, width: width)

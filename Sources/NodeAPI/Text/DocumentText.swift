@@ -16,7 +16,7 @@ public struct DocumentText: Sendable {
   /// Whether the text goes to a terminal that shows colours.
   public let colours: Bool
   /// The terminal's columns; nil when the text goes elsewhere.
-  let width: Int?
+  package let width: Int?
 
   /// Text for a reader on `network` whose clock shows `now`.
   public init(network: NetworkDocument, now: Timestamp, calendar: LocalCalendar, colours: Bool, width: Int? = nil) {
@@ -32,13 +32,13 @@ public struct DocumentText: Sendable {
   static let idDigits = 10
 
   /// The first digits of an id.
-  static func short(_ id: String) -> String { String(id.prefix(idDigits)) }
+  package static func short(_ id: String) -> String { String(id.prefix(idDigits)) }
 
   func style(_ text: String, _ style: TextStyle) -> String {
     style.apply(to: TerminalText.clean(text), colours: colours)
   }
 
-  func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
+  package func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
 
   func price(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency) per GPU-hour" }
 

@@ -13,6 +13,7 @@ struct APIServer: Sendable {
   let status: StatusSource
   let events: EventHub
   let keyedOrders: KeyedOrders
+  let tokens: TokenBook
   /// The node's leases; without them there are no routes for them.
   let leases: (any LeaseDesk)?
   /// The same for its accounts.
@@ -30,6 +31,7 @@ struct APIServer: Sendable {
     if access != nil { router.add(middleware: BrowserRulesMiddleware()) }
     router.add(middleware: ProblemMiddleware())
     if let access { router.add(middleware: AccessMiddleware(access: access)) }
+    router.add(middleware: TokenMiddleware(tokens: tokens))
     router.add(middleware: MethodMiddleware(table: table))
     if access != nil { router.add(middleware: JSONMiddleware()) }
     return routes(in: router, access: access)
@@ -49,6 +51,7 @@ struct APIServer: Sendable {
     addMarketDataRoutes(api)
     addRecordRoutes(api)
     addKeyRoutes(api)
+    addTokenRoutes(api)
     addNodeRoutes(api)
     addVerificationRoutes(api)
     return router

@@ -147,7 +147,7 @@ extension ConfigurationKey {
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.
-  static let otherVariables = ["P2PNODE_DATA", "P2PNODE_PASSPHRASE"]
+  static let otherVariables = ["P2PNODE_DATA", "P2PNODE_PASSPHRASE", "P2PNODE_TOKEN"]
 
   /// All settings of a market with these GPU classes.
   static func all(classes: [String]) -> [ConfigurationKey] {

@@ -44,8 +44,15 @@ package enum PrivateFile {
     guard file >= 0 else { throw .privateFile(path: temporary, why: String(cString: strerror(errno))) }
     defer { close(file) }
     var failure = fchmod(file, 0o600) == 0 ? WholeWrite.write(text.utf8, to: file) : errno
+    if failure == nil, fsync(file) != 0 { failure = errno }
     if failure == nil, rename(temporary, path) != 0 { failure = errno }
-    guard let failure else { return }
+    guard let failure else {
+      // The new name has to outlive a loss of power too.
+      let folder = open(path.lastIndex(of: "/").map { String(path[...$0]) } ?? ".", O_RDONLY | O_CLOEXEC)
+      fsync(folder)
+      close(folder)
+      return
+    }
     unlink(temporary)
     throw .privateFile(path: path, why: String(cString: strerror(failure)))
   }

@@ -124,7 +124,8 @@ package struct NodeHost {
     let events = EventHub(runtime: runtime, status: status, leases: leases)
     operations.observe(events)
     let api = APIServer(
-      runtime: runtime, status: status, events: events, keyedOrders: KeyedOrders(runtime: runtime), leases: leases,
+      runtime: runtime, status: status, events: events, keyedOrders: KeyedOrders(runtime: runtime),
+      tokens: try TokenBook(runtime: runtime, directory: options.directory.path), leases: leases,
       accounts: leases.accounts, requestStop: stop.pull)
     let node = NodeService(
       runtime: runtime, transport: transport, port: listening.port, known: known, events: events)

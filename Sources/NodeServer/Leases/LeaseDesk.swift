@@ -31,8 +31,8 @@ protocol LeaseDesk: Sendable {
   /// How this node would get at the machines of these providers.
   func outlooks(of providers: Set<NodeID>) async -> [NodeID: DeliveryOutlook]
 
-  /// Says that a bid of this node buys the hours after a rented lease.
-  func extend(_ lease: TradeID, by bid: OrderID)
+  /// Says that a bid of this node buys the hours after a rented lease, or with nil a new machine.
+  func extend(_ lease: TradeID?, by bid: OrderID)
 
   /// Tells the provider what is wrong with the machine of a rented lease.
   func report(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument

@@ -106,6 +106,7 @@ extension LeaseRuntime: LeaseDesk {
       gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start.milliseconds,
       endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
+    document.bid = terms.bid.hex
     guard let lease, let state else {
       let delivery = isProvider ? .byHand : deliveries[terms.provider]
       if delivery != nil {
@@ -122,6 +123,9 @@ extension LeaseRuntime: LeaseDesk {
       document.checkMs = Int64(check.milliseconds)
     }
     document.extendedBy = next?.hex
+    if lease.record.ends.contains(where: { $0.end.reason == .givenUp && $0.end.fault == .renter }) {
+      document.isGivenBack = true
+    }
     document.reading = ReadingDocument(lease, isOver: state.isOver)
     if case .ended = state, now < lease.fetchEnd, next == nil || lease.record.hasEnd {
       document.fetchEndMs = lease.fetchEnd.milliseconds

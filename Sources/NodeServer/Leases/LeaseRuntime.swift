@@ -40,7 +40,7 @@ final class LeaseRuntime: @unchecked Sendable {
   /// How the nodes deliver that have been connected since the start. For look-up only.
   private(set) var deliveries: [NodeID: Delivery] = [:]
   /// The leases that bids extend. Only needed where several leases could go on in what a bid buys.
-  private var extensions: [OrderID: TradeID] = [:]
+  private var extensions: [OrderID: TradeID?] = [:]
   /// The GPUs of this machine, as its worker knows them.
   private var machine: WorkerMachine
   /// The providers that a buyer has asked about, and when first.
@@ -127,7 +127,7 @@ final class LeaseRuntime: @unchecked Sendable {
   func go(by rules: LeaseRules) { core.rules = rules }
 
   /// A bid buys the hours after a lease.
-  func extend(_ lease: TradeID, by bid: OrderID) { queue.async { self.extensions[bid] = lease } }
+  func extend(_ lease: TradeID?, by bid: OrderID) { queue.async { self.extensions[bid] = .some(lease) } }
 
   /// Connects with providers that a buyer asks about. On the queue only.
   ///
@@ -176,10 +176,9 @@ final class LeaseRuntime: @unchecked Sendable {
     let extended = core.leases.filter { lease in
       lease.sale.canGoOn(in: sale) && !lease.record.hasEnd && core.successor(of: lease.sale) == nil
     }
-    let wanted = extensions.removeValue(forKey: sale.terms.bid)
-    guard
-      let former = extended.first(where: { $0.sale.trade == wanted }) ?? (extended.count == 1 ? extended.first : nil)
-    else { return own }
+    let wanted = extensions[sale.terms.bid]
+    let fitting = extended.filter { lease in wanted.map { $0 == lease.sale.trade } ?? true }
+    guard let former = fitting.first, fitting.count == 1 else { return own }
     guard let setup = former.record.setup?.setup else { return own }
     return Setup(
       trade: sale.trade, revision: 1, image: setup.image, command: setup.command, environment: setup.environment,

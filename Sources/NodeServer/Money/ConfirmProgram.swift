@@ -1,17 +1,14 @@
 import Accounts
-import Foundation
 import Market
 import NodeAPI
 import NodeCrypto
+import Programs
 
 /// Runs the owner's program: it reads the expected payments as JSON, and prints the ids of those that have come.
 struct ConfirmProgram: Sendable {
   typealias Expected = (payment: Payment, earlier: Int)
 
-  private static let seconds = 60
-  private static let mostBytes = 4 << 20
-
-  /// Where it runs, and where the input and output of its last run stay for the owner to look at.
+  /// Where it runs.
   let directory: String
 
   private struct Item: Encodable {
@@ -20,8 +17,6 @@ struct ConfirmProgram: Sendable {
     let chain, decimals, timeMs: Int64
     let earlier: Int
   }
-
-  private struct Failure: Error, CustomStringConvertible { let description: String }
 
   func run(_ command: String, expecting expected: [Expected]) throws -> [Expected] {
     let items = expected.compactMap { payment, earlier in
@@ -33,29 +28,12 @@ struct ConfirmProgram: Sendable {
           timeMs: payment.time.milliseconds, earlier: earlier)
       }
     }
-    try NodeJSON.encode(items).write(to: URL(fileURLWithPath: directory + "/confirm.in"))
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/bin/sh")
-    let script =
-      #"cd "$0" && exec timeout -s KILL \#(Self.seconds) /bin/sh -c "$1" < confirm.in > confirm.out 2> confirm.err"#
-    process.arguments = ["-c", script, directory, command]
-    process.environment = ProcessInfo.processInfo.environment.filter { !$0.key.hasPrefix("P2PNODE_") }
-    let ended = DispatchSemaphore(value: 0)
-    process.terminationHandler = { _ in ended.signal() }
-    try process.run()
-    guard ended.wait(timeout: .now() + .seconds(Self.seconds)) == .success else {
-      throw Failure(description: "it did not end within \(Self.seconds) s")
-    }
-    guard process.terminationStatus == 0 else {
-      throw Failure(
-        description: "status \(process.terminationStatus): \(try lines("confirm.err").last?.prefix(300) ?? "")")
-    }
-    let ids = Set(try lines("confirm.out"))
+
+    let script = #"cd "$0" && unset P2PNODE_PASSPHRASE && exec /bin/sh -c "$1""#
+    let ids = Set(
+      try Program.run("sh", ["-c", script, directory, command], input: NodeJSON.text(items), within: .seconds(60))
+        .split(whereSeparator: \.isNewline))
     return expected.filter { ids.contains($0.payment.id.hex[...]) }
   }
 
-  private func lines(_ name: String) throws -> [Substring] {
-    String(decoding: PlainText.utf8(try InputFile.read("\(directory)/\(name)", limit: Self.mostBytes)), as: UTF8.self)
-      .split(whereSeparator: \.isNewline)
-  }
 }

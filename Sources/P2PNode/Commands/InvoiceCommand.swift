@@ -4,7 +4,7 @@ import NodeClient
 import NodeServer
 
 /// `p2pnode invoice`: a month's leases and payments with their proofs.
-struct InvoiceCommand: AsyncParsableCommand {
+struct InvoiceCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
     commandName: "invoice", abstract: "Print a month's leases and payments with their proofs, for bookkeeping.",
     discussion: """
@@ -22,16 +22,12 @@ struct InvoiceCommand: AsyncParsableCommand {
   @Option(help: "The form of the output.")
   var format = InvoiceFormat.csv
 
-  func run() async throws {
+  func perform() async throws {
     guard let wanted = month.map({ Month($0) }) ?? Month(of: CommandInterpreter.systemClock()) else {
       throw ValidationError("--month is \"\(month ?? "")\"; allowed: \(Month.allowed)")
     }
     let client = NodeClient(dataDirectory: data.directory.path)
-    do {
-      try CommandResult(output: format.text(await client.money(.invoice(wanted, node: node)))).finish()
-    } catch let error as NodeClientError {
-      try CommandInterpreter(client: client, format: .text(colours: false)).failure(error.problem).finish()
-    }
+    try CommandResult(output: format.text(await client.money(.invoice(wanted, node: node)))).finish()
   }
 }
 

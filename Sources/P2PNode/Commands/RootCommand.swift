@@ -21,6 +21,9 @@ struct P2PNode: AsyncParsableCommand {
           KeyCommand.self, WorkerCommand.self,
         ]),
       CommandGroup(
+        name: "Running a task",
+        subcommands: [LaunchCommand.self, JobsCommand.self, JobCommand.self, TokenCommand.self, MCPCommand.self]),
+      CommandGroup(
         name: "Trading",
         subcommands: [
           ConsoleCommand.self, OfferCommand.self, BidCommand.self, AmendCommand.self, CancelCommand.self,

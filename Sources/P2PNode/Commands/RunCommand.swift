@@ -40,6 +40,7 @@ struct RunCommand: AsyncParsableCommand {
       let options = NodeHost.Options(
         directory: directory, settings: configuration, source: source, stopsWithStandardInput: stopWithStdin,
         passphrase: { try passphrase.read(opening: directory) }, announce: { Terminal.write($0, to: .output) })
+      JobFolder.resumeAll(in: directory)
       try await NodeHost(options: options, log: log, instruments: instruments).run()
       log.flush()
     } catch {

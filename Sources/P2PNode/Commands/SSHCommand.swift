@@ -3,6 +3,7 @@ import Foundation
 import NodeAPI
 import NodeClient
 import NodeServer
+import Programs
 
 /// `p2pnode ssh`: a shell in a lease, or one command. The system's `ssh` takes this process's place, so that terminal,
 /// signals and exit status are its own.

@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeServer
+import Programs
 
 /// The hosts `lease-*` for the user's `ssh`, which reaches them through a node on this machine.
 ///
@@ -62,7 +63,7 @@ struct SSHHosts {
   }
 
   /// A word for a shell.
-  private static func quoted(_ word: String) -> String {
+  static func quoted(_ word: String) -> String {
     let isPlain = word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "/._-+:@,=".contains($0)) }
     return isPlain && !word.isEmpty ? word : "'\(word.replacing("'", with: "'\\''"))'"
   }

@@ -1,4 +1,5 @@
 import Foundation
+import Programs
 
 /// The programs that can run containers, in the order in which they are looked for.
 public enum EngineKind: String, CaseIterable, Sendable {

@@ -1,4 +1,5 @@
 import Foundation
+import Programs
 
 /// Docker, which lacks two things that a lease needs.
 ///

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import Programs
 import Synchronization
 
 /// The images of leases: fetched when they are wanted, and removed when no lease has them.

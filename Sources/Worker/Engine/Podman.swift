@@ -1,4 +1,5 @@
 import Foundation
+import Programs
 
 /// Podman, which runs a container in any folder and can pause between making its network and starting it.
 struct Podman: ContainerEngine {

@@ -1,6 +1,7 @@
 import Foundation
 import Hardware
 import NodeAPI
+import Programs
 
 /// What a worker needs of its machine: whether it is there, and how to get it.
 public enum MachineCheck {

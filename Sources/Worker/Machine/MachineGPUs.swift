@@ -1,6 +1,7 @@
 import Foundation
 import Hardware
 import NodeAPI
+import Programs
 import Synchronization
 
 /// The GPUs of this machine, as they were found last.

@@ -1,5 +1,6 @@
 import CLinux
 import Foundation
+import Programs
 
 /// The network that a container's processes see.
 final class NetworkNamespace: Sendable {

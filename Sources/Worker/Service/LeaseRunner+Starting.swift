@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import Programs
 import Synchronization
 
 extension LeaseRunner {

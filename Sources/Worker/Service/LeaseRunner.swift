@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import Programs
 import Synchronization
 
 /// Carries out what the core wants of one lease, one thing after the other.

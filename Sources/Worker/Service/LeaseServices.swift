@@ -1,6 +1,7 @@
 import CLinux
 import Foundation
 import NodeAPI
+import Programs
 
 /// Serves one stream of a lease on the thread of its connection.
 struct LeaseServices {

@@ -1,5 +1,6 @@
 import Foundation
 import Hardware
+import Programs
 import Synchronization
 
 /// The worker's programs that run inside of containers, with the libraries and the loader that they need: an image may have

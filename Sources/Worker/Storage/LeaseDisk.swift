@@ -1,4 +1,5 @@
 import Foundation
+import Programs
 
 /// A lease's own file system, in a file: everything that the lease writes is on it, and when it is full it is full.
 ///

@@ -31,7 +31,8 @@ struct TestAPI {
     let status = StatusSource(networkName: "", listen: nil, startedAt: NodeRuntime.now, operations: operations)
     server = APIServer(
       runtime: runtime, status: status, events: EventHub(runtime: runtime, status: status, leases: desk),
-      keyedOrders: KeyedOrders(runtime: runtime), leases: desk,
+      keyedOrders: KeyedOrders(runtime: runtime), tokens: try TokenBook(runtime: runtime, directory: directory.path),
+      leases: desk,
       accounts: try AccountRuntime(
         node: runtime, identity: identity, settings: MoneySettings(), directory: DataDirectory(path: directory.path),
         logger: Logger(label: "routes")), requestStop: {})

@@ -34,7 +34,7 @@ final class TestDesk: LeaseDesk {
     try change(lease) { $0.setup = setup }
   }
 
-  func extend(_ lease: TradeID, by bid: OrderID) {}
+  func extend(_ lease: TradeID?, by bid: OrderID) {}
 
   func end(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
     try change(lease) { ($0.state, $0.reason) = ("ended", note) }

@@ -5,6 +5,7 @@ import Testing
 
 /// A provider that offers the two GPUs of its worker, and a renter.
 struct Rental {
+  let market: TestMarket
   let provider: TestNode
   let renter: TestNode
   let worker: WorkerProcess
@@ -21,7 +22,7 @@ struct Rental {
         executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
         gpus: WorkerProcess.standIns(2))
       do {
-        let rental = Rental(provider: provider, renter: renter, worker: worker, price: price)
+        let rental = Rental(market: market, provider: provider, renter: renter, worker: worker, price: price)
         try await rental.start(isProviderHidden: isProviderHidden)
         let _: OrderDocument = try await provider.document("offer", "2 h100-sxm-80g at \(price) for 2h")
         try await agreement(of: [provider, renter])
@@ -37,6 +38,23 @@ struct Rental {
     let options = { (node: TestNode) in node === provider ? ["--worker", worker.socket] : [] }
     try await open.start(options: options(open))
     try await hidden.start(peers: [try await open.address()], options: options(hidden) + nobodyAnswers)
+  }
+
+  /// Adds a provider that asks a little more.
+  func withSecondProvider(_ body: () async throws -> Void) async throws {
+    let node = try market.node("second")
+    let worker = try WorkerProcess(
+      executable: NodeBinary.path, directory: node.directory, image: await WorkerProcess.makeImage(),
+      gpus: WorkerProcess.standIns(2))
+    do {
+      try await worker.start()
+      try await node.start(
+        peers: [try await provider.address(), try await renter.address()], options: ["--worker", worker.socket])
+      let _: OrderDocument = try await node.document("offer", "2 h100-sxm-80g at \(price).10 for 2h")
+      try await agreement(of: [provider, renter, node])
+      try await body()
+    } catch { Issue.record(error, "\(worker.logTail)") }
+    #expect(await worker.stop() == nil)
   }
 
   func buy(for duration: String = "1h") async throws -> LeaseDocument {

@@ -2,6 +2,7 @@ import Foundation
 import Leases
 import NodeAPI
 import NodeProcesses
+import Programs
 import Synchronization
 
 @testable import Worker

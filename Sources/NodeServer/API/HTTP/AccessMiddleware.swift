@@ -23,7 +23,8 @@ struct AccessMiddleware<Context: RequestContext>: RouterMiddleware {
     if let site = request.headers[.secFetchSite], site != "same-origin", site != "none" {
       throw Problem.forbidden("Sec-Fetch-Site is \"\(site)\"; allowed: the node's own page")
     }
-    guard access.isShown(in: request.headers) else { throw Problem.unauthorized }
+    // `TokenMiddleware` comes next, and refuses a wrong API token.
+    guard access.isShown(in: request.headers) || request.apiToken != nil else { throw Problem.unauthorized }
     return try await next(request, context)
   }
 

@@ -59,7 +59,7 @@ extension APIServer {
   private func leases(_ request: Request, _ desk: any LeaseDesk) async throws -> [LeaseDocument] {
     let states = try states(request)
     let limit = try number(request, "limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
-    var leases = await desk.documents(nowMs: NodeRuntime.now.milliseconds)
+    var leases = await desk.documents(nowMs: NodeRuntime.now.milliseconds).filter { tokens.isVisible(order: $0.bid) }
     if let before = request.uri.queryParameters["before"].map(String.init) {
       guard TradeID(hex: before) != nil else {
         throw Problem.badRequest("before is \"\(before.excerpt)\"; allowed: the id of a lease, 64 hexadecimal digits")
@@ -100,11 +100,12 @@ extension APIServer {
   /// The lease that the path names by its id or the beginning of it.
   private func identifier(_ context: BasicRequestContext, among leases: [LeaseDocument]) throws -> TradeID {
     let text = try context.parameters.require("id").lowercased()
-    if let id = TradeID(hex: text) { return id }
+    if let id = TradeID(hex: text), TokenBook.current == nil { return id }
     let prefix = try prefix("lease", named: text)
     return try only(
       "lease", named: text, hint: "; `leases` lists them",
-      found: leases.compactMap { TradeID(hex: $0.id) }.filter(prefix.matches))
+      found: leases.filter { tokens.isVisible(order: $0.bid) }.compactMap { TradeID(hex: $0.id) }.filter(prefix.matches)
+    )
   }
 
   /// The note in the body of a request, which may have neither.

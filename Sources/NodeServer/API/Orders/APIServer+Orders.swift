@@ -15,7 +15,7 @@ extension APIServer {
         runtime.read { core, now in
           let builder = DocumentBuilder(core: core, now: now)
           return core.ownOrders(now: now).map { builder.order($0.order, state: $0.state) }
-        })
+        }.map(tokens.marked))
     }
     api.get("orders/:id") { _, context in try await json(document(of: identifier(context))) }
     api.delete("orders/:id") { _, context in
@@ -50,27 +50,24 @@ extension APIServer {
   /// `POST /v1/orders`: 201 for a new order, 200 for one that was placed before under the same key.
   func place(_ request: Request) async throws -> Response {
     let asked = try await document(OrderRequest.self, of: request)
-    let lease = try await extendedLease(of: asked)
-    guard let key = request.headers[.idempotencyKey] else {
-      let command = try await placing(asked).get()
-      let found = await doubts(about: command)
-      switch await runtime.submit(command) {
-      case .success(let id):
-        if let lease { leases?.extend(lease, by: id) }
-        return try await json(document(of: id, found), status: .created)
-      case .failure(let refusal): throw Problem(refusal)
-      }
-    }
+    let (lease, token) = (try await extendedLease(of: asked), TokenBook.current)
+    let key = try request.headers[.idempotencyKey].map { try IdempotencyKey($0, request: asked, token: token) }
+    let ticket = key?.digest.hex ?? Hex.encode(Sodium.randomBytes(count: 16))
     var found = DocumentBuilder.Doubts()
-    let outcome = await keyedOrders.place(try IdempotencyKey(key, request: asked)) {
-      let result = await placing(asked)
-      if case .success(let command) = result { found = await doubts(about: command) }
-      return result
+    func read() async -> Result<OrderCommand, Problem> {
+      do throws(Problem) {
+        let command = try await placing(asked).get()
+        if let token { try await tokens.reserve(command, ticket: ticket, for: token) }
+        found = await doubts(about: command)
+        return .success(command)
+      } catch { return .failure(error) }
     }
+    let outcome = if let key { await keyedOrders.place(key, read) } else { await keyedOrders.place(read) }
+    // A token's bid must not go on with a machine of the owner's by chance.
+    if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases?.extend(lease, by: id) }
+    if let token { tokens.conclude(ticket, of: token, outcome) }
     switch outcome {
-    case .placed(let id):
-      if let lease { leases?.extend(lease, by: id) }
-      return try await json(document(of: id, found), status: .created)
+    case .placed(let id): return try await json(document(of: id, found), status: .created)
     case .known(let id): return try await json(document(of: id))
     case .refused(let refusal): throw Problem(refusal)
     case .invalid(let problem): throw problem
@@ -83,8 +80,8 @@ extension APIServer {
 
   /// The lease that a bid extends; nil for none.
   private func extendedLease(of request: OrderRequest) async throws -> TradeID? {
-    guard let text = request.extends else { return nil }
-    let lease = await leases?.leases().first { $0.id == text }
+    guard let text = request.extends, text != OrderRequest.newMachine else { return nil }
+    let lease = await leases?.leases().first { $0.id == text && tokens.isVisible(order: $0.bid) }
     guard let lease, lease.role == "renter", request.side == "bid" else {
       throw Problem.badRequest(
         "extends is \"\(text.excerpt)\"; allowed: in a bid, the id of a lease that this node rents")
@@ -174,8 +171,10 @@ extension APIServer {
       if let own = core.ownOrderState(id, now: now) { return builder.order(own.order, state: own.state) }
       return core.book.order(id).map { builder.order($0, state: nil) }
     }
-    guard let found else { throw Problem.notFound("no order \(id) is known; `orders` lists yours, `book` the rest") }
-    return found
+    guard let found, tokens.isVisible(order: found.id) else {
+      throw Problem.notFound("no order \(id) is known; `orders` lists yours, `book` the rest")
+    }
+    return tokens.marked(found)
   }
 
   /// The order that the path names by its id or the beginning of it.

@@ -93,6 +93,13 @@ final class KeyedOrders: Sendable {
 
   private func first(_ key: IdempotencyKey, _ read: () async -> Result<OrderCommand, Problem>) async -> Outcome {
     if let outcome = stored(key) { return outcome }
+    return await submit(under: key, read)
+  }
+
+  /// Places an order without a key.
+  func place(_ read: () async -> Result<OrderCommand, Problem>) async -> Outcome { await submit(under: nil, read) }
+
+  private func submit(under key: IdempotencyKey?, _ read: () async -> Result<OrderCommand, Problem>) async -> Outcome {
     switch await read() {
     case .failure(let problem): return .invalid(problem)
     case .success(let command):

@@ -3,17 +3,17 @@ import Foundation
 import Synchronization
 
 /// Runs other programs, without a shell: every argument arrives as it is.
-enum Program {
+package enum Program {
   /// Why a program did not do what it should.
-  struct Failure: Error, CustomStringConvertible {
-    var program: String
-    var reason: String
+  package struct Failure: Error, CustomStringConvertible {
+    package var program: String
+    package var reason: String
 
-    var description: String { "\(program): \(reason)" }
+    package var description: String { "\(program): \(reason)" }
   }
 
   /// Ends the programs of a job that nobody wants any more.
-  final class Cancellation: Sendable {
+  package final class Cancellation: Sendable {
     private struct State {
       var isCancelled = false
       var child: pid_t?
@@ -21,12 +21,12 @@ enum Program {
 
     private let state = Mutex(State())
 
-    init() {}
+    package init() {}
 
-    var isCancelled: Bool { state.withLock { $0.isCancelled } }
+    package var isCancelled: Bool { state.withLock { $0.isCancelled } }
 
     /// Kills what runs, and lets nothing more start.
-    func cancel() {
+    package func cancel() {
       state.withLock { state in
         state.isCancelled = true
         if let child = state.child { kill(-child, SIGKILL) }
@@ -49,7 +49,7 @@ enum Program {
   private static let usualFolders = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
   /// The path of an installed program; nil when there is none.
-  static func find(_ name: String) -> String? {
+  package static func find(_ name: String) -> String? {
     if name.hasPrefix("/") { return access(name, X_OK) == 0 ? name : nil }
     // A service's path may lack the folders of the system's programs.
     let path = (ProcessInfo.processInfo.environment["PATH"] ?? "") + ":" + usualFolders
@@ -64,7 +64,7 @@ enum Program {
   /// - Returns: what it wrote to standard output.
   /// - Throws: when it is not there, fails, is cancelled or takes longer than `limit`; with the last line of its error output.
   @discardableResult
-  static func run(
+  package static func run(
     _ name: String, _ arguments: [String], input: String = "", within limit: Duration = .seconds(60),
     cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
   ) throws(Failure) -> String {
@@ -74,12 +74,12 @@ enum Program {
   }
 
   /// Removes a folder with all that is in it, except for what is mounted there.
-  static func remove(_ path: String) throws(Failure) {
+  package static func remove(_ path: String) throws(Failure) {
     try run("rm", ["-rf", "--one-file-system", path], within: .seconds(600))
   }
 
   /// Like ``run(_:_:input:within:cancellation:unless:)``, for a program that writes bytes.
-  static func output(
+  package static func output(
     of name: String, _ arguments: [String], input: String = "", within limit: Duration,
     cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
   ) throws(Failure) -> [UInt8] {
@@ -116,7 +116,7 @@ enum Program {
   }
 
   /// Starts a program in a process group of its own with the given standard input, output and error.
-  static func spawn(_ path: String, _ arguments: [String], streams: [Int32]) -> Result<pid_t, POSIXError> {
+  package static func spawn(_ path: String, _ arguments: [String], streams: [Int32]) -> Result<pid_t, POSIXError> {
     let argv = ([path] + arguments).map { strdup($0) } + [nil]
     var variables = ProcessInfo.processInfo.environment
     variables["PATH"] = (variables["PATH"].map { $0 + ":" } ?? "") + usualFolders

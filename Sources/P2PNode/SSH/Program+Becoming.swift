@@ -1,7 +1,7 @@
 import Foundation
+import Programs
 
-/// Another program of this machine.
-enum Program {
+extension Program {
   static func isInstalled(_ name: String) -> Bool {
     let path = ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
     return path.split(separator: ":").contains { access("\($0)/\(name)", X_OK) == 0 }

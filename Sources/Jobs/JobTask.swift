@@ -1,0 +1,52 @@
+/// What a renter wants to have done.
+package struct JobTask: Codable, Hashable, Sendable {
+  /// One kind of machine that will do.
+  package struct Resources: Codable, Hashable, Sendable {
+    package var gpuClasses: [String] = []
+    package var gpus: Int64 = 1
+    /// Nil for the provider's own.
+    package var image: String?
+    package var diskBytes: Int64 = 0
+    /// The most that all its GPUs may cost an hour.
+    package var hourlyMicros: Int64?
+    /// Ports of the machine that are reached under the same numbers on this one.
+    package var ports: [Int] = []
+    /// How long the machine is kept after the task, as far as it is paid for.
+    package var idleMs: Int64 = 0
+    /// A higher rank is taken only when no machine of a lower one is for sale.
+    package var rank = 0
+
+    package init() {}
+  }
+
+  /// A local file or folder, and where it is on the machine.
+  package struct Mount: Codable, Hashable, Sendable {
+    package var source: String
+    package let target: String
+
+    package init(source: String, target: String) {
+      self.source = source
+      self.target = target
+    }
+  }
+
+  /// Where the task runs, below the home of the machine's user.
+  package static let workdir = "sky_workdir"
+
+  package var name = ""
+  package var resources = [Resources()]
+  package var mounts: [Mount] = []
+  package var setup = ""
+  package var run = ""
+  /// What is fetched, as paths below the working directory.
+  package var outputs = ["outputs"]
+  /// The region in or near which the machine should be.
+  package var near: String?
+  /// How long the work is expected to take.
+  package var workMs: Int64 = 3_600_000
+  package var stepMs = Placement.usualStepMs
+  /// After how long a machine that does not answer is given up.
+  package var patienceMs: Int64 = 120_000
+
+  package init() {}
+}

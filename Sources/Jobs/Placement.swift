@@ -1,0 +1,84 @@
+/// Which machine gets a piece of work done for the least, when time and risk count as well as the price.
+///
+/// Offers say nothing of bandwidth or of the images that a machine has, so the figures below are assumptions.
+package struct Placement {
+  /// How far a machine is from where the renter wants it.
+  package enum Distance: Int, Sendable {
+    case near, sameContinent, far
+
+    /// Between two regions such as `EU` and `EU-FR`. Without a wish everything is near.
+    package init(from wish: String?, to region: String?) {
+      let (wish, region) = (wish ?? "", region ?? "")
+      self = region.hasPrefix(wish) ? .near : region.hasPrefix(wish.prefix(2)) ? .sameContinent : .far
+    }
+
+    fileprivate var bytesPerMillisecond: Int64 { [20_000, 10_000, 4000][rawValue] }
+    /// What the distance is worth to the renter beyond the time for its data, as a share of the price.
+    fileprivate var surcharge: Double { Double(rawValue) / 10 }
+  }
+
+  /// A machine that could do the work.
+  package struct Machine: Hashable, Sendable {
+    /// The price of all its GPUs for an hour.
+    package var hourlyMicros: Int64
+    package var waitMs: Int64
+    /// For how long it is free from its start on.
+    package var freeMs: Int64
+    /// How much is bought at a time.
+    package var stepMs: Int64
+    package var distance = Distance.near
+    package var hasImage = true
+    /// Trades and leases in which its provider has kept its word, and those in which it has not.
+    package var kept = 0, broken = 0
+
+    package init(hourlyMicros: Int64, waitMs: Int64, freeMs: Int64, stepMs: Int64) {
+      self.hourlyMicros = hourlyMicros
+      self.waitMs = waitMs
+      self.freeMs = freeMs
+      self.stepMs = stepMs
+    }
+  }
+
+  /// How much is bought at a time, unless the renter says otherwise.
+  package static let usualStepMs: Int64 = 1_800_000
+  private static let imageMs: Int64 = 300_000
+  /// The work that a change of machines loses.
+  private static let lostMs: Int64 = 600_000
+
+  private let workMs: Int64
+  private let dataBytes: Int64
+
+  package init(workMs: Int64, dataBytes: Int64) {
+    self.workMs = workMs
+    self.dataBytes = dataBytes
+  }
+
+  /// The time for fetching the image and sending the data, in whole minutes.
+  package func preparationMs(on machine: Machine) -> Int64 {
+    (machine.hasImage ? 0 : Self.imageMs) + dataBytes / machine.distance.bytesPerMillisecond / 60_000 * 60_000
+  }
+
+  /// The time that is bought: whole steps.
+  package func boughtMs(on machine: Machine) -> Int64 {
+    (preparationMs(on: machine) + workMs).roundedUp(to: machine.stepMs)
+  }
+
+  /// The indices of the machines, the best first. An hour of waiting counts as an hour of the cheapest machine.
+  package func ranking(_ machines: [Machine]) -> [Int] {
+    let waiting = Double(machines.map(\.hourlyMicros).min() ?? 0)
+    let costs = machines.map { machine in
+      let (preparation, bought) = (preparationMs(on: machine), boughtMs(on: machine))
+      // A provider without a record is taken to fail one time in ten.
+      let failures = Double(machine.broken + 1) / Double(machine.kept + machine.broken + 10)
+      let lost = (failures + (machine.freeMs < bought ? 1 : 0)) * Double(preparation + Self.lostMs)
+      let price = Double(machine.hourlyMicros) * (1 + machine.distance.surcharge)
+      return price * (Double(bought) + lost) + waiting * (Double(machine.waitMs + preparation) + lost)
+    }
+    return costs.indices.sorted { costs[$0] < costs[$1] }
+  }
+}
+
+extension Int64 {
+  /// The next multiple of `step`.
+  package func roundedUp(to step: Int64) -> Int64 { (self + step - 1) / step * step }
+}

@@ -1,0 +1,110 @@
+import ArgumentParser
+import Foundation
+import Jobs
+import Market
+import NodeAPI
+import NodeClient
+import NodeServer
+
+/// `p2pnode launch`: from a task to its result.
+struct LaunchCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "launch", abstract: "Buy GPUs, run a task on them, and bring its outputs back.",
+    usage: "p2pnode launch [<options>] [TASK.yaml] [-- COMMAND …]",
+    discussion: """
+      TASK.yaml is a SkyPilot task. Without one, this directory is sent, but for what .gitignore leaves out. ^C only ends \
+      the watching: p2pnode job ID stop ends the job. The exit status is the task's.
+
+      Example: p2pnode launch --gpus 4 --class h100 --for 3h --at-most 30 -- python train.py
+      """)
+
+  @OptionGroup var data: DataOption
+  @OptionGroup var options: LaunchOptions
+  @Flag(name: .shortAndLong, help: "Do not ask before buying.") var yes = false
+  @Flag(help: "Only show what it would buy.") var dryRun = false
+  @Flag(name: .shortAndLong, help: "Do not wait for the job.") var detach = false
+  @Flag(help: "Print one JSON document: the plan of a dry run, or the job.") var json = false
+  @Argument(help: "The task's file.") var task: String?
+  @Argument(parsing: .postTerminator, help: "What to run.") var command: [String] = []
+
+  func perform() async throws {
+    // One word is a line for the shell, as with ssh.
+    let line = command.count > 1 ? command.map(SSHHosts.quoted).joined(separator: " ") : command.first
+    let yaml = try task.map { try InputFile.read($0, limit: TaskFile.maximumBytes) }
+    let plan = try await LaunchPlan(yaml: yaml, command: line, options, data.tokenClient(), isConfined: false)
+    guard !dryRun else { return try show(plan.document, asJSON: json, plan.text) }
+    Terminal.write(plan.text, to: .error)
+    if !yes {
+      guard Terminal.isInteractive, await TerminalQuestion.ask("Go on?") else {
+        throw JobError("nothing was bought; --yes goes on without a question")
+      }
+    }
+    let folder = try plan.launch()
+    Terminal.write("Job \(folder.id) goes on without this terminal: p2pnode job \(folder.id) logs | stop", to: .error)
+    var log = JobLog(folder)
+    while !detach, try !folder.job().state.isOver {
+      try await json ? folder.wait(seconds: 10) : log.show(follows: true)
+    }
+    let job = try folder.job()
+    try show(JobDocument(job), asJSON: json, detach ? job.id : "")
+    if !detach, job.state != .succeeded { throw ExitCode(job.status ?? 1) }
+  }
+}
+
+/// `p2pnode jobs`.
+struct JobsCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "jobs", abstract: "List what was launched, the latest first.")
+
+  @OptionGroup var data: DataOption
+  @Flag(help: "Print one JSON document.") var json = false
+
+  func perform() async throws {
+    JobFolder.resumeAll(in: data.directory)
+    let jobs = try JobFolder.all(in: data.directory).map { JobDocument(try $0.job()) }.sorted {
+      $0.createdMs > $1.createdMs
+    }
+    try show(jobs, asJSON: json, jobs.isEmpty ? "There are no jobs yet: p2pnode launch --help" : Self.table(jobs))
+  }
+
+  static func table(_ jobs: [JobDocument]) -> String {
+    var table = TextTable(
+      [
+        .init("JOB"), .init("STATE"), .init("SPENT", .decimal), .init("AT MOST", .decimal), .init("MACHINE"),
+        .init("TOKEN"), .init("NAME"),
+      ], spare: ["MACHINE"])
+    for job in jobs {
+      let amounts = [job.spentMicros, job.budgetMicros].map { Market.Decimal.format(micros: $0) }
+      table.append(
+        ([job.id, job.state] + amounts + [job.host ?? "", job.token ?? "", String(job.name.prefix(24))]).map {
+          .init($0)
+        })
+    }
+    return table.render(colours: Terminal.showsColours(.output), width: Terminal.width)
+  }
+}
+
+/// `p2pnode job ID`.
+struct JobCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "job", abstract: "Show a job or its log, or stop it.",
+    discussion: "run is the job's runner, which launch starts by itself.\n\nExample: p2pnode job 3fa2 logs --follow")
+
+  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, stop, run }
+
+  @OptionGroup var data: DataOption
+  @Argument(help: "The job's id, or its first digits.") var id: String
+  @Argument(help: "What to do.") var action = Action.show
+  @Flag(name: .shortAndLong, help: "Show the log until the job is over.") var follow = false
+  @Flag(help: "Print the job as one JSON document.") var json = false
+
+  func perform() async throws {
+    let folder = try JobFolder(named: id, in: data.directory)
+    guard action != .run else { return try await JobRunner.run(folder) }
+    if action == .stop { try await folder.stop() } else { try folder.resume() }
+    var log = JobLog(folder)
+    guard action != .logs else { return try await log.show(follows: follow) }
+    let job = JobDocument(try folder.job())
+    try show(job, asJSON: json, JobsCommand.table([job]) + "\n" + TerminalText.clean(job.note))
+  }
+}

@@ -1,0 +1,52 @@
+import Jobs
+import NodeAPI
+import NodeClient
+
+/// Looks through the node's book for the machine on which a job should go on.
+struct JobMarket {
+  /// The node dials each provider that it is asked about, so only the best few are compared in full.
+  private static let finalists = 3
+  private static let mostQuestions = 16
+
+  let network: NetworkDocument
+  let placement: Placement
+  let files: Int
+  let bytes: Int64
+  /// The API token under which the client asks.
+  let token: TokenDocument?
+  /// The best first, each with its quote.
+  private(set) var candidates: [Candidate] = []
+
+  init(for job: Job, _ client: NodeClient) async throws {
+    let data = try job.task.mounts.map { try LocalFiles($0.source, without: client.dataDirectory) }
+    (files, bytes) = (data.reduce(0) { $0 + ($1.names?.count ?? 1) }, data.reduce(0) { $0 + $1.bytes })
+    placement = Placement(workMs: job.workLeftMs, dataBytes: bytes)
+    network = try await client.network()
+    token = client.token == nil ? nil : try await client.money(.tokens()).first
+    var classes = Set(job.task.resources.flatMap(\.gpuClasses))
+    if let token, let allowed = token.gpuClasses {
+      classes.formIntersection(allowed)
+      guard !classes.isEmpty else {
+        throw JobError("the token \(token.name) cannot buy these GPUs; allowed: \(allowed.joined(separator: ", "))")
+      }
+    }
+    let (leases, now, slot) = try await (client.leases(), client.status().timeMs, network.slotMs)
+    var all: [Candidate] = []
+    for gpuClass in classes.sorted() {
+      for offer in try await client.book(gpuClass: gpuClass, limit: 1000).offers {
+        all += job.task.resources.compactMap { Candidate(offer, $0, for: job, leases: leases, slotMs: slot, now: now) }
+      }
+    }
+    var asked: Set<[String]> = []
+    for one in placement.sorted(all) where candidates.count < Self.finalists && asked.count < Self.mostQuestions {
+      guard asked.insert([one.offer.owner] + one.offer.gpuClasses).inserted else { continue }
+      if let quoted = one.quoted(try await client.quote(one.question), now: now) { candidates.append(quoted) }
+    }
+    candidates = placement.sorted(candidates)
+  }
+
+  /// What the rest of the work should cost there.
+  func expectedMicros(_ candidate: Candidate) -> Int64 {
+    Job.micros(hourly: candidate.machine.hourlyMicros, for: placement.boughtMs(on: candidate.machine))
+  }
+}

@@ -1,0 +1,105 @@
+import ArgumentParser
+import Foundation
+import Jobs
+import NodeAPI
+import NodeClient
+import NodeServer
+
+/// What an agent can do. It sees only the jobs of its token.
+enum MCPTool: String, CaseIterable {
+  case quote, launch, status, logs, results, stop
+
+  private typealias Parameter = (name: String, type: String, text: String)
+
+  private var summary: String {
+    switch self {
+    case .quote: "Says what a task would cost, from whom, and when it would start and end. Buys nothing."
+    case .launch:
+      "Buys GPUs and starts a task; returns its job at once. If a machine fails, the task starts again on another with its outputs so far."
+    case .status: "The state of a job. Without one: all jobs, and what is left of the budget."
+    case .logs: "The end of what a job has printed."
+    case .results: "Lists the outputs that were fetched, or gives the first 64 KiB of one as text."
+    case .stop: "Fetches a job's outputs and ends it. Time that is bought stays owed."
+    }
+  }
+
+  private var parameters: [Parameter] {
+    let job: Parameter = ("job", "string", "The job's id.")
+    return switch self {
+    case .quote, .launch:
+      [
+        ("command", "string", "A line for the shell. Without a task, it runs in a copy of the present directory."),
+        ("task", "string", "The text of a SkyPilot task in YAML."), ("gpus", "integer", "How many GPUs; 1 by default."),
+        ("gpu_class", "string", "Classes or models with commas between them, such as h100,a100-80g."),
+        ("duration", "string", "How long it should take, such as 20m; 1h by default."),
+        ("at_most", "number", "The most that it may cost; twice the expected cost by default."),
+        ("image", "string", "A container image."), ("near", "string", "A region to prefer, such as EU."),
+        ("outputs", "string", "The file or folder to bring back; outputs by default."),
+      ]
+    case .status: [job, ("wait_seconds", "integer", "Waits so long for the job's end, at most 50.")]
+    case .results: [job, ("file", "string", "One of the listed names.")]
+    case .logs, .stop: [job]
+    }
+  }
+
+  /// The tool as `tools/list` describes it.
+  var definition: [String: Any] {
+    let schema: [String: Any] = [
+      "type": "object", "additionalProperties": false,
+      "required": [.logs, .results, .stop].contains(self) ? ["job"] : [],
+      "properties": Dictionary(
+        uniqueKeysWithValues: parameters.map { ($0.name, ["type": $0.type, "description": $0.text]) }),
+    ]
+    return [
+      "name": rawValue, "description": summary, "inputSchema": schema,
+      "annotations": ["readOnlyHint": self != .launch && self != .stop],
+    ]
+  }
+
+  func call(_ given: [String: Any], _ client: NodeClient) async throws -> String {
+    var arguments = given.filter { !($1 is NSNull) }.mapValues { "\($0)" }
+    if let other = Set(arguments.keys).subtracting(parameters.map(\.name)).min() {
+      throw JobError("an argument", is: other, allowed: parameters.map(\.name).joined(separator: ", "))
+    }
+    if self == .quote || self == .launch {
+      let (yaml, command) = (arguments.removeValue(forKey: "task"), arguments.removeValue(forKey: "command"))
+      let options = try LaunchOptions.parse(
+        arguments.map { "--\(["gpu_class": "class", "duration": "for", "at_most": "at-most"][$0] ?? $0)=\($1)" })
+      let plan = try await LaunchPlan(
+        yaml: yaml.map { Array($0.utf8) }, command: command, options, client, isConfined: true)
+      return try self == .quote ? NodeJSON.text(plan.document) : NodeJSON.text(JobDocument(plan.launch().job()))
+    }
+    let token = try await client.money(.tokens())[0]
+    let own = try JobFolder.all(in: DataDirectory(path: client.dataDirectory)).filter {
+      try $0.job().token == token.name
+    }
+    if self == .status, arguments["job"] == nil {
+      return try NodeJSON.text(Overview(token: token, jobs: own.map { JobDocument(try $0.job()) }))
+    }
+    guard let folder = own.first(where: { $0.id == arguments["job"] }) else {
+      throw JobError("job", is: arguments["job"] ?? "", allowed: "the id of one that status lists")
+    }
+    switch self {
+    case .logs: return String(decoding: try JobFolder.read(folder.file("log"), from: -16_384), as: UTF8.self)
+    case .results: return try Self.results(of: folder.job(), file: arguments["file"])
+    case .stop: try await folder.stop()
+    case .status, .quote, .launch:
+      try await folder.wait(seconds: max(0, min(Int(arguments["wait_seconds"] ?? "") ?? 0, 50)))
+    }
+    return try NodeJSON.text(JobDocument(folder.job()))
+  }
+
+  private struct Overview: Encodable {
+    let token: TokenDocument
+    let jobs: [JobDocument]
+  }
+
+  private static func results(of job: Job, file: String?) throws -> String {
+    let names = try FileManager.default.subpathsOfDirectory(atPath: job.results).filter {
+      LocalFiles.status("\(job.results)/\($0)")?.isFolder == false
+    }
+    guard let file else { return try NodeJSON.text(names.sorted()) }
+    guard names.contains(file) else { throw JobError("file", is: file, allowed: "one that results lists") }
+    return String(decoding: try JobFolder.read("\(job.results)/\(file)", from: 0), as: UTF8.self)
+  }
+}

@@ -1,0 +1,101 @@
+import Foundation
+import Jobs
+import NodeAPI
+import Testing
+
+@testable import P2PNode
+
+@Suite("Tasks as SkyPilot has them")
+struct TaskFileTests {
+  private func read(_ bytes: some Sequence<UInt8>) throws -> TaskFile {
+    var file = TaskFile(
+      classes: [("h100-sxm-80g", 81_559), ("a100-sxm-80g", 81_920), ("a100-sxm-40g", 40_960)].map {
+        .init(
+          id: $0, vendor: "NVIDIA", model: $0.prefix(4).uppercased(), interface: "SXM", vramMib: $1, boardPowerWatts: 1)
+      })
+    try file.read(Array(bytes))
+    return file
+  }
+
+  @Test(
+    "accelerators are read in all their forms",
+    arguments: [
+      ("accelerators: H100:8", ["0: 8 h100-sxm-80g"]), ("accelerators: {A100-80GB: 2}", ["0: 2 a100-sxm-80g"]),
+      ("accelerators: {H100:1, L4:1, A100-40GB:4}", ["0: 1 h100-sxm-80g", "0: 4 a100-sxm-40g"]),
+      ("accelerators: ['H100:0.5', A100]", ["0: 1 h100-sxm-80g", "1: 1 a100-sxm-80g a100-sxm-40g"]),
+      ("accelerators: 80GB+", ["0: 1 h100-sxm-80g a100-sxm-80g"]),
+      (
+        "any_of: [{infra: aws}, {accelerators: 'A100-40GB:2'}]\n  accelerators: H100",
+        ["0: 1 h100-sxm-80g", "0: 2 a100-sxm-40g"]
+      ),
+      ("ordered: [{accelerators: A100-40GB}, {accelerators: H100}]", ["0: 1 a100-sxm-40g", "1: 1 h100-sxm-80g"]),
+    ])
+  func accelerators(line: String, kinds: [String]) throws {
+    #expect(
+      try read("resources:\n  \(line)".utf8).task.resources.map {
+        "\($0.rank): \($0.gpus) \($0.gpuClasses.joined(separator: " "))"
+      } == kinds)
+  }
+
+  @Test("a whole task is read, also in UTF-16 with CRLF, and what means nothing is named once")
+  func whole() throws {
+    let text = """
+      resources:
+        any_of: [{cloud: aws}, {cloud: gcp}]
+        disk_size: 1TB
+        image_id: docker:ubuntu:22.04
+        ports: [80, 90-91]
+        max_hourly_cost: 2.5
+        autostop: {idle_minutes: 10, wait_for: none}
+      file_mounts: {~/data: /$FOLDER}
+      envs: {FOLDER: usr, RATE: 1e-3}
+      secrets: {KEY: null}
+      run: |
+        one
+        two
+      """
+    let file = try read(text.utf8)
+    #expect(try read(#require(text.replacing("\n", with: "\r\n").data(using: .utf16))).task == file.task)
+    #expect(file.ignored == ["cloud", "autostop.wait_for"])
+    #expect(throws: JobError.self) { try LaunchOptions.parse([]).task(from: file, environment: ["KEY": "k"]) }
+    let (task, variables) = try LaunchOptions.parse(["--secret", "KEY"]).task(from: file, environment: ["KEY": "k"])
+    #expect(
+      variables == ["FOLDER": "usr", "RATE": "1e-3", "KEY": "k"]
+        && task.mounts == [.init(source: "/usr", target: "./data")])
+    let one = task.resources[1]
+    #expect(one.image == "ubuntu:22.04" && one.ports == [80, 90, 91])
+    #expect([one.diskBytes, one.hourlyMicros, one.idleMs] == [1_000_000_000_000, 2_500_000, 600_000])
+  }
+
+  @Test(
+    "what cannot be done is refused by name",
+    arguments: [
+      ("num_nodes: 4", "num_nodes in line 1 is \"4\""), ("file_mounts: {/a: 's3://b'}", "a local path"),
+      ("volumes: {a: b}", "\"volumes\""),
+      ("resources: {image_id: ami-1}", "docker:IMAGE"), ("resources: {accelerators: tpu-v2-8}", "none of the task's"),
+      ("", "key: value"),
+      ("resources: {accelerators: 'H100:nan'}", "1 to 4096"), ("resources: {ports: 9-1}", "ports"),
+      ("a: 1\n---\nb: 2", "one document"),
+      ("outputs: ../x", "below the working directory"), ("envs: {'A;B': 1}", "A;B"), ("name: x", "nothing to run"),
+    ])
+  func refused(text: String, words: String) {
+    let error = #expect(throws: (any Error).self) {
+      try LaunchOptions.parse([]).task(from: read(text.utf8), environment: [:])
+    }
+    #expect(error.map { "\($0)" }?.contains(words) == true, "\(error as Any)")
+  }
+
+  @Test("what .gitignore leaves out stays here, and so does the node's directory")
+  func files() throws {
+    let directory = try TemporaryDirectory()
+    try FileManager.default.createDirectory(atPath: directory.path + "/node", withIntermediateDirectories: true)
+    for name in [".gitignore", "a b.py", "a.log", "keep.log", "node/identity.key"] {
+      try "*.log\r\n!keep.log".write(toFile: directory.path + "/" + name, atomically: false, encoding: .utf8)
+    }
+    #expect(
+      try LocalFiles(directory.path, without: directory.path + "/node").names == [".gitignore", "a b.py", "keep.log"])
+    #expect(throws: JobError.self) {
+      try LocalFiles(directory.path + "/node/identity.key", without: directory.path + "/node")
+    }
+  }
+}

@@ -1,0 +1,45 @@
+"""An agent with a budget of one dollar, through the official client of the Model Context Protocol and the Python package.
+
+usage: agent.py P2PNODE DATA STORAGE COMMAND, where STORAGE is that of the worker which is to fail.
+"""
+
+import asyncio
+import json
+import os
+import subprocess
+import sys
+
+import mcp
+import p2pnode
+
+program, data, storage, command = sys.argv[1:]
+
+
+async def main():
+    server = mcp.StdioServerParameters(command=program, args=["mcp", "--data", data], env=dict(os.environ))
+    async with mcp.Client(server) as client:
+        async def call(tool, refused=False, **arguments):
+            result = await client.call_tool(tool, arguments)
+            assert bool(result.is_error) == refused, result
+            return result.content[0].text if refused or tool == "logs" else json.loads(result.content[0].text)
+
+        assert [tool.name for tool in (await client.list_tools()).tools] == "quote launch status logs results stop".split()
+        task = {"command": command, "gpus": 1, "duration": "10m", "at_most": 0.9}
+        assert (await call("quote", **task))["expected_micros"] == 333_334
+        assert "allowed: one in" in await call("launch", True, task=f"workdir: {storage}\nrun: ls")
+        job = (await call("launch", **task))["id"]
+        while not await call("results", job=job):
+            assert (await call("status", job=job, wait_seconds=1))["state"] != "failed", await call("logs", job=job)
+        subprocess.run([program, "worker", "--storage", storage, "--drain", "a test"], check=True)
+        while "status" not in (status := await call("status", job=job, wait_seconds=10)):
+            assert status["state"] != "failed", await call("logs", job=job)
+        assert status["state"] == "succeeded" and len(set(status["providers"])) == 2, status
+        assert "going on after epoch" in await call("logs", job=job)
+        assert (await call("results", job=job, file="outputs/checkpoint.json"))["accuracy"] > 0.8
+        await call("results", True, job=job, file="../../train.py")
+        assert "the token has 0.316666 USD left" in await call("launch", True, **task)
+
+
+asyncio.run(main())
+job = p2pnode.Node(data=data, program=program).launch("echo 42 > outputs/answer; exit 3", duration="5m")
+assert job.wait()["status"] == 3 and [path.read_text() for path in job.results()] == ["42\n"], job.logs()
