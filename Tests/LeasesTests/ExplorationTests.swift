@@ -142,7 +142,7 @@ struct ExplorationTests {
     "in every order of disks, messages, worker and faults, no shell comes too early and both sides end alike",
     arguments: [false, true])
   func everyOrder(hasRun: Bool) throws {
-    let faults = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == nil ? 1 : 2
+    let faults = ProcessInfo.processInfo.environment["P2PNODE_LEASE_FAULTS"].flatMap { Int($0) } ?? 1
     var first = Moment(faults: faults)
     // From the trade on, or from the first reading on.
     if hasRun {

@@ -25,7 +25,8 @@ extension DocumentText {
     let claimed = account.claimed.receivedMicros
     return [
       claimed > 0 ? "\(node) says it has paid \(money(claimed)): accounts \(node)" : nil,
-      account.sells ? nil : "\(node) has used up its credit; nothing more is sold to it.",
+      account.sells || account.agreed.soldMicros + account.claimed.soldMicros == 0
+        ? nil : "\(node) has used up its credit; nothing more is sold to it.",
       account.buys ? nil : "You have used up your credit with \(node): pay \(node)",
     ].compactMap { $0 }
   }
@@ -65,8 +66,8 @@ extension DocumentText {
   private func credit(_ account: AccountDocument) -> [String] {
     guard let credit = account.credit else { return [] }
     return [
-      "\(Self.short(account.node)) lets you owe \(money(credit.limitMicros)); then \(span(0, credit.pauseAfterMs)) notice, "
-        + "\(span(0, credit.endAfterMs)) pause, the end."
+      "\(Self.short(account.node)) lets you owe \(money(credit.limitMicros)).",
+      "At that limit it pauses leases, with \(span(0, credit.pauseAfterMs)) notice, and ends them \(span(0, credit.endAfterMs)) later.",
     ]
   }
 

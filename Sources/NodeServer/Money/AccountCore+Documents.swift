@@ -32,7 +32,9 @@ extension AccountCore {
   }
 
   func history(of node: NodeID, now: Timestamp) -> AccountHistoryDocument {
-    let lines = ledger[node].charges.flatMap(lines) + ledger[node].payments.map(line)
+    let lines =
+      ledger[node].charges.filter { $0.sale.terms.start <= now || $0.proof.hasEnd }.flatMap(lines)
+      + ledger[node].payments.map(line)
     return AccountHistoryDocument(
       account: document(of: node, now: now),
       lines: lines.sorted { ($0.timeMs, $0.id, $0.state) > ($1.timeMs, $1.id, $1.state) })

@@ -75,6 +75,8 @@ struct ServiceLog: Sendable {
         )
       }
       return document
-    }.sorted { ($1.month, $0.gpuClass, $0.machine) < ($0.month, $1.gpuClass, $1.machine) }
+    }.sorted {
+      ($1.month, $1.agreedMicros, $0.gpuClass, $0.machine) < ($0.month, $0.agreedMicros, $1.gpuClass, $1.machine)
+    }
   }
 }

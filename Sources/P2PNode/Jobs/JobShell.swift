@@ -112,7 +112,7 @@ struct JobShell: Sendable {
       path.indices.filter { path[$0] == "/" }.map { "/\(path[...$0])" } + ["/\(path)", "/\(path)/**"]
     }
     try await rsync(
-      ["--recursive", "--delay-updates", "--delete-delay", "--copy-links", "--chmod=D755,F644"]
+      ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"]
         + rules.map { "--include=" + $0 }
         + ["--exclude=*", "\(host):\(JobTask.workdir)/", job.results + "/"], showsProgress: showsProgress)
   }

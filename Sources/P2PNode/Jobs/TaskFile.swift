@@ -37,14 +37,12 @@ struct TaskFile {
 
   mutating func read(_ bytes: [UInt8]) throws {
     let yaml = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
-    // A few lines of aliases can stand for gigabytes, and the parser recurses into brackets.
+    // A few lines of aliases can stand for gigabytes.
     let aliases = yaml.contains(/&\w/) ? yaml.matches(of: /[:,?\[{-]\s*\*\w/).count : 0
-    guard aliases <= 24, yaml.count(where: "[{".contains) <= 2000 else {
-      throw JobError("the task has too many aliases or brackets; allowed: 24 and 2000")
-    }
+    guard aliases <= 24 else { throw JobError("the task has \(aliases) aliases; allowed: 24") }
     let root: Node?
     do { root = try Yams.compose(yaml: yaml) } catch {
-      throw JobError("the task is not one document of YAML: \(error)")
+      throw JobError("the task is not one document of YAML: " + "\(error)".prefix(300))
     }
     for (key, value) in try pairs(root ?? "", "the task") where value.null == nil {
       switch key {

@@ -171,6 +171,8 @@ def change(stage):
     dialog.get_by_role("button", name="Back").click()
     expect(row).to_be_visible()
     row.get_by_role("button", name="Cancel").click()
+    # The open panel may be asking why the order has not traded just as it leaves the book.
+    visitor.expected.append("404")
     dialog.get_by_role("button", name="Cancel bid").click()
     expect(row).to_have_count(0)
     orders.get_by_role("button", name="All", exact=True).click()

@@ -15,8 +15,9 @@ export const conductText = ({ leases_kept: kept, leases_broken: broken, leases_a
   `${kept} kept, ${broken} broken${accused ? `, ${accused} more by one side's word` : ""}`;
 
 /** What an account waits for; "" for nothing. */
-export const taskText = ({ claimed, sells, buys }) => [
-  claimed.received_micros > 0 && "A payment waits for you in the history", !sells && "Its credit is used up",
+export const taskText = ({ agreed, claimed, sells, buys }) => [
+  claimed.received_micros > 0 && "A payment waits for you in the history",
+  !sells && (agreed.sold_micros > 0 || claimed.sold_micros > 0) && "Its credit is used up",
   !buys && "Your credit is used up",
 ].filter(Boolean).join(". ");
 
