@@ -13,11 +13,16 @@ export P2PNODE_OPTIMIZE = 1
 # Each module is compiled in one go and without what a debugger needs, which makes a first build quicker. QUICK= builds as
 # SwiftPM does by itself. The index stays, since tests are found through it.
 QUICK ?= -debug-info-format none \
-  $(addprefix -Xswiftc ,-whole-module-optimization -num-threads 2 -disable-batch-mode -index-ignore-system-modules)
-BUILD = swift build -c $(CONFIG) $(if $(filter debug,$(CONFIG)),$(QUICK))
+  $(addprefix -Xswiftc ,-whole-module-optimization -num-threads 2 -disable-batch-mode -no-emit-module-separately-wmo \
+    -index-ignore-system-modules)
+# SwiftPM reads all manifests again when any variable has changed, and then passes the traits of dependencies in a new
+# random order, which compiles them again.
+SWIFT_BUILD = env $(addprefix -u ,MAKEFLAGS MAKELEVEL MFLAGS MAKEOVERRIDES ARGS SHLVL OLDPWD _ P2PNODE_TEST_ALL) \
+  SWIFT_DETERMINISTIC_HASHING=1 swift build
+BUILD = $(SWIFT_BUILD) -c $(CONFIG) $(if $(filter debug,$(CONFIG)),$(QUICK))
 
 # The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts.
-CORE_BUILD = P2PNODE_ONLY=core swift build --scratch-path .build-core -c release -debug-info-format none
+CORE_BUILD = P2PNODE_ONLY=core $(SWIFT_BUILD) --scratch-path .build-core -c release -debug-info-format none
 CORE = $$($(CORE_BUILD) --show-bin-path)
 
 help:
@@ -65,12 +70,12 @@ test-package:
 
 # Three runs, since tests that compute take time from those that wait for an answer with a deadline, and both from those
 # that measure it.
-TEST = swift test --skip-build $(QUICK)
+TEST = .build/debug/p2pnodePackageTests.xctest --testing-library swift-testing
 WAITING = ProcessTests|TransportTests|ConsoleTests|NodeServerTests|WorkerTests
 MEASURED = MeasuredNodeTests|MeasuredStreamTests|BrowserTests
 test:
 	@scripts/setup --tests
-	swift build --build-tests $(QUICK)
+	$(SWIFT_BUILD) --build-tests $(QUICK)
 ifdef ARGS
 	$(TEST) $(ARGS)
 else
@@ -130,7 +135,7 @@ simulate explore:
 # Finds memory errors that only optimized code has: the simulator runs everything that decides in a node. Leaks are not
 # looked for.
 sanitize: export P2PNODE_ONLY = core
-sanitize: SANITIZED = swift build --scratch-path .build-asan -c release --sanitize=address
+sanitize: SANITIZED = $(SWIFT_BUILD) --scratch-path .build-asan -c release --sanitize=address
 sanitize:
 	@scripts/setup
 	@$(SANITIZED) --product simulate >&2
@@ -142,7 +147,7 @@ mutants:
 
 # The node's rows need the whole package, all others its core. Standard output is the table's or the JSON document's.
 BENCH_NODE = $(if $(findstring --only,$(ARGS)),$(findstring node,$(ARGS))$(findstring streams,$(ARGS)),$(if $(filter --replay --help,$(ARGS)),,node))
-BENCH_BUILD = $(if $(BENCH_NODE),swift build -c release,$(CORE_BUILD))
+BENCH_BUILD = $(if $(BENCH_NODE),$(SWIFT_BUILD) -c release,$(CORE_BUILD))
 bench:
 	@scripts/setup
 	@$(if $(BENCH_NODE),$(BENCH_BUILD) --product p2pnode >&2,:)
