@@ -116,7 +116,7 @@ struct NodeJSONTests {
       ("{", .notJSON), ("", .notJSON), ("{}", .missing(field: "type", path: "the document")),
       (
         #"{"type":"t","title":"t","status":"no","detail":"d"}"#,
-        .wrongType(path: "status", expected: "Int")
+        .wrongType(path: "status", expected: "a whole number")
       ),
     ] as [(String, NodeJSONError)])
   func errors(text: String, expected: NodeJSONError) {

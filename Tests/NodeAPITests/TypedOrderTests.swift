@@ -42,4 +42,17 @@ struct TypedOrderTests {
       "at 2 for 1h from 13pm", "at 2 for 1h from tomorrow",
     ])
   func refused(clauses: String) { #expect(throws: CommandError.self) { try parse("offer 8 h100-sxm-80g " + clauses) } }
+
+  @Test(
+    "a wrong price in a request is named as the API names it",
+    arguments: [
+      (#","price_micros":2.10"#, "price_micros: 2.1; allowed: a whole number of millionths, such as 2100000 for 2.10"),
+      (#","price_micros":"2""#, "price_micros has the wrong type; allowed: a whole number"),
+      ("", #"the document lacks the field "price_micros""#),
+    ])
+  func request(field: String, words: String) {
+    let body = #"{"side":"bid","gpu_classes":["any"],"gpus":1"# + field + "}"
+    let error = #expect(throws: NodeJSONError.self) { try NodeJSON.decodeStrictly(OrderRequest.self, from: body.utf8) }
+    #expect(error?.description == words)
+  }
 }

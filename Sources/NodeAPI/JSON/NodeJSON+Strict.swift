@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import Synchronization
 
 extension NodeJSON {
@@ -9,13 +10,27 @@ extension NodeJSON {
     _ type: Value.Type = Value.self, from bytes: some Sequence<UInt8>
   ) throws(NodeJSONError) -> Value {
     let bytes = Array(bytes)
-    let value = try decode(type, from: bytes)
+    let value: Value
+    do { value = try decode(type, from: bytes) } catch {
+      guard error == .notJSON, let json = try? JSONSerialization.jsonObject(with: Data(bytes)) else { throw error }
+      throw fraction(in: json, name: "the document") ?? error
+    }
     let object: Any
     do {
       object = try JSONSerialization.jsonObject(with: Data(bytes), options: .fragmentsAllowed)
     } catch { throw NodeJSONError.notJSON }
     try check(object, against: value, path: "")
     return value
+  }
+
+  /// The decoder does not say where a number is not whole or too large.
+  private static func fraction(in json: Any, name: String) -> NodeJSONError? {
+    if let object = json as? [String: Any] {
+      return object.sorted { $0.key < $1.key }.compactMap { fraction(in: $1, name: $0) }.first
+    }
+    guard let number = json as? NSNumber, Int64(exactly: number.doubleValue) == nil else { return nil }
+    let unit = name.hasSuffix("_micros") ? " of millionths, such as 2100000 for 2.10" : " below 2^63"
+    return .notAllowed(path: name.excerpt, reason: "\(number.doubleValue); allowed: a whole number\(unit)")
   }
 
   /// Compares the names in JSON with the properties of what they were decoded to.
@@ -72,7 +87,7 @@ extension NodeJSON {
   }
 
   /// A property's name as its field: `gpuClasses` is `gpu_classes`.
-  private static func snakeCase(_ label: String) -> String {
+  static func snakeCase(_ label: String) -> String {
     label.reduce(into: "") { $0 += $1.isUppercase ? "_\($1.lowercased())" : String($1) }
   }
 }

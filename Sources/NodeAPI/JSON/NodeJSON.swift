@@ -82,9 +82,9 @@ public enum NodeJSONError: Error, Equatable, Sendable, CustomStringConvertible {
   public init(_ error: any Error) {
     switch error as? DecodingError {
     case .keyNotFound(let key, let context)?:
-      self = .missing(field: key.stringValue, path: Self.path(context))
+      self = .missing(field: NodeJSON.snakeCase(key.stringValue), path: Self.path(context))
     case .typeMismatch(let type, let context)?, .valueNotFound(let type, let context)?:
-      self = .wrongType(path: Self.path(context), expected: "\(type)")
+      self = .wrongType(path: Self.path(context), expected: Self.words(for: type))
     case .dataCorrupted(let context)? where !context.codingPath.isEmpty:
       self = .notAllowed(path: Self.path(context), reason: context.debugDescription.excerpt)
     default:
@@ -97,7 +97,7 @@ public enum NodeJSONError: Error, Equatable, Sendable, CustomStringConvertible {
     switch self {
     case .notJSON: "this is not a complete JSON document"
     case .missing(let field, let path): "\(path) lacks the field \"\(field)\""
-    case .wrongType(let path, let expected): "\(path) is not of type \(expected)"
+    case .wrongType(let path, let expected): "\(path) has the wrong type; allowed: \(expected)"
     case .unknown(let field, let path, let known):
       "\(path) has a field \"\(field.excerpt)\""
         + (NearestWord.question(for: field, among: known).map { " (\($0))" } ?? "")
@@ -107,8 +107,17 @@ public enum NodeJSONError: Error, Equatable, Sendable, CustomStringConvertible {
     }
   }
 
+  private static func words(for type: Any.Type) -> String {
+    switch type {
+    case is any BinaryInteger.Type: "a whole number"
+    case is String.Type: "a text"
+    case is Bool.Type: "true or false"
+    default: "\(type)".hasPrefix("Array") ? "a list" : "an object"
+    }
+  }
+
   private static func path(_ context: DecodingError.Context) -> String {
-    let names = context.codingPath.map { $0.intValue.map { "[\($0)]" } ?? $0.stringValue }
+    let names = context.codingPath.map { $0.intValue.map { "[\($0)]" } ?? NodeJSON.snakeCase($0.stringValue) }
     return names.isEmpty ? "the document" : names.joined(separator: ".")
   }
 }

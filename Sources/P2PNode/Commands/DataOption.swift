@@ -11,7 +11,10 @@ struct DataOption: ParsableArguments {
   var path: String?
 
   /// The directory that was named, or the standard one.
-  var directory: DataDirectory { path.map(DataDirectory.init(path:)) ?? .standard() }
+  var directory: DataDirectory {
+    // A shell leaves the tilde of `--data=~/node` as it is.
+    path.map { DataDirectory(path: $0.replacing(/^~\//, with: UserHome.path + "/")) } ?? .standard()
+  }
 }
 
 extension DataDirectory {

@@ -39,6 +39,7 @@ class Node:
             request.data = json.dumps(body).encode()
         with urllib.request.urlopen(request, timeout=20) as answer:
             document, status = json.load(answer), str(answer.status)
+            assert status != "201" or answer.headers["Location"] == f"{target}/{document['id']}"
         path = self.path(urllib.parse.urlsplit(target).path)
         operation = self.description["paths"][path][method.lower()]
         self.checked.add(operation["operationId"])
@@ -80,6 +81,9 @@ def main():
     for scope in ("mine", "all"):
         for trade in node.ask(f"/v1/trades?scope={scope}"):
             node.ask(f"/v1/records/{trade['buyer']}")
+            assert node.ask(f"/v1/trades/{trade['id'][:12]}")["id"] == trade["id"]
+            if trade["state"] == "settled":
+                assert node.ask(f"/v1/receipts/{trade['id']}")["decoded"]["trade"] == trade["id"]
         assert node.ask(f"/v1/receipts?scope={scope}"), "no receipt to look at"
         for path, trade in (("trades", lambda trade: trade["id"]), ("receipts", lambda one: one["decoded"]["trade"])):
             check_pages(node, f"/v1/{path}?scope={scope}", trade)

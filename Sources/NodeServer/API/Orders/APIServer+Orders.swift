@@ -67,7 +67,10 @@ extension APIServer {
     if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases?.extend(lease, by: id) }
     if let token { tokens.conclude(ticket, of: token, outcome) }
     switch outcome {
-    case .placed(let id): return try await json(document(of: id, found), status: .created)
+    case .placed(let id):
+      var response = try await json(document(of: id, found), status: .created)
+      response.headers[.location] = "/v1/orders/\(id.hex)"
+      return response
     case .known(let id): return try await json(document(of: id))
     case .refused(let refusal): throw Problem(refusal)
     case .invalid(let problem): throw problem

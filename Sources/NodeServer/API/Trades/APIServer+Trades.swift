@@ -26,6 +26,31 @@ extension APIServer {
       let network = runtime.genesis.networkID
       return try json(page.get().map { try ReceiptDocument($0, network: network) })
     }
+    api.get("trades/:id") { _, context in try await json(trade(context).document) }
+    api.get("receipts/:id") { _, context in
+      let (document, receipt) = try await trade(context)
+      guard let receipt else { throw Problem.notFound("trade \(document.id) is \(document.state), and has no receipt") }
+      return try json(ReceiptDocument(receipt, network: runtime.genesis.networkID))
+    }
+  }
+
+  /// The trade that the path names. Its receipt leaves the node only when the own entry with it is on disk.
+  private func trade(_ context: BasicRequestContext) async throws -> (document: TradeDocument, receipt: Receipt?) {
+    let text = try context.parameters.require("id").lowercased()
+    let prefix = try prefix("trade", named: text)
+    let found = await runtime.read { core, now in
+      let trades =
+        TradeID(hex: text).map { core.ledger[$0].map { [$0] } ?? [] }
+        ?? core.ledger.latest(.max, before: nil) { prefix.matches($0.id) }
+      return trades.map {
+        (
+          $0.id, DocumentBuilder(core: core, now: now).trade($0),
+          $0.state == .settled && core.isPublished($0) ? $0.receipt : nil
+        )
+      }
+    }
+    _ = try only("trade", named: text, hint: "; `trades all` lists them", found: found.map(\.0))
+    return (found[0].1, found[0].2)
   }
 }
 
