@@ -74,6 +74,14 @@ struct Batch: Sendable {
     for member in market.members { try member.launch() }
     for member in market.members { try await comeBack(member, &tally) }
     flow.start(on: market.members, seed: plan.seed)
+    guard plan.kind == .page || plan.kind == .backup else { return }
+    // A node that loses its store before a peer has its first entry rightly waits for its owner.
+    for member in market.members {
+      let hasAll: Bool? = await eventually(within: .seconds(Self.receiptSeconds)) {
+        try await member.client.status().feeds == market.members.count ? true : nil
+      }
+      if hasAll == nil { throw Violation(.stuck, "node \(member.number) does not get the others' first entries") }
+    }
   }
 
   private func run(into tally: inout TortureReport.Tally) async {
