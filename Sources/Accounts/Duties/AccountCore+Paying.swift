@@ -64,15 +64,16 @@ extension AccountCore {
     proceed(payment.payer, now: now, into: &effects)
   }
 
-  /// The payments that a program may confirm: those that went by one of this node's ways at its own rate.
+  /// The payments that a program may confirm: those that went by one of this node's ways at its own rate, and are dated
+  /// within a week of now. The payer chooses the date, which decides the month of the invoice.
   ///
   /// `earlier` counts the payments of the same amount that come first. Where a transfer has no
   /// reference, there have to be more transfers than that.
-  public var expected: [(payment: Payment, earlier: Int)] {
+  public func expected(now: Timestamp) -> [(payment: Payment, earlier: Int)] {
     let waiting = accounts.values.flatMap { account in
       let number = account.record.conditions[own]?.statement.number ?? 0
       return account.record.payments.values.filter { $0.state == .claimed && $0.author != own }.map(\.payment).filter {
-        guard let way = $0.way, policy.ways.contains(way) else { return false }
+        guard let way = $0.way, policy.ways.contains(way), abs($0.time - now) <= 7 * 86_400_000 else { return false }
         return way.kind != .token || number > 0 && $0.sent % 1_000_000 == number * 100
       }
     }

@@ -115,7 +115,8 @@ final class AccountRuntime: @unchecked Sendable {
 
   /// Asks the owner's program about the payments that wait. On the queue only.
   private func confirmWhatHasCome() {
-    guard let confirmCommand = settings.confirmCommand, !isConfirming, case let expected = core.expected,
+    guard let confirmCommand = settings.confirmCommand, !isConfirming,
+      case let expected = core.expected(now: NodeRuntime.now),
       !expected.isEmpty
     else { return }
     isConfirming = true
@@ -124,7 +125,7 @@ final class AccountRuntime: @unchecked Sendable {
       self.queue.async {
         do {
           // What the owner has confirmed meanwhile may be the very transfer that the program has found.
-          let present = self.core.expected
+          let present = self.core.expected(now: NodeRuntime.now)
           for found in try result.get() where present.contains(where: { $0 == found }) {
             try self.change { try $0.answer(found.payment, hasCome: true, now: NodeRuntime.now, into: &$1) }
           }

@@ -1,4 +1,5 @@
 import Leases
+import Market
 import Testing
 
 @testable import Accounts
@@ -67,10 +68,11 @@ struct PayingTests {
     for one in [first, payment(by: token, account: 2, reference: "R-3"), payment(by: dear, reference: "R-4")] {
       try books.note(one)
     }
-    #expect(books.sides[0].core.expected.elementsEqual([(first, 0)]) { $0 == $1 })
+    #expect(books.sides[0].core.expected(now: start).elementsEqual([(first, 0)]) { $0 == $1 })
+    #expect(books.sides[0].core.expected(now: Timestamp(milliseconds: start.milliseconds + 8 * 86_400_000)).isEmpty)
     try books.answer(first)
     try books.note(again)
-    #expect(books.sides[0].core.expected.elementsEqual([(again, 1)]) { $0 == $1 })
+    #expect(books.sides[0].core.expected(now: start).elementsEqual([(again, 1)]) { $0 == $1 })
   }
 
   @Test("a message with any byte changed is refused or says something else, and never counts")
