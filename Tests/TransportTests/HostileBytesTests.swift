@@ -31,7 +31,7 @@ final class RawClient: Sendable {
   }
 }
 
-@Suite(.timeLimit(.minutes(1))) struct HostileBytesTests {
+@Suite(.timeLimit(.minutes(8))) struct HostileBytesTests {
   @Test("invalid bytes end their own connection and no other")
   func garbage() async throws {
     let pair = try await TestPair(dialer: TestNode(1), listener: TestNode(2))

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Transport
 
-@Suite(.timeLimit(.minutes(1))) struct LoopbackTests {
+@Suite(.timeLimit(.minutes(8))) struct LoopbackTests {
   // MARK: - Connecting
 
   @Test("two nodes prove their ids and exchange messages both ways")

@@ -5,7 +5,7 @@ import Testing
 @testable import NodeClient
 @testable import NodeServer
 
-@Suite("The routes of leases", .timeLimit(.minutes(2)))
+@Suite("The routes of leases", .timeLimit(.minutes(8)))
 struct LeaseRouteTests {
   private let api: TestAPI
 

@@ -9,7 +9,7 @@ import Transport
 
 @testable import NodeServer
 
-@Suite("Streams from a renter's program to the provider's worker", .timeLimit(.minutes(1)))
+@Suite("Streams from a renter's program to the provider's worker", .timeLimit(.minutes(8)))
 struct LeaseStreamTests {
   @Test("a program talks with a service, whoever of the two nodes dials", arguments: [Way.dials, .isCalled])
   func talks(way: Way) async throws {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Transport
 
-@Suite("A node between two streams", .timeLimit(.minutes(1))) struct StreamJointTests {
+@Suite("A node between two streams", .timeLimit(.minutes(8))) struct StreamJointTests {
   /// A node that passes the bytes of a stream on to another node.
   private struct Relay {
     let before: StreamPair

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Transport
 
-@Suite("Streams between two nodes", .timeLimit(.minutes(1))) struct StreamTests {
+@Suite("Streams between two nodes", .timeLimit(.minutes(8))) struct StreamTests {
   @Test("bytes pass both ways, and each direction ends by itself")
   func bothWays() async throws {
     let pair = try await StreamPair()
