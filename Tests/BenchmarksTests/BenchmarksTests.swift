@@ -227,7 +227,9 @@ struct MeasuredStreamTests {
   @Test("ssh through two nodes is measured beside the same ssh without them")
   func streams() async throws {
     let rows = try await report("--only", "streams").rows
-    #expect(rows.map(\.name) == ["streams/copy", "streams/keystroke", "streams/start"])
-    #expect(rows.allSatisfy { ($0.ratio ?? 0) > 0 && $0.isMet != nil })
+    #expect(rows.map(\.name) == ["streams/copy", "streams/keystroke", "streams/start", "streams/launch"])
+    #expect(rows.allSatisfy { ($0.ratio ?? 0) > 0 })
+    // Launching has no target.
+    #expect(rows.map { $0.isMet != nil } == [true, true, true, false])
   }
 }
