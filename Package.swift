@@ -102,6 +102,7 @@ let package = Package(
       ]),
     .target(name: "NodeAPI", dependencies: ["NodeCrypto", "Market", "Settlement"]),
     .target(name: "Jobs", dependencies: ["Market", "NodeAPI"]),
+    .target(name: "Standing", dependencies: ["NodeCrypto", "Market", "OrderBook", "NodeAPI"]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: [.product(name: "CoreMetrics", package: "swift-metrics")]),
     .target(
@@ -122,7 +123,8 @@ let package = Package(
     .target(
       name: "NodeServer",
       dependencies: [
-        "Accounts", "CQREncode", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook", "Gossip",
+        "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
+        "Gossip",
         "MarketData",
         "Settlement", "Leases",
         "NodeCore", "Store", "Transport", "NodeAPI", "NodeMetrics",
@@ -172,7 +174,8 @@ let package = Package(
     .executableTarget(
       name: "Benchmarks",
       dependencies: [
-        "CMalloc", "CSodium", "Jobs", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement", "NodeAPI",
+        "CMalloc", "CSodium", "Jobs", "Standing", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement",
+        "NodeAPI",
         "Gossip",
         "NodeCore", "Store", "NodeClient", "NodeProcesses", "Transport",
         .product(name: "GRDB", package: "GRDB.swift"),
@@ -234,6 +237,7 @@ let package = Package(
         .product(name: "Logging", package: "swift-log"),
       ]),
     .testTarget(name: "NodeAPITests", dependencies: ["NodeAPI", "Market", "NodeCrypto", "Settlement"]),
+    .testTarget(name: "StandingTests", dependencies: ["Standing", "Market", "MarketData", "NodeAPI", "NodeCrypto"]),
     .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
     .testTarget(
       name: "WorkerTests", dependencies: ["Programs", "Worker", "Hardware", "Leases", "NodeAPI", "NodeProcesses"],
@@ -305,8 +309,7 @@ for target in package.targets where target.type != .system {
 // quarter of the time. Not by default, since a package with unsafe flags cannot be a dependency.
 let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Leases", "Accounts", "NodeCore",
-  "Simulator",
-  "BookChecking",
+  "Simulator", "Standing", "BookChecking",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

@@ -178,11 +178,3 @@ struct RestingIDs {
     return id
   }
 }
-
-extension Identifier {
-  /// An identifier of random bytes.
-  static func random(using generator: inout SplitMix64) -> Self {
-    Self(
-      word0: generator.next(), word1: generator.next(), word2: generator.next(), word3: generator.next())
-  }
-}

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Market
 import MarketFiles
+import NodeAPI
 import NodeCrypto
 import OrderBook
 
@@ -17,20 +18,21 @@ struct ReplaySection: Section {
   init(options: Options) { self.options = options }
 
   func measure(progress: Progress) throws -> [Row] {
-    let (data, genesis) = try read()
+    let (data, genesis, prices) = try read()
     progress("\(name): class and limit of each job are drawn with the seed \(options.seed)")
-    return Self.loads.flatMap { load in
+    return try Self.loads.flatMap { load in
       let week = ReplayWeek(
         data: data, genesis: genesis, days: options.scale.replayDays, load: load, seed: options.seed)
       progress(
         "\(name)/x\(load): \(week.offers.count) machines, \(week.bids.count) bids in \(options.scale.replayDays) days; "
           + "\(week.cutJobs) jobs cut")
-      return rows("\(name)/x\(load)", week)
+      return try rows("\(name)/x\(load)", week)
         + (load == 1 ? LaunchReplay(week: week, seed: options.seed).rows("\(name)/launch") : [])
+        + StandingReplay(week: week, genesis: genesis, prices: prices).rows("\(name)/x\(load)")
     }
   }
 
-  private func read() throws -> (MarketData, Genesis) {
+  private func read() throws -> (MarketData, Genesis, PriceCurve) {
     func content(_ file: String) throws(ReplayError) -> Data {
       let path = "\(options.testnetDirectory)/\(file)"
       do {
@@ -42,11 +44,17 @@ struct ReplaySection: Section {
     func text(_ name: String) throws(ReplayError) -> String {
       String(decoding: try content("data/\(name)"), as: UTF8.self)
     }
-    let genesis = try Genesis(file: Array(content("network.json")))
+    // The testnet's market, with the slots of a real one.
+    let network = String(decoding: try content("network.json"), as: UTF8.self)
+      .replacing(/"slot_seconds":\s*\d+/, with: "\"slot_seconds\": \(ReplayWeek.slotMilliseconds / 1000)")
+    let genesis = try Genesis(file: Array(network.utf8))
     let files = MarketData.Files(
       classes: try text(MarketData.FileName.classes), offers: try text(MarketData.FileName.offers),
       demand: try text(MarketData.FileName.demand))
-    return (try MarketData(files, genesis: genesis), genesis)
+    return (
+      try MarketData(files, genesis: genesis), genesis,
+      try PriceCurve(file: Array(content("data/power-prices.csv")), calendar: .utc)
+    )
   }
 
   private func rows(_ name: String, _ week: ReplayWeek) -> [Row] {

@@ -1,3 +1,5 @@
+import NodeCrypto
+
 /// The SplitMix64 generator (Steele, Lea, Flood 2014): eight bytes of state, the same sequence for the same seed on every
 /// machine. Where a pure core needs chance (backoff jitter, a random peer, a nonce), its owner passes the seed in.
 public struct SplitMix64: RandomNumberGenerator, Sendable {
@@ -13,5 +15,13 @@ public struct SplitMix64: RandomNumberGenerator, Sendable {
     mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
     mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
     return mixed ^ (mixed >> 31)
+  }
+}
+
+extension Identifier {
+  /// An identifier of random bytes.
+  package static func random(using generator: inout SplitMix64) -> Self {
+    Self(
+      word0: generator.next(), word1: generator.next(), word2: generator.next(), word3: generator.next())
   }
 }

@@ -69,6 +69,12 @@ public struct SlotRange: Hashable, Sendable {
   @inlinable public var count: Int64 { end.index - start.index }
   /// Whether there is no slot in it.
   @inlinable public var isEmpty: Bool { start == end }
+  /// The slots that both have; nil without any.
+  public func common(with other: SlotRange) -> SlotRange? {
+    let (start, end) = (max(start, other.start), min(end, other.end))
+    return start < end ? SlotRange(start: start, end: end) : nil
+  }
+
   /// Whether every slot of `other` is one of these.
   @inlinable public func contains(_ other: SlotRange) -> Bool { start <= other.start && other.end <= end }
 }

@@ -58,8 +58,8 @@ public protocol NodeAPIClient: Sendable {
   func load(ofLease id: String) async throws(NodeClientError) -> [GPULoadDocument]
   /// `GET /v1/leases/{id}/log`: the end of what the start command has written.
   func log(ofLease id: String) async throws(NodeClientError) -> String
-  /// A request about money.
-  func money<Answer>(_ route: MoneyRoute<Answer>) async throws(NodeClientError) -> Answer
+  /// A request.
+  func call<Answer>(_ route: APIRoute<Answer>) async throws(NodeClientError) -> Answer
   /// `GET /v1/proofs`.
   func proofs() async throws(NodeClientError) -> [FraudProofDocument]
   /// `GET /v1/records/{node}`, or for nil `GET /v1/records`: this node's.

@@ -144,7 +144,9 @@ final class Fleet: Sendable {
       offers[number - 1], node: number, genesis: genesis, kept: WorkerProcess.keptGPUs(in: path))
     do {
       let worker = try WorkerProcess(
-        executable: installation.nodeExecutable, directory: path, image: image, gpus: gpus)
+        executable: installation.nodeExecutable, directory: path, image: image, gpus: gpus,
+        // A process for each of hundreds of GPUs would show no more.
+        options: ["--idle", "sleep infinity"] + gpus.prefix(2).flatMap { ["--idle-gpu", $0.id] })
       workers.withLock { $0.append(worker) }
       try await worker.start()
       return worker.socket

@@ -24,17 +24,25 @@ final class Replay: Sendable {
   /// How many bids were placed so far.
   var bidsPlaced: Int { bids.load(ordering: .relaxed) }
 
-  /// Places all offers at once, then the bids at their times.
+  /// Gives each provider its standing offers, then places the bids at their times.
   func run() async throws {
-    try await deal(plan.offers, to: fleet.providers) { node, offer in
-      try await Self.place(offer.request, on: node)
-      self.offers.add(1, ordering: .relaxed)
+    try await deal(ReplayPlan.deal(plan.offers, to: fleet.providers.count), to: fleet.providers) { node, offers in
+      var policy = StandingRequest()
+      (policy.offers, policy.powerPrice) = (offers.map(\.standing), "0.30; 22:00-06:00 0.18")
+      try await Self.insist(on: "standing offers", at: node) { () async throws(NodeClientError) in
+        // The node may not have met its worker yet.
+        guard let trouble = try await node.client.call(.standing(policy)).troubles.first else { return }
+        throw .problem(ProblemDocument(type: "urn:p2pnode:testnet", title: "Not on sale", status: 503, detail: trouble))
+      }
+      self.offers.add(offers.count, ordering: .relaxed)
     }
     let start = ContinuousClock.now
     try await deal(plan.bids, to: fleet.renters) { node, bid in
       try await Task.sleep(until: start + .milliseconds(bid.offsetMilliseconds))
       let now = Int64(Date().timeIntervalSince1970 * 1000)
-      try await Self.place(bid.request(now: now), on: node)
+      try await Self.insist(on: "bid of \(bid.gpus) \(bid.gpuClass)", at: node) { () async throws(NodeClientError) in
+        _ = try await node.client.place(bid.request(now: now))
+      }
       self.bids.add(1, ordering: .relaxed)
     }
   }
@@ -50,18 +58,18 @@ final class Replay: Sendable {
     }
   }
 
-  /// Places one order. A node that does not answer may have been killed on purpose and may be started again, so the
-  /// order waits for it. An order whose answer was lost may then be in the book twice.
-  private static func place(_ order: OrderRequest, on node: TestnetNode) async throws {
+  /// Makes a request. A node that does not answer may have been killed on purpose and may be started again, so the
+  /// request waits for it. An order whose answer was lost may then be in the book twice.
+  private static func insist(on what: String, at node: TestnetNode, _ request: () async throws(NodeClientError) -> Void)
+    async throws
+  {
     let deadline = ContinuousClock.now + .seconds(patienceSeconds)
     while true {
       do {
-        _ = try await node.client.place(order)
-        return
+        return try await request()
       } catch {
         guard mayPass(error), ContinuousClock.now < deadline else {
           try Task.checkCancellation()
-          let what = "\(order.side) of \(order.gpus) \(order.gpuClasses.joined(separator: ","))"
           throw TestnetError.refused(node: node.number, order: what, reason: error)
         }
       }

@@ -4,20 +4,19 @@ import NodeAPI
 
 /// Which orders the nodes of a testnet place, and when. The same data, options and seed give the same plan.
 struct ReplayPlan: Sendable {
-  /// An offer to place at the start.
+  /// A machine that is on sale from the start.
   struct PlannedOffer: Hashable, Sendable {
     /// The machine.
     let machine: MachineOffer
 
-    /// The request for the node's API.
-    var request: OrderRequest {
-      var request = OrderRequest(
-        side: "offer", gpuClasses: [machine.gpuClass], gpus: machine.gpus, priceMicros: machine.priceMicros)
-      request.durationMs = ReplayPlan.offerWindowMilliseconds
-      var attributes = AttributesDocument()
-      attributes.region = machine.region
-      request.attributes = attributes
-      return request
+    /// The standing offer that keeps it on sale.
+    var standing: StandingOfferDocument {
+      var offer = StandingOfferDocument(
+        gpus: "\(machine.gpus) \(machine.gpuClass)", price: Decimal.format(micros: machine.priceMicros))
+      (offer.ahead, offer.region) = (
+        DurationText.format(milliseconds: ReplayPlan.offerWindowMilliseconds), machine.region
+      )
+      return offer
     }
   }
 

@@ -18,6 +18,7 @@ struct RunOverview {
     var lines = [
       "", "The nodes run, and the first one listens on \(entrance):", nodes.joined(separator: "\n"), "",
       "A console on any of them:", "  \(executable) console --data \(example)",
+      "Providers sell by standing offers. In their consoles, try: standing, shed now",
       "Join with a node of your own:",
       "  \(executable) init --network \(run.installation.networkFile) --data my-node",
       "  \(executable) run --data my-node\(peer)",

@@ -12,7 +12,7 @@ struct TestnetCommand: AsyncParsableCommand {
     commandName: "testnet",
     abstract: "Start a local market: several nodes, real offers, and real jobs as bids.",
     discussion: """
-      Half of the nodes are providers, which place the real offers; the other half are renters, which place the first \
+      Half of the nodes are providers, which keep real machines on sale; the other half are renters, which place the first \
       jobs of a real demand trace as bids. A slot of this network stands for one of 900 s, so durations shrink alike. \
       Providers deliver in containers with stand-in GPUs where this machine can run them and you are root. \
       Afterwards a console opens on a renter's node; without a terminal, the nodes run until SIGINT or SIGTERM. With \

@@ -59,7 +59,9 @@ public final class WorkerProcess: Sendable {
   private static func standInFile(in directory: String) -> String { "\(directory)/stand-ins.json" }
 
   /// A worker with its files in `directory`, not started yet.
-  public init(executable: String, directory: String, image: String, gpus: [LeasedGPUDocument]) throws(ProcessError) {
+  public init(executable: String, directory: String, image: String, gpus: [LeasedGPUDocument], options: [String] = [])
+    throws(ProcessError)
+  {
     // The node takes only an absolute path.
     let directory = URL(fileURLWithPath: directory).path
     (self.executable, socket, storage) = (executable, "\(directory)/worker.sock", "\(directory)/worker")
@@ -68,11 +70,12 @@ public final class WorkerProcess: Sendable {
     do { try NodeJSON.encode(gpus).write(to: URL(fileURLWithPath: standIns), options: .atomic) } catch {
       throw .system("write", path: standIns, reason: error.localizedDescription)
     }
-    arguments = [
-      "worker", "--stop-with-stdin", "--storage", storage, "--socket", socket, "--runtime", Self.runtime, "--image",
-      image,
-      "--stand-in", standIns, "--disk", "1",
-    ]
+    arguments =
+      [
+        "worker", "--stop-with-stdin", "--storage", storage, "--socket", socket, "--runtime", Self.runtime, "--image",
+        image,
+        "--stand-in", standIns, "--disk", "1",
+      ] + options
     cleaner = try ChildProcess(
       executable: "/bin/sh", arguments: ["-c", Self.cleaning, executable, storage],
       environment: ProcessInfo.processInfo.environment, output: try log.open())

@@ -77,7 +77,7 @@ struct LeaseBatch {
       try await Task.sleep(for: .milliseconds(Int.random(in: 0...1500, using: &generator)))
       do {
         // The fault meets the confirmation wherever it is.
-        async let confirming = try? provider.client.money(.answer(payment, hasCome: true))
+        async let confirming = try? provider.client.call(.answer(payment, hasCome: true))
         try await suffer(fault)
         _ = await confirming
         let healed = ContinuousClock.now
@@ -87,7 +87,7 @@ struct LeaseBatch {
         tally.slowestReturn = max(tally.slowestReturn, (.now - healed) / .seconds(1))
         try await expect("the check passes") { try await renter.client.check(lease: long).problem == nil }
         _ = try await wait("the payment is confirmed") {
-          try await provider.client.money(.answer(payment, hasCome: true))
+          try await provider.client.call(.answer(payment, hasCome: true))
         }
         try await end(new, by: Bool.random(using: &generator) ? provider : renter)
       } catch { throw Violation(.stuck, "after the fault \(fault): \((error as? Violation)?.text ?? "\(error)")") }
@@ -104,7 +104,7 @@ struct LeaseBatch {
   private func pay(_ reference: String) async throws -> String {
     var request = PaymentRequest()
     (request.amountMicros, request.reference) = (Self.paymentMicros, reference)
-    return try await renter.client.money(.note(provider.client.status().node, request)).id
+    return try await renter.client.call(.note(provider.client.status().node, request)).id
   }
 
   /// Both accounts are the sum of the leases' readings and of each payment once, and nothing is only claimed.
@@ -112,7 +112,7 @@ struct LeaseBatch {
     try await expect("the accounts agree") {
       let owed = try await renter.client.leases().compactMap(\.reading?.agreedMicros).reduce(0, +)
       let net = owed - payments * Self.paymentMicros
-      let accounts = try await provider.client.money(.accounts()) + renter.client.money(.accounts())
+      let accounts = try await provider.client.call(.accounts()) + renter.client.call(.accounts())
       if owed > 0, accounts.map(\.agreed.netMicros) == [net, -net], accounts.map(\.claimed.netMicros) == [0, 0] {
         return true
       }

@@ -77,6 +77,8 @@ private func report(_ arguments: String...) async throws -> Report {
       #expect(try value("\(load)/gpu-hours").value > 0)
       let ratio = try #require(try value("\(load)/price-to-cheapest").ratio)
       #expect(ratio >= 0.999_999)
+      let nets = try ["mining", "fixed", "standing"].map { try value("\(load)/\($0)-net").value }
+      #expect(nets[2] > max(nets[0], nets[1]))
     }
     #expect(try value("x1/filled").value >= value("x16/filled").value)
   }

@@ -49,7 +49,7 @@ extension FakeNode {
   }
 
   /// A node of the last release, which has no accounts.
-  func money<Answer>(_ route: MoneyRoute<Answer>) async throws(NodeClientError) -> Answer {
+  func call<Answer>(_ route: APIRoute<Answer>) async throws(NodeClientError) -> Answer {
     throw .problem(ProblemDocument(type: "urn:p2pnode:http", title: "Not Found", status: 404, detail: route.target))
   }
 

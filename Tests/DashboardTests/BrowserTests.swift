@@ -21,7 +21,7 @@ struct BrowserTests {
 
 /// The functions of `Browser/scenarios.py`, with what they check.
 enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
-  case modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart
+  case modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, standing
 
   var testDescription: String {
     switch self {
@@ -35,6 +35,7 @@ enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
     case .peers: "a peer with another book stands out"
     case .leases: "the line that opens a rented machine is copied, and the machine is given back after a question"
     case .money: "a debt is paid by its QR code, confirmed, and stands in an invoice that verifies"
+    case .standing: "an owner sets a machine up, reads why an hour has its price, and sheds load"
     case .load: "ten thousand orders and a thousand changes a second are drawn once a frame"
     case .phone: "no view is wider than a phone"
     case .reconnect: "a lost connection is told and taken up where it broke"

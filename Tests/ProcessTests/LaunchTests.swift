@@ -155,7 +155,7 @@ extension NodeProcessTests {
         #expect(await refusal { try await client.end(lease.id, note: nil) }.contains("no lease"))
         #expect(await refusal { try await client.order(owners.id) }.contains("no order"))
         #expect(
-          await refusal { try await client.money(.create(TokenRequest(spendMicros: 9))) }.contains(
+          await refusal { try await client.call(.create(TokenRequest(spendMicros: 9))) }.contains(
             "cannot use this route"))
         let overTCP = """
           import http.client, sys

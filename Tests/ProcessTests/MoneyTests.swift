@@ -18,12 +18,12 @@ extension TestNode {
 
   @discardableResult
   fileprivate func account(_ what: String, _ holds: (AccountDocument) -> Bool) async throws -> AccountDocument {
-    try await eventually("at \(name), \(what)") { try await client.money(.accounts()).first(where: holds) }
+    try await eventually("at \(name), \(what)") { try await client.call(.accounts()).first(where: holds) }
   }
 
   /// Notes the payment of a bill, which the payee then confirms by hand.
   fileprivate func pay(_ bill: BillDocument, to payee: TestNode) async throws {
-    let line = try await client.money(.note(bill.node, bill.payment))
+    let line = try await client.call(.note(bill.node, bill.payment))
     try await eventually("the payee confirms") { try await payee.command("confirm", line.id).isSuccess }
   }
 
@@ -89,10 +89,10 @@ extension NodeProcessTests {
 
         var bill: BillDocument = try await renter.document("pay", payee, "300")
         try await chain.pay(#require(bill.link))
-        _ = try await renter.client.money(.note(payee, bill.payment))
+        _ = try await renter.client.call(.note(payee, bill.payment))
         // The same transfer once more, under a new reference.
         bill.payment.reference = "AGAIN"
-        _ = try await renter.client.money(.note(payee, bill.payment))
+        _ = try await renter.client.call(.note(payee, bill.payment))
         #expect(try await rental.shell(lease, "echo back") == "back\n")
         try await renter.pay(renter.document("pay", payee, "5", "by", "other", "to", "cash"), to: provider)
         #expect(try await provider.command("correct", renter.id(), "0.25", "slow start").isSuccess)
@@ -108,7 +108,7 @@ extension NodeProcessTests {
           try await [provider.recomputed(lease), -renter.recomputed(lease)] == [
             account.agreed.netMicros, account.agreed.netMicros,
           ])
-        #expect(try await provider.client.money(.earnings()).first?.agreedMicros == account.agreed.soldMicros)
+        #expect(try await provider.client.call(.earnings()).first?.agreedMicros == account.agreed.soldMicros)
       }
     }
 

@@ -21,6 +21,7 @@ enum StyleRules {
     "Leases": [],
     "Accounts": [],
     "Jobs": [],
+    "Standing": [],
     "NodeCore": [],
     "Simulator": [],
   ]

@@ -107,13 +107,7 @@ import Testing
   @Test("orders become requests of the API")
   func requests() throws {
     let plan = try plan(smallFiles, replay: 2)
-    let offer = plan.offers[0].request
-    #expect(offer.side == "offer")
-    #expect(offer.gpuClasses == ["h100-sxm-80g"])
-    #expect(offer.gpus == 8)
-    #expect(offer.priceMicros == 2_132_500)
-    #expect(offer.durationMs == 43_200_000)
-    #expect(offer.attributes?.region == "AS-VN")
+    #expect(plan.offers[0].standing.line == "8 h100-sxm-80g at 2.1325 ahead 12h in AS-VN")
 
     let bid = plan.bids[1].request(now: 7)
     #expect(bid.side == "bid")

@@ -54,6 +54,8 @@ public enum Command: Hashable, Sendable {
   case end(lease: String, note: String?)
   /// A line about money.
   case money(MoneyCommand)
+  /// A line about standing offers or power.
+  case standing(StandingCommand)
   /// `why ORDER`.
   case why(order: String)
   /// `record`: one node's, or without a name this node's.

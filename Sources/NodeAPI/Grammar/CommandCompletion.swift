@@ -83,6 +83,10 @@ public struct CommandCompletion: Sendable {
     case .watch:
       return isFirstArgument ? CommandName.watchable.map(\.rawValue) : following(Array(words.dropFirst()))
     case .help: return isFirstArgument ? CommandName.allCases.map(\.rawValue) : []
+    case .standing:
+      guard isFirstArgument else { return twoParts(StandingOfferDocument.parts.dropFirst().map(\.word), words[2...]) }
+      return ["all", "why", "remove", "power", "idle", "reload"] + gpuClasses
+    case .shed: return isFirstArgument ? ["now", "for", "off"] : []
     case .pay, .paid: return isFirstArgument ? [] : MoneyCommand.parts
     case .accounts, .confirm, .decline, .correct, .earnings: return []
     case .index, .record, .verify, .proofs, .peers, .status, .classes, .devices, .stop, .quit: return []

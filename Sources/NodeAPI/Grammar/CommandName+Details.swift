@@ -4,6 +4,8 @@ extension CommandName {
   /// How to use the command, with an example.
   public var details: String {
     switch self {
+    case .standing: Self.standingDetails
+    case .shed: Self.shedDetails
     case .pay: Self.paymentDetails + "\nExample: pay 7f3a 50 by bank"
     case .paid: Self.paymentDetails + "\nExample: paid 7f3a 50 by bank reference GPU-1"
     case .accounts:

@@ -2,6 +2,7 @@
 public enum CommandName: String, CaseIterable, Sendable {
   case offer, bid, amend, cancel, quote, book, depth, index, candles, orders, trades, receipts, leases, lease, extend,
     end
+  case standing, shed
   case accounts, pay, paid, confirm, decline, correct, earnings
   case why, record, verify, proofs, peers, status, classes, devices, watch, help
   case stop, quit
@@ -50,6 +51,8 @@ public enum CommandName: String, CaseIterable, Sendable {
     case .decline: "decline PAYMENT"
     case .correct: "correct NODE AMOUNT [NOTE]"
     case .earnings: "earnings"
+    case .standing: "standing [GPUS at PRICE […] | why | remove NUMBER | …] [--dry-run]"
+    case .shed: "shed [now [NOTE] | for DURATION [NOTE] | off]"
     case .why: "why ORDER"
     case .record: "record [NODE]"
     case .verify: "verify FILE"
@@ -86,6 +89,8 @@ public enum CommandName: String, CaseIterable, Sendable {
     case .decline: "Sign that a payment has not come."
     case .correct: "Change an account in the other node's favour."
     case .earnings: "Show what your GPUs have earned, by month, class and machine."
+    case .standing: "Keep your free hours on sale, and show the week of each GPU."
+    case .shed: "Save power: withdraw unsold hours and end idle work."
     case .why: "Explain why an open order has not traded."
     case .record: "Show a node's public record: how it has dealt with its trades; your own without NODE."
     case .verify: "Check the receipts, proofs of fraud or invoice in a file; no node is needed."
@@ -104,5 +109,6 @@ public enum CommandName: String, CaseIterable, Sendable {
   /// The commands that change nothing, so that `watch` can repeat them.
   public static let watchable: [CommandName] = [
     .book, .depth, .index, .candles, .orders, .trades, .leases, .accounts, .why, .record, .proofs, .peers, .status,
+    .standing,
   ]
 }

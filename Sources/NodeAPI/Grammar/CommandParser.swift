@@ -100,6 +100,8 @@ public struct CommandParser: Sendable {
         .answer(
           try identifier(try reader.next("a payment's id"), name: "payment's id", reader), hasCome: name == .confirm))
     case .earnings: .money(.earnings)
+    case .standing: .standing(try standing(&reader))
+    case .shed: .standing(try shed(&reader))
     case .record: .record(node: try nodeID(&reader))
     case .verify: .verify(file: try reader.next("a file's path"))
     case .proofs: .proofs
@@ -124,7 +126,8 @@ public struct CommandParser: Sendable {
     guard let name = CommandName(word: word), CommandName.watchable.contains(name) else {
       throw reader.failure(.unknownWord(word, allowed: CommandName.watchable.map(\.rawValue)))
     }
-    return try parse(name, &reader)
+    // With more words it would change something.
+    return name == .standing ? .standing(.week(nil)) : try parse(name, &reader)
   }
 
   private func helpTopic(_ reader: inout WordReader) throws(CommandError) -> CommandName? {

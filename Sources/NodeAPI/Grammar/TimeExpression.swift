@@ -97,7 +97,7 @@ public enum TimeExpression: Hashable, Sendable {
     var zoned = calendar
     if clock.hasSuffix("z") {
       clock = clock.dropLast()
-      zoned = LocalCalendar(timeZone: .gmt)
+      zoned = .utc
     } else if let sign = clock.lastIndex(where: { $0 == "+" || $0 == "-" }) {
       guard
         let offset = clockTime(clock[clock.index(after: sign)...]), offset.hour <= 14,

@@ -18,6 +18,8 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
   public var fraud: FraudProofDocument.Decoded?
   /// Its sums, when the document is an invoice instead of a receipt.
   public var invoice: InvoiceSumDocument?
+  /// The report, when the document is one of a power event.
+  public var shed: ShedReportDocument?
   /// The parties' keys that were handed over since, as far as the asked node knows; nil without any.
   public var handovers: [Handover]?
 

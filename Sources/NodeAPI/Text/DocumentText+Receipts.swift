@@ -47,6 +47,10 @@ extension DocumentText {
         + "\(Decimal.format(micros: invoice.grossMicros)) \(invoice.currency) charged, \(Decimal.format(micros: invoice.paidMicros)) paid"
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"
     }
+    if let report = verdict.shed {
+      return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)signed by \(short(report.node))\n"
+        + shed(report, time: time)
+    }
     if let fraud = verdict.fraud {
       let text = Self.verdict(fraud, verdict.receipt, time: time)
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"

@@ -18,6 +18,9 @@ public struct LocalCalendar: Sendable {
     }
   }
 
+  /// The calendar of UTC.
+  package static let utc = LocalCalendar(timeZone: .gmt)
+
   /// The calendar of `timeZone`.
   public init(timeZone: TimeZone) {
     offset = { Int64(timeZone.secondsFromGMT(for: Date(timeIntervalSince1970: Double($0)))) }
@@ -74,6 +77,18 @@ public struct LocalCalendar: Sendable {
     // The library turns a day such as 30 February into the one that it would be.
     guard Int(parts.tm_mday) == reading.day else { return nil }
     return moments(showing: local).first.map { Timestamp(milliseconds: $0 * 1000) }
+  }
+
+  /// The minutes since Monday 00:00 by the local clock.
+  package func minuteOfWeek(at moment: Timestamp) -> Int {
+    // The epoch was a Thursday.
+    Int((local(moment) / 60 + 3 * 1440) % (7 * 1440))
+  }
+
+  /// The first moment of the local day.
+  package func midnight(before moment: Timestamp) -> Timestamp {
+    let local = day(of: moment) * Self.daySeconds
+    return Timestamp(milliseconds: 1000 * (moments(showing: local).first ?? end(ofGapAround: local)))
   }
 
   /// Days from the day of `start` to the day of `end`.
@@ -159,7 +174,7 @@ public struct TimeText: Sendable {
 
   private static func padded(_ number: Int) -> String { number < 10 ? "0\(number)" : String(number) }
 
-  private static let weekdays = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"]
+  static let weekdays = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"]
   private static let months = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
   ]

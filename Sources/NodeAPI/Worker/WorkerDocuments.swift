@@ -55,12 +55,14 @@ public struct WorkerAnswer: Codable, Hashable, Sendable {
   public init(error: String? = nil) { self.error = error }
 }
 
-/// What the node wants of the worker: one of ``prepare`` and ``stop``.
+/// What the node wants of the worker: one of ``prepare``, ``stop`` and ``idle``.
 public struct WorkerCommand: Codable, Hashable, Sendable {
   /// A lease to run. If it runs already with another setup, the worker starts it anew with this one.
   public var prepare: WorkerLease?
   /// The id of a lease to stop and to wipe.
   public var stop: String?
+  /// The GPUs that may do idle work while no lease has them. The node repeats this, or the work ends.
+  public var idle: [String]?
   /// The time by the node's clock, which it compares with its peers'. The worker goes by it.
   public var nowMs: Int64?
 
@@ -68,6 +70,9 @@ public struct WorkerCommand: Codable, Hashable, Sendable {
   public init(prepare: WorkerLease) { self.prepare = prepare }
   /// Stops a lease.
   public init(stop: String) { self.stop = stop }
+
+  /// Allows idle work.
+  public init(idle: [String]) { self.idle = idle }
 }
 
 /// A lease as its worker knows it.
@@ -132,9 +137,12 @@ public struct WorkerReportDocument: Codable, Hashable, Sendable {
   public var meters: [String: LeaseMeter]?
   /// With the meters: the machine's name.
   public var machine: String?
+  /// With the meters: what each GPU does.
+  public var uses: [GPUUseDocument]?
 
   /// A report of the meters.
-  public init(meters: [String: LeaseMeter], machine: String) {
+  public init(meters: [String: LeaseMeter], machine: String, uses: [GPUUseDocument]) {
+    self.uses = uses
     self.meters = meters
     self.machine = machine
   }

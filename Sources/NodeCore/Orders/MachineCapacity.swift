@@ -3,33 +3,13 @@ import NodeCrypto
 
 /// The GPUs that this node's worker has, and what is owed of them already: nothing is sold twice.
 public struct MachineCapacity: Hashable, Sendable {
-  /// GPUs that a lease holds for its time.
-  public struct Owed: Hashable, Sendable {
-    /// The offer that sold them.
-    public var offer: OrderID
-    /// Their class.
-    public var gpuClass: GPUClassIndex
-    /// How many there are.
-    public var gpus: Int64
-    /// The lease's slots.
-    public var slots: SlotRange
-
-    /// GPUs of a lease.
-    public init(offer: OrderID, gpuClass: GPUClassIndex, gpus: Int64, slots: SlotRange) {
-      self.offer = offer
-      self.gpuClass = gpuClass
-      self.gpus = gpus
-      self.slots = slots
-    }
-  }
-
   /// The GPUs of each class.
   public var gpus: [GPUClassIndex: Int64]
   /// What the leases hold that are not over.
-  public var owed: [Owed]
+  public var owed: [SoldGPUs]
 
   /// A machine with these GPUs.
-  public init(gpus: [GPUClassIndex: Int64], owed: [Owed] = []) {
+  public init(gpus: [GPUClassIndex: Int64], owed: [SoldGPUs] = []) {
     self.gpus = gpus
     self.owed = owed
   }
@@ -41,8 +21,15 @@ public struct MachineCapacity: Hashable, Sendable {
   ///   - open: the other open offers. What an open offer has sold already is part of it.
   func promised(with offer: Offer, id: OrderID? = nil, besides open: [OrderID: Offer]) -> Int64 {
     let offers = open.values.filter { $0.gpuClass == offer.gpuClass }.map { (slots: $0.window, gpus: Int64($0.gpus)) }
-    let leases = owed.filter { $0.gpuClass == offer.gpuClass && $0.offer != id && open[$0.offer] == nil }.map {
-      ($0.slots, $0.gpus)
+    let leases = owed.filter { $0.gpuClass == offer.gpuClass && $0.offer != id }.flatMap { lease in
+      // An offer that was amended may have left hours behind that it has sold.
+      let inside = open[lease.offer].flatMap {
+        $0.gpuClass == lease.gpuClass ? $0.window.common(with: lease.slots) : nil
+      }
+      let outside = inside.map {
+        [SlotRange(start: lease.slots.start, end: $0.start), SlotRange(start: $0.end, end: lease.slots.end)]
+      }
+      return (outside ?? [lease.slots]).filter { !$0.isEmpty }.map { (slots: $0, gpus: lease.gpus) }
     }
     let others = (offers + leases).filter { $0.slots.start < offer.window.end && offer.window.start < $0.slots.end }
     // The sum is highest where something begins.

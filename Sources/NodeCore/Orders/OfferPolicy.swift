@@ -17,6 +17,10 @@ public struct OfferPolicy: Hashable, Sendable {
   public var acceptsOffers = true
   /// The lowest price of each class that has one.
   public var minimumPrices: [GPUClassIndex: Price] = [:]
+  /// What idle work earns on each class, below which it is not rented either.
+  public var idlePrices: [GPUClassIndex: Price] = [:]
+  /// The end of a power event, before which nothing is offered.
+  public var shedUntil: Slot?
   /// The most GPUs in open offers together; nil for any number.
   public var maximumOpenGPUs: Int64?
   /// What an offer says of the machine where it says nothing.
@@ -47,10 +51,17 @@ public struct OfferPolicy: Hashable, Sendable {
     if old == nil, !acceptsOffers {
       return PolicyViolation(rule: Rule.accept, value: "a new offer", allowed: "none; open offers stay")
     }
-    if let minimum = minimumPrices[offer.gpuClass], offer.price < minimum, old.map({ offer.price < $0.price }) ?? true {
+    if let shedUntil, offer.window.start < shedUntil {
       return PolicyViolation(
-        rule: "\(Rule.minimumPrice).\(genesis.gpuClass(at: offer.gpuClass).id)",
-        value: "a price of \(Decimal.format(micros: offer.price.micros))",
+        rule: "shed", value: "an offer for the time of a power event", allowed: "hours after it; `shed off` ends it")
+    }
+    let floors = [
+      ("\(Rule.minimumPrice).\(genesis.gpuClass(at: offer.gpuClass).id)", minimumPrices[offer.gpuClass]),
+      ("idle.earns", idlePrices[offer.gpuClass]),
+    ]
+    for case (let rule, let minimum?) in floors where offer.price < min(minimum, old?.price ?? minimum) {
+      return PolicyViolation(
+        rule: rule, value: "a price of \(Decimal.format(micros: offer.price.micros))",
         allowed: "at least \(Decimal.format(micros: minimum.micros)) \(genesis.currency) per GPU-hour")
     }
     if let maximum = maximumOpenGPUs, old.map({ offer.gpus > $0.gpus }) ?? true {

@@ -18,6 +18,7 @@ struct APIServer: Sendable {
   let leases: (any LeaseDesk)?
   /// The same for its accounts.
   var accounts: AccountRuntime?
+  let standing: StandingRuntime
   let requestStop: @Sendable () -> Void
   let spotIndex = SpotIndexSource()
 
@@ -42,6 +43,7 @@ struct APIServer: Sendable {
     addOperationRoutes(router)
     let api = router.group("v1")
     addOrderRoutes(api)
+    addStandingRoutes(api)
     addEventRoutes(api)
     addBookRoutes(api)
     addTradeRoutes(api)

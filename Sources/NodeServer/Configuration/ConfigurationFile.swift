@@ -19,36 +19,56 @@ struct ConfigurationFile: Sendable {
   /// The line of each key, by its name.
   let lines: [String: Int]
 
-  /// Reads the file; nil when it is missing or empty.
-  ///
-  /// - Parameter known: all settings; any other key is an error.
-  init?(path: String, known: [ConfigurationKey]) throws(ConfigurationError) {
-    let bytes: [UInt8]
+  /// The file's text; empty when it is missing.
+  static func text(at path: String) throws(ConfigurationError) -> String {
     do throws(InputFileError) {
-      bytes = try InputFile.read(path, limit: Self.maximumBytes)
+      return String(decoding: PlainText.utf8(try InputFile.read(path, limit: maximumBytes)), as: UTF8.self)
     } catch {
-      if error == .system(path: path, errno: ENOENT) { return nil }
+      if error == .system(path: path, errno: ENOENT) { return "" }
       throw .unreadable(error.description)
     }
+  }
+
+  /// Reads the file's text; nil when it is empty.
+  ///
+  /// - Parameter known: all settings; any other key is an error.
+  init?(_ text: String, path: String, known: [ConfigurationKey]) throws(ConfigurationError) {
     // No setting has a dash.
-    let text = PlainText.withHyphens(String(decoding: PlainText.utf8(bytes), as: UTF8.self))
+    let text = PlainText.withHyphens(text)
     try Self.checkAliases(in: text, path: path)
     let root: Node?
     do { root = try Yams.compose(yaml: text) } catch { throw .notYAML(path: path, why: Self.text(error)) }
     guard let root, root.null == nil else { return nil }
-    guard let mapping = root.mapping else {
+    guard var mapping = root.mapping else {
       throw .notYAML(path: path, why: "it has to be lines of \"key: value\"")
     }
+    let standing = mapping[StandingSettings.list.name]
+    if standing?.null != nil { mapping[StandingSettings.list.name] = nil }
     var lines: [String: Int] = [:]
     try Self.walk(mapping, path: path, section: [], known: known, into: &lines)
     self.path = path
     self.lines = lines
-    let utf8 = Array(text.utf8)
+    if let offers = standing?.sequence { mapping[StandingSettings.list.name] = try Self.lines(of: offers, path: path) }
     do {
+      let utf8 = Array((standing == nil ? text : try Yams.serialize(node: .mapping(mapping))).utf8)
       values = try YAMLSnapshot(data: utf8.span.bytes, providerName: path, parsingOptions: .default)
     } catch {
       throw .notYAML(path: path, why: Self.text(error))
     }
+  }
+
+  /// Standing offers as they are typed, since the layers know only lists of texts.
+  private static func lines(of offers: Node.Sequence, path: String) throws(ConfigurationError) -> Node {
+    Node(
+      try offers.enumerated().map { index, offer throws(ConfigurationError) in
+        guard let mapping = offer.mapping else { return offer }
+        let values = mapping.map { key, value in
+          (key.string ?? "", value.scalar?.string ?? value.array().compactMap(\.string).joined(separator: ", "))
+        }
+        do throws(ValueError) { return Node(try StandingOfferDocument(Dictionary(values) { $1 }).line) } catch {
+          throw ConfigurationError(error, ofOffer: index, location: location(path, offer.mark?.line))
+        }
+      })
   }
 
   /// Where a setting is in the file, such as `config.yaml, line 3`.

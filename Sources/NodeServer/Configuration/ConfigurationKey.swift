@@ -143,7 +143,7 @@ extension ConfigurationKey {
       listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat,
       acceptOffers,
       minimumPrice, maximumOpenGPUs,
-    ] + Attribute.allCases.map(attribute) + MoneySettings.keys
+    ] + Attribute.allCases.map(attribute) + MoneySettings.keys + StandingSettings.keys
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.
@@ -157,8 +157,15 @@ extension ConfigurationKey {
   private static func policy(
     _ name: String, _ kind: Kind, standard: String? = nil, allowed: String, _ summary: String
   ) -> ConfigurationKey {
+    live("offers.\(name)", kind: kind, standard: standard, allowed: allowed, summary)
+  }
+
+  /// A setting without a flag that a running node reads again.
+  static func live(
+    _ name: String, kind: Kind = .text, standard: String? = nil, allowed: String, _ summary: String
+  ) -> ConfigurationKey {
     ConfigurationKey(
-      name: "offers.\(name)", kind: kind, standard: standard, allowed: allowed, summary: summary, isReloadable: true,
-      hasFlag: false)
+      name: name, kind: kind, standard: standard, allowed: allowed, summary: summary, isReloadable: true, hasFlag: false
+    )
   }
 }

@@ -40,14 +40,16 @@ package struct ConfigurationLayers: Sendable {
   ///   - flags: the values on the command line, by the settings' names.
   ///   - environment: the process's variables.
   ///   - path: where the file would be.
+  ///   - draft: a text that counts in the place of the file's.
   ///   - classes: the ids of the market's GPU classes.
   init(
-    flags: [String: [String]], environment: [String: String], path: String, classes: [String]
+    flags: [String: [String]], environment: [String: String], path: String, draft: String? = nil, classes: [String]
   ) throws(ConfigurationError) {
     let known = ConfigurationKey.all(classes: classes)
     let variables = environment.filter { $0.key.hasPrefix(Self.prefix) && !$0.value.isEmpty }
     try Self.check(variables, known: known)
-    let file = try ConfigurationFile(path: path, known: known)
+    let text = if let draft { draft } else { try ConfigurationFile.text(at: path) }
+    let file = try ConfigurationFile(text, path: path, known: known)
     let origins = OriginRecorder()
     let reader = ConfigReader(
       providers: [

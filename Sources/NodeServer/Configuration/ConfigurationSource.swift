@@ -19,10 +19,10 @@ package struct ConfigurationSource: Sendable {
     self.genesis = genesis
   }
 
-  /// What each layer says now.
-  package func layers() throws(ConfigurationError) -> ConfigurationLayers {
+  /// What each layer says now, or would with `draft` as the file's text.
+  package func layers(draft: String? = nil) throws(ConfigurationError) -> ConfigurationLayers {
     try ConfigurationLayers(
-      flags: flags, environment: environment, path: path, classes: genesis.gpuClasses.map(\.id))
+      flags: flags, environment: environment, path: path, draft: draft, classes: genesis.gpuClasses.map(\.id))
   }
 
   /// The settings as they are now.

@@ -90,47 +90,51 @@ extension MoneySettings {
   private static let anAddress = "0x and 40 hexadecimal digits"
   private static let aLine = "one line of at most 200 bytes"
 
-  private static let stranger = key(
+  private static let stranger = ConfigurationKey.live(
     "credit.stranger", standard: "20", allowed: anAmount,
     "How much a node may owe that has never paid; it grows by what the node pays")
-  private static let known = key(
+  private static let known = ConfigurationKey.live(
     "credit.known", standard: "500", allowed: anAmount, "How much a known node may owe, and a stranger at most")
-  private static let nodes = key(
+  private static let nodes = ConfigurationKey.live(
     "credit.nodes", kind: .list, allowed: "a list of node ids, 64 hexadecimal digits each",
     "The nodes that count as known")
-  private static let pauseAfter = key(
+  private static let pauseAfter = ConfigurationKey.live(
     "credit.pause_after", standard: "15m", allowed: aSpan, "How long before a pause a renter gets notice")
-  private static let endAfter = key(
+  private static let endAfter = ConfigurationKey.live(
     "credit.end_after", standard: "1h", allowed: aSpan, "How long a pause lasts before the lease is ended")
-  private static let unseen = key(
+  private static let unseen = ConfigurationKey.live(
     "credit.unseen", standard: "1h", allowed: aSpan,
     "How much of a rented lease the node signs for without having seen the machine")
-  private static let bitcoin = key(
+  private static let bitcoin = ConfigurationKey.live(
     "pay.bitcoin.address", allowed: "a bitcoin address, 26 to 90 letters and digits", "Where the node takes bitcoin")
-  private static let lightning = key(
+  private static let lightning = ConfigurationKey.live(
     "pay.bitcoin.lightning", allowed: "a Lightning address, NAME@HOST", "Where it takes bitcoin over Lightning")
-  private static let bitcoinRate = key("pay.bitcoin.rate", allowed: aRate, "What it takes a bitcoin for")
-  private static let token = key("pay.token.address", allowed: anAddress, "Where it takes a token on an EVM chain")
-  private static let contract = key("pay.token.contract", allowed: anAddress, "The token's contract")
-  private static let chain = key(
+  private static let bitcoinRate = ConfigurationKey.live(
+    "pay.bitcoin.rate", allowed: aRate, "What it takes a bitcoin for")
+  private static let token = ConfigurationKey.live(
+    "pay.token.address", allowed: anAddress, "Where it takes a token on an EVM chain")
+  private static let contract = ConfigurationKey.live("pay.token.contract", allowed: anAddress, "The token's contract")
+  private static let chain = ConfigurationKey.live(
     "pay.token.chain", kind: .number(1...1 << 53), allowed: "the id of a chain, such as 1 for Ethereum",
     "The token's chain")
-  private static let symbol = key(
+  private static let symbol = ConfigurationKey.live(
     "pay.token.symbol", standard: "USDC", allowed: "at most 16 bytes", "The token's symbol")
-  private static let decimals = key(
+  private static let decimals = ConfigurationKey.live(
     "pay.token.decimals", kind: .number(6...18), standard: "6", allowed: "6 to 18", "The token's decimals")
-  private static let tokenRate = key("pay.token.rate", allowed: aRate, "What it takes a token for")
-  private static let iban = key("pay.bank.iban", allowed: "an IBAN with the right check digits", "Where it takes euros")
-  private static let holder = key(
+  private static let tokenRate = ConfigurationKey.live("pay.token.rate", allowed: aRate, "What it takes a token for")
+  private static let iban = ConfigurationKey.live(
+    "pay.bank.iban", allowed: "an IBAN with the right check digits", "Where it takes euros")
+  private static let holder = ConfigurationKey.live(
     "pay.bank.holder", allowed: "a name of at most 70 bytes", "Whose bank account that is")
-  private static let bankRate = key("pay.bank.rate", allowed: aRate, "What it takes a euro for")
-  private static let other = key("pay.other", allowed: aLine, "Another way to pay, in words")
-  private static let confirm = key(
+  private static let bankRate = ConfigurationKey.live("pay.bank.rate", allowed: aRate, "What it takes a euro for")
+  private static let other = ConfigurationKey.live("pay.other", allowed: aLine, "Another way to pay, in words")
+  private static let confirm = ConfigurationKey.live(
     "pay.confirm", allowed: "a command for /bin/sh", "The program that says which payments have come")
-  private static let name = key("invoice.name", allowed: aLine, "The owner's name, for invoices and counterparties")
-  private static let address = key("invoice.address", allowed: aLine, "The owner's postal address")
-  private static let taxID = key("invoice.tax_id", allowed: aLine, "The owner's tax number")
-  private static let tax = key(
+  private static let name = ConfigurationKey.live(
+    "invoice.name", allowed: aLine, "The owner's name, for invoices and counterparties")
+  private static let address = ConfigurationKey.live("invoice.address", allowed: aLine, "The owner's postal address")
+  private static let taxID = ConfigurationKey.live("invoice.tax_id", allowed: aLine, "The owner's tax number")
+  private static let tax = ConfigurationKey.live(
     "invoice.tax_percent", standard: "0", allowed: "0 to 100, with at most 2 decimals",
     "The tax that the node's prices include")
 
@@ -139,17 +143,10 @@ extension MoneySettings {
     symbol, decimals, tokenRate, iban, holder, bankRate, other, confirm, name, address, taxID, tax,
   ]
 
-  private static func key(
-    _ name: String, kind: ConfigurationKey.Kind = .text, standard: String? = nil, allowed: String, _ summary: String
-  ) -> ConfigurationKey {
-    ConfigurationKey(
-      name: name, kind: kind, standard: standard, allowed: allowed, summary: summary, isReloadable: true, hasFlag: false
-    )
-  }
 }
 
 extension ConfigurationLayers {
-  fileprivate func required<Value>(_ key: ConfigurationKey, _ read: (String) -> Value?) throws(ConfigurationError)
+  func required<Value>(_ key: ConfigurationKey, _ read: (String) -> Value?) throws(ConfigurationError)
     -> Value
   {
     guard let found = try value(key, read) else {

@@ -26,6 +26,7 @@ package struct NodeSettings: Equatable, Sendable {
   package var logFormat: LogFormat?
   var offers = OfferPolicy()
   var money = MoneySettings()
+  var standing = StandingSettings()
 
   /// Reads the settings from the layers, and checks them by the market's rules.
   package init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
@@ -41,6 +42,7 @@ package struct NodeSettings: Equatable, Sendable {
     logFormat = try layers.value(.logFormat) { ["auto", "human", "json"].contains($0) ? $0 : nil }
       .flatMap(LogFormat.init(rawValue:))
     money = try MoneySettings(layers, genesis: genesis)
+    standing = try StandingSettings(layers, genesis: genesis)
     offers.acceptsOffers = try layers.flag(.acceptOffers) ?? true
     offers.maximumOpenGPUs = try layers.number(.maximumOpenGPUs)
     for attribute in Attribute.allCases {

@@ -81,7 +81,7 @@ package struct NodeHost {
     let runtime = NodeRuntime(
       configuration: configuration(genesis: genesis, identity: identity, store: origin), store: store,
       directory: directory, memory: memory, logger: logger, instruments: instruments)
-    await runtime.go(by: settings.offers)
+
     for warning in settings.warnings {
       logger.warning("a setting is hardly what was meant", metadata: ["what": "\(warning)"])
     }
@@ -118,15 +118,19 @@ package struct NodeHost {
       isBootstrap: genesis.bootstrap.contains(listening.description))
     let status = StatusSource(
       networkName: genesis.name, listen: listening.description, startedAt: NodeRuntime.now, operations: operations)
+    let standing = try StandingRuntime(
+      leases: leases, source: options.source, settings: settings, directory: options.directory)
+    await standing.imposePolicy()
     let reloader = ConfigurationReloader(
-      source: options.source, settings: settings, runtime: runtime, operations: operations, log: log,
+      source: options.source, settings: settings, runtime: runtime, standing: standing, operations: operations,
+      log: log,
       hangups: hangups, terminalIsGone: stop.pull)
     let events = EventHub(runtime: runtime, status: status, leases: leases)
     operations.observe(events)
     let api = APIServer(
       runtime: runtime, status: status, events: events, keyedOrders: KeyedOrders(runtime: runtime),
       tokens: try TokenBook(runtime: runtime, directory: options.directory.path), leases: leases,
-      accounts: leases.accounts, requestStop: stop.pull)
+      accounts: leases.accounts, standing: standing, requestStop: stop.pull)
     let node = NodeService(
       runtime: runtime, transport: transport, port: listening.port, known: known, events: events)
     let announcements = Announcements()
@@ -145,6 +149,7 @@ package struct NodeHost {
             .init(service: leases, successTerminationBehavior: .ignore),
             .init(service: try leases.streamSocket(of: options.directory), successTerminationBehavior: .ignore),
             .init(service: leases.accounts, successTerminationBehavior: .ignore),
+            .init(service: standing, successTerminationBehavior: .ignore),
             .init(service: reloader, successTerminationBehavior: .ignore),
             .init(service: operations, successTerminationBehavior: .ignore),
           ],

@@ -42,7 +42,7 @@ final class LeaseRuntime: @unchecked Sendable {
   /// The leases that bids extend. Only needed where several leases could go on in what a bid buys.
   private var extensions: [OrderID: TradeID?] = [:]
   /// The GPUs of this machine, as its worker knows them.
-  private var machine: WorkerMachine
+  private(set) var machine: WorkerMachine
   /// The providers that a buyer has asked about, and when first.
   private var interests: [NodeID: Timestamp] = [:]
   private var counterparties: [NodeID] = []
@@ -287,6 +287,7 @@ final class LeaseRuntime: @unchecked Sendable {
 
   /// Takes what the worker says. On the queue only.
   private func workerSaid(_ report: WorkerReportDocument, isFirst: Bool) {
+    if let uses = report.uses { machine.uses = uses }
     if let meters = report.meters { return metered(meters, machine: report.machine ?? "") }
     if let gpus = report.gpus, let running = report.running {
       machine.update(gpus)

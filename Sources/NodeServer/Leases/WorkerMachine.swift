@@ -13,6 +13,8 @@ struct WorkerMachine: Sendable {
 
   /// Whether the worker has said what there is.
   private(set) var isKnown = false
+  /// What each GPU did at the last report.
+  var uses: [GPUUseDocument] = []
 
   init(_ genesis: Genesis) { classes = genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init) }
 
@@ -31,6 +33,18 @@ struct WorkerMachine: Sendable {
 
   /// The ids of the GPUs that can deliver a class.
   func ids(of gpuClass: String) -> [String] { idsByClass[gpuClass] ?? [] }
+
+  /// The ids of the GPUs of each class.
+  func ids(in genesis: Genesis) -> [GPUClassIndex: [String]] {
+    Dictionary(
+      uniqueKeysWithValues: idsByClass.compactMap { name, ids in genesis.gpuClass(named: name).map { ($0, ids) } })
+  }
+
+  /// What the GPUs of each class do.
+  func uses(in genesis: Genesis) -> [GPUClassIndex: [GPUUseDocument]] {
+    let byID = Dictionary(uses.map { ($0.id, $0) }) { $1 }
+    return ids(in: genesis).mapValues { $0.compactMap { byID[$0] } }
+  }
 
   /// The GPUs with these ids, those that are gone left out.
   func leased(_ ids: [String]) -> [LeasedGPU] { gpus.filter { ids.contains($0.id) }.map(LeasedGPU.init) }
@@ -72,18 +86,9 @@ extension Setup {
 extension MachineCapacity {
   /// What the machine has and owes.
   init(_ machine: WorkerMachine, sales: [Sale], in genesis: Genesis) {
-    let classes = genesis.gpuClasses.indices.map { GPUClassIndex(UInt16($0)) }
-    let byID = Dictionary(uniqueKeysWithValues: classes.map { (genesis.gpuClass(at: $0).id, $0) })
-    let gpus = classes.map { ($0, Int64(machine.ids(of: genesis.gpuClass(at: $0).id).count)) }
     self.init(
-      gpus: Dictionary(uniqueKeysWithValues: gpus.filter { $0.1 > 0 }),
-      owed: sales.map(\.terms).compactMap { terms in
-        byID[terms.gpuClass].map {
-          Owed(
-            offer: terms.offer, gpuClass: $0, gpus: Int64(terms.gpus),
-            slots: SlotRange(start: genesis.slot(containing: terms.start), end: genesis.slot(startingFrom: terms.end)))
-        }
-      })
+      gpus: machine.ids(in: genesis).mapValues { Int64($0.count) },
+      owed: sales.compactMap { genesis.sold(by: $0.terms) })
   }
 }
 

@@ -2,7 +2,6 @@ import Accounts
 import Market
 import NodeAPI
 import NodeCrypto
-import Programs
 
 /// Runs the owner's program: it reads the expected payments as JSON, and prints the ids of those that have come.
 struct ConfirmProgram: Sendable {
@@ -29,10 +28,8 @@ struct ConfirmProgram: Sendable {
       }
     }
 
-    let script = #"cd "$0" && unset P2PNODE_PASSPHRASE && exec /bin/sh -c "$1""#
-    let ids = Set(
-      try Program.run("sh", ["-c", script, directory, command], input: NodeJSON.text(items), within: .seconds(60))
-        .split(whereSeparator: \.isNewline))
+    let output = try OwnersCommand.output(of: command, in: directory, input: NodeJSON.text(items))
+    let ids = Set(String(decoding: output, as: UTF8.self).split(whereSeparator: \.isNewline))
     return expected.filter { ids.contains($0.payment.id.hex[...]) }
   }
 

@@ -11,6 +11,7 @@ struct ConfigurationReloader: Service {
   /// The settings at the start of the node.
   let settings: NodeSettings
   let runtime: NodeRuntime
+  let standing: StandingRuntime
   let operations: NodeOperations
   let log: NodeLog
   let hangups: UnixSignalsSequence
@@ -21,12 +22,14 @@ struct ConfigurationReloader: Service {
   private let hadTerminal = Self.hasTerminal
 
   init(
-    source: ConfigurationSource, settings: NodeSettings, runtime: NodeRuntime, operations: NodeOperations,
+    source: ConfigurationSource, settings: NodeSettings, runtime: NodeRuntime, standing: StandingRuntime,
+    operations: NodeOperations,
     log: NodeLog, hangups: UnixSignalsSequence, terminalIsGone: @escaping @Sendable () -> Void
   ) {
     self.source = source
     self.settings = settings
     self.runtime = runtime
+    self.standing = standing
     self.operations = operations
     self.log = log
     self.hangups = hangups
@@ -60,7 +63,7 @@ struct ConfigurationReloader: Service {
       logger.error("the configuration was not read again; the one before holds", metadata: ["why": "\(error)"])
       return
     }
-    await runtime.go(by: new.offers)
+    await standing.go(by: new.standing, new.offers)
     runtime.leases?.accounts.go(by: new.money)
     log.level = new.logLevel
     operations.configurationTrouble.set(nil)

@@ -27,7 +27,7 @@ struct InvoiceCommand: ReportingCommand {
       throw ValidationError("--month is \"\(month ?? "")\"; allowed: \(Month.allowed)")
     }
     let client = NodeClient(dataDirectory: data.directory.path)
-    try CommandResult(output: format.text(await client.money(.invoice(wanted, node: node)))).finish()
+    try CommandResult(output: format.text(await client.call(.invoice(wanted, node: node)))).finish()
   }
 }
 

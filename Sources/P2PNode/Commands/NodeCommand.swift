@@ -55,7 +55,7 @@ extension NodeCommand {
   /// The words after the command's name. An order may be quoted as one argument, so it is split at blanks.
   private var words: [String] {
     switch Self.name {
-    case .offer, .bid, .amend, .quote, .depth:
+    case .offer, .bid, .amend, .quote, .depth, .standing:
       line.words.flatMap { $0.split(whereSeparator: \.isWhitespace).map(String.init) }
     default: line.words
     }
@@ -77,6 +77,22 @@ struct OfferCommand: NodeCommand {
   var fromHardware = false
   @OptionGroup var line: NodeCommandLine
   var beginning: [String] { fromHardware ? [HardwareOffer.word] : [] }
+}
+
+struct StandingOffersCommand: NodeCommand {
+  static let name = CommandName.standing
+
+  @Flag(help: "Show what would be offered now, and earned in the last week. Change nothing.")
+  var dryRun = false
+
+  @OptionGroup var line: NodeCommandLine
+
+  var beginning: [String] { dryRun ? [StandingCommand.dryRun] : [] }
+}
+
+struct ShedCommand: NodeCommand {
+  static let name = CommandName.shed
+  @OptionGroup var line: NodeCommandLine
 }
 
 struct BidCommand: NodeCommand {

@@ -34,7 +34,7 @@ struct TokenCommand: AsyncParsableCommand {
         LaunchOptions.span(period, "the period of --spend"), LaunchOptions.span(expires, "--expires")
       )
       (request.name, request.gpuClasses) = (name, classes?.lowercased().components(separatedBy: ","))
-      let token = try await data.tokenClient().money(.create(request))
+      let token = try await data.tokenClient().call(.create(request))
       try show(token, asJSON: json, token.secret ?? "")
     }
   }
@@ -46,7 +46,7 @@ struct TokenCommand: AsyncParsableCommand {
     @Flag(help: "Print one JSON document.") var json = false
 
     func perform() async throws {
-      let tokens = try await data.tokenClient().money(.tokens())
+      let tokens = try await data.tokenClient().call(.tokens())
       let time = TimeText(calendar: LocalCalendar(), now: CommandInterpreter.systemClock(), showsSeconds: false)
       var table = TextTable([
         .init("TOKEN"), .init("LEFT", .decimal), .init("OF", .decimal), .init("IN"), .init("VALID"), .init("CLASSES"),
@@ -74,7 +74,7 @@ struct TokenCommand: AsyncParsableCommand {
     @Argument(help: "The token's name.") var name: String
 
     func perform() async throws {
-      try await CommandResult(output: "\(data.tokenClient().money(.revoke(name)).name) is revoked.").finish()
+      try await CommandResult(output: "\(data.tokenClient().call(.revoke(name)).name) is revoked.").finish()
     }
   }
 }

@@ -47,6 +47,18 @@ struct WorkerCommand: AsyncParsableCommand {
     completion: .file())
   var standIn: String?
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Idle work: a command for each GPU that nobody rents, or the arguments of --idle-image.", valueName: "command"))
+  var idle: String?
+
+  @Option(help: ArgumentHelp("Idle work: an image for each GPU that nobody rents.", valueName: "name"))
+  var idleImage: String?
+
+  @Option(help: ArgumentHelp("A GPU that does idle work (default: all).", valueName: "id"))
+  var idleGpu: [String] = []
+
   @Flag(help: "Say what this machine has for leases and what is missing, and leave.")
   var check = false
 
@@ -84,6 +96,7 @@ struct WorkerCommand: AsyncParsableCommand {
     settings.network = network
     settings.diskGB = diskGB
     settings.standIns = standIn
+    (settings.idleCommand, settings.idleImage, settings.idleGPUs) = (idle, idleImage, idleGpu)
     if check { return try Self.show(MachineCheck.all(settings)) }
     do {
       if drain != nil || resume {

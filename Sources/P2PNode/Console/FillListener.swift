@@ -76,7 +76,7 @@ struct FillListener {
       guard fills == nil else { return }
       fills = FillNotices(after: try await interpreter.client.trades(.mine))
       leases = LeaseNotices(after: (try? await interpreter.client.leases()) ?? [])
-      guard let known = try? await interpreter.client.money(.accounts()) else { return }
+      guard let known = try? await interpreter.client.call(.accounts()) else { return }
       accounts = AccountNotices(after: known)
       topics.append(.accounts)
     }

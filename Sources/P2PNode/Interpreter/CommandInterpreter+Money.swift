@@ -5,13 +5,13 @@ import NodeClient
 extension CommandInterpreter {
   func perform(_ command: MoneyCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
     switch command {
-    case .accounts: show(try await client.money(.accounts()), text.accounts)
-    case .account(let node): show(try await client.money(.account(node)), text.history)
+    case .accounts: show(try await client.call(.accounts()), text.accounts)
+    case .account(let node): show(try await client.call(.account(node)), text.history)
     case .pay(let node, let request): try await pay(node, request, text)
-    case .note(let node, let request): show(try await client.money(.note(node, request)), text.line)
-    case .answer(let id, let hasCome): show(try await client.money(.answer(id, hasCome: hasCome)), text.line)
+    case .note(let node, let request): show(try await client.call(.note(node, request)), text.line)
+    case .answer(let id, let hasCome): show(try await client.call(.answer(id, hasCome: hasCome)), text.line)
     case .sign(let id): try await sign(id, text)
-    case .earnings: show(try await client.money(.earnings()), text.earnings)
+    case .earnings: show(try await client.call(.earnings()), text.earnings)
     }
   }
 
@@ -19,7 +19,7 @@ extension CommandInterpreter {
   private func pay(_ node: String, _ request: PaymentRequest, _ text: DocumentText) async throws(NodeClientError)
     -> CommandResult
   {
-    let bill = try await client.money(.bill(node, request))
+    let bill = try await client.call(.bill(node, request))
     guard bill.formerDestination == nil else {
       var result = show(bill, text.bill)
       result.isSuccess = false
@@ -27,7 +27,7 @@ extension CommandInterpreter {
     }
     guard let question else { return show(bill) { text.bill($0) + "\n" + text.noting($0) } }
     guard await question(text.bill(bill) + "\nHave you paid it?") else { return show(bill, text.noting) }
-    return show(try await client.money(.note(bill.node, bill.payment)), text.line)
+    return show(try await client.call(.note(bill.node, bill.payment)), text.line)
   }
 
   private func sign(_ id: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
@@ -38,6 +38,6 @@ extension CommandInterpreter {
     {
       return CommandResult(failure: "The reading was not signed.", isSuccess: false)
     }
-    return show(try await client.money(.sign(lease.id, SignRequest(claimedMicros: claimed))), text)
+    return show(try await client.call(.sign(lease.id, SignRequest(claimedMicros: claimed))), text)
   }
 }

@@ -30,6 +30,12 @@ extension CommandInterpreter {
     return show(order, text.order).with(warnings)
   }
 
+  /// Cancels the one order whose id begins with `id`.
+  func cancel(_ id: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    let order = try await client.cancel(try await client.order(id).id)
+    return show(order, text.order).with(labelled(order.warnings))
+  }
+
   /// Amends an own order.
   func amend(
     _ id: String, _ changes: AmendRequest, _ text: DocumentText
@@ -65,9 +71,12 @@ extension CommandInterpreter {
 
   /// What nobody was asked about.
   private func warnings(about order: OrderDocument) -> [String] {
-    guard question == nil else { return [] }
+    question == nil ? labelled(order.warnings) : []
+  }
+
+  private func labelled(_ warnings: [String]?) -> [String] {
     let label = TextStyle.yellow.apply(to: "warning:", colours: colours && Terminal.showsColours(.error))
-    return (order.warnings ?? []).map { "\(label) \(TerminalText.clean($0))" }
+    return (warnings ?? []).map { "\(label) \(TerminalText.clean($0))" }
   }
 }
 

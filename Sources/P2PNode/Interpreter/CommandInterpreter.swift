@@ -134,7 +134,7 @@ final class CommandInterpreter: Sendable {
     var currency = ""
     let name = CommandName(word: words[0])
     switch name == .watch ? words.dropFirst().first.flatMap(CommandName.init(word:)) : name {
-    case .offer, .bid, .amend, .quote, .book, .depth, .candles, .pay, .paid, .correct:
+    case .offer, .bid, .amend, .quote, .book, .depth, .candles, .pay, .paid, .correct, .standing:
       let network = try await ask { () async throws(NodeClientError) in try await self.network() }
       gpuClasses = network.gpuClasses.map(\.id)
       currency = network.currency
@@ -168,7 +168,7 @@ final class CommandInterpreter: Sendable {
         self.show(try await self.client.candles(gpuClass: id, range)) {
           text.candles($0, gpuClass: id, range: range)
         }
-      case .cancel(let id): self.show(try await self.cancel(id), text.order)
+      case .cancel(let id): try await self.cancel(id, text)
       case .summary: self.show(try await self.client.book(), text.summary)
       case .book(let id, let limit): self.show(try await self.client.book(gpuClass: id, limit: limit), text.book)
       case .orders(let scope):
@@ -186,6 +186,7 @@ final class CommandInterpreter: Sendable {
       case .extend(let id, let span, let price): try await self.extend(id, by: span, at: price, text)
       case .end(let id, let note): try await self.end(id, note: note, text)
       case .money(let command): try await self.perform(command, text)
+      case .standing(let command): try await self.perform(command, text)
       case .why(let id): self.show(try await self.client.why(id), text.why)
       case .proofs: self.show(try await self.client.proofs(), text.proofs)
       case .record(let node): self.show(try await self.client.record(node), text.record)
@@ -216,11 +217,6 @@ final class CommandInterpreter: Sendable {
     let peers = try await client.peers()
     let unreached = peers.isEmpty ? try await client.status().unreached ?? [] : []
     return show(peers) { text.peers($0, unreached: unreached) }
-  }
-
-  /// Cancels the one order whose id begins with `id`.
-  private func cancel(_ id: String) async throws(NodeClientError) -> OrderDocument {
-    try await client.cancel(try await client.order(id).id)
   }
 
   /// Amends an order. The allowed changes depend on its side, so the order is fetched first.

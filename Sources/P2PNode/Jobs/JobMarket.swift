@@ -22,7 +22,7 @@ struct JobMarket {
     (files, bytes) = (data.reduce(0) { $0 + ($1.names?.count ?? 1) }, data.reduce(0) { $0 + $1.bytes })
     placement = Placement(workMs: job.workLeftMs, dataBytes: bytes)
     network = try await client.network()
-    token = client.token == nil ? nil : try await client.money(.tokens()).first
+    token = client.token == nil ? nil : try await client.call(.tokens()).first
     var classes = Set(job.task.resources.flatMap(\.gpuClasses))
     if let token, let allowed = token.gpuClasses {
       classes.formIntersection(allowed)

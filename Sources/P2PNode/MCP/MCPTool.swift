@@ -69,7 +69,7 @@ enum MCPTool: String, CaseIterable {
         yaml: yaml.map { Array($0.utf8) }, command: command, options, client, isConfined: true)
       return try self == .quote ? NodeJSON.text(plan.document) : NodeJSON.text(JobDocument(plan.launch().job()))
     }
-    let token = try await client.money(.tokens())[0]
+    let token = try await client.call(.tokens())[0]
     let own = try JobFolder.all(in: DataDirectory(path: client.dataDirectory)).filter {
       try $0.job().token == token.name
     }

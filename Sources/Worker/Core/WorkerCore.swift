@@ -44,6 +44,8 @@ public struct WorkerCore: Sendable {
   private var isMachineKnown = false
   /// What renters are told while the machine is drained.
   private var drain: String?
+  /// Where the node allows idle work, and until when: a node that is away cannot say that power has become dear.
+  private var idle: (gpus: Set<String>, until: Int64) = ([], 0)
 
   /// How long the container that ended by itself waits before it starts again: doubled each time, in milliseconds.
   static let firstWait: Int64 = 500
@@ -75,6 +77,7 @@ public struct WorkerCore: Sendable {
     case .command(let command):
       if let lease = command.prepare { prepare(lease, now: now, into: &effects) }
       if let id = command.stop { stop(id, now: now, into: &effects) }
+      if let gpus = command.idle { idle = (Set(gpus), now + 30_000) }
     case .started(let held): started(held, now: now, into: &effects)
     case .startFailed(let held, let reason): startFailed(held, reason: reason, now: now, into: &effects)
     case .noRoom(let held): makeRoom(for: held, now: now, into: &effects)
@@ -101,6 +104,12 @@ public struct WorkerCore: Sendable {
   func entry(of lease: String) -> Entry? { leases.values.first { $0.lease == lease } }
 
   // MARK: GPUs
+
+  /// The GPUs that leases hold.
+  var taken: Set<String> { Set(leases.values.flatMap { $0.held.gpus.map(\.id) }) }
+
+  /// The GPUs on which idle work is to run.
+  func idleGPUs(now: Int64) -> Set<String> { drain == nil && now < idle.until ? idle.gpus.subtracting(taken) : [] }
 
   private var machineReport: WorkerReportDocument {
     let running = leases.values.filter { $0.phase == .running }.map { ($0.lease, $0.held.gpus.map(\.id)) }
@@ -161,7 +170,7 @@ public struct WorkerCore: Sendable {
     guard suitable.count >= lease.gpus else {
       return answer(.failed, "the machine has \(suitable.count) of the GPUs, and the lease needs \(lease.gpus)")
     }
-    let taken = Set(leases.values.flatMap { $0.held.gpus.map(\.id) })
+    let taken = taken
     let free = suitable.filter { !taken.contains($0.id) }
     guard free.count >= lease.gpus else {
       return answer(.busy, "\(free.count) of the GPUs are free, and the lease needs \(lease.gpus)")

@@ -84,10 +84,11 @@ struct ContainerPlan: Equatable {
     for mount in [Mount(source: tools, target: ContainerFiles.tools)] + mounts {
       arguments += ["--volume", "\(mount.source):\(mount.target)\(mount.isReadOnly ? ":ro" : "")"]
     }
-    return arguments + gpuOptions
+    return arguments + Self.options(for: gpus)
   }
 
-  private var gpuOptions: [String] {
+  /// The options that give a container these GPUs and no others.
+  static func options(for gpus: [MachineGPU]) -> [String] {
     var (devices, ids): (Set<String>, [String]) = ([], [])
     for gpu in gpus {
       switch gpu.access {

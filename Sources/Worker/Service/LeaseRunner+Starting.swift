@@ -67,12 +67,14 @@ extension LeaseRunner {
     }
   }
 
-  /// The lease's GPUs. After a start of the machine its drivers may need a while.
+  /// The lease's GPUs, once idle work has left them. After a start of the machine its drivers may need a while.
   private func waitForGPUs(_ held: HeldLease, _ cancellation: Program.Cancellation) throws -> [MachineGPU] {
     while !cancellation.isCancelled {
       let machine = surroundings.machine.gpus
       let gpus = held.gpus.compactMap { gpu in machine.first { $0.document.id == gpu.id } }
-      if gpus.count == held.gpus.count { return gpus }
+      if gpus.count == held.gpus.count, !held.gpus.contains(where: { surroundings.idle.runs(on: $0.id) }) {
+        return gpus
+      }
       poll(nil, 0, 200)
     }
     throw StorageError("it was stopped")
@@ -204,7 +206,7 @@ extension LeaseRunner {
   }
 
   /// The machine's own limit, above which no container starts.
-  private static func limit(_ kind: __rlimit_resource, at most: UInt64) -> UInt64 {
+  static func limit(_ kind: __rlimit_resource, at most: UInt64) -> UInt64 {
     var limit = rlimit()
     getrlimit(__rlimit_resource_t(kind.rawValue), &limit)
     return min(UInt64(limit.rlim_max), most)

@@ -11,6 +11,7 @@ final class LeaseRunner: Sendable {
     var images: ImageStore
     var tools: ContainerTools
     var machine: MachineGPUs
+    var idle: IdleWork
   }
 
   /// The container that runs.

@@ -35,7 +35,8 @@ public final class WorkerHost: Sendable {
     surroundings = LeaseRunner.Surroundings(
       settings: settings,
       images: ImageStore(settings.containers, own: settings.images, list: settings.storage + "/fetched-images.json"),
-      tools: ContainerTools(in: settings.storage, program: settings.program), machine: MachineGPUs(settings))
+      tools: ContainerTools(in: settings.storage, program: settings.program), machine: MachineGPUs(settings),
+      idle: IdleWork(settings, log: log))
   }
 
   /// Listens, takes up the leases that were kept, and serves until the process ends.
@@ -43,6 +44,7 @@ public final class WorkerHost: Sendable {
     let settings = surroundings.settings
     let socket = try SocketFile(path: settings.socket, group: try settings.group.map(Self.group))
     _ = try surroundings.tools.path()
+    try surroundings.idle.clear()
     if try takeUpLeases() == 0 { try surroundings.tools.removeFormer() }
     lookForGPUs()
     Thread.detachNewThread {
@@ -60,6 +62,7 @@ public final class WorkerHost: Sendable {
 
   /// Kills and wipes all leases of a storage folder on which no worker runs.
   public func clear() throws {
+    try surroundings.idle.clear()
     let group = DispatchGroup()
     for lease in try leases() {
       group.enter()
@@ -134,6 +137,9 @@ public final class WorkerHost: Sendable {
       if case .command(let command) = event, let nowMs = command.nowMs { state.clock = WorkerClock(nowMs: nowMs) }
       state.core.handle(event, now: state.clock.nowMs, into: &effects)
     }
+    // Before a lease starts, which then waits for the work to leave.
+    let idle = state.withLock { $0.core.idleGPUs(now: $0.clock.nowMs) }
+    surroundings.idle.keep(on: surroundings.machine.gpus.filter { idle.contains($0.document.id) })
     meter(after: event)
     for effect in effects { carryOut(effect) }
   }
@@ -153,7 +159,20 @@ public final class WorkerHost: Sendable {
       default: return (state.node, hasSwitched ? changed : nil)
       }
     }
-    if let meters { node?.send(WorkerReportDocument(meters: meters, machine: Self.machineName)) }
+    if let meters { node?.send(WorkerReportDocument(meters: meters, machine: Self.machineName, uses: uses)) }
+  }
+
+  private var uses: [GPUUseDocument] {
+    let (taken, idle) = (state.withLock { $0.core.taken }, surroundings.idle)
+    return surroundings.machine.gpus.map { gpu in
+      let id = gpu.document.id
+      var use = GPUUseDocument(
+        id: id, use: idle.runs(on: id) ? "idle" : taken.contains(id) ? "lease" : "off",
+        hasIdleWork: idle.isMeant(for: id))
+      (use.watts, use.loadPercent, use.source) = (gpu.sample?.watts, gpu.sample?.loadPercent, gpu.sample?.source)
+      use.problem = idle.problem(on: id)
+      return use
+    }
   }
 
   private static let machineName =

@@ -22,6 +22,12 @@ public struct WorkerSettings: Sendable {
   public var diskGB: Int64?
   /// A file with GPUs that do not exist; nil for the machine's own.
   public var standIns: String?
+  /// What runs on each GPU that nobody rents: a command of this machine, or with an image the image's arguments.
+  public var idleCommand: String?
+  /// The image of the idle work.
+  public var idleImage: String?
+  /// The GPUs that do idle work; empty for all.
+  public var idleGPUs: [String] = []
   /// The path of this program.
   public var program: String
 

@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 
 from browser import VIEWS, Visitor, check_mark, launch, mark, panel, run_modules, show
 from nodes import CLASS, Relay, eventually
+from owning import standing
 from paying import money
 
 
@@ -434,4 +435,4 @@ def restart(stage):
     visitor.close()
 
 
-ALL = [modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart]
+ALL = [modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, standing]

@@ -56,7 +56,7 @@ struct MachineCapacityTests {
     #expect(answers(&core, to: [.place(held)]) == [nil])
     guard case .offer(let offer) = held else { return }
     let open = try #require(core.book.orders(ownedBy: core.own).first?.order.id)
-    func lease(of offer: OrderID, _ gpus: Int64, _ slots: SlotRange) -> MachineCapacity.Owed {
+    func lease(of offer: OrderID, _ gpus: Int64, _ slots: SlotRange) -> SoldGPUs {
       .init(offer: offer, gpuClass: TestMarket.h100, gpus: gpus, slots: slots)
     }
     core.machine?.owed = [lease(of: open, 3, offer.window)]

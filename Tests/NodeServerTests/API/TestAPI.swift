@@ -29,13 +29,19 @@ struct TestAPI {
       log: NodeLog(level: .critical, format: .json, instruments: instruments), directory: directory.path,
       isBootstrap: false)
     let status = StatusSource(networkName: "", listen: nil, startedAt: NodeRuntime.now, operations: operations)
+    let (data, logger) = (DataDirectory(path: directory.path), Logger(label: "routes"))
+    let accounts = try AccountRuntime(
+      node: runtime, identity: identity, settings: MoneySettings(), directory: data, logger: logger)
+    let source = ConfigurationSource(
+      flags: [:], environment: [:], path: data.path + "/config.yaml", genesis: directory.genesis)
+    let standing = try StandingRuntime(
+      leases: LeaseRuntime(accounts: accounts, directory: data, workerSocket: nil, logger: logger), source: source,
+      settings: source.settings(), directory: data)
     server = APIServer(
       runtime: runtime, status: status, events: EventHub(runtime: runtime, status: status, leases: desk),
       keyedOrders: KeyedOrders(runtime: runtime), tokens: try TokenBook(runtime: runtime, directory: directory.path),
       leases: desk,
-      accounts: try AccountRuntime(
-        node: runtime, identity: identity, settings: MoneySettings(), directory: DataDirectory(path: directory.path),
-        logger: Logger(label: "routes")), requestStop: {})
+      accounts: accounts, standing: standing, requestStop: {})
   }
 
   /// Calls `body` with a client while the API is served.

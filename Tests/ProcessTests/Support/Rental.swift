@@ -11,20 +11,24 @@ struct Rental {
   let worker: WorkerProcess
   let price: Int
 
+  /// - Parameter idle: the options for idle work. With any, the provider sells by its settings alone.
   /// - Parameter isProviderHidden: whether the provider is the one that dials, as behind NAT; otherwise the renter is.
   static func with(
-    isProviderHidden: Bool = false, price: Int = 2, settings: String = "", _ body: (Rental) async throws -> Void
+    isProviderHidden: Bool = false, price: Int = 2, settings: String = "", idle: [String] = [],
+    _ body: (Rental) async throws -> Void
   ) async throws {
     try await TestMarket.with { market in
       let (provider, renter) = (try market.node("provider"), try market.node("renter"))
       try provider.configure(settings)
       let worker = try WorkerProcess(
         executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
-        gpus: WorkerProcess.standIns(2))
+        gpus: WorkerProcess.standIns(2), options: idle)
       do {
         let rental = Rental(market: market, provider: provider, renter: renter, worker: worker, price: price)
         try await rental.start(isProviderHidden: isProviderHidden)
-        let _: OrderDocument = try await provider.document("offer", "2 h100-sxm-80g at \(price) for 2h")
+        if idle.isEmpty {
+          let _: OrderDocument = try await provider.document("offer", "2 h100-sxm-80g at \(price) for 2h")
+        }
         try await agreement(of: [provider, renter])
         try await body(rental)
       } catch { Issue.record(error, "\(worker.logTail)\n\(provider.logTail())\n\(renter.logTail())") }

@@ -14,10 +14,11 @@ import { networkView } from "./views/network.js";
 import { nodeView } from "./views/node.js";
 import { ordersView } from "./views/orders.js";
 import { receiptsView } from "./views/receipts.js";
+import { standingView } from "./views/standing.js";
 
 const makers = {
   market: marketView, orders: ordersView, leases: leasesView, capacity: capacityView, receipts: receiptsView,
-  network: networkView, node: nodeView, money: moneyView,
+  network: networkView, node: nodeView, money: moneyView, standing: standingView,
 };
 
 setTheme(keptTheme());

@@ -7,6 +7,9 @@ import NodeCrypto
 
 /// Placing, amending, cancelling and explaining orders.
 extension APIServer {
+  private static let standingWarning =
+    "a standing offer keeps these hours on sale and will undo this; `standing` changes it"
+
   func addOrderRoutes(_ api: RouterGroup<BasicRequestContext>) {
     api.post("orders") { request, _ in try await place(request) }
     api.get("orders") { request, _ in
@@ -21,7 +24,10 @@ extension APIServer {
     api.delete("orders/:id") { _, context in
       let id = try await identifier(context)
       switch await runtime.submit(.cancel(id)) {
-      case .success: return try await json(document(of: id))
+      case .success:
+        var answer = try await document(of: id)
+        if await standing.keeps(id) { answer.warnings = [Self.standingWarning] }
+        return try json(answer)
       case .failure(let refusal): throw Problem(refusal)
       }
     }
@@ -131,7 +137,7 @@ extension APIServer {
       )
     }
     if let refusal { throw Problem(refusal) }
-    return try json(OrderCheckDocument(warnings: warnings))
+    return try await json(OrderCheckDocument(warnings: warnings + (standing.keeps(id) ? [Self.standingWarning] : [])))
   }
 
   /// The command that places what a request asks for.
@@ -165,6 +171,7 @@ extension APIServer {
     let priority = await runtime.read { core, _ in core.book.order(id)?.priority }
     answer.keptPriority = priority.map { $0 == before.priority } ?? body.isReduction(of: before.body)
     answer.warnings = warnings.isEmpty ? nil : warnings
+    if await standing.keeps(id) { answer.warnings = warnings + [Self.standingWarning] }
     return answer
   }
 

@@ -11,6 +11,12 @@ struct IdempotencyKey: Hashable, Sendable {
   /// The hash of the request that the key came with.
   let request: Digest
 
+  /// A new key for an order that the node places by itself.
+  init() {
+    digest = Blake2b.hash(Sodium.randomBytes(count: 32))
+    request = digest
+  }
+
   /// - Throws: when the key is not 1 to ``maximumLength`` visible ASCII characters.
   init(_ text: String, request: OrderRequest, token: String? = nil) throws(Problem) {
     let isVisible = text.utf8.allSatisfy { (0x21...0x7E).contains($0) }

@@ -7,7 +7,7 @@ import { refresh, showClass } from "./sync.js";
 /** The views, in the order of the navigation. */
 export const views = [
   ["market", "Market"], ["orders", "Orders"], ["leases", "Leases"], ["capacity", "Capacity"], ["receipts", "Receipts"],
-  ["network", "Network"], ["node", "Node"], ["money", "Money"],
+  ["network", "Network"], ["node", "Node"], ["money", "Money"], ["standing", "Standing"],
 ];
 
 /** Whether the node has what a view shows. */
@@ -38,6 +38,7 @@ function take() {
     refresh("peers");
     refresh("proofs");
   }
+  if (state.view === "standing") refresh("standing");
   mark("view");
 }
 

@@ -133,7 +133,7 @@ const messages = {
 };
 
 const KEYS = [
-  ["1 – 8", "the views"], ["b", "buy: to the ticket"], ["s", "sell: to the ticket"],
+  ["1 – 9", "the views"], ["b", "buy: to the ticket"], ["s", "sell: to the ticket"],
     ["/", "search, where available"],
   ["← →", "on a chart: select a point"], ["Shift ← →", "on the forward curve: choose a window"],
     ["Esc", "back"], ["?", "this list"],

@@ -14,6 +14,7 @@ import { Book } from "../lib/book.js";
  * | `orders`, `trades` | `orders`, `trades` | own orders; own trades and recent ones of others |
  * | `leases` | `leases` | what this node rents and lets; null when it knows no leases |
  * | `accounts` | `accounts` | what is owed and paid, by counterparty |
+ * | `standing`, `shedReports` | `standing` | the machine's week, and its power events |
  * | `receipts`, `peers`, `proofs` | the same | |
  */
 export const state = {
@@ -41,6 +42,8 @@ export const state = {
   receipts: [],
   peers: [],
   proofs: [],
+  standing: null,
+  shedReports: [],
   /** Errors of the last fetches, by topic. */
   failures: new Map(),
   /** Topics that have been fetched at least once. */

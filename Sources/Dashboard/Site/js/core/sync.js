@@ -22,6 +22,7 @@ const CANDLES = 160;
 /** The shortest time between two fetches of a topic after events, in milliseconds. */
 const PACE = {
   summaries: 2000, book: 2000, index: 3000, candles: 1500, leases: 500, receipts: 1500, peers: 1000, proofs: 1000,
+  standing: 3000,
 };
 /** How often to fetch what changes without an event: passing slots, and the index of each minute. */
 const MINUTE_MS = 60_000;
@@ -73,6 +74,9 @@ const fetches = {
   },
   accounts: async () => {
     state.accounts = new Map((await get("accounts")).map((account) => [account.node, account]));
+  },
+  standing: async () => {
+    [state.standing, state.shedReports] = await Promise.all([get("standing"), get("shed")]);
   },
   receipts: async () => {
     state.receipts = await get("receipts", { scope: "mine", limit: OWN_TRADES });
@@ -252,6 +256,7 @@ export function start() {
   stream.open();
   setInterval(() => {
     state.book.expire(now());
+    if (state.view === "standing" && state.phase === "live" && !document.hidden) refreshSoon("standing");
     mark("second");
   }, 1000);
   setInterval(() => {

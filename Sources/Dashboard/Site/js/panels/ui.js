@@ -1,6 +1,6 @@
 // The building blocks of panels.
 
-import { h, setText, setAttribute } from "../core/dom.js";
+import { h, keyedRows, setAttribute, setChildren, setText } from "../core/dom.js";
 import { onFrame } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
 import { decimalsOf, formatMicros, roundMicros } from "../lib/money.js";
@@ -40,6 +40,22 @@ export function table(caption, headings, className = "cards") {
   element.row = (kinds) => h("tr", {},
     kinds.map((kind, index) => h("td", { class: kind, "data-label": headings[index][0] || null })));
   return element;
+}
+
+export const button = (text, label, onclick) => h("button", { type: "button", text, "aria-label": label, onclick });
+
+/** A table of `columns`, each `[heading, class, text of an item]`, and of the buttons that `actions` makes for a row. */
+export function list(title, key, columns, actions = () => []) {
+  const headings = [...columns, ["", "actions"]];
+  const element = table(title, headings);
+  const scroll = h("div", { class: "scroll" }, element);
+  scroll.show = keyedRows(element.body, key, (first) => {
+    const row = element.row(headings.map(([, kind]) => kind));
+    setChildren(row.lastChild, actions(first));
+    row.update = (item) => columns.forEach(([, , text], index) => setText(row.cells[index], text(item)));
+    return row;
+  });
+  return scroll;
 }
 
 /** Sets a cell to a time, with UTC in its title. */

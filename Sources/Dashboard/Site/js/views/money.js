@@ -1,14 +1,14 @@
 // Money: what is owed and paid with each node, the history with one, what the GPUs have earned, and invoices.
 
 import { get, post } from "../core/api.js";
-import { h, keyedRows, setAttribute, setChildren, setText } from "../core/dom.js";
+import { h, setAttribute, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
 import { balanceText, conductText, taskText } from "../lib/accounts.js";
 import { formatMicros, micros, roundMicros } from "../lib/money.js";
 import { gpuHours, shortID } from "../lib/text.js";
 import { moment } from "../lib/time.js";
-import { emptyLine, onView, panel, table } from "../panels/ui.js";
+import { button, emptyLine, list, onView, panel } from "../panels/ui.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
 import { pay } from "../ticket/pay.js";
 
@@ -16,22 +16,6 @@ import { pay } from "../ticket/pay.js";
 let chosen = null;
 
 export const moneyView = () => h("div", { class: "stack" }, accountsPanel(), historyPanel(), earningsPanel());
-
-const button = (text, label, onclick) => h("button", { type: "button", text, "aria-label": label, onclick });
-
-/** A table of `columns`, each `[heading, class, text of an item]`, and of the buttons that `actions` makes for a row. */
-function list(title, key, columns, actions = () => []) {
-  const headings = [...columns, ["", "actions"]];
-  const element = table(title, headings);
-  const scroll = h("div", { class: "scroll" }, element);
-  scroll.show = keyedRows(element.body, key, (first) => {
-    const row = element.row(headings.map(([, kind]) => kind));
-    setChildren(row.lastChild, actions(first));
-    row.update = (item) => columns.forEach(([, , text], index) => setText(row.cells[index], text(item)));
-    return row;
-  });
-  return scroll;
-}
 
 function accountsPanel() {
   const rows = list("Accounts", ({ node }) => node, [

@@ -1,8 +1,8 @@
 import NIOHTTP1
 import NodeAPI
 
-/// A request about money, with the type of its answer.
-public struct MoneyRoute<Answer: Decodable & Sendable>: Sendable {
+/// A request, with the type of its answer.
+public struct APIRoute<Answer: Decodable & Sendable>: Sendable {
   /// The path behind `/v1/`.
   public let target: String
   /// What is posted; nil for a `GET`.
@@ -57,12 +57,30 @@ public struct MoneyRoute<Answer: Decodable & Sendable>: Sendable {
     Self(target: "tokens/\(part(name))/revoke", body: [String: String]())
   }
 
+  /// `GET /v1/standing`, or `POST` with a change.
+  public static func standing(_ change: StandingRequest? = nil) -> Self where Answer == StandingDocument {
+    Self(target: "standing", body: change)
+  }
+
+  /// `POST /v1/shed`.
+  public static func shed(_ request: ShedRequest) -> Self where Answer == ShedReportDocument {
+    Self(target: "shed", body: request)
+  }
+
+  /// `POST /v1/shed/end`.
+  public static func endShed() -> Self where Answer == ShedReportDocument {
+    Self(target: "shed/end", body: [String: String]())
+  }
+
+  /// `GET /v1/shed`.
+  public static func shedReports() -> Self where Answer == [ShedReportDocument] { Self(target: "shed") }
+
   private static func part(_ text: String) -> String { NodeClient.percentEncoded(text) }
 }
 
 extension NodeClient {
-  /// Makes a request about money.
-  public func money<Answer>(_ route: MoneyRoute<Answer>) async throws(NodeClientError) -> Answer {
+  /// Makes a request.
+  public func call<Answer>(_ route: APIRoute<Answer>) async throws(NodeClientError) -> Answer {
     guard let body = route.body else { return try await get("/v1/" + route.target) }
     return try await send(.POST, "/v1/" + route.target, body)
   }

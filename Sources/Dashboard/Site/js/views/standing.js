@@ -1,0 +1,157 @@
+// The owner's screen: standing offers, the week of each GPU, today's cost and earnings, and power events.
+
+import { USES, weekChart } from "../charts/week.js";
+import { post } from "../core/api.js";
+import { h, keyedRows, setAttribute, setChildren, setText } from "../core/dom.js";
+import { currency, now, state } from "../core/state.js";
+import { refresh } from "../core/sync.js";
+import { formatMicros, micros, roundMicros } from "../lib/money.js";
+import { gpuHours, plural } from "../lib/text.js";
+import { HOUR, duration, moment, span } from "../lib/time.js";
+import { button, download, emptyLine, list, onView, panel } from "../panels/ui.js";
+import { ask, explainQuestion } from "../ticket/dialog.js";
+import { field, select, word } from "../ticket/fields.js";
+
+/** The parts of a standing offer: key, label, what holds when it is empty, and a hint. */
+const PARTS = [
+  ["gpus", "GPUs", "all", "A number, a class, or both."],
+  ["price", "Price", "", "2.10, index - 3% or cost + 15%"],
+  ["least", "Least price", "none", "1.50, cost, or 1.50 and cost"],
+  ["hours", "Hours", "always", "22:00-08:00, Sat, Sun; the node's clock."],
+  ["ahead", "Ahead", "7d", ""], ["shortest", "Shortest lease", "one slot", ""], ["region", "Region", "the node's", ""],
+];
+
+const kWh = (joules) => (joules / 3_600_000).toFixed(2);
+
+export const standingView = () => h("div", { class: "stack" },
+  offersPanel(), h("div", { class: "halves" }, todayPanel(), eventsPanel()), weekPanel());
+
+const follow = (draw) => onView("standing", ["standing"], () => state.standing && draw(state.standing));
+
+async function send(path, request) {
+  await post(path, request);
+  await refresh("standing");
+}
+
+function offersPanel() {
+  const rows = list("Standing offers", JSON.stringify,
+    PARTS.map(([key, label, otherwise]) => [label, "", (offer) => offer[key] ?? otherwise]), (offer) => [
+      button("Change", `Change standing offer ${offer.number}`, () => edit(offer)),
+      button("Remove", `Remove standing offer ${offer.number}`, () => ask({
+        title: "Remove this standing offer?", action: "Remove", kind: "danger",
+        body: [h("p", { text: "Its unsold hours are withdrawn. What is sold stays sold." })],
+        run: () => send("standing", { remove: offer.number }),
+      })),
+    ]);
+  const empty = emptyLine("standing", "Say once what your GPUs may do, and the node keeps their free hours on sale.");
+  const troubles = h("p", { class: "problem", role: "status", hidden: true });
+  follow((week) => {
+    rows.show(week.offers.map((offer, index) => ({ ...offer, number: index + 1 })));
+    empty.update(week.offers.length === 0);
+    setText(troubles, week.troubles.join(" "));
+    setAttribute(troubles, "hidden", week.troubles.length === 0);
+  });
+  return panel("Standing offers", { className: "low", tools: [button("New standing offer", null, () => edit({}))] },
+    troubles, rows, empty);
+}
+
+function edit(offer) {
+  const inputs = PARTS.map(([key, , placeholder]) => word({ name: key, value: offer[key], placeholder, required: !placeholder }));
+  const request = () => ({
+    remove: offer.number,
+    set: { gpus: "all", price: "", ...Object.fromEntries(inputs.map(({ name, value }) => [name, value.trim()]).filter(([, text]) => text)) },
+  });
+  const result = h("div", { role: "status" });
+  const tryOut = async () => {
+    const lines = await post("standing", { ...request(), dry_run: true }).then(dryRunLines, (error) => [explainQuestion(error)]);
+    setChildren(result, lines.map((text) => h("p", { text })));
+  };
+  const form = h("div", { class: "form-grid" }, PARTS.map(([, label, , hint], index) => field(label, inputs[index], hint)));
+  form.opened = () => inputs[1].focus();
+  return ask({
+    title: "Standing offer", action: "Keep on sale", kind: "offer", body: [form, button("Dry run", null, tryOut), result],
+    run: () => send("standing", request()),
+  });
+}
+
+const dryRunLines = ({ troubles, dry_run: run }) => [
+  ...troubles,
+  `All standing offers together would make ${plural(run.offers.length, "offer")} now. Of the last week's `
+    + `${plural(run.market_trades, "trade")} they could have had ${run.trades}, for ${roundMicros(run.earned_micros)} ${currency()}.`,
+  ...run.offers.slice(0, 8).map((offer) =>
+    `${offer.gpus} × ${offer.gpu_class} at ${formatMicros(offer.price_micros)}, ${span(offer.start_ms, offer.end_ms, now())}`),
+];
+
+function todayPanel() {
+  const rows = list("Today", ({ use }) => use, [
+    ["Use", "", ({ use }) => ({ lease: "leases", idle: "idle work" }[use] ?? use)],
+    ["GPU-hours", "number", (sum) => gpuHours(sum.gpu_seconds)], ["kWh", "number", (sum) => kWh(sum.joules)],
+    ["Earned", "number", (sum) => roundMicros(sum.earned_micros)], ["Power", "number", (sum) => roundMicros(sum.cost_micros)],
+    ["Net", "number strong", (sum) => roundMicros(micros(sum.earned_micros) - micros(sum.cost_micros))],
+  ]);
+  const empty = emptyLine("standing", "Nothing is measured without a worker.");
+  follow(({ today }) => {
+    rows.show(today);
+    empty.update(today.length === 0);
+  });
+  return panel("Today", { tools: [button("Power and idle work", null, editFigures)] }, rows, empty);
+}
+
+function editFigures() {
+  const [power, idle] = [word({ value: state.standing?.power_price }), word({ value: state.standing?.idle_earns })];
+  return ask({
+    title: "Power and idle work", action: "Save",
+    body: [
+      field(`Power, ${currency()} per kWh`, power, "0.32, or by hour: 0.32; 22:00-06:00 0.18"),
+      field(`Idle work earns, ${currency()} per GPU-hour`, idle,
+        "No GPU is rented for less. The work itself is the worker's option --idle or --idle-image."),
+    ],
+    run: () => send("standing", { power_price: power.value.trim(), idle_earns: idle.value.trim() }),
+  });
+}
+
+function eventsPanel() {
+  const rows = list("Power events", (report) => report.start_ms, [
+    ["When", "", ({ start_ms: start, end_ms: end, until_ms: until }) =>
+      (end ? span(start, end, now()) : `goes on${until ? ` until ${moment(until, now())}` : ""}`)],
+    ["GPU-hours withdrawn", "number", (report) => gpuHours(report.withdrawn_gpu_seconds)],
+    ["Shed", "number", ({ watts, joules }) => `${watts} W, ${kWh(joules)} kWh`],
+  ], ({ start_ms: start }) => button("Report", `Signed report of ${moment(start, now())}`,
+    () => download(`shed-${start}.json`, state.shedReports.find((report) => report.start_ms === start))));
+  const empty = emptyLine("standing", "None so far.");
+  const toggle = button("Shed load", null, () => (state.standing?.shed ? endEvent() : beginEvent()));
+  const element = panel("Power events", { className: "low", tools: [toggle] }, rows, empty);
+  follow(({ shed }) => {
+    rows.show(state.shedReports);
+    empty.update(state.shedReports.length === 0);
+    setText(toggle, shed ? "End the event" : "Shed load");
+    setAttribute(element, "data-alert", Boolean(shed));
+  });
+  return element;
+}
+
+function beginEvent() {
+  const length = select([["", "until I end it"], ...[1, 2, 4, 8].map((hours) => [hours * HOUR, duration(hours * HOUR)])]);
+  return ask({
+    title: "Shed load?", action: "Shed now", kind: "danger",
+    body: [h("p", { text: "Unsold hours are withdrawn and idle work ends. Leases go on." }), field("How long", length)],
+    run: () => send("shed", length.value ? { duration_ms: Number(length.value) } : {}),
+  });
+}
+
+const endEvent = () => ask({
+  title: "End the power event?", action: "End now", run: () => send("shed/end", {}),
+  body: [h("p", { text: "Standing offers and idle work come back. Offers that were placed by hand do not." })],
+});
+
+function weekPanel() {
+  const charts = h("div");
+  const show = keyedRows(charts, (week) => week.gpu_class, weekChart);
+  const empty = emptyLine("standing", "No GPUs are known: neither a worker nor a standing offer has any.");
+  follow(({ classes }) => {
+    show(classes);
+    empty.update(classes.length === 0);
+  });
+  const legend = Object.entries(USES).map(([use, text]) => h("span", { class: "note" }, h("i", { "data-use": use }), text));
+  return panel("The next week", { tools: legend }, charts, empty);
+}

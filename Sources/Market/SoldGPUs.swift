@@ -1,0 +1,21 @@
+import NodeCrypto
+
+/// GPUs that a trade has taken of an offer.
+public struct SoldGPUs: Hashable, Sendable {
+  /// The offer that sold them.
+  public var offer: OrderID
+  /// Their class.
+  public var gpuClass: GPUClassIndex
+  /// How many there are.
+  public var gpus: Int64
+  /// The lease's slots.
+  public var slots: SlotRange
+
+  /// GPUs of a lease.
+  public init(offer: OrderID, gpuClass: GPUClassIndex, gpus: Int64, slots: SlotRange) {
+    self.offer = offer
+    self.gpuClass = gpuClass
+    self.gpus = gpus
+    self.slots = slots
+  }
+}

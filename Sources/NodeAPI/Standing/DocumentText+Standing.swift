@@ -1,0 +1,149 @@
+import Market
+
+/// The owner's screen.
+extension DocumentText {
+  private static let cellMs: Int64 = 3 * 3_600_000
+  private static let cellsPerDay = 8
+
+  /// The standing offers, the week of each GPU, and the day so far.
+  public func standing(_ week: StandingDocument) -> String {
+    var head = week.offers.enumerated().map { style("\($0 + 1)  \($1.line)", .bold) }
+    if head.isEmpty { head = ["No standing offers. To sell all free hours: standing all at 2.10"] }
+    if let price = week.powerPrice { head.append(style("Power in \(currency) per kWh: \(price)", .plain)) }
+    if let earns = week.idleEarns { head.append(style("Idle work in \(currency) per GPU-hour: \(earns)", .plain)) }
+    if let report = week.shed { head.append(shed(report)) }
+    head += week.troubles.map { style($0, .red) }
+    let parts = [head.joined(separator: "\n"), chart(week.classes), week.dryRun.map(dryRun) ?? today(week.today)]
+    return parts.filter { !$0.isEmpty }.joined(separator: "\n\n")
+  }
+
+  private func chart(_ classes: [ClassWeekDocument]) -> String {
+    guard !classes.isEmpty else { return "" }
+    let midnight = time.calendar.midnight(before: time.now)
+    let days = (0..<8).map { day in
+      let noon = time.calendar.reading(at: midnight + Int64(day) * 86_400_000 + 43_200_000)
+      return "|\(TimeText.weekdays[noon.weekday - 1])    "
+    }
+    var table = TextTable([.init("GPU"), .init(days.joined())])
+    for week in classes {
+      let prices = Set(week.hours.compactMap(\.priceMicros)).sorted().map { Decimal.format(micros: $0) }
+      let range = (prices.prefix(1) + prices.dropFirst().suffix(1)).joined(separator: " to ")
+      let idle = week.devices.count { $0.use == "idle" }
+      table.appendRule(
+        week.gpuClass + (range.isEmpty ? "" : " at \(range) \(currency)")
+          + (idle > 0 ? "; idle work runs on \(idle)" : ""),
+        .cyan)
+      let cells = (0..<days.count * Self.cellsPerDay).map { cell in
+        let start = midnight.milliseconds + Int64(cell) * Self.cellMs
+        return week.hours.filter { $0.startMs < start + Self.cellMs && start < $0.endMs }
+      }
+      // GPUs between two of these numbers have the same week.
+      let bounds = Set([0, week.gpus] + week.hours.flatMap { [$0.sold, $0.sold + $0.onSale, $0.sold + $0.idle] })
+        .sorted()
+      for (first, end) in zip(bounds, bounds.dropFirst()) {
+        let name = end - first == 1 ? "\(end)" : "\(first + 1)-\(end)"
+        table.append([.init(name), .init(String(cells.map { Self.mark(ofGPU: first, in: $0) }))])
+      }
+    }
+    return table.render(colours: colours) + "\n"
+      + style("# sold   o on sale   + on sale, idle work   ~ idle work   . off", .dim) + "\n"
+      + style("A mark is 3 hours. standing why tells the price of each hour.", .dim)
+  }
+
+  private static func mark(ofGPU gpu: Int64, in hours: [PlannedHoursDocument]) -> Character {
+    if hours.isEmpty { return " " }
+    if hours.contains(where: { gpu < $0.sold }) { return "#" }
+    let isIdle = hours.contains { gpu < $0.sold + $0.idle }
+    if hours.contains(where: { gpu < $0.sold + $0.onSale }) { return isIdle ? "+" : "o" }
+    return isIdle ? "~" : "."
+  }
+
+  private func today(_ sums: [DaySumDocument]) -> String {
+    guard !sums.isEmpty else { return "" }
+    var table = TextTable(
+      [.init("TODAY")] + ["GPU-HOURS", "kWh", "EARNED", "POWER", "NET \(currency)"].map { .init($0, .decimal) })
+    for sum in sums {
+      let figures = [
+        sum.gpuSeconds * 2500 / 9, sum.joules * 5 / 18, sum.earnedMicros, sum.costMicros,
+        sum.earnedMicros - sum.costMicros,
+      ]
+      table.append(
+        [.init(["lease": "leases", "idle": "idle work"][sum.use] ?? sum.use)]
+          + figures.map { .init(Self.hundredths($0)) })
+    }
+    return table.render(colours: colours)
+  }
+
+  private static func hundredths(_ micros: some BinaryInteger) -> String {
+    Decimal.format(micros: (Int128(micros) + (micros < 0 ? -5000 : 5000)) / 10_000 * 10_000)
+  }
+
+  private func dryRun(_ run: DryRunDocument) -> String {
+    var table = TextTable([.init("WOULD OFFER"), .init("PRICE", .decimal), .init("FROM"), .init("UNTIL")])
+    for offer in run.offers {
+      table.append([
+        .init("\(offer.gpus) \(offer.gpuClass)"), .init(Decimal.format(micros: offer.priceMicros)),
+        .init(time.short(milliseconds: offer.startMs)), .init(time.short(milliseconds: offer.endMs)),
+      ])
+    }
+    return """
+      \(run.offers.isEmpty ? "It would offer nothing now." : table.render(colours: colours))
+      Of the last week's \(Self.count(run.marketTrades, "trade")) it could have had \(run.trades): \
+      \(Self.hundredths(run.gpuSeconds * 2500 / 9)) GPU-hours, \(Self.hundredths(run.earnedMicros)) \(currency).
+      This was a dry run: nothing has changed.
+      """
+  }
+
+  /// Each hour of the week with the reason for its price.
+  public func reasons(_ classes: [ClassWeekDocument]) -> String {
+    guard !classes.isEmpty else { return "No such GPUs are known: neither a worker nor a standing offer has them." }
+    var table = TextTable([
+      .init("FROM"), .init("SOLD", .right), .init("ON SALE", .right), .init("IDLE", .right), .init("PRICE", .decimal),
+      .init("COST", .decimal), .init("DETAILS"),
+    ])
+    for week in classes {
+      table.appendRule(week.gpuClass, .cyan)
+      for hours in week.hours {
+        let prices = [hours.priceMicros, hours.costMicros].map { $0.map { Decimal.format(micros: $0) } ?? "" }
+        table.append([
+          .init(time.short(milliseconds: hours.startMs)), .init(hours.sold), .init(hours.onSale), .init(hours.idle),
+          .init(prices[0]), .init(prices[1]), .init(hours.why),
+        ])
+      }
+    }
+    return table.render(colours: colours, width: width)
+  }
+
+  /// A power event.
+  public func shed(_ report: ShedReportDocument) -> String { Self.shed(report, time: time) }
+
+  /// All power events.
+  public func shed(reports: [ShedReportDocument]) -> String {
+    reports.isEmpty ? "No power event yet. shed for 2h begins one." : reports.map(shed).joined(separator: "\n")
+  }
+
+  static func shed(_ report: ShedReportDocument, time: TimeText) -> String {
+    func moment(_ ms: Int64) -> String { time.short(milliseconds: min(max(0, ms), Timestamp.maximum.milliseconds)) }
+    let end =
+      report.endMs.map { "ended \(moment($0))" }
+      ?? "goes on until \(report.untilMs.map(moment) ?? (report.cause == "file" ? "its file is removed" : "shed off"))"
+    var lines = [
+      "Power event from \(moment(report.startMs)), \(end)\(report.note.map { ": \($0)" } ?? "")",
+      "  \(hundredths(Int128(report.withdrawnGpuSeconds) * 2500 / 9)) unsold GPU-hours withdrawn",
+    ]
+    if !report.gpus.isEmpty {
+      lines.append(
+        "  idle work on \(count(report.gpus.count, "GPU")) "
+          + (report.idleEndedMs.map { "ended \(moment($0))" } ?? "is ending"))
+    }
+    if report.gpus.contains(where: { $0.observedMs > 0 }) {
+      let ways = Set(report.gpus.map(\.measuredBy)).sorted().map {
+        $0 == ShedReportDocument.estimate ? "estimated from \($0)" : "measured by \($0)"
+      }
+      lines.append(
+        "  \(report.watts) W and \(hundredths(Int128(report.joules) * 5 / 18)) kWh shed, \(ways.joined(separator: " and "))"
+      )
+    }
+    return lines.map(TerminalText.clean).joined(separator: "\n")
+  }
+}

@@ -1,0 +1,216 @@
+/// A standing offer in the owner's words, as `config.yaml` has it.
+public struct StandingOfferDocument: Codable, Hashable, Sendable {
+  /// `all`, a number, a class, or a number and a class.
+  public var gpus: String
+  /// Such as `2.10`, `index - 3%` or `cost + 15%`.
+  public var price: String
+  /// The least price: such as `1.50`, `cost` or `1.50 and cost`.
+  public var least: String?
+  /// How far ahead hours are on sale; nil for `7d`.
+  public var ahead: String?
+  /// Such as `22:00-08:00, Sat, Sun`, by the node's local clock; nil for always.
+  public var hours: String?
+  /// The shortest lease; nil for one slot.
+  public var shortest: String?
+  /// Where the GPUs are, such as `EU-FR`.
+  public var region: String?
+
+  /// One with the fields that are always there.
+  public init(gpus: String, price: String) {
+    self.gpus = gpus
+    self.price = price
+  }
+}
+
+/// A change to what `config.yaml` says. Without any, the file is read again.
+public struct StandingRequest: Codable, Hashable, Sendable {
+  /// All standing offers, in the place of those that there are.
+  public var offers: [StandingOfferDocument]?
+  /// One more. It takes the place of `remove`, or of one for the same GPUs, hours and region.
+  public var set: StandingOfferDocument?
+  /// The number of one to remove, from 1.
+  public var remove: Int?
+  /// The setting `power.price`; empty to remove it.
+  public var powerPrice: String?
+  /// The setting `idle.earns`; empty to remove it.
+  public var idleEarns: String?
+  /// Whether only to show what would be offered, and what would have been earned.
+  public var dryRun: Bool?
+
+  /// One that states nothing.
+  public init() {}
+}
+
+/// What the machine does in the next week, and why.
+public struct StandingDocument: Codable, Hashable, Sendable {
+  /// The standing offers.
+  public var offers: [StandingOfferDocument]
+  /// The setting `power.price`.
+  public var powerPrice: String?
+  /// The setting `idle.earns`.
+  public var idleEarns: String?
+  /// The week of each class.
+  public var classes: [ClassWeekDocument]
+  /// Since local midnight, by use.
+  public var today: [DaySumDocument]
+  /// What keeps the node from doing as it was told.
+  public var troubles: [String]
+  /// The power event that goes on.
+  public var shed: ShedReportDocument?
+  /// The result of a dry run.
+  public var dryRun: DryRunDocument?
+
+  /// One with the fields that are always there.
+  public init(
+    offers: [StandingOfferDocument], classes: [ClassWeekDocument], today: [DaySumDocument], troubles: [String]
+  ) {
+    self.offers = offers
+    self.classes = classes
+    self.today = today
+    self.troubles = troubles
+  }
+}
+
+/// The next week of the GPUs of one class.
+public struct ClassWeekDocument: Codable, Hashable, Sendable {
+  /// The class.
+  public var gpuClass: String
+  /// How many there are.
+  public var gpus: Int64
+  /// What each does now, the leased ones first; empty without a worker.
+  public var devices: [GPUUseDocument]
+  /// The week without gaps.
+  public var hours: [PlannedHoursDocument]
+
+  /// One with the fields that are always there.
+  public init(gpuClass: String, gpus: Int64, devices: [GPUUseDocument], hours: [PlannedHoursDocument]) {
+    self.gpuClass = gpuClass
+    self.gpus = gpus
+    self.devices = devices
+    self.hours = hours
+  }
+}
+
+/// What a GPU does now.
+public struct GPUUseDocument: Codable, Hashable, Sendable {
+  /// Its id.
+  public var id: String
+  /// `lease`, `idle` or `off`.
+  public var use: String
+  /// Whether the worker has idle work for it.
+  public var hasIdleWork: Bool
+  /// What it draws; nil when that is not measured.
+  public var watts: Int64?
+  /// How busy it is.
+  public var loadPercent: Int64?
+  /// The driver that has measured it.
+  public var source: String?
+  /// Why its idle work has ended by itself.
+  public var problem: String?
+
+  /// One with the fields that are always there.
+  public init(id: String, use: String, hasIdleWork: Bool) {
+    self.id = id
+    self.use = use
+    self.hasIdleWork = hasIdleWork
+  }
+}
+
+/// A time in which nothing changes for a class.
+public struct PlannedHoursDocument: Codable, Hashable, Sendable {
+  /// Its start.
+  public var startMs: Int64
+  /// Its end.
+  public var endMs: Int64
+  /// GPUs that are sold.
+  public var sold: Int64
+  /// GPUs that are on sale.
+  public var onSale: Int64
+  /// GPUs that do idle work unless they are sold.
+  public var idle: Int64
+  /// The lowest price of those on sale.
+  public var priceMicros: Int64?
+  /// What power costs for a GPU-hour under load.
+  public var costMicros: Int64?
+  /// How the price comes about, or why there is none.
+  public var why: String
+
+  /// One with the fields that are always there.
+  public init(startMs: Int64, endMs: Int64, sold: Int64, onSale: Int64, idle: Int64, why: String) {
+    self.startMs = startMs
+    self.endMs = endMs
+    self.sold = sold
+    self.onSale = onSale
+    self.idle = idle
+    self.why = why
+  }
+}
+
+/// What GPUs have earned and cost in one use.
+public struct DaySumDocument: Codable, Hashable, Sendable {
+  /// `lease`, `idle` or `off`.
+  public var use: String
+  /// For how long.
+  public var gpuSeconds: Int64
+  /// The energy.
+  public var joules: Int64
+  /// What the energy has cost, as far as its price is known.
+  public var costMicros: Int64
+  /// Of leases what both sides have signed; of idle work what the owner's figure gives.
+  public var earnedMicros: Int64
+
+  /// One with the fields that are always there.
+  public init(use: String, gpuSeconds: Int64, joules: Int64, costMicros: Int64, earnedMicros: Int64) {
+    self.use = use
+    self.gpuSeconds = gpuSeconds
+    self.joules = joules
+    self.costMicros = costMicros
+    self.earnedMicros = earnedMicros
+  }
+}
+
+/// What standing offers would do.
+public struct DryRunDocument: Codable, Hashable, Sendable {
+  /// What would be in the book now.
+  public var offers: [PlannedOfferDocument]
+  /// The last week's trades in their classes.
+  public var marketTrades: Int
+  /// Those for which GPUs were free at no higher price.
+  public var trades: Int
+  /// What these would have bought.
+  public var gpuSeconds: Int64
+  /// What they would have paid, at the standing offers' prices.
+  public var earnedMicros: Int64
+
+  /// One with the fields that are always there.
+  public init(offers: [PlannedOfferDocument], marketTrades: Int, trades: Int, gpuSeconds: Int64, earnedMicros: Int64) {
+    self.offers = offers
+    self.marketTrades = marketTrades
+    self.trades = trades
+    self.gpuSeconds = gpuSeconds
+    self.earnedMicros = earnedMicros
+  }
+}
+
+/// An offer that a standing offer leads to.
+public struct PlannedOfferDocument: Codable, Hashable, Sendable {
+  /// The class.
+  public var gpuClass: String
+  /// How many GPUs.
+  public var gpus: Int64
+  /// The window's start.
+  public var startMs: Int64
+  /// Its end.
+  public var endMs: Int64
+  /// The price per GPU-hour.
+  public var priceMicros: Int64
+
+  /// One with the fields that are always there.
+  public init(gpuClass: String, gpus: Int64, startMs: Int64, endMs: Int64, priceMicros: Int64) {
+    self.gpuClass = gpuClass
+    self.gpus = gpus
+    self.startMs = startMs
+    self.endMs = endMs
+    self.priceMicros = priceMicros
+  }
+}

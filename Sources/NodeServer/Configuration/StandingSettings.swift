@@ -1,0 +1,86 @@
+import Market
+import NodeAPI
+import Standing
+
+/// The settings under `standing`, `idle` and `power`, checked.
+struct StandingSettings: Equatable, Sendable {
+  /// Where a text comes from that changes while the node runs.
+  enum Source: Equatable {
+    case file(String)
+    case command(String)
+  }
+
+  var offers: [StandingOffer] = []
+  /// Without its curve; nil when the owner has given none.
+  var tariff: Tariff?
+  var curve: Source?
+  var overheadWatts: Int64 = 0
+  var shedFile = "shed"
+  var earnings = IdleEarnings()
+  var earningsSource: Source?
+  /// As the owner has written them.
+  var priceText, earnsText: String?
+}
+
+extension StandingSettings {
+  init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
+    for (index, line) in (layers[Self.list]?.texts ?? []).enumerated() {
+      do { offers.append(try StandingOffer(StandingOfferDocument(line: line), genesis: genesis)) } catch {
+        throw ConfigurationError(error, ofOffer: index, location: layers[Self.list]?.location)
+      }
+    }
+    curve = try layers.value(Self.file) { .file($0) }
+    if let command = layers[Self.command], let text = command.texts.first {
+      guard curve == nil else {
+        throw .value(
+          name: command.key.name, location: command.location, value: text, allowed: "it or power.file, not both")
+      }
+      curve = .command(text)
+    }
+    func amount(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
+      try layers.required(key) { TypedNumber.micros($0[...]).flatMap { (0...1_000_000_000).contains($0) ? $0 : nil } }
+    }
+    let (factor, surcharge) = (try amount(Self.rate), try amount(Self.surcharge))
+    tariff = try layers.value(Self.price) { Tariff($0) } ?? curve.map { _ in Tariff() }
+    tariff?.curveFactor = factor
+    tariff?.surchargeMicros = surcharge
+    overheadWatts = try layers.number(Self.overhead) ?? 0
+    shedFile = try layers.required(Self.shed) { $0.isEmpty ? nil : $0 }
+    earnings = try layers.value(Self.earns) { IdleEarnings($0, genesis: genesis) } ?? IdleEarnings()
+    earningsSource = try layers.value(Self.earnsCommand) { .command($0) }
+    (priceText, earnsText) = (layers[Self.price]?.texts.first, layers[Self.earns]?.texts.first)
+  }
+
+  private static let aCommand = "a command for /bin/sh"
+  private static let aPath = "a path, from the data directory"
+
+  static let list = ConfigurationKey.live(
+    "standing", kind: .list, allowed: "a list of entries with gpus and price", "The standing offers")
+  static let earns = ConfigurationKey.live(
+    "idle.earns", allowed: IdleEarnings.allowed, "What a GPU-hour of idle work earns; no GPU is rented for less")
+  static let earnsCommand = ConfigurationKey.live(
+    "idle.earns_command", allowed: aCommand, "The program that prints that")
+  static let price = ConfigurationKey.live(
+    "power.price", allowed: "an amount such as 0.32, or by hour: 0.32; 22:00-06:00 0.18", "The price of a kWh")
+  static let file = ConfigurationKey.live("power.file", allowed: aPath, "Day-ahead prices as CSV or JSON")
+  static let command = ConfigurationKey.live("power.command", allowed: aCommand, "The program that prints them")
+  private static let rate = ConfigurationKey.live(
+    "power.rate", standard: "1", allowed: "0 to 1000, such as 1.08", "What their currency is worth in the market's")
+  private static let surcharge = ConfigurationKey.live(
+    "power.surcharge", standard: "0", allowed: "0 to 1000, such as 0.15", "Fees and taxes for a kWh on top of them")
+  private static let overhead = ConfigurationKey.live(
+    "power.overhead_watts", kind: .number(0...10_000), standard: "0", allowed: "0 to 10000",
+    "What the rest of the machine draws for each GPU that works")
+  private static let shed = ConfigurationKey.live(
+    "power.shed_file", standard: "shed", allowed: aPath, "A power event lasts while this file is there")
+
+  static let keys = [list, earns, earnsCommand, price, file, command, rate, surcharge, overhead, shed]
+}
+
+extension ConfigurationError {
+  init(_ error: ValueError, ofOffer index: Int, location: String?) {
+    self = .value(
+      name: "\(error.name) of standing offer \(index + 1)", location: location, value: error.value,
+      allowed: error.allowed)
+  }
+}

@@ -1,0 +1,73 @@
+import Accounts
+import Leases
+import Market
+import NodeAPI
+import NodeCore
+import Settlement
+import Standing
+
+/// The owner's screen, and changes from it.
+extension StandingRuntime {
+  func document() async throws -> StandingDocument {
+    var document = try await document(settings, situation, currentSupply())
+    document.troubles += Self.troubles((curve, earnings)) + (trouble.map { ["An offer was not changed: \($0)."] } ?? [])
+    return document
+  }
+
+  func change(_ request: StandingRequest) async throws -> StandingDocument {
+    let draft: ConfigurationDraft
+    do { draft = try ConfigurationDraft(request, to: source) } catch { throw Problem.badRequest("\(error)") }
+    if request.dryRun == true { return try await dryRun(draft.settings) }
+    do { try draft.save() } catch { throw Problem.notNow("The configuration was not written", "\(error)") }
+    await go(by: draft.settings)
+    return try await document()
+  }
+
+  private func dryRun(_ settings: StandingSettings) async throws -> StandingDocument {
+    await step()
+    let polled = await polled(for: settings, isForced: true)
+    var situation = situation(settings, curve: polled.curve.value, earnings: polled.earnings.value)
+    let now = NodeRuntime.now
+    let start = now - Situation.pastMilliseconds
+    let index = await index(of: situation.soldClasses, since: start)
+    let names = situation.soldClasses.map { genesis.gpuClass(at: $0).id }
+    let trades: [Situation.PastTrade] = await node.read { core, _ in
+      names.flatMap { core.ledger.tape.trades(of: $0, from: start, until: now) }.compactMap { trade in
+        core.ledger[trade.id].flatMap { core.genesis.sold(by: $0.terms) }.map { (trade.time, trade.price, $0) }
+      }
+    }
+    situation.follow(at: now) { index($0, now) }
+    var supply = await currentSupply()
+    let result = situation.dryRun(&supply, at: now, on: trades, index: index)
+    var document = try await document(settings, situation, supply)
+    document.dryRun = result
+    document.troubles += Self.troubles(polled)
+    return document
+  }
+
+  private func document(_ settings: StandingSettings, _ situation: Situation, _ supply: Supply) async throws
+    -> StandingDocument
+  {
+    let earned = await earnedByLeases(since: calendar.midnight(before: NodeRuntime.now))
+    let now = NodeRuntime.now
+    var document = StandingDocument(
+      offers: settings.offers.map(\.document), classes: situation.week(of: supply, devices: devices, at: now),
+      today: journal.meter.today(leaseMicros: earned),
+      troubles: isWorkerAway ? ["The worker is not reached, so no new offer is placed."] : situation.troubles(at: now))
+    document.troubles += Set(devices.values.joined().compactMap(\.problem)).sorted().map {
+      "Idle work \($0); the worker's log has its output."
+    }
+    (document.powerPrice, document.idleEarns) = (settings.priceText, settings.earnsText)
+    document.shed = try journal.meter.event.map(signed)
+    return document
+  }
+
+  /// What is signed of each lease counts as spread evenly over its time.
+  private func earnedByLeases(since start: Timestamp) async -> Int64 {
+    await leases.accounts.snapshot.ledger.pages.values.flatMap(\.sold.values).sum { charge in
+      let begin = charge.sale.terms.start
+      guard let end = charge.reading?.time, end > max(start, begin) else { return 0 }
+      return Int64(Int128(charge.agreedMicros) * Int128(end - max(start, begin)) / Int128(end - begin))
+    }
+  }
+}

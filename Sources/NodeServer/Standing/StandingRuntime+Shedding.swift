@@ -1,0 +1,87 @@
+import Foundation
+import Market
+import NodeAPI
+import Standing
+
+/// Power events and their reports.
+extension StandingRuntime {
+  private static let mostReports = 100
+
+  private var shedFile: String { directory.resolve(settings.shedFile) }
+  private var hasShedFile: Bool { access(shedFile, F_OK) == 0 }
+
+  /// Begins an event or changes its end, and returns when the unsold hours are withdrawn.
+  func shed(_ request: ShedRequest) async throws -> ShedReportDocument {
+    let (now, longest) = (NodeRuntime.now, genesis.limits.horizonMilliseconds)
+    if let span = request.durationMs, span < 1000 || span > longest {
+      throw Problem.badRequest(
+        "the duration is \(DurationText.format(milliseconds: span)); allowed: 1s to \(DurationText.format(milliseconds: longest))"
+      )
+    }
+    if let note = request.note, note.count > 200 {
+      throw Problem.badRequest("note has \(note.count) characters; allowed: at most 200")
+    }
+    var event = journal.meter.event ?? begin(cause: "request", now: now)
+    (event.cause, event.untilMs, event.note) = (
+      "request", request.durationMs.map { now.milliseconds + $0 }, request.note ?? event.note
+    )
+    journal.meter.event = event
+    await step()
+    try save()
+    return try signed(journal.meter.event ?? event)
+  }
+
+  func endShed() async throws -> ShedReportDocument {
+    guard !hasShedFile else {
+      throw Problem.notNow("The power event goes on", "\(shedFile) is there; remove it to end the event")
+    }
+    guard let event = journal.meter.event else {
+      throw Problem.notNow("No power event", "no power event goes on; `shed now` begins one")
+    }
+    let report = try end(event, at: NodeRuntime.now)
+    await step()
+    return report
+  }
+
+  /// The latest first.
+  func reports() throws -> [ShedReportDocument] {
+    let names = ((try? FileManager.default.contentsOfDirectory(atPath: directory.shedFolder)) ?? []).filter {
+      $0.hasSuffix(".json")
+    }
+    let past = names.sorted(by: >).prefix(Self.mostReports).compactMap { name in
+      try? NodeJSON.decode(
+        ShedReportDocument.self, from: InputFile.read("\(directory.shedFolder)/\(name)", limit: 4 << 20))
+    }
+    return try (journal.meter.event.map { [try signed($0)] } ?? []) + past
+  }
+
+  /// Begins and ends events as the file and the clock say.
+  func followEvent(now: Timestamp) throws {
+    if let event = journal.meter.event {
+      let until = event.untilMs.map { Timestamp.zero + $0 } ?? .maximum
+      if until <= now || event.cause == "file" && !hasShedFile { _ = try end(event, at: min(until, now)) }
+    }
+    if journal.meter.event == nil, hasShedFile { journal.meter.event = begin(cause: "file", now: now) }
+  }
+
+  func signed(_ report: ShedReportDocument) throws -> ShedReportDocument {
+    try report.signed(by: leases.accounts.identity, network: genesis.networkID)
+  }
+
+  private func begin(cause: String, now: Timestamp) -> ShedReportDocument {
+    leases.logger.notice("a power event begins", metadata: ["cause": "\(cause)"])
+    return ShedReportDocument(cause: cause, devices, genesis: genesis, at: now)
+  }
+
+  private func end(_ event: ShedReportDocument, at time: Timestamp) throws -> ShedReportDocument {
+    var event = event
+    event.endMs = time.milliseconds
+    let report = try signed(event)
+    mkdir(directory.shedFolder, 0o700)
+    try PrivateFile.write(NodeJSON.text(report, layout: .pretty), to: "\(directory.shedFolder)/\(event.startMs).json")
+    journal.meter.event = nil
+    try save()
+    leases.logger.notice("the power event is over", metadata: ["watts": "\(report.watts)"])
+    return report
+  }
+}

@@ -1,0 +1,264 @@
+import Logging
+import Market
+import MarketData
+import NodeAPI
+import NodeCore
+import NodeCrypto
+import ServiceLifecycle
+import Standing
+
+/// Carries out what standing offers, the price of power and power events call for: changes offers, and tells the worker
+/// where idle work may run.
+actor StandingRuntime {
+  private static let planningMilliseconds: Int64 = 5000
+  private static let savingMilliseconds: Int64 = 60_000
+
+  let leases: LeaseRuntime
+  let source: ConfigurationSource
+  let directory: DataDirectory
+  let calendar = LocalCalendar()
+  private let spotIndex = SpotIndexSource()
+
+  var settings: StandingSettings
+  private var policy: OfferPolicy
+  private var imposed: OfferPolicy?
+  var journal: StandingJournal
+  var curve = PolledValue<PriceCurve>()
+  var earnings = PolledValue<IdleEarnings>()
+  private(set) var supply = Supply()
+  private(set) var machine: WorkerMachine
+  /// Why the last changes were not all made.
+  private(set) var trouble: String?
+  private var saved: (journal: StandingJournal, time: Timestamp)
+  private var planned = Timestamp.zero
+  private var lastStep: Task<Void, Never>?
+
+  init(leases: LeaseRuntime, source: ConfigurationSource, settings: NodeSettings, directory: DataDirectory) throws {
+    self.leases = leases
+    self.source = source
+    self.directory = directory
+    self.settings = settings.standing
+    policy = settings.offers
+    machine = WorkerMachine(source.genesis)
+    let journal = try directory.standingJournal()
+    self.journal = journal
+    saved = (journal, NodeRuntime.now)
+  }
+
+  var node: NodeRuntime { leases.node }
+  var genesis: Genesis { source.genesis }
+  /// Whether there is a worker and nobody knows what it has now.
+  var isWorkerAway: Bool { leases.worker.map { !$0.isConnected || !machine.isKnown } ?? false }
+  var devices: [GPUClassIndex: [GPUUseDocument]] { isWorkerAway ? [:] : machine.uses(in: genesis) }
+
+  /// Takes the owner's new settings, and returns when the offers follow them.
+  func go(by new: StandingSettings, _ newPolicy: OfferPolicy? = nil) async {
+    (curve, earnings) = await polled(for: new, isForced: true)
+    if new != settings { supply.forgetChanges() }
+    (settings, policy) = (new, newPolicy ?? policy)
+    await step()
+  }
+
+  /// Whether a standing offer has placed an order.
+  func keeps(_ order: OrderID) -> Bool { supply.shareNumbers[order] != nil }
+
+  var situation: Situation { situation(settings, curve: curve.value, earnings: earnings.value) }
+
+  func situation(_ settings: StandingSettings, curve: PriceCurve?, earnings: IdleEarnings?) -> Situation {
+    var situation = Situation(genesis: genesis, calendar: calendar)
+    let gpus = machine.ids(in: genesis)
+    situation.offers = settings.offers
+    situation.machine = leases.worker == nil ? nil : gpus.mapValues { Int64($0.count) }
+    situation.tariff = settings.tariff
+    situation.tariff?.curve = curve ?? PriceCurve()
+    situation.watts = gpus.compactMapValues { journal.meter.watts(of: $0, isIdle: false) }
+    situation.idleWatts = gpus.compactMapValues { journal.meter.watts(of: $0, isIdle: true) }
+    situation.overheadWatts = settings.overheadWatts
+    situation.idleEarnings = earnings ?? settings.earnings
+    (situation.minimumPrices, situation.attributes) = (policy.minimumPrices, policy.attributes)
+    situation.followed = journal.followed
+    if let event = journal.meter.event { situation.shedUntil = event.untilMs.map { .zero + $0 } ?? .maximum }
+    return situation
+  }
+
+  /// The spot index of some classes at any time since `start`.
+  func index(of classes: [GPUClassIndex], since start: Timestamp) async
+    -> @Sendable (GPUClassIndex, Timestamp) -> Price?
+  {
+    let names = classes.map { genesis.gpuClass(at: $0).id }
+    let first = SpotIndex.moment(atOrBefore: start) - SpotIndex.windowMilliseconds
+    let (tape, withheld) = await node.read { core, now in
+      (core.ledger.tape, core.withheldTrades(of: names, from: first, until: now))
+    }
+    return { [genesis, spotIndex] in
+      spotIndex.points(
+        of: genesis.gpuClass(at: $0).id, at: [SpotIndex.moment(atOrBefore: $1)], tape: tape, withheld: withheld)[0]
+        .price
+    }
+  }
+
+  /// The offers and sales as they are now.
+  func currentSupply() async -> Supply {
+    let found = await node.read { core, now in core.supply(now: now) }
+    var current = supply
+    (current.offers, current.sales) = found
+    return current
+  }
+
+  func save() throws {
+    if journal != saved.journal { try PrivateFile.write(NodeJSON.text(journal), to: directory.standingFile) }
+    saved = (journal, NodeRuntime.now)
+  }
+
+  // MARK: A step
+
+  /// Steps run one after the other: two at once would offer the same hours.
+  func step(isUrgent: Bool = true) async {
+    let task = Task { [lastStep] in
+      await lastStep?.value
+      do { try await self.takeStep(isUrgent: isUrgent) } catch { self.complain("\(error)") }
+    }
+    lastStep = task
+    await task.value
+  }
+
+  private func complain(_ reason: String) {
+    if trouble == nil { leases.logger.warning("offers do not follow the policy", metadata: ["why": "\(reason)"]) }
+    trouble = reason
+  }
+
+  private func takeStep(isUrgent: Bool) async throws {
+    machine = await leases.onQueue { [leases] in leases.machine }
+    let (now, before) = (NodeRuntime.now, situation)
+    if leases.worker != nil { journal.meter.note(devices, in: before, at: now) }
+    try followEvent(now: now)
+    let isInformed = curve.source == settings.curve && earnings.source == settings.earningsSource
+    if isInformed || journal.meter.event != nil { allowIdleWork(now: now) }
+    await imposePolicy()
+    guard isUrgent || situation.shedUntil != before.shedUntil || abs(now - planned) >= Self.planningMilliseconds else {
+      return
+    }
+    if journal.meter.event != nil { try await withdrawUnsold(now: now) }
+    guard isInformed, leases.worker == nil || machine.isKnown else { return }
+    planned = now
+    if !settings.offers.isEmpty || !journal.offers.isEmpty || !journal.placing.isEmpty { try await plan() }
+    if journal.offers != saved.journal.offers || journal.followed != saved.journal.followed
+      || abs(now - saved.time) >= Self.savingMilliseconds
+    {
+      try save()
+    }
+    trouble = nil
+  }
+
+  private func allowIdleWork(now: Timestamp) {
+    let allowed = situation.idleGPUs(at: now)
+    let gpus = devices.flatMap { gpuClass, gpus in
+      let count = Int(allowed[gpuClass] ?? 0) - gpus.count { $0.use == "lease" }
+      return gpus.filter { $0.hasIdleWork && $0.use != "lease" }.prefix(max(0, count)).map(\.id)
+    }
+    leases.worker?.send(WorkerCommand(idle: gpus))
+  }
+
+  /// Holds all offers to the owner's policy, to the floor of idle work and to the power event.
+  func imposePolicy() async {
+    let situation = situation
+    var policy = policy
+    for gpuClass in genesis.gpuClasses.indices.map({ GPUClassIndex(UInt16($0)) }) {
+      policy.idlePrices[gpuClass] = situation.idleEarnings[gpuClass].map(Price.init)
+    }
+    policy.shedUntil = journal.meter.event.map { _ in genesis.slot(startingFrom: situation.shedUntil) }
+    guard policy != imposed else { return }
+    imposed = policy
+    await node.go(by: policy)
+  }
+
+  private func withdrawUnsold(now: Timestamp) async throws {
+    let (supply, start) = (await currentSupply(), genesis.slot(startingFrom: now))
+    let end = genesis.slot(startingFrom: situation.shedUntil)
+    for change in supply.withdrawals(before: end) {
+      let unsold = try await supply.unsold(
+        of: node.submit(change.command).get(), in: SlotRange(start: min(start, end), end: end))
+      journal.meter.event?.withdrawnGpuSeconds += unsold * genesis.slotMilliseconds / 1000
+    }
+  }
+
+  private func plan() async throws {
+    // A node that still recovers its feed does not know what it has sold, and one whose disk fails not what it has placed.
+    let (state, storeTrouble) = await node.read { core, _ in (core.state, core.storeTrouble) }
+    if let storeTrouble { throw CommandRefusal.storeFailing(storeTrouble) }
+    guard state == .running else { throw CommandRefusal.notWriting(state) }
+    var following = situation
+    let (now, index) = (NodeRuntime.now, await index(of: following.soldClasses, since: NodeRuntime.now))
+    following.follow(at: now) { index($0, now) }
+    journal.followed = following.followed
+    for (key, number) in journal.placing {
+      if let placed = try Digest(hex: key).flatMap({ try node.store.orderKey($0) }) {
+        journal.offers[placed.order.hex] = number
+      }
+    }
+    journal.placing = [:]
+    while true {
+      supply = await currentSupply()
+      let known = Set(supply.offers.map(\.id) + supply.sales.map(\.offer))
+      supply.shareNumbers = known.reduce(into: [:]) { $0[$1] = journal.offers[$1.hex] }
+      journal.offers = supply.shareNumbers.reduce(into: [:]) { $0[$1.key.hex] = $1.value }
+      let changes = situation.changes(to: supply, at: NodeRuntime.now).filter { $0.id != nil || !isWorkerAway }
+      var failure: (any Error)?
+      for change in changes {
+        do { try await make(change) } catch { failure = failure ?? error }
+      }
+      if let failure { throw failure }
+      guard changes.contains(where: \.withdraws) else { return }
+    }
+  }
+
+  private func make(_ change: OfferChange) async throws {
+    if let refusal = await node.read({ core, now in core.refusal(ofTrying: change.command, now: now) }) {
+      // An offer that cannot get its higher price must not sell at the old one.
+      if case .amend(let id, let new) = change,
+        supply.offers.contains(where: { $0.id == id && $0.offer.price < new.price })
+      {
+        try await make(.cancel(id))
+      }
+      throw refusal
+    }
+    var key: IdempotencyKey?
+    if case .place(_, let number) = change {
+      let new = IdempotencyKey()
+      (key, journal.placing[new.digest.hex]) = (new, number)
+      try save()
+    }
+    let id = try await node.submit(change.command, under: key).get()
+    if let key { journal.offers[id.hex] = journal.placing.removeValue(forKey: key.digest.hex) }
+    supply.apply(change, to: id, at: NodeRuntime.now)
+  }
+}
+
+extension StandingRuntime: Service {
+  func run() async throws {
+    // Apart, so that a slow command of the owner's does not hold up a power event.
+    async let polling: Void = Self.everySecond { await self.poll() }
+    await Self.everySecond { await self.step(isUrgent: false) }
+    await polling
+    try? save()
+  }
+
+  /// Does not wait for the action when the node stops: it may be waiting for a command or for a failing disk.
+  private static func everySecond(_ action: @escaping @Sendable () async -> Void) async {
+    let task = Task {
+      while (try? await Task.sleep(for: .seconds(1))) != nil { await action() }
+    }
+    try? await gracefulShutdown()
+    task.cancel()
+  }
+}
+
+extension OfferChange {
+  fileprivate var command: OrderCommand {
+    switch self {
+    case .place(let offer, _): .place(.offer(offer))
+    case .amend(let id, let offer), .reduce(let id, let offer): .amend(id, .offer(offer))
+    case .cancel(let id): .cancel(id)
+    }
+  }
+}

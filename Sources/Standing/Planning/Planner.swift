@@ -1,0 +1,203 @@
+import Market
+import NodeCrypto
+import OrderBook
+
+extension Situation {
+  /// The most offers that one share places or amends in an hour. Withdrawing is never held back.
+  package static let mostChangesPerHour = 100
+
+  /// The next changes towards what the standing offers want; none once the book has that.
+  ///
+  /// While anything has to be withdrawn, nothing else is returned: an offer can sell until it is gone, so its hours may
+  /// be offered anew only after another look at what is sold.
+  package func changes(to supply: Supply, at time: Timestamp) -> [OfferChange] {
+    var planner = Planner(self, supply, time)
+    let changes = planner.plan()
+    return changes.contains(where: \.withdraws) ? changes.filter(\.withdraws) : changes
+  }
+
+  /// Makes all changes in `supply` alone, with ids that are made up.
+  package func settle(
+    _ supply: inout Supply, at time: Timestamp, using generator: inout SplitMix64,
+    each: (OrderID, OfferChange) -> Void = { _, _ in }
+  ) {
+    while case let next = changes(to: supply, at: time), !next.isEmpty {
+      for change in next {
+        let id = change.id ?? .random(using: &generator)
+        supply.apply(change, to: id, at: time)
+        each(id, change)
+      }
+    }
+  }
+}
+
+/// Covers the free hours with offers. Each open offer, the oldest first, grows as far as there is room; what is left
+/// gets new ones. What an offer has sold stays inside of it, so a sale changes nothing.
+private struct Planner {
+  /// A calendar of promised GPUs: the machine's for a class, or a share's.
+  private enum Pool: Hashable {
+    case machine(GPUClassIndex)
+    case share(Share.ID)
+  }
+
+  /// Slots in which an offer may have at most `room` GPUs, and has sold `sold`.
+  private typealias Piece = (slots: SlotRange, room: Int64, sold: Int64)
+
+  private let situation: Situation
+  private let supply: Supply
+  private let time: Timestamp
+  private let sales: [OrderID?: [SoldGPUs]]
+  private var promised: [Pool: StepCalendar] = [:]
+
+  init(_ situation: Situation, _ supply: Supply, _ time: Timestamp) {
+    (self.situation, self.supply, self.time) = (situation, supply, time)
+    sales = Dictionary(grouping: supply.sales, by: \.offer)
+  }
+
+  private var genesis: Genesis { situation.genesis }
+  private var first: Slot { genesis.slot(startingFrom: time) }
+
+  private func horizon(of share: Share) -> Slot {
+    max(first, genesis.slot(containing: time + share.offer.aheadMilliseconds))
+  }
+
+  mutating func plan() -> [OfferChange] {
+    for sale in supply.sales {
+      promise(sale.gpus, sale.slots, sale.gpuClass, supply.share(of: sale.offer, sale.gpuClass))
+    }
+    let open = supply.offers.filter { $0.offer.window.end > first }
+    let shares = situation.runs(at: time)
+    var changes: [OfferChange] = []
+    for (id, offer) in open {
+      if let share = supply.share(of: id, offer.gpuClass) {
+        if !shares.contains(where: { $0.share.id == share }) { changes.append(.cancel(id)) }
+      } else {
+        promise(offer, id, nil)
+      }
+    }
+    for (share, runs) in shares {
+      let ahead = SlotRange(start: first, end: horizon(of: share))
+      changes += plan(
+        share,
+        runs.compactMap { run in run.slots.common(with: ahead).map { Run(slots: $0, gpus: run.gpus, price: run.price) }
+        },
+        open.filter { supply.share(of: $0.id, $0.offer.gpuClass) == share.id })
+    }
+    return changes
+  }
+
+  private mutating func plan(_ share: Share, _ runs: [Run], _ open: [(id: OrderID, offer: Offer)]) -> [OfferChange] {
+    var changes: [OfferChange] = []
+    var allowed = Situation.mostChangesPerHour - supply.changeCount(of: share.id, at: time)
+    for (id, old) in open {
+      guard let new = grown(old, id, share, runs) else {
+        changes.append(.cancel(id))
+        continue
+      }
+      promise(new, id, share.id)
+      guard let change = change(id, from: old, to: new, share) else { continue }
+      if !change.withdraws { allowed -= 1 }
+      if change.withdraws || allowed >= 0 {
+        changes.append(change)
+      } else if old.price < new.price {
+        changes.append(.cancel(id))
+      }
+    }
+    for run in runs {
+      while allowed > 0, let new = fresh(share, run) {
+        promise(new, nil, share.id)
+        changes.append(.place(new, share: share.id.number))
+        allowed -= 1
+      }
+    }
+    return changes
+  }
+
+  private func change(_ id: OrderID, from old: Offer, to new: Offer, _ share: Share) -> OfferChange? {
+    var kept = old
+    kept.window = SlotRange(start: max(old.window.start, first), end: old.window.end)
+    if new.gpus < old.gpus || !new.window.contains(kept.window) {
+      guard let window = kept.window.common(with: new.window), window.count >= old.minimumSlots,
+        new.gpus >= old.minimumGPUs
+      else { return .cancel(id) }
+      (kept.gpus, kept.window, kept.expiry) = (
+        min(old.gpus, new.gpus), window, min(old.expiry, genesis.start(of: window.end))
+      )
+      return .reduce(id, kept)
+    }
+    // The end moves with the clock. It is caught up with once a seventh of the time ahead is missing.
+    if new.window.end == horizon(of: share), new.expiry - old.expiry < share.offer.aheadMilliseconds / 7 {
+      (kept.window, kept.expiry) = (SlotRange(start: kept.window.start, end: new.window.end), new.expiry)
+    }
+    if kept == new { return nil }
+    return new.window.count < new.minimumSlots ? .cancel(id) : .amend(id, new)
+  }
+
+  /// What an open offer becomes in the run that has most of its hours; nil when there is no room for it.
+  private func grown(_ old: Offer, _ id: OrderID, _ share: Share, _ runs: [Run]) -> Offer? {
+    let overlaps = runs.compactMap { run in run.slots.common(with: old.window).map { (run, $0) } }
+    guard let (run, core) = overlaps.max(by: { $0.1.count < $1.1.count }) else { return nil }
+    let pieces = pieces(of: run, share, for: id)
+    let gpus = pieces.filter { $0.slots.common(with: core) != nil }.map(\.room).min() ?? 0
+    let window = pieces.split { $0.room < gpus || $0.sold > gpus }.map(Self.slots).first { $0.contains(core) }
+    return gpus > 0 ? window.map { offer(gpus, $0, share, run) } : nil
+  }
+
+  /// An offer for the first free hours of a run that are enough for a lease.
+  private func fresh(_ share: Share, _ run: Run) -> Offer? {
+    let stretches = pieces(of: run, share, for: nil).split { $0.room <= 0 }
+    return stretches.first { Self.slots($0).count >= share.offer.shortestSlots }.map {
+      offer($0.map(\.room).min() ?? 0, Self.slots($0), share, run)
+    }
+  }
+
+  private func pieces(of run: Run, _ share: Share, for id: OrderID?) -> [Piece] {
+    let ofMachine = promised[.machine(share.id.gpuClass), default: StepCalendar()]
+    let ofShare = promised[.share(share.id), default: StepCalendar()]
+    var own = StepCalendar()
+    for sale in sales[id] ?? [] { own.add(sale.gpus, sale.slots) }
+    var edges: [SlotRange] = []
+    for calendar in [ofMachine, ofShare, own] { calendar.forEachRun { edges.append($1) } }
+    let (limits, there) = (genesis.limits, situation.machine?[share.id.gpuClass] ?? .max)
+    return run.slots.cut(by: edges).map { slots in
+      let sold = own.mostUsed(in: slots)
+      let free = min(run.gpus - ofShare.mostUsed(in: slots), there - ofMachine.mostUsed(in: slots))
+      let room = min(free + sold, Int64(limits.gpusPerOrder))
+      return (slots, room - room % Int64(limits.lotGPUs), sold)
+    }
+  }
+
+  private static func slots(_ pieces: ArraySlice<Piece>) -> SlotRange {
+    SlotRange(start: pieces[pieces.startIndex].slots.start, end: pieces[pieces.endIndex - 1].slots.end)
+  }
+
+  private func offer(_ gpus: Int64, _ window: SlotRange, _ share: Share, _ run: Run) -> Offer {
+    var attributes = situation.attributes
+    attributes.region = share.offer.region ?? attributes.region
+    return Offer(
+      gpuClass: share.id.gpuClass, gpus: Int32(gpus), window: window, price: run.price,
+      minimumGPUs: genesis.limits.lotGPUs,
+      minimumSlots: share.offer.shortestSlots, attributes: attributes, expiry: genesis.start(of: window.end))
+  }
+
+  /// Counts what an offer has not sold; its sales are counted already.
+  private mutating func promise(_ offer: Offer, _ id: OrderID?, _ share: Share.ID?) {
+    promise(Int64(offer.gpus), offer.window, offer.gpuClass, share)
+    for sale in sales[id] ?? [] where sale.gpuClass == offer.gpuClass {
+      if let inside = sale.slots.common(with: offer.window) { promise(-sale.gpus, inside, offer.gpuClass, share) }
+    }
+  }
+
+  private mutating func promise(_ gpus: Int64, _ slots: SlotRange, _ gpuClass: GPUClassIndex, _ share: Share.ID?) {
+    promised[.machine(gpuClass), default: StepCalendar()].add(gpus, slots)
+    if let share { promised[.share(share), default: StepCalendar()].add(gpus, slots) }
+  }
+}
+
+extension SlotRange {
+  /// These slots, cut wherever one of `ranges` begins or ends.
+  func cut(by ranges: [SlotRange]) -> [SlotRange] {
+    let edges = Set(([self] + ranges).compactMap(common).flatMap { [$0.start, $0.end] }).sorted()
+    return zip(edges, edges.dropFirst()).map(SlotRange.init)
+  }
+}

@@ -1,0 +1,91 @@
+import Market
+import NodeCrypto
+
+/// What a node has on sale and has sold.
+package struct Supply: Sendable {
+  /// The open offers, the oldest first.
+  package var offers: [(id: OrderID, offer: Offer)] = []
+  package var sales: [SoldGPUs] = []
+  /// The offers that standing offers have placed, open or not, each with the number of its share.
+  package var shareNumbers: [OrderID: Int] = [:]
+  /// The changes of the last hour that have cost priority.
+  private var changes: [(time: Timestamp, share: Share.ID)] = []
+
+  package init() {}
+
+  func share(of offer: OrderID, _ gpuClass: GPUClassIndex) -> Share.ID? {
+    shareNumbers[offer].map { Share.ID(gpuClass: gpuClass, number: $0) }
+  }
+
+  func changeCount(of share: Share.ID, at time: Timestamp) -> Int {
+    changes.count { $0.share == share && time - $0.time < .hour }
+  }
+
+  /// Lets the owner's new policy take effect at once, however much has changed before.
+  package mutating func forgetChanges() { changes = [] }
+
+  /// Notes that a change was made to the offer `id`.
+  package mutating func apply(_ change: OfferChange, to id: OrderID, at time: Timestamp) {
+    if case .place(let offer, let number) = change {
+      offers.append((id, offer))
+      shareNumbers[id] = number
+    }
+    guard let offer = change.offer else { return offers.removeAll { $0.id == id } }
+    if let index = offers.firstIndex(where: { $0.id == id }) { offers[index].offer = offer }
+    guard !change.withdraws, let share = share(of: id, offer.gpuClass) else { return }
+    changes = changes.filter { time - $0.time < .hour } + [(time, share)]
+  }
+
+  /// What takes all hours before `end` off the market, also those that were offered by hand.
+  package func withdrawals(before end: Slot) -> [OfferChange] {
+    offers.filter { $0.offer.window.start < end }.map { id, offer in
+      guard end + offer.minimumSlots <= offer.window.end, !offer.timeInForce.isImmediate else { return .cancel(id) }
+      var rest = offer
+      rest.window = SlotRange(start: end, end: offer.window.end)
+      return .reduce(id, rest)
+    }
+  }
+
+  /// GPUs times slots that an open offer has not sold in some slots.
+  package func unsold(of id: OrderID, in slots: SlotRange) -> Int64 {
+    guard let offer = offers.first(where: { $0.id == id })?.offer, let slots = offer.window.common(with: slots) else {
+      return 0
+    }
+    return sales.filter { $0.offer == id }.reduce(Int64(offer.gpus) * slots.count) {
+      $0 - $1.gpus * ($1.slots.common(with: slots)?.count ?? 0)
+    }
+  }
+}
+
+/// What is to be done to the node's offers.
+package enum OfferChange: Equatable, Sendable {
+  case place(Offer, share: Int)
+  /// An amend that costs the offer its priority.
+  case amend(OrderID, Offer)
+  /// An amend that only takes away.
+  case reduce(OrderID, Offer)
+  case cancel(OrderID)
+
+  /// Nil of an offer that is still to be placed.
+  package var id: OrderID? {
+    switch self {
+    case .place: nil
+    case .amend(let id, _), .reduce(let id, _), .cancel(let id): id
+    }
+  }
+
+  /// The offer afterwards.
+  package var offer: Offer? {
+    switch self {
+    case .place(let offer, _), .amend(_, let offer), .reduce(_, let offer): offer
+    case .cancel: nil
+    }
+  }
+
+  package var withdraws: Bool {
+    switch self {
+    case .place, .amend: false
+    case .reduce, .cancel: true
+    }
+  }
+}

@@ -1,0 +1,42 @@
+import Market
+
+/// A price that follows the index without feeding on itself.
+///
+/// Sellers at "index - 3%" pull the index down by 3 %, and would then ask 3 % less again. So the price stays for as long
+/// as it lies between the index and the index with its margin, and otherwise moves to the nearer of the two. It meets a
+/// falling index and does not undercut it again; the index is never below all prices; so followers cannot lower the
+/// lowest price among them.
+package struct FollowedPrice: Codable, Equatable, Sendable {
+  package private(set) var micros: Int64
+  /// The index when it was last looked at, and when that was.
+  private(set) var indexMicros: Int64
+  private var lookedMs: Int64
+
+  init(index: Int64, factor: Int64, at time: Timestamp) {
+    (micros, indexMicros, lookedMs) = (index.scaled(by: factor), index, time.milliseconds)
+  }
+
+  /// Looks at the index once an hour, and moves by 1 % or more.
+  mutating func follow(_ index: () -> Int64?, factor: Int64, at time: Timestamp) {
+    guard abs(time.milliseconds - lookedMs) >= .hour, let index = index() else { return }
+    (indexMicros, lookedMs) = (index, time.milliseconds)
+    let wanted = index.scaled(by: factor)
+    let next = min(max(micros, min(index, wanted)), max(index, wanted))
+    if abs(next - micros) >= micros / 100 { micros = next }
+  }
+}
+
+extension Situation {
+  /// Lets the prices follow the index. Where it is undefined they stay.
+  package mutating func follow(at time: Timestamp, index: (GPUClassIndex) -> Price?) {
+    for share in shares {
+      guard case .index(let factor) = share.offer.basis else { continue }
+      if followed[share.priceName] == nil {
+        followed[share.priceName] = index(share.id.gpuClass).map {
+          FollowedPrice(index: $0.micros, factor: factor, at: time)
+        }
+      }
+      followed[share.priceName]?.follow({ index(share.id.gpuClass)?.micros }, factor: factor, at: time)
+    }
+  }
+}

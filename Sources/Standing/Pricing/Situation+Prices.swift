@@ -1,0 +1,89 @@
+import Market
+
+/// Hours in a row that a share sells at one price.
+struct Run {
+  var slots: SlotRange
+  let gpus: Int64
+  let price: Price
+}
+
+/// The price of each hour.
+extension Situation {
+  /// What has set a price.
+  enum Reason { case basis, least, cost, idleWork, minimum }
+
+  /// Why an hour has no price.
+  enum Obstacle: String, Error {
+    case shed = "withdrawn for the power event"
+    case noCost = "the price of power is not known; power.price sets one"
+    case noIndex = "too few nodes trade for an index; a least price holds until there is one"
+    case tooDear = "the price would be above the market's highest"
+  }
+
+  /// The highest of the share's own price and its floors, rounded up to the market's tick.
+  func price(of share: Share, in period: Period) throws(Obstacle) -> (micros: Int64, reason: Reason) {
+    if period.isShed { throw .shed }
+    let (offer, gpuClass) = (share.offer, share.id.gpuClass)
+    let cost = cost(of: gpuClass, in: period)
+    if offer.coversCost, cost == nil { throw .noCost }
+    var price = (micros: Int64(1), reason: Reason.basis)
+    func raise(to micros: Int64?, _ reason: Reason) {
+      if let micros, micros > price.micros { price = (micros, reason) }
+    }
+    switch offer.basis {
+    case .fixed(let micros): raise(to: micros, .basis)
+    case .cost(let factor):
+      guard let cost else { throw .noCost }
+      raise(to: cost.scaled(by: factor), .basis)
+    case .index:
+      let micros = followed[share.priceName]?.micros
+      guard micros != nil || offer.leastMicros != nil else { throw .noIndex }
+      raise(to: micros, .basis)
+    }
+    raise(to: offer.leastMicros, .least)
+    raise(to: offer.coversCost ? cost : nil, .cost)
+    raise(to: idleEarnings[gpuClass], .idleWork)
+    raise(to: minimumPrices[gpuClass]?.micros, .minimum)
+    let tick = genesis.limits.priceTickMicros
+    guard price.micros <= genesis.limits.priceMicros / tick * tick else { throw .tooDear }
+    return ((price.micros + tick - 1) / tick * tick, price.reason)
+  }
+
+  /// The runs of each share from the start of the day on, so that they do not shift as the hours pass.
+  func runs(at time: Timestamp) -> [(share: Share, runs: [Run])] {
+    let start = time - time.milliseconds % .day
+    let periods = periods(in: start..<start + (offers.map(\.aheadMilliseconds).max() ?? 0) + 2 * .day)
+    return Dictionary(grouping: shares, by: \.id.gpuClass).sorted { $0.key < $1.key }.flatMap { _, shares in
+      let gpus = periods.map { self.gpus(of: shares, in: $0) }
+      return shares.map { share in (share, runs(of: share, in: periods, gpus: gpus.map { $0[share.id.number] })) }
+    }
+  }
+
+  /// A lease lies within one offer. So hours whose prices are within a tenth of each other make one run at the highest
+  /// of them, and so do hours that would be too few for the shortest lease.
+  private func runs(of share: Share, in periods: [Period], gpus: [Int64]) -> [Run] {
+    typealias Stretch = (start: Timestamp, end: Timestamp, gpus: Int64, low: Int64, high: Int64)
+    func join(_ stretches: [Stretch], if belong: (Stretch, Stretch) -> Bool) -> [Stretch] {
+      stretches.reduce(into: []) { joined, next in
+        guard let last = joined.last, last.end == next.start, last.gpus == next.gpus, belong(last, next) else {
+          return joined.append(next)
+        }
+        joined[joined.count - 1] = (last.start, next.end, last.gpus, min(last.low, next.low), max(last.high, next.high))
+      }
+    }
+    let shortest = share.offer.shortestSlots * genesis.slotMilliseconds
+    let hours = zip(periods, gpus).compactMap { period, gpus -> Stretch? in
+      guard gpus > 0, let micros = try? price(of: share, in: period).micros else { return nil }
+      return (period.times.lowerBound, period.times.upperBound, gpus, micros, micros)
+    }
+    let alike = join(hours) { last, next in
+      let low = min(last.low, next.low)
+      return last.end - last.start < shortest || max(last.high, next.high) - low <= low / 10
+    }
+    return join(alike) { $1.end - $1.start < shortest }.compactMap { stretch in
+      let (start, end) = (genesis.slot(startingFrom: stretch.start), genesis.slot(containing: stretch.end))
+      guard start < end else { return nil }
+      return Run(slots: SlotRange(start: start, end: end), gpus: stretch.gpus, price: Price(micros: stretch.high))
+    }
+  }
+}

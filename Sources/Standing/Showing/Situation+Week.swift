@@ -1,0 +1,114 @@
+import Market
+import NodeAPI
+
+/// The owner's screen.
+extension Situation {
+  /// The next week of each class that the machine or a standing offer has.
+  package func week(of supply: Supply, devices: [GPUClassIndex: [GPUUseDocument]], at time: Timestamp)
+    -> [ClassWeekDocument]
+  {
+    let periods = periods(in: time..<time + 7 * .day)
+    let shares = Dictionary(grouping: shares, by: \.id.gpuClass)
+    return Set(shares.keys).union((machine ?? [:]).keys).sorted().map { gpuClass in
+      let (shares, devices) = (shares[gpuClass] ?? [], devices[gpuClass] ?? [])
+      var own = supply
+      own.offers.removeAll { $0.offer.gpuClass != gpuClass }
+      own.sales.removeAll { $0.gpuClass != gpuClass }
+      var week: [PlannedHoursDocument] = []
+      for period in periods {
+        for var next in hours(of: gpuClass, shares, own, in: period, at: time) {
+          next.idle = min(next.idle, Int64(devices.count(where: \.hasIdleWork)))
+          var joined = next
+          joined.startMs = week.last?.startMs ?? next.startMs
+          var last = week.last
+          last?.endMs = next.endMs
+          if last == joined { week[week.count - 1] = joined } else { week.append(next) }
+        }
+      }
+      return ClassWeekDocument(
+        gpuClass: genesis.gpuClass(at: gpuClass).id,
+        gpus: week.map { $0.sold + $0.onSale }.reduce(machine?[gpuClass] ?? shares.map(\.gpus).reduce(0, +), max),
+        devices: ["lease", "idle", "off"].flatMap { use in devices.filter { $0.use == use } }, hours: week)
+    }
+  }
+
+  private func hours(
+    of gpuClass: GPUClassIndex, _ shares: [Share], _ supply: Supply, in period: Period, at time: Timestamp
+  )
+    -> [PlannedHoursDocument]
+  {
+    let whole = SlotRange(
+      start: genesis.slot(startingFrom: period.times.lowerBound),
+      end: genesis.slot(startingFrom: period.times.upperBound))
+    let active = zip(shares, gpus(of: shares, in: period)).first { $1 > 0 }?.0
+    return whole.cut(by: supply.offers.map(\.offer.window) + supply.sales.map(\.slots)).map { slots in
+      let sold = supply.sales.filter { $0.slots.contains(slots) }.map(\.gpus).reduce(0, +)
+      let open = supply.offers.filter { $0.offer.window.contains(slots) }
+        .map { (id: $0.id, price: $0.offer.price, gpus: supply.unsold(of: $0.id, in: slots) / slots.count) }.filter {
+          $0.gpus > 0
+        }
+      let cheapest = open.min { $0.price < $1.price }
+      var why: String
+      if let cheapest {
+        let share = shares.first { $0.id == supply.share(of: cheapest.id, gpuClass) }
+        why = share.map { explain($0, in: period, asked: cheapest.price) } ?? "offered by hand"
+      } else if let active {
+        let isFar = genesis.start(of: slots.end) - time > active.offer.aheadMilliseconds / 7 * 6
+        why =
+          sold >= active.gpus
+          ? "sold" : obstacle(to: active, in: period) ?? (isFar ? "not on sale yet: too far ahead" : "not on sale")
+      } else {
+        why = shares.isEmpty ? "no standing offer" : "outside the standing offer's hours"
+      }
+      if !period.isShed, !idleWorkPays(on: gpuClass, in: period) { why += "; idle work does not pay" }
+      var hours = PlannedHoursDocument(
+        startMs: genesis.start(of: slots.start).milliseconds, endMs: genesis.start(of: slots.end).milliseconds,
+        sold: sold,
+        onSale: open.map(\.gpus).reduce(0, +), idle: max(0, idleGPUs(of: gpuClass, shares: shares, in: period) - sold),
+        why: why)
+      (hours.priceMicros, hours.costMicros) = (cheapest?.price.micros, cost(of: gpuClass, in: period))
+      return hours
+    }
+  }
+
+  private func obstacle(to share: Share, in period: Period) -> String? {
+    do { _ = try price(of: share, in: period) } catch { return error.rawValue }
+    return nil
+  }
+
+  private func explain(_ share: Share, in period: Period, asked: Price) -> String {
+    guard let (micros, reason) = try? price(of: share, in: period) else { return "being withdrawn" }
+    let (gpuClass, words) = (share.id.gpuClass, share.offer.document.price)
+    let power =
+      "\(draw(of: gpuClass)) W \(watts[gpuClass] == nil ? "rated" : "measured") at \(period.kWhMicros?.decimal ?? "") per kWh"
+    let text =
+      switch (reason, share.offer.basis) {
+      case (.basis, .fixed): "your price"
+      case (.basis, .cost): "\(words): \(power)"
+      case (.basis, .index): "follows \(words); the index is \(followed[share.priceName]?.indexMicros.decimal ?? "")"
+      case (.least, _): "your least price"
+      case (.cost, _): "raised to the cost: \(power)"
+      case (.idleWork, _): "raised to what idle work earns"
+      case (.minimum, _): "raised to offers.minimum_price"
+      }
+    return micros < asked.micros ? "\(text); \(micros.decimal) alone, but offered together with dearer hours" : text
+  }
+
+  /// A sentence for each standing offer that cannot sell anything.
+  package func troubles(at time: Timestamp) -> [String] {
+    guard shedUntil <= time else { return [] }
+    let (runs, period) = (runs(at: time), periods(in: time..<time + 1)[0])
+    return offers.enumerated().compactMap { index, offer in
+      let own = runs.filter { $0.share.offer == offer }
+      let isSelling = own.flatMap(\.runs).contains {
+        $0.slots.count >= offer.shortestSlots && genesis.start(of: $0.slots.end) > time
+      }
+      guard !isSelling else { return nil }
+      let missing = machine == nil ? "without a worker it needs a number and a class" : "the worker has no such GPUs"
+      let why = own.first.map {
+        obstacle(to: $0.share, in: period) ?? "its hours are too few, or those before it take all GPUs"
+      }
+      return "Standing offer \(index + 1) sells nothing: \(why ?? missing)."
+    }
+  }
+}

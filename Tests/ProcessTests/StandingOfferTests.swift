@@ -1,0 +1,106 @@
+import Foundation
+import NodeAPI
+import NodeClient
+import NodeProcesses
+import Testing
+
+extension TestNode {
+  /// Waits until the open offers have these prices, in cents.
+  @discardableResult
+  fileprivate func offers(_ cents: Int64...) async throws -> [OrderDocument] {
+    try await eventually("\(name) offers at \(cents)") {
+      let open = try await client.orders(.mine).filter { $0.state == "open" }
+      return open.map { $0.priceMicros / 10_000 }.sorted() == cents ? open : nil
+    }
+  }
+
+  fileprivate func uses(_ wanted: String...) async throws {
+    try await eventually("the GPUs do \(wanted)") {
+      try await client.call(.standing()).classes.first?.devices.map(\.use) == wanted
+    }
+  }
+}
+
+@Suite("A machine that sells itself")
+struct StandingOfferTests {
+  @Test("standing offers come from the file and the console, outlive a crash, and follow the owner's commands")
+  func policy() async throws {
+    try await TestMarket.with { market in
+      let node = try market.node("owner")
+      try node.configure(
+        "# mine\nstanding:\n  - gpus: 4 h100-sxm-80g\n    price: 2.10\n\n# dear\npower:\n  command: echo 2\n")
+      func file() throws -> String { try String(contentsOfFile: node.file("config.yaml"), encoding: .utf8) }
+      try await node.start()
+      let (id, before) = (try await node.offers(210)[0].id, try file())
+      let dry: StandingDocument = try await node.document(
+        "standing", "--dry-run", "4 h100-sxm-80g at cost + 50% least 3")
+      #expect(dry.dryRun?.offers.map(\.priceMicros) == [3_000_000])
+      #expect(try await !node.command("standing", "power", "dear").isSuccess)
+      #expect(try file() == before)
+      try await node.kill()
+      try await node.start()
+      #expect(try await node.command("standing", "4 h100-sxm-80g at cost + 100%").isSuccess)
+      #expect(try await node.offers(280)[0].id == id)
+      #expect(try file().contains("# mine\nstanding:\n- gpus: 4 h100-sxm-80g\n  price: cost + 100%\n\n# dear\n"))
+      #expect(try await node.command("standing", "why").output.contains("cost + 100%: 700 W rated at 2.00 per kWh"))
+
+      try node.configure("{standing: [4 h100-sxm-80g at 1], idle: {earns_command: echo 1.5}}")
+      node.send(SIGHUP)
+      try await node.offers(150)
+      #expect(try await !node.command("offer", "1 h100-sxm-80g at 1.40 for 1h").isSuccess)
+      #expect(try await node.command("offer", "1 h100-sxm-80g at 5 for 3h").isSuccess)
+      let event: ShedReportDocument = try await node.document("shed", "for", "1h")
+      #expect((17_900...18_100).contains(event.withdrawnGpuSeconds))
+      try await node.kill()
+      try await node.start()
+      #expect(try await !node.command("offer", "1 h100-sxm-80g at 5 for 3h").isSuccess)
+      #expect(try await node.offers(150, 500).allSatisfy { $0.startMs >= event.untilMs ?? .max })
+      #expect(try await node.command("standing", "remove", "1").isSuccess)
+      try await node.offers(500)
+      #expect(try file().contains("echo 1.5"))
+    }
+  }
+
+  @Test(
+    "idle work leaves before a lease; a power event ends it and empties the book, while the lease goes on",
+    .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"), arguments: [false, true])
+  func idle(isImage: Bool) async throws {
+    // It ignores the request to end, and leaves its process group.
+    let mark = "\(UInt32.random(in: 1_000_000...(.max)))"
+    let work = ["--idle", "sh -c \"trap '' TERM; setsid sleep \(mark) & wait\""]
+    func running() -> Int {
+      ((try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []).count {
+        (try? FileHandle(forReadingAtPath: "/proc/\($0)/cmdline")?.readToEnd()) == Data("sleep\0\(mark)\0".utf8)
+      }
+    }
+    let image = isImage ? ["--idle-image", try await WorkerProcess.makeImage()] : []
+    try await Rental.with(settings: "standing: [{price: 2}]\nidle: {earns: 0.5}\n", idle: work + image) { rental in
+      let provider = rental.provider
+      try await eventually("both GPUs work") { running() == 2 }
+      let lease = try await rental.buy()
+      #expect(running() == 1)
+      try await provider.uses("lease", "idle")
+      try Data().write(to: URL(fileURLWithPath: provider.file("shed")))
+      try await provider.offers()
+      try await provider.uses("lease", "off")
+      #expect(running() == 0)
+      #expect(try await rental.shell(lease, "echo on") == "on\n")
+      unlink(provider.file("shed"))
+      try await eventually("the work is back") { running() == 1 }
+      try await eventually("the free GPU is on sale") {
+        try await provider.client.call(.standing()).classes[0].hours.contains { ($0.sold, $0.onSale) == (1, 1) }
+      }
+      var report = try await provider.client.call(.shedReports())[0]
+      #expect(report.gpus.map(\.wattsBefore) == [700] && report.watts > 0 && report.endMs != nil)
+      #expect(try await provider.command("verify", provider.file("shed-reports")).isSuccess)
+      report.watts += 1
+      #expect(try await !provider.command("verify", "-", input: NodeJSON.text(report)).isSuccess)
+      if isImage {
+        #expect(try await provider.command("standing", "power", "0.80").isSuccess)
+      } else {
+        await rental.worker.kill()
+      }
+      try await eventually("work that does not pay, or has no worker, ends") { running() == 0 }
+    }
+  }
+}
