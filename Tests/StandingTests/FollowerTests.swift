@@ -36,10 +36,10 @@ struct FollowerTests {
 
   @Test("they neither chase each other down nor up, and meet a market that really falls")
   func table() {
-    #expect([false, true].map { index(percent: -3 ... -3, isPlain: $0) } == [194, 0])
-    #expect([false, true].map { index(percent: -10 ... -1, isPlain: $0) } == [0, 0])
-    #expect([false, true].map { index(percent: 3...3, isPlain: $0) } == [206, 0])
-    #expect([false, true].map { index(percent: -3 ... -3, isPlain: $0, outside: 1_500_000) } == [150, 0])
+    #expect([false, true].map { index(percent: -3 ... -3, isPlain: $0) } == [194, 32])
+    #expect([false, true].map { index(percent: -10 ... -1, isPlain: $0) } == [182, 1])
+    #expect([false, true].map { index(percent: 3...3, isPlain: $0) } == [206, 1189])
+    #expect([false, true].map { index(percent: -3 ... -3, isPlain: $0, outside: 1_500_000) } == [150, 25])
   }
 
   @Test("a price follows a rise with its margin, meets a fall, and ignores what is small or within the hour")

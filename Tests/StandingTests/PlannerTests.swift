@@ -17,7 +17,7 @@ struct PlannerTests {
         ["0-8", "22-32", "46-56", "70-80", "94-104", "118-168"].map { "1 at 2.00 " + $0 }
       ),
       ("all at cost + 15% ahead 1d", ["8 at 0.161 0-6", "8 at 0.322 6-22", "8 at 0.161 22-24"]),
-      ("all at cost + 15% ahead 1d shortest 12h", ["8 at 0.322 0-22"]),
+      ("all at cost + 15% ahead 1d shortest 12h", ["8 at 0.322 0-24"]),
       ("all at 0.20 least cost ahead 12h", ["8 at 0.20 0-6", "8 at 0.28 6-12"]),
       ("all at index - 3%, at least 1.50", ["8 at 1.50 0-168"]), ("all at index - 3%", []),
     ])
@@ -54,6 +54,16 @@ struct PlannerTests {
     #expect(seller.book() == ["2 at 1.00 0-168", "6 at 3.00 0-168"])
     try seller.go(by: [])
     #expect(seller.book() == [])
+  }
+
+  @Test("what a removed standing offer has sold is not sold again, also without a worker")
+  func removed() throws {
+    var seller = try Seller("4 h100 at 1", "4 h100 at 3")
+    seller.situation.machine = nil
+    seller.settle()
+    seller.supply.sales = [seller.sold(4, 0..<9, by: seller.supply.offers[1].id)]
+    try seller.go(by: ["8 h100 at 2"])
+    #expect(seller.book() == ["4 at 2.00 0-168", "4 at 2.00 9-168"])
   }
 
   @Test("idle work is a floor, and runs in the offer's hours while it pays and no power is to be saved")

@@ -34,9 +34,10 @@ extension Situation {
 /// Covers the free hours with offers. Each open offer, the oldest first, grows as far as there is room; what is left
 /// gets new ones. What an offer has sold stays inside of it, so a sale changes nothing.
 private struct Planner {
-  /// A calendar of promised GPUs: the machine's for a class, or a share's.
+  /// A calendar of promised GPUs: the machine's for a class, that of all its shares together, or one share's.
   private enum Pool: Hashable {
     case machine(GPUClassIndex)
+    case shares(GPUClassIndex)
     case share(Share.ID)
   }
 
@@ -48,6 +49,8 @@ private struct Planner {
   private let time: Timestamp
   private let sales: [OrderID?: [SoldGPUs]]
   private var promised: [Pool: StepCalendar] = [:]
+  /// What the shares of a class have together. What a share has sold beyond its present GPUs is missing to the others.
+  private var together: [GPUClassIndex: StepCalendar] = [:]
 
   init(_ situation: Situation, _ supply: Supply, _ time: Timestamp) {
     (self.situation, self.supply, self.time) = (situation, supply, time)
@@ -67,6 +70,9 @@ private struct Planner {
     }
     let open = supply.offers.filter { $0.offer.window.end > first }
     let shares = situation.runs(at: time)
+    for (share, runs) in shares {
+      for run in runs { together[share.id.gpuClass, default: StepCalendar()].add(run.gpus, run.slots) }
+    }
     var changes: [OfferChange] = []
     for (id, offer) in open {
       if let share = supply.share(of: id, offer.gpuClass) {
@@ -154,14 +160,18 @@ private struct Planner {
   private func pieces(of run: Run, _ share: Share, for id: OrderID?) -> [Piece] {
     let ofMachine = promised[.machine(share.id.gpuClass), default: StepCalendar()]
     let ofShare = promised[.share(share.id), default: StepCalendar()]
+    let ofShares = promised[.shares(share.id.gpuClass), default: StepCalendar()]
+    let together = together[share.id.gpuClass, default: StepCalendar()]
     var own = StepCalendar()
     for sale in sales[id] ?? [] { own.add(sale.gpus, sale.slots) }
     var edges: [SlotRange] = []
-    for calendar in [ofMachine, ofShare, own] { calendar.forEachRun { edges.append($1) } }
+    for calendar in [ofMachine, ofShare, ofShares, together, own] { calendar.forEachRun { edges.append($1) } }
     let (limits, there) = (genesis.limits, situation.machine?[share.id.gpuClass] ?? .max)
     return run.slots.cut(by: edges).map { slots in
       let sold = own.mostUsed(in: slots)
-      let free = min(run.gpus - ofShare.mostUsed(in: slots), there - ofMachine.mostUsed(in: slots))
+      let free = min(
+        run.gpus - ofShare.mostUsed(in: slots), together.mostUsed(in: slots) - ofShares.mostUsed(in: slots),
+        there - ofMachine.mostUsed(in: slots))
       let room = min(free + sold, Int64(limits.gpusPerOrder))
       return (slots, room - room % Int64(limits.lotGPUs), sold)
     }
@@ -189,8 +199,9 @@ private struct Planner {
   }
 
   private mutating func promise(_ gpus: Int64, _ slots: SlotRange, _ gpuClass: GPUClassIndex, _ share: Share.ID?) {
-    promised[.machine(gpuClass), default: StepCalendar()].add(gpus, slots)
-    if let share { promised[.share(share), default: StepCalendar()].add(gpus, slots) }
+    for pool in [Pool.machine(gpuClass)] + (share.map { [.shares(gpuClass), .share($0)] } ?? []) {
+      promised[pool, default: StepCalendar()].add(gpus, slots)
+    }
   }
 }
 

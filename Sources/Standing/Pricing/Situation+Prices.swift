@@ -78,9 +78,10 @@ extension Situation {
     }
     let alike = join(hours) { last, next in
       let low = min(last.low, next.low)
-      return last.end - last.start < shortest || max(last.high, next.high) - low <= low / 10
+      return max(last.high, next.high) - low <= low / 10
     }
-    return join(alike) { $1.end - $1.start < shortest }.compactMap { stretch in
+    let long = join(alike) { last, _ in last.end - last.start < shortest }
+    return join(long) { $1.end - $1.start < shortest || $0.high == $1.high }.compactMap { stretch in
       let (start, end) = (genesis.slot(startingFrom: stretch.start), genesis.slot(containing: stretch.end))
       guard start < end else { return nil }
       return Run(slots: SlotRange(start: start, end: end), gpus: stretch.gpus, price: Price(micros: stretch.high))
