@@ -10,7 +10,7 @@ public struct GPUDevice: Hashable, Sendable {
   public var name: String
   /// The board's unchanging id; nil when the driver does not report it.
   public var uuid: String?
-  /// Its memory in MiB, rounded down.
+  /// Its memory in MiB, rounded down; 0 for a GPU in MIG mode whose memory only root may read.
   public var memoryMiB: Int64
   /// The driver's version; nil when the driver does not report it.
   public var driver: String?
@@ -24,7 +24,7 @@ public struct GPUDevice: Hashable, Sendable {
   public var usedMiB: Int64?
   /// `nvlink` when a link is up, otherwise `pcie`; nil when the driver does not report it.
   public var interconnect: String?
-  /// Whether it is cut into instances (MIG), so that it cannot be sold as a whole.
+  /// Whether it is cut into instances (MIG) or is a partition of a board, so that it cannot be sold as a whole.
   public var isPartitioned: Bool
 
   /// A GPU with what every source reports.
@@ -44,6 +44,8 @@ public enum HardwareSource: String, Hashable, Sendable {
   case nvml
   /// AMD's command `rocm-smi`.
   case rocmSMI = "rocm-smi"
+  /// The command that takes its place in later releases of ROCm.
+  case amdSMI = "amd-smi"
 }
 
 /// The result of asking one source.

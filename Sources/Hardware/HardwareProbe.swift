@@ -6,15 +6,15 @@ import Synchronization
 /// It runs in the process that asks, never in the node: a driver that hangs or a library that crashes then fails one
 /// command and not the node, and the node needs no access to the devices.
 public enum HardwareProbe {
-  /// How long each source may take. Loading the driver's state takes one or two seconds on a large machine.
-  public static let deadline = Duration.seconds(10)
+  /// How long each source may take. A driver needs up to 30 s to wake eight idle GPUs.
+  public static let deadline = Duration.seconds(40)
 
   /// Asks every source, at the same time.
   ///
   /// - Parameter limit: how long each may take; one that takes longer is reported as failed.
   public static func read(within limit: Duration = deadline) async -> HardwareReport {
     async let nvml = bounded(.nvml, limit) { NVMLProbe.read() }
-    async let rocm = bounded(.rocmSMI, limit + .seconds(1)) { ROCmSMI.read(within: limit) }
+    async let rocm = bounded(.rocmSMI, limit + .seconds(1)) { AMDProbe.read(within: limit) }
     let findings = [await nvml, await rocm]
     return HardwareReport(devices: findings.flatMap(\.devices), sources: findings.map(\.report))
   }

@@ -61,8 +61,13 @@ struct NVMLProbe {
     guard let name = text("nvmlDeviceGetName", of: index, mayBeAbsent: false, { library.name(handle, $0, $1) }) else {
       return nil
     }
+    var (mode, pending): (UInt32, UInt32) = (0, 0)
+    if let function = library.migMode {
+      _ = note("nvmlDeviceGetMigMode", of: index, function(handle, &mode, &pending), mayBeAbsent: true)
+    }
     var memory = p2pnvml_memory()
-    guard note("nvmlDeviceGetMemoryInfo", of: index, library.memory(handle, &memory)) else { return nil }
+    let status = library.memory(handle, &memory)
+    guard mode != 0 || note("nvmlDeviceGetMemoryInfo", of: index, status) else { return nil }
 
     var device = GPUDevice(
       source: .nvml, index: Int(index), vendor: "NVIDIA", name: name, memoryMiB: Int64(memory.total >> 20))
@@ -79,13 +84,7 @@ struct NVMLProbe {
     device.usedMiB = Int64(memory.used >> 20)
     var percentages: [UInt32] = [0, 0]
     if library.load?(handle, &percentages) == 0 { device.loadPercent = Int64(min(percentages[0], 100)) }
-    var mode: UInt32 = 0
-    var pending: UInt32 = 0
-    if let function = library.migMode,
-      note("nvmlDeviceGetMigMode", of: index, function(handle, &mode, &pending), mayBeAbsent: true)
-    {
-      device.isPartitioned = mode != 0
-    }
+    device.isPartitioned = mode != 0
     device.interconnect = interconnect(handle, at: index)
     return device
   }

@@ -40,7 +40,7 @@ extension NodeProcessTests {
               No GPU was found on this machine.
 
               nvml      absent  there is no libnvidia-ml.so.1, which NVIDIA's driver brings
-              rocm-smi  absent  there is no rocm-smi on the path, and none at /opt/rocm/bin/rocm-smi
+              rocm-smi  absent  there is no rocm-smi or amd-smi on the path or in /opt/rocm/bin
 
               """, error: ""))
     }
@@ -191,11 +191,21 @@ extension NodeProcessTests {
         ])
     }
 
+    @Test("a GPU in MIG mode is listed though its memory may not be read, and rocm-smi without a driver is absent")
+    func ordinaryUser() async throws {
+      let (result, document) = try await devices(
+        FakeGPUs(
+          nvml: "driver 1\ngpu 81559 700000 1 18 NVIDIA H100 80GB HBM3\nfail nvmlDeviceGetMemoryInfo 4\n",
+          rocmSMI: "echo 'ERROR:root:Driver not initialized (amdgpu not found in modules)' >&2"))
+      #expect(result.isSuccess && document.devices.map(\.partitioned) == [true])
+      #expect(document.sources.map(\.state) == ["read", "absent"])
+    }
+
     @Test("a failing rocm-smi is reported and does not hide the other source's GPUs")
     func rocmFailures() async throws {
       let nvml = "driver 1\n" + FakeGPUs.lines(1, FakeGPUs.h100)
       for (script, detail) in [
-        ("echo 'ERROR:root:Driver not initialized'; exit 2", "ended with status 2: ERROR:root:Driver not initialized"),
+        ("echo 'ERROR:root:Permission denied'; exit 2", "ended with status 2: ERROR:root:Permission denied"),
         ("echo nonsense", "printed no JSON document"),
         ("echo '{\"card0\": [1]}'", "printed a JSON document that is not an object of objects of texts"),
       ] {
@@ -212,8 +222,8 @@ extension NodeProcessTests {
       let (result, document) = try await devices(gpus)
       #expect(result.exit == .status(1))
       let details = document.sources.compactMap(\.detail)
-      #expect(details.first == "it did not answer within 10 s; the driver may hang")
-      #expect(details.last?.hasSuffix("did not end within 10 s and was killed") == true)
+      #expect(details.first == "it did not answer within 40 s; the driver may hang")
+      #expect(details.last?.hasSuffix("did not end within 40 s and was killed") == true)
     }
   }
 

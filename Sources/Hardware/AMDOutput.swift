@@ -1,10 +1,11 @@
 import Foundation
 
-/// The output of `rocm-smi --json`: an object for each card, such as `card0`, and one for the system. All values are
-/// texts. The names' case differs between releases.
-struct ROCmSMIOutput {
-  let devices: [GPUDevice]
-  let problems: [String]
+/// The GPUs that AMD's commands list. Lines with warnings may come before their JSON.
+struct AMDOutput {
+  private(set) var devices: [GPUDevice] = []
+  private(set) var problems: [String] = []
+  /// For each GPU, what tells its board: its id, and its address without the function.
+  private var boards: [Set<String>] = []
 
   /// Why the output is not understood.
   enum OutputError: Error, Equatable, CustomStringConvertible {
@@ -19,14 +20,13 @@ struct ROCmSMIOutput {
     }
   }
 
-  /// Reads the output. Lines with warnings may come before the document.
-  init(_ output: [UInt8]) throws(OutputError) {
+  /// Reads an object for each card, such as `card0`, and one for the system. All values are texts. The names' case differs
+  /// between releases.
+  init(rocmSMI output: [UInt8]) throws(OutputError) {
     let lines = output.split(separator: 0x0A, omittingEmptySubsequences: true)
     guard let start = lines.firstIndex(where: { $0.first == UInt8(ascii: "{") }) else {
       // Its output, with exit status 0, on a machine without an AMD GPU.
       guard String(decoding: output, as: UTF8.self).contains("No JSON data to report") else { throw .noDocument }
-      devices = []
-      problems = []
       return
     }
     let document: [String: [String: String]]
@@ -37,8 +37,6 @@ struct ROCmSMIOutput {
       throw .malformed
     }
     let driver = document["system"].flatMap { Self.value("driver version", in: $0) }
-    var devices: [GPUDevice] = []
-    var problems: [String] = []
     let cards = document.compactMap { key, card in
       key.hasPrefix("card") ? Int(key.dropFirst(4)).map { (number: $0, card: card) } : nil
     }
@@ -55,10 +53,48 @@ struct ROCmSMIOutput {
       device.uuid = Self.value("unique id", in: card)
       device.driver = driver
       device.powerCapWatts = Self.value("max graphics package power (w)", in: card).flatMap(Self.watts)
-      devices.append(device)
+      device.isPartitioned = Self.value("compute partition", in: card) ?? "SPX" != "SPX"
+      add(device, at: Self.value("pci bus", in: card))
     }
-    self.devices = devices
-    self.problems = problems
+  }
+
+  /// Reads a list of GPUs, which later releases put under `gpu_data`.
+  init(amdSMI output: [UInt8]) throws(OutputError) {
+    let text = output.split(separator: 0x0A).drop { !"[{".utf8.contains($0.first ?? 0) }.joined(separator: [0x0A])
+    let root = try? JSONSerialization.jsonObject(with: Data(text))
+    guard let cards = ((root as? [String: Any])?["gpu_data"] ?? root) as? [[String: Any]] else { throw .noDocument }
+    for (number, card) in cards.enumerated() {
+      func value(_ path: String...) -> String? {
+        let found = path.reduce(card as Any?) { ($0 as? [String: Any])?[$1] }
+        return ((found as? [String: Any])?["value"] ?? found).map { "\($0)" }.flatMap { $0 == "N/A" ? nil : $0 }
+      }
+      // Its MB are MiB.
+      guard let name = value("asic", "market_name"),
+        let memory = value("vram", "size").flatMap({ Int64($0.prefix(while: \.isNumber)) }), memory > 0
+      else {
+        problems.append("card \(number): it does not tell its name and its memory")
+        continue
+      }
+      var device = GPUDevice(source: .amdSMI, index: number, vendor: "AMD", name: name, memoryMiB: memory)
+      let serial = value("asic", "asic_serial").flatMap { UInt64($0.dropFirst(2), radix: 16) } ?? 0
+      device.uuid = serial == 0 ? nil : "0x" + String(serial, radix: 16)
+      device.driver = value("driver", "version")
+      device.powerCapWatts = (value("limit", "ppt0", "max_power_limit") ?? value("limit", "max_power")).flatMap(
+        Self.watts)
+      add(device, at: value("bus", "bdf"))
+    }
+  }
+
+  /// Each partition of a board is listed like a whole one, with all of the board's memory.
+  private mutating func add(_ device: GPUDevice, at address: String?) {
+    let board = Set([device.uuid, address.map { $0.prefix { $0 != "." }.lowercased() }].compactMap { $0 }).subtracting([
+      "0x0"
+    ])
+    devices.append(device)
+    for other in boards.indices where !boards[other].isDisjoint(with: board) {
+      (devices[other].isPartitioned, devices[boards.count].isPartitioned) = (true, true)
+    }
+    boards.append(board)
   }
 
   /// The first line that is not empty, cut to the length of a sentence.

@@ -2,9 +2,9 @@ import Testing
 
 @testable import Hardware
 
-@Suite("The output of rocm-smi")
-struct ROCmSMIOutputTests {
-  private func read(_ text: String) throws -> ROCmSMIOutput { try ROCmSMIOutput(Array(text.utf8)) }
+@Suite("The output of rocm-smi and amd-smi")
+struct AMDOutputTests {
+  private func read(_ text: String) throws -> AMDOutput { try AMDOutput(rocmSMI: Array(text.utf8)) }
 
   @Test("cards are read in the order of their numbers, whatever the case of the names")
   func cards() throws {
@@ -28,6 +28,27 @@ struct ROCmSMIOutputTests {
     second.uuid = "0xab"
     second.powerCapWatts = 750
     #expect(output.devices == [first, second])
+  }
+
+  @Test("the partitions of a board are told by its id or by its address")
+  func partitions() throws {
+    let cards = [("a", "05:00.0"), ("b", "05:00.1"), ("c", "06:00.0"), ("d", "07:00.0"), ("d", "08:00.0")].enumerated()
+      .map {
+        #""card\#($0)": {"Card Series": "MI300X", "VRAM Total Memory (B)": "206141652992", "Unique ID": "0x\#($1.0)", "PCI Bus": "\#($1.1)"}"#
+      }
+    #expect(
+      try read("{\(cards.joined(separator: ","))}").devices.map(\.isPartitioned) == [true, true, false, true, true])
+  }
+
+  @Test("amd-smi is read in its earlier and its later form", arguments: ["[GPU]", "a warning\n{\"gpu_data\": [GPU]}"])
+  func amdSMI(form: String) throws {
+    let gpu = """
+      {"gpu": 0, "asic": {"market_name": "AMD Instinct MI300X", "asic_serial": "0x0AB"}, "driver": {"version": "N/A"},
+       "vram": {"size": {"value": 196592, "unit": "MB"}}, "limit": {"max_power": {"value": 750, "unit": "W"}}}
+      """
+    var wanted = GPUDevice(source: .amdSMI, index: 0, vendor: "AMD", name: "AMD Instinct MI300X", memoryMiB: 196_592)
+    (wanted.uuid, wanted.powerCapWatts) = ("0xab", 750)
+    #expect(try AMDOutput(amdSMI: Array(form.replacing("GPU", with: gpu).utf8)).devices == [wanted])
   }
 
   @Test("warnings before the document are ignored")
@@ -70,11 +91,11 @@ struct ROCmSMIOutputTests {
   @Test(
     "other output is refused with a reason",
     arguments: [
-      ("", ROCmSMIOutput.OutputError.noDocument), ("ERROR:root:Driver not initialized", .noDocument),
+      ("", AMDOutput.OutputError.noDocument), ("ERROR:root:Driver not initialized", .noDocument),
       ("{\"card0\": {\"Card Series\": \"a\"", .malformed), ("{\"card0\": 7}", .malformed),
       ("{\"card0\": {\"Card Series\": 7}}", .malformed), ("{\u{0}", .malformed),
     ])
-  func malformed(text: String, error: ROCmSMIOutput.OutputError) {
+  func malformed(text: String, error: AMDOutput.OutputError) {
     #expect(throws: error) { try read(text) }
   }
 }
