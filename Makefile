@@ -17,7 +17,7 @@ QUICK ?= -debug-info-format none \
     -index-ignore-system-modules)
 # SwiftPM reads all manifests again when any variable has changed, and then passes the traits of dependencies in a new
 # random order, which compiles them again.
-SWIFT_BUILD = env $(addprefix -u ,MAKEFLAGS MAKELEVEL MFLAGS MAKEOVERRIDES ARGS SHLVL OLDPWD _ P2PNODE_TEST_ALL) \
+SWIFT_BUILD = env $(addprefix -u ,MAKEFLAGS MAKELEVEL MFLAGS MAKEOVERRIDES ARGS LONG SHLVL OLDPWD _ P2PNODE_TEST_ALL) \
   SWIFT_DETERMINISTIC_HASHING=1 swift build
 BUILD = $(SWIFT_BUILD) -c $(CONFIG) $(if $(filter debug,$(CONFIG)),$(QUICK))
 
@@ -34,17 +34,17 @@ help:
 	@echo '               operations against a plain reference (OPERATIONS=N for more or fewer)'
 	@echo 'make attacks   attack an optimized node and measure what its honest peers notice'
 	@echo 'make torture   kill nodes while they trade, cut their power, break their disks and set their clocks, and look'
-	@echo '               whether anything is lost (ARGS="--cycles 1000 --json"; ARGS=--help; docs/RELIABILITY.md)'
+	@echo '               whether anything is lost (ARGS="--cycles 1000 --json"; ARGS=--help; docs/TESTING.md)'
 	@echo 'make build     build everything'
-	@echo 'make deb       build a Debian package in dist/ (docs/INSTALL.md)'
+	@echo 'make deb       build a Debian package in dist/ (docs/OPERATIONS.md)'
 	@echo 'make image     build a root file system for a container in dist/'
 	@echo 'make test-package'
 	@echo '               build both, and install, run and uninstall them in a new Debian, as root'
 	@echo 'make bench     measure the order book and whole nodes, in release (ARGS="--only book", ARGS="--replay" for real'
-	@echo '               offers and demand; ARGS=--help; docs/PERFORMANCE.md)'
+	@echo '               offers and demand; ARGS=--help; docs/TESTING.md)'
 	@echo 'make regressions  count what fixed inputs cost, allocations and instructions, against thresholds'
-	@echo 'make simulate  run simulated networks of real nodes (ARGS="--seed 7 --trace"; ARGS=--help; docs/SIMULATION.md)'
-	@echo 'make explore   go through everything that can happen in small markets of real nodes (ARGS=--deep; docs/RELIABILITY.md)'
+	@echo 'make simulate  run simulated networks of real nodes (ARGS="--seed 7 --trace"; ARGS=--help; docs/TESTING.md)'
+	@echo 'make explore   go through everything that can happen in small markets of real nodes (ARGS=--deep; docs/TESTING.md)'
 	@echo 'make sanitize  simulate 60 seeds under the address sanitizer, optimized like a release'
 	@echo 'make mutants   plant bugs in a copy of the sources, and check that the simulator finds them'
 	@echo 'make fuzz      run each parser under libFuzzer for a minute (ARGS="--seconds 10 --only entry"; ARGS=--help)'
@@ -69,7 +69,7 @@ test-package:
 	@image=$$(scripts/package image | tail -n 1) && scripts/test-package "$${image%.tar.gz}.deb" "$$image"
 
 # Three runs, since tests that compute take time from those that wait for an answer with a deadline, and both from those
-# that measure it.
+# that measure it. With LONG the first run has its full length, so that test-long need not repeat it.
 TEST = .build/debug/p2pnodePackageTests.xctest --testing-library swift-testing
 WAITING = ProcessTests|TransportTests|ConsoleTests|NodeServerTests|WorkerTests
 MEASURED = MeasuredNodeTests|MeasuredStreamTests|BrowserTests
@@ -79,11 +79,12 @@ test:
 ifdef ARGS
 	$(TEST) $(ARGS)
 else
-	$(TEST) --skip '$(WAITING)|$(MEASURED)'
+	$(if $(LONG),P2PNODE_TEST_ALL=1) $(TEST) --skip '$(WAITING)|$(MEASURED)'
 	$(TEST) --filter '$(WAITING)' --skip '$(MEASURED)'
 	$(TEST) --filter '$(MEASURED)' --no-parallel
 endif
 
+test-all: LONG = 1
 test-all: test test-long
 
 test-long:
@@ -94,7 +95,7 @@ test-long:
 test-book: OPERATIONS ?= 10000000
 test-book:
 	@scripts/setup
-	P2PNODE_ONLY=book swift test --scratch-path .build-book --sanitize=address --disable-xctest
+	P2PNODE_ONLY=book swift test --scratch-path .build-book --sanitize=address --disable-xctest $(QUICK)
 	$(CORE_BUILD) --product BookCheck
 	"$(CORE)/BookCheck" --operations $(OPERATIONS)
 
@@ -135,7 +136,7 @@ simulate explore:
 # Finds memory errors that only optimized code has: the simulator runs everything that decides in a node. Leaks are not
 # looked for.
 sanitize: export P2PNODE_ONLY = core
-sanitize: SANITIZED = $(SWIFT_BUILD) --scratch-path .build-asan -c release --sanitize=address
+sanitize: SANITIZED = $(SWIFT_BUILD) --scratch-path .build-asan -c release --sanitize=address -debug-info-format none
 sanitize:
 	@scripts/setup
 	@$(SANITIZED) --product simulate >&2
