@@ -199,10 +199,13 @@ public enum GenesisError: Error, Equatable, CustomStringConvertible {
     }
     switch error as? DecodingError {
     case .keyNotFound(let key, let context)?: return "\(path(context)) lacks the field \(key.stringValue)"
-    case .typeMismatch(let type, let context)?: return "\(path(context)) is not of type \(type)"
-    case .valueNotFound(let type, let context)?: return "\(path(context)) is null; a \(type) is needed"
-    case .dataCorrupted(let context)?: return "\(path(context)): \(context.debugDescription.excerpt)"
-    default: return "it is not a JSON document"
+    case .typeMismatch(let type, let context)?:
+      return "\(path(context)) has the wrong type; allowed: \(DecodingError.words(for: type))"
+    case .valueNotFound(let type, let context)?:
+      return "\(path(context)) is null; allowed: \(DecodingError.words(for: type))"
+    case .dataCorrupted(let context)? where !context.codingPath.isEmpty:
+      return "\(path(context)): \(context.debugDescription.excerpt)"
+    default: return "it is not a JSON document with whole numbers"
     }
   }
 }

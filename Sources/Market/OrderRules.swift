@@ -40,10 +40,10 @@ public enum OrderRules {
     try checkTimes(body, placedAt: time, genesis: genesis)
     try checkGPUs("smallest piece", body.minimumGPUs, unit: " GPUs", atMost: body.gpus, limits)
     switch body {
-    case .offer(let offer): try check(offer)
-    case .bid(let bid): try check(bid)
+    case .offer(let offer): try check(offer, genesis)
+    case .bid(let bid): try check(bid, genesis)
     }
-    try checkTimeInForce(body)
+    try checkTimeInForce(body, genesis)
   }
 
   /// Checks what holds for the new terms in an amend, beside the rules for any order.
@@ -85,36 +85,36 @@ public enum OrderRules {
     _ body: OrderBody, placedAt time: Timestamp, genesis: Genesis
   ) throws(OrderError) {
     guard !body.window.isEmpty else {
-      throw .field("window", value: "0 slots", allowed: "at least one slot of \(genesis.slotMilliseconds) ms")
+      throw .field("window", value: "empty", allowed: "at least \(genesis.span(ofSlots: 1))")
     }
     let end = genesis.start(of: body.window.end)
     guard end > time else {
       throw .field(
-        "end", value: "\(end.milliseconds) ms", allowed: "after the present, \(time.milliseconds) ms")
+        "end", value: DurationText.relative(end - time), allowed: "in the future")
     }
     guard end <= time + genesis.limits.horizonMilliseconds else {
       throw .field(
-        "end", value: "\((end - time) / 1000) s from now",
-        allowed: "at most \(genesis.limits.horizonMilliseconds / 1000) s from now")
+        "end", value: DurationText.relative(end - time),
+        allowed: "at most \(DurationText.relative(genesis.limits.horizonMilliseconds))")
     }
     guard body.expiry > time, body.expiry <= end else {
       throw .field(
-        "expiry", value: "\(body.expiry.milliseconds) ms",
-        allowed: "after the present, \(time.milliseconds) ms, and at most the window's end, \(end.milliseconds) ms")
+        "expiry", value: DurationText.relative(body.expiry - time),
+        allowed: "in the future, and at most the window's end, \(DurationText.relative(end - time))")
     }
     guard body.window.start.index >= 0 else {
       throw .field("start", value: "before the Unix epoch", allowed: "any time since")
     }
   }
 
-  private static func checkTimeInForce(_ body: OrderBody) throws(OrderError) {
+  private static func checkTimeInForce(_ body: OrderBody, _ genesis: Genesis) throws(OrderError) {
     if body.timeInForce == .fillOrKill, !body.isAllOrNone {
       let value =
         switch body {
         case .bid(let bid): "fok with pieces from \(bid.minimumGPUs) of \(bid.gpus) GPUs"
         case .offer(let offer):
-          "fok with pieces from \(offer.minimumGPUs) of \(offer.gpus) GPUs for \(offer.minimumSlots) of "
-            + "\(offer.window.count) slots"
+          "fok with pieces from \(offer.minimumGPUs) of \(offer.gpus) GPUs for \(genesis.span(ofSlots: offer.minimumSlots)) of "
+            + "\(genesis.span(ofSlots: offer.window.count))"
         }
       throw .field(
         "time in force", value: value, allowed: "fok only for an all-or-none order: all of it at once, or nothing")
@@ -126,10 +126,11 @@ public enum OrderRules {
     }
   }
 
-  private static func check(_ offer: Offer) throws(OrderError) {
+  private static func check(_ offer: Offer, _ genesis: Genesis) throws(OrderError) {
     guard (1...offer.window.count).contains(offer.minimumSlots) else {
       throw .field(
-        "shortest lease", value: "\(offer.minimumSlots) slots", allowed: "1 to \(offer.window.count) slots")
+        "shortest lease", value: "\(genesis.span(ofSlots: offer.minimumSlots))",
+        allowed: "\(genesis.span(ofSlots: 1)) to \(genesis.span(ofSlots: offer.window.count))")
     }
     if !offer.attributes.isEmpty { try check(offer.attributes) }
   }
@@ -154,7 +155,7 @@ public enum OrderRules {
     }
   }
 
-  private static func check(_ bid: Bid) throws(OrderError) {
+  private static func check(_ bid: Bid, _ genesis: Genesis) throws(OrderError) {
     guard (1...maximumClasses).contains(bid.gpuClasses.count) else {
       throw .field("GPU classes", value: "\(bid.gpuClasses.count)", allowed: "1 to \(maximumClasses)")
     }
@@ -163,7 +164,8 @@ public enum OrderRules {
     }
     guard (1...bid.window.count).contains(bid.durationSlots) else {
       throw .field(
-        "duration", value: "\(bid.durationSlots) slots", allowed: "1 to \(bid.window.count) slots, the window's length")
+        "duration", value: "\(genesis.span(ofSlots: bid.durationSlots))",
+        allowed: "\(genesis.span(ofSlots: 1)) to \(genesis.span(ofSlots: bid.window.count)), the window's length")
     }
     if bid.isWhole {
       guard bid.minimumGPUs < bid.gpus else {

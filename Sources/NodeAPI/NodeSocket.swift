@@ -6,8 +6,8 @@ public enum NodeSocket {
   public static let streamFileName = "pipe.sock"
   /// The longest line before the bytes of a stream, without its end: a question, or an answer with its reason.
   public static let maximumStreamLineBytes = 4096
-  /// The longest path in bytes that a socket address of the system holds, without its final zero.
-  public static let maximumPathBytes = 107
+  /// The longest path in bytes that NIO takes for a socket; Linux itself would take 107.
+  public static let maximumPathBytes = 103
 
   /// The path of the API's socket in `dataDirectory`.
   ///

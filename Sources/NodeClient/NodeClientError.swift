@@ -29,9 +29,9 @@ extension NodeClientError: CustomStringConvertible {
   public var description: String {
     switch self {
     case .noDataDirectory(let path):
-      "\(path) does not exist; create a node: p2pnode init --network FILE --data \(path)"
+      "\(path) does not exist; create a node: p2pnode init --network FILE --data \(path.shellWord)"
     case .noNode(let directory):
-      "no node is running at \(directory); start one: p2pnode run --data \(directory)"
+      "no node is running at \(directory); start one: p2pnode run --data \(directory.shellWord)"
     case .socket(let error): error.description
     case .notPermitted(let path): "the socket \(path) belongs to another user; allowed: the one who started the node"
     case .problem(let problem): problem.detail

@@ -38,7 +38,7 @@ struct ProgressReport: Sendable {
       for node in fleet.nodes {
         guard let exit = node.exit, ended.insert(node.number).inserted else { continue }
         let again = passphraseFile.map {
-          "; start it again: p2pnode run --data \(node.directory) --passphrase-file \($0)"
+          "; start it again: p2pnode run --data \(node.directory.shellWord) --passphrase-file \($0.shellWord)"
         }
         output.say("node \(node.number) ended with \(exit)\(again ?? ""); the end of \(node.log):\n\(node.logTail())")
       }

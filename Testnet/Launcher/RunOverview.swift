@@ -1,3 +1,4 @@
+import NodeAPI
 import NodeProcesses
 
 /// Where everything is, for the person at the terminal.
@@ -8,7 +9,7 @@ struct RunOverview {
 
   /// The text.
   var text: String {
-    let executable = run.installation.nodeExecutable
+    let executable = run.installation.nodeExecutable.shellWord
     let nodes = run.fleet.nodes.map { node in
       "  node \(node.number)  \(node.role.rawValue)\(node.role == .renter ? "  " : "")"
         + "  process \(node.processIdentifier)  \(node.directory)"
@@ -17,23 +18,23 @@ struct RunOverview {
     let peer = isBootstrap ? "" : " --peer \(entrance)"
     var lines = [
       "", "The nodes run, and the first one listens on \(entrance):", nodes.joined(separator: "\n"), "",
-      "A console on any of them:", "  \(executable) console --data \(example)",
+      "A console on any of them:", "  \(executable) console --data \(example.shellWord)",
       "Providers sell by standing offers. In their consoles, try: standing, shed now",
       "Join with a node of your own:",
-      "  \(executable) init --network \(run.installation.networkFile) --data my-node",
+      "  \(executable) init --network \(run.installation.networkFile.shellWord) --data my-node",
       "  \(executable) run --data my-node\(peer)",
     ]
     if run.fleet.isDelivered, let example = run.plan.example, let renter = run.fleet.renters.first {
       lines += [
         "Buy an hour of a GPU in the console of node \(renter.number), and have a shell in its container:",
         "  \(example)",
-        "  \(executable) ssh --data \(renter.directory) ID",
+        "  \(executable) ssh --data \(renter.directory.shellWord) ID",
       ]
     }
     if run.directory.isKept {
       lines += [
         "The directories stay; to start such a node again after this:",
-        "  \(executable) run --data \(example) --passphrase-file \(run.directory.passphraseFile)",
+        "  \(executable) run --data \(example.shellWord) --passphrase-file \(run.directory.passphraseFile.shellWord)",
       ]
     }
     switch run.ending {

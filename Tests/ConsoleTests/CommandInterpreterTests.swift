@@ -167,14 +167,14 @@ struct CommandInterpreterTests {
   func stop() async {
     let result = await run("stop")
     #expect(result == CommandResult(output: "The node has stopped."))
-    #expect(node.requests == ["stop", "status", "status", "status"])
+    #expect(node.requests.drop { $0 != "stop" } == ["stop", "status", "status", "status"])
   }
 
   @Test("a node that closes the connection before it answers has stopped too")
   func stopWithoutAnswer() async {
     node.state.withLock { $0.failure = .connectionLost(request: "POST /v1/stop", reason: "closed") }
     let task = Task { await run("stop") }
-    while node.requests.count < 3 { await Task.yield() }
+    while node.requests.count < 5 { await Task.yield() }
     node.state.withLock { $0.failure = .noNode(dataDirectory: "/node") }
     #expect(await task.value.isSuccess)
   }

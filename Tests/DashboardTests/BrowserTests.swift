@@ -21,7 +21,8 @@ struct BrowserTests {
 
 /// The functions of `Browser/scenarios.py`, with what they check.
 enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
-  case modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, standing
+  case modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, daily,
+    standing
 
   var testDescription: String {
     switch self {
@@ -39,7 +40,8 @@ enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
     case .load: "ten thousand orders and a thousand changes a second are drawn once a frame"
     case .phone: "no view is wider than a phone"
     case .reconnect: "a lost connection is told and taken up where it broke"
-    case .restart: "a restarted node's page says that the session ended, and goes on with the new link"
+    case .restart: "a restarted node's page goes on, and needs the new link only without the session's key"
+    case .daily: "orders have details, ids lead to each other, lists are searched, and news is told"
     }
   }
 }

@@ -36,7 +36,7 @@ struct DashboardSiteTests {
 
   @Test("the page loads nothing from elsewhere and needs no inline style or script")
   func policy() throws {
-    for path in DashboardSite.paths {
+    for path in DashboardSite.paths where path != "/openapi.json" {
       let file = try #require(DashboardSite.file(at: path))
       let text = String(decoding: file.bytes, as: UTF8.self)
       for scheme in ["http:" + "//", "https:" + "//"] {

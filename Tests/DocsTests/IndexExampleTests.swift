@@ -14,7 +14,8 @@ struct IndexExampleTests {
   }
 
   private static func rows(of document: String) throws -> [Row] {
-    let example = try #require(document.components(separatedBy: "## Example\n").last)
+    let example = try #require(
+      document.components(separatedBy: "# An example of the index\n").last?.components(separatedBy: "\n## ").first)
     return example.split(separator: "\n").compactMap { line in
       let cells = line.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) }
       guard cells.count == 4, let hours = Int64(cells[3]) else { return nil }
@@ -42,7 +43,7 @@ struct IndexExampleTests {
 
   @Test("the document's table gives the values that the document states")
   func values() throws {
-    let document = try Repository.text("docs/INDEX.md")
+    let document = try Repository.text("docs/PROTOCOL.md")
     let rows = try Self.rows(of: document)
     #expect(rows.count == 9)
     let cheap = Row(provider: "x", buyer: "y", price: "0.001", hours: 5000)

@@ -46,7 +46,7 @@ struct LinkTests {
   @Test("a link to a file or a heading that does not exist is found")
   func missing() throws {
     #expect(try !Self.exists("NOWHERE.md", from: "docs/PROTOCOL.md"))
-    #expect(try !Self.exists("RECEIPTS.md#no-such-heading", from: "docs/PROTOCOL.md"))
+    #expect(try !Self.exists("PROTOCOL.md#no-such-heading", from: "docs/PROTOCOL.md"))
     #expect(try !Self.exists("#no-such-heading", from: "docs/PROTOCOL.md"))
     #expect(try Self.exists("../LICENSE", from: "docs/PROTOCOL.md"))
   }

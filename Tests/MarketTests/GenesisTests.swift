@@ -98,8 +98,8 @@ struct GenesisTests {
     arguments: [
       ("\"name\": \"market tests\", ", "", "the document lacks the field name"),
       ("\"skew_ms\": 2000, ", "", "limits lacks the field skew_ms"),
-      ("81559", "\"much\"", "gpu_classes.[0].vram_mib is not of type Int64"),
-      ("\"market tests\"", "null", "name is null; a String is needed"),
+      ("81559", "\"much\"", "gpu_classes.[0].vram_mib has the wrong type; allowed: a whole number"),
+      ("\"market tests\"", "null", "name is null; allowed: a text"),
     ])
   func shape(old: String, new: String, message: String) {
     #expect(self.message(of: genesisFile(replacing: old, with: new)) == "network file: " + message)

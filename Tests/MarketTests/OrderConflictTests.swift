@@ -48,7 +48,7 @@ struct OrderConflictTests {
     #expect(refusal(bid { ($0.timeInForce, $0.isWhole) = (.fillOrKill, true) }) == nil)
     #expect(
       refusal(offer { ($0.timeInForce, $0.minimumGPUs) = (.fillOrKill, 8) })
-        == "time in force is fok with pieces from 8 of 8 GPUs for 1 of 10 slots; "
+        == "time in force is fok with pieces from 8 of 8 GPUs for 10s of 1m40s; "
         + "allowed: fok only for an all-or-none order: all of it at once, or nothing")
     #expect(refusal(offer { ($0.timeInForce, $0.minimumGPUs, $0.minimumSlots) = (.fillOrKill, 8, 10) }) == nil)
     #expect(refusal(bid { $0.timeInForce = .immediateOrCancel }) == nil)

@@ -69,27 +69,27 @@ struct OrderRulesTests {
     #expect(refused(offer: { $0.minimumGPUs = 0 }) == "smallest piece is 0 GPUs; allowed: 1 to 8 GPUs")
     #expect(refused(offer: { $0.minimumGPUs = 9 }) == "smallest piece is 9 GPUs; allowed: 1 to 8 GPUs")
     #expect(refused(bid: { $0.minimumGPUs = 5 }) == "smallest piece is 5 GPUs; allowed: 1 to 4 GPUs")
-    #expect(refused(offer: { $0.minimumSlots = 11 }) == "shortest lease is 11 slots; allowed: 1 to 10 slots")
+    #expect(refused(offer: { $0.minimumSlots = 11 }) == "shortest lease is 1m50s; allowed: 10s to 1m40s")
     #expect(
-      refused(bid: { $0.durationSlots = 0 }) == "duration is 0 slots; allowed: 1 to 10 slots, the window's length")
+      refused(bid: { $0.durationSlots = 0 }) == "duration is 0ms; allowed: 10s to 1m40s, the window's length")
     #expect(
-      refused(bid: { $0.durationSlots = 11 }) == "duration is 11 slots; allowed: 1 to 10 slots, the window's length")
+      refused(bid: { $0.durationSlots = 11 }) == "duration is 1m50s; allowed: 10s to 1m40s, the window's length")
   }
 
   @Test("times out of their range are refused with the value and what is allowed")
   func times() {
     #expect(
-      refused(offer: { $0.window = slots(100, 100) }) == "window is 0 slots; allowed: at least one slot of 10000 ms")
+      refused(offer: { $0.window = slots(100, 100) }) == "window is empty; allowed: at least 10s")
     #expect(
       refused(bid: { $0.window = slots(90, 100) })
-        == "end is 1000000 ms; allowed: after the present, 1000000 ms")
+        == "end is now; allowed: in the future")
     #expect(
       refused(offer: { $0.window = slots(100, 259_301) })
-        == "end is 2592010 s from now; allowed: at most 2592000 s from now")
+        == "end is 30d10s from now; allowed: at most 30d from now")
     #expect(
       refused(bid: { $0.expiry = now })
-        == "expiry is 1000000 ms; allowed: after the present, 1000000 ms, and at most the window's end, 1100000 ms")
-    #expect(refused(offer: { $0.expiry = at(1_100_001) })?.hasPrefix("expiry is 1100001 ms") == true)
+        == "expiry is now; allowed: in the future, and at most the window's end, 1m40s from now")
+    #expect(refused(offer: { $0.expiry = at(1_100_001) })?.hasPrefix("expiry is 1m40s from now") == true)
     #expect(
       refused(offer: { $0.window = slots(-1, 110) }) == "start is before the Unix epoch; allowed: any time since")
   }

@@ -85,7 +85,7 @@ struct AmendResolverTests {
     #expect(try amended(bid) { $0.endMs = noon.milliseconds + 6 * hour }.window.count == 6 * 360)
     #expect(
       refusal { try amended(offer) { $0.endMs = noon.milliseconds } }
-        == "end is 0 s before the start; allowed: at least one slot of 10 s after it")
+        == "end is at the start; allowed: at least 10s after it")
   }
 
   @Test("pieces, classes and post-only change where they are stated")

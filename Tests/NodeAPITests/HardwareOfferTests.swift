@@ -186,8 +186,8 @@ struct HardwareOfferTests {
       return whole
     }
     #expect(
-      message(line, cut) == "each of the 8 GPUs is cut into instances (MIG), and a class is of whole GPUs; "
-        + "`nvidia-smi -mig 0` joins them again")
+      message(line, cut) == "each of the 8 GPUs is cut into instances or partitions, and only whole GPUs are sold; "
+        + "`nvidia-smi -mig 0` or `amd-smi set -C SPX` joins them again")
     #expect(try request(line, cut.prefix(7) + eight.suffix(1)).gpus == 1)
   }
 

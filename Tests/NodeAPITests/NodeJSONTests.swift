@@ -159,6 +159,6 @@ struct NodeJSONTests {
     let error = try #require(throws: NodeSocketError.self) {
       try NodeSocket.path(inDataDirectory: longest + "x")
     }
-    #expect(error.description.contains("has 108 bytes; allowed: at most 107"))
+    #expect(error.description.contains("has 104 bytes; allowed: at most 103"))
   }
 }

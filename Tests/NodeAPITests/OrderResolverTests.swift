@@ -125,7 +125,7 @@ struct OrderResolverTests {
       offerRequest {
         $0.allOrNone = true
         $0.minimumMs = hour
-      }, "all_or_none, minimum_ms is true and 360; allowed: \(wholeOnly)"
+      }, "all_or_none, minimum_ms is true and 3600000; allowed: \(wholeOnly)"
     ),
     (
       bidRequest {

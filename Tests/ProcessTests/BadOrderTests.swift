@@ -41,21 +41,21 @@ extension NodeProcessTests {
         start: "the price is \"2,100\"; allowed: a number per GPU-hour with at most 6 decimals, such as 2.10"),
       Line(
         words: "offer 8 h100-sxm-80g at 2.10 from 2020-01-01T00:00Z for 12h", start: "start is ",
-        then: " s in the past; allowed: now or later; leave it out for now"),
+        then: " ago; allowed: now or later; leave it out for now"),
       Line(
         words: "offer 8 h100-sxm-80g at 2.10 until 2020-01-01T00:00Z",
         start: "the end is \"2020-01-01T00:00Z\"; allowed: a time after the start, which is now"),
       Line(
         words: "offer 8 h100-sxm-80g at 2.10 for 12h expires at 2020-01-01T00:00Z",
-        start: "expiry is 1577836800000 ms; allowed: after the present, ", then: " ms, and at most the window's end, "),
+        start: "expiry is ", then: " ago; allowed: in the future, and at most the window's end, "),
       Line(
         words: "bid 8 h100-sxm-80g at 2.10 for 1h expires in 48h", start: "expiry is ",
-        then: " ms; allowed: after the present, "),
+        then: " from now; allowed: in the future, and at most the window's end"),
       Line(
         words: "bid 8 h100-sxm-80g at 2.10 for 3h within 1h",
-        start: "duration is 1080 slots; allowed: 1 to 360 slots, the window's length"),
+        start: "duration is 3h; allowed: 10s to 1h, the window's length"),
       Line(
-        words: "offer 8 h100-sxm-80g at 2.10 for 31d", start: "duration is 2678400000 ms; allowed: 1 to 2592000000 ms"),
+        words: "offer 8 h100-sxm-80g at 2.10 for 31d", start: "duration is 31d; allowed: 10s to 30d"),
       Line(
         words: "offer 8 h100-sxm-80g at 2.10 for 12h pieces of 9",
         start: "smallest piece is 9 GPUs; allowed: 1 to 8 GPUs"),

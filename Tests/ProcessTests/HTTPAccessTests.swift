@@ -34,11 +34,16 @@ extension NodeProcessTests {
         #expect(try mode(node.file("node.sock")) == 0o600)
         #expect(try mode(node.file("api.cookie")) == 0o600)
         #expect(listener.token.utf8.count == 64)
+        let metrics = [
+          "Authorization: Bearer " + (try String(contentsOfFile: node.file("metrics.token"), encoding: .utf8))
+        ]
         _ = try await node.stop()
         #expect(!FileManager.default.fileExists(atPath: node.file("api.cookie")))
         try await node.start(options: ["--http", "127.0.0.1:0"])
         let second = try await HTTPListener(of: node)
         #expect(second.token != listener.token)
+        #expect(try await second.ask("GET", "/metrics", metrics).status == 200)
+        #expect(try await second.ask("GET", "/v1/status", metrics).status == 401)
         #expect(try await second.ask("GET", "/v1/status", listener.bearer).status == 401)
         try await node.kill()
         try await node.start()

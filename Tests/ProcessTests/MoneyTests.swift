@@ -40,10 +40,10 @@ extension TestNode {
       to: other.address(), [HandMadePeer.hello] + messages(identity, network) + [HandMadePeer.hello])
   }
 
-  /// What the Python lines of docs/MONEY.md make of its invoices: charged less paid.
+  /// What the Python lines of docs/PROTOCOL.md make of its invoices: charged less paid.
   fileprivate func recomputed(_ lease: LeaseDocument) async throws -> Int64 {
-    let page = try String(contentsOfFile: TestPython.root + "/docs/MONEY.md", encoding: .utf8)
-    let program = page.components(separatedBy: "```python\n")[1].components(separatedBy: "```")[0]
+    let page = try String(contentsOfFile: TestPython.root + "/docs/PROTOCOL.md", encoding: .utf8)
+    let program = page.components(separatedBy: "```python\n")[2].components(separatedBy: "```")[0]
     var sum: Int64 = 0
     for month in Set([lease.startMs, lease.endMs - 1].map { Month(of: .zero + $0) }) {
       let file = try await command("invoice", "--month", "\(month)", "--format", "json").output

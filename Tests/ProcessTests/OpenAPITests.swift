@@ -51,6 +51,12 @@ extension NodeProcessTests {
         #expect(checked.count >= 15, "\(checked)")
 
         let reports = try TemporaryDirectory()
+        let generated = try await FinishedCommand.run(
+          Self.programs.appendingPathComponent("python3").path,
+          [Self.tools.appendingPathComponent("generated.py").path, address, listener.token, reports.path],
+          within: .seconds(200))
+        #expect(generated.exit == .status(0), "\(generated)")
+
         // A few requests of each kind; `make test-all` asks for as many as the configuration file says.
         let isFull = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == "1"
         let found = try await FinishedCommand.run(

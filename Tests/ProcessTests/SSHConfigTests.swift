@@ -126,7 +126,8 @@ extension NodeProcessTests {
       ] {
         let result = try await NodeBinary.run(words, environment: ["HOME": home.path, "P2PNODE_DATA": node])
         #expect(result.exit == .status(words[0] == "ssh" ? 255 : 1))
-        #expect(result.error == "error: no node is running at \(node); start one: p2pnode run --data \(node)\n")
+        #expect(
+          result.error == "error: no node is running at \(node); start one: p2pnode run --data \(node.shellWord)\n")
       }
     }
   }

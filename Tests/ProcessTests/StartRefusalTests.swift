@@ -20,8 +20,8 @@ extension NodeProcessTests {
       try await TestMarket.with { market in
         let text = TestMarket.genesisText(name: "x")
         let files: [(content: String, error: String)] = [
-          ("{\"format\": ", "network file: the document: The given data was not valid JSON."),
-          ("[]", "network file: the document is not of type Dictionary<String, Any>"),
+          ("{\"format\": ", "network file: it is not a JSON document with whole numbers"),
+          ("[]", "network file: the document has the wrong type; allowed: an object"),
           ("{}", "network file: the document lacks the field format"),
           (
             text.replacing("network-v1", with: "network-v9"),
@@ -120,7 +120,7 @@ extension NodeProcessTests {
         let node = try market.node(name)
         let path = node.file("node.sock")
         let failure = FinishedCommand.failure(
-          "error: the socket's path \(path) has \(path.utf8.count) bytes; allowed: at most 107; "
+          "error: the socket's path \(path) has \(path.utf8.count) bytes; allowed: at most 103; "
             + "choose a shorter data directory")
         #expect(try await run(node) == failure)
         #expect(try await node.command("status") == failure)

@@ -28,7 +28,12 @@ extension NodeProcessTests {
         switch way {
         case .command:
           let result = try await node.command("stop")
-          #expect(result == FinishedCommand(exit: .status(0), output: "The node has stopped.\n", error: ""))
+          #expect(
+            result
+              == FinishedCommand(
+                exit: .status(0),
+                output: "The node has stopped.\n1 offer is open: nobody can buy until the node runs again.\n", error: ""
+              ))
         case .terminate: node.send(SIGTERM)
         case .interrupt: node.send(SIGINT)
         case .endOfInput: process.closeInput()

@@ -55,7 +55,7 @@ public enum Command: Hashable, Sendable {
   /// A line about money.
   case money(MoneyCommand)
   /// A line about standing offers or power.
-  case standing(StandingCommand)
+  case standing(StandingLine)
   /// `why ORDER`.
   case why(order: String)
   /// `record`: one node's, or without a name this node's.

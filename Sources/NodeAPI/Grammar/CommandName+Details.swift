@@ -111,7 +111,7 @@ extension CommandName {
   private static let indexDetails = """
     The price of all receipts of the last day, weighted by GPU-hours. No node counts for more than a sixth, and what two
     nodes can count for is cut off at both ends, so that no two of them set the index. Where fewer than 12 nodes trade,
-    there is none. docs/INDEX.md has the definition.
+    there is none. docs/PROTOCOL.md has the definition.
 
     Example: index
     """

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 
 /// The JSON of the node's API: names in snake case, keys sorted and slashes not escaped, so that equal documents are
 /// equal bytes. A terminal can show it: what others wrote contains no character that does anything there.
@@ -84,7 +85,7 @@ public enum NodeJSONError: Error, Equatable, Sendable, CustomStringConvertible {
     case .keyNotFound(let key, let context)?:
       self = .missing(field: NodeJSON.snakeCase(key.stringValue), path: Self.path(context))
     case .typeMismatch(let type, let context)?, .valueNotFound(let type, let context)?:
-      self = .wrongType(path: Self.path(context), expected: Self.words(for: type))
+      self = .wrongType(path: Self.path(context), expected: DecodingError.words(for: type))
     case .dataCorrupted(let context)? where !context.codingPath.isEmpty:
       self = .notAllowed(path: Self.path(context), reason: context.debugDescription.excerpt)
     default:
@@ -104,15 +105,6 @@ public enum NodeJSONError: Error, Equatable, Sendable, CustomStringConvertible {
         + "; allowed: " + known.joined(separator: ", ")
     case .notAllowed(let path, let reason): "\(path): \(reason)"
     case .tooMany(let limit): "the list has more than \(limit) elements; allowed: at most as many"
-    }
-  }
-
-  private static func words(for type: Any.Type) -> String {
-    switch type {
-    case is any BinaryInteger.Type: "a whole number"
-    case is String.Type: "a text"
-    case is Bool.Type: "true or false"
-    default: "\(type)".hasPrefix("Array") ? "a list" : "an object"
     }
   }
 

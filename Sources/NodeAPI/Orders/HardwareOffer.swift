@@ -135,8 +135,8 @@ extension HardwareOfferError: CustomStringConvertible {
       let reasons = sources.map { "\($0.source): \($0.detail ?? "it has no GPU")" }
       return "no GPU was found on this machine (\(reasons.joined(separator: "; ")))"
     case .onlyPartitioned(let count):
-      return "each of the \(count) GPUs is cut into instances (MIG), and a class is of whole GPUs; "
-        + "`nvidia-smi -mig 0` joins them again"
+      return "each of the \(count) GPUs is cut into instances or partitions, and only whole GPUs are sold; "
+        + "`nvidia-smi -mig 0` or `amd-smi set -C SPX` joins them again"
     case .unknownClass(let devices):
       return "none of this machine's GPUs is of a class of this network: \(Self.list(devices)); classes lists those"
     case .severalClasses(let groups):

@@ -11,7 +11,8 @@ extension OrderResolver {
     let time = try time(startMs, "start_ms")
     guard time > now - genesis.slotMilliseconds else {
       throw .field(
-        "start", value: "\((now - time) / 1000) s in the past", allowed: "now or later; leave it out for now")
+        "start", value: "\(DurationText.brief(milliseconds: now - time)) ago",
+        allowed: "now or later; leave it out for now")
     }
     return genesis.slot(startingFrom: max(time, now))
   }
@@ -19,8 +20,9 @@ extension OrderResolver {
   func window(_ start: Slot, _ end: Slot) throws(OrderError) -> SlotRange {
     guard start < end else {
       throw .field(
-        "end", value: "\((genesis.start(of: start) - genesis.start(of: end)) / 1000) s before the start",
-        allowed: "at least one slot of \(genesis.slotMilliseconds / 1000) s after it")
+        "end",
+        value: start == end ? "at the start" : "\(genesis.span(ofSlots: start.index - end.index)) before the start",
+        allowed: "at least \(genesis.span(ofSlots: 1)) after it")
     }
     return SlotRange(start: start, end: end)
   }
@@ -29,7 +31,9 @@ extension OrderResolver {
   func slots(_ milliseconds: Int64, _ name: String) throws(OrderError) -> Int64 {
     guard milliseconds > 0, milliseconds <= genesis.limits.horizonMilliseconds else {
       throw .field(
-        name, value: "\(milliseconds) ms", allowed: "1 to \(genesis.limits.horizonMilliseconds) ms")
+        name, value: DurationText.format(milliseconds: milliseconds),
+        allowed:
+          "\(genesis.span(ofSlots: 1)) to \(DurationText.format(milliseconds: genesis.limits.horizonMilliseconds))")
     }
     return (milliseconds + genesis.slotMilliseconds - 1) / genesis.slotMilliseconds
   }

@@ -90,7 +90,10 @@ public struct OrderResolver: Sendable {
       isPostOnly: request.postOnly ?? false)
     if isWhole {
       if let pieces = request.minimumGpus { try checkWhole("minimum_gpus", pieces, all: Int64(gpus)) }
-      if request.minimumMs != nil { try checkWhole("minimum_ms", offer.minimumSlots, all: window.count) }
+      if request.minimumMs != nil {
+        try checkWhole(
+          "minimum_ms", offer.minimumSlots * genesis.slotMilliseconds, all: window.count * genesis.slotMilliseconds)
+      }
       offer.minimumGPUs = gpus
       offer.minimumSlots = window.count
     }

@@ -97,12 +97,17 @@ public struct TradeExport: Codable, Hashable, Sendable {
 
   /// The rows as comma-separated values (RFC 4180, but with lines that end in a line feed alone), after a line of
   /// names. Moments are in UTC (ISO 8601), amounts in whole units of the currency; the signed parts of the receipt come
-  /// last. The fields of the purchase and its confirmation are empty for a trade that is no leg of one.
-  public var csv: String {
+  /// last, before the month. The fields of the purchase and its confirmation are empty for a trade that is no leg of one.
+  public var csv: String { csv(isGerman: false) }
+
+  /// The same, or with semicolons and decimal commas for a spreadsheet with German settings.
+  public func csv(isGerman: Bool) -> String {
+    let separator = isGerman ? ";" : ","
+    func amount(_ micros: Int64) -> String { Decimal.format(micros: micros).replacing(".", with: isGerman ? "," : ".") }
     let header = [
       "trade", "role", "counterparty", "final", "accepted", "purchase", "gpu_class", "gpus", "start", "end",
       "gpu_seconds", "price", "total", "currency", "offer", "bid", "taker", "maker", "terms", "taker_signature",
-      "acceptance", "maker_signature", "confirmation", "confirmation_signature",
+      "acceptance", "maker_signature", "confirmation", "confirmation_signature", "month",
     ]
     let lines = trades.map { row in
       [
@@ -110,13 +115,14 @@ public struct TradeExport: Codable, Hashable, Sendable {
         UTCText.format(Timestamp(milliseconds: row.acceptedMs)), row.purchase ?? "",
         row.gpuClass, "\(row.gpus)",
         UTCText.format(Timestamp(milliseconds: row.startMs)), UTCText.format(Timestamp(milliseconds: row.endMs)),
-        "\(row.gpuSeconds)", Decimal.format(micros: row.priceMicros),
-        Decimal.format(micros: row.totalMicros), row.currency, row.offer, row.bid, row.receipt.taker, row.receipt.maker,
+        "\(row.gpuSeconds)", amount(row.priceMicros),
+        amount(row.totalMicros), row.currency, row.offer, row.bid, row.receipt.taker, row.receipt.maker,
         row.receipt.terms, row.receipt.takerSignature, row.receipt.acceptance, row.receipt.makerSignature,
-        row.receipt.confirmation ?? "", row.receipt.confirmationSignature ?? "",
+        row.receipt.confirmation ?? "", row.receipt.confirmationSignature ?? "", "\(Month(of: .zero + row.finalMs))",
       ]
     }
-    return ([header] + lines).map { $0.map { Self.field($0) }.joined(separator: ",") }.joined(separator: "\n")
+    return ([header] + lines).map { $0.map { Self.field($0, separators: separator) }.joined(separator: separator) }
+      .joined(separator: "\n")
   }
 
   /// A value as a field: in quotes when it contains a separator, and with an apostrophe in front when a spreadsheet

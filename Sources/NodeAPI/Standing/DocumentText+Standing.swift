@@ -37,12 +37,10 @@ extension DocumentText {
         let start = midnight.milliseconds + Int64(cell) * Self.cellMs
         return week.hours.filter { $0.startMs < start + Self.cellMs && start < $0.endMs }
       }
-      // GPUs between two of these numbers have the same week.
-      let bounds = Set([0, week.gpus] + week.hours.flatMap { [$0.sold, $0.sold + $0.onSale, $0.sold + $0.idle] })
-        .sorted()
-      for (first, end) in zip(bounds, bounds.dropFirst()) {
-        let name = end - first == 1 ? "\(end)" : "\(first + 1)-\(end)"
-        table.append([.init(name), .init(String(cells.map { Self.mark(ofGPU: first, in: $0) }))])
+      let rows = (0..<week.gpus).map { gpu in String(cells.map { Self.mark(ofGPU: gpu, in: $0) }) }
+      let starts = rows.indices.filter { $0 == 0 || rows[$0] != rows[$0 - 1] }
+      for (first, end) in zip(starts, starts.dropFirst() + [rows.count]) {
+        table.append([.init(end - first == 1 ? "\(end)" : "\(first + 1)-\(end)"), .init(rows[first])])
       }
     }
     return table.render(colours: colours) + "\n"

@@ -2,12 +2,13 @@ extension DocumentText {
   /// The GPUs of this machine.
   ///
   /// - Parameter hasNetwork: whether the network's classes are known.
-  public static func devices(_ document: DevicesDocument, hasNetwork: Bool, colours: Bool) -> String {
+  public static func devices(_ document: DevicesDocument, hasNetwork: Bool, colours: Bool, width: Int? = nil) -> String
+  {
     var parts: [String] = []
     if document.devices.isEmpty {
       parts.append("No GPU was found on this machine.")
     } else {
-      parts.append(table(of: document.devices, hasNetwork: hasNetwork).render(colours: colours))
+      parts.append(table(of: document.devices, hasNetwork: hasNetwork).render(colours: colours, width: width))
     }
     var sources = TextTable([.init(""), .init(""), .init("")])
     for source in document.sources {
@@ -19,7 +20,7 @@ extension DocumentText {
       ])
       for problem in source.problems { sources.append(["", .init("problem", .yellow), .init(problem)]) }
     }
-    parts.append(sources.render(colours: colours))
+    parts.append(sources.render(colours: colours, width: width))
     if !document.devices.isEmpty, !hasNetwork {
       parts.append("No node runs in the data directory, so the network's classes are not known.")
     }
@@ -27,21 +28,23 @@ extension DocumentText {
   }
 
   private static func table(of devices: [DeviceDocument], hasNetwork: Bool) -> TextTable {
-    var table = TextTable([
-      .init("GPU", .right), .init("NAME"), .init("VRAM MiB", .right), .init("CLASS"), .init("JOINED BY"),
-      .init("DRIVER"), .init("CAP W", .right),
-    ])
+    var table = TextTable(
+      [
+        .init("GPU", .right), .init("NAME"), .init("VRAM MiB", .right), .init("CLASS"), .init("JOINED BY"),
+        .init("DRIVER"), .init("CAP W", .right),
+      ], spare: ["DRIVER", "JOINED BY"])
     for device in devices {
       let gpuClass: TextTable.Cell =
         if device.partitioned {
-          .init("none: cut into instances", .yellow)
+          .init(device.source == "nvml" ? "none: in MIG mode" : "none: a partition", .yellow)
         } else if let gpuClass = device.gpuClass {
           .init(gpuClass, .cyan)
         } else {
           hasNetwork ? .init("none of this network", .yellow) : ""
         }
       table.append([
-        .init(device.index), .init(device.name), .init(device.vramMib), gpuClass, .init(device.interconnect ?? "-"),
+        .init(device.index), .init(device.name), device.vramMib > 0 ? .init(device.vramMib) : "-", gpuClass,
+        .init(device.interconnect ?? "-"),
         .init(device.driver ?? "-"), .init(device.wattsPerGpu.map { String($0) } ?? "-"),
       ])
     }

@@ -10,7 +10,7 @@ extension DocumentText {
         .init(Self.meaning(of: proof.decoded.kind)),
       ])
     }
-    return table.render(colours: colours)
+    return table.render(colours: colours, width: width)
   }
 
   /// What an author did, in a few words.

@@ -22,7 +22,7 @@ extension DocumentText {
     let notes = leases.flatMap { lease in
       [reason(lease), problem(lease)].compactMap { $0 }.map { TerminalText.clean("\(lease.name): \($0)") }
     }
-    return ([table.render(colours: colours)] + notes.map { style($0, .dim) }).joined(separator: "\n")
+    return ([table.render(colours: colours, width: width)] + notes.map { style($0, .dim) }).joined(separator: "\n")
   }
 
   /// One lease.
@@ -43,7 +43,7 @@ extension DocumentText {
     for (name, value) in rows { table.append([.init(name, .dim), .init(value)]) }
     var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(money(lease.totalMicros))"]
     for note in [reason(lease), problem(lease)].compactMap({ $0 }) { lines.append(TerminalText.clean(note)) }
-    lines.append(table.render(colours: colours))
+    lines.append(table.render(colours: colours, width: width))
     if lease.role != "provider", !lease.isOver, lease.state != "paused" { lines.append(use(lease, login: login)) }
     if let line = fetching(lease) { lines.append(line) }
     return lines.joined(separator: "\n")
@@ -77,7 +77,7 @@ extension DocumentText {
   public func load(_ gpus: [GPULoadDocument]) -> String {
     var table = TextTable([.init("GPU"), .init("LOAD", .right)])
     for gpu in gpus { table.append([.init(gpu.id), .init(gpu.loadPercent.map { "\($0) %" } ?? "not measured")]) }
-    return table.render(colours: colours)
+    return table.render(colours: colours, width: width)
   }
 
   private static func words(_ gpu: LeasedGPUDocument) -> String {

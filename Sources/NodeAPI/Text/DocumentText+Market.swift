@@ -22,7 +22,8 @@ extension DocumentText {
     let count = stale.reduce(0, +)
     let leftOut =
       count == 0 ? "" : " \(Self.count(count, "order")) of silent owners \(count == 1 ? "is" : "are") left out."
-    return table.render(colours: colours) + "\n" + style("Prices in \(currency) per GPU-hour.\(leftOut)", .dim)
+    return table.render(colours: colours, width: width) + "\n"
+      + style("Prices in \(currency) per GPU-hour.\(leftOut)", .dim)
   }
 
   /// The orders of one class as a ladder: offers on top with the cheapest last, then the spread, then bids with the
@@ -83,7 +84,7 @@ extension DocumentText {
         .init("TOTAL", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right), .init("PROVIDER"), .init("BUYER"),
         .init("PURCHASE"),
       ], spare: ["TO", "BUYER", "PROVIDER", "PURCHASE", "PRICE", "FOR"])
-    for trade in trades {
+    for trade in trades.reversed() {
       table.append([
         .init(Self.short(trade.id), .cyan), .init(trade.state, state(trade.state)),
         .init(Self.role(trade.role)), .init(trade.gpuClass), .init(trade.gpus),

@@ -24,7 +24,7 @@ extension DocumentText {
     if traded.contains(where: { $0.valueMicros == nil }) {
       note += " - means that too few nodes traded for an index."
     }
-    return table.render(colours: colours) + "\n" + style(note, .dim)
+    return table.render(colours: colours, width: width) + "\n" + style(note, .dim)
   }
 
   /// What a class traded at, interval by interval.
@@ -49,6 +49,6 @@ extension DocumentText {
     }
     let length = DurationText.format(milliseconds: range.intervalMs)
     let note = "\(currency) per GPU-hour, each row \(length); without a trade there is no row."
-    return table.render(colours: colours) + "\n" + style(note, .dim)
+    return table.render(colours: colours, width: width) + "\n" + style(note, .dim)
   }
 }

@@ -25,7 +25,7 @@ extension DocumentText {
       "\(Self.count(status.feeds, "feed")), \(entries(status.entries))\(pruned), own at \(status.ownSequence)\(frozen)")
     let undecided = status.undecided == 0 ? "" : ", \(status.undecided) undecided"
     line("trades", "\(status.trades) settled, \(status.ownTrades) of them yours\(undecided)")
-    return table.render(colours: colours)
+    return table.render(colours: colours, width: width)
   }
 
   private func entries(_ count: Int64) -> String { count == 1 ? "1 entry" : "\(count) entries" }
@@ -65,5 +65,20 @@ extension DocumentText {
     let peers = Self.count(status.peers, "peer")
     return "\(style(status.networkName, .bold)): node \(node), \(peers), \(Self.count(status.orders, "open order"))\n"
       + style("Tab completes, help lists the commands, quit leaves; the node goes on.", .dim)
+  }
+
+  /// What a node that has stopped leaves on offer, sold and rented, a line each.
+  public static func leftBehind(orders: [OrderDocument], leases: [LeaseDocument]) -> [String] {
+    func open(_ side: String) -> Int { orders.count { $0.side == side && $0.state == "open" } }
+    func running(_ role: String) -> Int { leases.count { $0.role == role && !$0.isOver } }
+    return [
+      (open("offer"), "offer", "open: nobody can buy until the node runs again."),
+      (open("bid"), "bid", "open: nothing is bought until the node runs again."),
+      (
+        running("provider"), "lease",
+        "sold and not over: you still owe these hours, and renters need the node to get in."
+      ),
+      (running("renter"), "lease", "rented: without the node's signatures the provider will pause the machine."),
+    ].filter { $0.0 > 0 }.map { "\(count($0, $1)) \($0 == 1 ? "is" : "are") \($2)" }
   }
 }

@@ -214,7 +214,7 @@ extension DocumentText {
         .init("EXPIRES"), .init("OWNER"), .init("TRADES"),
         .init("TOKEN"), .init("DETAILS"),
       ], spare: ["TRADES", "EXPIRES", "TO", "GPUH LEFT", "LEFT", "FOR", "FROM"])
-    for order in orders {
+    for order in scope == .mine ? orders.reversed() : orders {
       table.append([
         .init(Self.short(order.id), .cyan), .init(order.side, side(order.side)),
         .init(order.state, state(order.state)), .init(classes(order.gpuClasses, separator: ",")), .init(order.gpus),
@@ -265,9 +265,12 @@ extension DocumentText {
       .init(document.matching, document.matching > 0 ? .green : .plain),
       .init(document.matching > 0 ? "can be taken now" : "left to trade with", .bold),
     ])
-    lines.append(table.render(colours: colours))
+    lines.append(table.render(colours: colours, width: width))
     if let best = document.bestCounterPriceMicros {
       lines.append("The best \(counter) in an acceptable class is at \(price(best)).")
+      if order.own, document.matching == 0, order.side == "bid" ? best > order.priceMicros : best < order.priceMicros {
+        lines.append("To meet it: amend \(Self.short(order.id)) at \(Decimal.format(micros: best))")
+      }
     }
     if document.undecided > 0 { lines.append("\(Self.count(document.undecided, "trade")) proposed and undecided.") }
     return lines.joined(separator: "\n")

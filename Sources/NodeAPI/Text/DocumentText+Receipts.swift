@@ -16,7 +16,7 @@ extension DocumentText {
         .init("CURRENCY"), .init("FROM"), .init("TO"), .init("PROVIDER"), .init("BUYER"), .init("SIGNED"),
         .init("PURCHASE"),
       ], spare: ["SIGNED", "PURCHASE", "BUYER", "PROVIDER", "PRICE", "TO"])
-    for document in receipts {
+    for document in receipts.reversed() {
       let lease = document.decoded
       table.append([
         .init(short(lease.trade), .cyan), .init(lease.gpuClass), .init(lease.gpus),

@@ -35,7 +35,7 @@ extension DocumentText {
     line(
       "fraud", record.proofs == 0 ? "none proven" : "proven, \(Self.count(record.proofs, "proof"))",
       record.proofs == 0 ? .plain : .red)
-    let lines = [table.render(colours: colours)] + (document.newcomer.map { [newcomerText($0)] } ?? [])
+    let lines = [table.render(colours: colours, width: width)] + (document.newcomer.map { [newcomerText($0)] } ?? [])
     return (lines + (document.account.map { [balance($0), conduct($0)] } ?? [])).joined(separator: "\n")
   }
 

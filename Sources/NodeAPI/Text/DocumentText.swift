@@ -56,7 +56,9 @@ public struct DocumentText: Sendable {
   }
 
   /// The classes of the network.
-  public static func classes(_ gpuClasses: [NetworkDocument.GPUClassDocument], colours: Bool) -> String {
+  public static func classes(_ gpuClasses: [NetworkDocument.GPUClassDocument], colours: Bool, width: Int? = nil)
+    -> String
+  {
     var table = TextTable([
       .init("CLASS"), .init("VENDOR"), .init("MODEL"), .init("INTERFACE"), .init("VRAM MiB", .right),
       .init("BOARD W", .right),
@@ -67,15 +69,16 @@ public struct DocumentText: Sendable {
         .init(gpuClass.vramMib), .init(gpuClass.boardPowerWatts),
       ])
     }
-    return table.render(colours: colours)
+    return table.render(colours: colours, width: width)
   }
 
   /// The commands, a line each.
-  public static func help(colours: Bool) -> String {
+  public static func help(colours: Bool, width: Int? = nil) -> String {
     var table = TextTable([.init(""), .init("")])
     for name in CommandName.allCases { table.append([.init(name.rawValue, .bold), .init(name.summary)]) }
     let example = "offer 8 h100-sxm-80g at 2.10 for 12h"
-    return table.render(colours: colours) + "\n\nhelp COMMAND explains one. An order reads as it is spoken: \(example)"
+    return table.render(colours: colours, width: width)
+      + "\n\nhelp COMMAND explains one.\nAn order reads as it is spoken: \(example)"
   }
 
   /// One command, explained.

@@ -81,7 +81,7 @@ public struct TextTable: Sendable {
   ///
   /// - Parameter width: the terminal's columns; nil for a file or a pipe, which get everything.
   public func render(colours: Bool, width: Int? = nil) -> String {
-    let shapes = columns.indices.map { shape(ofColumn: $0) }
+    var shapes = columns.indices.map { shape(ofColumn: $0) }
     var shown = columns.indices.filter { shapes[$0].isUsed }
     var leftOut: [String] = []
     var below: Int?
@@ -91,6 +91,12 @@ public struct TextTable: Sendable {
       shown.removeAll { $0 == index }
       if title == Self.details { below = index } else { leftOut.append(title) }
     }
+    // What is still too wide is text, which goes on in the next line.
+    let excess = shown.reduce(-Self.gap, { $0 + shapes[$1].width + Self.gap }) - (width ?? .max / 2)
+    for _ in 0..<max(0, excess) {
+      let texts = shown.filter { columns[$0].alignment == .left && shapes[$0].width > Self.narrowest }
+      if let widest = texts.max(by: { shapes[$0].width < shapes[$1].width }) { shapes[widest].width -= 1 }
+    }
     var lines: [String] = []
     if columns.contains(where: { !$0.title.isEmpty }) {
       lines.append(line(columns.map { Cell($0.title, .dim) }, shown: shown, shapes: shapes, colours: colours))
@@ -98,8 +104,14 @@ public struct TextTable: Sendable {
     for row in rows {
       switch row {
       case .cells(let cells):
-        lines.append(line(cells, shown: shown, shapes: shapes, colours: colours))
-        if let below, !cells[below].text.isEmpty { lines.append("  " + cells[below].text) }
+        let parts = zip(cells, shapes).map { excess > 0 ? Self.wrap($0.text, to: $1.width) : [$0.text] }
+        for number in 0..<(parts.map(\.count).max() ?? 0) {
+          let part = zip(cells, parts).map { Cell(number < $1.count ? $1[number] : "", $0.style) }
+          lines.append(line(part, shown: shown, shapes: shapes, colours: colours))
+        }
+        if let below, let width, !cells[below].text.isEmpty {
+          lines += Self.wrap(cells[below].text, to: max(Self.narrowest, width - 2)).map { "  " + $0 }
+        }
       case .rule(let cell): lines.append(cell.style.apply(to: cell.text, colours: colours))
       }
     }
@@ -163,6 +175,23 @@ public struct TextTable: Sendable {
     text.firstIndex(of: ".").map { text.distance(from: $0, to: text.endIndex) } ?? 0
   }
 
+  /// Breaks text at blanks, and a word that is too long anywhere.
+  private static func wrap(_ text: String, to width: Int) -> [String] {
+    var (lines, rest) = ([String](), text[...])
+    while true {
+      var used = 0
+      let fitting = rest.prefix {
+        used += TerminalText.width(String($0))
+        return used <= width
+      }
+      guard fitting.endIndex < rest.endIndex else { return lines + [String(rest)] }
+      let end = rest[...fitting.endIndex].lastIndex(of: " ") ?? fitting.endIndex
+      lines.append(String(rest[..<end]))
+      rest = rest[end...].drop { $0 == " " }
+    }
+  }
+
+  private static let narrowest = 16
   private static let gap = 2
   /// The heading of free text, which moves below its row where there is no room beside it.
   private static let details = "DETAILS"

@@ -102,6 +102,16 @@ extension APIServer {
     return value
   }
 
+  /// The part of a list that `limit` and `before` ask for: the last ones before that id. Without either it is all.
+  func page<Item>(of items: [Item], _ request: Request, id: (Item) -> String) throws -> [Item] {
+    let limit = try number(request, "limit", allowed: 1...ListPage.maximumLimit) ?? .max
+    guard let before = request.uri.queryParameters["before"] else { return items.suffix(limit) }
+    guard let end = items.firstIndex(where: { id($0) == before }) else {
+      throw Problem.notFound("before is \"\(String(before).excerpt)\"; allowed: the whole id of an element of the list")
+    }
+    return items[..<end].suffix(limit)
+  }
+
   func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) throws -> Response {
     Response(
       status: status, headers: [.contentType: "application/json"],

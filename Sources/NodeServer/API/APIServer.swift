@@ -30,6 +30,7 @@ struct APIServer: Sendable {
     let router = Router(context: BasicRequestContext.self, options: .autoGenerateHeadEndpoints)
     router.add(middleware: RequestMetricsMiddleware(instruments: status.operations.instruments))
     if access != nil { router.add(middleware: BrowserRulesMiddleware()) }
+    router.add(middleware: QueryMiddleware())
     router.add(middleware: ProblemMiddleware())
     if let access { router.add(middleware: AccessMiddleware(access: access)) }
     router.add(middleware: TokenMiddleware(tokens: tokens))

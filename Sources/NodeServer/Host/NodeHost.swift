@@ -134,7 +134,7 @@ package struct NodeHost {
     let node = NodeService(
       runtime: runtime, transport: transport, port: listening.port, known: known, events: events)
     let announcements = Announcements()
-    let group = ServiceGroup(
+    let group = try ServiceGroup(
       configuration: .init(
         // They stop in reverse order: first the node, which answers the waiting requests, then the API.
         services: [
@@ -197,16 +197,16 @@ package struct NodeHost {
       network    \(TerminalText.clean(genesis.name)) (\(genesis.networkID.short()))
       listening  \(listening)
       data       \(options.directory.path)
-      Running. Trade on it with: p2pnode console --data \(options.directory.path)
+      Running. Trade on it with: p2pnode console --data \(options.directory.path.shellWord)
       """)
   }
 
   /// The API's listener on TCP, if the settings ask for one.
   private func httpServices(
     of api: APIServer, _ stop: StopTrigger, _ announcements: Announcements
-  ) -> [ServiceGroupConfiguration.ServiceConfiguration] {
+  ) throws -> [ServiceGroupConfiguration.ServiceConfiguration] {
     guard let address = settings.http else { return [] }
-    let access = HTTPAccess(names: settings.httpNames)
+    let access = try HTTPAccess(names: settings.httpNames, directory: options.directory)
     let (directory, path) = (options.directory.path, options.directory.accessFile)
     let server = api.application(at: address, access: access, logger: quietLogger) {
       [logger, log, announce = options.announce] bound in
@@ -221,7 +221,7 @@ package struct NodeHost {
         guard log.format == .human else {
           return log.write(.notice, "the API is served over TCP", ["address": "\(link)"])
         }
-        announce("dashboard  \(link)/, opened by: p2pnode dashboard --data \(directory)")
+        announce("dashboard  \(link)/, opened by: p2pnode dashboard --data \(directory.shellWord)")
       }
     }
     return [

@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// Why a node does not start.
 package enum NodeStartError: Error, CustomStringConvertible {
   /// There is no node in the directory.
@@ -16,7 +18,7 @@ package enum NodeStartError: Error, CustomStringConvertible {
   package var description: String {
     switch self {
     case .noNode(let path):
-      "\(path) holds no node; make one with: p2pnode init --network NETWORK.json --data \(path)"
+      "\(path) holds no node; make one with: p2pnode init --network NETWORK.json --data \(path.shellWord)"
     case .keyInUse(let path):
       "a node with this key runs already, on \(path): this directory is a copy. Two nodes with one key are taken for a "
         + "fraud. Use that one, or make another node with: p2pnode init"

@@ -40,7 +40,7 @@ final class LeaseRuntime: @unchecked Sendable {
   /// How the nodes deliver that have been connected since the start. For look-up only.
   private(set) var deliveries: [NodeID: Delivery] = [:]
   /// The leases that bids extend. Only needed where several leases could go on in what a bid buys.
-  private var extensions: [OrderID: TradeID?] = [:]
+  private var extensions: [OrderID: (lease: TradeID?, time: Timestamp)] = [:]
   /// The GPUs of this machine, as its worker knows them.
   private(set) var machine: WorkerMachine
   /// The providers that a buyer has asked about, and when first.
@@ -127,7 +127,14 @@ final class LeaseRuntime: @unchecked Sendable {
   func go(by rules: LeaseRules) { core.rules = rules }
 
   /// A bid buys the hours after a lease.
-  func extend(_ lease: TradeID?, by bid: OrderID) { queue.async { self.extensions[bid] = .some(lease) } }
+  func extend(_ lease: TradeID?, by bid: OrderID) {
+    queue.async {
+      // No bid is open for longer than the horizon.
+      let (now, horizon) = (NodeRuntime.now, self.node.genesis.limits.horizonMilliseconds)
+      self.extensions = self.extensions.filter { now - $1.time < horizon }
+      self.extensions[bid] = (lease, now)
+    }
+  }
 
   /// Connects with providers that a buyer asks about. On the queue only.
   ///
@@ -177,7 +184,7 @@ final class LeaseRuntime: @unchecked Sendable {
       lease.sale.canGoOn(in: sale) && !lease.record.hasEnd && core.successor(of: lease.sale) == nil
     }
     let wanted = extensions[sale.terms.bid]
-    let fitting = extended.filter { lease in wanted.map { $0 == lease.sale.trade } ?? true }
+    let fitting = extended.filter { lease in wanted.map { $0.lease == lease.sale.trade } ?? true }
     guard let former = fitting.first, fitting.count == 1 else { return own }
     guard let setup = former.record.setup?.setup else { return own }
     return Setup(

@@ -113,7 +113,7 @@ private final class LineReader: ChannelInboundHandler {
         take(report, isFirst)
         if report.running != nil { isFirst = false }
       } catch {
-        logger.error("the worker has sent what is no report", metadata: ["why": "\(error)"])
+        logger.error("the worker has sent an unreadable report", metadata: ["why": "\(error)"])
         return context.close(promise: nil)
       }
     }

@@ -151,6 +151,7 @@ actor StandingRuntime {
   }
 
   private func allowIdleWork(now: Timestamp) {
+    guard machine.uses.contains(where: \.hasIdleWork) else { return }
     let allowed = situation.idleGPUs(at: now)
     let gpus = devices.flatMap { gpuClass, gpus in
       let count = Int(allowed[gpuClass] ?? 0) - gpus.count { $0.use == "lease" }

@@ -20,7 +20,7 @@ enum StreamError: Error, Hashable, Sendable, CustomStringConvertible {
     case .closed: "the other side closed the connection before it had answered"
     case .silent(let seconds): "the other side did not answer within \(seconds) s"
     case .tooLong(let maximum): "the other side sent more than \(maximum) bytes where a short message belongs"
-    case .unreadable(let why): "the other side sent what is no message: \(why)"
+    case .unreadable(let why): "the other side sent an unreadable message: \(why)"
     case .refused(let reason): reason
     case .unreachable(let reasons):
       reasons.isEmpty

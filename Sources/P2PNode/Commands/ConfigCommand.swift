@@ -44,7 +44,7 @@ struct ConfigCommand: AsyncParsableCommand {
         .init(row.place ?? row.from ?? "-", row.from == "default" ? .dim : .plain),
       ])
     }
-    try Terminal.put(table.render(colours: Terminal.showsColours(.output)), to: .output)
+    try Terminal.put(table.render(colours: Terminal.showsColours(.output), width: Terminal.width), to: .output)
   }
 }
 

@@ -61,11 +61,11 @@ private enum DashboardError: Error, CustomStringConvertible {
   var description: String {
     switch self {
     case .node(.noNode(let directory)):
-      "no node is running at \(directory); start one with a dashboard: p2pnode run --data \(directory) --http 127.0.0.1:8080"
+      "no node is running at \(directory); start one with a dashboard: p2pnode run --data \(directory.shellWord) --http 127.0.0.1:8080"
     case .node(let error): error.description
     case .notServed(let directory):
       "the node at \(directory) runs without --http, so it serves no dashboard; stop it and start it with: "
-        + "p2pnode run --data \(directory) --http 127.0.0.1:8080"
+        + "p2pnode run --data \(directory.shellWord) --http 127.0.0.1:8080"
     }
   }
 }
@@ -76,10 +76,13 @@ private enum Browser {
   /// because other users can see the arguments of running commands, and the link contains the token.
   static func open(_ link: String, by directory: DataDirectory) throws {
     let page = "<!doctype html><meta charset=\"utf-8\"><meta http-equiv=\"refresh\" content=\"0; url=\(link)\">\n"
-    try PrivateFile.write(page, to: directory.dashboardFile)
+    // A browser from a snap reads nothing in hidden folders, and nothing outside of the home.
+    let file =
+      access(UserHome.path + "/snap", F_OK) == 0 ? UserHome.path + "/p2pnode-dashboard.html" : directory.dashboardFile
+    try PrivateFile.write(page, to: file)
     let process = Process()
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    process.arguments = ["xdg-open", directory.dashboardFile]
+    process.arguments = ["xdg-open", file]
     process.standardError = FileHandle.nullDevice
     try process.run()
     process.waitUntilExit()

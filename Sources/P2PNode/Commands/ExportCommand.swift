@@ -8,7 +8,7 @@ import NodeServer
 struct ExportCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "export", abstract: "Print this node's settled trades with their receipts, for bookkeeping.",
-    usage: "p2pnode export [--from <time>] [--to <time>] [--format csv|json] [--offline] [--data <dir>]",
+    usage: "p2pnode export [--from <time>] [--to <time>] [--format csv|csv-de|json] [--offline] [--data <dir>]",
     discussion: """
       A trade belongs to the moment at which it became final: when its maker accepted it or, of a purchase over several \
       offers, when the taker confirmed that. TIME is 2026-11-24 (the start of that day), \
@@ -19,14 +19,18 @@ struct ExportCommand: AsyncParsableCommand {
       """)
 
   /// The forms of the output.
-  enum Format: String, CaseIterable, ExpressibleByArgument { case csv, json }
+  enum Format: String, CaseIterable, ExpressibleByArgument {
+    case csv
+    case germanCSV = "csv-de"
+    case json
+  }
 
   @OptionGroup var data: DataOption
   @Option(help: ArgumentHelp("The first moment; all trades from the beginning when left out.", valueName: "time"))
   var from: String?
   @Option(help: ArgumentHelp("The first moment after the span; until now when left out.", valueName: "time"))
   var to: String?
-  @Option(help: "The form of the output.")
+  @Option(help: "The form of the output; csv-de is for a spreadsheet with German settings.")
   var format = Format.csv
   @Flag(help: "Read the store of a node that does not run.")
   var offline = false
@@ -44,7 +48,8 @@ struct ExportCommand: AsyncParsableCommand {
     let client = NodeClient(dataDirectory: data.directory.path)
     let interpreter = CommandInterpreter(
       client: client, format: format == .json ? .json(.pretty) : .text(colours: false))
-    let result = await interpreter.export(from: first, to: end, offline: offline ? data.directory.path : nil)
+    let result = await interpreter.export(
+      from: first, to: end, offline: offline ? data.directory.path : nil, isGerman: format == .germanCSV)
     try result.finish()
   }
 

@@ -70,7 +70,7 @@ struct InitCommand: AsyncParsableCommand {
       data     \(directory.path)
 
       \(advice)
-      Next: p2pnode run --data \(directory.path)
+      Next: p2pnode run --data \(directory.path.shellWord)
       """, to: .output)
   }
 }

@@ -63,7 +63,7 @@ struct RotateCommand: AsyncParsableCommand {
       new key    \(document.successor)
       The old feed ends at \(document.sequence). Its orders are cancelled: place them again under the new key.
       Keep a copy of \(data.directory.identityFile) and remember its passphrase.
-      Next: p2pnode stop, then p2pnode run --data \(data.directory.path)
+      Next: p2pnode stop, then p2pnode run --data \(data.directory.path.shellWord)
       """, to: .output)
   }
 }

@@ -29,7 +29,7 @@ struct LaunchCommand: ReportingCommand {
 
   func perform() async throws {
     // One word is a line for the shell, as with ssh.
-    let line = command.count > 1 ? command.map(SSHHosts.quoted).joined(separator: " ") : command.first
+    let line = command.count > 1 ? command.map(\.shellWord).joined(separator: " ") : command.first
     let yaml = try task.map { try InputFile.read($0, limit: TaskFile.maximumBytes) }
     let plan = try await LaunchPlan(yaml: yaml, command: line, options, data.tokenClient(), isConfined: false)
     guard !dryRun else { return try show(plan.document, asJSON: json, plan.text) }

@@ -79,7 +79,7 @@ struct OfferCommand: NodeCommand {
   var beginning: [String] { fromHardware ? [HardwareOffer.word] : [] }
 }
 
-struct StandingOffersCommand: NodeCommand {
+struct StandingCommand: NodeCommand {
   static let name = CommandName.standing
 
   @Flag(help: "Show what would be offered now, and earned in the last week. Change nothing.")
@@ -87,7 +87,7 @@ struct StandingOffersCommand: NodeCommand {
 
   @OptionGroup var line: NodeCommandLine
 
-  var beginning: [String] { dryRun ? [StandingCommand.dryRun] : [] }
+  var beginning: [String] { dryRun ? [StandingLine.dryRun] : [] }
 }
 
 struct ShedCommand: NodeCommand {

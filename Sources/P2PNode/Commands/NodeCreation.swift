@@ -126,7 +126,7 @@ enum NodeCreationError: Error, Equatable, CustomStringConvertible {
     case .file(let error): "network file: \(error)"
     case .network(let path, let error): "\(path): \(error)"
     case .holdsNode(let path):
-      "\(path) holds a node already; allowed: a new or empty directory; run this one: p2pnode run --data \(path)"
+      "\(path) holds a node already; allowed: a new or empty directory; run this one: p2pnode run --data \(path.shellWord)"
     case .notEmpty(let path, let holds):
       "\(path) is not empty, it holds \(holds); allowed: a new or empty directory"
     case .notDirectory(let path): "\(path) is not a directory; allowed: a new or empty directory"

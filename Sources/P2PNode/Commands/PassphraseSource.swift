@@ -124,6 +124,8 @@ enum PassphraseError: Error, Equatable, CustomStringConvertible {
   case notRepeated
   /// There is no terminal to ask on.
   case noTerminal
+  /// The terminal belongs to another job.
+  case background
   /// The prompt was cancelled.
   case cancelled
 
@@ -132,12 +134,15 @@ enum PassphraseError: Error, Equatable, CustomStringConvertible {
     case .file(let error): "passphrase file: \(error)"
     case .tooPermissive(let path, let mode):
       "the passphrase file \(path) has mode \(String(mode, radix: 8)), so other users have access; allowed: 600 "
-        + "(chmod 600 \(path))"
+        + "(chmod 600 \(path.shellWord))"
     case .length(let source, let byteCount, let allowed):
       "the passphrase from \(source) has \(byteCount) bytes; allowed: \(allowed.lowerBound) to \(allowed.upperBound)"
     case .notRepeated: "the two passphrases differ; allowed: the same one twice"
     case .noTerminal:
       "there is no terminal to ask for the passphrase; allowed: --passphrase-file FILE, or the variable "
+        + PassphraseSource.variable
+    case .background:
+      "a job in the background cannot ask for the passphrase; allowed: --passphrase-file FILE, or the variable "
         + PassphraseSource.variable
     case .cancelled: "no passphrase was given"
     }

@@ -16,7 +16,7 @@ struct ReceiptsCommand: AsyncParsableCommand {
 
   func run() async throws {
     let client = NodeClient(dataDirectory: line.data.directory.path)
-    let interpreter = CommandInterpreter(client: client, format: line.format)
+    let interpreter = CommandInterpreter(client: client, format: line.format, width: { Terminal.width })
     let result: CommandResult
     if isOffline {
       guard line.words.isEmpty else {

@@ -29,7 +29,7 @@ struct P2PNode: AsyncParsableCommand {
           ConsoleCommand.self, OfferCommand.self, BidCommand.self, AmendCommand.self, CancelCommand.self,
           DevicesCommand.self, QuoteCommand.self, BookCommand.self, DepthCommand.self, IndexCommand.self,
           CandlesCommand.self, OrdersCommand.self, TradesCommand.self, ReceiptsCommand.self, WhyCommand.self,
-          WatchCommand.self, ClassesCommand.self, StandingOffersCommand.self, ShedCommand.self,
+          WatchCommand.self, ClassesCommand.self, StandingCommand.self, ShedCommand.self,
         ]),
       CommandGroup(
         name: "Using what was bought",

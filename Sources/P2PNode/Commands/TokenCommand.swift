@@ -63,7 +63,9 @@ struct TokenCommand: AsyncParsableCommand {
       }
       try show(
         tokens, asJSON: json,
-        tokens.isEmpty ? "There are no tokens yet: p2pnode token create --help" : table.render(colours: false))
+        tokens.isEmpty
+          ? "There are no tokens yet: p2pnode token create --help" : table.render(colours: false, width: Terminal.width)
+      )
     }
   }
 

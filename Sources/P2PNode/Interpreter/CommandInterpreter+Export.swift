@@ -9,7 +9,7 @@ extension CommandInterpreter {
   /// The node's settled trades in a span of time, with their receipts.
   ///
   /// - Parameter offline: the directory of a stopped node whose store is to be read; nil asks the running node.
-  func export(from: Timestamp?, to: Timestamp?, offline: String?) async -> CommandResult {
+  func export(from: Timestamp?, to: Timestamp?, offline: String?, isGerman: Bool = false) async -> CommandResult {
     let export: TradeExport
     do {
       if let offline {
@@ -29,6 +29,6 @@ extension CommandInterpreter {
     } catch {
       return failure(kind: "offline", title: "The store was not read", status: 503, detail: "\(error)")
     }
-    return show(export) { $0.csv }
+    return show(export) { $0.csv(isGerman: isGerman) }
   }
 }

@@ -10,14 +10,21 @@ extension CommandInterpreter {
     // The list does not need a running node.
     do throws(NodeClientError) { classes = try await network().gpuClasses } catch {}
     let document = await machine(classes: classes ?? [])
-    var result = show(document) { DocumentText.devices($0, hasNetwork: classes != nil, colours: colours) }
+    var result = show(document) {
+      DocumentText.devices($0, hasNetwork: classes != nil, colours: colours, width: width())
+    }
     result.isSuccess = !document.sources.contains { $0.state == "failed" }
     return result
   }
 
   /// The machine's GPUs, each with its class if it is one of `classes`.
   func machine(classes: [NetworkDocument.GPUClassDocument]) async -> DevicesDocument {
+    let notice = Task { [screen] in
+      try await Task.sleep(for: .seconds(2))
+      if screen != nil { Terminal.write("Waiting for the driver: waking idle GPUs takes up to 30 s.", to: .error) }
+    }
     let report = await probe()
+    notice.cancel()
     let devices = report.devices.map { device in
       var document = DeviceDocument(
         source: device.source.rawValue, index: device.index, vendor: device.vendor, name: device.name,

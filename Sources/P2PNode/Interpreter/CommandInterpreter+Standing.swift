@@ -3,7 +3,7 @@ import NodeClient
 
 /// Standing offers and power events.
 extension CommandInterpreter {
-  func perform(_ command: StandingCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func perform(_ command: StandingLine, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
     switch command {
     case .week(let change): show(try await client.call(.standing(change)), text.standing)
     case .why(let name):

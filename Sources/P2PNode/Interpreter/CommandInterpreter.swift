@@ -35,7 +35,7 @@ final class CommandInterpreter: Sendable {
   /// The command that opens a shell in a lease.
   let login: @Sendable (LeaseDocument) -> String
   /// The terminal's columns; nil without one.
-  private let width: @Sendable () -> Int?
+  let width: @Sendable () -> Int?
   /// The network, which never changes, after the first request for it.
   private let knownNetwork = Mutex<NetworkDocument?>(nil)
 
@@ -193,7 +193,9 @@ final class CommandInterpreter: Sendable {
       case .peers: try await self.peers(text)
       case .status: self.show(try await self.client.status(), text.status)
       case .classes:
-        self.show(try await self.network().gpuClasses) { DocumentText.classes($0, colours: self.colours) }
+        self.show(try await self.network().gpuClasses) {
+          DocumentText.classes($0, colours: self.colours, width: text.width)
+        }
       case .quit, .help, .verify, .stop, .amend, .watch, .devices, .offerHardware: CommandResult()
       }
     }
@@ -236,7 +238,7 @@ final class CommandInterpreter: Sendable {
   private func help(_ name: CommandName?) -> CommandResult {
     let names = name.map { [$0] } ?? CommandName.allCases
     return show(names.map(CommandDocument.init)) { _ in
-      name.map { DocumentText.help($0, colours: colours) } ?? DocumentText.help(colours: colours)
+      name.map { DocumentText.help($0, colours: colours) } ?? DocumentText.help(colours: colours, width: width())
     }
   }
 
@@ -258,6 +260,8 @@ final class CommandInterpreter: Sendable {
 
   /// Asks the node to stop, and returns when it no longer answers.
   private func stop() async throws(CommandFailure) -> CommandResult {
+    let left = DocumentText.leftBehind(
+      orders: (try? await client.orders(.mine)) ?? [], leases: (try? await client.leases()) ?? [])
     do throws(NodeClientError) {
       try await client.stop()
     } catch {
@@ -270,7 +274,9 @@ final class CommandInterpreter: Sendable {
         _ = try await client.status()
       } catch {
         switch error {
-        case .noNode: return show(StateDocument(state: "stopped")) { _ in "The node has stopped." }
+        case .noNode:
+          return show(StateDocument(state: "stopped")) { _ in (["The node has stopped."] + left).joined(separator: "\n")
+          }
         case .connectionLost, .timeout, .problem: break
         default: throw .node(error)
         }

@@ -1,5 +1,6 @@
 import Foundation
 import Jobs
+import NodeAPI
 import NodeServer
 import Programs
 
@@ -99,7 +100,7 @@ struct JobShell: Sendable {
     return """
       rm main; mkdir -p ../\(JobTask.workdir); cd ../\(JobTask.workdir)
       \(job.task.outputs == JobTask().outputs ? "mkdir -p outputs" : "")
-      \(variables.map { "export \($0[0])=\(SSHHosts.quoted($0[1]))" }.joined(separator: "\n"))
+      \(variables.map { "export \($0[0])=\($0[1].shellWord)" }.joined(separator: "\n"))
       "$SHELL" \(control)/setup && "$SHELL" \(control)/run
       echo $? > \(control)/status
       """

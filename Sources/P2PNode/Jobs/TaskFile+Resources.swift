@@ -1,5 +1,6 @@
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import Yams
 

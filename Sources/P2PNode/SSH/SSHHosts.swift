@@ -24,7 +24,7 @@ struct SSHHosts {
     }
     self.identity = "\"\(Self.literal(identity))\""
     let words = [program, "connect", "%n", "--data", path]
-    let command = words.map { $0 == "%n" ? $0 : Self.literal(Self.quoted($0)) }.joined(separator: " ")
+    let command = words.map { $0 == "%n" ? $0 : Self.literal($0.shellWord) }.joined(separator: " ")
     options = [
       ("User", "root"), ("ProxyCommand", command), ("IdentityFile", self.identity), ("IdentitiesOnly", "yes"),
       ("StrictHostKeyChecking", "no"), ("UserKnownHostsFile", "/dev/null"), ("LogLevel", "ERROR"),
@@ -43,8 +43,8 @@ struct SSHHosts {
   /// Gives the command that opens a shell in a lease of a node: the short one if `ssh` knows the hosts.
   static func login(by directory: DataDirectory, home: String = UserHome.path) -> @Sendable (LeaseDocument) -> String {
     let isStandard = absolute(directory.path) == absolute(DataDirectory.standard().path)
-    let name = Program.isInstalled("p2pnode") ? "p2pnode" : quoted(program)
-    let long = "\(name) ssh \(isStandard ? "" : "--data \(quoted(directory.path)) ")"
+    let name = Program.isInstalled("p2pnode") ? "p2pnode" : program.shellWord
+    let long = "\(name) ssh \(isStandard ? "" : "--data \(directory.path.shellWord) ")"
     guard let identity = try? SSHHosts(directory).identity else { return { long + $0.name } }
     return { lease in
       let written = (try? InputFile.read(SSHUserFiles(home: home).hosts, limit: SSHUserFiles.maximumBytes)) ?? []
@@ -60,12 +60,6 @@ struct SSHHosts {
 
   private static func absolute(_ path: String) -> String {
     URL(fileURLWithPath: path).standardizedFileURL.path
-  }
-
-  /// A word for a shell.
-  static func quoted(_ word: String) -> String {
-    let isPlain = word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "/._-+:@,=".contains($0)) }
-    return isPlain && !word.isEmpty ? word : "'\(word.replacing("'", with: "'\\''"))'"
   }
 
   /// A value in which `ssh` replaces nothing.

@@ -24,6 +24,8 @@ enum PassphrasePrompt {
     defer { close(terminal) }
     var saved = termios()
     guard tcgetattr(terminal, &saved) == 0 else { throw .noTerminal }
+    // A job in the background would be stopped without a word.
+    guard tcgetpgrp(terminal) == getpgrp() else { throw .background }
     var silent = saved
     silent.c_lflag &= ~tcflag_t(ECHO | ECHONL | ICANON | ISIG | IEXTEN)
     guard tcsetattr(terminal, TCSAFLUSH, &silent) == 0 else { throw .noTerminal }

@@ -134,7 +134,7 @@ public enum MachineCheck {
 
   /// Why a container cannot get a GPU.
   private static func obstacle(of gpu: DeviceDocument) -> String {
-    if gpu.partitioned { return "it is cut into instances (MIG), and only whole GPUs are leased" }
+    if gpu.partitioned { return "it is cut into instances (MIG) or partitions, and only whole GPUs are leased" }
     if gpu.uuid == nil { return "its driver gives it no unchanging id" }
     let isAMD = gpu.vendor == "AMD"
     let command =

@@ -228,7 +228,7 @@ public final class WorkerHost: Sendable {
     guard let line = connection.line(isLast: true, from: &buffer) else { return }
     let greeting: WorkerGreeting
     do { greeting = try NodeJSON.decode(from: line) } catch {
-      return connection.put(WorkerAnswer(error: "the first line is no greeting: \(error)"))
+      return connection.put(WorkerAnswer(error: "the first line is not a greeting: \(error)"))
     }
     guard greeting.version == WorkerGreeting.currentVersion else {
       let versions = "version \(greeting.version); this worker speaks \(WorkerGreeting.currentVersion)"
@@ -251,7 +251,7 @@ public final class WorkerHost: Sendable {
         let command = try NodeJSON.decode(WorkerCommand.self, from: line)
         queue.async { self.handle(.command(command)) }
       } catch {
-        log("the node has sent what is no command: \(error)")
+        log("the node has sent an unreadable command: \(error)")
         break
       }
     }

@@ -18,7 +18,7 @@ def standing(stage):
 
     show(page, "standing")
     press("Power and idle work")
-    page.get_by_label("per kWh").fill("0.50")
+    page.get_by_label("USD per kWh").fill("0.50")
     press("Save", "New standing offer")
     dialog = page.get_by_role("dialog")
     dialog.get_by_label("GPUs").fill("2 a100-sxm-80g")

@@ -30,7 +30,7 @@ def main():
                 try:
                     scenario(stage)
                 except Exception:
-                    error = traceback.format_exc(limit=-3) + "".join(
+                    error = traceback.format_exc(limit=3) + "".join(
                         f"\n{node.directory.name}: {node.tail()}" for node in (provider, renter))
                 seconds = round(time.monotonic() - began, 2)
                 print(json.dumps({"name": scenario.__name__, "seconds": seconds, "error": error}), flush=True)

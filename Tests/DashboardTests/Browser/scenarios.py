@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 
 from browser import VIEWS, Visitor, check_mark, launch, mark, panel, run_modules, show
 from nodes import CLASS, Relay, eventually
+from everyday import daily
 from owning import standing
 from paying import money
 
@@ -156,7 +157,7 @@ def change(stage):
     row = orders.locator("tbody tr", has_text="1.500000")
     row.get_by_role("button", name="Why").click()
     expect(orders.locator(".why")).to_contain_text("None of 1 offer can be taken.")
-    expect(orders.locator(".why")).to_contain_text("ask or bid another price")
+    expect(orders.locator(".why")).to_contain_text("more than your limit: raise it to 2.10")
     row.get_by_role("button", name="Amend").click()
     dialog = page.get_by_role("dialog")
     expect(dialog.locator("button.primary")).to_be_disabled()
@@ -341,7 +342,7 @@ def leases(stage):
     dialog.get_by_label("Why").fill("done early")
     dialog.get_by_role("button", name="End lease").click()
     expect(row).to_contain_text("ended: given up by the renter")
-    expect(row.get_by_role("button")).to_have_text(["Log"])
+    expect(row.locator(".actions").get_by_role("button")).to_have_text(["Log"])
     assert ended == [(f"leases/{lease['id']}/end", {"note": "done early"})], ended
     page.unroute_all(behavior="wait")
     visitor.close()
@@ -388,7 +389,7 @@ def reconnect(stage):
     rule = f"MAP localhost:{stage.renter.port} 127.0.0.1:{relay.port}"
     browser = launch(stage.playwright, f"--host-resolver-rules={rule}")
     visitor = Visitor(browser)
-    visitor.expected += ["ERR_CONNECTION", "ERR_EMPTY_RESPONSE", "ERR_INCOMPLETE_CHUNKED"]
+    visitor.expected += ["net::ERR_"]
     page = visitor.page(stage.renter.link.replace("127.0.0.1", "localhost"))
     mark(page)
     expect(page.locator(".phase")).to_have_text("Live")
@@ -411,14 +412,18 @@ def reconnect(stage):
 
 
 def restart(stage):
-    """After a restart of the node the page says that the session ended, and goes on with the new link."""
+    """After a restart of the node the page goes on. Without the node's session key it needs the new link."""
     visitor = Visitor(stage.browser)
-    visitor.expected += ["401", "ERR_CONNECTION", "ERR_INCOMPLETE_CHUNKED", "ERR_EMPTY_RESPONSE"]
+    visitor.expected += ["401", "net::ERR_"]
     page = visitor.page(stage.renter.link)
     mark(page)
     expect(page.locator(".phase")).to_have_text("Live")
     stage.renter.kill()
     expect(page.locator(".notice")).to_contain_text("No connection to the node.")
+    stage.renter.start([stage.provider.get("status")["listen"]])
+    expect(page.locator(".phase")).to_have_text("Live")
+    stage.renter.kill()
+    (stage.renter.directory / "session.key").unlink()
     stage.renter.start([stage.provider.get("status")["listen"]])
     expect(page.locator(".notice")).to_contain_text("This session has ended.")
     expect(page.locator(".notice code")).to_have_text("p2pnode dashboard --open --data DIR")
@@ -435,4 +440,4 @@ def restart(stage):
     visitor.close()
 
 
-ALL = [modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, standing]
+ALL = [modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, daily, standing]

@@ -100,7 +100,7 @@ struct RestoringTests {
     #expect(place(genesis.offer(0, at: 2.00), at: epoch).isEmpty)
     #expect(refusals.map(\.description) == ["gpus is 0; allowed: 1 to 64"])
     #expect(place(genesis.offer(1, at: 2.00, from: -100, until: -50, expiry: 100), at: epoch).isEmpty)
-    #expect(refusals.first?.description.contains("after the present") == true)
+    #expect(refusals.first?.description.contains("in the future") == true)
   }
 
   @Test("a stored feed with a gap or another network's entries is damaged from there on")

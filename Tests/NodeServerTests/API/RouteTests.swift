@@ -9,7 +9,7 @@ struct RouteTests {
   func described() throws {
     let api = try TestAPI()
     // Without the files of the page, which the description leaves out.
-    let served = Set(RouteTable(api.server.router(access: HTTPAccess(names: []))).descriptions).filter {
+    let served = Set(RouteTable(api.server.router(access: nil)).descriptions).filter {
       !$0.contains("/css/") && !$0.contains("/js/") && $0.split(separator: "/").last?.contains(".") == false
     }
 

@@ -75,8 +75,8 @@ struct LeaseStreamTests {
     let ticket = try #require(StreamTicket(bytes: [UInt8](repeating: 7, count: 32)))
     let foreign = TradeID(word0: 9, word1: 9, word2: 9, word3: 9)
     for (opening, reason) in [
-      ([1, 2, 3], "the other side sent what is no message"),
-      ([], "the other side sent what is no message"),
+      ([1, 2, 3], "the other side sent an unreadable message"),
+      ([], "the other side sent an unreadable message"),
       ([UInt8](repeating: 1, count: 65), "the other side sent more than 64 bytes"),
       (
         StreamOpening.lease(TwoNodes.lease, service: "vnc").encoded(),

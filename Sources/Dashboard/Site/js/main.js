@@ -6,6 +6,7 @@ import { route } from "./core/router.js";
 import { bar, keptTheme, listenForKeys, notice, setTheme } from "./core/shell.js";
 import { state } from "./core/state.js";
 import { start } from "./core/sync.js";
+import { listenForDetails } from "./panels/details.js";
 import { capacityView } from "./views/capacity.js";
 import { leasesView } from "./views/leases.js";
 import { moneyView } from "./views/money.js";
@@ -44,5 +45,6 @@ onFrame(["view"], () => {
 
 setInterval(() => mark("minute"), 60_000);
 listenForKeys();
+listenForDetails();
 route();
 start();

@@ -6,6 +6,9 @@ import NIOCore
 /// The dashboard's files, each a route of its own.
 extension APIServer {
   func addSiteRoutes(_ router: Router<BasicRequestContext>, access: HTTPAccess?) {
+    if let description = DashboardSite.file(at: "/openapi.json") {
+      router.get("/v1/openapi.json") { request, _ in Self.answer(request, with: description) }
+    }
     for path in ["/"] + DashboardSite.paths {
       guard let file = DashboardSite.file(at: path) else { continue }
       router.get(RouterPath(path)) { request, _ in

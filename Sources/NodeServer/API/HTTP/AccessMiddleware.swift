@@ -24,7 +24,8 @@ struct AccessMiddleware<Context: RequestContext>: RouterMiddleware {
       throw Problem.forbidden("Sec-Fetch-Site is \"\(site)\"; allowed: the node's own page")
     }
     // `TokenMiddleware` comes next, and refuses a wrong API token.
-    guard access.isShown(in: request.headers) || request.apiToken != nil else { throw Problem.unauthorized }
+    guard access.isShown(in: request.headers, isForMetrics: request.uri.path == "/metrics") || request.apiToken != nil
+    else { throw Problem.unauthorized }
     return try await next(request, context)
   }
 

@@ -4,7 +4,7 @@ import NodeCrypto
 import Synchronization
 
 /// Who may use the API over TCP: clients with the token, or with the cookie that a browser gets for the token, under
-/// one of the listener's host names. Token and cookie are new at each start of the node.
+/// one of the listener's host names. The token is new at each start of the node; the cookie outlives a restart.
 final class HTTPAccess: Sendable {
   /// Random bytes in the token and in the cookie.
   private static let secretBytes = 32
@@ -12,7 +12,9 @@ final class HTTPAccess: Sendable {
   /// The secret that a program sends in `Authorization: Bearer`, and that the dashboard's link contains.
   let token = Hex.encode(Sodium.randomBytes(count: secretBytes))
   /// The value of a browser's cookie. It is a separate secret because browsers send cookies to every port of a host.
-  private let session = Hex.encode(Sodium.randomBytes(count: secretBytes))
+  private let session: String
+  /// The secret that is good for `/metrics` alone.
+  private let metricsToken: String
   private let names: [HostPort]
   private let bound = Mutex<Bound?>(nil)
 
@@ -24,8 +26,22 @@ final class HTTPAccess: Sendable {
   }
 
   /// - Parameter names: host names besides the usual ones of this machine; port 0 stands for the listener's.
-  init(names: [HostPort]) {
+  init(names: [HostPort], directory: DataDirectory) throws {
     self.names = names
+    session = try Self.secret(in: directory.path + "/session.key", days: 30)
+    metricsToken = try Self.secret(in: directory.path + "/metrics.token", days: nil)
+  }
+
+  /// The secret in a file. A new one takes its place when it is missing, or older than `days`.
+  private static func secret(in path: String, days: Int?) throws -> String {
+    var status = stat()
+    if stat(path, &status) == 0, (time(nil) - status.st_mtim.tv_sec) / 86_400 < days ?? .max {
+      let kept = String(decoding: try InputFile.read(path, limit: 4096), as: UTF8.self).filter { !$0.isWhitespace }
+      if Hex.decode(kept)?.count == secretBytes { return kept }
+    }
+    let secret = Hex.encode(Sodium.randomBytes(count: secretBytes))
+    try PrivateFile.write(secret, to: path)
+    return secret
   }
 
   /// Notes the listener's address. Until then every request is refused.
@@ -50,10 +66,11 @@ final class HTTPAccess: Sendable {
   func isOwn(origin: String) -> Bool { bound.withLock { $0?.origins.contains(origin.lowercased()) } ?? false }
 
   /// Whether a request's headers contain the token, or the cookie that a browser gets for it.
-  func isShown(in headers: HTTPFields) -> Bool {
+  func isShown(in headers: HTTPFields, isForMetrics: Bool = false) -> Bool {
     if let credentials = headers[.authorization] {
       let words = credentials.split(separator: " ", maxSplits: 1)
-      return words.count == 2 && words[0].lowercased() == "bearer" && isToken(words[1])
+      return words.count == 2 && words[0].lowercased() == "bearer"
+        && (isToken(words[1]) || isForMetrics && Sodium.isEqual(Array(words[1].utf8), Array(metricsToken.utf8)))
     }
     let name = cookieName + "="
     return headers[values: .cookie].flatMap { $0.split(separator: ";") }.contains { pair in

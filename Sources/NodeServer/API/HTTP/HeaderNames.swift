@@ -9,4 +9,6 @@ extension HTTPField.Name {
   static let referrerPolicy = Self("Referrer-Policy")!
   /// `Sec-Fetch-Site`, in which a browser tells whether the request comes from the same site.
   static let secFetchSite = Self("Sec-Fetch-Site")!
+  /// `Warning`, about a request that was carried out all the same.
+  static let warning = Self("Warning")!
 }

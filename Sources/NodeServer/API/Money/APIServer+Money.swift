@@ -13,10 +13,14 @@ import Settlement
 /// Accounts, payments and invoices.
 extension APIServer {
   func addMoneyRoutes(_ api: RouterGroup<BasicRequestContext>, _ accounts: AccountRuntime) {
-    api.get("accounts") { _, _ in try await json(accounts.snapshot.documents(now: NodeRuntime.now)) }
-    api.get("accounts/:node") { _, context in
+    api.get("accounts") { request, _ in
+      try await json(page(of: accounts.snapshot.documents(now: NodeRuntime.now), request, id: \.node))
+    }
+    api.get("accounts/:node") { request, context in
       let node = try await counterparty(context.parameters.require("node"), accounts)
-      return try await json(accounts.snapshot.history(of: node, now: NodeRuntime.now))
+      var history = await accounts.snapshot.history(of: node, now: NodeRuntime.now)
+      history.lines = try page(of: history.lines.reversed(), request, id: \.id).reversed()
+      return try json(history)
     }
     api.post("accounts/:node/bill") { request, context in
       try await json(accounts.bill(counterparty(context.parameters.require("node"), accounts), document(of: request)))

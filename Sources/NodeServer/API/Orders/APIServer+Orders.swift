@@ -13,11 +13,15 @@ extension APIServer {
   func addOrderRoutes(_ api: RouterGroup<BasicRequestContext>) {
     api.post("orders") { request, _ in try await place(request) }
     api.get("orders") { request, _ in
-      guard try isOwnScope(request) else { return try await json(openOrders(await openOrderIDs())) }
+      guard try isOwnScope(request) else {
+        return try await json(openOrders(page(of: await openOrderIDs(), request, id: \.hex)))
+      }
+      let own = try await page(
+        of: runtime.read { core, now in core.ownOrders(now: now).map(\.order.id) }, request, id: \.hex)
       return try await json(
         runtime.read { core, now in
           let builder = DocumentBuilder(core: core, now: now)
-          return core.ownOrders(now: now).map { builder.order($0.order, state: $0.state) }
+          return own.compactMap { core.ownOrderState($0, now: now) }.map { builder.order($0.order, state: $0.state) }
         }.map(tokens.marked))
     }
     api.get("orders/:id") { _, context in try await json(document(of: identifier(context))) }

@@ -13,7 +13,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The session has ended: its token belongs to an earlier start of the node. */
+/** The session has ended: the node no longer takes its cookie. */
 export class SessionEnded extends Error {
   constructor() {
     super("The session has ended.");

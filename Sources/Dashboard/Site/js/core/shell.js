@@ -2,6 +2,7 @@
 
 import { h, setAttribute, setChildren, setText } from "./dom.js";
 import { onFrame } from "./frames.js";
+import { news } from "./news.js";
 import { go, isServed, link, views } from "./router.js";
 import { now, state } from "./state.js";
 import { clockWithSeconds, duration, utcClock, zone } from "../lib/time.js";
@@ -23,11 +24,13 @@ export function bar() {
     { href: link(id), text: name, title: `Key ${index + 1}`, "data-view": id }));
   const theme = h("button", { type: "button", class: "quiet theme", onclick: nextTheme });
   const keys = h("button", { type: "button", class: "quiet", text: "?", "aria-label": "Keys and help", onclick: help });
+  const { badge, tools } = news();
+  links.find((one) => one.dataset.view === "leases").append(" ", badge);
   const element = h("header", { class: "bar" },
     h("a", { class: "brand", href: link("market") }, h("span", { class: "mark", "aria-hidden": "true" }), "p2pnode"),
       network,
     h("nav", { "aria-label": "Views" }, links),
-    h("div", { class: "bar-end" }, phase, node, time, theme, keys));
+    h("div", { class: "bar-end" }, tools, phase, node, time, theme, keys));
   onFrame(["view"], () => {
     for (const one of links) setAttribute(one, "aria-current", one.dataset.view === state.view ? "page" : null);
   });
@@ -39,7 +42,6 @@ export function bar() {
     setText(network, state.network?.name ?? "");
     setText(node, state.status ? shortID(state.status.node) : "");
     setAttribute(node, "title", state.status ? `This node: ${state.status.node}` : null);
-    document.title = state.network ? `p2pnode · ${state.network.name}` : "p2pnode";
   });
   onFrame(["phase"], () => {
     setText(phase, PHASES[state.phase]);
@@ -115,7 +117,7 @@ const messages = {
   ],
   ended: () => [
     h("b", { text: "This session has ended. " }),
-    "The node was restarted, and each start makes a new link. What you see is out of date. In a terminal:",
+    "What you see is out of date. In a terminal:",
     h("code", { text: "p2pnode dashboard --open --data DIR" }),
     "and open the link. This page then continues, too.",
   ],

@@ -1,5 +1,6 @@
 // The meaning of states and conditions, in sentences.
 
+import { formatMicros, micros } from "./money.js";
 import { plural, shortID } from "./text.js";
 
 /** Whether something of an order can still be traded or proposed. */
@@ -46,7 +47,21 @@ const conditions = {
 export function ruledOut(why) {
   return why.conditions.filter(({ ruled_out: count }) => count > 0)
     .sort((a, b) => b.ruled_out - a.ruled_out)
-    .map(({ condition, ruled_out: count }) => ({ count, text: conditions[condition] ?? condition }));
+    .map(({ condition, ruled_out: count }) => ({ count, text: (why.order && remedy(condition, why)) ?? conditions[condition] ?? condition }));
+}
+
+/** What the owner of a bid can do about a condition. */
+const remedies = {
+  gpu_class: "accept more classes", region: "allow more regions", window: "allow a later end", gpus: "split the bid, or ask for fewer",
+  ...Object.fromEntries(["vram", "interconnect", "watts", "co2", "probed", "provider", "record"].map((name) => [name, "demand less"])),
+};
+
+function remedy(condition, { order, best_counter_price_micros: best }) {
+  const isBid = order.side === "bid";
+  if (condition !== "price") return isBid && remedies[condition] ? `${conditions[condition]}: ${remedies[condition]}` : null;
+  const gap = best === undefined ? 0n : micros(best) - micros(order.price_micros);
+  return (isBid ? "ask more than your limit: raise it" : "bid less than your price: lower it")
+    + ((isBid ? gap > 0n : gap < 0n) ? ` to ${formatMicros(best)}` : "");
 }
 
 const absences = {

@@ -4,9 +4,10 @@ import { h, pooledRows, setAttribute, setProperty, setText } from "../core/dom.j
 import { state } from "../core/state.js";
 import { ticket } from "../ticket/ticket.js";
 import { count, plural } from "../lib/text.js";
+import { showBookOrders } from "./details.js";
 import { emptyLine, onView, panel, price } from "./ui.js";
 
-/** How many levels each side shows; fewer on a phone, where the ticket is below. */
+/** How many levels each side shows; fewer on a phone. */
 const LEVELS = 12;
 const FEW_LEVELS = 6;
 const phone = matchMedia("(max-width: 860px)");
@@ -17,7 +18,7 @@ export function ladderPanel() {
   const empty = emptyLine("book", "No open orders of this class.");
   const fillAsks = pooledRows(asks, LEVELS, () => levelRow("ask"));
   const fillBids = pooledRows(bids, LEVELS, () => levelRow("bid"));
-  const depth = h("span", { class: "note" });
+  const depth = h("button", { type: "button", title: "Who, where and when", onclick: showBookOrders });
   const element = panel("Order book", { className: "ladder", tools: [depth] },
     h("div", { class: "ladder-head", "aria-hidden": "true" },
       ["Price", "GPUs", "Sum"].map((text) => h("span", { text }))),
@@ -33,7 +34,7 @@ export function ladderPanel() {
     const [ask, bid] = [state.book.best("offer"), state.book.best("bid")];
     setText(middle, ask !== null && bid !== null ? `spread ${price(ask - bid)}`
       : ask !== null ? "no bids" : bid !== null ? "no offers" : "");
-    setText(depth, state.book.orders.size > 0 ? plural(state.book.orders.size, "order") : "");
+    setText(depth, plural(state.book.orders.size, "order"));
     empty.update(above.length + below.length === 0);
   });
   return element;
@@ -55,6 +56,7 @@ function levelRow(side) {
     setText(cells[1], count(isSilent ? item.silent : item.gpus));
     setText(cells[2], isSilent ? "silent" : count(item.sum));
     setAttribute(row, "data-silent", isSilent);
+    setAttribute(row, "aria-label", `${side} ${price(item.price)}, ${isSilent ? "silent" : plural(item.gpus, "GPU")}`);
     setProperty(row, "--share", item.share.toFixed(3));
     setAttribute(row, "data-own", item.own > 0);
     setAttribute(row, "title", [

@@ -34,7 +34,8 @@ export function table(caption, headings, className = "cards") {
   const body = h("tbody");
   const element = h("table", { class: className },
     h("caption", { class: "unseen", text: caption }),
-    h("thead", {}, h("tr", {}, headings.map(([text, kind = ""]) => h("th", { scope: "col", class: kind, text })))),
+    h("thead", {}, h("tr", {}, headings.map(([text, kind = ""]) => h("th", { scope: "col", class: kind },
+      text || h("span", { class: "unseen", text: "Actions" }))))),
       body);
   element.body = body;
   element.row = (kinds) => h("tr", {},
@@ -64,10 +65,14 @@ export function setMoment(cell, ms, text = moment(ms, now())) {
   setAttribute(cell, "title", utc(ms));
 }
 
-/** Sets a cell to an id's first digits, with all of them in its title. */
-export function setID(cell, id) {
-  setText(cell, shortID(id));
-  setAttribute(cell, "title", id);
+/** An id's first digits, as a button that opens the details of that order, trade or node (details.js). */
+export const idButton = (kind, id) => h("button", {
+  type: "button", class: "id", text: shortID(id), title: `Details of this ${kind}`, "data-details": kind, "data-id": id,
+});
+
+/** Sets a cell to such a button. */
+export function setID(cell, id, kind = "node") {
+  if (cell.firstChild?.dataset.id !== id) setChildren(cell, idButton(kind, id));
 }
 
 /** A price with the decimals of this market's tick. */

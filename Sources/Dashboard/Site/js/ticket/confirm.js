@@ -1,7 +1,7 @@
 // Amending and cancelling orders, each after a confirmation that shows what it costs or earns.
 
 import { h, setChildren } from "../core/dom.js";
-import { patch, remove } from "../core/api.js";
+import { Refusal, patch, remove } from "../core/api.js";
 import { currency, now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { boundMicros, formatMicros, micros, parseMicros } from "../lib/money.js";
@@ -32,6 +32,23 @@ export function confirmCancel(order) {
       const answer = await remove(`orders/${order.id}`);
       refresh("orders");
       return answer;
+    },
+  });
+}
+
+/** Asks whether to cancel all of `orders`, and cancels them. */
+export function confirmCancelAll(orders) {
+  return ask({
+    title: `Cancel ${plural(orders.length, "order")}?`, action: "Cancel them", kind: "danger",
+    body: [h("p", { text: "What is traded stays traded. A standing offer places its offers again: remove it under Standing." })],
+    run: async () => {
+      for (const { id } of orders) {
+        await remove(`orders/${id}`).catch((error) => {
+          // It has been filled or has expired meanwhile.
+          if (!(error instanceof Refusal && [404, 409].includes(error.status))) throw error;
+        });
+      }
+      refresh("orders");
     },
   });
 }

@@ -19,7 +19,7 @@ export function ask({ title, body, action = null, doubts = () => [], run = null,
     let result = null;
     let isSending = false;
     let asked = "";
-    const heading = h("h2", { id: "dialog-title", text: title });
+    const heading = h("h2", { id: `dialog-${document.querySelectorAll("dialog").length}`, text: title });
     const content = h("div", { class: "dialog-body" }, body);
     const questions = h("div", { class: "doubts", role: "alert", hidden: true });
     const problem = h("p", { class: "problem", role: "alert", hidden: true });
@@ -27,7 +27,7 @@ export function ask({ title, body, action = null, doubts = () => [], run = null,
     const go = action ? h("button", { type: "submit", class: `primary ${kind}`, text: action }) : null;
     const form = h("form", { method: "dialog" }, heading, content, h("div", { class: "dialog-end" }, questions, problem,
       h("div", { class: "dialog-actions" }, back, go)));
-    const dialog = h("dialog", { "aria-labelledby": "dialog-title" }, form);
+    const dialog = h("dialog", { "aria-labelledby": heading.id }, form);
     /** Whether the person has answered all questions; new ones are shown first. */
     const isSure = () => {
       const texts = doubts();

@@ -11,10 +11,9 @@ import { count, gpuHours, plural, shortID } from "../lib/text.js";
 import { DAY, HOUR, MINUTE, clock, day, isSameDay, moment, span, utc, utcClock, zone } from "../lib/time.js";
 import { emptyLine, onView, panel, price } from "../panels/ui.js";
 import { segments } from "../ticket/fields.js";
-import { moreButton } from "./orders.js";
+import { finder } from "../panels/finder.js";
 
 const RANGES = [[6 * HOUR, "6 h"], [12 * HOUR, "12 h"], [DAY, "24 h"], [3 * DAY, "3 d"], [7 * DAY, "7 d"]];
-const PAGE = 100;
 /** The part of the axis that shows the past. */
 const PAST = 0.06;
 
@@ -28,7 +27,7 @@ export function currentOffers(orders, tradesByOffer, time) {
 
 export function capacityView() {
   let length = 12 * HOUR;
-  let limit = PAGE;
+  const find = finder("offers", () => mark("orders"), { usual: "Soonest end first", terms: (item) => item.offer });
   let opened = null;
   const choice = segments("Span", RANGES.map(([span_, name]) => [String(span_), name]), String(length), (value) => {
     length = Number(value);
@@ -39,14 +38,10 @@ export function capacityView() {
   const axis = h("div", { class: "gantt-axis", "aria-hidden": "true" });
   const list = h("div", { class: "gantt-rows", role: "list" });
   const empty = emptyLine("orders", "No offers of yours have hours to come. What you sell stands here.");
-  const more = moreButton(() => {
-    limit += PAGE;
-    mark("capacity");
-  });
   const total = h("p", { class: "gantt-total" });
-  const element = panel("Capacity calendar", { className: "gantt", tools: [legend, choice] }, total,
+  const element = panel("Capacity calendar", { className: "gantt", tools: [legend, find.tools, choice] }, total,
     h("div", { class: "gantt-head" }, h("span", { class: "gantt-label" }, h("b", { text: "Offer" })), axis), list,
-      empty, more);
+      empty, find.more);
 
   const rows = keyedRows(list, (item) => item.offer.id, () => {
     const name = h("b");
@@ -91,10 +86,9 @@ export function capacityView() {
       const trades = byOffer.get(offer.id) ?? [];
       return { offer, trades, segments: capacity(offer, trades), range };
     });
-    rows(items.slice(0, limit));
+    rows(find.page(items));
     drawAxis(axis, range);
     empty.update(items.length === 0);
-    more.update(items.length - Math.min(items.length, limit));
     const ahead = items.flatMap((item) => item.segments).filter(({ end }) => end > now()).map((part) =>
       ({ ...part, start: Math.max(part.start, now()) }));
     const sum = sums(ahead);

@@ -12,13 +12,11 @@ import { formatMicros } from "../lib/money.js";
 import { count, plural } from "../lib/text.js";
 import { span, utc } from "../lib/time.js";
 import { copyLine } from "../panels/copy.js";
+import { finder } from "../panels/finder.js";
 import { emptyLine, onView, panel, setAmount, setID, table } from "../panels/ui.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
 import { field, segments, word } from "../ticket/fields.js";
-import { moreButton } from "./orders.js";
 
-/** How many rows are shown before the person asks for more. */
-const PAGE = 100;
 /** How often a row asks for the load of its GPUs: as often as a worker measures it. */
 const LOAD_MS = 15_000;
 
@@ -40,10 +38,9 @@ export function leasesView() {
 function leasesPanel(role, title, emptyText, ...notes) {
   const isRenter = role === "renter";
   let filter = "current";
-  let limit = PAGE;
+  const find = finder(title.replace("What", "what"), () => mark("leases"), { usual: "Running first" });
   const choice = segments(title, [["current", "Current"], ["all", "All"]], filter, (value) => {
     filter = value;
-    limit = PAGE;
     mark("leases");
   });
   const headings = [
@@ -52,24 +49,20 @@ function leasesPanel(role, title, emptyText, ...notes) {
   ];
   const list = table(title, headings);
   const empty = emptyLine("leases", emptyText);
-  const more = moreButton(() => {
-    limit += PAGE;
-    mark("leases");
-  });
   const total = h("span", { class: "note", role: "status" });
-  const element = panel(title, { tools: [total, choice] }, ...notes, h("div", { class: "scroll" }, list), empty, more);
+  const element = panel(title, { tools: [total, find.tools, choice] }, ...notes, h("div", { class: "scroll" }, list), empty, find.more);
   const rows = keyedRows(list.body, (lease) => lease.id, () => leaseRow(list, headings, isRenter));
   onView("leases", ["leases", "second"], () => {
     const own = inOrder([...state.leases?.values() ?? []].filter((lease) => lease.role === role));
     const current = own.filter((lease) => isCurrent(lease, now()));
-    const wanted = filter === "current" ? current : own;
-    rows(wanted.slice(0, limit));
+    rows(find.page(filter === "current" ? current : own));
+    const wanted = find.found;
     empty.update(wanted.length === 0);
     if (wanted.length === 0 && own.length > 0) {
       setText(empty, `${emptyText} ${plural(own.length, "lease is", "leases are")} over.`);
     }
     for (const note of notes) setAttribute(note, "hidden", current.length === 0);
-    more.update(wanted.length - Math.min(wanted.length, limit));
+    if (find.isSearching) setText(empty, "No lease fits the search.");
     setText(total, summary(own));
     setText(element.heading, `${title}${wanted.length ? ` (${count(wanted.length)})` : ""}`);
   });
@@ -96,8 +89,8 @@ function leaseRow(list, headings, isRenter) {
   actions?.append(log, report, end);
   line.update = (lease) => {
     current = lease;
-    setText(name, lease.host);
-    setAttribute(name, "title", lease.id);
+    setID(name, lease.id, "trade");
+    setText(name.firstChild, lease.host);
     setText(stage, leaseState(lease));
     setText(note, leaseNote(lease, now()));
     showLoad(lease);

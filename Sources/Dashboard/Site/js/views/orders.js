@@ -9,14 +9,12 @@ import { isOpen, orderStates, tradeReason } from "../lib/reasons.js";
 import { count, plural } from "../lib/text.js";
 import { clockWithSeconds, duration, moment, span, utc } from "../lib/time.js";
 import { remainder } from "../lib/worth.js";
+import { finder } from "../panels/finder.js";
 import { whyPanel } from "../panels/why.js";
 import { emptyLine, onView, panel, price, setAmount, setID, setMoment, table } from "../panels/ui.js";
-import { confirmAmend, confirmCancel } from "../ticket/confirm.js";
+import { confirmAmend, confirmCancel, confirmCancelAll } from "../ticket/confirm.js";
 import { segments } from "../ticket/fields.js";
 import { ticket } from "../ticket/ticket.js";
-
-/** How many rows are shown before the person asks for more. */
-const PAGE = 100;
 
 export function ordersView() {
   return h("div", { class: "stack" }, ordersPanel(), tradesPanel());
@@ -25,10 +23,10 @@ export function ordersView() {
 function ordersPanel() {
   const columns = ["id", "", "", "number", "number", "", "", "number", "actions"];
   let filter = "open";
-  let limit = PAGE;
+  const find = finder("orders", () => mark("orders"));
+  const cancelAll = h("button", { type: "button", class: "danger", onclick: () => confirmCancelAll(find.found.filter(isOpen)) });
   const choice = segments("Orders", [["open", "Open"], ["all", "All"]], filter, (value) => {
     filter = value;
-    limit = PAGE;
     mark("orders");
   });
   const start = (side) => () => {
@@ -41,14 +39,11 @@ function ordersPanel() {
     ["At its price", "number"], ["", "actions"],
   ]);
   const empty = emptyLine("orders", "No orders.");
-  const more = moreButton(() => {
-    limit += PAGE;
-    mark("orders");
-  });
   const element = panel("My orders", {
-    tools: [choice, h("button", { type: "button", class: "bid", text: "Buy", onclick: start("bid") }),
+    tools: [find.tools, choice, cancelAll,
+      h("button", { type: "button", class: "bid", text: "Buy", onclick: start("bid") }),
       h("button", { type: "button", class: "offer", text: "Sell", onclick: start("offer") })],
-  }, h("div", { class: "scroll" }, list), empty, more);
+  }, h("div", { class: "scroll" }, list), empty, find.more);
   const rows = keyedRows(list.body, (item) => item.key,
     (item) => (item.why ? whyRow(item.why, columns.length) : orderRow(columns)));
   const opened = new Set();
@@ -70,7 +65,7 @@ function ordersPanel() {
     line.update = ({ order }) => {
       current = order;
       const canChange = isOpen(order);
-      setID(id, order.id);
+      setID(id, order.id, "order");
       setText(side, order.side === "bid" ? "Buy" : "Sell");
       setAttribute(side, "data-side", order.side);
       setText(grade, order.gpu_classes.length > 3
@@ -95,8 +90,8 @@ function ordersPanel() {
 
   onView("orders", ["orders", "network"], () => {
     const all = [...state.orders.values()].sort((a, b) => b.placed_ms - a.placed_ms || (a.id < b.id ? -1 : 1));
-    const wanted = filter === "open" ? all.filter(isOpen) : all;
-    const shown = wanted.slice(0, limit);
+    const shown = find.page(filter === "open" ? all.filter(isOpen) : all);
+    const wanted = find.found;
     rows(shown.flatMap((order) => [
       { key: order.id, order },
         ...(opened.has(order.id) && isOpen(order) ? [{ key: `why ${order.id}`, why: order.id }] : []),
@@ -105,7 +100,9 @@ function ordersPanel() {
     empty.update(wanted.length === 0);
     if (wanted.length === 0 && closed > 0 && state.loaded.has("orders")) setText(empty,
       `No open orders; ${plural(closed, "is closed", "are closed")}.`);
-    more.update(wanted.length - shown.length);
+    if (find.isSearching) setText(empty, "No order fits the search.");
+    setText(cancelAll, find.isSearching ? "Cancel found" : "Cancel all");
+    setAttribute(cancelAll, "hidden", wanted.filter(isOpen).length < 2);
     setText(element.heading, `My orders${wanted.length ? ` (${count(wanted.length)})` : ""}`);
   });
   return element;
@@ -128,23 +125,19 @@ function whyRow(id, columns) {
 }
 
 function tradesPanel() {
-  let limit = PAGE;
+  const find = finder("trades", () => mark("trades"));
   const list = table("My trades", [
     ["Trade", "id"], ["Role"], ["Class"], ["GPUs", "number"], ["Price", "number"], ["Total", "number"], ["Delivery"],
     ["State"], ["Counterparty", "id"], ["When"],
   ]);
   const empty = emptyLine("trades", "No trades yet.");
-  const more = moreButton(() => {
-    limit += PAGE;
-    mark("trades");
-  });
   const total = h("span", { class: "note" });
-  const element = panel("My trades", { tools: [total] }, h("div", { class: "scroll" }, list), empty, more);
+  const element = panel("My trades", { tools: [total, find.tools] }, h("div", { class: "scroll" }, list), empty, find.more);
   const rows = keyedRows(list.body, (trade) => trade.id, () => {
     const line = list.row(["id", "", "", "number", "number", "number", "", "state", "id", ""]);
     const [id, role, grade, gpus, at, sum, delivery, where, other, when] = line.cells;
     line.update = (trade) => {
-      setID(id, trade.id);
+      setID(id, trade.id, "trade");
       setText(role, trade.role === "buyer" ? "Bought" : "Sold");
       setAttribute(role, "data-side", trade.role === "buyer" ? "bid" : "offer");
       setText(grade, trade.gpu_class);
@@ -163,10 +156,10 @@ function tradesPanel() {
   onView("orders", ["trades", "network"], () => {
     const own = [...state.trades.values()].filter((trade) => trade.role !== "observer");
     own.sort((a, b) => (b.settled_ms ?? b.deadline_ms) - (a.settled_ms ?? a.deadline_ms) || (a.id < b.id ? -1 : 1));
-    rows(own.slice(0, limit));
-    empty.update(own.length === 0);
-    more.update(own.length - Math.min(own.length, limit));
-    const settled = own.filter((trade) => trade.state === "settled");
+    rows(find.page(own));
+    empty.update(find.found.length === 0);
+    if (find.isSearching) setText(empty, "No trade fits the search.");
+    const settled = find.found.filter((trade) => trade.state === "settled");
     const sum = (role) =>
       settled.filter((trade) => trade.role === role).reduce((all, trade) => all + BigInt(trade.total_micros), 0n);
     const parts = [["buyer", "bought"],
@@ -176,15 +169,5 @@ function tradesPanel() {
     setText(element.heading, `My trades${own.length ? ` (${count(own.length)})` : ""}`);
   });
   return element;
-}
-
-/** A button that shows more rows; `update(hidden)` sets how many are hidden. */
-export function moreButton(onclick) {
-  const button = h("button", { type: "button", class: "more-rows", hidden: true, onclick });
-  button.update = (rest) => {
-    setAttribute(button, "hidden", rest === 0);
-    setText(button, `Show ${count(Math.min(rest, PAGE))} more of ${count(rest)}`);
-  };
-  return button;
 }
 

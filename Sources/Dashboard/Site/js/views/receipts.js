@@ -7,11 +7,10 @@ import { now, state } from "../core/state.js";
 import { batches, matches } from "../lib/receipts.js";
 import { count, plural, shortID } from "../lib/text.js";
 import { span, utc } from "../lib/time.js";
+import { finder } from "../panels/finder.js";
 import { download, emptyLine, onView, panel, price, setAmount, setID, setMoment, table } from "../panels/ui.js";
 import { explainQuestion } from "../ticket/dialog.js";
-import { moreButton } from "./orders.js";
 
-const PAGE = 100;
 /** The size of a request to verify: far below the allowed 4 MiB, so that progress shows early. */
 const BATCH_BYTES = 500_000;
 
@@ -43,32 +42,20 @@ async function verify(receipts, note) {
 }
 
 export function receiptsView() {
-  let limit = PAGE;
-  let shown = [];
-  const search = h("input",
-    { type: "search", class: "search wide", placeholder: "Trade, order, node, class, 2026-11-26",
-    "aria-label": "Search receipts" });
+  const find = finder("receipts", () => mark("receipts"), { matches, terms: (receipt) => receipt.decoded });
   const note = h("p", { class: "verify-note", role: "status" });
-  const verifyAll = h("button", { type: "button", text: "Verify all", onclick: () => verify(shown, note) });
+  const verifyAll = h("button", { type: "button", text: "Verify all", onclick: () => verify(find.found, note) });
   const downloadAll = h("button",
-    { type: "button", text: "Download all", onclick: () => download("receipts.json", shown) });
+    { type: "button", text: "Download all", onclick: () => download("receipts.json", find.found) });
   const list = table("Receipts", [
     ["Trade", "id"], ["Accepted"], ["Class"], ["GPUs", "number"], ["Lease"], ["Price", "number"], ["Total", "number"],
     ["Provider", "id"], ["Buyer", "id"], ["Verdict"], ["", "actions"],
   ]);
   const empty = emptyLine("receipts", "No receipts yet: each settled trade gives one.");
-  const more = moreButton(() => {
-    limit += PAGE;
-    mark("receipts");
-  });
-  const element = panel("Receipts", { tools: [search, verifyAll, downloadAll] },
+  const element = panel("Receipts", { tools: [find.tools, verifyAll, downloadAll] },
     h("p", { class: "note lead-note",
       text: "A receipt holds what both sides signed. Anybody can check it offline: p2pnode verify FILE." }),
-    note, h("div", { class: "scroll" }, list), empty, more);
-  search.addEventListener("input", () => {
-    limit = PAGE;
-    mark("receipts");
-  });
+    note, h("div", { class: "scroll" }, list), empty, find.more);
   const rows = keyedRows(list.body, (receipt) => receipt.decoded.trade, () => {
     const line = list.row(["id", "", "", "number", "", "number", "number", "id", "id", "verdict", "actions"]);
     const [id, when, grade, gpus, lease, at, total, provider, buyer, verdict, actions] = line.cells;
@@ -80,7 +67,7 @@ export function receiptsView() {
     line.update = (receipt) => {
       current = receipt;
       const { decoded } = receipt;
-      setID(id, decoded.trade);
+      setID(id, decoded.trade, "trade");
       setMoment(when, decoded.accepted_ms);
       setText(grade, decoded.gpu_class);
       setText(gpus, count(decoded.gpus));
@@ -97,17 +84,16 @@ export function receiptsView() {
     return line;
   });
   onView("receipts", ["receipts", "network"], () => {
-    shown = state.receipts.filter((receipt) => matches(receipt, search.value))
-      .sort((a, b) => b.decoded.accepted_ms - a.decoded.accepted_ms || (a.decoded.trade < b.decoded.trade ? -1 : 1));
-    rows(shown.slice(0, limit));
-    empty.update(shown.length === 0);
-    if (state.receipts.length > 0 && shown.length === 0) setText(empty, "No receipt fits the search.");
-    more.update(shown.length - Math.min(shown.length, limit));
-    setAttribute(verifyAll, "disabled", shown.length === 0);
-    setAttribute(downloadAll, "disabled", shown.length === 0);
-    setText(verifyAll, search.value.trim() ? "Verify found" : "Verify all");
-    setText(downloadAll, search.value.trim() ? "Download found" : "Download all");
-    setText(element.heading, `Receipts${shown.length ? ` (${count(shown.length)})` : ""}`);
+    const all = state.receipts
+      .toSorted((a, b) => b.decoded.accepted_ms - a.decoded.accepted_ms || (a.decoded.trade < b.decoded.trade ? -1 : 1));
+    rows(find.page(all));
+    empty.update(find.found.length === 0);
+    if (state.receipts.length > 0 && find.found.length === 0) setText(empty, "No receipt fits the search.");
+    setAttribute(verifyAll, "disabled", find.found.length === 0);
+    setAttribute(downloadAll, "disabled", find.found.length === 0);
+    setText(verifyAll, find.isSearching ? "Verify found" : "Verify all");
+    setText(downloadAll, find.isSearching ? "Download found" : "Download all");
+    setText(element.heading, `Receipts${find.found.length ? ` (${count(find.found.length)})` : ""}`);
   });
   return h("div", { class: "stack" }, element);
 }

@@ -1,5 +1,3 @@
-import Market
-
 /// Numbers with a decimal point or a decimal comma.
 package enum TypedNumber {
   /// The millionths that `text` means. `2,100` is refused: it is two thousand for some and two for others.

@@ -2,7 +2,7 @@ import Foundation
 import Market
 
 /// A parsed line about standing offers or power.
-public enum StandingCommand: Hashable, Sendable {
+public enum StandingLine: Hashable, Sendable {
   /// `standing`, with or without a change.
   case week(StandingRequest?)
   /// `standing why [CLASS]`.
@@ -63,9 +63,9 @@ extension StandingOfferDocument {
 }
 
 extension CommandParser {
-  func standing(_ whole: inout WordReader) throws(CommandError) -> StandingCommand {
+  func standing(_ whole: inout WordReader) throws(CommandError) -> StandingLine {
     guard whole.rest() != nil else { return .week(nil) }
-    var reader = WordReader(whole.words.filter { $0 != StandingCommand.dryRun })
+    var reader = WordReader(whole.words.filter { $0 != StandingLine.dryRun })
     var change = StandingRequest()
     if reader.words != whole.words { change.dryRun = true }
     if reader.accept("why") {
@@ -95,7 +95,7 @@ extension CommandParser {
     return [try reader.next(what), reader.rest()].compactMap { $0 }.joined(separator: " ")
   }
 
-  func shed(_ reader: inout WordReader) throws(CommandError) -> StandingCommand {
+  func shed(_ reader: inout WordReader) throws(CommandError) -> StandingLine {
     guard !reader.isAtEnd else { return .reports }
     let word = try reader.expect("now", "for", "off")
     if word == "off" { return .endShed }

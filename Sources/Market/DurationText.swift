@@ -1,5 +1,3 @@
-import Market
-
 /// Spans of time as a person writes them: `90s`, `1h30m`, `1.5h`, `2 days`.
 public enum DurationText {
   /// The forms that are allowed, for an error.
@@ -46,6 +44,12 @@ public enum DurationText {
     return out
   }
 
+  /// `2h from now`, `5m ago` or `now`.
+  static func relative(_ milliseconds: Int64) -> String {
+    milliseconds == 0
+      ? "now" : format(milliseconds: milliseconds).trimmingPrefix("-") + (milliseconds < 0 ? " ago" : " from now")
+  }
+
   /// `milliseconds` with its two largest units only, for a table: `3d4h`.
   public static func brief(milliseconds: Int64) -> String {
     let unit = units.first { milliseconds >= $0.milliseconds }?.milliseconds
@@ -54,5 +58,12 @@ public enum DurationText {
     case 3_600_000?: return format(milliseconds: milliseconds - milliseconds % 60_000)
     default: return format(milliseconds: milliseconds)
     }
+  }
+}
+
+extension Genesis {
+  /// How long some slots are, as people say it.
+  package func span(ofSlots count: Int64) -> String {
+    DurationText.format(milliseconds: Int64(clamping: Int128(count) * Int128(slotMilliseconds)))
   }
 }

@@ -1,0 +1,90 @@
+// The details of an order, a trade with its lease and receipt, or a node, each with links to the others.
+
+import { get } from "../core/api.js";
+import { h, setChildren } from "../core/dom.js";
+import { link } from "../core/router.js";
+import { currency, now, state } from "../core/state.js";
+import { balanceText } from "../lib/accounts.js";
+import { leaseState } from "../lib/leases.js";
+import { formatMicros } from "../lib/money.js";
+import { gpuHours, shortID, words } from "../lib/text.js";
+import { duration, moment, span } from "../lib/time.js";
+import { ask, explainQuestion, facts } from "../ticket/dialog.js";
+import { copyLine } from "./copy.js";
+import { finder } from "./finder.js";
+import { button, download, idButton, price, table } from "./ui.js";
+
+const recordText = ({ settled = 0, failed = 0, proofs = 0 } = {}) => `${settled} settled, ${failed} failed${proofs ? ", a proven fraud" : ""}`;
+const hoursText = (item) => `${item.duration_ms ? `${duration(item.duration_ms)} in ` : ""}${span(item.start_ms, item.end_ms, now())}`;
+
+/** A row with links to the latest trades in which an order or a node takes part. */
+function tradesOf(id) {
+  const trades = [...state.trades.values()].filter((trade) => [trade.offer, trade.bid, trade.provider, trade.buyer].includes(id))
+    .sort((a, b) => b.deadline_ms - a.deadline_ms).slice(0, 20);
+  return trades.length > 0 && ["Trades", trades.map((trade) => [idButton("trade", trade.id), " "])];
+}
+
+const kinds = {
+  async order(id) {
+    const order = await get(`orders/${id}`);
+    return [
+      ["What", `${order.side} of ${order.gpus} × ${order.gpu_classes.join(", ")}, ${order.state}`, "strong"],
+      ["Price", `${price(order.price_micros)} ${currency()} per GPU-hour`], ["Hours", hoursText(order)],
+      [order.side === "offer" ? "Provider" : "Buyer", idButton("node", order.owner)], ["Record", recordText(order.owner_record)],
+      ...Object.entries(order.attributes ?? order.requirements ?? {}).map(([name, value]) => [words(name), `${value}`]),
+      tradesOf(id),
+    ];
+  },
+  async trade(id) {
+    const [trade, lease] = [await get(`trades/${id}`), state.leases?.get(id)];
+    const receipt = trade.state === "settled" && await get(`receipts/${id}`);
+    return [
+      ["What", `${trade.gpus} × ${trade.gpu_class}, ${trade.state}`, "strong"], ["Hours", hoursText(trade)],
+      ["Total", `${formatMicros(trade.total_micros)} ${currency()}, at ${price(trade.price_micros)}`],
+      ["Provider", idButton("node", trade.provider)], ["Offer", idButton("order", trade.offer)],
+      ["Buyer", idButton("node", trade.buyer)], ["Bid", idButton("order", trade.bid)],
+      lease && ["Lease", h("a", { href: link("leases"), text: `${lease.host}: ${leaseState(lease)}` })],
+      receipt && ["Receipt", button("Download", null, () => download(`receipt-${shortID(id, 12)}.json`, receipt))],
+    ];
+  },
+  async node(id) {
+    const { record, account, own } = await get(`records/${id}`);
+    return [
+      [own ? "Your record" : "Record", recordText(record), "strong"], record.since_ms && ["Known since", moment(record.since_ms, now())],
+      ["GPU-hours", `${gpuHours(record.sold_gpu_seconds)} sold, ${gpuHours(record.bought_gpu_seconds)} bought`],
+      account && ["Account", h("a", { href: link("money"), text: balanceText(account) })], tradesOf(id),
+    ];
+  },
+};
+
+/** Lets each id open its details. Dialogs lie on top of each other, so Esc leads back. */
+export function listenForDetails() {
+  addEventListener("click", async ({ target }) => {
+    if (target.matches("dialog a[href^='#/']")) for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+    const { details: kind, id } = target.dataset;
+    if (!kind) return;
+    const content = h("div", { "aria-live": "polite", text: "Asking the node…" });
+    ask({ title: `${kind[0].toUpperCase()}${kind.slice(1)} ${shortID(id)}`, body: [content, copyLine(id)] });
+    setChildren(content, await kinds[kind](id).then(facts, explainQuestion));
+  });
+}
+
+/** Lists the orders behind the ladder's prices. */
+export function showBookOrders() {
+  const orders = [...state.book.orders.values()]
+    .sort((a, b) => b.side.localeCompare(a.side) || (a.side === "bid" ? -1 : 1) * (Number(a.price_micros) - Number(b.price_micros)));
+  const headings = ["Order", "Side", "Price", "GPUs left", "Hours", "Region", "Owner", "Record"];
+  const list = table("Orders in the book", headings.map((text) => [text]));
+  const draw = () => setChildren(list.body, find.page(orders).map((order) => {
+    const row = list.row(headings.map(() => ""));
+    [
+      idButton("order", order.id), order.side, price(order.price_micros), order.gpus_left, hoursText(order),
+      order.attributes?.region ?? order.requirements?.regions?.join(", ") ?? "", idButton("node", order.owner),
+      recordText(order.owner_record),
+    ].forEach((content, index) => row.cells[index].append(content));
+    return row;
+  }));
+  const find = finder("the book", draw, { usual: "Best first" });
+  draw();
+  ask({ title: `Orders for ${state.gpuClass}`, body: [h("div", { class: "tools" }, find.tools), h("div", { class: "scroll broad" }, list), find.more] });
+}

@@ -1,0 +1,54 @@
+// Search, sorting and "show more" for a long list.
+
+import { h, setAttribute, setText } from "../core/dom.js";
+import { count } from "../lib/text.js";
+import { select } from "../ticket/fields.js";
+
+/** How many rows are shown before the person asks for more. */
+const PAGE = 100;
+
+const texts = (value) => (typeof value === "object" ? Object.values(value ?? {}).flatMap(texts) : typeof value === "string" ? [value] : []);
+
+/** Whether each word of the query is in one of a document's texts. */
+function hasWords(item, query) {
+  const text = texts(item).join(" ").toLowerCase();
+  return query.toLowerCase().split(/\s+/).every((word) => text.includes(word));
+}
+
+/** The orders in which everything with GPUs, a price and a start can be listed. */
+const ORDERS = {
+  "Cheapest first": (item) => Number(item.price_micros), "Dearest first": (item) => -Number(item.price_micros),
+  "Most GPUs first": (item) => -item.gpus, "Earliest start first": (item) => item.start_ms,
+};
+
+/**
+ * @param changed is called when the list is to be drawn again.
+ * @param options.usual names the order in which the items come.
+ * @returns `tools` for the panel's head, the button `more`, and `page(items)`, after which `found` has all that fit.
+ */
+export function finder(what, changed, { usual = "Latest first", matches = hasWords, terms = (item) => item } = {}) {
+  let limit = PAGE;
+  const oninput = () => {
+    limit = PAGE;
+    changed();
+  };
+  const search = h("input", { type: "search", class: "search wide", placeholder: "Id, class, state …", "aria-label": `Search ${what}`, oninput });
+  const order = select([usual, ...Object.keys(ORDERS)].map((name) => [name, name]), { "aria-label": `Sort ${what}`, oninput });
+  const more = h("button", { type: "button", class: "more-rows", hidden: true, onclick: () => {
+    limit += PAGE;
+    changed();
+  } });
+  return {
+    tools: [search, order], more, found: [],
+    get isSearching() { return search.value.trim() !== ""; },
+    page(items) {
+      const key = ORDERS[order.value];
+      this.found = items.filter((item) => !this.isSearching || matches(item, search.value));
+      if (key) this.found.sort((a, b) => key(terms(a)) - key(terms(b)));
+      const rest = this.found.length - limit;
+      setAttribute(more, "hidden", rest <= 0);
+      setText(more, `Show ${count(Math.min(rest, PAGE))} more of ${count(rest)}`);
+      return this.found.slice(0, limit);
+    },
+  };
+}
