@@ -11,6 +11,8 @@ public struct OfferPolicy: Hashable, Sendable {
     public static let minimumPrice = "offers.minimum_price"
     /// The most GPUs in open offers.
     public static let maximumOpenGPUs = "offers.maximum_open_gpus"
+    /// What idle work earns.
+    public static let idleEarnings = "idle.earns"
   }
 
   /// Whether new offers are taken; open ones stay.
@@ -55,13 +57,13 @@ public struct OfferPolicy: Hashable, Sendable {
       return PolicyViolation(
         rule: "shed", value: "an offer for the time of a power event", allowed: "hours after it; `shed off` ends it")
     }
-    let floors = [
-      ("\(Rule.minimumPrice).\(genesis.gpuClass(at: offer.gpuClass).id)", minimumPrices[offer.gpuClass]),
-      ("idle.earns", idlePrices[offer.gpuClass]),
-    ]
-    for case (let rule, let minimum?) in floors where offer.price < min(minimum, old?.price ?? minimum) {
+    let (stated, idle) = (
+      minimumPrices[offer.gpuClass] ?? Price(micros: 0), idlePrices[offer.gpuClass] ?? Price(micros: 0)
+    )
+    if case let minimum = max(stated, idle), offer.price < min(minimum, old?.price ?? minimum) {
       return PolicyViolation(
-        rule: rule, value: "a price of \(Decimal.format(micros: offer.price.micros))",
+        rule: stated < idle ? Rule.idleEarnings : "\(Rule.minimumPrice).\(genesis.gpuClass(at: offer.gpuClass).id)",
+        value: "a price of \(Decimal.format(micros: offer.price.micros))",
         allowed: "at least \(Decimal.format(micros: minimum.micros)) \(genesis.currency) per GPU-hour")
     }
     if let maximum = maximumOpenGPUs, old.map({ offer.gpus > $0.gpus }) ?? true {
