@@ -3,7 +3,7 @@
 CONFIG ?= debug
 
 .DEFAULT_GOAL := help
-.PHONY: help setup build deb image test test-all test-long test-package test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+.PHONY: help setup build build-tests deb image test test-all test-long test-package test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 testnet: ARGS ?= --nodes 5 --replay 60
 
@@ -20,6 +20,9 @@ QUICK ?= -debug-info-format none \
 SWIFT_BUILD = env $(addprefix -u ,MAKEFLAGS MAKELEVEL MFLAGS MAKEOVERRIDES ARGS LONG SHLVL OLDPWD _ P2PNODE_TEST_ALL) \
   SWIFT_DETERMINISTIC_HASHING=1 swift build
 BUILD = $(SWIFT_BUILD) -c $(CONFIG) $(if $(filter debug,$(CONFIG)),$(QUICK))
+# For a build of everything. With the plan that a build of one product has left behind, SwiftPM would also compile the
+# tools of all dependencies: seven minutes of C++.
+WHOLE = --disable-build-manifest-caching
 
 # The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts.
 CORE_BUILD = P2PNODE_ONLY=core $(SWIFT_BUILD) --scratch-path .build-core -c release -debug-info-format none
@@ -57,7 +60,7 @@ setup:
 
 build:
 	@scripts/setup
-	$(BUILD)
+	$(BUILD) $(WHOLE)
 
 # Standard output is the file's path.
 deb image:
@@ -68,27 +71,17 @@ test-package:
 	@scripts/setup --test-package
 	@image=$$(scripts/package image | tail -n 1) && scripts/test-package "$${image%.tar.gz}.deb" "$$image"
 
-# Three runs, since tests that compute take time from those that wait for an answer with a deadline, and both from those
-# that measure it. With LONG the first run has its full length, so that test-long need not repeat it.
-TEST = .build/debug/p2pnodePackageTests.xctest --testing-library swift-testing
-WAITING = ProcessTests|TransportTests|ConsoleTests|NodeServerTests|WorkerTests
-MEASURED = MeasuredNodeTests|MeasuredStreamTests|BrowserTests
-test:
+build-tests:
 	@scripts/setup --tests
-	$(SWIFT_BUILD) --build-tests $(QUICK)
-ifdef ARGS
-	$(TEST) $(ARGS)
-else
-	$(if $(LONG),P2PNODE_TEST_ALL=1) $(TEST) --skip '$(WAITING)|$(MEASURED)'
-	$(TEST) --filter '$(WAITING)' --skip '$(MEASURED)'
-	$(TEST) --filter '$(MEASURED)' --no-parallel
-endif
+	$(SWIFT_BUILD) --build-tests $(QUICK) $(WHOLE)
+
+test: build-tests
+	@$(if $(LONG),LONG=1) scripts/test $(ARGS)
 
 test-all: LONG = 1
 test-all: test test-long
 
-test-long:
-	@scripts/setup --tests
+test-long: build-tests
 	@scripts/test-long
 
 # Two builds of the book alone. There are no XCTest tests, and XCTest leaks a little, which the sanitizer would report.
@@ -102,10 +95,9 @@ test-book:
 # The tests are the usual debug build; the node that they start is not.
 attacks: export P2PNODE_BINARY = $(shell swift build -c release --show-bin-path)/p2pnode
 attacks: export P2PNODE_SHOW_ROUND_TRIPS = 1
-attacks:
-	@scripts/setup --tests
+attacks: build-tests
 	swift build -c release --product p2pnode
-	swift test $(QUICK) --filter AttackTests
+	scripts/test --filter AttackTests
 
 # Standard output is the table's or the JSON document's.
 torture:

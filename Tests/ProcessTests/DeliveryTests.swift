@@ -5,7 +5,8 @@ import Testing
 
 extension NodeProcessTests {
   @Suite(
-    "Delivery", .timeLimit(.minutes(10)), .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
+    "Delivery", .serialized, .timeLimit(.minutes(10)),
+    .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
   struct DeliveryTests {
     @Test("what was bought is a machine with the GPUs, also after all processes were killed, until the renter ends it")
     func delivery() async throws {
@@ -89,7 +90,7 @@ extension NodeProcessTests {
     }
   }
 
-  @Suite("Before buying")
+  @Suite("Before buying", .inTurns)
   struct OutlookTests {
     @Test("a buyer learns that a provider delivers by hand, or that neither of the two can be dialled")
     func outlooks() async throws {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@Suite("In a shell, as people use it")
+@Suite("In a shell, as people use it", .serialized, .inTurns)
 struct EverydayTests {
   /// What a script prints that runs in a new home with a `network.json`, and with `p2pnode` on its path.
   private func output(of script: String) async throws -> String {

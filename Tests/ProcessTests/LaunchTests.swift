@@ -58,7 +58,7 @@ private final class Project {
 
 extension NodeProcessTests {
   @Suite(
-    "Launching", .timeLimit(.minutes(10)),
+    "Launching", .serialized, .timeLimit(.minutes(10)),
     .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
   struct LaunchTests {
     @Test(
@@ -124,7 +124,7 @@ extension NodeProcessTests {
     }
   }
 
-  @Suite("API tokens", .timeLimit(.minutes(10)))
+  @Suite("API tokens", .serialized, .inTurns, .timeLimit(.minutes(10)))
   struct TokenTests {
     private func refusal<Answer>(_ request: () async throws -> Answer) async -> String {
       do { return "done: \(type(of: try await request()))" } catch { return "\(error)" }

@@ -2,13 +2,13 @@ import Foundation
 import Leases
 import Market
 import NodeAPI
-import NodeClient
 import NodeCrypto
 import NodeProcesses
 import Testing
 import Wire
 
 @testable import Accounts
+@testable import NodeClient
 
 /// At 900 USD an hour a renter has used up this credit with the first reading.
 private let shortCredit = "credit: {stranger: 1, known: 1, pause_after: 1s}\n"
@@ -60,7 +60,7 @@ extension TestNode {
 
 extension NodeProcessTests {
   @Suite(
-    "Money for leases", .timeLimit(.minutes(10)),
+    "Money for leases", .serialized, .timeLimit(.minutes(10)),
     .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
   struct MoneyTests {
     @Test(
@@ -108,6 +108,13 @@ extension NodeProcessTests {
           try await [provider.recomputed(lease), -renter.recomputed(lease)] == [
             account.agreed.netMicros, account.agreed.netMicros,
           ])
+        let path = try "accounts/\(renter.id())"
+        func lines(_ query: String) async throws -> [String] {
+          try await provider.client.call(APIRoute<AccountHistoryDocument>(target: path + query)).lines.map(\.id)
+        }
+        let (all, latest) = try await (lines(""), lines("?limit=2"))
+        try #require(latest.count == 2 && all.count > 2)
+        #expect(try await latest + lines("?before=\(latest[1])") == all)
         #expect(try await provider.client.call(.earnings()).first?.agreedMicros == account.agreed.soldMicros)
       }
     }
@@ -142,7 +149,7 @@ extension NodeProcessTests {
     }
   }
 
-  @Suite("Payments", .timeLimit(.minutes(10)))
+  @Suite("Payments", .serialized, .inTurns, .timeLimit(.minutes(10)))
   struct PaymentTests {
     private func bank(_ iban: String) -> String {
       "pay: {bank: {iban: \(iban), holder: Example Ltd, rate: 1.25 from ECB}}\ninvoice: {name: '=1+1; <b>'}"

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeProcesses
 import Programs
 import Testing
 
@@ -8,10 +9,16 @@ import Testing
 @Suite("Images of leases", .enabled(if: Containers.obstacle == nil, Comment(rawValue: Containers.obstacle ?? "")))
 struct ImageStoreTests {
   @Test("what was fetched for a renter goes when no lease has it, and the provider's own images stay")
-  func removal() throws {
+  func removal() async throws {
+    let image = try await WorkerProcess.makeImage()
+    let kept = try await blocking { try keptAfterRemoval(ofCopiesOf: image) }
+    #expect(kept.own && !kept.fetched)
+  }
+
+  private func keptAfterRemoval(ofCopiesOf image: String) throws -> (own: Bool, fetched: Bool) {
     let number = UInt32.random(in: 0...(.max))
     let (own, fetched) = ("localhost/p2pnode-test-\(number):own", "localhost/p2pnode-test-\(number):fetched")
-    for name in [own, fetched] { try Program.run("podman", ["tag", try Containers.image(), name]) }
+    for name in [own, fetched] { try Program.run("podman", ["tag", image, name]) }
     defer { _ = try? Program.run("podman", ["untag", own, own]) }
     let list = FileManager.default.temporaryDirectory.path + "/p2pnode-images-\(number).json"
     try NodeJSON.encode([own, fetched]).write(to: URL(fileURLWithPath: list))
@@ -20,7 +27,6 @@ struct ImageStoreTests {
     let engine = Podman(runtime: Containers.runtime, storage: "")
     let store = ImageStore(engine, own: [own], list: list)
     try store.removeUnused()
-    #expect(engine.hasImage(own))
-    #expect(!engine.hasImage(fetched))
+    return (engine.hasImage(own), engine.hasImage(fetched))
   }
 }

@@ -7,7 +7,7 @@ import Testing
 
 @Suite(
   "Leases in containers", .enabled(if: Containers.obstacle == nil, Comment(rawValue: Containers.obstacle ?? "")),
-  .timeLimit(.minutes(5)))
+  .serialized, .timeLimit(.minutes(5)))
 struct LeaseTests {
   @Test(
     "a renter gets in, changes what runs, and keeps its files, until nothing is left of the lease",

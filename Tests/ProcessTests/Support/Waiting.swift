@@ -19,7 +19,7 @@ private let fewestQuestions = 50
 func eventually<Value: Sendable>(
   _ what: String, within limit: Duration = .seconds(60), _ probe: () async throws -> Value?
 ) async throws -> Value {
-  let deadline = ContinuousClock.now + limit
+  let start = ContinuousClock.now
   var lastError: (any Error)?
   var questions = 0
   repeat {
@@ -30,8 +30,8 @@ func eventually<Value: Sendable>(
     } catch {
       lastError = error
     }
-    try await pause()
-  } while ContinuousClock.now < deadline || questions < fewestQuestions
+    try await pause(afterWaiting: .now - start)
+  } while .now < start + limit || questions < fewestQuestions
   throw TimeoutError(description: "within \(limit): \(what)\(lastError.map { "; the last error: \($0)" } ?? "")")
 }
 
@@ -42,7 +42,8 @@ func eventually(
   let _: Bool = try await eventually(what, within: limit) { try await condition() ? true : nil }
 }
 
-/// Waits between two attempts, to leave the processor to the nodes.
-private func pause() async throws {
-  try await MultiThreadedEventLoopGroup.singleton.any().scheduleTask(in: .milliseconds(20)) {}.futureResult.get()
+/// Waits between two attempts, to leave the processor to the nodes. What takes long is asked for less often.
+private func pause(afterWaiting waited: Duration) async throws {
+  let pause = TimeAmount(min(.milliseconds(20) + waited / 10, .milliseconds(500)))
+  try await MultiThreadedEventLoopGroup.singleton.any().scheduleTask(in: pause) {}.futureResult.get()
 }

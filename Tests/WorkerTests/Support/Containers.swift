@@ -1,5 +1,4 @@
 import Foundation
-import Programs
 
 @testable import Worker
 
@@ -27,15 +26,6 @@ enum Containers {
     .path
   /// The program that joins `ssh` to a lease.
   static let stream = root + "/Tests/WorkerTests/Client/stream"
-
-  private static let made = Result {
-    try Program.run(root + "/scripts/testnet-image", [], within: .seconds(300))
-      .trimmingCharacters(in: .whitespacesAndNewlines)
-  }
-  /// Makes the image of the testnet's leases, unless it is there.
-  ///
-  /// - Returns: its name.
-  static func image() throws -> String { try made.get() }
 }
 
 /// Runs what blocks on a thread of its own, so that other tests go on.

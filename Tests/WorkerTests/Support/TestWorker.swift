@@ -71,7 +71,7 @@ final class TestWorker: Sendable {
     cleaner = try ChildProcess(
       executable: "/bin/sh", arguments: ["-c", Self.cleaning, Self.program, folder, runtime, engine.rawValue],
       environment: environment, output: FileHandle.nullDevice)
-    image = try await blocking { try Containers.image() }
+    image = try await WorkerProcess.makeImage()
     if engine == .docker {
       let load = "until docker -H $0 info; do sleep 0.1; done; podman save $1 | docker -H $0 load"
       try await ChildProcess.run(["sh", "-c", load, "unix://\(folder)/docker.sock", image], within: .seconds(120))
