@@ -21,7 +21,7 @@ extension TestNode {
   }
 }
 
-@Suite("A machine that sells itself")
+@Suite("A machine that sells itself", .serialized, .inTurns)
 struct StandingOfferTests {
   @Test("standing offers come from the file and the console, outlive a crash, and follow the owner's commands")
   func policy() async throws {
@@ -58,6 +58,35 @@ struct StandingOfferTests {
       #expect(try await node.command("standing", "remove", "1").isSuccess)
       try await node.offers(500)
       #expect(try file().contains("echo 1.5"))
+    }
+  }
+
+  @Test("the floor of idle work outlives a start at which its command fails, and prices follow a file of power prices")
+  func figures() async throws {
+    try await TestMarket.with { market in
+      let node = try market.node("owner")
+      func write(_ text: String, to name: String) throws {
+        try text.write(toFile: node.file(name), atomically: true, encoding: .utf8)
+      }
+      func power(costs price: Int) throws {
+        let hour = (Date().timeIntervalSince1970 / 3600).rounded(.down)
+        let rows = (-2..<200).map {
+          "\(Date(timeIntervalSince1970: (hour + Double($0)) * 3600).ISO8601Format()),\(price)\n"
+        }
+        try write("start,price per kWh\n" + rows.joined(), to: "power.csv")
+      }
+      try write("1.5", to: "earns")
+      try power(costs: 1)
+      try node.configure(
+        "{standing: [4 h100-sxm-80g at cost + 100%], idle: {earns_command: cat earns}, power: {file: power.csv}}")
+      try await node.start()
+      try await node.offers(150)
+      try await node.kill()
+      unlink(node.file("earns"))
+      try await node.start()
+      #expect(try await node.command("offer", "1 h100-sxm-80g at 1.40 for 1h").error.contains("1.50"))
+      try power(costs: 2)
+      try await node.offers(280)
     }
   }
 

@@ -20,7 +20,7 @@ struct APIServer: Sendable {
   var accounts: AccountRuntime?
   let standing: StandingRuntime
   let requestStop: @Sendable () -> Void
-  let spotIndex = SpotIndexSource()
+  var spotIndex: SpotIndexSource { standing.spotIndex }
 
   /// The routes behind their middleware.
   ///

@@ -9,6 +9,8 @@ struct StandingJournal: Codable, Equatable {
   /// The same for offers under way, by idempotency key. After a crash the store tells which of them were placed.
   var placing: [String: Int] = [:]
   var followed: [String: FollowedPrice] = [:]
+  /// What `idle.earns_command` printed last, so that the floor holds when it fails at a start.
+  var idleEarnings: String?
   var meter = PowerMeter()
 }
 

@@ -10,6 +10,9 @@ struct PolledValue<Value: Sendable>: Sendable {
   private var bytes: [UInt8]?
   private var due = ContinuousClock.now
 
+  /// The last answer that could be read.
+  var text: String? { bytes.map { String(decoding: PlainText.utf8($0), as: UTF8.self) } }
+
   /// Asks again if that is due: a file after 5 seconds, a command after 5 minutes.
   func polled(
     _ source: StandingSettings.Source?, in directory: DataDirectory, isForced: Bool,

@@ -28,6 +28,12 @@ extension StandingRuntime {
     journal.meter.event = event
     await step()
     try save()
+    guard await currentSupply().withdrawals(before: genesis.slot(startingFrom: shedUntil ?? now)).isEmpty else {
+      throw Problem.notNow(
+        "Hours are still on sale",
+        "the power event has begun, but an offer was not withdrawn\(trouble.map { ": \($0)" } ?? ""); the node tries again"
+      )
+    }
     return try signed(journal.meter.event ?? event)
   }
 
@@ -57,8 +63,7 @@ extension StandingRuntime {
 
   /// Begins and ends events as the file and the clock say.
   func followEvent(now: Timestamp) throws {
-    if let event = journal.meter.event {
-      let until = event.untilMs.map { Timestamp.zero + $0 } ?? .maximum
+    if let event = journal.meter.event, let until = shedUntil {
       if until <= now || event.cause == "file" && !hasShedFile { _ = try end(event, at: min(until, now)) }
     }
     if journal.meter.event == nil, hasShedFile { journal.meter.event = begin(cause: "file", now: now) }

@@ -17,7 +17,7 @@ actor StandingRuntime {
   let source: ConfigurationSource
   let directory: DataDirectory
   let calendar = LocalCalendar()
-  private let spotIndex = SpotIndexSource()
+  let spotIndex = SpotIndexSource()
 
   var settings: StandingSettings
   private var policy: OfferPolicy
@@ -62,6 +62,14 @@ actor StandingRuntime {
   /// Whether a standing offer has placed an order.
   func keeps(_ order: OrderID) -> Bool { supply.shareNumbers[order] != nil }
 
+  /// The end of the power event that goes on.
+  var shedUntil: Timestamp? { journal.meter.event.map { $0.untilMs.map { .zero + $0 } ?? .maximum } }
+
+  private func idleEarnings(_ settings: StandingSettings, polled: IdleEarnings?) -> IdleEarnings {
+    let kept = settings.earningsSource == nil ? nil : journal.idleEarnings
+    return polled ?? kept.flatMap { IdleEarnings($0, genesis: genesis) } ?? settings.earnings
+  }
+
   var situation: Situation { situation(settings, curve: curve.value, earnings: earnings.value) }
 
   func situation(_ settings: StandingSettings, curve: PriceCurve?, earnings: IdleEarnings?) -> Situation {
@@ -74,10 +82,10 @@ actor StandingRuntime {
     situation.watts = gpus.compactMapValues { journal.meter.watts(of: $0, isIdle: false) }
     situation.idleWatts = gpus.compactMapValues { journal.meter.watts(of: $0, isIdle: true) }
     situation.overheadWatts = settings.overheadWatts
-    situation.idleEarnings = earnings ?? settings.earnings
+    situation.idleEarnings = idleEarnings(settings, polled: earnings)
     (situation.minimumPrices, situation.attributes) = (policy.minimumPrices, policy.attributes)
     situation.followed = journal.followed
-    if let event = journal.meter.event { situation.shedUntil = event.untilMs.map { .zero + $0 } ?? .maximum }
+    if let shedUntil { situation.shedUntil = shedUntil }
     return situation
   }
 
@@ -129,21 +137,22 @@ actor StandingRuntime {
 
   private func takeStep(isUrgent: Bool) async throws {
     machine = await leases.onQueue { [leases] in leases.machine }
-    let (now, before) = (NodeRuntime.now, situation)
-    if leases.worker != nil { journal.meter.note(devices, in: before, at: now) }
+    let (now, before) = (NodeRuntime.now, shedUntil)
+    journal.idleEarnings = settings.earningsSource == nil ? nil : earnings.text ?? journal.idleEarnings
+    if leases.worker != nil { journal.meter.note(devices, in: situation, at: now) }
     try followEvent(now: now)
     let isInformed = curve.source == settings.curve && earnings.source == settings.earningsSource
     if isInformed || journal.meter.event != nil { allowIdleWork(now: now) }
     await imposePolicy()
-    guard isUrgent || situation.shedUntil != before.shedUntil || abs(now - planned) >= Self.planningMilliseconds else {
+    guard isUrgent || shedUntil != before || abs(now - planned) >= Self.planningMilliseconds else {
       return
     }
-    if journal.meter.event != nil { try await withdrawUnsold(now: now) }
+    if let shedUntil { try await withdrawUnsold(until: shedUntil, now: now) }
     guard isInformed, leases.worker == nil || machine.isKnown else { return }
     planned = now
     if !settings.offers.isEmpty || !journal.offers.isEmpty || !journal.placing.isEmpty { try await plan() }
     if journal.offers != saved.journal.offers || journal.followed != saved.journal.followed
-      || abs(now - saved.time) >= Self.savingMilliseconds
+      || journal.idleEarnings != saved.journal.idleEarnings || abs(now - saved.time) >= Self.savingMilliseconds
     {
       try save()
     }
@@ -162,20 +171,20 @@ actor StandingRuntime {
 
   /// Holds all offers to the owner's policy, to the floor of idle work and to the power event.
   func imposePolicy() async {
-    let situation = situation
+    let earnings = idleEarnings(settings, polled: earnings.value)
     var policy = policy
     for gpuClass in genesis.gpuClasses.indices.map({ GPUClassIndex(UInt16($0)) }) {
-      policy.idlePrices[gpuClass] = situation.idleEarnings[gpuClass].map(Price.init)
+      policy.idlePrices[gpuClass] = earnings[gpuClass].map(Price.init)
     }
-    policy.shedUntil = journal.meter.event.map { _ in genesis.slot(startingFrom: situation.shedUntil) }
+    policy.shedUntil = shedUntil.map { genesis.slot(startingFrom: $0) }
     guard policy != imposed else { return }
     imposed = policy
     await node.go(by: policy)
   }
 
-  private func withdrawUnsold(now: Timestamp) async throws {
+  private func withdrawUnsold(until: Timestamp, now: Timestamp) async throws {
     let (supply, start) = (await currentSupply(), genesis.slot(startingFrom: now))
-    let end = genesis.slot(startingFrom: situation.shedUntil)
+    let end = genesis.slot(startingFrom: until)
     for change in supply.withdrawals(before: end) {
       let unsold = try await supply.unsold(
         of: node.submit(change.command).get(), in: SlotRange(start: min(start, end), end: end))
