@@ -42,8 +42,9 @@ public struct CapacityCalendar: Hashable, Sendable {
   /// The earliest slot `s` such that at least `gpus` GPUs are free in each of the `slots` slots from `s`, all of them
   /// in `range` and in the window; nil when there is none or an argument is below 1.
   public func earliestStart(gpus: Int32, slots: Int64, within range: SlotRange) -> Slot? {
-    let range = window.intersection(range)
-    guard gpus >= 1, gpus <= self.gpus, slots >= 1, range.count >= slots else { return nil }
+    guard let range = window.common(with: range), gpus >= 1, gpus <= self.gpus, slots >= 1, range.count >= slots else {
+      return nil
+    }
     return used.steps.span.earliestStart(
       atMostUsed: Int64(self.gpus - gpus), length: slots, start: range.start.index, end: range.end.index
     ).map { Slot($0) }
@@ -95,13 +96,5 @@ extension Int32 {
   func left(whenUsed used: Int64) -> Int32 {
     let (left, overflow) = Int64(self).subtractingReportingOverflow(used)
     return overflow ? Swift.max(0, self) : Int32(clamping: Swift.max(0, Swift.min(Int64(self), left)))
-  }
-}
-
-extension SlotRange {
-  /// The slots that are in both ranges; an empty range when there are none.
-  func intersection(_ other: SlotRange) -> SlotRange {
-    let first = max(start, other.start)
-    return SlotRange(start: first, end: max(first, min(end, other.end)))
   }
 }

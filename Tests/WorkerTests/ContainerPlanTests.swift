@@ -61,7 +61,7 @@ struct ContainerPlanTests {
       }
       return ContainerPlan(
         lease: "aaaaaaaa", storage: "/s", root: "/r", tools: "/t", share: .forFetching, mounts: [], gpus: gpus,
-        network: "none", openFiles: 1, userProcesses: 1
+        network: "none", processLimits: []
       ).options
     }
     #expect(options("NVIDIA", "GPU-1", "GPU-2").suffix(2) == ["--gpus", "\"device=GPU-1,GPU-2\""])

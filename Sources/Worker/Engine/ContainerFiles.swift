@@ -81,17 +81,8 @@ enum ContainerFiles {
     variables["HOME"] = setup["HOME"] ?? "/workspace"
     variables["PATH"] =
       (variables["PATH"] ?? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin") + ":\(tools)/bin"
-    let lines = variables.sorted { $0.key < $1.key }.map { "export \($0.key)=\(quoted($0.value))\n" }
+    let lines = variables.sorted { $0.key < $1.key }.map { "export \($0.key)=\($0.value.shellWord)\n" }
     let shell = "SHELL=/bin/sh\n[ ! -x /bin/bash ] || SHELL=/bin/bash\nexport SHELL\n"
     return shell + lines.joined()
-  }
-
-  /// `text` as one word of a shell.
-  static func quoted(_ text: String) -> String {
-    var word = "'"
-    for scalar in text.unicodeScalars {
-      if scalar == "'" { word += "'\\''" } else { word.unicodeScalars.append(scalar) }
-    }
-    return word + "'"
   }
 }

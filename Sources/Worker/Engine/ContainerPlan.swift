@@ -43,10 +43,8 @@ struct ContainerPlan: Equatable {
   var mounts: [Mount]
   var gpus: [MachineGPU]
   var network: String
-  /// The most files that a process may have open.
-  var openFiles: UInt64
-  /// The most processes that a user may have by the machine's own limits.
-  var userProcesses: UInt64
+  /// ``ProcessLimits/options``.
+  var processLimits: [String]
 
   /// The label with the storage of a container's worker.
   static let storageLabel = "p2pnode.storage"
@@ -70,16 +68,16 @@ struct ContainerPlan: Equatable {
 
   /// The options that both engines take.
   var options: [String] {
-    var arguments = [
-      "--name", name, "--label", "\(Self.storageLabel)=\(storage)",
-      "--cap-drop", "all",
-      "--security-opt", "no-new-privileges",
-      "--cpus", "\(share.milliCPUs / 1000).\(String(share.milliCPUs % 1000 + 1000).dropFirst())",
-      "--memory", "\(share.memoryBytes)", "--memory-swap", "\(share.memoryBytes)",
-      "--shm-size", "\(share.memoryBytes / 2)", "--pids-limit", "\(share.processes)",
-      "--ulimit", "nofile=\(openFiles):\(openFiles)", "--ulimit", "nproc=\(userProcesses):\(userProcesses)",
-      "--ulimit", "core=0:0", "--log-opt", "max-size=64m",
-    ]
+    var arguments =
+      [
+        "--name", name, "--label", "\(Self.storageLabel)=\(storage)",
+        "--cap-drop", "all",
+        "--security-opt", "no-new-privileges",
+        "--cpus", "\(share.milliCPUs / 1000).\(String(share.milliCPUs % 1000 + 1000).dropFirst())",
+        "--memory", "\(share.memoryBytes)", "--memory-swap", "\(share.memoryBytes)",
+        "--shm-size", "\(share.memoryBytes / 2)", "--pids-limit", "\(share.processes)",
+        "--ulimit", "core=0:0", "--log-opt", "max-size=64m",
+      ] + processLimits
     arguments += Self.capabilities.flatMap { ["--cap-add", $0] }
     for mount in [Mount(source: tools, target: ContainerFiles.tools)] + mounts {
       arguments += ["--volume", "\(mount.source):\(mount.target)\(mount.isReadOnly ? ":ro" : "")"]

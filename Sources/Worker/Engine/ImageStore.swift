@@ -29,7 +29,7 @@ final class ImageStore: Sendable {
     wanted.withLock { $0[image, default: 0] += 1 }
     defer { wanted.withLock { $0[image, default: 1] -= 1 } }
     let isOwn = own.contains(image)
-    guard isOwn || Self.isPublic(image) else { throw StorageError("its registry is no public one") }
+    guard isOwn || Self.isPublic(image) else { throw StorageError("its registry is not public") }
     let isHere = engine.hasImage(image)
     if !isHere, !isOwn { try wanted.withLock { _ in try change { $0.insert(image) } } }
     if !isHere || !isOwn && !isKnown { try engine.pull(image, cancellation) }

@@ -112,14 +112,11 @@ final class IdleWork: Sendable {
       return [name] + locked + apart + guarded + [settings.idleCommand ?? ""]
     }
     let (program, options) = settings.containers.command
-    let (files, processes) = (
-      LeaseRunner.limit(RLIMIT_NOFILE, at: 1_048_576), LeaseRunner.limit(__RLIMIT_NPROC, at: 32_768)
-    )
-    let run = [
-      "run", "--label", label, "--label", "p2pnode.gpu=\(id)", "--env", "P2PNODE_GPU", "--log-driver", "none",
-      "--network", settings.network, "--ulimit", "nofile=\(files):\(files)", "--ulimit",
-      "nproc=\(processes):\(processes)",
-    ]
+    let run =
+      [
+        "run", "--label", label, "--label", "p2pnode.gpu=\(id)", "--env", "P2PNODE_GPU", "--log-driver", "none",
+        "--network", settings.network,
+      ] + ProcessLimits.options
     let engine = [#"exec "$0" "$@" "# + (settings.idleCommand ?? ""), program]
     return [locked, guarded, engine, options, run, ContainerPlan.options(for: [gpu]), [image]].flatMap { $0 }
   }

@@ -88,7 +88,6 @@ extension LeaseRunner {
     if isNew {
       try disk.detachRoot()
       try engine.remove(imageHolder)
-
     }
     let settings = surroundings.settings
     let all = max(surroundings.machine.gpus.count, gpus.count, 1)
@@ -202,13 +201,6 @@ extension LeaseRunner {
           gpus: gpus.count, of: all, cores: ProcessInfo.processInfo.activeProcessorCount,
           memoryBytes: Int64(clamping: ProcessInfo.processInfo.physicalMemory), processes: 32_768),
       mounts: mounts, gpus: gpus, network: gpus.isEmpty ? "none" : settings.network,
-      openFiles: Self.limit(RLIMIT_NOFILE, at: 1_048_576), userProcesses: Self.limit(__RLIMIT_NPROC, at: 32_768))
-  }
-
-  /// The machine's own limit, above which no container starts.
-  static func limit(_ kind: __rlimit_resource, at most: UInt64) -> UInt64 {
-    var limit = rlimit()
-    getrlimit(__rlimit_resource_t(kind.rawValue), &limit)
-    return min(UInt64(limit.rlim_max), most)
+      processLimits: ProcessLimits.options)
   }
 }

@@ -70,6 +70,17 @@ struct MachineCapacityTests {
     #expect(answers(&core, to: [.place(genesis.offer(1, at: 2))]).map { $0 == nil } == [false])
   }
 
+  @Test("hours that an offer has sold stay promised when its window no longer has them")
+  func leftBehind() throws {
+    var core = node(4)
+    #expect(answers(&core, to: [.place(genesis.offer(3, at: 2, from: 300, until: 400))]) == [nil])
+    let open = try #require(core.book.orders(ownedBy: core.own).first?.order.id)
+    let sold = genesis.offer(3, at: 2, from: 60, until: 400).window
+    core.machine?.owed = [SoldGPUs(offer: open, gpuClass: TestMarket.h100, gpus: 3, slots: sold)]
+    let more = [genesis.offer(2, at: 2, from: 60, until: 200), genesis.offer(1, at: 2, from: 60, until: 400)]
+    #expect(answers(&core, to: more.map { .place($0) }).map { $0 == nil } == [false, true])
+  }
+
   @Test("when GPUs are lost, the latest offers lose them")
   func lost() {
     var core = node(8)
