@@ -293,13 +293,16 @@ final class MembershipNetwork {
 
 /// Events by time; those of one time in the order in which they were added.
 struct TimedQueue<Element> {
-  private var heap: [(time: Timestamp, number: Int, element: Element)] = []
+  /// Apart from the elements: generic tuples are slow in a debug build.
+  private var heap: [(time: Int64, number: Int)] = []
+  private var elements: [Int: Element] = [:]
   private var nextNumber = 0
 
-  var firstTime: Timestamp? { heap.first?.time }
+  var firstTime: Timestamp? { heap.first.map { Timestamp(milliseconds: $0.time) } }
 
   mutating func insert(_ element: Element, at time: Timestamp) {
-    heap.append((time, nextNumber, element))
+    heap.append((time.milliseconds, nextNumber))
+    elements[nextNumber] = element
     nextNumber += 1
     var child = heap.count - 1
     while child > 0, precedes(child, (child - 1) / 2) {
@@ -311,19 +314,21 @@ struct TimedQueue<Element> {
   mutating func popFirst() -> Element? {
     guard let first = heap.first else { return nil }
     let last = heap.removeLast()
-    guard !heap.isEmpty else { return first.element }
+    let element = elements.removeValue(forKey: first.number)
+    guard !heap.isEmpty else { return element }
     heap[0] = last
     var parent = 0
     while true {
-      var least = parent
-      for child in [2 * parent + 1, 2 * parent + 2] where child < heap.count && precedes(child, least) { least = child }
-      if least == parent { return first.element }
+      var least = 2 * parent + 1
+      if least + 1 < heap.count, precedes(least + 1, least) { least += 1 }
+      guard least < heap.count, precedes(least, parent) else { return element }
       heap.swapAt(parent, least)
       parent = least
     }
   }
 
   private func precedes(_ one: Int, _ other: Int) -> Bool {
-    (heap[one].time, heap[one].number) < (heap[other].time, heap[other].number)
+    let (one, other) = (heap[one], heap[other])
+    return one.time == other.time ? one.number < other.number : one.time < other.time
   }
 }

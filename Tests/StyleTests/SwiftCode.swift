@@ -73,7 +73,11 @@ private struct Blanker {
     var depth = 0
     while position < bytes.count {
       let byte = bytes[position]
-      if starts(with: "//") {
+      if byte > UInt8(ascii: "/") || byte <= UInt8(ascii: " ") {
+        // Most bytes, and none of them begins or ends anything.
+        output.append(byte)
+        position += 1
+      } else if starts(with: "//") {
         while position < bytes.count, bytes[position] != UInt8(ascii: "\n") { position += 1 }
       } else if starts(with: "/*") {
         skipBlockComment()

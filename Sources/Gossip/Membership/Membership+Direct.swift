@@ -66,7 +66,7 @@ extension Membership {
   private mutating func dropUnwanted(now: Timestamp, into actions: inout [MembershipAction]) -> Timestamp {
     var next = Timestamp.maximum
     let isFull = degree >= parameters.views.randomTarget + parameters.views.nearTarget
-    for node in contacts.keys.sorted() {
+    for node in contacts.compactMap({ $1.link == .direct ? $0 : nil }).sorted() {
       guard let contact = contacts[node], contact.link == .direct, contact.isOwnRequest else { continue }
       guard !direct.isWanted(node) else {
         contacts[node]?.unwantedSince = nil

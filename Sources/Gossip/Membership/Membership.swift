@@ -290,7 +290,7 @@ struct Membership: Sendable {
   }
 
   private mutating func endUnlinked(now: Timestamp, into actions: inout [MembershipAction]) {
-    for node in contacts.keys.sorted() {
+    for node in contacts.compactMap({ $1.link == nil ? $0 : nil }).sorted() {
       guard let contact = contacts[node], contact.link == nil else { continue }
       if now - contact.unlinkedSince >= parameters.views.unlinkedMilliseconds {
         close(node, .unlinked, addresses: nil, now: now, into: &actions)

@@ -3,7 +3,7 @@ import NodeCrypto
 import Settlement
 
 /// One signature to check.
-public struct SignatureCheck: Sendable {
+public struct SignatureCheck: Hashable, Sendable {
   /// The signer.
   public let node: NodeID
   /// What was signed, without the prefix and the network's id.

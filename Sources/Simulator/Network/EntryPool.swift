@@ -20,6 +20,8 @@ public final class EntryPool {
   private let network: NetworkID
   private let keys = VerifyingKeyCache()
   private var numbers: [Key: EntryNumber] = [:]
+  /// The terms of a trade come again in several entries.
+  private var validChecks: Set<SignatureCheck> = []
   private var entries: ContiguousArray<SignedEntry> = []
   private var results: ContiguousArray<Result<[Operation], EntryFault>?> = []
 
@@ -68,7 +70,11 @@ public final class EntryPool {
   }
 
   private func isValid(_ check: SignatureCheck) -> Bool {
-    guard let key = try? keys.key(for: check.node) else { return false }
-    return key.isValid(check.signature, over: check.message, domain: check.domain, network: network)
+    if validChecks.contains(check) { return true }
+    guard let key = try? keys.key(for: check.node),
+      key.isValid(check.signature, over: check.message, domain: check.domain, network: network)
+    else { return false }
+    validChecks.insert(check)
+    return true
   }
 }

@@ -175,7 +175,8 @@ public final class VirtualNode: Participant {
     process?.core.beginRestore()
     var skipped: NodeID?
     for entry in store.sortedEntries where entry.author != skipped {
-      guard process?.core.restore(entry) != nil else { continue }
+      let operations = try? network.pool.result(of: entry).get()
+      guard process?.core.restore(entry, operations: operations) != nil else { continue }
       skipped = entry.author
       store.truncate(entry.author, from: entry.sequence)
     }

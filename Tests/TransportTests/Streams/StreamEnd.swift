@@ -1,3 +1,4 @@
+import Foundation
 import NIOCore
 import NodeCrypto
 import Testing
@@ -75,6 +76,9 @@ struct StreamEnd: Sendable {
     return try await promise.futureResult.get()
   }
 
+  /// Whether the next bytes are these. Arrays compare byte by byte in a debug build, which takes longer than sending them.
+  func brings(_ bytes: [UInt8]) async throws -> Bool { try await Data(take(bytes.count)) == Data(bytes) }
+
   /// Sends `bytes`, and returns when the kernel has them.
   func send(_ bytes: [UInt8]) async throws { try await channel.writeAndFlush(ByteBuffer(bytes: bytes)) }
 
@@ -93,7 +97,7 @@ extension StreamEnd {
     for sent in 1...count {
       channel.writeAndFlush(ByteBuffer(bytes: piece), promise: nil)
       while try await !isWritable() {
-        #expect(try await other.take(piece.count) == piece)
+        #expect(try await other.brings(piece))
         taken += 1
       }
       mostWaiting = max(mostWaiting, sent - taken)
@@ -101,7 +105,7 @@ extension StreamEnd {
     #expect(taken > 0 && mostWaiting < count / 2, "\(mostWaiting) pieces waited")
     // It is done when everything before it is sent, for which the other side has to read.
     async let ended: Void = end()
-    for _ in taken..<count { #expect(try await other.take(piece.count) == piece) }
+    for _ in taken..<count { #expect(try await other.brings(piece)) }
     #expect(try await other.take(1) == [])
     try await ended
   }

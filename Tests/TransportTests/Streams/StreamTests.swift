@@ -64,7 +64,7 @@ import Testing
     try await pair.acceptor.recorder.first { $0.connected.first }.send([2], priority: .entry)
     try await pair.opener.recorder.wait { $0.received == [[2]] }
     for stream in streams {
-      for _ in 0..<stream.pieces { #expect(try await stream.accepted.take(piece.count) == piece) }
+      for _ in 0..<stream.pieces { #expect(try await stream.accepted.brings(piece)) }
     }
     #expect(pair.acceptor.recorder.now.disconnected.isEmpty)
     await pair.shutdown()
