@@ -60,7 +60,7 @@ public enum DisconnectCause: Sendable, Equatable, CustomStringConvertible {
     case .duplicate: "another connection to the same node stays"
     case .banned: "misbehaved shortly before"
     case .full(let maximum): "more peers than \(maximum)"
-    case .silent(let span): "silent for \(span) ms"
+    case .silent(let span): "silent for \(DurationText.format(milliseconds: span))"
     case .unreliable: "announces what it does not deliver"
     case .idle: "passes nothing on"
     case .refused: "no place for another link"

@@ -65,7 +65,7 @@ public struct NodeClient: NodeAPIClient {
     } catch { throw failure(error, request: request) }
   }
 
-  /// The error in an answer that is no success.
+  /// The error in an answer that reports a failure.
   private func problem(in answer: inout HTTPAnswer, to request: String) async throws -> NodeClientError {
     let bytes = try await answer.bytes(upTo: Self.maximumAnswerBytes)
     guard let problem = try? NodeJSON.decode(ProblemDocument.self, from: bytes) else {

@@ -45,7 +45,7 @@ struct Seeds: ParsableCommand {
 
   private static func numbers(_ text: String) throws -> [Int] {
     guard let numbers = PlanCut.numbers(text) else {
-      throw ValidationError("\(text) is no list of numbers; allowed: numbers and ranges such as 1,4-7, or none")
+      throw ValidationError("\(text) is not a list of numbers; allowed: numbers and ranges such as 1,4-7, or none")
     }
     return numbers
   }

@@ -109,7 +109,7 @@ extension DisconnectReason: CustomStringConvertible {
     case .frameTooLong(let byteCount, let limit):
       "a frame of \(byteCount) bytes; allowed at this point are at most \(limit)"
     case .handshakeTimeout(let limitMilliseconds):
-      "the handshake took more than \(limitMilliseconds) ms"
+      "the handshake took more than \(Duration.milliseconds(limitMilliseconds))"
     case .handshakeRefused(let error):
       "handshake refused: \(error)"
     case .selfConnection:
@@ -117,11 +117,11 @@ extension DisconnectReason: CustomStringConvertible {
     case .sessionFailed(let error):
       "the encrypted session failed: \(error)"
     case .idle(let limitMilliseconds):
-      "no frame arrived for \(limitMilliseconds) ms"
+      "no frame arrived for \(Duration.milliseconds(limitMilliseconds))"
     case .slowPeer(let queuedByteCount, let limit):
       "the peer reads too slowly: \(queuedByteCount) bytes wait to be sent; allowed are at most \(limit)"
     case .congested(let queuedByteCount, let limitMilliseconds):
-      "the peer reads too slowly: after \(limitMilliseconds) ms \(queuedByteCount) bytes still wait to be sent"
+      "the peer reads too slowly: after \(Duration.milliseconds(limitMilliseconds)) \(queuedByteCount) bytes still wait to be sent"
     case .tooManyConnections(let limit):
       "too many connections; allowed are at most \(limit)"
     case .tooManyConnectionsFromAddress(let limit):

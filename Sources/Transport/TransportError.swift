@@ -83,7 +83,7 @@ extension TransportError: CustomStringConvertible {
     case .cannotListen(let endpoint, let error):
       "cannot listen on \(endpoint): \(error)"
     case .dialTimeout(let endpoint, let limitMilliseconds):
-      "no connection to \(endpoint) within \(limitMilliseconds) ms"
+      "no connection to \(endpoint) within \(Duration.milliseconds(limitMilliseconds))"
     case .cannotConnect(let endpoint, let error):
       "no connection to \(endpoint): \(error)"
     case .handshakeFailed(let endpoint, let reason):

@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Leases in words")
 struct LeaseTextTests {
-  @Test("the list fits 80 columns, and says below it why a lease has failed")
+  @Test("the list fits 80 columns, has the latest first, and says below it why a lease has failed")
   func list() {
     let table = text().leases(
       [
@@ -16,7 +16,7 @@ struct LeaseTextTests {
     let lines = table.split(separator: "\n")
     #expect(lines.prefix(3).allSatisfy { $0.count <= 80 }, "\(table)")
     #expect(lines[0].split(separator: " ") == ["LEASE", "STATE", "YOU", "CLASS", "GPUS", "FROM", "TO"])
-    #expect(lines[1].hasPrefix("52c1   preparing  rent  rtxpro6000s-96g"))
+    #expect(lines[1].hasPrefix("7b ") && lines[2].hasPrefix("52c1   preparing  rent  rtxpro6000s-96g"))
     #expect(lines[3] == "7b: GPU 1 is gone (only one party has signed that)")
     #expect(text().leases([], isAll: false).contains("leases all"))
   }

@@ -67,7 +67,7 @@ struct TradeExportTests {
     let receipts = [try leg(accepted: noon - 1000, confirmed: noon + 2000), try receipt(noon + 1000)]
     #expect(export(receipts, from: noon).trades.map(\.finalMs) == [noon.milliseconds + 1000, noon.milliseconds + 2000])
     #expect(export(receipts, to: noon + 2000).trades.map(\.purchase) == [nil])
-    let lines = export(receipts).csv.split(separator: "\n")
+    let lines = export(receipts).csv().split(separator: "\n")
       .map { $0.split(separator: ",", omittingEmptySubsequences: false).map(String.init) }
     #expect(lines.allSatisfy { $0.count == lines[0].count })
     let single = Dictionary(uniqueKeysWithValues: zip(lines[0], lines[1]))
@@ -122,9 +122,17 @@ struct TradeExportTests {
     #expect(export(receipts, of: Identity(seed: [UInt8](repeating: 3, count: 32)).nodeID).trades.isEmpty)
   }
 
+  @Test("for German settings a row has semicolons and decimal commas, and the month to filter by")
+  func german() throws {
+    let lines = export([try receipt(noon)]).csv(isGerman: true).split(separator: "\n")
+      .map { $0.split(separator: ";", omittingEmptySubsequences: false) }
+    let row = Dictionary(uniqueKeysWithValues: zip(lines[0], lines[1]))
+    #expect([row["price"], row["total"], row["month"]] == ["2,10", "25,20", "2026-11"])
+  }
+
   @Test("a row of the table has a field for each name, and ends with a valid receipt")
   func table() throws {
-    let lines = export([try receipt(noon)]).csv.split(separator: "\n")
+    let lines = export([try receipt(noon)]).csv().split(separator: "\n")
       .map { $0.split(separator: ",", omittingEmptySubsequences: false).map(String.init) }
     #expect(lines.count == 2 && lines[0].count == lines[1].count)
     let row = Dictionary(uniqueKeysWithValues: zip(lines[0], lines[1]))
@@ -139,7 +147,7 @@ struct TradeExportTests {
   }
 
   @Test("without trades there is only the line of names")
-  func empty() { #expect(!export([]).csv.contains("\n") && export([]).csv.hasPrefix("trade,role,")) }
+  func empty() { #expect(!export([]).csv().contains("\n") && export([]).csv().hasPrefix("trade,role,")) }
 
   @Test(
     "a field that could be read as more than one, or as a formula, is quoted",

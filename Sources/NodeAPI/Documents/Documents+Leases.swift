@@ -20,7 +20,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var isGivenBack: Bool?
   /// What the renter has reported to be wrong with the machine; nil when it is nothing.
   public var problem: String?
-  /// `true` in the last ten minutes of a lease that can be used, unless the whole lease is no longer.
+  /// `true` in the last ten minutes of a lease that can be used, unless the whole lease is that short.
   public var endsSoon: Bool?
   /// `true` when the provider's node starts no machines, so that its owner hands over the machine by other means.
   public var byHand: Bool?

@@ -2,11 +2,11 @@
 public struct CommandError: Error, Equatable, Sendable {
   /// What can be wrong with a line.
   public enum Reason: Equatable, Sendable {
-    /// The first word is no command.
+    /// The first word is not a command.
     case unknownCommand(String)
     /// The network has no such GPU class; with the classes that it has.
     case unknownClass(String, allowed: [String])
-    /// The word is none of those that are allowed there.
+    /// The word is not allowed there.
     case unknownWord(String, allowed: [String])
     /// The line ends after the given word, although something must follow.
     case missing(String, after: String)

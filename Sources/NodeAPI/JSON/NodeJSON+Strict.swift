@@ -67,7 +67,7 @@ extension NodeJSON {
   /// The fields of each type that has been decoded.
   private static let knownFields = Mutex<[ObjectIdentifier: Set<String>]>([:])
 
-  /// The fields of a document; nil when `value` is no struct. Each type is looked up once, because reflection takes as
+  /// The fields of a document; nil when `value` is not a struct. Each type is looked up once, because reflection takes as
   /// long as all the rest of an order's request.
   private static func fields(of value: Any) -> Set<String>? {
     let type = ObjectIdentifier(Swift.type(of: value))

@@ -17,7 +17,7 @@ public struct SSHPublicKey: Hashable, Sendable {
   /// The kind and the key, without the comment: what tells two keys apart.
   public let key: String
 
-  /// Reads a line; nil when it is none of a key, or has options before it.
+  /// Reads a line; nil when it is not a key, or has options before it.
   ///
   /// The key begins with its kind (RFC 4253, section 6.6), which a line that was cut or mixed up does not show.
   public init?(_ text: String) {

@@ -97,11 +97,10 @@ public struct TradeExport: Codable, Hashable, Sendable {
 
   /// The rows as comma-separated values (RFC 4180, but with lines that end in a line feed alone), after a line of
   /// names. Moments are in UTC (ISO 8601), amounts in whole units of the currency; the signed parts of the receipt come
-  /// last, before the month. The fields of the purchase and its confirmation are empty for a trade that is no leg of one.
-  public var csv: String { csv(isGerman: false) }
-
-  /// The same, or with semicolons and decimal commas for a spreadsheet with German settings.
-  public func csv(isGerman: Bool) -> String {
+  /// last, before the month. The fields of the purchase and its confirmation are empty for a trade that is not part of one.
+  ///
+  /// - Parameter isGerman: with semicolons and decimal commas, for a spreadsheet with German settings.
+  public func csv(isGerman: Bool = false) -> String {
     let separator = isGerman ? ";" : ","
     func amount(_ micros: Int64) -> String { Decimal.format(micros: micros).replacing(".", with: isGerman ? "," : ".") }
     let header = [

@@ -2,7 +2,7 @@ import Market
 
 /// What a node rents and lets.
 extension DocumentText {
-  /// The list that `leases` shows, at most 80 columns wide.
+  /// The list that `leases` shows: the latest first, at most 80 columns wide.
   public func leases(_ leases: [LeaseDocument], isAll: Bool) -> String {
     guard !leases.isEmpty else {
       return isAll
@@ -12,7 +12,7 @@ extension DocumentText {
     var table = TextTable([
       .init("LEASE"), .init("STATE"), .init("YOU"), .init("CLASS"), .init("GPUS", .right), .init("FROM"), .init("TO"),
     ])
-    for lease in leases {
+    for lease in leases.reversed() {
       table.append([
         .init(lease.name, .cyan), .init(lease.state, leaseState(lease.state)), .init(Self.verb(lease)),
         .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: lease.startMs)),

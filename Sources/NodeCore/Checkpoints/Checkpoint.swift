@@ -45,7 +45,7 @@ public struct CheckpointItems: Sendable {
     public var position: FeedPosition
     /// The time of its priority.
     public var time: Timestamp
-    /// The position of its priority: that of the last amend which was no reduction, or where it was placed.
+    /// The position of its priority: that of the last amend which was not a reduction, or where it was placed.
     public var priority: FeedPosition
     /// Its terms.
     public var body: OrderBody

@@ -112,13 +112,15 @@ extension WriteObstacle: CustomStringConvertible {
       "another node writes with this node's key: entry \(sequence) of the feed is not from here. This node has left the "
         + "network and writes nothing. Stop one of the two for good, then start the other one again"
     case .clock(let ahead):
-      "this machine's clock is \(Self.seconds(ahead)) \(ahead > 0 ? "behind" : "ahead of") those of the other nodes, more than "
+      "this machine's clock is \(Self.span(ahead)) \(ahead > 0 ? "behind" : "ahead of") those of the other nodes, more than "
         + "the market bears, so the node writes nothing. Set the clock (timedatectl set-ntp true keeps it right)"
     case .datedAhead(let milliseconds):
-      "the last entry of this node's feed is dated \(Self.seconds(milliseconds)) after the present time: the machine's clock "
+      "the last entry of this node's feed is dated \(Self.span(milliseconds)) after the present time: the machine's clock "
         + "was ahead when it was written, or is behind now. The node writes again when that time has come"
     }
   }
 
-  private static func seconds(_ milliseconds: Int64) -> String { "\(milliseconds.magnitude / 1000) s" }
+  private static func span(_ milliseconds: Int64) -> String {
+    DurationText.brief(milliseconds: Int64(clamping: milliseconds.magnitude))
+  }
 }

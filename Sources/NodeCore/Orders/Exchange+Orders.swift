@@ -28,7 +28,7 @@ extension Exchange {
 
   /// Whether an amend counts depends on its author's feed alone. The order may have left the book because another
   /// feed's time has passed its expiry. Then an amend to a later expiry brings it back. It gets the priority of the
-  /// amend, as it does on a node that saw the two feeds in the other order, since that amend is no reduction.
+  /// amend, as it does on a node that saw the two feeds in the other order, since that amend is not a reduction.
   mutating func amend(_ id: OrderID, to body: OrderBody, at position: OperationPosition, into changes: inout [Change]) {
     guard let live = authors[position.author]?.state.orders.live[id],
       (try? OrderRules.checkAmend(to: body, side: live.side, timeInForce: live.timeInForce)) != nil,

@@ -8,7 +8,7 @@ public struct TradedPart: Sendable {
   struct Piece: Sendable {
     let trade: TradeID
     let gpus: Int32
-    /// The slots of its lease; nil if they are none of the market's.
+    /// The slots of its lease; nil if they do not fit the market's slots.
     let slots: SlotRange?
   }
 

@@ -113,7 +113,7 @@ extension ConfigurationLayers {
   }
 
   func number(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64? {
-    guard case .number(let range) = key.kind else { preconditionFailure("\(key.name) is no number") }
+    guard case .number(let range) = key.kind else { preconditionFailure("\(key.name) is not a number") }
     return try value(key) { text in Int64(text).flatMap { range.contains($0) ? $0 : nil } }
   }
 

@@ -1,4 +1,5 @@
 import Dispatch
+import Market
 import Synchronization
 
 /// Checks whether the node is alive: whether its writer responds in time.
@@ -27,7 +28,9 @@ final class WriterProbe: Sendable {
   }
 
   /// The message about a writer that does not respond.
-  var complaint: String { "the writer has not responded for \(boundMilliseconds) ms" }
+  var complaint: String {
+    "the writer has not responded for \(DurationText.format(milliseconds: Int64(boundMilliseconds)))"
+  }
 
   /// Whether the writer responds. Simultaneous calls share one question to the writer.
   func responds() async -> Bool {

@@ -1,4 +1,5 @@
 import Gossip
+import Market
 import NodeAPI
 import NodeCrypto
 import Synchronization
@@ -47,7 +48,8 @@ final class DialFailures: Sendable {
     case .handshakeFailed(_, .closedByPeer), .handshakeFailed(_, .connectionReset):
       "it refuses the connection: perhaps it has as many as it takes"
     case .handshakeFailed(_, let reason): reason.description
-    case .dialTimeout(_, let limitMilliseconds): "nobody answers within \(limitMilliseconds) ms"
+    case .dialTimeout(_, let limitMilliseconds):
+      "nobody answers within \(DurationText.format(milliseconds: Int64(limitMilliseconds)))"
     case .cannotConnect(_, let why): why
     default: error.description
     }

@@ -70,7 +70,8 @@ enum NodeClock {
       return time.jumpMilliseconds
     }
     guard jump != 0 else { return nil }
-    return "the machine's clock was set \(jump.magnitude / 1000) s \(jump > 0 ? "ahead" : "back"), and no other node's "
+    let span = DurationText.brief(milliseconds: abs(jump))
+    return "the machine's clock was set \(span) \(jump > 0 ? "ahead" : "back"), and no other node's "
       + "entries go by the new time: this node goes on by the old one. Set the clock right; if it is right, start the "
       + "node again"
   }

@@ -181,7 +181,7 @@ extension JobRunner {
 
   private func start() async throws {
     try tell("sending the files", .starting)
-    // A long copy is no silence, but one that fails again and again is.
+    // A long copy does not count as silence; one that keeps failing does.
     let before = trouble.take()
     do { try await shell.start(isFirstTime: !machine.hasRun) } catch {
       trouble = before

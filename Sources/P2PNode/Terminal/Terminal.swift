@@ -28,7 +28,7 @@ enum Terminal {
     return (Int(size.ws_row), Int(size.ws_col))
   }
 
-  /// The columns of standard output; nil when it is no terminal.
+  /// The columns of standard output; nil when it is not a terminal.
   static var width: Int? { isatty(STDOUT_FILENO) == 1 ? size.columns : nil }
 
   /// Writes `text` and a line break.

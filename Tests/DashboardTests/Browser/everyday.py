@@ -43,7 +43,8 @@ def daily(stage):
     orders.get_by_label("Sort").select_option("Cheapest first")
     expect(orders.locator("tbody tr")).to_contain_text(["0.000011", "0.000012"])
     orders.get_by_role("button", name="Why").first.click()
-    expect(orders).to_contain_text("ask more than your limit: raise it to 1.0715")
+    # How many offers there are depends on the scenarios before.
+    expect(orders).to_contain_text(re.compile(r"asks? more than your limit: raise it to 1\.0715"))
     orders.get_by_role("button", name="Cancel found").click()
     page.keyboard.press("Enter")
     expect(orders).to_contain_text("No order fits the search.")

@@ -125,6 +125,7 @@ test("why names the most frequent condition", () => {
       { condition: "window", ruled_out: 0 }] };
   equal(whySentence(why), "None of 3 offers can be taken.");
   equal(ruledOut(why).map(({ count }) => count), [2, 1]);
+  equal(ruledOut(why).map(({ text }) => text.split(":")[0]), ["are of another class", "asks more than your limit"]);
   equal(whySentence({ ...why, counter_orders: 0 }), "There is no offer in the book.");
   equal(whySentence({ ...why, undecided: 1 }), "1 trade of it is not decided yet.");
 });

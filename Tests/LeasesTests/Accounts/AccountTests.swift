@@ -122,7 +122,7 @@ struct AccountTests {
     var first = Books()
     first.post(.asked(provider.nodeID, opens: true), to: 1)
     first.settle()
-    first.faultsLeft = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == nil ? 1 : 2
+    first.faultsLeft = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == "1" ? 2 : 1
     let payment = first.payment(7)
     try first.act(1) { try $0.note(payment, now: start, into: &$1) }
     var (seen, open, outcomes) = (Set([first]), [first], Set<Int64>())

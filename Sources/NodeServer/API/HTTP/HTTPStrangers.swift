@@ -17,7 +17,7 @@ final class HTTPStrangers: Sendable {
   /// The oldest first.
   private let channels = Mutex<[any Channel]>([])
 
-  /// - Parameter access: who is no stranger.
+  /// - Parameter access: tells known clients from strangers.
   convenience init(access: HTTPAccess) {
     var descriptors = rlimit()
     let isKnown = getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &descriptors) == 0

@@ -47,7 +47,22 @@ const conditions = {
 export function ruledOut(why) {
   return why.conditions.filter(({ ruled_out: count }) => count > 0)
     .sort((a, b) => b.ruled_out - a.ruled_out)
-    .map(({ condition, ruled_out: count }) => ({ count, text: (why.order && remedy(condition, why)) ?? conditions[condition] ?? condition }));
+    .map(({ condition, ruled_out: count }) => {
+      const text = (why.order && remedy(condition, why)) ?? conditions[condition] ?? condition;
+      return { count, text: count === 1 ? ofOne(text) : text };
+    });
+}
+
+const singular = {
+  "ask or bid": "asks or bids", "are together": "is", are: "is", were: "was", have: "has", ask: "asks", bid: "bids",
+  draw: "draws", emit: "emits", share: "shares", "only declare": "only declares",
+  "came later, so their owners propose": "came later, so its owner proposes",
+};
+
+/** What is said of several orders, said of one. */
+function ofOne(text) {
+  const start = Object.keys(singular).find((words) => text.startsWith(words));
+  return start ? text.replace(start, singular[start]) : text;
 }
 
 /** What the owner of a bid can do about a condition. */
