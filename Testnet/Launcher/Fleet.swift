@@ -112,6 +112,7 @@ final class Fleet: Sendable {
     }
     try Task.checkCancellation()
     let role: TestnetNode.Role = number <= count / 2 ? .provider : .renter
+    environment["P2PNODE_HTTP"] = "127.0.0.1:0"
     environment["P2PNODE_PAY_OTHER"] = "nothing: the testnet's money is only counted"
     if role == .provider { environment["P2PNODE_WORKER"] = try await startWorker(of: number) }
     let node = try TestnetNode(

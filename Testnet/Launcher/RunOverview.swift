@@ -18,7 +18,8 @@ struct RunOverview {
     let peer = isBootstrap ? "" : " --peer \(entrance)"
     var lines = [
       "", "The nodes run, and the first one listens on \(entrance):", nodes.joined(separator: "\n"), "",
-      "A console on any of them:", "  \(executable) console --data \(example.shellWord)",
+      "A console on any of them, or its page:", "  \(executable) console --data \(example.shellWord)",
+      "  \(executable) dashboard --open --data \(example.shellWord)",
       "Providers sell by standing offers. In their consoles, try: standing, shed now",
       "Join with a node of your own:",
       "  \(executable) init --network \(run.installation.networkFile.shellWord) --data my-node",
@@ -26,7 +27,7 @@ struct RunOverview {
     ]
     if run.fleet.isDelivered, let example = run.plan.example, let renter = run.fleet.renters.first {
       lines += [
-        "Buy an hour of a GPU in the console of node \(renter.number), and have a shell in its container:",
+        "Buy an hour of a GPU in the console of node \(renter.number), and open a shell on it:",
         "  \(example)",
         "  \(executable) ssh --data \(renter.directory.shellWord) ID",
       ]

@@ -63,6 +63,12 @@ struct ConsoleSessionTests {
     #expect(written.texts(.output).count == 1)
   }
 
+  @Test("behind a line's number the carets still stand under the wrong word")
+  func carets() async {
+    _ = await session.runScript(FakeLines(["cancel zz"]))
+    #expect(written.texts(.error).first?.hasPrefix("line 1: cancel zz\n               ^^\nerror: ") == true)
+  }
+
   @Test("a script without an error succeeds and prints nothing but results")
   func script() async {
     #expect(await session.runScript(FakeLines(["classes", "", "# end"])))

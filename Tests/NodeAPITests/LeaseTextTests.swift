@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Leases in words")
 struct LeaseTextTests {
-  @Test("the list fits 80 columns, has the latest first, and says below it why a lease has failed")
+  @Test("the list fits 80 columns, and says below it why a lease has failed")
   func list() {
     let table = text().leases(
       [
@@ -16,9 +16,18 @@ struct LeaseTextTests {
     let lines = table.split(separator: "\n")
     #expect(lines.prefix(3).allSatisfy { $0.count <= 80 }, "\(table)")
     #expect(lines[0].split(separator: " ") == ["LEASE", "STATE", "YOU", "CLASS", "GPUS", "FROM", "TO"])
-    #expect(lines[1].hasPrefix("7b ") && lines[2].hasPrefix("52c1   preparing  rent  rtxpro6000s-96g"))
+    #expect(lines[1].hasPrefix("52c1   preparing  rent  rtxpro6000s-96g"))
     #expect(lines[3] == "7b: GPU 1 is gone (only one party has signed that)")
     #expect(text().leases([], isAll: false).contains("leases all"))
+  }
+
+  @Test("the list has what is in use first, and then the latest")
+  func order() {
+    let leases = [("a", "ended"), ("b", "ready"), ("c", "scheduled"), ("d", "scheduled")].enumerated().map {
+      index, row in
+      lease(row.1) { ($0.host, $0.startMs) = ("lease-" + row.0, $0.startMs + Int64(index)) }
+    }
+    #expect(String(text().leases(leases, isAll: true).split(separator: "\n").dropFirst().compactMap(\.first)) == "bdca")
   }
 
   @Test("one lease shows its GPUs, what runs without the values of variables, and the way in")

@@ -2,7 +2,7 @@ import Market
 
 /// What a node rents and lets.
 extension DocumentText {
-  /// The list that `leases` shows: the latest first, at most 80 columns wide.
+  /// The list that `leases` shows: those in use, then the others, each with the latest first. At most 80 columns wide.
   public func leases(_ leases: [LeaseDocument], isAll: Bool) -> String {
     guard !leases.isEmpty else {
       return isAll
@@ -12,7 +12,9 @@ extension DocumentText {
     var table = TextTable([
       .init("LEASE"), .init("STATE"), .init("YOU"), .init("CLASS"), .init("GPUS", .right), .init("FROM"), .init("TO"),
     ])
-    for lease in leases.reversed() {
+    func isInUse(_ lease: LeaseDocument) -> Bool { !lease.isOver && lease.state != "scheduled" }
+    let latest = leases.sorted { $0.startMs < $1.startMs }.reversed()
+    for lease in latest.filter(isInUse) + latest.filter({ !isInUse($0) }) {
       table.append([
         .init(lease.name, .cyan), .init(lease.state, leaseState(lease.state)), .init(Self.verb(lease)),
         .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: lease.startMs)),

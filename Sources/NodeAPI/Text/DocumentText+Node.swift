@@ -70,15 +70,18 @@ extension DocumentText {
   /// What a node that has stopped leaves on offer, sold and rented, a line each.
   public static func leftBehind(orders: [OrderDocument], leases: [LeaseDocument]) -> [String] {
     func open(_ side: String) -> Int { orders.count { $0.side == side && $0.state == "open" } }
-    func running(_ role: String) -> Int { leases.count { $0.role == role && !$0.isOver } }
+    let running = leases.filter { !$0.isOver }
     return [
       (open("offer"), "offer", "open: nobody can buy until the node runs again."),
       (open("bid"), "bid", "open: nothing is bought until the node runs again."),
       (
-        running("provider"), "lease",
+        running.count { $0.role == "provider" }, "lease",
         "sold and not over: you still owe these hours, and renters need the node to get in."
       ),
-      (running("renter"), "lease", "rented: without the node's signatures the provider will pause the machine."),
+      (
+        running.count { $0.role == "renter" && $0.byHand != true }, "lease",
+        "rented: a provider pauses a machine while this node does not sign for it."
+      ),
     ].filter { $0.0 > 0 }.map { "\(count($0, $1)) \($0 == 1 ? "is" : "are") \($2)" }
   }
 }

@@ -53,7 +53,10 @@ struct ConsoleSession: Sendable {
   private func show(_ result: CommandResult, line: Int?) -> Bool {
     let isShown = result.output.isEmpty || write(.output, result.output)
     for text in result.warnings + [result.failure].compactMap({ $0 }) {
-      _ = write(.error, line.map { "line \($0): \(text)" } ?? text)
+      let prefix = line.map { "line \($0): " } ?? ""
+      // The carets under a wrong word move along with it.
+      _ = write(
+        .error, prefix + text.replacing(/\n( *\^+\n)/) { "\n\(String(repeating: " ", count: prefix.count))\($0.1)" })
     }
     return isShown
   }

@@ -114,11 +114,11 @@ struct LaunchPlan {
       "buys     \(plan.gpus) x \(plan.gpuClass) from \(DocumentText.short(plan.provider)) at \(words.money(plan.priceMicros)) per GPU-hour",
       "starts   by \(words.time.short(milliseconds: plan.startMs)), and should end \(words.time.short(milliseconds: plan.endMs))",
       "costs    about \(words.money(plan.expectedMicros)), at most \(words.money(plan.budgetMicros))",
-      "in steps of \(DurationText.format(milliseconds: plan.stepMs)) for \(words.money(step)); a step that is bought is owed in full",
+      "steps    of \(DurationText.format(milliseconds: plan.stepMs)) for \(words.money(step)); a step that is bought is owed in full",
       "sends    \(plan.files) file\(plan.files == 1 ? "" : "s"), \((plan.bytes + 999_999) / 1_000_000) MB, which the provider can read",
     ]
     return
-      (lines + job.task.mounts.map { "  of     \($0.source)" } + [
+      (lines + job.task.mounts.map { "from     \($0.source)" } + [
         "fetches  \(job.task.outputs.joined(separator: ", "))"
       ] + plan.warnings).map(TerminalText.clean).joined(separator: "\n")
   }

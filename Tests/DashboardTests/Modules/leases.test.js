@@ -50,6 +50,8 @@ test("leases that can be used come first, and those that are over last, the late
   equal(inOrder(leases).map(({ id }) => id).join(""), "edfcba");
   equal(summary(leases), "2 ready, 1 being prepared, 1 scheduled");
   equal(summary([]), "");
+  const ahead = (id, start, end) => lease(id, { state: "scheduled", start_ms: start, end_ms: end });
+  equal(inOrder([ahead("a", 2, 3), ahead("b", 1, 9)]).map(({ id }) => id).join(""), "ba");
 });
 
 test("a failed lease stays in sight until an hour after its window", () => {

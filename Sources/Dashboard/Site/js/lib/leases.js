@@ -40,11 +40,11 @@ export function deviceNames(devices = []) {
   return [...Map.groupBy(names, (name) => name)].map(([name, { length }]) => `${length} × ${name}`).join("; ");
 }
 
-/** What can be used first, then what will be, each with the soonest end first; then what is over, the latest first. */
+/** What can be used, by its end; then what will be, by its start; then what is over, the latest first. */
 export function inOrder(leases) {
   const rank = (lease) => (isOver(lease) ? OPEN.length : OPEN.indexOf(lease.state));
-  return [...leases].sort((a, b) => rank(a) - rank(b)
-    || (isOver(a) ? b.end_ms - a.end_ms : a.end_ms - b.end_ms) || (a.id < b.id ? -1 : 1));
+  const time = (lease) => (isOver(lease) ? -lease.end_ms : lease.state === "scheduled" ? lease.start_ms : lease.end_ms);
+  return [...leases].sort((a, b) => rank(a) - rank(b) || time(a) - time(b) || (a.id < b.id ? -1 : 1));
 }
 
 /** How many leases are in which state: "1 ready, 2 being prepared"; those that are over do not count. */

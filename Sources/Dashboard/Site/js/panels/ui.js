@@ -45,7 +45,10 @@ export function table(caption, headings, className = "cards") {
 
 export const button = (text, label, onclick) => h("button", { type: "button", text, "aria-label": label, onclick });
 
-/** A table of `columns`, each `[heading, class, text of an item]`, and of the buttons that `actions` makes for a row. */
+/**
+ * A table of `columns`, each `[heading, class, text of an item]`, and of the buttons that `actions` makes for a row. A column's
+ * fourth element makes what stands before its text, once for each row.
+ */
 export function list(title, key, columns, actions = () => []) {
   const headings = [...columns, ["", "actions"]];
   const element = table(title, headings);
@@ -53,7 +56,12 @@ export function list(title, key, columns, actions = () => []) {
   scroll.show = keyedRows(element.body, key, (first) => {
     const row = element.row(headings.map(([, kind]) => kind));
     setChildren(row.lastChild, actions(first));
-    row.update = (item) => columns.forEach(([, , text], index) => setText(row.cells[index], text(item)));
+    const texts = columns.map(([, , , lead], index) => {
+      const text = h("span");
+      setChildren(row.cells[index], lead?.(first), text);
+      return text;
+    });
+    row.update = (item) => columns.forEach(([, , text], index) => setText(texts[index], text(item)));
     return row;
   });
   return scroll;

@@ -44,7 +44,7 @@ function leasesPanel(role, title, emptyText, ...notes) {
     mark("leases");
   });
   const headings = [
-    ["Lease", "strong"], ...(isRenter ? [["In a terminal", "use"]] : []), ["State", "state"], ["Time"], ["GPUs"],
+    ["Lease", "strong"], ...(isRenter ? [["In a terminal", "use"]] : []), ["State", "state"], ["Time"], ["GPUs", "devices"],
     ["Total", "number"], [isRenter ? "Provider" : "Renter", "id"], ...(isRenter ? [["", "actions"]] : []),
   ];
   const list = table(title, headings);

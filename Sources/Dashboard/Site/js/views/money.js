@@ -8,7 +8,7 @@ import { balanceText, conductText, taskText } from "../lib/accounts.js";
 import { formatMicros, micros, roundMicros } from "../lib/money.js";
 import { gpuHours, shortID } from "../lib/text.js";
 import { moment } from "../lib/time.js";
-import { button, emptyLine, list, onView, panel } from "../panels/ui.js";
+import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
 import { pay } from "../ticket/pay.js";
 
@@ -19,7 +19,8 @@ export const moneyView = () => h("div", { class: "stack" }, accountsPanel(), his
 
 function accountsPanel() {
   const rows = list("Accounts", ({ node }) => node, [
-    ["Node", "what", ({ node, name = "" }) => `${shortID(node)} ${name}`], ["Balance", "strong", balanceText],
+    ["Node", "what", ({ name = "" }) => ` ${name}`, ({ node }) => idButton("node", node)],
+    ["Balance", "strong", balanceText],
     ["Claimed", "number", ({ claimed }) => formatMicros(claimed.net_micros)],
     ["Received", "number", ({ agreed }) => formatMicros(agreed.received_micros)],
     ["Paid", "number", ({ agreed }) => formatMicros(agreed.paid_micros)],
@@ -58,7 +59,8 @@ function follow(rows, load) {
 
 function historyPanel() {
   const rows = list("History", (line) => line.id + line.state, [
-    ["When", "", (line) => moment(line.time_ms, now())], ["Kind", "", ({ kind, id }) => `${kind} ${shortID(id)}`],
+    ["When", "", (line) => moment(line.time_ms, now())],
+    ["Kind", "", ({ kind }) => ` ${kind}`, ({ kind, id }) => (kind === "lease" ? idButton("trade", id) : shortID(id))],
     ["Amount", "number", (line) => formatMicros(line.amount_micros)], ["State", "strong", (line) => line.state],
     ["What", "what", ({ text }) => text],
   ], answers);
@@ -105,8 +107,8 @@ function invoiceTools(parameters) {
   });
   const save = (format) => month.reportValidity() && h("a", {
     href: `/v1/invoices/${month.value}?${new URLSearchParams({ format, ...parameters() })}`,
-    download: `invoice-${month.value}.${format}`,
+    download: `invoice-${month.value}.${format.replace("-de", "")}`,
   }).click();
   return [h("span", { class: "note", text: "Invoice" }), month,
-    ["csv", "html", "json"].map((format) => button(format.toUpperCase(), `Invoice as ${format}`, () => save(format)))];
+    ["csv", "csv-de", "html", "json"].map((format) => button(format.toUpperCase(), `Invoice as ${format}`, () => save(format)))];
 }
