@@ -30,7 +30,7 @@ struct LeaseTests {
       try await worker.shell(id, "pwd; echo \"$GREETING\"; touch /dev/shm/here /root/here kept")
         == "/workspace\nit's on\n")
 
-    try await worker.kill()
+    #expect(try await worker.kill(following: id, after: "it's on"), "or the node would wait for more of this log")
     try await worker.start()
     node = try await worker.connect()
     // It says that the lease runs at once, or as soon as it has taken it up.

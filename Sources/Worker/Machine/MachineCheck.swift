@@ -49,7 +49,8 @@ public enum MachineCheck {
     var needs = [
       Need(name: settings.engine.rawValue, package: settings.engine == .docker ? "docker.io" : "podman"),
       Need(name: "nft", package: "nftables"),
-      Need(name: "nsenter", package: "util-linux"), Need(name: "losetup", package: "mount"),
+      Need(name: "nsenter", package: "util-linux"), Need(name: "setpriv", package: "util-linux"),
+      Need(name: "losetup", package: "mount"),
       Need(name: "mkfs.ext4", package: "e2fsprogs"), Need(name: "dropbearkey", package: "dropbear-bin"),
     ]
     needs += ContainerTools.needs.map { Need(name: $0.name, package: $0.package, places: $0.places) }

@@ -72,11 +72,11 @@ struct LeaseServices {
     connection.waitForReader()
     let socket = connection.descriptor
     let (program, options) = runner.engine.command
-    guard let engine = Program.find(program), let nothing = FileHandle(forWritingAtPath: "/dev/null") else { return }
+    // It ends with the worker. Otherwise it would hold the stream open for ever, and the node would not ask for a new one.
+    let words = ["--pdeathsig", "KILL", program] + options + arguments
+    guard let setpriv = Program.find("setpriv"), let nothing = FileHandle(forWritingAtPath: "/dev/null") else { return }
     defer { try? nothing.close() }
-    guard
-      case .success(let child) = Program.spawn(
-        engine, options + arguments, streams: [socket, socket, nothing.fileDescriptor])
+    guard case .success(let child) = Program.spawn(setpriv, words, streams: [socket, socket, nothing.fileDescriptor])
     else { return }
     let process = linux_open_process(child)
     // Of the socket only its end is of interest, which is always reported.

@@ -138,7 +138,7 @@ final class TestWorker: Sendable {
   }
 
   /// Kills the process, as a loss of power would.
-  func kill() async throws {
+  private func kill() async throws {
     let child = process.withLock { $0 }
     child?.send(SIGKILL)
     guard await child?.waitForExit(atMost: .seconds(20)) != nil else { throw Failure(description: "it does not end") }
@@ -194,7 +194,21 @@ final class TestWorker: Sendable {
   }
 
   /// What a lease's start command has written, up to a line with `end` in it.
-  func log(of lease: String, until end: String) async throws -> String {
+  func log(of lease: String, until end: String) async throws -> String { try await follow(lease, until: end).text }
+
+  /// Kills the process while a lease's log is read.
+  ///
+  /// - Returns: whether the log's stream ends with it.
+  func kill(following lease: String, after line: String) async throws -> Bool {
+    let connection = try await follow(lease, until: line).connection
+    try await kill()
+    return try await blocking {
+      var end = pollfd(fd: connection.descriptor, events: 0, revents: 0)
+      return withExtendedLifetime(connection) { poll(&end, 1, 60_000) == 1 }
+    }
+  }
+
+  private func follow(_ lease: String, until end: String) async throws -> (text: String, connection: NodeConnection) {
     let socket = socket
     return try await blocking {
       guard let descriptor = try SocketFile.connection(to: socket) else { throw Failure(description: "nobody listens") }
@@ -208,7 +222,7 @@ final class TestWorker: Sendable {
         }
         lines.append(String(decoding: line, as: UTF8.self))
       }
-      return lines.joined(separator: "\n")
+      return (lines.joined(separator: "\n"), connection)
     }
   }
 
