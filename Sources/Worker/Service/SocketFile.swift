@@ -16,6 +16,9 @@ struct SocketFile {
       throw StorageError("another worker listens at \(path)")
     }
     unlink(path)
+    // Only systemd makes the usual folder beforehand. The node's user has to get through it, whatever root's umask is.
+    let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
+    if mkdir(folder, 0o755) == 0 { chmod(folder, 0o755) }
     descriptor = Self.new()
     // The file is closed to others from its first moment.
     let mask = umask(0o177)

@@ -25,7 +25,8 @@ final class TestWorker: Sendable {
   private let process = Mutex<ChildProcess?>(nil)
   private let cleaner: ChildProcess
 
-  private var socket: String { folder + "/worker.sock" }
+  /// In a folder that the worker has to make.
+  private var socket: String { folder + "/sockets/worker.sock" }
   var storage: String { folder + "/storage" }
   private var key: String { folder + "/key" }
 
