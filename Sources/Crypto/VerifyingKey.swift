@@ -4,11 +4,13 @@ import Synchronization
 ///
 /// Accepted are canonical encodings of points of prime order: no point of small order, for which one signature fits
 /// many messages, and none of mixed order, on which implementations disagree. The check costs more than a verification
-/// and is done once, here; `VerifyingKeyCache` keeps its result.
+/// and a process remembers the keys that have passed it.
 ///
 /// `isValid` then accepts a signature exactly if 0 ≤ S < L, R is the canonical encoding of a point that is not of
 /// small order, and R equals [S]B - [h]A without cofactor. Since A has prime order, no R of mixed order satisfies that.
 public struct VerifyingKey: Hashable, Sendable {
+  private static let cache = VerifyingKeyCache(capacity: 65_536)
+
   /// The key's bytes.
   public let nodeID: NodeID
 
@@ -16,12 +18,7 @@ public struct VerifyingKey: Hashable, Sendable {
   ///
   /// - Throws: `CryptoError.invalidPublicKey` when it is not the canonical encoding of a point of prime order.
   public init(_ nodeID: NodeID) throws(CryptoError) {
-    guard Ed25519.isStrictKey(nodeID) else { throw .invalidPublicKey(nodeID) }
-    self.nodeID = nodeID
-  }
-
-  /// For ids that were checked before.
-  fileprivate init(checked nodeID: NodeID) {
+    try Self.cache.check(nodeID)
     self.nodeID = nodeID
   }
 
@@ -48,7 +45,7 @@ public struct VerifyingKey: Hashable, Sendable {
 /// Two generations of at most half the capacity each: a full young generation becomes the old one and the previous old
 /// one is forgotten, so an id in use stays and both lookup and insertion are O(1). Ids that fail are not kept: a
 /// stranger cannot fill the cache with them.
-public final class VerifyingKeyCache: Sendable {
+final class VerifyingKeyCache: Sendable {
   private struct Generations {
     var young: Set<NodeID> = []
     var old: Set<NodeID> = []
@@ -58,23 +55,20 @@ public final class VerifyingKeyCache: Sendable {
   private let generations = Mutex(Generations())
 
   /// A cache of at most `capacity` ids, 2 or more.
-  public init(capacity: Int = 65_536) {
+  init(capacity: Int) {
     precondition(capacity >= 2, "a cache for \(capacity) keys; allowed are 2 or more")
     generationCapacity = capacity / 2
   }
 
-  /// The key that `nodeID` encodes.
-  ///
-  /// - Throws: `CryptoError.invalidPublicKey` when it is not the canonical encoding of a point of prime order.
-  public func key(for nodeID: NodeID) throws(CryptoError) -> VerifyingKey {
-    if recall(nodeID) { return VerifyingKey(checked: nodeID) }
-    let key = try VerifyingKey(nodeID)
+  /// Throws unless `nodeID` is the canonical encoding of a point of prime order.
+  func check(_ nodeID: NodeID) throws(CryptoError) {
+    if recall(nodeID) { return }
+    guard Ed25519.isStrictKey(nodeID) else { throw .invalidPublicKey(nodeID) }
     generations.withLock { insert(nodeID, into: &$0) }
-    return key
   }
 
   /// How many ids the cache holds: at most its capacity.
-  public var count: Int {
+  var count: Int {
     generations.withLock { $0.young.union($0.old).count }
   }
 

@@ -31,10 +31,8 @@ public struct Receipt: Hashable, Sendable {
   /// within their deadline, and both signatures; of a leg also that its confirmation is in time and signed.
   ///
   /// Complexity: a few hashes and two Ed25519 verifications, of a leg three.
-  ///
-  /// - Parameter keys: a cache of checked keys, for many receipts.
   public func verify(
-    network: NetworkID, keys: VerifyingKeyCache = VerifyingKeyCache()
+    network: NetworkID
   ) throws(ReceiptError) -> (terms: Terms, acceptance: Acceptance, confirmation: Confirmation?) {
     let terms: Terms
     let acceptance: Acceptance
@@ -45,20 +43,16 @@ public struct Receipt: Hashable, Sendable {
     guard acceptance.time <= terms.deadline else {
       throw .afterDeadline(time: acceptance.time, deadline: terms.deadline)
     }
-    guard Self.isValid(takerSignature, over: termsBytes, by: terms.taker, domain: .terms, network, keys) else {
+    guard Self.isValid(takerSignature, over: termsBytes, by: terms.taker, domain: .terms, network) else {
       throw .takerSignature(terms.taker)
     }
-    guard
-      Self.isValid(makerSignature, over: acceptanceBytes, by: terms.maker, domain: .acceptance, network, keys)
-    else {
+    guard Self.isValid(makerSignature, over: acceptanceBytes, by: terms.maker, domain: .acceptance, network) else {
       throw .makerSignature(terms.maker)
     }
-    return (terms, acceptance, try verifiedConfirmation(of: terms, network, keys))
+    return (terms, acceptance, try verifiedConfirmation(of: terms, network))
   }
 
-  private func verifiedConfirmation(
-    of terms: Terms, _ network: NetworkID, _ keys: VerifyingKeyCache
-  ) throws(ReceiptError) -> Confirmation? {
+  private func verifiedConfirmation(of terms: Terms, _ network: NetworkID) throws(ReceiptError) -> Confirmation? {
     guard let leg = terms.leg else {
       if confirmation != nil { throw .needlessConfirmation }
       return nil
@@ -75,17 +69,15 @@ public struct Receipt: Hashable, Sendable {
       throw .otherPurchase(confirmed: decoded.purchase, terms: leg.purchase)
     }
     guard
-      Self.isValid(
-        confirmation.signature, over: confirmation.bytes, by: terms.taker, domain: .confirmation, network, keys)
+      Self.isValid(confirmation.signature, over: confirmation.bytes, by: terms.taker, domain: .confirmation, network)
     else { throw .confirmationSignature(terms.taker) }
     return decoded
   }
 
   private static func isValid(
-    _ signature: Signature, over bytes: [UInt8], by node: NodeID, domain: SigningDomain, _ network: NetworkID,
-    _ keys: VerifyingKeyCache
+    _ signature: Signature, over bytes: [UInt8], by node: NodeID, domain: SigningDomain, _ network: NetworkID
   ) -> Bool {
-    guard let key = try? keys.key(for: node) else { return false }
+    guard let key = try? VerifyingKey(node) else { return false }
     return key.isValid(signature, over: bytes, domain: domain, network: network)
   }
 }

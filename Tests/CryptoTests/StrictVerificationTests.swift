@@ -87,19 +87,20 @@ import Testing
     }
   }
 
-  @Test("the cache gives each good key, refuses each bad one and stays within its capacity")
+  @Test("the cache accepts each good key, refuses each bad one and stays within its capacity")
   func cache() throws {
     let cache = VerifyingKeyCache(capacity: 4)
     let ids = (0..<10).map { Identity(seed: [UInt8](repeating: $0, count: 32)).nodeID }
     for id in ids + ids.reversed() {
-      #expect(try cache.key(for: id).nodeID == id)
+      try cache.check(id)
+      #expect(try VerifyingKey(id).nodeID == id)
       #expect(cache.count <= 4)
     }
     let count = cache.count
     for bad in Self.badKeys {
       let id = try #require(NodeID(hex: bad))
       for _ in 0..<2 {
-        #expect(failure { () throws(CryptoError) in _ = try cache.key(for: id) } == .invalidPublicKey(id))
+        #expect(failure { () throws(CryptoError) in try cache.check(id) } == .invalidPublicKey(id))
       }
     }
     #expect(cache.count == count)
@@ -110,8 +111,8 @@ import Testing
     let cache = VerifyingKeyCache(capacity: 4)
     let used = Identity(seed: [UInt8](repeating: 99, count: 32)).nodeID
     for seed in UInt8(0)..<20 {
-      _ = try cache.key(for: used)
-      _ = try cache.key(for: Identity(seed: [UInt8](repeating: seed, count: 32)).nodeID)
+      try cache.check(used)
+      try cache.check(Identity(seed: [UInt8](repeating: seed, count: 32)).nodeID)
       #expect(cache.recall(used))
     }
   }

@@ -178,16 +178,15 @@ struct ReceiptVerdictTests {
 
   @Test("a receipt with any byte altered is refused, or says the same")
   func altered() throws {
-    let keys = VerifyingKeyCache()
     var generator = SplitMix64(seed: 1)
     for document in [try receipt(nonce: 1), try leg()] {
       let bytes = Array(try NodeJSON.encode(document))
-      #expect(ReceiptVerdict(position: 1, checking: bytes[...], keys: keys).decoded == document.decoded)
+      #expect(ReceiptVerdict(position: 1, checking: bytes[...]).decoded == document.decoded)
       for position in bytes.indices {
         var altered = bytes
         let others = [0x20, 0x22, 0x2B, 0x30, 0x39, 0x41, 0x5C, 0x61, 0x7D, 0xC3].filter { $0 != bytes[position] }
         altered[position] = others.randomElement(using: &generator) ?? 0
-        let verdict = ReceiptVerdict(position: 1, checking: altered[...], keys: keys)
+        let verdict = ReceiptVerdict(position: 1, checking: altered[...])
         #expect(!verdict.valid || verdict.decoded == document.decoded, "byte \(position)")
       }
     }

@@ -1,5 +1,4 @@
 import Dispatch
-import NodeCrypto
 
 /// Checks many receipts on all cores.
 public enum ReceiptBatch {
@@ -11,17 +10,15 @@ public enum ReceiptBatch {
   /// - Parameter another: is called for a document that is no valid receipt, which may be a proof of fraud.
   public static func check(
     _ files: [(name: String?, documents: [ArraySlice<UInt8>])],
-    another: @Sendable (inout ReceiptVerdict, ArraySlice<UInt8>, VerifyingKeyCache) -> Void = { _, _, _ in }
+    another: @Sendable (inout ReceiptVerdict, ArraySlice<UInt8>) -> Void = { _, _ in }
   ) -> [ReceiptVerdict] {
     let receipts = files.flatMap { file in
       file.documents.enumerated().map { (file: file.name, position: $0.offset + 1, bytes: $0.element) }
     }
-    let keys = VerifyingKeyCache()
     return map(count: receipts.count) { index in
       let receipt = receipts[index]
-      var verdict = ReceiptVerdict(
-        file: receipt.file, position: receipt.position, checking: receipt.bytes, keys: keys)
-      if !verdict.valid { another(&verdict, receipt.bytes, keys) }
+      var verdict = ReceiptVerdict(file: receipt.file, position: receipt.position, checking: receipt.bytes)
+      if !verdict.valid { another(&verdict, receipt.bytes) }
       return verdict
     }
   }

@@ -41,12 +41,7 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
   }
 
   /// Checks one JSON document, the receipt at `position` of a file. A document that does not decode is not valid.
-  ///
-  /// - Parameter keys: remembers the keys that were checked before.
-  public init(
-    file: String? = nil, position: Int, checking bytes: ArraySlice<UInt8>,
-    keys: VerifyingKeyCache = VerifyingKeyCache()
-  ) {
+  public init(file: String? = nil, position: Int, checking bytes: ArraySlice<UInt8>) {
     self.file = file
     receipt = position
     valid = false
@@ -58,7 +53,7 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
       return
     }
     do throws(ReceiptFileError) {
-      trade = try document.verify(keys: keys).trade.hex
+      trade = try document.verify().trade.hex
       decoded = document.decoded
       valid = true
     } catch {
@@ -85,10 +80,7 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
   ///
   /// - Throws: ``NodeJSONError`` when the file is neither.
   public static func check(file: some Sequence<UInt8>) throws(NodeJSONError) -> [ReceiptVerdict] {
-    let keys = VerifyingKeyCache()
-    return try documents(in: Array(file)).enumerated().map {
-      ReceiptVerdict(position: $0.offset + 1, checking: $0.element, keys: keys)
-    }
+    try documents(in: Array(file)).enumerated().map { ReceiptVerdict(position: $0.offset + 1, checking: $0.element) }
   }
 
   /// The documents of a file, each still to be decoded: those of a list, or the only one. O(bytes).
@@ -134,9 +126,7 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
     throw .notJSON
   }
 
-  private static func checkLengths(
-    of documents: [ArraySlice<UInt8>]
-  ) throws(NodeJSONError) -> [ArraySlice<UInt8>] {
+  private static func checkLengths(of documents: [ArraySlice<UInt8>]) throws(NodeJSONError) -> [ArraySlice<UInt8>] {
     if let long = documents.first(where: { $0.count > maximumDocumentBytes }) {
       throw .notAllowed(path: "a document", reason: "\(long.count) bytes; allowed: at most \(maximumDocumentBytes)")
     }

@@ -36,7 +36,6 @@ final class VerificationPool: Sendable {
 
   private let codec: OperationCodec
   private let network: NetworkID
-  private let keys = VerifyingKeyCache()
   private let known = KnownSignatures()
   private let threads = NIOThreadPool(numberOfThreads: maximumTasks)
   private let state = Mutex(State())
@@ -185,7 +184,7 @@ final class VerificationPool: Sendable {
       instruments.signaturesVerified["known"].increment()
       return true
     }
-    guard let key = try? keys.key(for: check.node),
+    guard let key = try? VerifyingKey(check.node),
       key.isValid(check.signature, over: check.message, domain: check.domain, network: network)
     else {
       instruments.signaturesVerified["invalid"].increment()

@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Settlement
 
 /// The number of an entry in its run's ``EntryPool``.
 typealias EntryNumber = Int32
@@ -18,10 +19,11 @@ public final class EntryPool {
 
   private let codec: OperationCodec
   private let network: NetworkID
-  private let keys = VerifyingKeyCache()
   private var numbers: [Key: EntryNumber] = [:]
   /// The terms of a trade come again in several entries.
   private var validChecks: Set<SignatureCheck> = []
+  /// All nodes hold the same receipts.
+  private var validReceipts: Set<Receipt> = []
   private var entries: ContiguousArray<SignedEntry> = []
   private var results: ContiguousArray<Result<[Operation], EntryFault>?> = []
 
@@ -60,6 +62,12 @@ public final class EntryPool {
     OperationCodec.signatureChecks(of: proof).allSatisfy(isValid) && codec.shows(proof)
   }
 
+  func verify(_ receipt: Receipt) throws(ReceiptError) {
+    if validReceipts.contains(receipt) { return }
+    _ = try receipt.verify(network: network)
+    validReceipts.insert(receipt)
+  }
+
   private func check(_ entry: SignedEntry) -> Result<[Operation], EntryFault> {
     let operations: [Operation]
     do { operations = try codec.operations(of: entry) } catch { return .failure(EntryFault(error.description)) }
@@ -71,7 +79,7 @@ public final class EntryPool {
 
   private func isValid(_ check: SignatureCheck) -> Bool {
     if validChecks.contains(check) { return true }
-    guard let key = try? keys.key(for: check.node),
+    guard let key = try? VerifyingKey(check.node),
       key.isValid(check.signature, over: check.message, domain: check.domain, network: network)
     else { return false }
     validChecks.insert(check)

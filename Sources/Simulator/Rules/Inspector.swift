@@ -11,7 +11,6 @@ final class Inspector: Observer {
   /// The market according to the published entries.
   var market: MarketModel
   private unowned let network: VirtualNetwork
-  private let keys = VerifyingKeyCache()
   /// Each node's own entry that is not durable yet, by the node's index.
   private var undurable: [Int: SignedEntry] = [:]
   /// Entries written by honest cores, whose signatures need no check here.
@@ -166,7 +165,7 @@ final class Inspector: Observer {
   }
 
   private func isValid(_ check: SignatureCheck) -> Bool {
-    guard let key = try? keys.key(for: check.node) else { return false }
+    guard let key = try? VerifyingKey(check.node) else { return false }
     return key.isValid(check.signature, over: check.message, domain: check.domain, network: network.genesis.networkID)
   }
 }

@@ -140,7 +140,7 @@ extension SimulationRun {
     guard let ledger = node.process?.core.ledger, let other = first.process?.core.ledger else { return }
     // Nodes that have pruned feeds may have forgotten completed trades of others.
     let hasPruned = running.contains { ($0.process?.core.feeds.prunedCount ?? 0) > 0 }
-    if !hasPruned, ledger.text != other.text {
+    if !hasPruned, !ledger.agrees(with: other) {
       inspector.report(.digestsDiffer, "trades of nodes \(first.index) and \(node.index)")
     }
     if node.process?.core.records != first.process?.core.records {
@@ -156,7 +156,7 @@ extension SimulationRun {
       inspector.report(.receiptLost, "trade \(trade.short(6)) is \(state) at node \(node.index)")
     }
     for trade in ledger.sorted where trade.state == .settled {
-      do { _ = try trade.receipt?.verify(network: network.genesis.networkID) } catch {
+      do { try trade.receipt.map(network.pool.verify) } catch {
         inspector.report(.badReceipt, "trade \(trade.id.short(6)): \(error)")
       }
     }

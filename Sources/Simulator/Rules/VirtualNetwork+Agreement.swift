@@ -72,7 +72,7 @@ extension VirtualNetwork {
     guard let first = cores.first else { return [] }
     var problems: [String] = []
     let hasPruned = cores.contains { $0.feeds.prunedCount > 0 }
-    for core in cores.dropFirst() where !hasPruned && core.ledger.text != first.ledger.text {
+    for core in cores.dropFirst() where !hasPruned && !core.ledger.agrees(with: first.ledger) {
       problems.append("trades differ between \(first.own.short(4)) and \(core.own.short(4))")
     }
     for trade in allSettled {
@@ -128,13 +128,14 @@ extension VirtualNetwork {
 }
 
 extension TradeLedger {
-  /// Everything known about each trade, for comparing two nodes.
-  var text: [String] {
-    sorted.map { trade in
-      let receipt = trade.receipt.map { "\($0.acceptanceBytes)\($0.makerSignature.bytes)" } ?? ""
-      let leg = trade.terms.leg == nil ? "" : " \(trade.voidedAt ?? 0) \(trade.freedBy?.sequence ?? 0)"
-      return
-        "\(trade.id) \(trade.state) \(trade.isProposed) \(trade.isAcknowledged) \(trade.isReleased) \(receipt)\(leg)"
+  /// Whether another node knows the same of each trade.
+  func agrees(with other: TradeLedger) -> Bool {
+    sorted.elementsEqual(other.sorted) { one, other in
+      (one.id, one.state, one.isProposed, one.isAcknowledged, one.isReleased)
+        == (other.id, other.state, other.isProposed, other.isAcknowledged, other.isReleased)
+        && one.receipt == other.receipt
+        && (one.terms.leg == nil
+          || (one.voidedAt == other.voidedAt && one.freedBy?.sequence == other.freedBy?.sequence))
     }
   }
 }

@@ -15,7 +15,7 @@ extension FraudProofDocument {
 
   /// Checks the document by its own content alone: that the genesis is the network's, that all signatures are valid,
   /// that the signed entries show a fraud of the stated kind, and that `decoded` matches them.
-  func verify(keys: VerifyingKeyCache) throws(FraudFileError) -> Decoded {
+  func verify() throws(FraudFileError) -> Decoded {
     guard format == Self.format else { throw .field("format", value: format, allowed: Self.format) }
     let genesis: Genesis
     do { genesis = try Genesis(file: try Self.base64(self.genesis, "genesis")) } catch let error as GenesisError {
@@ -30,7 +30,7 @@ extension FraudProofDocument {
       throw .proof(error)
     }
     for check in OperationCodec.signatureChecks(of: proof) {
-      guard let key = try? keys.key(for: check.node),
+      guard let key = try? VerifyingKey(check.node),
         key.isValid(check.signature, over: check.message, domain: check.domain, network: genesis.networkID)
       else { throw .signature(check.node) }
     }

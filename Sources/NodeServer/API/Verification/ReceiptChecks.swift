@@ -39,9 +39,7 @@ package enum ReceiptChecks {
 
   /// A document that is not a valid receipt may be an invoice, the report of a power event or a proof of fraud.
   @Sendable
-  private static func checkProof(
-    _ verdict: inout ReceiptVerdict, _ bytes: ArraySlice<UInt8>, _ keys: VerifyingKeyCache
-  ) {
+  private static func checkProof(_ verdict: inout ReceiptVerdict, _ bytes: ArraySlice<UInt8>) {
     if checkInvoice(&verdict, Array(bytes)) { return }
     if let report = try? NodeJSON.decodeStrictly(ShedReportDocument.self, from: Array(bytes)) {
       verdict.valid = report.isSigned
@@ -50,7 +48,7 @@ package enum ReceiptChecks {
     }
     guard let document = try? NodeJSON.decode(FraudProofDocument.self, from: bytes) else { return }
     do {
-      verdict.fraud = try document.verify(keys: keys)
+      verdict.fraud = try document.verify()
       (verdict.valid, verdict.error) = (true, nil)
     } catch {
       verdict.error = error.description
