@@ -97,14 +97,13 @@ extension MembershipNetwork {
   /// When a flood from `source` reaches each node.
   private func flood(from source: Int, _ links: [Int: [(node: Int, kind: LinkKind)]]) -> [Int64] {
     var reached: [Int: Int64] = [:]
-    var queue = TimedQueue<(Int, Int64)>()
-    queue.insert((source, 0), at: at(0))
-    while let (index, time) = queue.popFirst() {
-      guard reached[index] == nil else { continue }
-      reached[index] = time
-      for link in links[index] ?? [] where reached[link.node] == nil {
-        let arrival = time + latency(index, link.node)
-        queue.insert((link.node, arrival), at: at(arrival))
+    var arrivals: [Int64: [Int]] = [0: [source]]
+    while let time = arrivals.keys.min() {
+      for index in arrivals.removeValue(forKey: time) ?? [] where reached[index] == nil {
+        reached[index] = time
+        for link in links[index] ?? [] where reached[link.node] == nil {
+          arrivals[time + latency(index, link.node), default: []].append(link.node)
+        }
       }
     }
     return Array(reached.values)

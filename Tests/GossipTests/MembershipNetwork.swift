@@ -8,19 +8,26 @@ import NodeCrypto
 /// A connection takes two round trips to open, and delivers messages in order. A broken one is noticed after the
 /// keepalive's silence. The one-way latency of each pair of nodes is drawn from ``latencies``.
 final class MembershipNetwork {
-  struct Member {
+  /// A class, since a debug build copies all of a struct to read one field.
+  final class Member {
     var membership: Membership
+    let id: NodeID
     let address: PeerAddress
     /// Whether others can dial it.
-    var isDialable = true
+    let isDialable: Bool
     var isAlive = true
     /// Whether it claims that others can dial it.
-    var claims = true
+    let claims: Bool
     /// The partition that it is in.
     var part = 0
     /// The open connection to each node.
     var connections: [Int: Int] = [:]
     var wakeAt: Timestamp?
+
+    init(membership: Membership, address: PeerAddress, isDialable: Bool, claims: Bool) {
+      (self.membership, id, self.address) = (membership, membership.own, address)
+      (self.isDialable, self.claims) = (isDialable, claims)
+    }
   }
 
   struct Connection {
@@ -48,7 +55,8 @@ final class MembershipNetwork {
   private var indexByNode: [NodeID: Int] = [:]
   private var indexByAddress: [PeerAddress: Int] = [:]
   private var connections: [Connection] = []
-  private var queue = TimedQueue<Event>()
+  /// By millisecond, each in the order in which they were added.
+  private var events: [Int64: [Event]] = [:]
   private var actions: [MembershipAction] = []
   /// Connections that were opened, and dials that failed.
   private(set) var opened = 0
@@ -91,7 +99,7 @@ final class MembershipNetwork {
     return PeerAddress(host: "\(20 + group % 40).\(group / 40).\(index / 250 % 250).\(index % 250)", port: 47100)
   }
 
-  func id(_ index: Int) -> NodeID { members[index].membership.own }
+  func id(_ index: Int) -> NodeID { members[index].id }
   func index(of node: NodeID) -> Int? { indexByNode[node] }
 
   /// Lets `change` change a membership, and carries out the resulting actions.
@@ -110,7 +118,7 @@ final class MembershipNetwork {
     let due = members[index].membership.nextPlan
     if members[index].wakeAt != due, due < .maximum {
       members[index].wakeAt = due
-      queue.insert(.wake(index, due), at: max(due, now))
+      insert(.wake(index, due), at: max(due, now))
     }
   }
 
@@ -123,12 +131,12 @@ final class MembershipNetwork {
 
   private func dial(_ address: PeerAddress, from caller: Int) {
     guard let callee = indexByAddress[address], members[callee].isDialable, callee != caller else {
-      queue.insert(.dialled(address, from: caller), at: now + 3000)
+      insert(.dialled(address, from: caller), at: now + 3000)
       return
     }
     let isThere = members[callee].isAlive && reaches(caller, callee)
     let span = isThere ? 4 * latency(caller, callee) : 5000
-    queue.insert(.dialled(address, from: caller), at: now + span)
+    insert(.dialled(address, from: caller), at: now + span)
   }
 
   private func dialled(_ address: PeerAddress, from caller: Int) {
@@ -144,7 +152,7 @@ final class MembershipNetwork {
     opened += 1
     connections.append(Connection(ends: [caller, callee], latency: latency(caller, callee)))
     let connection = connections.count - 1
-    queue.insert(.arrived(connection), at: now + connections[connection].latency)
+    insert(.arrived(connection), at: now + connections[connection].latency)
     open(connection, end: 0)
     let node = id(callee)
     change(caller) { membership, now, _ in membership.dialed(address, node: node, now: now) }
@@ -159,7 +167,7 @@ final class MembershipNetwork {
     if let standing = members[here].connections[there] {
       let isSameDirection = connections[standing].ends == ends
       guard isSameDirection || id(ends[0]) < id(ends[1]) else {
-        queue.insert(.closed(connection: connection, end: 1 - end), at: now + connections[connection].latency)
+        insert(.closed(connection: connection, end: 1 - end), at: now + connections[connection].latency)
         return
       }
       close(standing, end: connections[standing].ends[0] == here ? 0 : 1)
@@ -178,14 +186,14 @@ final class MembershipNetwork {
         if let claim { membership.claimed(claim, by: node, now: now) }
       }
     }
-    queue.insert(.measured(connection: connection, end: end), at: now + 2 * connections[connection].latency)
+    insert(.measured(connection: connection, end: end), at: now + 2 * connections[connection].latency)
   }
 
   private func send(_ message: MembershipMessage, from index: Int, to node: NodeID) {
     guard let other = indexByNode[node], let connection = members[index].connections[other] else { return }
     messages += 1
     let end = connections[connection].ends[0] == index ? 1 : 0
-    queue.insert(.message(message, connection: connection, end: end), at: now + connections[connection].latency)
+    insert(.message(message, connection: connection, end: end), at: now + connections[connection].latency)
   }
 
   /// Ends the connection to a node at this side; the other one hears of it later.
@@ -201,7 +209,7 @@ final class MembershipNetwork {
     if members[ends[end]].connections[ends[1 - end]] == connection {
       members[ends[end]].connections[ends[1 - end]] = nil
     }
-    queue.insert(.closed(connection: connection, end: 1 - end), at: now + connections[connection].latency)
+    insert(.closed(connection: connection, end: 1 - end), at: now + connections[connection].latency)
   }
 
   private func closed(_ connection: Int, end: Int) {
@@ -216,16 +224,18 @@ final class MembershipNetwork {
 
   // MARK: Time
 
-  func schedule(after span: Int64, _ action: @escaping () -> Void) { queue.insert(.call(action), at: now + span) }
+  private func insert(_ event: Event, at time: Timestamp) { events[time.milliseconds, default: []].append(event) }
+
+  func schedule(after span: Int64, _ action: @escaping () -> Void) { insert(.call(action), at: now + span) }
 
   /// Runs for some milliseconds of virtual time; connections to dead nodes are dropped after the keepalive's silence.
   func run(for span: Int64) {
     let end = now + span
-    while let next = queue.firstTime, next <= end, let event = queue.popFirst() {
-      now = max(now, next)
-      perform(event)
+    while true {
+      while let due = events.removeValue(forKey: now.milliseconds) { due.forEach(perform) }
+      guard now < end else { return }
+      now = now + 1
     }
-    now = end
   }
 
   /// Runs until `condition` holds, which is checked every `step` milliseconds; nil when it does not hold in time.
@@ -288,47 +298,5 @@ final class MembershipNetwork {
         }
       }
     }
-  }
-}
-
-/// Events by time; those of one time in the order in which they were added.
-struct TimedQueue<Element> {
-  /// Apart from the elements: generic tuples are slow in a debug build.
-  private var heap: [(time: Int64, number: Int)] = []
-  private var elements: [Int: Element] = [:]
-  private var nextNumber = 0
-
-  var firstTime: Timestamp? { heap.first.map { Timestamp(milliseconds: $0.time) } }
-
-  mutating func insert(_ element: Element, at time: Timestamp) {
-    heap.append((time.milliseconds, nextNumber))
-    elements[nextNumber] = element
-    nextNumber += 1
-    var child = heap.count - 1
-    while child > 0, precedes(child, (child - 1) / 2) {
-      heap.swapAt(child, (child - 1) / 2)
-      child = (child - 1) / 2
-    }
-  }
-
-  mutating func popFirst() -> Element? {
-    guard let first = heap.first else { return nil }
-    let last = heap.removeLast()
-    let element = elements.removeValue(forKey: first.number)
-    guard !heap.isEmpty else { return element }
-    heap[0] = last
-    var parent = 0
-    while true {
-      var least = 2 * parent + 1
-      if least + 1 < heap.count, precedes(least + 1, least) { least += 1 }
-      guard least < heap.count, precedes(least, parent) else { return element }
-      heap.swapAt(parent, least)
-      parent = least
-    }
-  }
-
-  private func precedes(_ one: Int, _ other: Int) -> Bool {
-    let (one, other) = (heap[one], heap[other])
-    return one.time == other.time ? one.number < other.number : one.time < other.time
   }
 }

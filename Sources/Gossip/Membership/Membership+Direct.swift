@@ -65,7 +65,6 @@ extension Membership {
   /// Ends direct links that this node asked for and no longer wants, once it has enough links of the overlay.
   private mutating func dropUnwanted(now: Timestamp, into actions: inout [MembershipAction]) -> Timestamp {
     var next = Timestamp.maximum
-    let isFull = degree >= parameters.views.randomTarget + parameters.views.nearTarget
     for node in contacts.compactMap({ $1.link == .direct ? $0 : nil }).sorted() {
       guard let contact = contacts[node], contact.link == .direct, contact.isOwnRequest else { continue }
       guard !direct.isWanted(node) else {
@@ -77,7 +76,7 @@ extension Membership {
       let end = since + parameters.direct.lingerMilliseconds
       if end > now {
         next = min(next, end)
-      } else if isFull {
+      } else if degree >= parameters.views.randomTarget + parameters.views.nearTarget {
         giveUp(node, .surplus, now: now, into: &actions)
       }
     }

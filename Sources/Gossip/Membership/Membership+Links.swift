@@ -61,12 +61,14 @@ extension Membership {
 
   /// Whether there are too few near links, and no random ones that make up for them.
   var isMissingNear: Bool {
-    let speaking = neighbours.filter { !$0.isSilent }
-    let near = speaking.count { $0.link == .near }
-    guard near + requested(.near) < parameters.views.nearTarget else { return false }
-    let links = speaking.count + requested(.near) + requested(.random)
+    var (near, random) = (0, 0)
+    for contact in contacts.values {
+      let kind = contact.request ?? (contact.isSilent ? nil : contact.link)
+      if kind == .near { near += 1 } else if kind == .random { random += 1 }
+    }
+    guard near < parameters.views.nearTarget else { return false }
     return nearRefusals < parameters.nearness.maximumRefusals
-      || links < parameters.views.randomTarget + parameters.views.nearTarget
+      || near + random < parameters.views.randomTarget + parameters.views.nearTarget
   }
 
   func requested(_ kind: LinkKind) -> Int { contacts.values.reduce(0) { $0 + ($1.request == kind ? 1 : 0) } }
@@ -82,10 +84,15 @@ extension Membership {
   /// identities in one group must not make a node believe that it is well connected.
   private func randomStrength(withRequested: Bool) -> (all: Int, outbound: Int) {
     var outbound = 0
-    var groups: Set<NetworkGroup> = []
+    // Few enough to be searched.
+    var groups: [NetworkGroup] = []
     for contact in contacts.values where !contact.isSilent {
       guard contact.link == .random || withRequested && contact.request == .random else { continue }
-      if contact.direction == .outbound { outbound += 1 } else { groups.insert(contact.group) }
+      if contact.direction == .outbound {
+        outbound += 1
+      } else if !groups.contains(contact.group) {
+        groups.append(contact.group)
+      }
     }
     return (outbound + groups.count, outbound)
   }
@@ -227,7 +234,7 @@ extension Membership {
   /// Whether a node gets no link for now because it broke its promises. With few links this node cannot be so strict:
   /// the others may be no better, and its own line may be the slow one.
   func isPaused(_ node: NodeID, now: Timestamp) -> Bool {
-    degree >= parameters.views.randomTarget && score.isPaused(node, now: now)
+    score.isPaused(node, now: now) && degree >= parameters.views.randomTarget
   }
 
   /// Ends the link of a node that breaks its promises, unless it is the last one.
@@ -260,13 +267,11 @@ extension Membership {
   /// Ends a random link that this node opened and no longer needs, since newcomers have linked to it. Each such step
   /// removes a link or moves the surplus to another node, so shedding comes to an end.
   mutating func shed(now: Timestamp, into actions: inout [MembershipAction]) {
-    guard nextShedding <= now else { return }
-    let strength = randomStrength(withRequested: false)
     let target = parameters.views.randomTarget + parameters.views.randomSurplus
     // In a small network random links may make up for missing near ones.
-    guard strength.all > target, degree > target + parameters.views.nearTarget,
-      strength.outbound > parameters.views.randomOutboundTarget
-    else { return }
+    guard nextShedding <= now, degree > target + parameters.views.nearTarget else { return }
+    let strength = randomStrength(withRequested: false)
+    guard strength.all > target, strength.outbound > parameters.views.randomOutboundTarget else { return }
     let free = contacts.values.filter { contact in
       contact.link == .random && contact.direction == .outbound && !direct.isWanted(contact.node)
     }.sorted { $0.node < $1.node }

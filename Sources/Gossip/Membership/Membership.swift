@@ -89,14 +89,15 @@ struct Membership: Sendable {
 
   /// The links of the overlay, ascending by node.
   var neighbours: [Contact] {
-    contacts.values.filter { $0.link == .random || $0.link == .near }.sorted { $0.node < $1.node }
+    // The ids are sorted, since contacts are slow to move.
+    contacts.compactMap { $1.isNeighbour ? $0 : nil }.sorted().compactMap { contacts[$0] }
   }
 
   /// How many links there are of a kind.
   func count(of kind: LinkKind) -> Int { contacts.values.reduce(0) { $0 + ($1.link == kind ? 1 : 0) } }
 
   /// Links of the overlay.
-  var degree: Int { count(of: .random) + count(of: .near) }
+  var degree: Int { contacts.values.count(where: \.isNeighbour) }
 
   /// Whether every address known here is this node's own, and nobody is connected.
   var knowsNobody: Bool { book.isEmpty && contacts.isEmpty }
@@ -192,7 +193,7 @@ struct Membership: Sendable {
         contact.request == nil
         ? parameters.dialling.firstBackoffMilliseconds : parameters.dialling.refusedMilliseconds
       book.postpone(address, until: now + jittered(span))
-      if contact.link == .random || contact.link == .near, !score.isBanned(node, now: now) { lose(address) }
+      if contact.isNeighbour, !score.isBanned(node, now: now) { lose(address) }
     }
     plan(now: now, into: &actions)
   }

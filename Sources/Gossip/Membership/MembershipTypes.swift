@@ -119,5 +119,7 @@ struct Contact: Sendable {
   var isRotation = false
 
   var link: LinkKind? { if case .linked(let kind) = phase { kind } else { nil } }
+  /// Whether it is a link of the overlay.
+  var isNeighbour: Bool { link == .random || link == .near }
   var request: LinkKind? { if case .requested(let kind) = phase { kind } else { nil } }
 }

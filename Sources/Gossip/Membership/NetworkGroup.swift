@@ -13,7 +13,7 @@ enum NetworkGroup: Hashable, Sendable {
     let host = address.host
     if let ipv4 = Self.ipv4(host) {
       self.init(ipv4: ipv4, address)
-    } else if host.contains(":") {
+    } else if host.utf8.contains(UInt8(ascii: ":")) {
       guard let words = Self.ipv6(host) else {
         self = .host(host)
         return

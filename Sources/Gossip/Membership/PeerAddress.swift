@@ -19,7 +19,7 @@ public struct PeerAddress: Hashable, Comparable, Sendable, CustomStringConvertib
     var host = text[..<colon]
     if host.hasPrefix("["), host.hasSuffix("]") {
       host = host.dropFirst().dropLast()
-    } else if host.contains(":") {
+    } else if host.utf8.contains(UInt8(ascii: ":")) {
       return nil
     }
     guard !host.isEmpty, host.utf8.count <= 255, host.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { return nil }
@@ -32,5 +32,5 @@ public struct PeerAddress: Hashable, Comparable, Sendable, CustomStringConvertib
   }
 
   /// `host:port`, with brackets around an IPv6 address.
-  public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+  public var description: String { host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]:\(port)" : "\(host):\(port)" }
 }
