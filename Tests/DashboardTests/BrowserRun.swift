@@ -29,7 +29,7 @@ struct BrowserRun: Sendable {
   private static let environment = ProcessInfo.processInfo.environment
   private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-  private static let chromium = environment["P2PNODE_CHROMIUM"] ?? "/usr/bin/chromium"
+  private static let chromium = environment["P2PNODE_CHROMIUM"] ?? "/usr/bin/chromium-headless-shell"
   private static let python = root.appendingPathComponent(".build-python/bin/python3").path
 
   /// The node: `P2PNODE_BINARY`, or else the one beside the test bundle.

@@ -5,7 +5,7 @@ import pathlib
 
 from playwright.sync_api import expect
 
-CHROMIUM = os.environ.get("P2PNODE_CHROMIUM", "/usr/bin/chromium")
+CHROMIUM = os.environ.get("P2PNODE_CHROMIUM", "/usr/bin/chromium-headless-shell")
 MODULES = pathlib.Path(__file__).resolve().parent.parent / "Modules"
 VIEWS = ["market", "orders", "leases", "capacity", "receipts", "network", "node", "money", "standing"]
 PATIENCE_MS = 30_000
