@@ -53,7 +53,8 @@ struct WorldTests {
   @Test("whatever is lost, late, doubled or forgotten, both agree at the end, and nothing runs past its end")
   func faults() {
     var outcomes: [String: Int] = [:]
-    for seed in UInt64(0)..<200 {
+    let seeds = TestLength.isFull ? 200 : 50
+    for seed in 0..<UInt64(seeds) {
       let world = world(seed: seed, peace: start + 65 * minute)
       for _ in 0..<world.draw(8) {
         let (side, longest) = (Int(world.draw(2)), world.draw(8) == 0 ? 90 * minute : 10 * minute)
@@ -80,7 +81,7 @@ struct WorldTests {
     for outcome in ["ended: over", "failed: over", "ended: givenUp", "failed: notPrepared", "failed: renterAbsent"] {
       #expect(outcomes[outcome, default: 0] > 0, "\(outcome): \(outcomes)")
     }
-    #expect(outcomes["ended: over", default: 0] > 300, "\(outcomes)")
+    #expect(outcomes["ended: over", default: 0] > seeds * 3 / 2, "\(outcomes)")
   }
 
   private func name(_ state: LeaseState) -> String {

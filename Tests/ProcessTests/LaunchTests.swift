@@ -46,9 +46,12 @@ private final class Project {
 
   @discardableResult
   func job(_ id: String, _ what: String, _ holds: (Job) -> Bool) async throws -> Job {
-    try await eventually("the job \(what)", within: .seconds(180)) {
-      let job: Job = try await renter.document("job", id)
-      guard holds(job) else {
+    var known: (file: Data?, job: Job)?
+    return try await eventually("the job \(what)", within: .seconds(180)) {
+      // The command is started only when there is news: this waits for minutes.
+      let file = FileManager.default.contents(atPath: renter.file("jobs/\(id)/job.json"))
+      if known == nil || known?.file != file { known = (file, try await renter.document("job", id)) }
+      guard let job = known?.job, holds(job) else {
         throw TimeoutError(description: try String(contentsOfFile: renter.file("jobs/\(id)/log"), encoding: .utf8))
       }
       return job

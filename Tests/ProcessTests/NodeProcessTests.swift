@@ -2,8 +2,8 @@ import Testing
 
 /// The node as its user has it: the real executable, on loopback, with its files on a disk.
 ///
-/// The suites run beside each other, a few at a time; within a suite one test follows the other. The suites with
-/// containers take no turns: they wait for minutes of real time, so they begin first.
+/// The suites run beside each other, a few at a time; within a suite one test follows the other. Those that wait
+/// for minutes of real time take no turns, so that they begin first.
 @Suite("The node's process")
 enum NodeProcessTests {
   /// Tests that look at one trade between two nodes.

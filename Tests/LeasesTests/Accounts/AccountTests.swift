@@ -1,4 +1,3 @@
-import Foundation
 import Leases
 import Market
 import NodeCrypto
@@ -122,7 +121,7 @@ struct AccountTests {
     var first = Books()
     first.post(.asked(provider.nodeID, opens: true), to: 1)
     first.settle()
-    first.faultsLeft = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == "1" ? 2 : 1
+    first.faultsLeft = TestLength.isFull ? 2 : 1
     let payment = first.payment(7)
     try first.act(1) { try $0.note(payment, now: start, into: &$1) }
     var (seen, open, outcomes) = (Set([first]), [first], Set<Int64>())

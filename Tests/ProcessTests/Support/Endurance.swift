@@ -8,9 +8,7 @@ import Testing
 /// Honest peers of a node, whose round trips show how an attack affects it.
 struct HonestPeers {
   private static let count = 4
-  /// Pings in one phase, one every ``interval`` from the peers in turn. They are enough for a 99th percentile that does
-  /// not depend on a single round trip.
-  private static let pings = 600
+  /// Between two pings, which the peers send in turn.
   private static let interval = TimeAmount.microseconds(2500)
 
   private let peers: [LivePeer]
@@ -28,12 +26,12 @@ struct HonestPeers {
   var areConnected: Bool { peers.allSatisfy(\.isConnected) }
 
   /// The 99th percentile of the round trips in one phase, and the node's most resident memory during it.
-  func measure(_ node: TestNode) async throws -> Phase {
+  func measure(_ node: TestNode, pings: Int) async throws -> Phase {
     for peer in peers { _ = peer.takeRoundTrips() }
     let done = loop.makePromise(of: Void.self)
     let peak = Mutex(0)
     let peers = peers
-    let left = NIOLoopBoundBox.makeBoxSendingValue(Self.pings, eventLoop: loop)
+    let left = NIOLoopBoundBox.makeBoxSendingValue(pings, eventLoop: loop)
     loop.scheduleRepeatedTask(initialDelay: .zero, delay: Self.interval) { task in
       guard left.value > 0 else {
         task.cancel()
@@ -74,6 +72,10 @@ enum Endurance {
   /// build takes some fifty times as long for an entry, so for it the limit only shows that peers are still answered.
   /// `make attacks` measures an optimized node.
   static let floor: TimeAmount = NodeBinary.isOptimized ? .milliseconds(10) : .seconds(2)
+  /// Enough for a 99th percentile that does not depend on a single round trip.
+  private static let pings = 600
+  /// For a debug build the limit is the floor, far above any calm round trip.
+  private static let calmPings = NodeBinary.isOptimized ? pings : 100
 
   /// Compares calm phases with one during an attack.
   ///
@@ -95,13 +97,13 @@ enum Endurance {
     do {
       for attempt in 1...2 {
         let attack = makeAttack(network)
-        let calm = try await honest.measure(node)
+        let calm = try await honest.measure(node, pings: calmPings)
         let attacker = Attacker(address: address, network: network, group: attackers)
         async let attacking: Void = withTaskExecutorPreference(executor) { try await attack.run(attacker) }
-        let attacked = try await honest.measure(node)
+        let attacked = try await honest.measure(node, pings: pings)
         attacker.stop()
         try await attacking
-        let behind = try await honest.measure(node)
+        let behind = try await honest.measure(node, pings: calmPings)
         let quiet = min(calm.p99, behind.p99)
         let limit = max(floor, .nanoseconds(maximumRatio * quiet.nanoseconds))
         let growth = attacked.residentByteCount - calm.residentByteCount
