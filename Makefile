@@ -3,7 +3,7 @@
 CONFIG ?= debug
 
 .DEFAULT_GOAL := help
-.PHONY: help setup build build-tests deb image test test-all test-long test-package test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+.PHONY: help setup build build-tests build-core deb image test test-all test-long test-package test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 testnet: ARGS ?= --nodes 5 --replay 60
 
@@ -15,18 +15,22 @@ export P2PNODE_OPTIMIZE = 1
 QUICK ?= -debug-info-format none \
   $(addprefix -Xswiftc ,-whole-module-optimization -num-threads 2 -disable-batch-mode -no-emit-module-separately-wmo \
     -index-ignore-system-modules)
+# The compiler is some 5 % quicker with this allocator.
+ALLOCATOR = $(addprefix LD_PRELOAD=,$(firstword $(wildcard /usr/lib*/*/libmimalloc.so.*)))
 # SwiftPM reads all manifests again when any variable has changed, and then passes the traits of dependencies in a new
 # random order, which compiles them again.
 SWIFT_BUILD = env $(addprefix -u ,MAKEFLAGS MAKELEVEL MFLAGS MAKEOVERRIDES ARGS LONG SHLVL OLDPWD _ P2PNODE_TEST_ALL) \
-  SWIFT_DETERMINISTIC_HASHING=1 swift build
+  $(ALLOCATOR) MIMALLOC_LARGE_OS_PAGES=1 SWIFT_DETERMINISTIC_HASHING=1 swift build
 BUILD = $(SWIFT_BUILD) -c $(CONFIG) $(if $(filter debug,$(CONFIG)),$(QUICK))
 # For a build of everything. With the plan that a build of one product has left behind, SwiftPM would also compile the
 # tools of all dependencies: seven minutes of C++.
 WHOLE = --disable-build-manifest-caching
 
-# The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts.
-CORE_BUILD = P2PNODE_ONLY=core $(SWIFT_BUILD) --scratch-path .build-core -c release -debug-info-format none
-CORE = $$($(CORE_BUILD) --show-bin-path)
+# The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts. With Swift's
+# runtime linked in, as in the Debian package.
+CORE_BUILD = P2PNODE_ONLY=core $(SWIFT_BUILD) --scratch-path .build-core -c release --static-swift-stdlib \
+  -debug-info-format none
+CORE = .build-core/release
 
 help:
 	@echo 'make testnet   start a local market of 5 nodes with real offers and bids, and open a console on it'
@@ -75,6 +79,10 @@ build-tests:
 	@scripts/setup --tests
 	$(SWIFT_BUILD) --build-tests $(QUICK) $(WHOLE)
 
+build-core:
+	@scripts/setup --tests
+	@$(CORE_BUILD) --product regressions >&2
+
 test: build-tests
 	@$(if $(LONG),LONG=1) scripts/test $(ARGS)
 
@@ -106,7 +114,6 @@ torture:
 	@"$$(swift build -c $(CONFIG) --show-bin-path)/torture" $(ARGS)
 
 lint:
-	@scripts/setup
 	find Package.swift Benchmarks Sources Tests Testnet -name '*.swift' -not -path '*/Generated/*' -print0 \
 	  | xargs -0 swift format lint --strict
 
@@ -128,11 +135,10 @@ simulate explore:
 # Finds memory errors that only optimized code has: the simulator runs everything that decides in a node. Leaks are not
 # looked for.
 sanitize: export P2PNODE_ONLY = core
-sanitize: SANITIZED = $(SWIFT_BUILD) --scratch-path .build-asan -c release --sanitize=address -debug-info-format none
 sanitize:
 	@scripts/setup
-	@$(SANITIZED) --product simulate >&2
-	@ASAN_OPTIONS=detect_leaks=0 "$$($(SANITIZED) --show-bin-path)/simulate" --seeds 60
+	@$(SWIFT_BUILD) --scratch-path .build-asan -c release --sanitize=address -debug-info-format none --product simulate >&2
+	@ASAN_OPTIONS=detect_leaks=0 .build-asan/release/simulate --seeds 60
 
 mutants:
 	@scripts/setup --tests
@@ -148,9 +154,7 @@ bench:
 	@"$$($(BENCH_BUILD) --show-bin-path)/benchmarks" $(ARGS)
 
 # Counted, not timed: the same on a busy machine.
-regressions:
-	@scripts/setup --tests
-	@$(CORE_BUILD) --product regressions >&2
+regressions: build-core
 	@scripts/regressions "$(CORE)/regressions" $(ARGS)
 
 # Keeps what it finds under Tests/Fixtures/fuzz, and fails then.
