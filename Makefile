@@ -36,7 +36,7 @@ help:
 	@echo 'make testnet   start a local market of 5 nodes with real offers and bids, and open a console on it'
 	@echo '               (ARGS="--nodes 8 --replay 200 --exit" instead; ARGS=--help lists the options)'
 	@echo 'make test      test every feature once (ARGS="--filter NAME" for some tests)'
-	@echo 'make test-all  the same, and what repeats it at length: more seeds, sanitizer, torture, benchmarks'
+	@echo 'make test-all  the same, and what repeats it at length: more seeds, attacks, sanitizer, torture, benchmarks'
 	@echo 'make test-book check the order book alone: its tests under the address sanitizer, then ten million random'
 	@echo '               operations against a plain reference (OPERATIONS=N for more or fewer)'
 	@echo 'make attacks   attack an optimized node and measure what its honest peers notice'
