@@ -74,8 +74,9 @@ enum Endurance {
   static let floor: TimeAmount = NodeBinary.isOptimized ? .milliseconds(10) : .seconds(2)
   /// Enough for a 99th percentile that does not depend on a single round trip.
   private static let pings = 600
-  /// For a debug build the limit is the floor, far above any calm round trip.
-  private static let calmPings = NodeBinary.isOptimized ? pings : 100
+  /// For a debug build the limit is the floor, far above any calm round trip. The phase after an attack stays whole: the
+  /// peers have to stay connected through it.
+  private static let pingsBefore = NodeBinary.isOptimized ? pings : 100
 
   /// Compares calm phases with one during an attack.
   ///
@@ -97,13 +98,13 @@ enum Endurance {
     do {
       for attempt in 1...2 {
         let attack = makeAttack(network)
-        let calm = try await honest.measure(node, pings: calmPings)
+        let calm = try await honest.measure(node, pings: pingsBefore)
         let attacker = Attacker(address: address, network: network, group: attackers)
         async let attacking: Void = withTaskExecutorPreference(executor) { try await attack.run(attacker) }
         let attacked = try await honest.measure(node, pings: pings)
         attacker.stop()
         try await attacking
-        let behind = try await honest.measure(node, pings: calmPings)
+        let behind = try await honest.measure(node, pings: pings)
         let quiet = min(calm.p99, behind.p99)
         let limit = max(floor, .nanoseconds(maximumRatio * quiet.nanoseconds))
         let growth = attacked.residentByteCount - calm.residentByteCount
