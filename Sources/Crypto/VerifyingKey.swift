@@ -3,8 +3,8 @@ import Synchronization
 /// A node id that is proven to be an acceptable Ed25519 public key, with which signatures can be verified.
 ///
 /// Accepted are canonical encodings of points of prime order: no point of small order, for which one signature fits
-/// many messages, and none of mixed order, on which implementations disagree. The check costs more than a verification
-/// and a process remembers the keys that have passed it.
+/// many messages, and none of mixed order, on which implementations disagree. The check costs more than a verification,
+/// so a process remembers the keys that have passed it.
 ///
 /// `isValid` then accepts a signature exactly if 0 ≤ S < L, R is the canonical encoding of a point that is not of
 /// small order, and R equals [S]B - [h]A without cofactor. Since A has prime order, no R of mixed order satisfies that.

@@ -76,7 +76,7 @@ extension VirtualNetwork {
       problems.append("trades differ between \(first.own.short(4)) and \(core.own.short(4))")
     }
     for trade in allSettled {
-      do { _ = try trade.receipt?.verify(network: genesis.networkID) } catch { problems.append("receipt: \(error)") }
+      do { try trade.receipt.map(pool.verify) } catch { problems.append("receipt: \(error)") }
       for core in cores where core.own == trade.terms.provider || core.own == trade.terms.buyer {
         guard core.ledger[trade.id]?.receipt != trade.receipt else { continue }
         problems.append("trade \(trade.id.short()) has another receipt at \(core.own.short(4)), or none")
