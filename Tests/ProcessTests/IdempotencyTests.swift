@@ -90,20 +90,14 @@ extension NodeProcessTests {
         let node = try market.node("node")
         try await node.start()
         let request = OrderRequest.offer(gpus: 8, priceMicros: 2_000_000)
-        func connections() throws -> Int {
-          let sockets = try String(contentsOfFile: "/proc/net/unix", encoding: .utf8)
-          return sockets.split(separator: "\n").count { $0.hasSuffix(node.file("node.sock")) }
-        }
         // The node may take long to start on a busy machine.
         let pauses = [Duration](repeating: .milliseconds(500), count: 240)
         let client = NodeClient(dataDirectory: node.directory, retryPauses: pauses)
-        // A stopped process accepts the connection but does not answer.
+        // A connection to a stopped process is made, but never answered.
         node.send(SIGSTOP)
         try await eventually("the node has stopped") { try node.isStopped }
-        // The stopped process closes no connections, so this number only grows.
-        let before = try connections()
         async let placed = client.place(request)
-        try await eventually("the request is on its way") { try connections() > before }
+        try await eventually("the request is on its way") { try node.hasWaitingConnection }
         try await node.kill()
         try await node.start()
         #expect(try await placed.state == "open")

@@ -79,11 +79,26 @@ final class TestNode: Sendable {
   /// The id of the node's process; nil before its first start.
   var processIdentifier: Int32? { process.withLock { $0 }?.identifier }
 
-  /// Whether the node's process is suspended by a signal.
+  /// Whether the node's process is suspended by a signal. Its threads stop one by one, each when it next runs.
   var isStopped: Bool {
     get throws {
       guard let identifier = processIdentifier else { return false }
-      return try String(contentsOfFile: "/proc/\(identifier)/stat", encoding: .utf8).contains(") T ")
+      let threads = "/proc/\(identifier)/task"
+      return try FileManager.default.contentsOfDirectory(atPath: threads).allSatisfy {
+        try String(contentsOfFile: "\(threads)/\($0)/stat", encoding: .utf8).contains(") T ")
+      }
+    }
+  }
+
+  /// Whether a connection to the node's socket has not been accepted yet.
+  ///
+  /// By its state, not by a count: the kernel's list repeats and skips lines while other sockets come and go.
+  var hasWaitingConnection: Bool {
+    get throws {
+      let (stateColumn, connecting) = (5, "02")
+      return try String(contentsOfFile: "/proc/net/unix", encoding: .utf8).split(separator: "\n").contains {
+        $0.hasSuffix(file("node.sock")) && $0.split(separator: " ")[stateColumn] == connecting
+      }
     }
   }
 
