@@ -124,10 +124,7 @@ let package = Package(
       name: "NodeServer",
       dependencies: [
         "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
-        "Gossip",
-        "MarketData",
-        "Settlement", "Leases",
-        "NodeCore", "Store", "Transport", "NodeAPI", "NodeMetrics",
+        "Gossip", "MarketData", "Settlement", "Leases", "NodeCore", "Store", "Transport", "NodeAPI", "NodeMetrics",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
         .product(name: "Hummingbird", package: "hummingbird"),
@@ -175,9 +172,7 @@ let package = Package(
       name: "Benchmarks",
       dependencies: [
         "CMalloc", "CSodium", "Jobs", "Standing", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement",
-        "NodeAPI",
-        "Gossip",
-        "NodeCore", "Store", "NodeClient", "NodeProcesses", "Transport",
+        "NodeAPI", "Gossip", "NodeCore", "Store", "NodeClient", "NodeProcesses", "Transport",
         .product(name: "GRDB", package: "GRDB.swift"),
         .product(name: "Logging", package: "swift-log"),
         .product(name: "NIOCore", package: "swift-nio"),
@@ -192,6 +187,7 @@ let package = Package(
       dependencies: ["CCounters", "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "NodeCore"],
       path: "Tests/Regressions", exclude: ["thresholds.json"]),
 
+    .target(name: "TestLength", path: "Tests/TestLength"),
     .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
     .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto"]),
     // The plain reference that the order book is checked against, and a program that does it at length.
@@ -211,19 +207,20 @@ let package = Package(
       path: "Tests/FuzzTargets"),
     .testTarget(
       name: "FuzzTests", dependencies: ["FuzzTargets", "NodeCrypto", "Market", "NodeAPI", "Settlement", "Wire"]),
-    .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Wire"]),
+    .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Wire", "TestLength"]),
     .testTarget(name: "MarketDataTests", dependencies: ["MarketData", "Market", "NodeCrypto"]),
     .testTarget(name: "SettlementTests", dependencies: ["Settlement", "Market", "NodeCrypto", "Wire"]),
     .testTarget(
-      name: "LeasesTests", dependencies: ["Accounts", "Leases", "Settlement", "Market", "NodeCrypto", "Wire"]),
+      name: "LeasesTests",
+      dependencies: ["Accounts", "Leases", "Settlement", "Market", "NodeCrypto", "Wire", "TestLength"]),
     .testTarget(
       name: "NodeCoreTests",
       dependencies: [
-        "Simulator", "NodeCore", "Gossip", "Settlement", "OrderBook", "Market", "NodeCrypto", "Wire",
+        "Simulator", "NodeCore", "Gossip", "Settlement", "OrderBook", "Market", "NodeCrypto", "Wire", "TestLength",
       ]),
     .testTarget(
       name: "SimulatorTests",
-      dependencies: ["Simulator", "NodeCore", "Gossip", "Settlement", "Market", "NodeCrypto"]),
+      dependencies: ["Simulator", "NodeCore", "Gossip", "Settlement", "Market", "NodeCrypto", "TestLength"]),
     .testTarget(
       name: "StoreTests",
       dependencies: ["Store", "NodeCrypto", .product(name: "GRDB", package: "GRDB.swift")]),
@@ -240,7 +237,8 @@ let package = Package(
     .testTarget(name: "StandingTests", dependencies: ["Standing", "Market", "MarketData", "NodeAPI", "NodeCrypto"]),
     .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
     .testTarget(
-      name: "WorkerTests", dependencies: ["Programs", "Worker", "Hardware", "Leases", "NodeAPI", "NodeProcesses"],
+      name: "WorkerTests",
+      dependencies: ["Programs", "Worker", "Hardware", "Leases", "NodeAPI", "NodeProcesses", "TestLength"],
       exclude: ["Client"]),
     .testTarget(
       name: "ConsoleTests",
@@ -254,8 +252,7 @@ let package = Package(
       name: "NodeServerTests",
       dependencies: [
         "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "Gossip",
-        "Settlement",
-        "Leases", "Market", "Store", "Transport",
+        "Settlement", "Leases", "Market", "Store", "Transport",
         .product(name: "Logging", package: "swift-log"),
         .product(name: "Metrics", package: "swift-metrics"),
         .product(name: "NIOCore", package: "swift-nio"),
@@ -282,8 +279,7 @@ let package = Package(
       name: "DocsTests",
       dependencies: [
         "Accounts", "NodeCore", "NodeAPI", "Gossip", "Leases", "MarketData", "Settlement", "OrderBook", "Market",
-        "NodeCrypto",
-        "Wire",
+        "NodeCrypto", "Wire",
       ],
       exclude: ["vectors"]),
     .testTarget(name: "StyleTests"),
@@ -291,7 +287,7 @@ let package = Package(
       name: "ProcessTests",
       dependencies: [
         "NodeServer", "NodeAPI", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement", "Store", "Transport",
-        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Leases",
+        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Leases", "TestLength",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),

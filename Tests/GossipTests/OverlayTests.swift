@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import TestLength
 import Testing
 
 @testable import Gossip

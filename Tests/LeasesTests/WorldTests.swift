@@ -1,4 +1,5 @@
 import Market
+import TestLength
 import Testing
 
 @testable import Leases

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import TestLength
 import Testing
 
 extension NodeProcessTests {
@@ -58,13 +59,12 @@ extension NodeProcessTests {
         #expect(generated.exit == .status(0), "\(generated)")
 
         // A few requests of each kind; `make test-all` asks for as many as the configuration file says.
-        let isFull = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == "1"
         let found = try await FinishedCommand.run(
           Self.programs.appendingPathComponent("schemathesis").path,
           [
             "--config-file", Self.tools.appendingPathComponent("schemathesis.toml").path, "run", Self.description.path,
             "--url", address, "--header", "Authorization: Bearer \(listener.token)", "--report-dir", reports.path,
-          ] + (isFull ? [] : ["--max-examples", "3"]), environment: ["NO_COLOR": "1", "HOME": reports.path],
+          ] + (TestLength.isFull ? [] : ["--max-examples", "3"]), environment: ["NO_COLOR": "1", "HOME": reports.path],
           within: .seconds(200))
         #expect(found.exit == .status(0), "\(found.output.suffix(6000))\n\(found.error.suffix(2000))")
         #expect(try await provider.client.status().state == "running")

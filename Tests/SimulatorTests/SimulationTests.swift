@@ -1,4 +1,5 @@
 import Simulator
+import TestLength
 import Testing
 
 @Suite("simulations")

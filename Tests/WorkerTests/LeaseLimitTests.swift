@@ -1,12 +1,13 @@
 import Foundation
 import NodeAPI
 import Programs
+import TestLength
 import Testing
 
 @testable import Worker
 
 @Suite(
-  "The limits of a lease", .serialized, .enabled(if: Containers.isAtLength, "make test-all runs these"),
+  "The limits of a lease", .serialized, .enabled(if: TestLength.isFull, "make test-all runs these"),
   .enabled(if: Containers.obstacle == nil, Comment(rawValue: Containers.obstacle ?? "")), .timeLimit(.minutes(5)))
 struct LeaseLimitTests {
   /// A machine with so many GPUs that the share of one is used up in no time.

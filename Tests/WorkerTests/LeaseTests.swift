@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import Programs
+import TestLength
 import Testing
 
 @testable import Worker
@@ -108,7 +109,7 @@ struct LeaseTests {
     try await worker.remove()
   }
 
-  @Test("a lease runs in gVisor by one setting", .enabled(if: Containers.isAtLength))
+  @Test("a lease runs in gVisor by one setting", .enabled(if: TestLength.isFull))
   func sandbox() async throws {
     let worker = try await TestWorker(gpus: 1, isSandbox: true)
     let node = try await worker.connect()

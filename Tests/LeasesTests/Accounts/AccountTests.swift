@@ -1,6 +1,7 @@
 import Leases
 import Market
 import NodeCrypto
+import TestLength
 import Testing
 
 @testable import Accounts

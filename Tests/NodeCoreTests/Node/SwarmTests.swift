@@ -1,4 +1,5 @@
 import Simulator
+import TestLength
 import Testing
 
 /// Random trading with random faults. `make simulate` runs many more seeds.

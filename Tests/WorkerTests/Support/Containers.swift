@@ -1,4 +1,5 @@
 import Foundation
+import TestLength
 
 @testable import Worker
 
@@ -16,10 +17,7 @@ enum Containers {
   }()
 
   /// The engines that are tried. Docker needs a daemon, so it is among those that take longer.
-  static let engines: [EngineKind] = isAtLength ? EngineKind.allCases : [.podman]
-
-  /// Whether the tests that take a minute run, too.
-  static let isAtLength = ProcessInfo.processInfo.environment["P2PNODE_TEST_ALL"] == "1"
+  static let engines: [EngineKind] = TestLength.isFull ? EngineKind.allCases : [.podman]
 
   private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
