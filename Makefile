@@ -3,7 +3,7 @@
 CONFIG ?= debug
 
 .DEFAULT_GOAL := help
-.PHONY: help setup build build-tests build-core deb image test test-all test-long test-package test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+.PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 testnet: ARGS ?= --nodes 5 --replay 60
 
@@ -28,9 +28,9 @@ WHOLE = --disable-build-manifest-caching
 
 # The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts. With Swift's
 # runtime linked in, as in the Debian package.
-CORE_BUILD = P2PNODE_ONLY=core $(SWIFT_BUILD) --scratch-path .build-core -c release --static-swift-stdlib \
+CORE_BUILD = P2PNODE_ONLY=core $(SWIFT_BUILD) --scratch-path .build-regressions -c release --static-swift-stdlib \
   -debug-info-format none
-CORE = .build-core/release
+CORE = .build-regressions/release
 
 help:
 	@echo 'make testnet   start a local market of 5 nodes with real offers and bids, and open a console on it'
@@ -79,7 +79,7 @@ build-tests:
 	@scripts/setup --tests
 	$(SWIFT_BUILD) --build-tests $(QUICK) $(WHOLE)
 
-build-core:
+build-regressions:
 	@scripts/setup --tests
 	@$(CORE_BUILD) --product regressions >&2
 
@@ -154,7 +154,7 @@ bench:
 	@"$$($(BENCH_BUILD) --show-bin-path)/benchmarks" $(ARGS)
 
 # Counted, not timed: the same on a busy machine.
-regressions: build-core
+regressions: build-regressions
 	@scripts/regressions "$(CORE)/regressions" $(ARGS)
 
 # Keeps what it finds under Tests/Fixtures/fuzz, and fails then.
