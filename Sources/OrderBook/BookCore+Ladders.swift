@@ -59,7 +59,9 @@ extension BookCore {
     let key = LadderKey(rank: record.rank, time: record.time)
     var leaf = leaf(for: slot, key, in: ladder)
     var position = countBefore(slot, key, in: leaf)
-    if blocks[leaf].count == Blocks.capacity { (leaf, position) = split(leaf, for: position) }
+    if blocks[leaf].count == Blocks.capacity {
+      (leaf, position) = split(leaf, at: cut(of: leaf, for: key.rank, at: position), for: position)
+    }
     blocks.insert(slot, key, into: leaf, at: position)
     if position == 0 { noteFirst(of: leaf) }
     widenHints(of: leaf, by: record)
@@ -125,22 +127,28 @@ extension BookCore {
     blocks.setKey(blocks.key(leaf, 0), of: shelf, at: blocks.position(of: leaf, in: shelf))
   }
 
-  /// Splits a full block into which a member is to come at `position`.
+  /// Where to split a full leaf into which an order of `rank` is to come at `position`.
   ///
-  /// Orders of one price mostly come in the order of their times, each behind the last. A leaf is therefore split there, so
-  /// that it stays full, and in the middle when that is further back.
+  /// Orders of one price mostly come each behind the last. A cut there leaves full leaves behind, and one in the middle
+  /// half empty ones. For all other orders the middle is better: it fills leaves to 69 %, a cut at the order to 59 %.
+  private func cut(of leaf: Int32, for rank: Int64, at position: Int32) -> Int32 {
+    let middle = Blocks.capacity / 2
+    guard position > middle, blocks.key(leaf, position - 1).rank == rank else { return middle }
+    let isLastOfItsPrice = position == Blocks.capacity || blocks.key(leaf, position).rank != rank
+    return isLastOfItsPrice ? position : middle
+  }
+
+  /// Splits a full block into which a member is to come at `position`. The members from `cut` on move to a new block.
   ///
   /// - Returns: the part that has room for the member, and its position there.
-  private mutating func split(_ block: Int32, for position: Int32) -> (block: Int32, position: Int32) {
-    let half = Blocks.capacity / 2
-    let middle = isShelf(block) ? half : max(half, position)
+  private mutating func split(_ block: Int32, at cut: Int32, for position: Int32) -> (block: Int32, position: Int32) {
     let new = blocks.make(of: blocks[block].ladder)
-    if middle < Blocks.capacity {
+    if cut < Blocks.capacity {
       blocks[new].hints = copy(of: blocks[block].hints)
-      move(from: middle, of: block, to: new)
+      move(from: cut, of: block, to: new)
     }
     put(new, behind: block)
-    return position <= middle && middle < Blocks.capacity ? (block, position) : (new, position - middle)
+    return position <= cut && cut < Blocks.capacity ? (block, position) : (new, position - cut)
   }
 
   /// Puts a new block where `block` is, behind it: on its shelf, or on its ladder.
@@ -152,7 +160,9 @@ extension BookCore {
       return
     }
     var position = blocks.position(of: block, in: shelf) + 1
-    if blocks[shelf].count == Blocks.capacity { (shelf, position) = split(shelf, for: position) }
+    if blocks[shelf].count == Blocks.capacity {
+      (shelf, position) = split(shelf, at: Blocks.capacity / 2, for: position)
+    }
     // The key of a leaf that is still empty follows with its first order.
     blocks.insert(new, blocks.key(new, 0), into: shelf, at: position)
     blocks[new].shelf = shelf
