@@ -3,6 +3,9 @@ import NodeCrypto
 import Settlement
 
 /// One change that an entry makes. It has been checked as far as the entry and the genesis suffice for that.
+///
+/// Most operations are about orders. The larger cases are `indirect`, or each of those would take as much memory as an
+/// acceptance.
 public enum Operation: Sendable {
   /// Places an order.
   case place(OrderBody)
@@ -11,30 +14,30 @@ public enum Operation: Sendable {
   /// Replaces the terms of an order of the author's.
   case amend(OrderID, OrderBody)
   /// Proposes a trade; the author is the taker.
-  case propose(Signed<Terms>)
+  indirect case propose(Signed<Terms>)
   /// Accepts a trade; the author is the maker.
-  case accept(Signed<Terms>, Signed<Acceptance>)
+  indirect case accept(Signed<Terms>, Signed<Acceptance>)
   /// Declines a trade; the author is the maker.
   case reject(TradeID, RejectReason, gpusLeft: Int32)
   /// Repeats the maker's acceptance; the author is the taker.
-  case receipt(Signed<Acceptance>)
+  indirect case receipt(Signed<Acceptance>)
   /// Releases the reservation of a failed proposal; the author is the taker. After a closure the maker did not answer.
   case release(TradeID, isClosure: Bool)
   /// Proposes the legs of a purchase; the author is the taker.
   case purchase([Signed<Terms>])
   /// Makes a purchase final, with all acceptances of its makers; the author is the taker.
-  case confirm(Signed<Confirmation>, [Signed<Acceptance>])
+  indirect case confirm(Signed<Confirmation>, [Signed<Acceptance>])
   /// Ends a purchase without effect, and names the legs whose makers did not answer; the author is the taker.
   case withdraw(PurchaseID, silent: [Int])
   /// Repeats the taker's confirmation; the author is a leg's maker.
-  case settle(TradeID, Signed<Confirmation>)
+  indirect case settle(TradeID, Signed<Confirmation>)
   /// Offers again what was held for a leg; the author is the leg's maker. Names an entry of the taker's with which the
   /// purchase had ended without effect.
   case free(TradeID, by: EntryReference)
   /// Ends the author's feed and hands its record over to another key; alone in its entry.
-  case rotate(Signed<Handover>)
+  indirect case rotate(Signed<Handover>)
   /// Restates part of what the author's earlier entries add up to; alone in its entry.
-  case checkpoint(CheckpointPart)
+  indirect case checkpoint(CheckpointPart)
 }
 
 /// Names an entry of another feed.

@@ -14,9 +14,10 @@ struct LiveOrder: Sendable {
 
 /// Live orders by their ids. There are as many of them as in the book, so each takes as few bytes as possible.
 ///
-/// An order is a record of 64 bytes in an array. A dictionary finds it by the first word of its id; orders that share
-/// this word are linked in a chain. What is taken is kept apart, since of most orders nothing is. Finding, adding and
-/// removing are O(1), unless an author searches for ids that share a word.
+/// An order is a record of 64 bytes in an array. A dictionary finds it by 32 bits of its id; orders that share them are
+/// linked in a chain. What is taken is kept apart, since of most orders nothing is. Finding, adding and removing are
+/// O(1): an id is the hash of a position in the feed, so an author would have to skip billions of positions for each
+/// order that is to join one long chain.
 struct LiveOrders: Sendable {
   /// The index of an order's record. After the order is removed, another one may get it.
   typealias Slot = Int32
@@ -35,7 +36,7 @@ struct LiveOrders: Sendable {
   }
 
   /// The first of each chain. For look-up only.
-  private var chains: [UInt64: Slot] = [:]
+  private var chains: [UInt32: Slot] = [:]
   private var records: ContiguousArray<Record> = []
   private var vacant: [Slot] = []
   /// What is taken, of the orders of which something is. For look-up only.
@@ -44,9 +45,11 @@ struct LiveOrders: Sendable {
   /// The number of orders.
   var count: Int { records.count - vacant.count }
 
+  private static func chain(of id: OrderID) -> UInt32 { UInt32(truncatingIfNeeded: id.word0) }
+
   /// The slot of the order with this id.
   private func find(_ id: OrderID) -> Slot? {
-    var slot = chains[id.word0] ?? -1
+    var slot = chains[Self.chain(of: id)] ?? -1
     while slot >= 0 {
       if records[Int(slot)].id == id { return slot }
       slot = records[Int(slot)].next
@@ -71,7 +74,7 @@ struct LiveOrders: Sendable {
   mutating func insert(_ order: LiveOrder, as id: OrderID) -> Slot {
     let record = Record(
       id: id, expiry: order.expiry, sequence: order.position.sequence, index: order.position.index, gpus: order.gpus,
-      next: chains[id.word0] ?? -1, side: order.side, timeInForce: order.timeInForce)
+      next: chains[Self.chain(of: id)] ?? -1, side: order.side, timeInForce: order.timeInForce)
     let slot: Slot
     if let free = vacant.popLast() {
       slot = free
@@ -80,7 +83,7 @@ struct LiveOrders: Sendable {
       slot = Slot(records.count)
       records.append(record)
     }
-    chains[id.word0] = slot
+    chains[Self.chain(of: id)] = slot
     if !order.taken.isNothing { taken[id] = order.taken }
     return slot
   }
@@ -94,9 +97,10 @@ struct LiveOrders: Sendable {
 
   private mutating func remove(_ slot: Slot) {
     let (id, next) = (records[Int(slot)].id, records[Int(slot)].next)
-    if chains[id.word0] == slot {
-      chains[id.word0] = next >= 0 ? next : nil
-    } else if var before = chains[id.word0] {
+    let chain = Self.chain(of: id)
+    if chains[chain] == slot {
+      chains[chain] = next >= 0 ? next : nil
+    } else if var before = chains[chain] {
       while records[Int(before)].next != slot { before = records[Int(before)].next }
       records[Int(before)].next = next
     }

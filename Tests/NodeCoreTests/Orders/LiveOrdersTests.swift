@@ -6,7 +6,7 @@ import Testing
 
 @Suite("live orders")
 struct LiveOrdersTests {
-  /// Ids of which a third share the word by which they are found.
+  /// Ids of which a third share the bits by which they are found.
   private static func id(_ number: UInt64) -> OrderID {
     OrderID(word0: number % 3 == 0 ? 7 : number, word1: 0, word2: number, word3: 1)
   }
