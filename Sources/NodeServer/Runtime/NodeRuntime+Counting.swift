@@ -1,13 +1,9 @@
-import Dispatch
 import Gossip
 import Logging
 import NodeCore
 
 /// Counts and times what passes the writer.
 extension NodeRuntime {
-  /// Where an own entry's operations are counted, off the writer's queue.
-  private static let counting = DispatchQueue(label: "p2pnode.counting", qos: .userInitiated)
-
   /// Counts an entry that goes to the disk, and the operations of an own one. The operations of others' entries were
   /// counted when they were verified.
   func note(_ entry: SignedEntry, _ operations: [Operation]) {
@@ -16,11 +12,10 @@ extension NodeRuntime {
     guard isOwn else { return }
     let now = MonotonicTime.nanoseconds
     signedEntry = (entry.sequence, now)
-    Self.counting.async { [instruments, watch] in
-      instruments.count(operations, isOwn: true)
-      instruments.ownEntryOperations.record(operations.count)
-      watch.wrote(operations, now: now)
-    }
+    instruments.count(operations, isOwn: true)
+    instruments.ownEntryOperations.record(operations.count)
+    // Before the entry leaves, or its answer could be heard first.
+    watch.wrote(operations, now: now)
   }
 
   /// Records how long an own entry took from its signature to the disk.
