@@ -28,9 +28,9 @@ WHOLE = --disable-build-manifest-caching
 
 # The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts. With Swift's
 # runtime linked in, as in the Debian package.
-CORE_BUILD = P2PNODE_ONLY=core $(SWIFT_BUILD) --scratch-path .build-regressions -c release --static-swift-stdlib \
+CORE_BUILD = P2PNODE_ONLY=core $(SWIFT_BUILD) --scratch-path .build-core -c release --static-swift-stdlib \
   -debug-info-format none
-CORE = .build-regressions/release
+CORE = .build-core/release
 
 help:
 	@echo 'make testnet   start a local market of 5 nodes with real offers and bids, and open a console on it'
