@@ -18,33 +18,48 @@ extension MeasuredNodeTests {
       try await TestMarket.with { market in
         let node = try market.node("node")
         try await node.start()
-        let group = MultiThreadedEventLoopGroup.singleton
-        let slow = Sluggard(network: market.genesis.networkID, group: group)
+        let slow = Sluggard(network: market.genesis.networkID, group: .singleton)
         try await slow.connect(to: try await node.address())
         try await eventually("the slow peer has its link") { slow.counts.messages > 0 }
         slow.stopReading()
-        // More than fits into the sockets' buffers, the window and the soft limit, but less than one peer may push at
-        // once.
-        let entries = Self.longEntries(900, of: market.genesis)
-        let source = LivePeer(network: market.genesis.networkID, group: group)
-        try await source.connect(to: try await node.address())
-        for entry in entries {
-          // This side's queue is limited too.
-          try await eventually("the node takes what is sent") { source.queuedByteCount < 1 << 20 }
-          source.send(HandMadePeer.push([entry]))
-        }
-        try await eventually("the node holds all entries", within: .seconds(120)) {
-          try await node.client.status().entries >= Int64(entries.count)
-        }
+        // The kernel decides how much the sockets' buffers hold, up to some 36 MB.
+        var sent = 0
+        repeat {
+          try #require(sent < 8 * Self.entriesAtOnce, "nothing was shed")
+          sent += Self.entriesAtOnce
+          try await Self.push(to: node, of: market.genesis, untilItHolds: sent)
+        } while try !Self.hasShedEntries(node)
         #expect(slow.isConnected)
         slow.readAgain()
         try await eventually("the node compares what both hold", within: .seconds(60)) { slow.counts.comparisons > 0 }
         let counts = slow.counts
-        #expect(slow.isConnected && counts.entries > 0 && counts.entries < entries.count, "\(counts)")
-        #expect(try await node.client.peers().count == 2)
-        await source.shutdown()
+        #expect(slow.isConnected && counts.entries > 0 && counts.entries < sent, "\(counts)")
+        try await eventually("the node has the slow peer alone") { try await node.client.peers().count == 1 }
         await slow.shutdown()
       }
+    }
+
+    /// Less than one peer may push at once.
+    private static let entriesAtOnce = 900
+
+    /// Lets a new peer push a new feed.
+    private static func push(to node: TestNode, of genesis: Genesis, untilItHolds count: Int) async throws {
+      let source = LivePeer(network: genesis.networkID, group: .singleton)
+      try await source.connect(to: try await node.address())
+      for entry in longEntries(entriesAtOnce, of: genesis) {
+        // This side's queue is limited too.
+        try await eventually("the node takes what is sent") { source.queuedByteCount < 1 << 20 }
+        source.send(HandMadePeer.push([entry]))
+      }
+      try await eventually("the node holds all entries", within: .seconds(120)) {
+        try await node.client.status().entries >= Int64(count)
+      }
+      #expect(source.isConnected)
+      await source.shutdown()
+    }
+
+    private static func hasShedEntries(_ node: TestNode) throws -> Bool {
+      try RawRequest.get("/metrics", from: node).body.contains(/p2pnode_messages_shed_total\{priority="entry"\} [1-9]/)
     }
 
     /// Valid entries of nine kilobytes without an effect.
