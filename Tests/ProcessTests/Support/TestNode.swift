@@ -91,12 +91,12 @@ final class TestNode: Sendable {
   }
 
   /// Whether a connection to the node's socket has not been accepted yet.
-  ///
-  /// By its state, not by a count: the kernel's list repeats and skips lines while other sockets come and go.
   var hasWaitingConnection: Bool {
     get throws {
       let (stateColumn, connecting) = (5, "02")
-      return try String(contentsOfFile: "/proc/net/unix", encoding: .utf8).split(separator: "\n").contains {
+      // `String(contentsOfFile:)` would stop after the first page of the list, which is some 60 sockets.
+      let sockets = try FileHandle(forReadingFrom: URL(fileURLWithPath: "/proc/net/unix")).readToEnd() ?? Data()
+      return String(decoding: sockets, as: UTF8.self).split(separator: "\n").contains {
         $0.hasSuffix(file("node.sock")) && $0.split(separator: " ")[stateColumn] == connecting
       }
     }
