@@ -93,7 +93,8 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
       let summary = Summary(
         bookDigest: Blake2b.hash([]), bookTime: .zero, feeds: UInt64(gossip.feeds.count),
         entries: UInt64(gossip.feeds.entryCount), orders: 0)
-      connections[connection]?.send(GossipCore.message(kind, id: id, summary: summary), priority: .urgent)
+      // With the priority of all else: the node would ban a peer whose ping overtakes its hello.
+      connections[connection]?.send(GossipCore.message(kind, id: id, summary: summary), priority: .answer)
     case .serve(let connection, let request, let ranges):
       firstRequest.withLock { $0 = $0 ?? .now }
       answers[connection, default: []].append(Answer(request: request, ranges: ranges[...]))
