@@ -22,9 +22,9 @@ ALLOCATOR = $(addprefix LD_PRELOAD=,$(firstword $(wildcard /usr/lib*/*/libmimall
 SWIFT_BUILD = env $(addprefix -u ,MAKEFLAGS MAKELEVEL MFLAGS MAKEOVERRIDES ARGS LONG SHLVL OLDPWD _ P2PNODE_TEST_ALL) \
   $(ALLOCATOR) MIMALLOC_LARGE_OS_PAGES=1 SWIFT_DETERMINISTIC_HASHING=1 swift build
 BUILD = $(SWIFT_BUILD) -c $(CONFIG) $(if $(filter debug,$(CONFIG)),$(QUICK))
-# For a build of everything. With the plan that a build of one product has left behind, SwiftPM would also compile the
-# tools of all dependencies: seven minutes of C++.
-WHOLE = --disable-build-manifest-caching
+# With the plan that a build of one product has left behind, a build of everything would also compile the tools of all
+# dependencies: seven minutes of C++. A new plan takes 15 s, so only a plan that is newer than the last such build goes.
+WHOLE = { [ .build/$(1).yaml -ot .build/$(1).whole ] || rm -f .build/$(1).yaml; } && $(2) && touch .build/$(1).whole
 
 # The pure targets alone, in release: a fraction of the whole, for whatever simulates, measures or counts. With Swift's
 # runtime linked in, as in the Debian package.
@@ -64,7 +64,7 @@ setup:
 
 build:
 	@scripts/setup
-	$(BUILD) $(WHOLE)
+	@$(call WHOLE,$(CONFIG),$(BUILD))
 
 # Standard output is the file's path.
 deb image:
@@ -77,7 +77,7 @@ test-package:
 
 build-tests:
 	@scripts/setup --tests
-	$(SWIFT_BUILD) --build-tests $(QUICK) $(WHOLE)
+	@$(call WHOLE,debug,$(SWIFT_BUILD) --build-tests $(QUICK))
 
 build-regressions:
 	@scripts/setup --tests
