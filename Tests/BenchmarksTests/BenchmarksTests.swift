@@ -110,6 +110,17 @@ private func report(_ arguments: String...) async throws -> Report {
     }
   }
 
+  @Test(
+    "ssh through two nodes is measured beside the same ssh without them",
+    .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
+  func streams() async throws {
+    let rows = try await report("--only", "streams").rows
+    #expect(rows.map(\.name) == ["streams/copy", "streams/keystroke", "streams/start", "streams/launch"])
+    #expect(rows.allSatisfy { ($0.ratio ?? 0) > 0 })
+    // Launching has no target.
+    #expect(rows.map { $0.isMet != nil } == [true, true, true, false])
+  }
+
   @Test("a workload can be selected alone")
   func selection() async throws {
     #expect(try await report("--only", "book/digest").rows.allSatisfy { $0.name.hasPrefix("book/digest/") })
@@ -221,17 +232,5 @@ private func report(_ arguments: String...) async throws -> Report {
     #expect(walk.fill(bid, earliestStart: first + 3) == [.init(offer: dear.id, gpus: 2, slots: slots(3))])
     walk.remove(dear.id)
     #expect(walk.fill(bid, earliestStart: first) == [])
-  }
-}
-
-@Suite(.enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
-struct MeasuredStreamTests {
-  @Test("ssh through two nodes is measured beside the same ssh without them")
-  func streams() async throws {
-    let rows = try await report("--only", "streams").rows
-    #expect(rows.map(\.name) == ["streams/copy", "streams/keystroke", "streams/start", "streams/launch"])
-    #expect(rows.allSatisfy { ($0.ratio ?? 0) > 0 })
-    // Launching has no target.
-    #expect(rows.map { $0.isMet != nil } == [true, true, true, false])
   }
 }

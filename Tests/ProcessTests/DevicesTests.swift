@@ -7,7 +7,7 @@ private let hasSources =
   dlopen("libnvidia-ml.so.1", RTLD_LAZY) != nil || FileManager.default.fileExists(atPath: "/opt/rocm/bin/rocm-smi")
 
 extension NodeProcessTests {
-  @Suite("The GPUs of a machine", .serialized, .inTurns, .sharedMarket, .timeLimit(.minutes(5)))
+  @Suite("The GPUs of a machine", .serialized, .sharedMarket, .timeLimit(.minutes(5)))
   struct DevicesTests {
     private let node: TestNode
 

@@ -61,7 +61,7 @@ private final class Project {
 
 extension NodeProcessTests {
   @Suite(
-    "Launching", .serialized, .timeLimit(.minutes(10)),
+    "Launching", .timeLimit(.minutes(10)),
     .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
   struct LaunchTests {
     @Test(

@@ -4,7 +4,7 @@ import TestLength
 import Testing
 
 extension NodeProcessTests {
-  @Suite("The API and its description", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("The API and its description", .serialized, .timeLimit(.minutes(5)))
   struct OpenAPITests {
     private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
       .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()

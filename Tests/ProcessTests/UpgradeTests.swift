@@ -4,7 +4,7 @@ import Testing
 extension NodeProcessTests {
   /// The stores in `Tests/Fixtures/stores`, each written by an earlier version of a node that had traded with three
   /// others. Its identity and network file are beside them.
-  @Suite("Stores of earlier versions", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Stores of earlier versions", .serialized, .timeLimit(.minutes(5)))
   struct UpgradeTests {
     private static let fixtures = URL(fileURLWithPath: #filePath)
       .deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("Fixtures/stores")
