@@ -51,7 +51,9 @@ extension NodeProcessTests {
           trouble
             == "the configuration was not read again, the one before holds: \(node.file("config.yaml")), line 1: log_level "
             + "is \"loud\"; allowed: trace, debug, info, notice, warning, error, critical")
-        #expect(node.log.contains("the configuration was not read again; the one before holds"))
+        try await eventually("the log tells of it too") {
+          node.log.contains("the configuration was not read again; the one before holds")
+        }
         #expect(try await offer("1.50").error == refused.error)
 
         try configure("offers:\n  accept: false\nkeep_history: true\n")
