@@ -160,7 +160,7 @@ extension NodeCore {
     endedPurchase()
   }
 
-  /// Matches the bids that have waited for the open purchase, if there is none any more.
+  /// Matches the bids that have waited for the open purchase, once it has ended.
   mutating func endedPurchase() {
     if exchange.authors[own]?.state.purchase == nil { duties.matching.endWait() }
   }
