@@ -2,8 +2,8 @@ import Testing
 
 /// The node as its user has it: the real executable, on loopback, with its files on a disk.
 ///
-/// The suites run beside each other, a few at a time; within a suite one test follows the other. Those that take most
-/// of a minute or more take no turns, so that they begin first.
+/// The suites run beside each other, a few at a time. Those that need about a minute or more take no turns, so that
+/// they begin first.
 @Suite("The node's process")
 enum NodeProcessTests {
   /// Tests that look at one trade between two nodes. One waits for the next full minute.

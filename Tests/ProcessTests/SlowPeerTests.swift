@@ -34,7 +34,7 @@ extension MeasuredNodeTests {
         try await eventually("the node compares what both hold", within: .seconds(60)) { slow.counts.comparisons > 0 }
         let counts = slow.counts
         #expect(slow.isConnected && counts.entries > 0 && counts.entries < sent, "\(counts)")
-        try await eventually("the node has the slow peer alone") { try await node.client.peers().count == 1 }
+        #expect(try await node.client.peers().count == 1)
         await slow.shutdown()
       }
     }
@@ -54,8 +54,9 @@ extension MeasuredNodeTests {
       try await eventually("the node holds all entries", within: .seconds(120)) {
         try await node.client.status().entries >= Int64(count)
       }
-      #expect(source.isConnected)
+      #expect(try await node.client.peers().count == 2)
       await source.shutdown()
+      try await eventually("the node has the slow peer alone") { try await node.client.peers().count == 1 }
     }
 
     private static func hasShedEntries(_ node: TestNode) throws -> Bool {
