@@ -1,4 +1,5 @@
 import Foundation
+import NodeAPI
 import Testing
 
 @Suite("The documents for people")
@@ -89,12 +90,12 @@ struct LinkTests {
     }
   }
 
-  /// The subcommands that the root command lists: `InitCommand.self` is `init`.
+  /// The subcommands that the root command lists (`InitCommand.self` is `init`), and the declared commands.
   private static func subcommands() throws -> Set<String> {
     let source = try Repository.text("Sources/P2PNode/Commands/RootCommand.swift")
     let suffix = "Command.self"
     return Set(
       source.split { !($0.isLetter || $0 == ".") }.filter { $0.hasSuffix(suffix) }
-        .map { $0.dropLast(suffix.count).lowercased() })
+        .map { $0.dropLast(suffix.count).lowercased() } + CommandCatalog.names)
   }
 }

@@ -31,8 +31,8 @@ enum ConsoleCheck {
       return .refused
     }
     switch command {
-    case .place(let request): return try APIBodyCheck.place(request)
-    case .amend(_, let draft):
+    case .order(.place(let request)): return try APIBodyCheck.place(request)
+    case .order(.amend(_, let draft)):
       for side in ["offer", "bid"] {
         guard let request = try? draft.request(for: side) else { continue }
         try require(request != AmendRequest(), "an amend without a change")

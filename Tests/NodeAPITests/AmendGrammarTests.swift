@@ -4,7 +4,7 @@ import Testing
 @Suite("The grammar of amend and quote")
 struct AmendGrammarTests {
   private func amend(_ words: String, of side: String) throws -> AmendRequest {
-    guard case .amend("3f2a", let draft) = try parse("amend 3F2A \(words)") else { throw NotAnOrder() }
+    guard case .order(.amend("3f2a", let draft)) = try parse("amend 3F2A \(words)") else { throw NotAnOrder() }
     return try draft.request(for: side)
   }
 
@@ -131,7 +131,7 @@ struct AmendGrammarTests {
   // MARK: Quote
 
   private func quote(_ words: String) throws -> QuoteRequest {
-    guard case .quote(let request) = try parse("quote \(words)") else { throw NotAnOrder() }
+    guard case .market(.quote(let request)) = try parse("quote \(words)") else { throw NotAnOrder() }
     return request
   }
 

@@ -36,7 +36,7 @@ struct AttributeTests {
   }
 
   private func amend(_ old: OrderBody, _ words: String) throws -> OrderBody {
-    guard case .amend(_, let draft) = try parse("amend 3f2a \(words)") else { throw NotAnOrder() }
+    guard case .order(.amend(_, let draft)) = try parse("amend 3f2a \(words)") else { throw NotAnOrder() }
     return try resolver.resolve(draft.request(for: old.side == .offer ? "offer" : "bid"), of: old)
   }
 

@@ -4,9 +4,8 @@ import Testing
 @Suite("The grammar of the other commands")
 struct CommandGrammarTests {
   @Test(
-    "each form is understood",
+    "each form of a market command is understood",
     arguments: [
-      ("cancel 3F2A", .cancel(order: "3f2a")), ("why 3f2a9c81ab", .why(order: "3f2a9c81ab")),
       ("depth h100-sxm-80g", .depth(gpuClass: "h100-sxm-80g", spanMs: nil, gpus: nil)),
       ("depth H100-sxm-80g for 2h gpus 4", .depth(gpuClass: "h100-sxm-80g", spanMs: 2 * hour, gpus: 4)),
       ("depth h100-sxm-80g gpus 4 for 90m", .depth(gpuClass: "h100-sxm-80g", spanMs: 5_400_000, gpus: 4)),
@@ -18,10 +17,20 @@ struct CommandGrammarTests {
       ("book h100-sxm-80g top 5", .book(gpuClass: "h100-sxm-80g", limit: 5)),
       ("orders", .orders(.mine)), ("orders all", .orders(.all)), ("trades", .trades(.mine)),
       ("trades ALL", .trades(.all)), ("receipts mine", .receipts(.mine)), ("receipts all", .receipts(.all)),
+    ] as [(String, MarketCommand)])
+  func marketForms(line: String, expected: MarketCommand) throws {
+    #expect(try parse(line) == .market(expected))
+  }
+
+  @Test(
+    "each form of the other commands is understood",
+    arguments: [
+      ("cancel 3F2A", .order(.cancel(order: "3f2a"))), ("why 3f2a9c81ab", .inspection(.why(order: "3f2a9c81ab"))),
       ("verify \"my file.json\"", .verify(file: "my file.json")), ("verify it's 'own", .verify(file: "its own")),
-      ("verify -", .verify(file: "-")), ("peers", .peers), ("record", .record(node: nil)),
-      ("record 3F2A", .record(node: "3f2a")), ("STATUS", .status), ("classes", .classes), ("Devices", .devices),
-      ("help", .help(nil)), ("help Offer", .help(.offer)), ("stop", .stop), ("quit", .quit), ("exit", .quit),
+      ("verify -", .verify(file: "-")), ("peers", .inspection(.peers)), ("record", .inspection(.record(node: nil))),
+      ("record 3F2A", .inspection(.record(node: "3f2a"))), ("STATUS", .inspection(.status)),
+      ("classes", .inspection(.classes)), ("Devices", .devices), ("watch standing", .watch(.standing(.week(nil)))),
+      ("help", .help(nil)), ("help Sell", .help("offer")), ("stop", .stop), ("quit", .quit), ("exit", .quit),
     ] as [(String, Command)])
   func forms(line: String, expected: Command) throws {
     #expect(try parse(line) == expected)
@@ -39,21 +48,27 @@ struct CommandGrammarTests {
 
   @Test("every command's usage begins with its name, and it has a help text")
   func help() {
-    for name in CommandName.allCases {
-      #expect(name.usage.hasPrefix(name.rawValue))
-      #expect(!name.summary.isEmpty)
-      #expect(DocumentText.help(colours: false).contains(name.summary))
+    for command in CommandCatalog.commands {
+      #expect(command.usage.hasPrefix(command.name))
+      #expect(!command.summary.isEmpty)
+      #expect(DocumentText.help(colours: false).contains(command.summary))
     }
   }
 
-  @Test("every command has an example in its help, and each is understood", arguments: CommandName.allCases)
-  func examples(name: CommandName) throws {
-    let lines = name.details.split(separator: "\n").filter { $0.hasPrefix("Example: ") }
+  @Test("no two commands share a name or an alias")
+  func uniqueNames() {
+    let words = CommandCatalog.commands.flatMap { [$0.name] + $0.aliases }
+    #expect(Set(words).count == words.count)
+  }
+
+  @Test("every command has an example in its help, and each is understood", arguments: CommandCatalog.names)
+  func examples(name: String) throws {
+    let lines = CommandCatalog[name].details.split(separator: "\n").filter { $0.hasPrefix("Example: ") }
     #expect(!lines.isEmpty)
     for line in lines {
       let example = String(line.dropFirst("Example: ".count))
-      #expect(example.hasPrefix(name.rawValue))
-      if case .amend(_, let draft) = try parse(example) { _ = try draft.request(for: "bid") }
+      #expect(example.hasPrefix(name))
+      if case .order(.amend(_, let draft)) = try parse(example) { _ = try draft.request(for: "bid") }
     }
   }
 

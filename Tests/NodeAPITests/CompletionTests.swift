@@ -36,7 +36,7 @@ struct CompletionTests {
 
   @Test("an empty line may become every command")
   func everything() {
-    #expect(words("") == CommandName.allCases.map(\.rawValue))
+    #expect(words("") == CommandCatalog.names)
   }
 
   @Test("the beginning that all candidates share is filled in")

@@ -20,7 +20,7 @@ func parse(_ line: String) throws(CommandError) -> Command { try parser.parse(Co
 
 /// The order in a line.
 func order(_ line: String) throws -> OrderRequest {
-  guard case .place(let request) = try parse(line) else { throw NotAnOrder() }
+  guard case .order(.place(let request)) = try parse(line) else { throw NotAnOrder() }
   return request
 }
 

@@ -87,7 +87,7 @@ struct HardwareOfferTests {
     let parser = CommandParser(
       gpuClasses: classes.map(\.id), currency: "USD", now: Timestamp(milliseconds: 0),
       calendar: LocalCalendar(timeZone: .gmt))
-    guard case .offerHardware(let offer) = try parser.parse(CommandParser.words(of: line)) else {
+    guard case .order(.offerHardware(let offer)) = try parser.parse(CommandParser.words(of: line)) else {
       Issue.record("\(line) is another command")
       throw HardwareOfferError.onlyPartitioned(0)
     }

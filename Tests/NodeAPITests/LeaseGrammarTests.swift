@@ -6,21 +6,21 @@ struct LeaseGrammarTests {
   @Test(
     "each form is understood, and a lease may be named as ssh names it",
     arguments: [
-      ("leases", .leases(isAll: false)), ("leases all", .leases(isAll: true)), ("lease 52C1", .lease("52c1")),
-      ("lease lease-52c1", .lease("52c1")), ("lease 52c1 log", .leaseLog("52c1")),
+      ("leases", .list(isAll: false)), ("leases all", .list(isAll: true)), ("lease 52C1", .show("52c1")),
+      ("lease lease-52c1", .show("52c1")), ("lease 52c1 log", .log("52c1")),
       ("lease 52c1 report GPU 3 is hot", .report(lease: "52c1", note: "GPU 3 is hot")),
       ("end 52c1", .end(lease: "52c1", note: nil)),
       ("end LEASE-52c1 it – broke", .end(lease: "52c1", note: "it – broke")),
-    ] as [(String, Command)])
-  func forms(line: String, expected: Command) throws {
-    #expect(try parse(line) == expected)
+    ] as [(String, LeaseCommand)])
+  func forms(line: String, expected: LeaseCommand) throws {
+    #expect(try parse(line) == .lease(expected))
   }
 
   @Test("a setup takes its parts in any order, and changes nothing in them")
   func setup() throws {
     let line =
       "lease 52c1 env B=2 command \"python3 –x a\" image Ghcr.io/x/y:1 env A= key \"\(publicKey)\" without env,HF_TOKEN"
-    guard case .setUp("52c1", let draft) = try parse(line) else {
+    guard case .lease(.setUp("52c1", let draft)) = try parse(line) else {
       Issue.record("it is another command")
       return
     }
@@ -45,7 +45,7 @@ struct LeaseGrammarTests {
       ("lease 52c1 env A", "the variable is \"A\"; allowed: NAME=VALUE"),
       ("lease 52c1 key abc", "the key is \"abc\"; allowed: a line such as \"ssh-ed25519 AAAAC3… name\", quoted"),
       ("lease 52c1 report", "after \"report\", what is wrong is missing"),
-      ("lease 52c1 log now", "\"now\" is one word too many; usage: \(CommandName.lease.usage)"),
+      ("lease 52c1 log now", "\"now\" is one word too many; usage: \(CommandCatalog["lease"].usage)"),
     ])
   func errors(line: String, expected: String) {
     #expect(message(line) == expected)

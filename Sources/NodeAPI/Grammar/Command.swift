@@ -8,74 +8,26 @@ public enum ListScope: String, Codable, Sendable {
 
 /// A parsed command line.
 public enum Command: Hashable, Sendable {
-  /// `offer …` or `bid …`.
-  case place(OrderRequest)
-  /// `offer from-hardware …`.
-  case offerHardware(HardwareOffer)
-  /// `amend ORDER …`.
-  case amend(order: String, AmendDraft)
-  /// `quote …`.
-  case quote(QuoteRequest)
-  /// `depth CLASS` for the next `spanMs` milliseconds, with the cost of `gpus` GPUs.
-  case depth(gpuClass: String, spanMs: Int64?, gpus: Int64?)
-  /// `index`.
-  case index
-  /// `candles CLASS` for the given intervals.
-  case candles(gpuClass: String, IntervalRange)
-  /// `cancel ORDER`.
-  case cancel(order: String)
-  /// `book`.
-  case summary
-  /// `book CLASS`, with at most `limit` orders on each side.
-  case book(gpuClass: String, limit: Int)
-  /// `orders`.
-  case orders(ListScope)
-  /// `trades`.
-  case trades(ListScope)
-  /// `receipts`.
-  case receipts(ListScope)
-  /// `leases`: those whose window is not over, or all.
-  case leases(isAll: Bool)
-  /// `lease LEASE`.
-  case lease(String)
-  /// `lease LEASE image NAME …`: changes what a lease runs.
-  case setUp(lease: String, SetupDraft)
-  /// `lease LEASE log`.
-  case leaseLog(String)
-  /// `lease LEASE load`.
-  case leaseLoad(String)
-  /// `lease LEASE check`.
-  case leaseCheck(String)
-  /// `lease LEASE report TEXT`.
-  case report(lease: String, note: String)
-  /// `extend LEASE by DURATION`, with or without a price.
-  case extend(lease: String, milliseconds: Int64, priceMicros: Int64?)
-  /// `end LEASE`.
-  case end(lease: String, note: String?)
-  /// A line about money.
-  case money(MoneyCommand)
+  /// A line that places or changes an order.
+  case order(TradingCommand)
+  /// A line that shows the market.
+  case market(MarketCommand)
+  /// A line about leases.
+  case lease(LeaseCommand)
   /// A line about standing offers or power.
   case standing(StandingLine)
-  /// `why ORDER`.
-  case why(order: String)
-  /// `record`: one node's, or without a name this node's.
-  case record(node: String?)
-  /// `verify FILE`.
+  /// A line about money.
+  case money(MoneyCommand)
+  /// A line that shows the state of the node or the network.
+  case inspection(InspectionCommand)
+  /// `verify FILE`, which works without a node.
   case verify(file: String)
-  /// `proofs`.
-  case proofs
-  /// `peers`.
-  case peers
-  /// `status`.
-  case status
-  /// `classes`.
-  case classes
-  /// `devices`.
+  /// `devices`, which works without a node.
   case devices
   /// `watch`, of a command that changes nothing.
   indirect case watch(Command)
-  /// `help`, of one command or of all.
-  case help(CommandName?)
+  /// `help`, for the named command or for all.
+  case help(String?)
   /// `stop`.
   case stop
   /// `quit` or `exit`.

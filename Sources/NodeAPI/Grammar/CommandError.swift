@@ -23,9 +23,9 @@ public struct CommandError: Error, Equatable, Sendable {
     /// A clause has no meaning in this line; says which line that is and what to do.
     case misplaced(String, in: String)
     /// The line lacks a clause that the command needs.
-    case lacks(command: CommandName, part: String)
+    case lacks(command: String, part: String, usage: String)
     /// Words follow after the end of the command.
-    case excess(String, command: CommandName)
+    case excess(String, usage: String)
     /// A quotation mark is not closed.
     case openQuote
     /// The line is longer than is allowed, in bytes.
@@ -61,7 +61,7 @@ extension CommandError: CustomStringConvertible {
   public var description: String {
     switch reason {
     case .unknownCommand(let word):
-      let near = NearestWord.question(for: word, among: CommandName.allCases.map(\.rawValue))
+      let near = NearestWord.question(for: word, among: CommandCatalog.names)
       return "\(quoted(word)) is not a command; \(near.map { $0 + " " } ?? "")help lists the commands"
     case .unknownClass(let word, let allowed):
       let near = NearestWord.question(for: word, among: allowed)
@@ -85,10 +85,10 @@ extension CommandError: CustomStringConvertible {
       return "\(quoted(word)) says nothing without \(quoted(companion)); allowed: \(companion) \(word)"
     case .misplaced(let word, let line):
       return "\(quoted(word)) does not belong in \(line)"
-    case .lacks(let command, let part):
-      return "the \(command.rawValue) lacks \(part); usage: \(command.usage)"
-    case .excess(let word, let command):
-      return "\(quoted(word)) is one word too many; usage: \(command.usage)"
+    case .lacks(let command, let part, let usage):
+      return "the \(command) lacks \(part); usage: \(usage)"
+    case .excess(let word, let usage):
+      return "\(quoted(word)) is one word too many; usage: \(usage)"
     case .openQuote:
       return "a quotation mark is not closed"
     case .tooLong(let limit):

@@ -1,7 +1,7 @@
 import Market
 
 /// Reads a command line word by word, and reports errors at the current word.
-struct WordReader {
+package struct WordReader {
   let words: [String]
   private(set) var position: Int
 
@@ -21,6 +21,11 @@ struct WordReader {
 
   func failure(_ reason: CommandError.Reason, at position: Int) -> CommandError {
     CommandError(reason, words: words, position: position)
+  }
+
+  /// The error for a line that ends without a part that its command needs.
+  func failure(lacking part: String, in command: any CommandDeclaration) -> CommandError {
+    failure(.lacks(command: command.name, part: part, usage: command.usage), at: words.count)
   }
 
   /// The next word, unchanged; `what` names it in the error when it is missing.
@@ -113,7 +118,7 @@ struct WordReader {
   }
 
   /// Fails unless the whole line has been read.
-  func finish(_ command: CommandName) throws(CommandError) {
-    guard isAtEnd else { throw failure(.excess(words[position], command: command), at: position) }
+  func finish(usage: String) throws(CommandError) {
+    guard isAtEnd else { throw failure(.excess(words[position], usage: usage), at: position) }
   }
 }

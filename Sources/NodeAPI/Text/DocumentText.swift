@@ -75,15 +75,15 @@ public struct DocumentText: Sendable {
   /// The commands, a line each.
   public static func help(colours: Bool, width: Int? = nil) -> String {
     var table = TextTable([.init(""), .init("")])
-    for name in CommandName.allCases { table.append([.init(name.rawValue, .bold), .init(name.summary)]) }
+    for command in CommandCatalog.commands { table.append([.init(command.name, .bold), .init(command.summary)]) }
     let example = "offer 8 h100-sxm-80g at 2.10 for 12h"
     return table.render(colours: colours, width: width)
       + "\n\nhelp COMMAND explains one.\nAn order reads as it is spoken: \(example)"
   }
 
   /// One command, explained.
-  public static func help(_ name: CommandName, colours: Bool) -> String {
-    let head = TextStyle.bold.apply(to: name.usage, colours: colours) + "\n" + name.summary
-    return name.details.isEmpty ? head : head + "\n\n" + name.details
+  package static func help(_ command: any CommandDeclaration, colours: Bool) -> String {
+    let head = TextStyle.bold.apply(to: command.usage, colours: colours) + "\n" + command.summary
+    return head + "\n\n" + command.details
   }
 }

@@ -5,9 +5,11 @@ import NodeServer
 
 /// `p2pnode receipts`: the console's command, which can also read the store of a stopped node.
 struct ReceiptsCommand: AsyncParsableCommand {
+  private static let declaration = CommandCatalog["receipts"]
+
   static let configuration = CommandConfiguration(
-    commandName: CommandName.receipts.rawValue, abstract: CommandName.receipts.summary,
-    usage: "p2pnode \(CommandName.receipts.usage) [--offline] [--data <dir>] [--json]")
+    commandName: declaration.name, abstract: declaration.summary,
+    usage: "p2pnode \(declaration.usage) [--offline] [--data <dir>] [--json]")
 
   @OptionGroup var line: NodeCommandLine
 
@@ -29,7 +31,7 @@ struct ReceiptsCommand: AsyncParsableCommand {
         result = interpreter.failure(kind: "offline", title: "The store was not read", status: 503, detail: "\(error)")
       }
     } else {
-      result = await interpreter.run([CommandName.receipts.rawValue] + line.words)
+      result = await interpreter.run([Self.declaration.name] + line.words)
     }
     try result.finish()
   }

@@ -12,7 +12,7 @@ extension P2PNode {
   /// What is wrong with the first word of a command line; nil when it is a command or an option.
   static func complaint(about words: some Collection<String>) -> String? {
     guard let word = words.first, !word.hasPrefix("-"), !names.contains(word),
-      CommandName(word: word).map({ !names.contains($0.rawValue) }) ?? true
+      CommandCatalog.command(for: word).map({ !names.contains($0.name) }) ?? true
     else { return nil }
     let near = NearestWord.question(for: word, among: names.sorted()).map { $0 + " " } ?? ""
     return "error: \"\(TerminalText.clean(word))\" is not a command; \(near)p2pnode --help lists the commands"

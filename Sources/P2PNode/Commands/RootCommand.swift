@@ -1,4 +1,5 @@
 import ArgumentParser
+import NodeAPI
 import NodeServer
 
 /// `p2pnode`: the node, and everything that a person does with it.
@@ -13,42 +14,40 @@ struct P2PNode: AsyncParsableCommand {
         p2pnode offer 8 h100-sxm-80g at 2.10 for 12h
       """,
     version: Version.text,
-    groupedSubcommands: [
-      CommandGroup(
-        name: "Node",
-        subcommands: [
-          InitCommand.self, RunCommand.self, ConfigCommand.self, StopCommand.self, DashboardCommand.self,
-          KeyCommand.self, WorkerCommand.self,
-        ]),
-      CommandGroup(
-        name: "Running a task",
-        subcommands: [LaunchCommand.self, JobsCommand.self, JobCommand.self, TokenCommand.self, MCPCommand.self]),
-      CommandGroup(
-        name: "Trading",
-        subcommands: [
-          ConsoleCommand.self, OfferCommand.self, BidCommand.self, AmendCommand.self, CancelCommand.self,
-          DevicesCommand.self, QuoteCommand.self, BookCommand.self, DepthCommand.self, IndexCommand.self,
-          CandlesCommand.self, OrdersCommand.self, TradesCommand.self, ReceiptsCommand.self, WhyCommand.self,
-          WatchCommand.self, ClassesCommand.self, StandingCommand.self, ShedCommand.self,
-        ]),
-      CommandGroup(
-        name: "Using what was bought",
-        subcommands: [
-          LeasesCommand.self, LeaseCommand.self, SSHCommand.self, SSHConfigCommand.self, ConnectCommand.self,
-          ExtendCommand.self,
-          EndCommand.self,
-        ]),
-      CommandGroup(
-        name: "Money",
-        subcommands: [
-          AccountsCommand.self, PayCommand.self, PaidCommand.self, ConfirmCommand.self, DeclineCommand.self,
-          CorrectCommand.self, EarningsCommand.self, InvoiceCommand.self,
-        ]),
-      CommandGroup(
-        name: "Checking",
-        subcommands: [
-          VerifyCommand.self, ExportCommand.self, RecordCommand.self, ProofsCommand.self, StatusCommand.self,
-          PeersCommand.self, InsideCommand.self,
-        ]),
-    ])
+    groupedSubcommands: HelpSection.groups(sections))
+
+  private static let sections = [
+    HelpSection(
+      "Node",
+      [
+        .command(InitCommand.self), .command(RunCommand.self), .command(ConfigCommand.self), .declared("stop"),
+        .command(DashboardCommand.self), .command(KeyCommand.self), .command(WorkerCommand.self),
+      ]),
+    HelpSection(
+      "Running a task",
+      [
+        .command(LaunchCommand.self), .command(JobsCommand.self), .command(JobCommand.self),
+        .command(TokenCommand.self), .command(MCPCommand.self),
+      ]),
+    HelpSection(
+      "Trading",
+      [
+        .command(ConsoleCommand.self), .command(OfferCommand.self), .topic(.orders), .declared("devices"),
+        .topic(.market), .command(ReceiptsCommand.self), .declared("why"), .declared("watch"), .declared("classes"),
+        .command(StandingCommand.self), .topic(.standing),
+      ]),
+    HelpSection(
+      "Using what was bought",
+      [
+        .declared("leases"), .declared("lease"), .command(SSHCommand.self), .command(SSHConfigCommand.self),
+        .command(ConnectCommand.self), .topic(.leases),
+      ]),
+    HelpSection("Money", [.topic(.money), .command(InvoiceCommand.self)]),
+    HelpSection(
+      "Checking",
+      [
+        .declared("verify"), .command(ExportCommand.self), .declared("record"), .declared("proofs"),
+        .declared("status"), .topic(.inspection), .command(InsideCommand.self),
+      ]),
+  ]
 }

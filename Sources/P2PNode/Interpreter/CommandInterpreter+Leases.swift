@@ -3,6 +3,20 @@ import NodeClient
 
 /// What the node rents and lets.
 extension CommandInterpreter {
+  func perform(_ command: LeaseCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    switch command {
+    case .list(let isAll): show(try await leases(isAll: isAll)) { text.leases($0, isAll: isAll) }
+    case .show(let id): show(try await client.lease(id), text)
+    case .setUp(let id, let draft): try await setUp(id, draft, text)
+    case .log(let id): try await log(ofLease: id)
+    case .load(let id): show(try await client.load(ofLease: id), text.load)
+    case .check(let id): try await check(lease: id, text)
+    case .report(let id, let note): show(try await client.report(id, note: note), text)
+    case .extend(let id, let span, let price): try await extend(id, by: span, at: price, text)
+    case .end(let id, let note): try await end(id, note: note, text)
+    }
+  }
+
   /// The leases whose window is not over, or all.
   func leases(isAll: Bool) async throws(NodeClientError) -> [LeaseDocument] {
     let now = now.milliseconds

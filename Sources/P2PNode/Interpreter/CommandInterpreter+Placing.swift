@@ -3,6 +3,32 @@ import NodeClient
 
 /// Placing and amending orders: a question before what looks like a mistake, and afterwards what an order has bought.
 extension CommandInterpreter {
+  func perform(_ command: TradingCommand) async throws(CommandFailure) -> CommandResult {
+    switch command {
+    case .place(let request): try await onNode(request, place)
+    case .offerHardware(let offer): try await onNode(try await complete(offer), place)
+    case .amend(let id, let draft): try await amend(id, draft)
+    case .cancel(let id): try await onNode(id, cancel)
+    }
+  }
+
+  /// Completes an offer with the machine's hardware.
+  private func complete(_ offer: HardwareOffer) async throws(CommandFailure) -> OrderRequest {
+    let network = try await ask { () async throws(NodeClientError) in try await self.network() }
+    let machine = await machine(classes: network.gpuClasses)
+    do { return try offer.request(from: machine, network: network.gpuClasses) } catch { throw .hardware(error) }
+  }
+
+  /// Amends an order. The allowed changes depend on its side, so the order is fetched first.
+  private func amend(_ id: String, _ draft: AmendDraft) async throws(CommandFailure) -> CommandResult {
+    let order = try await ask { () async throws(NodeClientError) in try await self.client.order(id) }
+    let changes: AmendRequest
+    do { changes = try draft.request(for: order.side) } catch { throw .line(error) }
+    return try await ask { () async throws(NodeClientError) in
+      try await self.amend(order.id, changes, try await self.documentText())
+    }
+  }
+
   /// Places an order. Of a bid, waits for the trades that it has under way, if somebody is there to read the outcome.
   func place(_ request: OrderRequest, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
     if let question {

@@ -21,7 +21,7 @@ extension CommandInterpreter {
   /// The pause before reconnecting to a node that does not answer.
   static let reconnectPause = Duration.seconds(1)
 
-  func watch(_ command: Command, words: ArraySlice<String>) async -> CommandResult {
+  func watch(_ command: Command, words: [String]) async -> CommandResult {
     let line = words.joined(separator: " ")
     guard let screen, case .text = format else {
       return failure(
@@ -31,7 +31,7 @@ extension CommandInterpreter {
     await screen.show(title: line) { changed in
       await self.listen(command, changed)
     } frame: { rows in
-      let result = await self.run(command.fitting(rows: rows))
+      let result = await self.run(command.fitting(rows: rows), words: words)
       return result.failure ?? result.output
     }
     return CommandResult()
@@ -55,11 +55,11 @@ extension Command {
   /// The topics that the answer depends on.
   fileprivate var topics: [EventTopic] {
     switch self {
-    case .peers: [.peers]
-    case .status: [.status]
-    case .leases: [.leases]
-    case .trades, .index, .candles, .record, .proofs: [.trades]
-    case .orders(.mine): [.orders, .trades]
+    case .inspection(.peers): [.peers]
+    case .inspection(.status): [.status]
+    case .lease: [.leases]
+    case .market(.trades), .market(.index), .market(.candles), .inspection(.record), .inspection(.proofs): [.trades]
+    case .market(.orders(.mine)): [.orders, .trades]
     default: [.book, .trades, .owners]
     }
   }
@@ -67,7 +67,8 @@ extension Command {
   /// The only class that the answer depends on; nil for several.
   fileprivate var watchedClass: String? {
     switch self {
-    case .book(let gpuClass, _), .depth(let gpuClass, _, _), .candles(let gpuClass, _): gpuClass
+    case .market(.book(let gpuClass, _)), .market(.depth(let gpuClass, _, _)), .market(.candles(let gpuClass, _)):
+      gpuClass
     default: nil
     }
   }
@@ -77,7 +78,8 @@ extension Command {
 
   /// The command with its answer limited to so many rows, if it is a book.
   fileprivate func fitting(rows: Int) -> Command {
-    guard case .book(let gpuClass, let limit) = self else { return self }
-    return .book(gpuClass: gpuClass, limit: max(1, min(limit, (rows - Self.linesOfBook) / 2)))
+    guard case .market(.book(let gpuClass, let limit)) = self else { return self }
+    let ordersPerSide = (rows - Self.linesOfBook) / 2
+    return .market(.book(gpuClass: gpuClass, limit: max(1, min(limit, ordersPerSide))))
   }
 }

@@ -96,17 +96,19 @@ final class CommandInterpreter: Sendable {
   /// Runs the command in `words`, which are not empty.
   func run(_ words: [String]) async -> CommandResult {
     do throws(CommandFailure) {
-      let command = try await parse(words)
-      if case .watch(let watched) = command { return await watch(watched, words: words.dropFirst()) }
-      return try await perform(command)
+      return try await perform(try await parse(words), words: words)
     } catch {
       return failure(error)
     }
   }
 
-  /// Runs a parsed command.
-  func run(_ command: Command) async -> CommandResult {
-    do throws(CommandFailure) { return try await perform(command) } catch { return failure(error) }
+  /// Runs a command that was parsed from `words`.
+  func run(_ command: Command, words: [String]) async -> CommandResult {
+    do throws(CommandFailure) {
+      return try await perform(command, words: words)
+    } catch {
+      return failure(error)
+    }
   }
 
   private func failure(_ error: CommandFailure) -> CommandResult {
@@ -132,114 +134,59 @@ final class CommandInterpreter: Sendable {
   private func parse(_ words: [String]) async throws(CommandFailure) -> Command {
     var gpuClasses: [String] = []
     var currency = ""
-    let name = CommandName(word: words[0])
-    switch name == .watch ? words.dropFirst().first.flatMap(CommandName.init(word:)) : name {
-    case .offer, .bid, .amend, .quote, .book, .depth, .candles, .pay, .paid, .correct, .standing:
+    if CommandCatalog.needsNetwork(toParse: words) {
       let network = try await ask { () async throws(NodeClientError) in try await self.network() }
       gpuClasses = network.gpuClasses.map(\.id)
       currency = network.currency
-    default: break
     }
     let parser = CommandParser(gpuClasses: gpuClasses, currency: currency, now: clock(), calendar: calendar)
     do { return try parser.parse(words) } catch { throw .line(error) }
   }
 
-  private func perform(_ command: Command) async throws(CommandFailure) -> CommandResult {
+  private func perform(_ command: Command, words: [String]) async throws(CommandFailure) -> CommandResult {
     switch command {
-    case .quit: return CommandResult(endsSession: true)
-    case .help(let name): return help(name)
-    case .verify(let file): return try await verify(file)
-    case .stop: return try await stop()
-    case .amend(let id, let draft): return try await amend(id, draft)
-    case .devices: return await devices()
-    case .offerHardware(let offer):
-      return try await perform(.place(try await complete(offer)))
-    default: break
+    case .order(let command): try await perform(command)
+    case .market(let command): try await onNode(command, perform)
+    case .lease(let command): try await onNode(command, perform)
+    case .standing(let command): try await onNode(command, perform)
+    case .money(let command): try await onNode(command, perform)
+    case .inspection(let command): try await onNode(command, perform)
+    case .verify(let file): try await verify(file)
+    case .devices: await devices()
+    case .watch(let watched): await watch(watched, words: Array(words.dropFirst()))
+    case .help(let name): help(name)
+    case .stop: try await stop()
+    case .quit: CommandResult(endsSession: true)
     }
-    return try await ask { () async throws(NodeClientError) in
-      let text = try await self.documentText()
-      return switch command {
-      case .place(let request): try await self.place(request, text)
-      case .quote(let request): self.show(try await self.client.quote(request), text.quote)
-      case .depth(let id, let span, let gpus):
-        self.show(try await self.client.depth(gpuClass: id, spanMs: span, gpus: gpus), text.depth)
-      case .index: self.show(try await self.client.index(), text.index)
-      case .candles(let id, let range):
-        self.show(try await self.client.candles(gpuClass: id, range)) {
-          text.candles($0, gpuClass: id, range: range)
-        }
-      case .cancel(let id): try await self.cancel(id, text)
-      case .summary: self.show(try await self.client.book(), text.summary)
-      case .book(let id, let limit): self.show(try await self.client.book(gpuClass: id, limit: limit), text.book)
-      case .orders(let scope):
-        self.show(try await self.client.orders(scope)) { text.orders($0, scope: scope) }
-      case .trades(let scope):
-        self.show(try await self.client.trades(scope)) { text.trades($0, scope: scope) }
-      case .receipts(let scope): self.receipts(try await self.client.receipts(scope), scope: scope)
-      case .leases(let isAll): self.show(try await self.leases(isAll: isAll)) { text.leases($0, isAll: isAll) }
-      case .lease(let id): self.show(try await self.client.lease(id), text)
-      case .setUp(let id, let draft): try await self.setUp(id, draft, text)
-      case .leaseLog(let id): try await self.log(ofLease: id)
-      case .leaseLoad(let id): self.show(try await self.client.load(ofLease: id), text.load)
-      case .leaseCheck(let id): try await self.check(lease: id, text)
-      case .report(let id, let note): self.show(try await self.client.report(id, note: note), text)
-      case .extend(let id, let span, let price): try await self.extend(id, by: span, at: price, text)
-      case .end(let id, let note): try await self.end(id, note: note, text)
-      case .money(let command): try await self.perform(command, text)
-      case .standing(let command): try await self.perform(command, text)
-      case .why(let id): self.show(try await self.client.why(id), text.why)
-      case .proofs: self.show(try await self.client.proofs(), text.proofs)
-      case .record(let node): self.show(try await self.client.record(node), text.record)
-      case .peers: try await self.peers(text)
-      case .status: self.show(try await self.client.status(), text.status)
-      case .classes:
-        self.show(try await self.network().gpuClasses) {
-          DocumentText.classes($0, colours: self.colours, width: text.width)
-        }
-      case .quit, .help, .verify, .stop, .amend, .watch, .devices, .offerHardware: CommandResult()
-      }
+  }
+
+  /// Runs an action that needs the node, and hands it the renderer for the node's documents.
+  func onNode<Input>(
+    _ input: Input, _ action: (Input, DocumentText) async throws(NodeClientError) -> CommandResult
+  ) async throws(CommandFailure) -> CommandResult {
+    try await ask { () async throws(NodeClientError) in
+      try await action(input, try await self.documentText())
     }
   }
 
   /// Makes requests, and turns their errors into one of the command.
-  private func ask<Answer>(
+  func ask<Answer>(
     _ requests: () async throws(NodeClientError) -> Answer
   ) async throws(CommandFailure) -> Answer {
     do { return try await requests() } catch { throw .node(error) }
-  }
-
-  /// Completes an offer with the machine's hardware.
-  private func complete(_ offer: HardwareOffer) async throws(CommandFailure) -> OrderRequest {
-    let network = try await ask { () async throws(NodeClientError) in try await self.network() }
-    let machine = await machine(classes: network.gpuClasses)
-    do { return try offer.request(from: machine, network: network.gpuClasses) } catch { throw .hardware(error) }
-  }
-
-  private func peers(_ text: DocumentText) async throws(NodeClientError) -> CommandResult {
-    let peers = try await client.peers()
-    let unreached = peers.isEmpty ? try await client.status().unreached ?? [] : []
-    return show(peers) { text.peers($0, unreached: unreached) }
-  }
-
-  /// Amends an order. The allowed changes depend on its side, so the order is fetched first.
-  private func amend(_ id: String, _ draft: AmendDraft) async throws(CommandFailure) -> CommandResult {
-    let order = try await ask { () async throws(NodeClientError) in try await self.client.order(id) }
-    let changes: AmendRequest
-    do { changes = try draft.request(for: order.side) } catch { throw .line(error) }
-    return try await ask { () async throws(NodeClientError) in
-      try await self.amend(order.id, changes, try await self.documentText())
-    }
   }
 
   func documentText() async throws(NodeClientError) -> DocumentText {
     DocumentText(network: try await network(), now: clock(), calendar: calendar, colours: colours, width: width())
   }
 
-  private func help(_ name: CommandName?) -> CommandResult {
-    let names = name.map { [$0] } ?? CommandName.allCases
-    return show(names.map(CommandDocument.init)) { _ in
-      name.map { DocumentText.help($0, colours: colours) } ?? DocumentText.help(colours: colours, width: width())
+  private func help(_ name: String?) -> CommandResult {
+    guard let name else {
+      let documents = CommandCatalog.commands.map { CommandDocument($0) }
+      return show(documents) { _ in DocumentText.help(colours: colours, width: width()) }
     }
+    let command = CommandCatalog[name]
+    return show([CommandDocument(command)]) { _ in DocumentText.help(command, colours: colours) }
   }
 
   private func verify(_ path: String) async throws(CommandFailure) -> CommandResult {
@@ -329,7 +276,7 @@ final class CommandInterpreter: Sendable {
 }
 
 /// Why a command did not succeed.
-private enum CommandFailure: Error {
+enum CommandFailure: Error {
   case line(CommandError)
   case node(NodeClientError)
   case file(ReceiptFileReadError)
@@ -342,10 +289,10 @@ private struct CommandDocument: Encodable {
   let usage: String
   let summary: String
 
-  init(_ name: CommandName) {
-    command = name.rawValue
-    usage = name.usage
-    summary = name.summary
+  init(_ declaration: any CommandDeclaration) {
+    command = declaration.name
+    usage = declaration.usage
+    summary = declaration.summary
   }
 }
 

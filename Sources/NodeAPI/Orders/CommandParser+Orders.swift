@@ -3,7 +3,7 @@ import Market
 extension CommandParser {
   /// Reads an offer that names its GPUs, or one `from-hardware` that takes them from the machine. The command line's
   /// option `--from-hardware` means the same.
-  func offer(_ reader: inout WordReader) throws(CommandError) -> Command {
+  func offer(_ reader: inout WordReader) throws(CommandError) -> TradingCommand {
     guard reader.accept(HardwareOffer.word) || reader.accept("--\(HardwareOffer.word)") else {
       return .place(try order(.offer, &reader))
     }
@@ -33,8 +33,7 @@ extension CommandParser {
     if reader.upcoming.flatMap(OrderClause.init) == nil { _ = try reader.expect("at") }
     let clauses = try clauses(OrderForm(side), &reader)
     guard let price = clauses.priceMicros else {
-      throw reader.failure(
-        .lacks(command: side == .offer ? .offer : .bid, part: "\"at PRICE\""), at: reader.words.count)
+      throw reader.failure(lacking: "\"at PRICE\"", in: OrderForm(side).command)
     }
     let times = try times(clauses, reader)
     try checkLength(OrderForm(side), clauses, reader)
@@ -81,11 +80,11 @@ extension CommandParser {
   }
 
   /// Reads `ORDER` and the clauses that change it.
-  func amend(_ reader: inout WordReader) throws(CommandError) -> Command {
+  func amend(_ reader: inout WordReader) throws(CommandError) -> TradingCommand {
     let order = try orderID(&reader)
     let clauses = try clauses(.amend, &reader)
     guard !clauses.inOrder.isEmpty else {
-      throw reader.failure(.lacks(command: .amend, part: "what changes"), at: reader.words.count)
+      throw reader.failure(lacking: "what changes", in: OrderForm.amend.command)
     }
     let draft = AmendDraft(clauses: clauses, times: try times(clauses, reader), words: reader.words)
     try draft.checkRemovals()
@@ -139,13 +138,10 @@ extension CommandParser {
   private func checkLength(
     _ form: OrderForm, _ clauses: OrderClauses, _ reader: WordReader
   ) throws(CommandError) {
-    let (isGiven, command, part): (Bool, CommandName, String) =
-      switch form {
-      case .offer: (clauses.has(.for) || clauses.has(.until), .offer, "\"for DURATION\" or \"until TIME\"")
-      case .bid, .amend: (clauses.has(.for), .bid, "\"for DURATION\"")
-      case .quote: (clauses.has(.for), .quote, "\"for DURATION\"")
-      }
-    guard isGiven else { throw reader.failure(.lacks(command: command, part: part), at: reader.words.count) }
+    if clauses.has(.for) { return }
+    if form == .offer, clauses.has(.until) { return }
+    let part = form == .offer ? "\"for DURATION\" or \"until TIME\"" : "\"for DURATION\""
+    throw reader.failure(lacking: part, in: form.command)
   }
 
   private func times(_ clauses: OrderClauses, _ reader: WordReader) throws(CommandError) -> OrderTimes {

@@ -6,6 +6,16 @@ enum OrderForm: Sendable {
 
   /// The form in which an order of `side` is placed.
   init(_ side: Side) { self = side == .offer ? .offer : .bid }
+
+  /// The command whose line has this form.
+  var command: any CommandDeclaration {
+    switch self {
+    case .offer: OfferDeclaration()
+    case .bid: BidDeclaration()
+    case .quote: QuoteDeclaration()
+    case .amend: AmendDeclaration()
+    }
+  }
 }
 
 /// A part of an order, behind its class; in an amend, behind the order's id.

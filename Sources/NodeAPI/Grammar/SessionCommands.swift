@@ -1,0 +1,72 @@
+extension CommandTopic {
+  /// Commands that control the console or the node.
+  package static let session = CommandTopic([
+    WatchDeclaration(), HelpDeclaration(), StopDeclaration(), QuitDeclaration(),
+  ])
+}
+
+struct WatchDeclaration: CommandDeclaration {
+  let name = "watch"
+  let usage = "watch COMMAND …"
+  let summary = "Show a command's answer on the whole screen, and keep it up to date until q is pressed."
+
+  // Computed, because the catalog that it reads contains this declaration.
+  var details: String {
+    """
+    COMMAND is one of \(CommandCatalog.watchableNames.joined(separator: ", ")), with its words. It needs a terminal. q and ^C leave,
+    and the screen is as before.
+
+    Example: watch book h100-sxm-80g
+    Example: watch orders
+    """
+  }
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    let word = try reader.next("the command to watch")
+    guard let watched = CommandCatalog.command(for: word), watched.isWatchable else {
+      throw reader.failure(.unknownWord(word, allowed: CommandCatalog.watchableNames))
+    }
+    return .watch(try watched.parseWatched(&reader, with: parser))
+  }
+
+  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
+    arguments.isEmpty ? CommandCatalog.watchableNames : completion.words(after: arguments)
+  }
+}
+
+struct HelpDeclaration: CommandDeclaration {
+  let name = "help"
+  let usage = "help [COMMAND]"
+  let summary = "List the commands, or explain one."
+  let details = "Example: help bid"
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    guard !reader.isAtEnd else { return .help(nil) }
+    let word = try reader.next("a command")
+    guard let command = CommandCatalog.command(for: word) else { throw reader.failure(.unknownCommand(word)) }
+    return .help(command.name)
+  }
+
+  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
+    arguments.isEmpty ? CommandCatalog.names : []
+  }
+}
+
+struct StopDeclaration: CommandDeclaration {
+  let name = "stop"
+  let summary = "Stop the node."
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
+    .stop
+  }
+}
+
+struct QuitDeclaration: CommandDeclaration {
+  let name = "quit"
+  let aliases = ["exit"]
+  let summary = "Leave the console; the node goes on."
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
+    .quit
+  }
+}

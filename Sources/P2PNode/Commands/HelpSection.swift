@@ -1,0 +1,46 @@
+import ArgumentParser
+import NodeAPI
+
+/// A section of `p2pnode --help`. The sections together define which subcommands exist.
+struct HelpSection {
+  /// One or more subcommands in a section.
+  enum Entry {
+    /// A subcommand with a type of its own.
+    case command(any ParsableCommand.Type)
+    /// The commands of a topic, except those that another entry places. A new declaration appears here.
+    case topic(CommandTopic)
+
+    /// Places one declared command away from the rest of its topic.
+    static func declared(_ name: String) -> Entry { .command(CommandCatalog[name].subcommand) }
+  }
+
+  let title: String
+  let entries: [Entry]
+
+  init(_ title: String, _ entries: [Entry]) {
+    self.title = title
+    self.entries = entries
+  }
+
+  /// The sections as ArgumentParser takes them.
+  static func groups(_ sections: [HelpSection]) -> [CommandGroup] {
+    var placed: Set<String?> = []
+    for case .command(let type) in sections.flatMap(\.entries) {
+      placed.insert(type.configuration.commandName)
+    }
+    return sections.map { section in
+      var subcommands: [any ParsableCommand.Type] = []
+      for entry in section.entries {
+        switch entry {
+        case .command(let type):
+          subcommands.append(type)
+        case .topic(let topic):
+          for command in topic.commands where !placed.contains(command.name) {
+            subcommands.append(command.subcommand)
+          }
+        }
+      }
+      return CommandGroup(name: section.title, subcommands: subcommands)
+    }
+  }
+}

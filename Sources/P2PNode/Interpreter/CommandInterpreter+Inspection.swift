@@ -1,0 +1,23 @@
+import NodeAPI
+import NodeClient
+
+/// The state of the node and the network.
+extension CommandInterpreter {
+  func perform(_ command: InspectionCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    switch command {
+    case .why(let id): show(try await client.why(id), text.why)
+    case .record(let node): show(try await client.record(node), text.record)
+    case .proofs: show(try await client.proofs(), text.proofs)
+    case .peers: try await peers(text)
+    case .status: show(try await client.status(), text.status)
+    case .classes:
+      show(try await network().gpuClasses) { DocumentText.classes($0, colours: colours, width: text.width) }
+    }
+  }
+
+  private func peers(_ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    let peers = try await client.peers()
+    let unreached = peers.isEmpty ? try await client.status().unreached ?? [] : []
+    return show(peers) { text.peers($0, unreached: unreached) }
+  }
+}
