@@ -55,7 +55,7 @@ help:
 	@echo 'make sanitize  simulate 60 seeds under the address sanitizer, optimized like a release'
 	@echo 'make mutants   plant bugs in a copy of the sources, and check that the simulator finds them'
 	@echo 'make fuzz      run each parser under libFuzzer for a minute (ARGS="--seconds 10 --only entry"; ARGS=--help)'
-	@echo 'make lint      check the format of all sources'
+	@echo 'make lint      check the format of Swift sources, and lint Python, shell and JavaScript (docs/TESTING.md)'
 	@echo 'make setup     install the system packages that the build and the tests need, when any is missing'
 	@echo 'CONFIG=release makes build, testnet and torture optimize. QUICK= builds for a debugger.'
 
@@ -116,6 +116,8 @@ torture:
 lint:
 	find Package.swift Benchmarks Sources Tests Testnet -name '*.swift' -not -path '*/Generated/*' -print0 \
 	  | xargs -0 swift format lint --strict
+	@scripts/setup --lint
+	.build-lint/bin/python3 scripts/lint
 
 # What is built is told on standard error: standard output is the testnet's, so that `--exit --json` can be piped. What
 # the providers' containers need is fetched meanwhile; where it cannot be had, the testnet says so. Only root can run them.
