@@ -32,6 +32,10 @@ public enum SigningDomain: CaseIterable, Sendable {
   case decline
   /// A month's invoice, signed by the node that has written it.
   case invoice
+  /// A numbered invoice or credit note, signed by the seller.
+  case salesInvoice
+  /// The waiver of a claim, signed by the provider.
+  case waiver
   /// The report of a power event, signed by the node that has shed load.
   case shed
   /// A Noise static public key, signed by the identity that owns it.
@@ -54,6 +58,8 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .payment: "p2pnode/payment/v1"
     case .decline: "p2pnode/decline/v1"
     case .invoice: "p2pnode/invoice/v1"
+    case .salesInvoice: "p2pnode/sales-invoice/v1"
+    case .waiver: "p2pnode/waiver/v1"
     case .shed: "p2pnode/shed/v1"
     case .transport: "p2pnode/transport/v1"
     }

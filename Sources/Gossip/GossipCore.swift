@@ -27,6 +27,8 @@ public struct GossipCore: Sendable {
   public var advertisedHost: String?
   /// How this node delivers what it sells, as its hello says.
   public var delivery = Delivery.unknown
+  /// The highest version of lease and account messages that this node reads, as its hello says.
+  public var ledgerVersion: UInt32 = 0
 
   var membership: Membership
   var broadcast: Broadcast
@@ -185,6 +187,7 @@ public struct GossipCore: Sendable {
     hello.listenPort = UInt32(listenPort)
     hello.advertise = advertisedHost ?? ""
     hello.delivery = delivery.wire
+    hello.ledgerVersion = ledgerVersion
     if let node = peers[connection]?.node {
       let head = feeds.head(of: node)
       hello.yourSequence = head.sequence

@@ -207,7 +207,7 @@ public enum GossipEffect: Sendable {
   /// Send these parts of feeds from the store, as answers to a peer's request.
   case serve(connection: UInt64, request: UInt64, ranges: [FeedRange])
   /// A peer has greeted, and said how it delivers.
-  case greeted(NodeID, Delivery)
+  case greeted(NodeID, Delivery, ledgerVersion: UInt32)
   /// A peer has sent a message about a lease.
   case heard(CounterpartyMessage, from: NodeID)
   /// Open a connection.

@@ -1,5 +1,8 @@
 import SwiftProtobuf
 
+/// A message type that is generated from `proto/`.
+public typealias WireMessage = SwiftProtobuf.Message
+
 /// Why bytes are not a message of the protocol.
 public enum WireError: Error, Equatable, CustomStringConvertible {
   /// They do not decode as the named message.

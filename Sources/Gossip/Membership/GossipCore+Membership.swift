@@ -146,7 +146,7 @@ extension GossipCore {
     peers[peer.connection]?.agent = String(hello.agent.unicodeScalars.filter { (0x20...0x7E).contains($0.value) })
     let delivery = Delivery(wire: hello.delivery)
     peers[peer.connection]?.delivery = delivery
-    effects.append(.greeted(peer.node, delivery))
+    effects.append(.greeted(peer.node, delivery, ledgerVersion: hello.ledgerVersion))
     guard peer.direction == .inbound, hello.listenPort > 0 else { return }
     let host = hello.advertise.isEmpty ? peer.address.host : hello.advertise
     let address = PeerAddress(host: host, port: UInt16(hello.listenPort))

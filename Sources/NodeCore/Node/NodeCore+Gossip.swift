@@ -50,7 +50,7 @@ extension NodeCore {
       }
     case .serve(let connection, let request, let ranges):
       effects.append(.serve(connection: connection, request: request, ranges: ranges))
-    case .greeted(let node, let delivery): effects.append(.greeted(node, delivery))
+    case .greeted(let node, let delivery, let version): effects.append(.greeted(node, delivery, ledgerVersion: version))
     case .heard(let message, let node): effects.append(.heard(message, from: node))
     case .dial(let address): if state != .copied { effects.append(.dial(address)) }
     case .disconnect(let connection, let cause):

@@ -104,8 +104,11 @@ public struct NodeCore: Sendable {
   /// Sets the port on which the node can be dialled. To be called before the first peer connects.
   public mutating func listens(on port: UInt16) { gossip.listenPort = port }
 
-  /// Sets how the node delivers what it sells. To be called before the first peer connects.
-  public mutating func delivers(_ delivery: Delivery) { gossip.delivery = delivery }
+  /// Sets what the hello says about leases and accounts. To be called before the first peer connects.
+  public mutating func delivers(_ delivery: Delivery, ledgerVersion: UInt32 = 0) {
+    gossip.delivery = delivery
+    gossip.ledgerVersion = ledgerVersion
+  }
 
   /// Adds an address from an earlier run. The most trusted ones come first and are dialled first.
   public mutating func learn(_ address: PeerAddress, now: Timestamp) { gossip.learn(address, now: now) }

@@ -323,7 +323,7 @@ final class NodeRuntime: @unchecked Sendable {
     case .serve(let connection, let request, let ranges):
       keepEntries()
       if let open = connections[connection] { server.serve(open, id: connection, request: request, ranges: ranges) }
-    case .greeted(let node, let delivery): leases?.greeted(node, delivery)
+    case .greeted(let node, let delivery, _): leases?.greeted(node, delivery)
     case .heard(let message, let node): leases?.heard(message, from: node)
     case .dial(let address): dial(address)
     case .disconnect(let connection, let cause):

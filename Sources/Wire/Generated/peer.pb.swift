@@ -436,6 +436,9 @@ public nonisolated struct WireHello: Sendable {
   /// unspecified: the sender takes no message about leases
   public var delivery: WireDelivery = .unspecified
 
+  /// the highest version of lease and account messages that the sender reads
+  public var ledgerVersion: UInt32 = 0
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -1305,7 +1308,7 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Hello"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}protocol\0\u{1}agent\0\u{3}listen_port\0\u{1}advertise\0\u{3}your_sequence\0\u{3}your_entry\0\u{1}delivery\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}protocol\0\u{1}agent\0\u{3}listen_port\0\u{1}advertise\0\u{3}your_sequence\0\u{3}your_entry\0\u{1}delivery\0\u{3}ledger_version\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1320,6 +1323,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.yourSequence) }()
       case 6: try { try decoder.decodeSingularBytesField(value: &self.yourEntry) }()
       case 7: try { try decoder.decodeSingularEnumField(value: &self.delivery) }()
+      case 8: try { try decoder.decodeSingularUInt32Field(value: &self.ledgerVersion) }()
       default: break
       }
     }
@@ -1347,6 +1351,9 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if self.delivery != .unspecified {
       try visitor.visitSingularEnumField(value: self.delivery, fieldNumber: 7)
     }
+    if self.ledgerVersion != 0 {
+      try visitor.visitSingularUInt32Field(value: self.ledgerVersion, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1358,6 +1365,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.yourSequence != rhs.yourSequence {return false}
     if lhs.yourEntry != rhs.yourEntry {return false}
     if lhs.delivery != rhs.delivery {return false}
+    if lhs.ledgerVersion != rhs.ledgerVersion {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
