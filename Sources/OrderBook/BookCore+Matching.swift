@@ -153,8 +153,9 @@ extension BookCore {
     let shared = min(taker.end, Int64(counter.end)) - max(taker.start, Int64(counter.start))
     if duration < minimum || shared < Int64(duration) || duration < 1 { return .window }
     let piece = taker.isBid ? piece(of: slot, for: taker, [:]) : pieceOfTaker(taker, for: slot)
-    if piece == nil { return .gpus }
+    guard let piece else { return .gpus }
     if context.staleOwners.contains(owner) { return .staleOwner }
+    if !taker.isBid, !isAllowed(bid: slot, gpus: piece.gpus, context) { return .staleOwner }
     if context.triedOrders.contains(orders[slot]) { return .alreadyTried }
     return came(slot, before: taker) ? nil : .later
   }

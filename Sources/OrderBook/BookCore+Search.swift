@@ -110,7 +110,7 @@ extension BookCore {
           if rank > taker.limit { return nil }
           let slot = blocks.member(leaf, index)
           guard came(slot, before: taker), let piece = pieceOfTaker(taker, for: slot),
-            isEligible(slot, for: taker, context)
+            isEligible(slot, for: taker, context), isAllowed(bid: slot, gpus: piece.gpus, context)
           else { continue }
           return Candidate(slot: slot, rank: rank, start: piece.start, gpus: piece.gpus)
         }
@@ -191,6 +191,14 @@ extension BookCore {
     if !context.triedOrders.isEmpty, context.triedOrders.contains(orders[slot]) { return false }
     if let alone = taker.alone, leaves(slot, taker, alone) { return false }
     return unmetDemand(slot, taker, context) == nil
+  }
+
+  /// Whether the owner of the bid in `slot` may buy so many GPUs at the bid's price.
+  @inline(__always)
+  func isAllowed(bid slot: Int32, gpus: Int32, _ context: borrowing MatchContext) -> Bool {
+    guard let allowances = context.allowances else { return true }
+    let bid = records[slot]
+    return allowances.allow(owners[bid.owner], gpus: gpus, slots: Int64(bid.slots), at: Price(micros: bid.price))
   }
 
   /// The first demand of the bid of a pair that its offer does not meet.

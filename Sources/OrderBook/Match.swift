@@ -65,6 +65,8 @@ public struct MatchContext: Hashable, Sendable {
   public var records: [NodeID: PublicRecord]
   /// Which keys took over from others: what a bid's lists say of a key they say of its successors.
   public var predecessors: Predecessors
+  /// How much an offer may sell to each buyer; nil for no limit. It says nothing of a bid that takes.
+  public var allowances: BuyerAllowances?
 
   /// A context; what is left out rules out nothing.
   public init(

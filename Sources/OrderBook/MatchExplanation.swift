@@ -41,7 +41,7 @@ public enum MatchCondition: Hashable, Sendable {
   case window
   /// In no run of that many slots are as many GPUs free as the smallest piece that both accept.
   case gpus
-  /// The counter-order's owner has not been heard of lately.
+  /// The counter-order's owner has not been heard of lately, or has too little credit for the trade.
   case staleOwner
   /// The counter-order was tried lately without success.
   case alreadyTried

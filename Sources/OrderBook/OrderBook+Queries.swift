@@ -29,6 +29,11 @@ extension OrderBook {
     read { core in core.slots(ownedBy: owner).map { core.state($0) } }
   }
 
+  /// The offers of the book's own owner, open or not, the earliest first. O(those offers).
+  public func ownOffers() -> [OrderState] {
+    read { core in core.ownOffers.map { core.state($0) } }
+  }
+
   /// Whether any order of `owner` is in the book, open or not. O(1).
   public func hasOrders(ownedBy owner: NodeID) -> Bool {
     read { core in core.owners.slot(of: owner).map { core.ownerCounts[$0].present > 0 } ?? false }

@@ -94,6 +94,39 @@ struct PlannerTests {
     #expect((run.offers.count, run.marketTrades, run.trades, run.earnedMicros) == (7, 5, 2, 26_000_000))
   }
 
+  @Test("an offer whose only sale was released is replaced, so that its hours sell in one piece")
+  func releasedAlone() throws {
+    var seller = try Seller("all at 2.10")
+    seller.settle()
+    let original = seller.supply.offers[0].id
+    seller.supply.update(released: [seller.sold(3, 5..<90, by: original)])
+    #expect(seller.book() == ["8 at 2.10 0-168"])
+    #expect(seller.supply.offers[0].id != original)
+    #expect(seller.settle().isEmpty)
+  }
+
+  @Test("released hours get an offer of their own while the original has other sales", arguments: [5..<90, 0..<168])
+  func releasedBesideSale(hours: Range<Int>) throws {
+    var seller = try Seller("all at 2.10")
+    seller.settle()
+    let original = seller.supply.offers[0].id
+    seller.supply.sales = [seller.sold(2, 0..<10, by: original)]
+    seller.supply.update(released: [seller.sold(3, Int64(hours.lowerBound)..<Int64(hours.upperBound), by: original)])
+    #expect(seller.book() == ["8 at 2.10 0-168", "3 at 2.10 \(hours.lowerBound)-\(hours.upperBound)"])
+    #expect(seller.settle().isEmpty)
+  }
+
+  @Test("buying and ending again and again does not use up the changes that an hour allows")
+  func releasedOften() throws {
+    var seller = try Seller("all at 2.10")
+    seller.settle()
+    for _ in 0..<2 * Situation.mostChangesPerHour {
+      let sale = seller.sold(8, 0..<100, by: try #require(seller.supply.offers.first).id)
+      seller.supply.update(released: seller.supply.released + [sale])
+      try #require(seller.book() == ["8 at 2.10 0-168"])
+    }
+  }
+
   @Test("whatever happens: never sold twice, never below cost, and few changes an hour", arguments: 1...UInt64(12))
   func properties(seed: UInt64) throws {
     var chance = SplitMix64(seed: seed)
@@ -119,6 +152,11 @@ struct PlannerTests {
       if draw(0...20) == 0 { seller.situation.shedUntil = time + draw(1...200) * .minute }
       seller.supply.offers.removeAll { $0.offer.window.end <= first }
       seller.supply.sales.removeAll { $0.slots.end <= first }
+      if draw(0...3) == 0, let index = seller.supply.sales.indices.randomElement(using: &chance) {
+        let ended = seller.supply.sales.remove(at: index)
+        seller.supply.update(released: seller.supply.released + [ended])
+        costly = []
+      }
       while case let changes = seller.situation.changes(to: seller.supply, at: time), !changes.isEmpty {
         // A buyer comes between the look at the book and the changes.
         if let (id, offer) = seller.supply.offers.randomElement(using: &chance) {

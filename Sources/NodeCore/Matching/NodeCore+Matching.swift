@@ -6,37 +6,64 @@ import Settlement
 
 /// Matching this node's orders with others', and proposing the trades that come of it.
 extension NodeCore {
-  /// Matches the own orders that are due, and proposes trades.
+  /// Matches the own orders that are due or wait for a reopened counter-order, the earliest first, and proposes trades.
   mutating func matchAll(_ builder: inout EntryBuilder, now: Timestamp) {
-    guard !duties.matching.due.isEmpty else { return }
+    guard !duties.matching.due.isEmpty || !duties.matching.reopened.isEmpty else { return }
     refreshStaleOwners(now: now)
-    for id in duties.matching.due.sorted(by: { priority(of: $0) < priority(of: $1) }) {
-      while builder.hasRoom {
-        let attempt = proposePurchase(id, &builder)
-        guard case .notSeveral = attempt else { break }
-        guard isOpen(id, at: builder.time),
-          let match = exchange.match(id, context: matchContext(for: id, at: builder.time)),
-          let terms = terms(for: match, at: builder.time)
-        else {
-          duties.matching.matched(id)
-          reviewImmediate(id)
-          break
-        }
-        guard isOpen(match.maker, at: builder.time) else {
-          // It has expired, so its owner would decline. The book keeps it until some feed's time has passed its expiry.
-          duties.matching.failed(
-            own: id, counter: match.maker, until: builder.time + genesis.limits.retryMilliseconds)
-          continue
-        }
-        if exchange.ownOrders[id]?.order.body.isPostOnly == true {
-          // Two parts of the network have met, and the order crosses one of the other part. A post-only order does not
-          // take, so it is cancelled.
-          write(.cancel(id), &builder)
-          break
-        }
-        write(.propose(terms.signed(by: identity, network: genesis.networkID)), &builder)
-        builder.address(terms.maker)
+    var queue = MatchQueue()
+    for id in duties.matching.due.sorted() {
+      queue.insert(MatchQueue.Turn(order: id, priority: priority(of: id)))
+    }
+    for counter in duties.matching.reopened.sorted() {
+      let waiting = exchange.book.counterOrders(crossing: counter, ownedBy: own)
+      advance(MatchQueue.WaitingLine(counter: counter, orders: waiting[...]), in: &queue)
+    }
+    var visited: Set<OrderID> = []
+    while builder.hasRoom, let turn = queue.popFirst() {
+      if visited.insert(turn.order).inserted {
+        // It stays due if the entry fills up before it is done.
+        duties.matching.match(turn.order)
+        match(turn.order, &builder)
       }
+      if let line = turn.line { advance(line, in: &queue) }
+    }
+  }
+
+  /// Gives the next order of a line its turn. The line ends when its counter-order has an open proposal again.
+  private mutating func advance(_ line: MatchQueue.WaitingLine, in queue: inout MatchQueue) {
+    var line = line
+    guard !duties.sent.makerOrders.contains(line.counter), let next = line.orders.popFirst() else {
+      duties.matching.endLine(for: line.counter)
+      return
+    }
+    queue.insert(MatchQueue.Turn(order: next, priority: priority(of: next), line: line))
+  }
+
+  /// Proposes trades for an own order until it has no more matches or the entry is full.
+  private mutating func match(_ id: OrderID, _ builder: inout EntryBuilder) {
+    while builder.hasRoom {
+      guard case .notSeveral = proposePurchase(id, &builder) else { return }
+      guard isOpen(id, at: builder.time),
+        let match = exchange.match(id, context: matchContext(for: id, at: builder.time)),
+        let terms = terms(for: match, at: builder.time)
+      else {
+        duties.matching.matched(id)
+        reviewImmediate(id)
+        return
+      }
+      guard isOpen(match.maker, at: builder.time) else {
+        // It has expired, so its owner would decline. The book keeps it until some feed's time has passed its expiry.
+        duties.matching.failed(own: id, counter: match.maker, until: builder.time + genesis.limits.retryMilliseconds)
+        continue
+      }
+      if exchange.ownOrders[id]?.order.body.isPostOnly == true {
+        // Two parts of the network have met, and the order crosses one of the other part. A post-only order does not
+        // take, so it is cancelled.
+        write(.cancel(id), &builder)
+        return
+      }
+      write(.propose(terms.signed(by: identity, network: genesis.networkID)), &builder)
+      builder.address(terms.maker)
     }
   }
 
@@ -84,10 +111,11 @@ extension NodeCore {
   func matchContext(for id: OrderID, at time: Timestamp) -> MatchContext {
     var excluded = duties.sent.makerOrders
     for (pair, _) in duties.matching.failures where pair.own == id { excluded.insert(pair.counter) }
-    let stopped = exchange.ownOrders[id].map { creditStops[$0.order.body.side] } ?? []
-    var context = context(
-      at: time, staleOwners: stopped.isEmpty ? duties.stale.owners : duties.stale.owners.union(stopped),
-      excluding: excluded)
+    let isOffer = exchange.ownOrders[id]?.order.side == .offer
+    var skippedOwners = duties.stale.owners
+    if !isOffer, !creditLimits.providers.isEmpty { skippedOwners.formUnion(creditLimits.providers) }
+    var context = context(at: time, staleOwners: skippedOwners, excluding: excluded)
+    if isOffer { context.allowances = buyerAllowances }
     context.hours = pieceHours(of: id)
     return context
   }
@@ -126,7 +154,7 @@ extension NodeCore {
     let time = max(now, head.time)
     let position = OperationPosition(author: own, time: time, sequence: head.sequence + 1, index: 0)
     let order = Order(id: position.orderID(network: genesis.networkID), priority: position.priority, body: .bid(bid))
-    let stale = staleOwners(now: now).union(creditStops.providers)
+    let stale = staleOwners(now: now).union(creditLimits.providers)
     var excluded = duties.sent.makerOrders
     while true {
       var context = context(at: time, staleOwners: stale, excluding: excluded)

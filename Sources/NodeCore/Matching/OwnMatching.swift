@@ -14,6 +14,8 @@ struct OwnMatching: Sendable {
 
   /// Own orders to match again.
   private(set) var due: Set<OrderID> = []
+  /// Counter-orders whose proposal from this node has been answered, so that other own orders can take from them again.
+  private(set) var reopened: Set<OrderID> = []
   /// Own bids that wait until the open purchase is decided, since there is one at a time.
   private(set) var waiting: Set<OrderID> = []
   /// Own immediate orders in the book. They are matched once, when they are placed, and cancelled as soon as none of
@@ -33,7 +35,7 @@ struct OwnMatching: Sendable {
   private(set) var failures: [Pair: Timestamp] = [:]
 
   /// Whether there is nothing to match, and no window to look at.
-  var isIdle: Bool { due.isEmpty && bought.isEmpty }
+  var isIdle: Bool { due.isEmpty && reopened.isEmpty && bought.isEmpty }
 
   /// When the next failed pair may be tried again.
   var nextRetry: Timestamp? { failures.values.min() }
@@ -69,6 +71,12 @@ struct OwnMatching: Sendable {
     waiting.remove(id)
     unmatched.remove(id)
   }
+
+  /// Notes that the own orders which cross a counter-order are to be matched, until one of them takes from it.
+  mutating func reopen(_ counter: OrderID) { reopened.insert(counter) }
+
+  /// Notes that no more own orders are to be matched because of a reopened counter-order.
+  mutating func endLine(for counter: OrderID) { reopened.remove(counter) }
 
   // MARK: Purchases
 

@@ -45,6 +45,7 @@ extension Duties {
     append(received.sortedOpen, to: &bytes)
     append(received.withoutReceipt.sorted(), to: &bytes)
     append(matching.due.sorted(), to: &bytes)
+    append(matching.reopened.sorted(), to: &bytes)
     append(matching.bought.sorted(), to: &bytes)
     append(matching.immediate.sorted(), to: &bytes)
     append(matching.unmatched.sorted(), to: &bytes)

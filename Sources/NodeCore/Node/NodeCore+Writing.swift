@@ -94,6 +94,7 @@ extension NodeCore {
     exchange.apply(operation, at: builder.position, into: &changes)
     builder.append(operation, codec.encode(operation))
     builder.note(changes)
+    adjustCredit(for: operation)
     consider(changes)
   }
 

@@ -27,8 +27,8 @@ public struct NodeCore: Sendable {
 
   /// What the owner demands of new offers of this node.
   public var offerPolicy = OfferPolicy()
-  /// What this node's worker has; nil while none says so.
-  public var machine: MachineCapacity?
+  /// The GPUs of this node's machine, and the sales that hold them.
+  public var machine = MachineCapacity()
 
   let identity: Identity
   let codec: OperationCodec
@@ -61,8 +61,8 @@ public struct NodeCore: Sendable {
   var writeGuard: WriteGuard
   /// The other parties of open leases.
   private var leaseParties: [NodeID] = []
-  /// With whom nothing is traded until a debt is paid.
-  public private(set) var creditStops = CreditStops()
+  /// What the ledger last allowed, less the sales since then.
+  public internal(set) var creditLimits = CreditLimits()
   /// What waits for the next own entry, and the one on its way to the disk.
   var outbox = Outbox()
   /// Nonces are public and would reveal the generator's state, so they come from a separate generator.
@@ -142,9 +142,7 @@ public struct NodeCore: Sendable {
     case .leasesOpen(let nodes):
       leaseParties = nodes
       gossip.wants(directly: duties.counterparties + leaseParties, now: now, into: &gossipEffects)
-    case .creditStops(let stops):
-      creditStops = stops
-      matchAgain()
+    case .creditLimits(let limits): apply(limits)
     case .tell(let node, let message): gossip.send(message, to: node, into: &gossipEffects)
     case .timer: gossip.timer(now: now, into: &gossipEffects)
     case .stop: stop(into: &effects)

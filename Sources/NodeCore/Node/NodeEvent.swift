@@ -53,8 +53,8 @@ public enum NodeEvent: Sendable {
   case rotate(CommandID, Signed<Handover>)
   /// Leases are open with these nodes: stay connected with them.
   case leasesOpen(with: [NodeID])
-  /// The nodes have changed whose credit with this one is used up, or the other way round.
-  case creditStops(CreditStops)
+  /// The ledger's credit limits have changed. They count all sales that are settled and on disk.
+  case creditLimits(CreditLimits)
   /// Send a message about a lease to its other party. It may be lost.
   case tell(NodeID, CounterpartyMessage)
   /// The moment of ``NodeCore/nextWake`` has come.

@@ -37,7 +37,7 @@ extension NodeCore {
     switch command {
     case .place(let body, _):
       do { try OrderRules.check(body, placedAt: time, genesis: genesis) } catch { return .order(error) }
-      if let violation = violation(of: body, replacing: nil) ?? shortage(for: body, replacing: nil) {
+      if let violation = violation(of: body, replacing: nil) ?? shortage(for: body, replacing: nil, at: time) {
         return .policy(violation)
       }
       if let refusal = refusal(ofSize: body, replacing: nil, at: time) { return refusal }
@@ -58,7 +58,9 @@ extension NodeCore {
         try OrderRules.checkAmend(to: body, side: old.side, timeInForce: old.timeInForce)
       } catch { return .order(error) }
       if let violation = violation(of: body, replacing: old) { return .policy(violation) }
-      if body.isLarger(than: old), let shortage = shortage(for: body, replacing: id) { return .policy(shortage) }
+      if body.isLarger(than: old), let shortage = shortage(for: body, replacing: id, at: time) {
+        return .policy(shortage)
+      }
       if leavesBoughtHours(id, body, isApart: isApart) { return .otherHours(id) }
       if let refusal = refusal(ofSize: body, replacing: id, at: time) { return refusal }
       return refusal(ofPostOnly: exchange.amended(id, to: body, at: nextPosition(at: time)), at: time)

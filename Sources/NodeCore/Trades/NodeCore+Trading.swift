@@ -141,7 +141,7 @@ extension NodeCore {
   mutating func answered(_ trade: Trade) {
     duties.sent.end(trade.id, maker: trade.terms.maker, makerOrder: trade.terms.makerOrder)
     // Other own orders could not take the maker's order while the proposal was open.
-    rematch(crossing: trade.terms.makerOrder)
+    duties.matching.reopen(trade.terms.makerOrder)
   }
 
   private mutating func abandon(_ trade: Trade) {

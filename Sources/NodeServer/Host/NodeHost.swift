@@ -169,7 +169,7 @@ package struct NodeHost {
   {
     let accounts = try AccountRuntime(
       node: runtime, identity: identity, settings: settings.money, directory: options.directory, logger: logger)
-    let leases = LeaseRuntime(
+    let leases = try LeaseRuntime(
       accounts: accounts, directory: options.directory, workerSocket: settings.worker, logger: logger)
     leases.connect(over: transport)
 

@@ -23,6 +23,7 @@ final class LeaseRuntime: @unchecked Sendable {
 
   let node: NodeRuntime
   let accounts: AccountRuntime
+  let supply: SupplyRuntime
   let keys: LeaseKeys
   let logs: LeaseLogs
   let logger: Logger
@@ -46,13 +47,13 @@ final class LeaseRuntime: @unchecked Sendable {
   /// The providers that a buyer has asked about, and when first.
   private var interests: [NodeID: Timestamp] = [:]
   private var counterparties: [NodeID] = []
-  private var capacity: MachineCapacity?
   private var timerDeadline = Timestamp.maximum
   private var isStopped = false
 
   /// - Parameter workerSocket: the path of the worker's socket; nil without a worker.
-  init(accounts: AccountRuntime, directory: DataDirectory, workerSocket: String?, logger: Logger) {
+  init(accounts: AccountRuntime, directory: DataDirectory, workerSocket: String?, logger: Logger) throws {
     self.accounts = accounts
+    supply = try SupplyRuntime(node: accounts.node, directory: directory, logger: logger)
     node = accounts.node
     self.logger = logger
     machine = WorkerMachine(node.genesis)
@@ -71,9 +72,16 @@ final class LeaseRuntime: @unchecked Sendable {
   func settled(_ sales: [Sale]) {
     queue.async {
       for sale in sales { self.accounts.handle(.traded(sale.node(sale.terms.buyer == self.own ? .provider : .renter))) }
+      for sale in sales { self.supply.sold(sale.trade, terms: sale.terms) }
       for sale in sales where self.sales.add(sale, now: NodeRuntime.now) { self.take(up: sale) }
       self.proceed()
     }
+  }
+
+  /// Takes the trades of this node that were settled before its start.
+  func restore(_ sales: [Sale]) {
+    settled(sales)
+    queue.async { self.supply.leasesRestored() }
   }
 
   /// A peer is connected that says how it delivers.
@@ -168,6 +176,7 @@ final class LeaseRuntime: @unchecked Sendable {
     let hasWorker =
       isRenter ? deliveries[sale.terms.provider] == .worker : worker != nil && deliveries[sale.terms.buyer] != .unknown
     guard hasWorker || kept != LeaseRecord() else { return }
+    releaseIfEnded(sale, kept)
     var effects: [LeaseEffect] = []
     core.handle(.settled(sale, kept: kept), now: NodeRuntime.now, into: &effects)
     if isRenter, kept.setup == nil, sale.terms.end > NodeRuntime.now {
@@ -205,18 +214,14 @@ final class LeaseRuntime: @unchecked Sendable {
       counterparties = open
       node.post(.leasesOpen(with: open))
     }
-    updateCapacity(now: now)
     schedule(now: now)
   }
 
-  /// Tells the node's core what its new offers may promise.
-  private func updateCapacity(now: Timestamp) {
-    guard worker != nil, machine.isKnown else { return }
-    let owed = sales.open(at: now).filter { $0.terms.provider == own && core.lease($0.trade)?.record.hasEnd != true }
-    let new = MachineCapacity(machine, sales: owed.sorted { $0.trade < $1.trade }, in: node.genesis)
-    guard new != capacity else { return }
-    capacity = new
-    promise(new)
+  /// Releases the remaining hours of a lease whose record, which is on disk, says that it has ended.
+  private func releaseIfEnded(_ sale: Sale, _ record: LeaseRecord) {
+    guard let time = record.ends.map(\.end.time).min() else { return }
+    // The machine stops as soon as there is an end, whatever time that names.
+    supply.leaseEnded(sale.trade, terms: sale.terms, at: min(time, NodeRuntime.now))
   }
 
   private func schedule(now: Timestamp) {
@@ -244,7 +249,9 @@ final class LeaseRuntime: @unchecked Sendable {
       node.writer.keep(.lease(lease)) {
         self.queue.async {
           self.handle(.kept(message.trade, revision: revision))
-          if let charge { self.accounts.handle(.charged(charge)) }
+          guard let charge else { return }
+          self.accounts.handle(.charged(charge))
+          self.releaseIfEnded(charge.sale, message.record)
         }
       }
     case .send(let message, let counterparty): node.post(.tell(counterparty, .lease(message.encoded())))
@@ -298,6 +305,7 @@ final class LeaseRuntime: @unchecked Sendable {
     if let meters = report.meters { return metered(meters, machine: report.machine ?? "") }
     if let gpus = report.gpus, let running = report.running {
       machine.update(gpus)
+      supply.machineChanged(gpus: machine.ids(in: node.genesis).mapValues { Int64($0.count) })
       guard isFirst else { return proceed() }
       let leases = running.compactMap { id, gpus in TradeID(hex: id).map { ($0, machine.leased(gpus)) } }
       return handle(.workerConnected(running: Dictionary(leases) { $1 }))

@@ -1,7 +1,6 @@
 import Leases
 import Market
 import NodeAPI
-import NodeCore
 import NodeCrypto
 
 /// The GPUs of this machine, as its worker names them, with the class of each.
@@ -80,15 +79,6 @@ extension Setup {
       trade: trade, revision: 1, image: document.image ?? "", command: document.command ?? "",
       environment: (document.environment ?? [:]).map { Variable(name: $0.key, value: $0.value) }, keys: document.keys,
       problem: problem)
-  }
-}
-
-extension MachineCapacity {
-  /// What the machine has and owes.
-  init(_ machine: WorkerMachine, sales: [Sale], in genesis: Genesis) {
-    self.init(
-      gpus: machine.ids(in: genesis).mapValues { Int64($0.count) },
-      owed: sales.compactMap { genesis.sold(by: $0.terms) })
   }
 }
 

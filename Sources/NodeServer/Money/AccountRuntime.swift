@@ -28,7 +28,7 @@ final class AccountRuntime: @unchecked Sendable {
   var service: ServiceLog
   private var settings: MoneySettings
   private var isConfirming = false
-  private var stops = CreditStops()
+  private var limits = CreditLimits()
 
   /// Reads what was kept. To be called after the node has restored its feeds and before it begins.
   init(node: NodeRuntime, identity: Identity, settings: MoneySettings, directory: DataDirectory, logger: Logger) throws
@@ -99,9 +99,9 @@ final class AccountRuntime: @unchecked Sendable {
       if leases?.deliveries[other] != nil { node.post(.tell(other, .account(message.encoded()))) }
     case .refuse(let other, let error): leases?.refuse(other, error)
     case .standing(let standing, let other):
-      if standing.sells { stops.buyers.remove(other) } else { stops.buyers.insert(other) }
-      if standing.buys { stops.providers.remove(other) } else { stops.providers.insert(other) }
-      node.post(.creditStops(stops))
+      limits.buyers[other] = standing.sells ? nil : CreditLimits.Allowance.none
+      if standing.buys { limits.providers.remove(other) } else { limits.providers.insert(other) }
+      node.post(.creditLimits(limits))
       leases?.handle(.credit(other, standing.credit))
     }
   }

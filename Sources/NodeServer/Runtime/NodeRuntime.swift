@@ -141,7 +141,7 @@ final class NodeRuntime: @unchecked Sendable {
       self.core.finishRestore(now: Self.now, into: &self.effects)
       self.core.handle(.timer, now: Self.now, into: &self.effects)
       self.leases?.accounts.begin()
-      self.leases?.settled(self.core.ownSales(now: Self.now))
+      self.leases?.restore(self.core.ownSales(now: Self.now))
       self.performAll()
       self.drain()
     }

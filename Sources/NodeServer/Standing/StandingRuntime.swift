@@ -109,7 +109,9 @@ actor StandingRuntime {
   func currentSupply() async -> Supply {
     let found = await node.read { core, now in core.supply(now: now) }
     var current = supply
-    (current.offers, current.sales) = found
+    current.offers = found.offers
+    current.sales = found.sales
+    current.update(released: found.released)
     return current
   }
 
@@ -144,13 +146,15 @@ actor StandingRuntime {
     let isInformed = curve.source == settings.curve && earnings.source == settings.earningsSource
     if isInformed || journal.meter.event != nil { allowIdleWork(now: now) }
     await imposePolicy()
+    await leases.supply.withdrawLostGPUs()
     guard isUrgent || shedUntil != before || abs(now - planned) >= Self.planningMilliseconds else {
       return
     }
     if let shedUntil { try await withdrawUnsold(until: shedUntil, now: now) }
-    guard isInformed, leases.worker == nil || machine.isKnown else { return }
+    guard isInformed, leases.supply.isReady, leases.worker == nil || machine.isKnown else { return }
     planned = now
-    if !settings.offers.isEmpty || !journal.offers.isEmpty || !journal.placing.isEmpty { try await plan() }
+    let hasStandingOffers = !settings.offers.isEmpty || !journal.offers.isEmpty || !journal.placing.isEmpty
+    if hasStandingOffers || leases.supply.hasHoursToRelist { try await plan() }
     if journal.offers != saved.journal.offers || journal.followed != saved.journal.followed
       || journal.idleEarnings != saved.journal.idleEarnings || abs(now - saved.time) >= Self.savingMilliseconds
     {
@@ -209,9 +213,12 @@ actor StandingRuntime {
     journal.placing = [:]
     while true {
       supply = await currentSupply()
-      let known = Set(supply.offers.map(\.id) + supply.sales.map(\.offer))
+      let known = Set(supply.offers.map(\.id) + (supply.sales + supply.released).map(\.offer))
       supply.shareNumbers = known.reduce(into: [:]) { $0[$1] = journal.offers[$1.hex] }
       journal.offers = supply.shareNumbers.reduce(into: [:]) { $0[$1.key.hex] = $1.value }
+      // Hours that an offer placed by hand had sold go back on sale on its terms, before a standing offer takes them.
+      let standing = Set(supply.shareNumbers.keys)
+      if !isWorkerAway, try await leases.supply.relist(except: standing) { continue }
       let changes = situation.changes(to: supply, at: NodeRuntime.now).filter { $0.id != nil || !isWorkerAway }
       var failure: (any Error)?
       for change in changes {

@@ -32,7 +32,8 @@ extension Situation {
 }
 
 /// Covers the free hours with offers. Each open offer, the oldest first, grows as far as there is room; what is left
-/// gets new ones. What an offer has sold stays inside of it, so a sale changes nothing.
+/// gets new ones. What an offer has sold stays inside of it, so a sale changes nothing. Hours that a lease has
+/// released are free like any others, but only for other offers than the one that sold them.
 private struct Planner {
   /// A calendar of promised GPUs: the machine's for a class, that of all its shares together, or one share's.
   private enum Pool: Hashable {
@@ -47,14 +48,15 @@ private struct Planner {
   private let situation: Situation
   private let supply: Supply
   private let time: Timestamp
-  private let sales: [OrderID?: [SoldGPUs]]
+  /// What trades have taken out of each offer, released or not.
+  private let taken: [OrderID?: [SoldGPUs]]
   private var promised: [Pool: StepCalendar] = [:]
   /// What the shares of a class have together. What a share has sold beyond its present GPUs is missing to the others.
   private var together: [GPUClassIndex: StepCalendar] = [:]
 
   init(_ situation: Situation, _ supply: Supply, _ time: Timestamp) {
     (self.situation, self.supply, self.time) = (situation, supply, time)
-    sales = Dictionary(grouping: supply.sales, by: \.offer)
+    taken = Dictionary(grouping: supply.sales + supply.released, by: \.offer)
   }
 
   private var genesis: Genesis { situation.genesis }
@@ -96,7 +98,7 @@ private struct Planner {
     var changes: [OfferChange] = []
     var allowed = Situation.mostChangesPerHour - supply.changeCount(of: share.id, at: time)
     for (id, old) in open {
-      guard let new = grown(old, id, share, runs) else {
+      guard !isWorthReplacing(old, id), let new = grown(old, id, share, runs) else {
         changes.append(.cancel(id))
         continue
       }
@@ -117,6 +119,14 @@ private struct Planner {
       }
     }
     return changes
+  }
+
+  /// Whether all that an offer has sold of its remaining hours was released. A new offer then sells them in one piece,
+  /// whereas this one would keep gaps that no lease could span.
+  private func isWorthReplacing(_ offer: Offer, _ id: OrderID) -> Bool {
+    let remaining = SlotRange(start: max(first, offer.window.start), end: offer.window.end)
+    func isInside(_ sale: SoldGPUs) -> Bool { sale.offer == id && sale.slots.common(with: remaining) != nil }
+    return supply.released.contains(where: isInside) && !supply.sales.contains(where: isInside)
   }
 
   private func change(_ id: OrderID, from old: Offer, to new: Offer, _ share: Share) -> OfferChange? {
@@ -163,7 +173,7 @@ private struct Planner {
     let ofShares = promised[.shares(share.id.gpuClass), default: StepCalendar()]
     let together = together[share.id.gpuClass, default: StepCalendar()]
     var own = StepCalendar()
-    for sale in sales[id] ?? [] { own.add(sale.gpus, sale.slots) }
+    for sale in taken[id] ?? [] { own.add(sale.gpus, sale.slots) }
     var edges: [SlotRange] = []
     for calendar in [ofMachine, ofShare, ofShares, together, own] { calendar.forEachRun { edges.append($1) } }
     let (limits, there) = (genesis.limits, situation.machine?[share.id.gpuClass] ?? .max)
@@ -172,7 +182,7 @@ private struct Planner {
       let free = min(
         run.gpus - ofShare.mostUsed(in: slots), together.mostUsed(in: slots) - ofShares.mostUsed(in: slots),
         there - ofMachine.mostUsed(in: slots))
-      let room = min(free + sold, Int64(limits.gpusPerOrder))
+      let room = min(free + sold, run.gpus, there, Int64(limits.gpusPerOrder))
       return (slots, room - room % Int64(limits.lotGPUs), sold)
     }
   }
@@ -193,7 +203,7 @@ private struct Planner {
   /// Counts what an offer has not sold; its sales are counted already.
   private mutating func promise(_ offer: Offer, _ id: OrderID?, _ share: Share.ID?) {
     promise(Int64(offer.gpus), offer.window, offer.gpuClass, share)
-    for sale in sales[id] ?? [] where sale.gpuClass == offer.gpuClass {
+    for sale in taken[id] ?? [] where sale.gpuClass == offer.gpuClass {
       if let inside = sale.slots.common(with: offer.window) { promise(-sale.gpus, inside, offer.gpuClass, share) }
     }
   }

@@ -5,7 +5,10 @@ import NodeCrypto
 package struct Supply: Sendable {
   /// The open offers, the oldest first.
   package var offers: [(id: OrderID, offer: Offer)] = []
+  /// The hours that leases hold.
   package var sales: [SoldGPUs] = []
+  /// The hours of leases that ended early. They are free, but the offers that sold them cannot sell them again.
+  package private(set) var released: [SoldGPUs] = []
   /// The offers that standing offers have placed, open or not, each with the number of its share.
   package var shareNumbers: [OrderID: Int] = [:]
   /// The changes of the last hour that have cost priority.
@@ -23,6 +26,12 @@ package struct Supply: Sendable {
 
   /// Lets the owner's new policy take effect at once, however much has changed before.
   package mutating func forgetChanges() { changes = [] }
+
+  /// Replaces the released hours. New ones go on sale at once, however much has changed before.
+  package mutating func update(released new: [SoldGPUs]) {
+    if !Set(new).isSubset(of: released) { forgetChanges() }
+    released = new
+  }
 
   /// Notes that a change was made to the offer `id`.
   package mutating func apply(_ change: OfferChange, to id: OrderID, at time: Timestamp) {
@@ -51,7 +60,7 @@ package struct Supply: Sendable {
     guard let offer = offers.first(where: { $0.id == id })?.offer, let slots = offer.window.common(with: slots) else {
       return 0
     }
-    return sales.filter { $0.offer == id }.reduce(Int64(offer.gpus) * slots.count) {
+    return (sales + released).filter { $0.offer == id }.reduce(Int64(offer.gpus) * slots.count) {
       $0 - $1.gpus * ($1.slots.common(with: slots)?.count ?? 0)
     }
   }

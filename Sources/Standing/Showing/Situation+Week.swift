@@ -41,7 +41,8 @@ extension Situation {
       start: genesis.slot(startingFrom: period.times.lowerBound),
       end: genesis.slot(startingFrom: period.times.upperBound))
     let active = zip(shares, gpus(of: shares, in: period)).first { $1 > 0 }?.0
-    return whole.cut(by: supply.offers.map(\.offer.window) + supply.sales.map(\.slots)).map { slots in
+    let edges = supply.offers.map(\.offer.window) + (supply.sales + supply.released).map(\.slots)
+    return whole.cut(by: edges).map { slots in
       let sold = supply.sales.filter { $0.slots.contains(slots) }.map(\.gpus).reduce(0, +)
       let open = supply.offers.filter { $0.offer.window.contains(slots) }
         .map { (id: $0.id, price: $0.offer.price, gpus: supply.unsold(of: $0.id, in: slots) / slots.count) }.filter {

@@ -35,7 +35,7 @@ struct TestAPI {
     let source = ConfigurationSource(
       flags: [:], environment: [:], path: data.path + "/config.yaml", genesis: directory.genesis)
     let standing = try StandingRuntime(
-      leases: LeaseRuntime(accounts: accounts, directory: data, workerSocket: nil, logger: logger), source: source,
+      leases: try LeaseRuntime(accounts: accounts, directory: data, workerSocket: nil, logger: logger), source: source,
       settings: source.settings(), directory: data)
     server = APIServer(
       runtime: runtime, status: status, events: EventHub(runtime: runtime, status: status, leases: desk),

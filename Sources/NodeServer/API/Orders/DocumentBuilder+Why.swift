@@ -57,7 +57,8 @@ extension DocumentBuilder {
 
   private func awaited(_ owner: NodeID, trades: Int) -> AwaitedOwnerDocument {
     let staleness = core.staleness(of: owner, now: now)
-    let isStopped = trades == 0 && core.creditStops.buyers.union(core.creditStops.providers).contains(owner)
+    // An owner that is heard of, and owes no answer, can only have been skipped because of a credit limit.
+    let isStopped = trades == 0 && staleness == nil
     return AwaitedOwnerDocument(
       owner: owner.hex, because: isStopped ? AwaitedOwnerDocument.credit : (staleness?.reason ?? .noAnswer).rawValue,
       lastEntryMs: core.feeds.head(of: owner).time.milliseconds, retryMs: staleness?.until?.milliseconds, trades: trades

@@ -17,6 +17,12 @@ struct IdempotencyKey: Hashable, Sendable {
     request = digest
   }
 
+  /// The key of the offer that puts the remaining hours of an ended lease back on sale.
+  init(relisting trade: TradeID) {
+    digest = Blake2b.hash(Array("p2pnode/relisting-key/v1\0".utf8) + trade.bytes)
+    request = digest
+  }
+
   /// - Throws: when the key is not 1 to ``maximumLength`` visible ASCII characters.
   init(_ text: String, request: OrderRequest, token: String? = nil) throws(Problem) {
     let isVisible = text.utf8.allSatisfy { (0x21...0x7E).contains($0) }

@@ -2,11 +2,21 @@ import Market
 import NodeCrypto
 import Settlement
 
+/// What this node has on sale, and what its offers have sold of the hours to come.
+public struct OwnSupply: Sendable {
+  /// The offers that can still sell, the oldest first.
+  public var offers: [(id: OrderID, offer: Offer)] = []
+  /// The hours that are sold or reserved.
+  public var sales: [SoldGPUs] = []
+  /// The hours that were sold and are free again, because their leases ended early.
+  public var released: [SoldGPUs] = []
+}
+
 extension NodeCore {
-  /// The own offers that can still sell, the oldest first, and the hours to come that any own offer has sold or reserved.
+  /// What this node has on sale and has sold.
   ///
   /// - Complexity: O(own orders and the trades of recent ones).
-  public func supply(now: Timestamp) -> (offers: [(id: OrderID, offer: Offer)], sales: [SoldGPUs]) {
+  public func supply(now: Timestamp) -> OwnSupply {
     let recent = exchange.ownOrders.values.filter {
       $0.order.side == .offer && $0.order.body.expiry + genesis.limits.horizonMilliseconds > now
     }.sorted { $0.placed < $1.placed }.map(\.order)
@@ -21,6 +31,15 @@ extension NodeCore {
       $0.terms.provider == own && $0.terms.end > now
         && ($0.state == .settled || $0.state == .held || $0.state == .proposed && $0.terms.taker == own)
     }
-    return (offers, trades.compactMap { genesis.sold(by: $0.terms) })
+    var supply = OwnSupply(offers: offers)
+    for trade in trades {
+      guard var sold = genesis.sold(by: trade.terms) else { continue }
+      if let released = machine.released(by: trade.id) {
+        supply.released.append(released)
+        sold.slots = SlotRange(start: sold.slots.start, end: released.slots.start)
+      }
+      if !sold.slots.isEmpty { supply.sales.append(sold) }
+    }
+    return supply
   }
 }

@@ -17,8 +17,15 @@ struct MachineCapacityTests {
         seed: 1), now: epoch)
     var effects: [NodeEffect] = []
     core.finishRestore(now: epoch, into: &effects)
-    core.machine = MachineCapacity(gpus: [TestMarket.h100: gpus])
+    core.machine.gpus = [TestMarket.h100: gpus]
     return core
+  }
+
+  /// Records a sale of an offer.
+  private func book(_ core: inout NodeCore, _ gpus: Int64, _ slots: SlotRange, of offer: OrderID, trade: UInt64 = 1) {
+    core.machine.book(
+      SoldGPUs(offer: offer, gpuClass: TestMarket.h100, gpus: gpus, slots: slots),
+      trade: TradeID(word0: trade, word1: 0, word2: 0, word3: 0), present: genesis.slot(containing: epoch))
   }
 
   /// Gives commands one after the other, each when the one before is on disk; nil stands for one that was carried out.
@@ -56,17 +63,14 @@ struct MachineCapacityTests {
     #expect(answers(&core, to: [.place(held)]) == [nil])
     guard case .offer(let offer) = held else { return }
     let open = try #require(core.book.orders(ownedBy: core.own).first?.order.id)
-    func lease(of offer: OrderID, _ gpus: Int64, _ slots: SlotRange) -> SoldGPUs {
-      .init(offer: offer, gpuClass: TestMarket.h100, gpus: gpus, slots: slots)
-    }
-    core.machine?.owed = [lease(of: open, 3, offer.window)]
-    #expect(core.overpromised().isEmpty)
+    book(&core, 3, offer.window, of: open)
+    #expect(core.overpromised(now: epoch).isEmpty)
     #expect(
       answers(&core, to: [.place(genesis.offer(1, at: 2)), .place(genesis.offer(1, at: 2))]).map { $0 == nil } == [
         true, false,
       ])
-    core.machine = MachineCapacity(
-      gpus: [TestMarket.h100: 5], owed: [lease(of: OrderID(word0: 1, word1: 2, word2: 3, word3: 4), 1, offer.window)])
+    core.machine.gpus = [TestMarket.h100: 5]
+    book(&core, 1, offer.window, of: OrderID(word0: 1, word1: 2, word2: 3, word3: 4), trade: 2)
     #expect(answers(&core, to: [.place(genesis.offer(1, at: 2))]).map { $0 == nil } == [false])
   }
 
@@ -76,7 +80,7 @@ struct MachineCapacityTests {
     #expect(answers(&core, to: [.place(genesis.offer(3, at: 2, from: 300, until: 400))]) == [nil])
     let open = try #require(core.book.orders(ownedBy: core.own).first?.order.id)
     let sold = genesis.offer(3, at: 2, from: 60, until: 400).window
-    core.machine?.owed = [SoldGPUs(offer: open, gpuClass: TestMarket.h100, gpus: 3, slots: sold)]
+    book(&core, 3, sold, of: open)
     let more = [genesis.offer(2, at: 2, from: 60, until: 200), genesis.offer(1, at: 2, from: 60, until: 400)]
     #expect(answers(&core, to: more.map { .place($0) }).map { $0 == nil } == [false, true])
   }
@@ -88,9 +92,9 @@ struct MachineCapacityTests {
       answers(
         &core, to: [.place(genesis.offer(4, at: 2)), .place(genesis.offer(2, at: 3)), .place(genesis.offer(2, at: 4))])
         == [nil, nil, nil])
-    #expect(core.overpromised().isEmpty)
-    core.machine?.gpus[TestMarket.h100] = 5
-    let prices = core.overpromised().map { "\($0.gpus) at \($0.offer.body.price.micros / 1_000_000)" }
+    #expect(core.overpromised(now: epoch).isEmpty)
+    core.machine.gpus = [TestMarket.h100: 5]
+    let prices = core.overpromised(now: epoch).map { "\($0.gpus) at \($0.offer.body.price.micros / 1_000_000)" }
     #expect(prices == ["1 at 3", "0 at 4"])
   }
 }

@@ -1,0 +1,35 @@
+import HeapModule
+import Market
+import NodeCrypto
+
+/// The order in which own orders are matched while one entry is built: the earliest first.
+///
+/// A node has one open proposal at a time with each counter-order. When that proposal is answered, thousands of own
+/// orders may be waiting for the counter-order, and usually the first of them takes it again. So they enter the queue
+/// one at a time, and only while the counter-order stays free.
+struct MatchQueue {
+  /// The own orders that could take from a counter-order, the earliest first.
+  struct WaitingLine {
+    let counter: OrderID
+    var orders: ArraySlice<OrderID>
+  }
+
+  /// An own order's turn.
+  struct Turn: Comparable {
+    let order: OrderID
+    let priority: OrderPriority
+    /// The orders behind this one, if it stands in a line.
+    var line: WaitingLine?
+
+    static func == (left: Self, right: Self) -> Bool { left.priority == right.priority }
+    static func < (left: Self, right: Self) -> Bool { left.priority < right.priority }
+  }
+
+  private var turns = Heap<Turn>()
+
+  /// Adds a turn. O(log n).
+  mutating func insert(_ turn: Turn) { turns.insert(turn) }
+
+  /// Removes the earliest order's turn. O(log n).
+  mutating func popFirst() -> Turn? { turns.popMin() }
+}

@@ -1,0 +1,80 @@
+import Market
+import NodeCrypto
+import OrderBook
+
+/// The GPUs that this node's machine has, and the sales that hold them, so that nothing is sold twice.
+///
+/// In the feeds a trade takes its hours out of its offer for good. When its lease ends early, the remaining hours are
+/// **released**: the offer still cannot sell them, but the machine can, under another offer.
+public struct MachineCapacity: Sendable {
+  /// A sale, and whether its lease has ended early.
+  private struct Booking {
+    let sold: SoldGPUs
+    /// The first slot that the lease no longer holds; nil unless it has ended early.
+    var releasedFrom: Slot?
+  }
+
+  /// Sales that are over are not dropped while there are fewer than this many sales.
+  private static let smallestPruningCount = 64
+
+  /// The GPUs of each class; nil unless a worker has reported them.
+  public var gpus: [GPUClassIndex: Int64]?
+  /// The sales by trade. Only sums of them leave this type, so their order has no effect.
+  private var bookings: [TradeID: Booking] = [:]
+  private var nextPruningCount = Self.smallestPruningCount
+
+  /// Records a sale. Recording it again changes nothing.
+  ///
+  /// - Parameter present: the current slot. Sales that have ended by then may be forgotten.
+  /// - Complexity: O(1) amortized.
+  public mutating func book(_ sold: SoldGPUs, trade: TradeID, present: Slot) {
+    guard bookings[trade] == nil, present < sold.slots.end else { return }
+    if bookings.count >= nextPruningCount {
+      bookings = bookings.filter { present < $0.value.sold.slots.end }
+      nextPruningCount = max(Self.smallestPruningCount, 2 * bookings.count)
+    }
+    bookings[trade] = Booking(sold: sold)
+  }
+
+  /// Releases a recorded sale's hours from `slot` on. Of several calls, the earliest slot counts.
+  public mutating func release(_ trade: TradeID, from slot: Slot) {
+    guard let booking = bookings[trade] else { return }
+    let first = max(slot, booking.sold.slots.start)
+    guard first < booking.releasedFrom ?? booking.sold.slots.end else { return }
+    bookings[trade]?.releasedFrom = first
+  }
+
+  /// The part of a sale that its lease has released; nil unless the lease has ended early.
+  func released(by trade: TradeID) -> SoldGPUs? {
+    guard let booking = bookings[trade], let first = booking.releasedFrom else { return nil }
+    var released = booking.sold
+    released.slots = SlotRange(start: first, end: released.slots.end)
+    return released
+  }
+
+  /// The most GPUs that would be promised at once in an offer's window, including the offer's own.
+  ///
+  /// - Parameters:
+  ///   - id: the offer's id, if it is placed.
+  ///   - others: the other open offers.
+  ///   - first: the first slot that can still be sold. Earlier slots do not count.
+  /// - Complexity: O((offers + sales) × their distinct start and end times).
+  func promised(with offer: Offer, id: OrderID?, besides others: [OrderID: Offer], from first: Slot) -> Int64 {
+    guard first < offer.window.end else { return Int64(offer.gpus) }
+    var windows = others.filter { $0.value.gpuClass == offer.gpuClass }.mapValues(\.window)
+    var promised = StepCalendar()
+    for other in others.values where other.gpuClass == offer.gpuClass {
+      promised.add(Int64(other.gpus), other.window)
+    }
+    promised.add(Int64(offer.gpus), offer.window)
+    if let id { windows[id] = offer.window }
+
+    for booking in bookings.values where booking.sold.gpuClass == offer.gpuClass {
+      let sold = booking.sold
+      promised.add(sold.gpus, SlotRange(start: sold.slots.start, end: booking.releasedFrom ?? sold.slots.end))
+      // An open offer cannot sell again what it has sold. An amend may have moved its window away from the sale.
+      if let inside = windows[sold.offer]?.common(with: sold.slots) { promised.add(-sold.gpus, inside) }
+    }
+    return promised.mostUsed(in: SlotRange(start: max(first, offer.window.start), end: offer.window.end))
+  }
+}

@@ -1,0 +1,47 @@
+import Market
+import NodeCrypto
+
+/// What to do about the hours that a lease has released.
+public enum Relisting: Equatable, Sendable {
+  /// Place this offer.
+  case place(Offer)
+  /// Ask again later: the machine has no room for them now, or a power event covers them.
+  case postponed
+  /// Nothing, for good: the hours have passed, or the owner has taken the original offer off the market.
+  case dropped
+}
+
+extension NodeCore {
+  /// How to offer again the hours that a lease has released, on the terms of the offer that sold them.
+  ///
+  /// The core does not remember what was relisted. The caller must place the offer at most once for each trade.
+  public func relisting(of trade: TradeID, now: Timestamp) -> Relisting {
+    guard let released = machine.released(by: trade), let original = exchange.ownOrders[released.offer],
+      case .offer(var offer) = original.order.body, offer.gpuClass == released.gpuClass
+    else { return .dropped }
+    let isWithdrawn = original.isCancelled || offer.expiry <= now || offer.timeInForce.isImmediate
+    guard !isWithdrawn, let hours = released.slots.common(with: offer.window) else { return .dropped }
+
+    let first = max(hours.start, genesis.slot(startingFrom: now))
+    guard first < hours.end else { return .dropped }
+    let start = max(first, offerPolicy.shedUntil ?? first)
+    guard start < hours.end else { return .postponed }
+    offer.window = SlotRange(start: start, end: hours.end)
+    offer.expiry = min(offer.expiry, genesis.start(of: hours.end))
+
+    offer.gpus = Int32(clamping: released.gpus)
+    offer.gpus = deliverableGPUs(of: offer, now: now)
+    guard offer.gpus > 0 else { return .postponed }
+    offer.minimumGPUs = min(offer.minimumGPUs, offer.gpus)
+    offer.minimumSlots = min(offer.minimumSlots, offer.window.count)
+    return .place(offer)
+  }
+
+  /// How many of a new offer's GPUs the machine has room for, in whole lots.
+  private func deliverableGPUs(of offer: Offer, now: Timestamp) -> Int32 {
+    guard let installed = installedGPUs(of: offer.gpuClass) else { return offer.gpus }
+    let excess = max(0, promisedGPUs(with: offer, replacing: nil, at: now) - installed)
+    let gpus = Int32(clamping: max(0, Int64(offer.gpus) - excess))
+    return gpus - gpus % genesis.limits.lotGPUs
+  }
+}

@@ -1,0 +1,170 @@
+import Logging
+import Market
+import NodeCore
+import NodeCrypto
+import Settlement
+import Synchronization
+
+/// Keeps this node's offers in line with its machine: tells the core which GPUs exist and which are sold, withdraws
+/// offers for GPUs that are gone, and offers again the hours that a lease releases by ending early.
+///
+/// The lease runtime reports changes. Each report costs O(1) and reaches the core in the order of the calls.
+/// ``StandingRuntime`` calls the methods that change offers, one at a time and before it plans, so that the two never
+/// offer the same hours.
+final class SupplyRuntime: Sendable {
+  private struct State {
+    var areLeasesRestored = false
+    /// Whether open offers may promise GPUs that the machine no longer has.
+    var needsCapacityCheck = false
+    /// The sales whose released hours are still to be offered again.
+    var awaitingRelisting: [TradeID: Terms] = [:]
+    /// The sales among them for which a refusal has been logged.
+    var refused: Set<TradeID> = []
+    var journal: RelistingJournal
+  }
+
+  private let node: NodeRuntime
+  private let logger: Logger
+  private let state: Mutex<State>
+
+  /// - Throws: when the journal in the data directory cannot be read.
+  init(node: NodeRuntime, directory: DataDirectory, logger: Logger) throws {
+    self.node = node
+    self.logger = logger
+    state = Mutex(State(journal: try RelistingJournal(directory)))
+  }
+
+  // MARK: Reports, from any thread
+
+  /// The worker has reported how many GPUs of each class the machine has.
+  func machineChanged(gpus: [GPUClassIndex: Int64]) {
+    state.withLock { state in
+      state.needsCapacityCheck = true
+      updateMachine { $0.gpus = gpus }
+    }
+  }
+
+  /// A trade has settled. Purchases and repeated reports are ignored.
+  func sold(_ trade: TradeID, terms: Terms) {
+    guard terms.buyer != node.own, let sold = node.genesis.sold(by: terms) else { return }
+    let present = node.genesis.slot(containing: NodeRuntime.now)
+    updateMachine { $0.book(sold, trade: trade, present: present) }
+  }
+
+  /// The lease of a sale that was reported to ``sold(_:terms:)`` has ended early, at `time`. Purchases and repeated
+  /// reports are ignored. Report it again after each restart.
+  func leaseEnded(_ trade: TradeID, terms: Terms, at time: Timestamp) {
+    guard terms.buyer != node.own, NodeRuntime.now < terms.end else { return }
+    let slot = node.genesis.slot(startingFrom: time)
+    // Under one lock, so that whoever sees the release in the core also finds it waiting here, and the other way round.
+    state.withLock { state in
+      if !state.journal.contains(trade) { state.awaitingRelisting[trade] = terms }
+      updateMachine { $0.release(trade, from: slot) }
+    }
+  }
+
+  /// All sales and ends from before the start have been reported. Until then offers are left as they are: one that
+  /// relists released hours would look like overselling.
+  func leasesRestored() {
+    state.withLock { $0.areLeasesRestored = true }
+  }
+
+  private func updateMachine(_ change: @escaping @Sendable (inout MachineCapacity) -> Void) {
+    node.queue.async { [node] in change(&node.core.machine) }
+  }
+
+  // MARK: Changing offers, one call at a time
+
+  /// Whether offers may be changed: ``leasesRestored()`` has been called.
+  var isReady: Bool { state.withLock { $0.areLeasesRestored } }
+
+  /// Whether any released hours are still to be offered again.
+  var hasHoursToRelist: Bool { state.withLock { !$0.awaitingRelisting.isEmpty } }
+
+  /// Takes GPUs that are gone out of the open offers, if the machine has changed.
+  func withdrawLostGPUs() async {
+    guard isReady, state.withLock({ exchange(&$0.needsCapacityCheck, with: false) }) else { return }
+    for (order, gpus) in await node.read({ core, now in core.overpromised(now: now) }) {
+      guard case .success = await reduce(order, to: gpus) else {
+        // Commands are refused while the node recovers or its disk is full. The next call tries again.
+        state.withLock { $0.needsCapacityCheck = true }
+        return
+      }
+      logger.warning(
+        "an open offer was reduced, because the machine has fewer GPUs",
+        metadata: ["offer": "\(order.id.short())", "gpus": "\(gpus)"])
+    }
+  }
+
+  private func reduce(_ order: Order, to gpus: Int32) async -> Result<OrderID, CommandRefusal> {
+    guard case .offer(var offer) = order.body, gpus >= offer.minimumGPUs, !offer.timeInForce.isImmediate else {
+      return await node.submit(.cancel(order.id))
+    }
+    offer.gpus = gpus
+    let result = await node.submit(.amend(order.id, .offer(offer)))
+    guard case .failure = result else { return result }
+    // An offer cannot shrink below what it has sold, for example. Cancelling it leaves its leases as they are.
+    return await node.submit(.cancel(order.id))
+  }
+
+  /// Offers again what leases have released of offers that were placed by hand.
+  ///
+  /// - Parameter standingOffers: the orders that standing offers have placed. The planner sells those hours by itself.
+  /// - Returns: whether an offer was placed.
+  /// - Throws: when the store cannot be read or the journal cannot be written.
+  func relist(except standingOffers: Set<OrderID>) async throws -> Bool {
+    var hasPlaced = false
+    for (trade, terms) in state.withLock({ $0.awaitingRelisting }).sorted(by: { $0.key < $1.key }) {
+      if standingOffers.contains(terms.offer) {
+        stopWaiting(for: trade)
+        continue
+      }
+      let key = IdempotencyKey(relisting: trade)
+      // The key is stored with the offer, so it tells of an offer that a crash has kept out of the journal.
+      if try node.store.orderKey(key.digest) != nil {
+        try recordRelisted(trade, terms: terms)
+        continue
+      }
+      switch await node.read({ core, now in core.relisting(of: trade, now: now) }) {
+      case .postponed: continue
+      case .dropped: stopWaiting(for: trade)
+      case .place(let offer):
+        guard await place(offer, relisting: trade, under: key) else { continue }
+        hasPlaced = true
+        try recordRelisted(trade, terms: terms)
+      }
+    }
+    return hasPlaced
+  }
+
+  private func place(_ offer: Offer, relisting trade: TradeID, under key: IdempotencyKey) async -> Bool {
+    switch await node.submit(.place(.offer(offer)), under: key) {
+    case .success(let id):
+      logger.info(
+        "the remaining hours of an ended lease are on sale again",
+        metadata: ["lease": "\(trade.short())", "offer": "\(id.short())"])
+      return true
+    case .failure(let refusal):
+      guard state.withLock({ $0.refused.insert(trade).inserted }) else { return false }
+      logger.warning(
+        "the remaining hours of an ended lease are not on sale yet; trying again",
+        metadata: ["lease": "\(trade.short())", "why": "\(refusal)"])
+      return false
+    }
+  }
+
+  private func recordRelisted(_ trade: TradeID, terms: Terms) throws {
+    // The disk is written outside the lock, so that reports never wait for it.
+    var journal = state.withLock { $0.journal }
+    try journal.record(trade, leaseEnd: terms.end, now: NodeRuntime.now)
+    state.withLock { [journal] in $0.journal = journal }
+    stopWaiting(for: trade)
+  }
+
+  private func stopWaiting(for trade: TradeID) {
+    state.withLock { state in
+      state.awaitingRelisting[trade] = nil
+      state.refused.remove(trade)
+    }
+  }
+}
