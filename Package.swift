@@ -108,7 +108,7 @@ let package = Package(
     .target(
       name: "NodeClient",
       dependencies: [
-        "NodeAPI",
+        "Market", "NodeAPI",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),

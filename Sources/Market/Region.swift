@@ -48,6 +48,9 @@ public enum Region {
       continent.countries.split(separator: " ").map { (String($0), continent.code) }
     })
 
+  /// Whether `code` is a country's ISO 3166-1 alpha-2 code, in capital letters.
+  public static func isCountry(_ code: String) -> Bool { continentOfCountry[code] != nil }
+
   /// The region that `text` names, as orders state it: `EU` for `eu`, `EU-FR` for `FR`, `EU-GB` for `UK`. Two letters
   /// that name a continent and a country mean the continent: `AF`, `AS`, `NA` and `SA`.
   ///

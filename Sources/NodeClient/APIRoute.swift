@@ -1,3 +1,4 @@
+import Market
 import NIOHTTP1
 import NodeAPI
 
