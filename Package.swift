@@ -66,6 +66,7 @@ let package = Package(
       ]),
     .target(name: "MarketData", dependencies: ["NodeCrypto", "Market"]),
     .target(name: "Settlement", dependencies: ["NodeCrypto", "Market", "Wire", "MarketData"]),
+    .target(name: "Invoicing", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement"]),
     .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement"]),
     .target(name: "Accounts", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Leases"]),
     .target(
@@ -201,15 +202,18 @@ let package = Package(
     .target(
       name: "FuzzTargets",
       dependencies: [
-        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "NodeCore", "Transport", "NodeAPI",
+        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Invoicing", "NodeCore", "Transport", "NodeAPI",
         .product(name: "NIOCore", package: "swift-nio"),
       ],
       path: "Tests/FuzzTargets"),
     .testTarget(
-      name: "FuzzTests", dependencies: ["FuzzTargets", "NodeCrypto", "Market", "NodeAPI", "Settlement", "Wire"]),
+      name: "FuzzTests",
+      dependencies: ["FuzzTargets", "Invoicing", "NodeCrypto", "Market", "NodeAPI", "Settlement", "Wire"]),
     .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Wire", "TestLength"]),
     .testTarget(name: "MarketDataTests", dependencies: ["MarketData", "Market", "NodeCrypto"]),
     .testTarget(name: "SettlementTests", dependencies: ["Settlement", "Market", "NodeCrypto", "Wire"]),
+    .testTarget(
+      name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Wire"], exclude: ["Validator"]),
     .testTarget(
       name: "LeasesTests",
       dependencies: ["Accounts", "Leases", "Settlement", "Market", "NodeCrypto", "Wire", "TestLength"]),
@@ -305,7 +309,7 @@ for target in package.targets where target.type != .system {
 // quarter of the time. Not by default, since a package with unsafe flags cannot be a dependency.
 let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Leases", "Accounts", "NodeCore",
-  "Simulator", "Standing", "BookChecking",
+  "Simulator", "Standing", "BookChecking", "Invoicing",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {
@@ -320,7 +324,7 @@ let parts: [String: Set<String>] = [
   "core": [
     "BookCheck", "Simulate", "Benchmarks", "Regressions", "CryptoTests", "MarketTests", "OrderBookTests", "GossipTests",
     "MarketDataTests", "SettlementTests", "LeasesTests", "NodeCoreTests", "SimulatorTests", "NodeAPITests", "DocsTests",
-    "StyleTests",
+    "StyleTests", "InvoicingTests",
   ],
   "fuzz": ["Fuzz", "FuzzTests"],
 ]

@@ -23,7 +23,9 @@ struct NamesTests {
   func messages() throws {
     let blocks = Markdown(try Repository.text("docs/PROTOCOL.md")).blocks("proto")
     let shown = Self.declarations(in: blocks.map(\.text).joined())
-    let files = try ["proto/account.proto", "proto/feed.proto", "proto/lease.proto", "proto/peer.proto"].map {
+    let files = try [
+      "proto/account.proto", "proto/feed.proto", "proto/invoice.proto", "proto/lease.proto", "proto/peer.proto",
+    ].map {
       try Repository.text($0)
     }
     let declared = Self.declarations(in: files.joined(separator: "\n"))

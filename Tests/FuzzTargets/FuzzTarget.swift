@@ -12,6 +12,8 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
   case entry
   /// A file of receipts.
   case receipt
+  /// An invoice or credit note from a seller.
+  case invoice
   /// A genesis file.
   case genesis
   /// The JSON body of a request to the node's API, up to the order that is signed.
@@ -37,6 +39,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     case .message: try MessageCheck.run(input)
     case .entry: try EntryCheck.run(input)
     case .receipt: try ReceiptCheck.run(input)
+    case .invoice: try InvoiceCheck.run(input)
     case .genesis: try GenesisCheck.run(input)
     case .apiBody: try APIBodyCheck.run(input)
     case .console: try ConsoleCheck.run(input)

@@ -26,6 +26,7 @@ struct GoldenInputs {
     case .message: messages().mapValues { Self.framed($0.map { $0.encoded() }) }
     case .entry: entries()
     case .receipt: try receipts()
+    case .invoice: try Self.invoices()
     case .genesis: ["vectors": Array(FuzzMarket.genesisFile.utf8)]
     case .apiBody: Self.bodies.mapValues { Array($0.utf8) }
     case .console: Self.lines.mapValues { Array($0.utf8) }

@@ -18,6 +18,7 @@ enum StyleRules {
     "Gossip": [],
     "MarketData": [],
     "Settlement": [],
+    "Invoicing": [],
     "Leases": [],
     "Accounts": [],
     "Jobs": [],
