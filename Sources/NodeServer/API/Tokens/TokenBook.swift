@@ -1,5 +1,5 @@
-import Glibc
 import HTTPTypes
+import Logging
 import Market
 import NodeAPI
 import NodeCore
@@ -7,7 +7,7 @@ import NodeCrypto
 import Settlement
 import Synchronization
 
-/// The API tokens and what each has spent, in `tokens.json`.
+/// The API tokens and what each has spent.
 ///
 /// The most that a bid can cost is on disk before the bid is signed. So a crash can make a token spend less than it may,
 /// and never more.
@@ -17,67 +17,45 @@ package final class TokenBook: Sendable {
   /// The name of the token under which the present request runs; nil for the owner.
   @TaskLocal static var current: String?
 
-  private struct Token: Codable {
-    var rules: TokenDocument
-    /// The hash of the secret.
-    let hash: String
-    var bids: [Spending] = []
-
-    func left(now: Int64) -> Int64 {
-      let since = rules.periodMs.map { now - $0 } ?? .min
-      return bids.filter { $0.timeMs > since }.reduce(rules.spendMicros) { max(0, $0 - $1.micros) }
-    }
-  }
-
-  private struct Spending: Codable {
-    /// Names the request until there is an order.
-    let ticket: String
-    let timeMs: Int64
-    /// The most that it can cost, and once it is decided what it has bought.
-    var micros: Int64
-    var order: String?
-    var isDecided = false
-  }
+  /// For how long a repeated request takes the place of one that a crash has left without an order.
+  private static let repeatMilliseconds: Int64 = 3_600_000
 
   private let runtime: NodeRuntime
-  private let path: String
-  private let tokens: Mutex<[String: Token]>
-  /// The names of the tokens, by the ids of their orders.
-  private let owners: Mutex<[String: String]>
+  private let store: Mutex<TokenStore>
   private var now: Int64 { NodeRuntime.now.milliseconds }
 
   init(runtime: NodeRuntime, directory: String) throws {
     self.runtime = runtime
-    path = directory + "/tokens.json"
-    let kept: [Token]
-    do { kept = access(path, F_OK) == 0 ? try NodeJSON.decode(from: InputFile.read(path, limit: 1 << 30)) : [] } catch {
-      throw NodeStartError.privateFile(path: path, why: "\(error); without the file the node starts, and has no tokens")
-    }
-    tokens = Mutex(Dictionary(kept.map { ($0.rules.name, $0) }) { $1 })
-    owners = Mutex(
-      Dictionary(kept.flatMap { token in token.bids.compactMap(\.order).map { ($0, token.rules.name) } }) { $1 })
+    store = Mutex(try TokenStore(directory: directory))
   }
 
   private static func hash(_ secret: some StringProtocol) -> String { (Blake2b.hash(Array(secret.utf8)) as Digest).hex }
 
-  /// Changes the tokens, if the disk takes that.
-  private func change(_ body: (inout [String: Token]) -> Problem?) throws(Problem) {
-    let problem = tokens.withLock { tokens -> Problem? in
-      var changed = tokens
-      if let problem = body(&changed) { return problem }
-      do { try PrivateFile.write(NodeJSON.text(Array(changed.values)), to: path) } catch {
-        return Problem(.storeFailing("\(error)"))
-      }
-      tokens = changed
-      return nil
+  /// Changes the store. An error other than a ``Problem`` means that the disk has not taken the change.
+  private func change(_ body: (inout TokenStore) throws -> Void) throws(Problem) {
+    do {
+      try store.withLock { try body(&$0) }
+    } catch {
+      throw error as? Problem ?? Problem(.storeFailing("\(error)"))
     }
-    if let problem { throw problem }
+  }
+
+  /// Records what has become of bids. If the disk does not take that, their whole amounts stay spent.
+  private func update(_ records: (TokenStore) -> [TokenBidLog.Record]) {
+    do {
+      try store.withLock { store in
+        let changes = records(store)
+        try store.save(changes)
+      }
+    } catch {
+      runtime.logger.warning("the outcome of a token's bid was not saved", metadata: ["why": "\(error)"])
+    }
   }
 
   // MARK: The owner
 
   func create(_ request: TokenRequest) throws(Problem) -> TokenDocument {
-    let name = request.name ?? "token-\(tokens.withLock { $0.count } + 1)"
+    let name = request.name ?? "token-\(store.withLock { $0.tokens.count } + 1)"
     guard name.wholeMatch(of: /[a-z0-9-]{1,32}/) != nil else {
       throw .badRequest("name is \"\(name.excerpt)\"; allowed: 1 to 32 lowercase letters, digits and hyphens")
     }
@@ -95,10 +73,11 @@ package final class TokenBook: Sendable {
       request.periodMs, request.gpuClasses, request.lifeMs.map { now + $0 }
     )
     let secret = Self.prefix + Hex.encode(Sodium.randomBytes(count: 32))
-    try change {
-      $0.updateValue(Token(rules: rules, hash: Self.hash(secret)), forKey: name).map { _ in
-        .notNow("The name is taken", "there is a token \(name); allowed: a new name")
+    try change { store in
+      guard store.tokens[name] == nil else {
+        throw Problem.notNow("The name is taken", "there is a token \(name); allowed: a new name")
       }
+      try store.save(TokenStore.Token(rules: rules, hash: Self.hash(secret)))
     }
     rules.secret = secret
     return rules
@@ -110,26 +89,28 @@ package final class TokenBook: Sendable {
     }
     known.expiryMs = min(now, known.expiryMs ?? now)
     // Without the hash no clock that is set back brings it to life.
-    try change {
-      $0[name] = Token(rules: known, hash: "", bids: $0[name]?.bids ?? [])
-      return nil
+    try change { store in
+      let revoked = TokenStore.Token(rules: known, hash: "", bids: store.tokens[name]?.bids ?? [])
+      try store.save(revoked)
     }
     return known
   }
 
   func documents() async -> [TokenDocument] {
     await countDecided()
-    return tokens.withLock { $0 }.sorted { $0.key < $1.key }.map { _, token in
-      var document = token.rules
-      document.leftMicros = token.left(now: now)
-      return document
+    return store.withLock { store in
+      var documents = store.tokens.values.map(\.rules).sorted { $0.name < $1.name }
+      for (index, rules) in documents.enumerated() {
+        documents[index].leftMicros = store.remainingMicros(of: rules, nowMs: now)
+      }
+      return documents
     }
   }
 
   /// An order with the name of its token.
   func marked(_ order: OrderDocument) -> OrderDocument {
     var order = order
-    order.token = owners.withLock { $0[order.id] }
+    order.token = store.withLock { $0.owners[order.id] }
     return order
   }
 
@@ -137,8 +118,8 @@ package final class TokenBook: Sendable {
 
   func name(of secret: Substring) throws(Problem) -> String {
     let hash = Self.hash(secret)
-    guard let rules = tokens.withLock({ $0.values.first { $0.hash == hash }?.rules }), now < rules.expiryMs ?? .max
-    else {
+    let rules = store.withLock { $0.tokens.values.first { $0.hash == hash }?.rules }
+    guard let rules, now < rules.expiryMs ?? .max else {
       var problem = Problem.unauthorized
       problem.detail =
         "the API token is unknown, expired or revoked; allowed: one that `p2pnode token list` shows as valid"
@@ -149,7 +130,7 @@ package final class TokenBook: Sendable {
 
   /// Whether the present request may see an order and the leases that it has bought.
   func isVisible(order: String?) -> Bool {
-    Self.current.map { name in owners.withLock { $0[order ?? ""] } == name } ?? true
+    Self.current.map { name in store.withLock { $0.owners[order ?? ""] } == name } ?? true
   }
 
   /// Takes the most that a bid can cost out of a token's budget.
@@ -167,26 +148,30 @@ package final class TokenBook: Sendable {
         Int64(clamping: Int128($0.micros) + Int128(rounding))
       } ?? .max
     await countDecided()
-    try change { tokens in
-      // What a crash has left of the same request.
-      tokens[name]?.bids.removeAll { $0.ticket == ticket && $0.order == nil && now - $0.timeMs < 3_600_000 }
-      guard let token = tokens[name] else { return .unauthorized }
-      if let allowed = token.rules.gpuClasses, let other = classes.subtracting(allowed).min() {
-        return .token(name, "cannot buy \(other); allowed: \(allowed.joined(separator: ", "))")
+    try change { store in
+      guard let rules = store.tokens[name]?.rules else { throw Problem.unauthorized }
+      if let allowed = rules.gpuClasses, let other = classes.subtracting(allowed).min() {
+        throw Problem.token(name, "cannot buy \(other); allowed: \(allowed.joined(separator: ", "))")
       }
-      let left = token.left(now: now)
+      let abandoned = store.undecidedBids(of: name).filter { _, bid in
+        bid.ticket == ticket && bid.order == nil && now - bid.timeMs < Self.repeatMilliseconds
+      }
+      try store.save(abandoned.map { TokenBidLog.Record(token: name, number: $0, bid: $1.decided(micros: 0)) })
+
+      let left = store.remainingMicros(of: rules, nowMs: now)
       guard most <= left else {
-        return .token(
+        throw Problem.token(
           name,
           "has \(Decimal.format(micros: left)) \(genesis.currency) left, and this bid can cost \(Decimal.format(micros: most))"
         )
       }
-      tokens[name]?.bids.append(Spending(ticket: ticket, timeMs: now, micros: max(0, most)))
-      return nil
+      let reserved = TokenBid(ticket: ticket, timeMs: now, micros: max(0, most))
+      let number = store.nextBidNumber(of: name)
+      try store.save([TokenBidLog.Record(token: name, number: number, bid: reserved)])
     }
   }
 
-  /// Notes what has become of a request. If the disk does not take that, the whole amount stays spent.
+  /// Notes what has become of a request.
   func conclude(_ ticket: String, of name: String, _ outcome: KeyedOrders.Outcome) {
     let order: String?
     switch outcome {
@@ -194,21 +179,22 @@ package final class TokenBook: Sendable {
     case .refused(.notDurableYet), .invalid, .otherRequest, .unreadable: return
     case .refused: order = nil
     }
-    if let order { owners.withLock { $0[order] = name } }
-    try? change { tokens in
-      guard let index = tokens[name]?.bids.lastIndex(where: { $0.ticket == ticket && $0.order == nil }) else {
-        return nil
-      }
-      if let order { tokens[name]?.bids[index].order = order } else { tokens[name]?.bids.remove(at: index) }
-      return nil
+    if let order { store.withLock { $0.assign(order: order, to: name) } }
+    update { store in
+      let reserved = store.undecidedBids(of: name).last { $0.bid.ticket == ticket && $0.bid.order == nil }
+      guard let reserved else { return [] }
+      var bid = order == nil ? reserved.bid.decided(micros: 0) : reserved.bid
+      bid.order = order
+      return [TokenBidLog.Record(token: name, number: reserved.number, bid: bid)]
     }
   }
 
   /// Gives back what decided bids have not spent.
   private func countDecided() async {
-    let open = tokens.withLock { $0.values.flatMap(\.bids) }.filter { !$0.isDecided }.compactMap {
-      $0.order.flatMap { OrderID(hex: $0) }
+    let open = store.withLock { store in
+      store.tokens.keys.flatMap { store.undecidedBids(of: $0) }.compactMap { $0.bid.order.flatMap { OrderID(hex: $0) } }
     }
+    guard !open.isEmpty else { return }
     let spent = await runtime.read { core, now in
       open.reduce(into: [String: Int64]()) { spent, id in
         guard let state = core.ownOrderState(id, now: now)?.state, state != .open, core.undecidedCount(of: id) == 0
@@ -219,16 +205,15 @@ package final class TokenBook: Sendable {
         spent[id.hex] = trades.reduce(0) { $0 + $1.terms.total.micros }
       }
     }
-    guard !spent.isEmpty else { return }
-    try? change { tokens in
-      for (name, token) in tokens {
-        for (index, bid) in token.bids.enumerated() {
-          guard let micros = bid.order.flatMap({ spent[$0] }) else { continue }
-          tokens[name]?.bids[index].micros = micros
-          tokens[name]?.bids[index].isDecided = true
+    update { store in
+      var records: [TokenBidLog.Record] = []
+      for name in store.tokens.keys.sorted() {
+        for (number, bid) in store.undecidedBids(of: name) {
+          guard let order = bid.order, let micros = spent[order] else { continue }
+          records.append(TokenBidLog.Record(token: name, number: number, bid: bid.decided(micros: micros)))
         }
       }
-      return nil
+      return records
     }
   }
 }

@@ -1,0 +1,68 @@
+import Glibc
+import NodeAPI
+
+/// The bids of all API tokens, in `token-bids.jsonl`: one line of JSON for each change to a bid, appended and synced.
+/// A later line about the same bid replaces an earlier one.
+struct TokenBidLog: Sendable {
+  /// One line.
+  struct Record: Codable, Equatable, Sendable {
+    let token: String
+    /// The bid's position among the bids of its token.
+    let number: Int
+    let bid: TokenBid
+  }
+
+  private static let newline = UInt8(ascii: "\n")
+
+  private let path: String
+  /// The length of the complete lines. Anything after them is left over from a crash or a failed write.
+  private var length = 0
+
+  /// The log of a data directory. Call ``read()`` before appending to it.
+  init(directory: String) { path = directory + "/token-bids.jsonl" }
+
+  /// Reads all records, in the order in which they were written.
+  mutating func read() throws(NodeStartError) -> [Record] {
+    guard access(path, F_OK) == 0 else { return [] }
+    do {
+      let bytes = try InputFile.read(path, limit: 1 << 30)
+      length = bytes.lastIndex(of: Self.newline).map { $0 + 1 } ?? 0
+      return try bytes[..<length].split(separator: Self.newline).map { try NodeJSON.decode(from: Array($0)) }
+    } catch {
+      throw damaged("\(error)")
+    }
+  }
+
+  /// Deletes the file, if there is one.
+  func remove() throws(NodeStartError) {
+    guard access(path, F_OK) == 0, unlink(path) != 0 else { return }
+    throw .privateFile(path: path, why: String(cString: strerror(errno)))
+  }
+
+  /// The error for a log that cannot be used.
+  func damaged(_ reason: String) -> NodeStartError {
+    .privateFile(path: path, why: "\(reason); without the file the node starts, and forgets what its tokens have spent")
+  }
+
+  /// Appends records, and returns when they are on disk.
+  mutating func append(_ records: [Record]) throws {
+    let bytes = try records.flatMap { try Array(NodeJSON.encode($0)) + [Self.newline] }
+    if length == 0 {
+      // This also syncs the directory, so that the new file outlives a loss of power.
+      try PrivateFile.write(String(decoding: bytes, as: UTF8.self), to: path)
+    } else if let failure = write(bytes) {
+      throw NodeStartError.privateFile(path: path, why: String(cString: strerror(failure)))
+    }
+    length += bytes.count
+  }
+
+  /// Writes after the complete lines and syncs; returns the `errno` of a failure.
+  private func write(_ bytes: [UInt8]) -> Int32? {
+    let file = open(path, O_WRONLY | O_APPEND | O_NOFOLLOW | O_CLOEXEC)
+    guard file >= 0 else { return errno }
+    defer { close(file) }
+    guard ftruncate(file, off_t(length)) == 0 else { return errno }
+    if let failure = WholeWrite.write(bytes, to: file) { return failure }
+    return fdatasync(file) == 0 ? nil : errno
+  }
+}
