@@ -173,7 +173,7 @@ let package = Package(
       name: "Benchmarks",
       dependencies: [
         "CMalloc", "CSodium", "Jobs", "Standing", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement",
-        "NodeAPI", "Gossip", "NodeCore", "Store", "NodeClient", "NodeProcesses", "Transport",
+        "NodeAPI", "Gossip", "Leases", "NodeCore", "Store", "NodeClient", "NodeProcesses", "Transport",
         .product(name: "GRDB", package: "GRDB.swift"),
         .product(name: "Logging", package: "swift-log"),
         .product(name: "NIOCore", package: "swift-nio"),

@@ -7,6 +7,12 @@ import NodeProcesses
 
 /// A market of its own in a temporary directory, and the nodes on it.
 final class Laboratory {
+  /// How soon a lease can begin in the market.
+  struct Timing {
+    var slotSeconds = 60
+    var proposalMilliseconds = 10_000
+  }
+
   let genesis: Genesis
   /// The time of the first entries that are made for it: some minutes ago.
   let start: Timestamp
@@ -20,7 +26,7 @@ final class Laboratory {
   private var subjects: [Subject] = []
   fileprivate static let passphrase = "benchmark"
 
-  init(binary: String, seed: UInt64, tell: @escaping (String) -> Void) throws {
+  init(binary: String, seed: UInt64, timing: Timing = Timing(), tell: @escaping (String) -> Void) throws {
     self.binary = binary
     self.tell = tell
     generator = SplitMix64(seed: seed)
@@ -29,14 +35,15 @@ final class Laboratory {
     directory = NSTemporaryDirectory() + "bench-\(getpid())-\(UInt32.random(in: 0...UInt32.max))"
     try FileManager.default.createDirectory(
       atPath: directory, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
-    genesis = try Genesis(file: Array(Self.genesisText.utf8))
+    genesis = try Genesis(file: Array(Self.genesisText(timing).utf8))
   }
 
   /// Limits that are too high to affect what is measured. Ticks come as often as on a real market, and the pause after a
   /// failed proposal is the local testnet's.
-  private static let genesisText = """
+  private static func genesisText(_ timing: Timing) -> String {
+    """
     {
-      "format": "p2pnode-network-v1", "name": "benchmark", "currency": "USD", "slot_seconds": 60,
+      "format": "p2pnode-network-v1", "name": "benchmark", "currency": "USD", "slot_seconds": \(timing.slotSeconds),
       "gpu_classes": [
         {"id": "h100-sxm-80g", "vendor": "NVIDIA", "model": "H100", "interface": "SXM", "vram_mib": 81559,
          "board_power_watts": 700},
@@ -46,7 +53,8 @@ final class Laboratory {
          "board_power_watts": 1000}
       ],
       "limits": {
-        "skew_ms": 2000, "tick_ms": 60000, "proposal_ms": 10000, "retry_ms": 1000, "operations_per_entry": 256,
+        "skew_ms": 2000, "tick_ms": 60000, "proposal_ms": \(timing.proposalMilliseconds), "retry_ms": 1000,
+        "operations_per_entry": 256,
         "entry_bytes": 32000, "entries_per_second": 100000, "entry_burst": 1000000, "open_orders_per_author": 50000,
         "gpus_per_order": 64, "lot_gpus": 1, "price_micros": 1000000000, "price_tick_micros": 1,
         "horizon_ms": 2592000000, "newcomer_trades": 0
@@ -54,6 +62,7 @@ final class Laboratory {
       "bootstrap": []
     }
     """
+  }
 
   /// The market's GPU classes.
   static let classes = ["h100-sxm-80g", "h200-sxm-141g", "b200-sxm-180g"]
@@ -154,6 +163,17 @@ final class Subject {
       try await Task.sleep(for: pause)
     }
     throw NodeBenchmarkError.timeout(what: "\(name): \(what)", log: process?.logTail() ?? "")
+  }
+
+  /// Places the same order many times, 32 requests at a time.
+  func place(_ order: OrderRequest, times count: Int) async throws {
+    try await withThrowingTaskGroup(of: Void.self) { [client] group in
+      for number in 0..<count {
+        if number >= 32 { try await group.next() }
+        group.addTask { _ = try await client.place(order) }
+      }
+      try await group.waitForAll()
+    }
   }
 
   /// Stops the node in order.

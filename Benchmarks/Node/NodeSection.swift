@@ -23,12 +23,15 @@ struct NodeSection: Section {
       ("ingest", { try await IngestWorkload(scale, runs: options.runs).measure(in: $0) }),
       ("settle", { try await SettleWorkload(scale).measure(in: $0) }),
       ("trades", { try await TradesWorkload(scale).measure(in: $0) }),
+      ("backlog", { try await BacklogWorkload(scale).measure(in: $0) }),
       ("growth", { try await GrowingWorkload(scale).measure(in: $0) }),
+      ("history", { try await HistoryWorkload(scale, runs: options.runs).measure(in: $0) }),
       ("idle", { try await IdleWorkload(scale).measure(in: $0) }),
     ]
     var rows: [Row] = []
     for workload in workloads where options.selection.includes(workload.name, of: name) {
-      let laboratory = try Laboratory(binary: binary, seed: options.seed) {
+      let timing = workload.name == "history" ? HistoryWorkload.timing : Laboratory.Timing()
+      let laboratory = try Laboratory(binary: binary, seed: options.seed, timing: timing) {
         progress("\(name)/\(workload.name): \($0)")
       }
       do {

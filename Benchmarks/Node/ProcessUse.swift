@@ -1,6 +1,6 @@
 import Foundation
 
-/// What a process has used so far, read from `/proc`.
+/// What a process has used so far.
 struct ProcessUse {
   /// Memory that it occupies.
   let residentBytes: Int
@@ -10,13 +10,13 @@ struct ProcessUse {
   /// Looks at a process.
   init(_ process: Int32) throws {
     residentBytes = try Memory.residentBytes(of: "\(process)")
-    let stat = try String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8)
-    // The name, in brackets, may have blanks; what follows has none.
-    let fields = stat[(stat.lastIndex(of: ")") ?? stat.startIndex)...].split(separator: " ")
-    guard fields.count > 13, let user = Double(fields[12]), let system = Double(fields[13]) else {
-      throw NodeBenchmarkError.wrong(what: "/proc/\(process)/stat is \(stat)")
+    // The clock counts nanoseconds, whereas `/proc` counts hundredths of a second.
+    var clock = clockid_t()
+    var time = timespec()
+    guard clock_getcpuclockid(process, &clock) == 0, clock_gettime(clock, &time) == 0 else {
+      throw NodeBenchmarkError.wrong(what: "process \(process) has no processor clock")
     }
-    processorSeconds = (user + system) / Double(sysconf(Int32(_SC_CLK_TCK)))
+    processorSeconds = Double(time.tv_sec) + Double(time.tv_nsec) * 1e-9
   }
 
   /// Bytes that the TCP connections which a process has at this moment have carried, both ways, as `ss` tells.

@@ -21,14 +21,7 @@ struct TradesWorkload {
     let nodes = try await start(laboratory)
     laboratory.tell("placing \(each * Self.nodes) bids")
     for (number, node) in nodes.enumerated() {
-      let client = node.client
-      try await withThrowingTaskGroup(of: Void.self) { group in
-        for place in 0..<each {
-          if place >= 32 { try await group.next() }
-          group.addTask { _ = try await client.place(Self.bid(ofClass: number)) }
-        }
-        try await group.waitForAll()
-      }
+      try await node.place(Self.bid(ofClass: number), times: each)
     }
     for node in nodes {
       try await node.wait("all bids are known") { status in status.orders == each * nodes.count ? () : nil }

@@ -12,7 +12,8 @@ private let tiny = Scale(
   plainOperations: 600, smallLive: 50, largeLive: 100, restingAdds: 300, sweeps: 60, rectangleOffers: 60,
   rectangleBids: 60, mixedOperations: 300, walkEvery: 2, growthSizes: [20, 40, 80], growthOperations: 20,
   rebuiltOrders: 100, expiringOrders: 100, digestOrders: 40, digestChanges: 20, replayDays: 1,
-  receipts: 100, ingestedEntries: 64, ingestedOperations: 16_384, settledTrades: 1, tradedBids: 6, idleSeconds: 1,
+  receipts: 100, ingestedEntries: 64, ingestedOperations: 16_384, settledTrades: 1, tradedBids: 6, shortHistory: 2,
+  longHistory: 4, fetchedLeases: 2, furtherSales: 1, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
   streamedMiB: 2, keystrokes: 20)
 
 /// The report of the given arguments at the tiny size.
@@ -97,13 +98,14 @@ private func report(_ arguments: String...) async throws -> Report {
       rows.map(\.name)
         == [
           "ingest/entries", "ingest/entries/processor", "ingest/operations", "ingest/operations/processor",
-          "settle/p50",
-          "settle/p99", "trades/rate", "trades/entries", "join", "join/processor", "join/digest", "restart", "memory",
-          "growth/entries/20", "growth/entries/40", "growth/entries/80", "growth/operations/20", "growth/operations/40",
-          "growth/operations/80", "idle/processor", "idle/resident", "idle/network",
+          "settle/p50", "settle/p99", "trades/rate", "trades/entries", "backlog/rate", "backlog/processor", "join",
+          "join/processor", "join/digest", "restart", "memory", "growth/entries/20", "growth/entries/40",
+          "growth/entries/80", "growth/operations/20", "growth/operations/40", "growth/operations/80",
+          "history/fetch/provider", "history/fetch/renter", "history/sale/provider", "history/sale/renter",
+          "history/reading/provider", "history/reading/renter", "idle/processor", "idle/resident", "idle/network",
         ].map { "node/\($0)" })
     for row in rows where !["trades/entries", "join/digest"].contains(row.name.dropFirst(5)) {
-      // The kernel counts processor time in hundredths of a second, which so little work may not take.
+      // An idle node may use nothing at all, and not every processor row has a floor.
       let isCounted = row.name.hasPrefix("node/idle/") || row.name.hasSuffix("/processor")
       #expect(isCounted || (row.ratio ?? 0) > 0, "\(row)")
       #expect(row.name.hasSuffix("/processor") || row.isMet != nil, "\(row)")

@@ -1,0 +1,162 @@
+import Foundation
+import NodeAPI
+
+/// A provider with a ``StandInWorker``, and its only renter.
+final class RentalPair {
+  /// The processor time that one operation costs each node.
+  struct Cost {
+    let providerMilliseconds: Double
+    let renterMilliseconds: Double
+  }
+
+  private static let hour: Int64 = 3_600_000
+  /// The nodes count as idle when they use less than this part of a core together.
+  private static let idleLoad = 0.02
+
+  let worker: StandInWorker
+  private let provider: Subject
+  private let renter: Subject
+  /// The hours of all leases that do not run begin here.
+  private let tomorrowMs = Int64(Date().timeIntervalSince1970 * 1000) + 24 * RentalPair.hour
+  private var soldCount = 0
+  private var fetchedLease = ""
+  private var runningLeases: [String] = []
+
+  /// Starts the worker and both nodes.
+  init(name: String, in laboratory: Laboratory) async throws {
+    let socket = laboratory.path("worker\(name).sock")
+    worker = try await StandInWorker(path: socket, gpus: Int(CheapOrders.offer.gpus))
+    provider = try laboratory.subject("provider\(name)")
+    renter = try laboratory.subject("renter\(name)")
+    try Data("worker: \(socket)\n".utf8).write(to: URL(fileURLWithPath: provider.directory + "/config.yaml"))
+    try await renter.start(peers: [try await provider.start()])
+  }
+
+  // MARK: Preparing
+
+  /// Makes leases of both kinds that a node keeps: half have ended and are charged by a reading that both nodes have
+  /// signed, and half are still to come.
+  func makeHistory(leases count: Int) async throws {
+    let offer = try await provider.client.place(startingTomorrow(CheapOrders.offer))
+    try await buy(startingTomorrow(CheapOrders.bid), times: count / 2)
+    // Otherwise each lease that ends would leave an offer behind.
+    _ = try await provider.client.cancel(offer.id)
+    let ended = try await renter.client.leases().map(\.id)
+    for id in ended { _ = try await renter.client.end(id, note: nil) }
+    for id in ended { try await waitForAgreedReading(of: id) }
+    fetchedLease = ended[ended.count / 2]
+
+    _ = try await provider.client.place(startingTomorrow(CheapOrders.offer))
+    try await buy(startingTomorrow(CheapOrders.bid), times: count - count / 2)
+  }
+
+  /// Buys leases that begin at once.
+  func buyRunningLeases(_ count: Int) async throws {
+    var offer = CheapOrders.offer
+    offer.durationMs = 2 * Self.hour
+    _ = try await provider.client.place(offer)
+    var bid = CheapOrders.bid
+    bid.withinMs = 2 * Self.hour
+    try await buy(bid, times: count)
+    runningLeases = try await renter.poll("it lists the new leases", every: .milliseconds(50)) {
+      let running = try await renter.client.leases().filter { $0.endMs < tomorrowMs }
+      return running.count == count ? running.map(\.id) : nil
+    }
+  }
+
+  /// Returns when each running lease has been checked and metered.
+  func waitForFirstReadings() async throws {
+    for id in runningLeases { try await waitForAgreedReading(of: id) }
+  }
+
+  private func startingTomorrow(_ order: OrderRequest) -> OrderRequest {
+    var order = order
+    order.startMs = tomorrowMs
+    order.endMs = order.withinMs.map { tomorrowMs + $0 }
+    order.withinMs = nil
+    return order
+  }
+
+  private func buy(_ bid: OrderRequest, times count: Int) async throws {
+    try await renter.place(bid, times: count)
+    soldCount += count
+    try await waitForTrades()
+    try await waitUntilIdle()
+  }
+
+  private func waitForTrades() async throws {
+    try await renter.wait("all bids are settled", every: .milliseconds(50)) { status in
+      status.trades == soldCount && status.undecided == 0 ? () : nil
+    }
+  }
+
+  private func waitForAgreedReading(of id: String) async throws {
+    try await provider.poll("both nodes sign a reading", every: .milliseconds(50)) {
+      let agreedMicros = try await provider.client.lease(id).reading?.agreedMicros ?? 0
+      return agreedMicros > 0 ? () : nil
+    }
+  }
+
+  /// Waits until both nodes have finished their work. It watches from outside, since a request would be work too.
+  private func waitUntilIdle() async throws {
+    let interval = Duration.milliseconds(30)
+    try await provider.poll("both nodes are idle", every: .zero) {
+      let used = try await cost(ofOperations: 1) { try await Task.sleep(for: interval) }
+      let load = (used.providerMilliseconds + used.renterMilliseconds) / 1000 / interval.seconds
+      return load < Self.idleLoad ? () : nil
+    }
+  }
+
+  // MARK: Measuring
+
+  /// The cost of `GET /v1/leases/ID`.
+  func fetchLease(times count: Int) async throws -> Cost {
+    try await cost(ofOperations: count) {
+      for _ in 0..<count {
+        _ = try await provider.client.lease(fetchedLease)
+        _ = try await renter.client.lease(fetchedLease)
+      }
+    }
+  }
+
+  /// The cost of a sale on idle nodes, from the bid until both have stored the lease.
+  func sell(times count: Int) async throws -> Cost {
+    let cost = try await cost(ofOperations: count) {
+      for _ in 0..<count {
+        _ = try await renter.client.place(startingTomorrow(CheapOrders.bid))
+        try await waitUntilIdle()
+      }
+    }
+    soldCount += count
+    try await waitForTrades()
+    return cost
+  }
+
+  /// The cost of a reading that both nodes sign, including a share of all that they do in between.
+  func takeReadings(seconds: Int) async throws -> Cost {
+    let before = try await meteredSeconds()
+    let cost = try await cost(ofOperations: seconds * runningLeases.count) {
+      try await Task.sleep(for: .seconds(seconds))
+    }
+    try await renter.poll("the meters run", seconds: 30, every: .milliseconds(100)) {
+      try await meteredSeconds() > before ? () : nil
+    }
+    return cost
+  }
+
+  private func meteredSeconds() async throws -> Int64 {
+    var total: Int64 = 0
+    for id in runningLeases { total += try await renter.client.lease(id).reading?.gpuSeconds ?? 0 }
+    return total
+  }
+
+  private func cost(ofOperations count: Int, _ work: () async throws -> Void) async throws -> Cost {
+    func processorSeconds() throws -> [Double] {
+      try [provider, renter].map { try ProcessUse($0.identifier).processorSeconds }
+    }
+    let before = try processorSeconds()
+    try await work()
+    let milliseconds = zip(try processorSeconds(), before).map { ($0 - $1) * 1000 / Double(count) }
+    return Cost(providerMilliseconds: milliseconds[0], renterMilliseconds: milliseconds[1])
+  }
+}
