@@ -21,10 +21,21 @@ extension BookCore {
     }
     if context.hours != .apart { gather(&taker, id, context) }
     var vain = VainHints()
-    let candidate = search(taker, context, planned: [:], vain: &vain)
+    let candidate = search(taker, context, planned: plannedCalendars(with: context.pending), vain: &vain)
     refresh(vain, after: taker)
     guard let candidate else { return nil }
     return match(taker, id: id, candidate)
+  }
+
+  /// The calendars that offers would have if `pending` were taken of them, by the offers' slots.
+  private func plannedCalendars(with pending: [SoldGPUs]) -> [Int32: CapacityCalendar] {
+    var planned: [Int32: CapacityCalendar] = [:]
+    for piece in pending {
+      guard let slot = orders.slot(of: piece.offer) else { continue }
+      if planned[slot] == nil { planned[slot] = state(slot).calendar }
+      planned[slot]?.add(Int32(clamping: piece.gpus), piece.slots)
+    }
+    return planned
   }
 
   func match(_ order: Order, _ context: MatchContext) -> Match? {

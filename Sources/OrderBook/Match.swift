@@ -67,6 +67,9 @@ public struct MatchContext: Hashable, Sendable {
   public var predecessors: Predecessors
   /// How much an offer may sell to each buyer; nil for no limit. It says nothing of a bid that takes.
   public var allowances: BuyerAllowances?
+  /// What the taker's owner has proposed to take of offers whose owners have not answered yet. Matching a bid in the
+  /// book treats it as taken. It must be empty for a split bid.
+  public var pending: [SoldGPUs] = []
 
   /// A context; what is left out rules out nothing.
   public init(

@@ -4,9 +4,9 @@ import NodeCrypto
 
 /// The order in which own orders are matched while one entry is built: the earliest first.
 ///
-/// A node has one open proposal at a time with each counter-order. When that proposal is answered, thousands of own
-/// orders may be waiting for the counter-order, and usually the first of them takes it again. So they enter the queue
-/// one at a time, and only while the counter-order stays free.
+/// A node has only a few proposals open with each counter-order (``ProposalWindows``). When one is answered, thousands
+/// of own orders may be waiting for the counter-order, and the first of them fill its window again. So they enter the
+/// queue one at a time, and only while the window has room.
 struct MatchQueue {
   /// The own orders that could take from a counter-order, the earliest first.
   struct WaitingLine {
@@ -25,7 +25,10 @@ struct MatchQueue {
     static func < (left: Self, right: Self) -> Bool { left.priority < right.priority }
   }
 
-  private var turns = Heap<Turn>()
+  private var turns: Heap<Turn>
+
+  /// A queue of these turns. O(n).
+  init(_ turns: [Turn]) { self.turns = Heap(turns) }
 
   /// Adds a turn. O(log n).
   mutating func insert(_ turn: Turn) { turns.insert(turn) }

@@ -10,41 +10,50 @@ extension NodeCore {
   mutating func matchAll(_ builder: inout EntryBuilder, now: Timestamp) {
     guard !duties.matching.due.isEmpty || !duties.matching.reopened.isEmpty else { return }
     refreshStaleOwners(now: now)
-    var queue = MatchQueue()
-    for id in duties.matching.due.sorted() {
-      queue.insert(MatchQueue.Turn(order: id, priority: priority(of: id)))
-    }
+    let due = duties.matching.due.sorted()
+    var queue = MatchQueue(due.map { MatchQueue.Turn(order: $0, priority: priority(of: $0)) })
     for counter in duties.matching.reopened.sorted() {
       let waiting = exchange.book.counterOrders(crossing: counter, ownedBy: own)
       advance(MatchQueue.WaitingLine(counter: counter, orders: waiting[...]), in: &queue)
     }
-    var visited: Set<OrderID> = []
+    var visited = Set<OrderID>(minimumCapacity: due.count)
     while builder.hasRoom, let turn = queue.popFirst() {
-      if visited.insert(turn.order).inserted {
+      let joined = turn.line.flatMap { canJoinProposals(turn.order, to: $0.counter) ? $0.counter : nil }
+      if visited.insert(turn.order).inserted || joined != nil {
         // It stays due if the entry fills up before it is done.
         duties.matching.match(turn.order)
-        match(turn.order, &builder)
+        match(turn.order, joining: joined, &builder)
       }
       if let line = turn.line { advance(line, in: &queue) }
     }
   }
 
-  /// Gives the next order of a line its turn. The line ends when its counter-order has an open proposal again.
+  /// Gives the next order of a line its turn. The line ends at an order that has to wait for the counter-order's answers.
   private mutating func advance(_ line: MatchQueue.WaitingLine, in queue: inout MatchQueue) {
     var line = line
-    guard !duties.sent.makerOrders.contains(line.counter), let next = line.orders.popFirst() else {
+    let isFree = !duties.sent.windows.orders.contains(line.counter)
+    guard let next = line.orders.popFirst(), isFree || canJoinProposals(next, to: line.counter) else {
       duties.matching.endLine(for: line.counter)
+      duties.sent.windows.resetIfIdle(line.counter)
       return
     }
     queue.insert(MatchQueue.Turn(order: next, priority: priority(of: next), line: line))
   }
 
+  /// Whether a counter-order has open proposals, and an own order may add one. Only a bid in one piece may.
+  private func canJoinProposals(_ id: OrderID, to counter: OrderID) -> Bool {
+    guard duties.sent.windows.orders.contains(counter), duties.sent.windows.hasRoom(for: counter),
+      let body = exchange.ownOrders[id]?.order.body
+    else { return false }
+    return body.side == .bid && !body.isSplit
+  }
+
   /// Proposes trades for an own order until it has no more matches or the entry is full.
-  private mutating func match(_ id: OrderID, _ builder: inout EntryBuilder) {
+  private mutating func match(_ id: OrderID, joining joined: OrderID?, _ builder: inout EntryBuilder) {
     while builder.hasRoom {
       guard case .notSeveral = proposePurchase(id, &builder) else { return }
       guard isOpen(id, at: builder.time),
-        let match = exchange.match(id, context: matchContext(for: id, at: builder.time)),
+        let match = exchange.match(id, context: matchContext(for: id, joining: joined, at: builder.time)),
         let terms = terms(for: match, at: builder.time)
       else {
         duties.matching.matched(id)
@@ -108,14 +117,23 @@ extension NodeCore {
     }
   }
 
-  func matchContext(for id: OrderID, at time: Timestamp) -> MatchContext {
-    var excluded = duties.sent.makerOrders
+  /// What matching an own order depends on.
+  ///
+  /// - Parameter joined: an offer that it may take from although proposals to that offer are open.
+  func matchContext(for id: OrderID, joining joined: OrderID? = nil, at time: Timestamp) -> MatchContext {
+    var excluded = duties.sent.windows.orders
+    if let joined { excluded.remove(joined) }
     for (pair, _) in duties.matching.failures where pair.own == id { excluded.insert(pair.counter) }
     let isOffer = exchange.ownOrders[id]?.order.side == .offer
     var skippedOwners = duties.stale.owners
     if !isOffer, !creditLimits.providers.isEmpty { skippedOwners.formUnion(creditLimits.providers) }
     var context = context(at: time, staleOwners: skippedOwners, excluding: excluded)
     if isOffer { context.allowances = buyerAllowances }
+    if let joined {
+      // The offer's calendar shows a trade only once its owner has accepted it.
+      let proposed = duties.sent.windows.proposals(to: joined).sorted().compactMap { exchange.ledger[$0]?.terms }
+      context.pending = proposed.compactMap(genesis.sold)
+    }
     context.hours = pieceHours(of: id)
     return context
   }
@@ -155,7 +173,7 @@ extension NodeCore {
     let position = OperationPosition(author: own, time: time, sequence: head.sequence + 1, index: 0)
     let order = Order(id: position.orderID(network: genesis.networkID), priority: position.priority, body: .bid(bid))
     let stale = staleOwners(now: now).union(creditLimits.providers)
-    var excluded = duties.sent.makerOrders
+    var excluded = duties.sent.windows.orders
     while true {
       var context = context(at: time, staleOwners: stale, excluding: excluded)
       if order.body.isSplit, !isApart { context.hours = .together }

@@ -39,7 +39,11 @@ extension Duties {
     append(frees.legs, to: &bytes)
     append(sent.undecided.values.flatMap { $0 }.sorted(), to: &bytes)
     append(sent.expired.values.flatMap { $0 }.sorted(), to: &bytes)
-    append(sent.makerOrders.sorted(), to: &bytes)
+    append(sent.windows.orders.sorted(), to: &bytes)
+    for (order, accepts) in sent.windows.summary {
+      order.append(to: &bytes)
+      append(UInt64(accepts), to: &bytes)
+    }
     append(stale.owners.sorted(), to: &bytes)
     append(stale.checkedAt, to: &bytes)
     append(received.sortedOpen, to: &bytes)

@@ -139,7 +139,8 @@ extension NodeCore {
   }
 
   mutating func answered(_ trade: Trade) {
-    duties.sent.end(trade.id, maker: trade.terms.maker, makerOrder: trade.terms.makerOrder)
+    duties.sent.end(
+      trade.id, maker: trade.terms.maker, makerOrder: trade.terms.makerOrder, wasAccepted: trade.state == .settled)
     // Other own orders could not take the maker's order while the proposal was open.
     duties.matching.reopen(trade.terms.makerOrder)
   }

@@ -20,8 +20,8 @@ struct SentProposals: Sendable {
   private(set) var undecided: [NodeID: Set<TradeID>] = [:]
   /// Proposals of orders that have expired since, by maker. Nothing waits for them, but a closure still ends them.
   private(set) var expired: [NodeID: Set<TradeID>] = [:]
-  /// The orders to which undecided proposals were made. This node makes one proposal at a time to each.
-  private(set) var makerOrders: Set<OrderID> = []
+  /// The undecided proposals by the order to which they were made, and how many each may have.
+  var windows = ProposalWindows()
   /// What is known of the answers, by trade.
   private var waits: [TradeID: Wait] = [:]
   /// Whether the makers have changed since ``Duties/takeCounterparties()`` last looked.
@@ -47,7 +47,7 @@ struct SentProposals: Sendable {
   ) {
     if undecided[maker] == nil { hasOtherMakers = true }
     undecided[maker, default: []].insert(id)
-    makerOrders.insert(makerOrder)
+    windows.insert(id, to: makerOrder)
     waits[id, default: Wait(maker: maker, expiry: expiry, answerDue: answerDue)].expiry = expiry
   }
 
@@ -67,7 +67,7 @@ struct SentProposals: Sendable {
   }
 
   /// Stops waiting: the proposal is decided.
-  mutating func end(_ id: TradeID, maker: NodeID, makerOrder: OrderID) {
+  mutating func end(_ id: TradeID, maker: NodeID, makerOrder: OrderID, wasAccepted: Bool) {
     expired[maker]?.remove(id)
     if expired[maker]?.isEmpty == true { expired[maker] = nil }
     guard undecided[maker]?.remove(id) != nil else { return }
@@ -75,7 +75,7 @@ struct SentProposals: Sendable {
       undecided[maker] = nil
       hasOtherMakers = true
     }
-    makerOrders.remove(makerOrder)
+    windows.remove(id, to: makerOrder, wasAccepted: wasAccepted)
     waits[id] = nil
   }
 
@@ -84,7 +84,7 @@ struct SentProposals: Sendable {
 
   /// Stops waiting: the own order has expired.
   mutating func expire(_ id: TradeID, maker: NodeID, makerOrder: OrderID) {
-    end(id, maker: maker, makerOrder: makerOrder)
+    end(id, maker: maker, makerOrder: makerOrder, wasAccepted: false)
     expired[maker, default: []].insert(id)
   }
 
