@@ -67,8 +67,12 @@ let package = Package(
     .target(name: "MarketData", dependencies: ["NodeCrypto", "Market"]),
     .target(name: "Settlement", dependencies: ["NodeCrypto", "Market", "Wire", "MarketData"]),
     .target(name: "Invoicing", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement"]),
-    .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement"]),
-    .target(name: "Accounts", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Leases"]),
+    .target(
+      name: "Records",
+      dependencies: [
+        "NodeCrypto", "Market", "Wire", "Settlement", .product(name: "HeapModule", package: "swift-collections"),
+      ]),
+    .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
     .target(
       name: "NodeCore",
       dependencies: [
@@ -76,6 +80,9 @@ let package = Package(
         .product(name: "DequeModule", package: "swift-collections"),
         .product(name: "HeapModule", package: "swift-collections"),
       ]),
+    .target(
+      name: "Accounts",
+      dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases", "NodeCore"]),
 
     .target(
       name: "Simulator",
@@ -83,9 +90,17 @@ let package = Package(
         "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "Settlement", "NodeCore",
         .product(name: "DequeModule", package: "swift-collections"),
       ]),
+    .target(
+      name: "LedgerSimulator",
+      dependencies: [
+        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases", "NodeCore", "Accounts",
+        .product(name: "HeapModule", package: "swift-collections"),
+      ]),
     .executableTarget(
       name: "Simulate",
-      dependencies: ["Gossip", "Simulator", .product(name: "ArgumentParser", package: "swift-argument-parser")]),
+      dependencies: [
+        "Gossip", "Simulator", "LedgerSimulator", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+      ]),
 
     .target(
       name: "Store",
@@ -125,7 +140,8 @@ let package = Package(
       name: "NodeServer",
       dependencies: [
         "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
-        "Gossip", "MarketData", "Settlement", "Leases", "NodeCore", "Store", "Transport", "NodeAPI", "NodeMetrics",
+        "Gossip", "MarketData", "Settlement", "Records", "Leases", "NodeCore", "Store", "Transport", "NodeAPI",
+        "NodeMetrics",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
         .product(name: "Hummingbird", package: "hummingbird"),
@@ -202,13 +218,17 @@ let package = Package(
     .target(
       name: "FuzzTargets",
       dependencies: [
-        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Invoicing", "NodeCore", "Transport", "NodeAPI",
+        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Invoicing", "NodeCore", "Records", "Leases",
+        "Accounts", "Transport", "NodeAPI",
         .product(name: "NIOCore", package: "swift-nio"),
       ],
       path: "Tests/FuzzTargets"),
     .testTarget(
       name: "FuzzTests",
-      dependencies: ["FuzzTargets", "Invoicing", "NodeCrypto", "Market", "NodeAPI", "Settlement", "Wire"]),
+      dependencies: [
+        "FuzzTargets", "Records", "Leases", "Accounts", "Invoicing", "NodeCrypto", "Market", "NodeAPI", "Settlement",
+        "Wire",
+      ]),
     .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Wire", "TestLength"]),
     .testTarget(name: "MarketDataTests", dependencies: ["MarketData", "Market", "NodeCrypto"]),
     .testTarget(name: "SettlementTests", dependencies: ["Settlement", "Market", "NodeCrypto", "Wire"]),
@@ -216,7 +236,11 @@ let package = Package(
       name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Wire"], exclude: ["Validator"]),
     .testTarget(
       name: "LeasesTests",
-      dependencies: ["Accounts", "Leases", "Settlement", "Market", "NodeCrypto", "Wire", "TestLength"]),
+      dependencies: [
+        "LedgerSimulator", "Accounts", "Gossip", "NodeCore", "Leases", "Records", "Settlement", "Market", "NodeCrypto",
+        "Wire",
+        "TestLength",
+      ]),
     .testTarget(
       name: "NodeCoreTests",
       dependencies: [
@@ -256,7 +280,7 @@ let package = Package(
       name: "NodeServerTests",
       dependencies: [
         "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "Gossip",
-        "Settlement", "Leases", "Market", "Store", "Transport",
+        "Settlement", "Records", "Leases", "Market", "Store", "Transport",
         .product(name: "Logging", package: "swift-log"),
         .product(name: "Metrics", package: "swift-metrics"),
         .product(name: "NIOCore", package: "swift-nio"),
@@ -282,7 +306,8 @@ let package = Package(
     .testTarget(
       name: "DocsTests",
       dependencies: [
-        "Accounts", "NodeCore", "NodeAPI", "Gossip", "Leases", "MarketData", "Settlement", "OrderBook", "Market",
+        "Accounts", "NodeCore", "NodeAPI", "Gossip", "Records", "Leases", "MarketData", "Settlement", "OrderBook",
+        "Market",
         "NodeCrypto", "Wire",
       ],
       exclude: ["vectors"]),
@@ -291,7 +316,7 @@ let package = Package(
       name: "ProcessTests",
       dependencies: [
         "NodeServer", "NodeAPI", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement", "Store", "Transport",
-        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Leases", "TestLength",
+        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Records", "Leases", "TestLength",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),
@@ -308,8 +333,9 @@ for target in package.targets where target.type != .system {
 // The Makefile sets the variable. What decides is optimized in the debug build too: simulations of whole networks take a
 // quarter of the time. Not by default, since a package with unsafe flags cannot be a dependency.
 let optimized: Set = [
-  "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Leases", "Accounts", "NodeCore",
-  "Simulator", "Standing", "BookChecking", "Invoicing",
+  "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
+  "NodeCore",
+  "Simulator", "LedgerSimulator", "Standing", "BookChecking", "Invoicing",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

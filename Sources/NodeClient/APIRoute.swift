@@ -40,6 +40,16 @@ public struct APIRoute<Answer: Decodable & Sendable>: Sendable {
   /// `GET /v1/earnings`.
   public static func earnings() -> Self where Answer == [EarningsDocument] { Self(target: "earnings") }
 
+  /// `POST /v1/accounts/{node}/waive`.
+  public static func waive(_ node: String, lease: String?) -> Self where Answer == AccountHistoryDocument {
+    Self(target: "accounts/\(part(node))/waive", body: WaiverRequest(lease: lease))
+  }
+
+  /// `POST /v1/accounts/{node}/accept`.
+  public static func acceptBalance(_ node: String) -> Self where Answer == AccountHistoryDocument {
+    Self(target: "accounts/\(part(node))/accept", body: [String: String]())
+  }
+
   /// `GET /v1/invoices/{month}`, with all nodes or with one.
   public static func invoice(_ month: Month, node: String? = nil) -> Self where Answer == InvoiceDocument {
     Self(target: "invoices/\(month)" + (node.map { "?node=\(part($0))" } ?? ""))

@@ -74,6 +74,17 @@ extension EntryStore {
             machine TEXT NOT NULL, PRIMARY KEY (gpu, since)) WITHOUT ROWID;
           """)
     }
+    migrator.registerMigration("10 one ledger") { database in
+      try database.execute(
+        sql: """
+          CREATE TABLE ledger (
+            kind INTEGER NOT NULL, key BLOB NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY (kind, key));
+          INSERT INTO ledger SELECT 1, trade, record FROM lease;
+          INSERT INTO ledger SELECT 2, CAST(hex(own) || hex(other) AS BLOB), record FROM account;
+          DROP TABLE lease;
+          DROP TABLE account;
+          """)
+    }
     return migrator
   }
 }

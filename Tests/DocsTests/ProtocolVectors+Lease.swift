@@ -1,6 +1,7 @@
 import Leases
 import Market
 import NodeCrypto
+import Records
 import Settlement
 
 /// The documents of the vectors' trade.
@@ -31,12 +32,12 @@ struct LeaseVectors {
     let (ready, end) = (message.record.ready, message.record.agreedEnd)
     return [
       "ready": ready.map { Hex.encode($0.ready.encoded()) },
-      "ready_signature": ready?.signature.hex,
-      "check": ready?.countersignature.map { Hex.encode($0.check.encoded()) },
-      "check_signature": ready?.countersignature?.signature.hex,
+      "ready_signature": ready.map { Hex.encode(Array($0.wire.providerSignature)) },
+      "check": ready?.check.map { Hex.encode($0.encoded()) },
+      "check_signature": ready.map { Hex.encode(Array($0.wire.renterSignature)) },
       "end": end.map { Hex.encode($0.end.encoded()) },
-      "end_provider_signature": end?.providerSignature?.hex,
-      "end_renter_signature": end?.renterSignature?.hex,
+      "end_provider_signature": end.map { Hex.encode(Array($0.wire.firstSignature)) },
+      "end_renter_signature": end.map { Hex.encode(Array($0.wire.secondSignature)) },
       "lease_message": Hex.encode(message.encoded()),
     ].compactMapValues { $0 }
   }

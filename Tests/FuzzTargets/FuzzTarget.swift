@@ -12,6 +12,8 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
   case entry
   /// A file of receipts.
   case receipt
+  /// A message about a lease, an account or a stream, and what a ledger does with it.
+  case ledger
   /// An invoice or credit note from a seller.
   case invoice
   /// A genesis file.
@@ -39,6 +41,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     case .message: try MessageCheck.run(input)
     case .entry: try EntryCheck.run(input)
     case .receipt: try ReceiptCheck.run(input)
+    case .ledger: try LedgerCheck.run(input)
     case .invoice: try InvoiceCheck.run(input)
     case .genesis: try GenesisCheck.run(input)
     case .apiBody: try APIBodyCheck.run(input)

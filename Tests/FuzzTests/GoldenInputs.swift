@@ -26,6 +26,7 @@ struct GoldenInputs {
     case .message: messages().mapValues { Self.framed($0.map { $0.encoded() }) }
     case .entry: entries()
     case .receipt: try receipts()
+    case .ledger: try ledgerMessages()
     case .invoice: try Self.invoices()
     case .genesis: ["vectors": Array(FuzzMarket.genesisFile.utf8)]
     case .apiBody: Self.bodies.mapValues { Array($0.utf8) }
@@ -33,7 +34,7 @@ struct GoldenInputs {
     }
   }
 
-  private subscript(name: String) -> [UInt8] { vectors[name] ?? [] }
+  subscript(name: String) -> [UInt8] { vectors[name] ?? [] }
 
   private static func framed(_ bodies: [[UInt8]]) -> [UInt8] {
     bodies.flatMap { [UInt8($0.count >> 8), UInt8($0.count & 0xff)] + $0 }

@@ -9,6 +9,9 @@ struct Desk {
   var now: Timestamp
   /// The record that is on disk.
   private(set) var disk = LeaseRecord()
+  private(set) var notes = LeaseNotes()
+  /// What the accounts were last told.
+  private(set) var booking: Booking?
 
   init(_ party: Party, at now: Timestamp = start) {
     core = LeaseCore(identity: party == .provider ? provider : renter, network: networkID)
@@ -25,7 +28,10 @@ struct Desk {
       for effect in effects {
         if case .keep(let message, let revision) = effect {
           disk = message.record
+          notes = message.notes ?? notes
           events.append(.kept(message.trade, revision: revision))
+        } else if case .booked(let latest) = effect {
+          booking = latest
         } else {
           others.append(effect)
         }

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 import Testing
 import Wire
@@ -117,35 +118,12 @@ struct DocumentTests {
   func ends() {
     let (first, second) = (sale.end(by: .provider), sale.end(by: .renter))
     for ends in [[first, first], [second, first], [first.agreed, second]] {
-      var out = CanonicalWriter()
-      out.append(1, sale.trade.bytes)
-      for end in ends { out.append(4, message: end.encoded()) }
-      let encoded = out.encoded
+      var wire = WireLease()
+      wire.trade = .init(sale.trade.bytes)
+      wire.ends = ends.map(\.wire)
+      let encoded = wire.encoded()
       #expect(
         error { () throws(DocumentError) in _ = try LeaseMessage(decoding: encoded) }?.hasPrefix("ends is 2") == true)
     }
-  }
-
-  @Test("the writer gives the bytes that the generated messages give")
-  func writer() {
-    var confirmation = WireConfirmation()
-    confirmation.purchase = .init(sale.trade.bytes)
-    confirmation.sequence = 1 << 40
-    confirmation.legs = [.init(), .with { $0.terms = .init([1, 2]) }]
-    var out = CanonicalWriter()
-    out.append(1, sale.trade.bytes)
-    out.append(2, 0)
-    out.append(3, 1 << 40)
-    out.append(4, [])
-    out.append(5, message: [])
-    out.append(5, message: [0x0A, 2, 1, 2])
-    #expect(out.encoded == confirmation.encoded())
-    var terms = WireTerms()
-    terms.currency = "USD"
-    terms.confirmMs = 300
-    out = CanonicalWriter()
-    out.append(12, "USD".utf8)
-    out.append(18, 300)
-    #expect(out.encoded == terms.encoded())
   }
 }

@@ -59,7 +59,7 @@ private struct Moment: Hashable {
             $0.post(.received(message, from: sale.node(node.party)), to: 1 - side)
           }
         },
-        node.checking.map { _ in after { $0.checked(isRunning ? .found(makeGPUs(2)) : .unreachable) } },
+        node.checking.map { _ in after { $0.checked(isRunning ? .found(makeGPUs(2)) : .unreachable, by: side) } },
         node.isLooking ? after { $0.looked() } : nil,
         node.wantsToRun.map { runs in after { $0.report(runs ? .prepared(makeGPUs(2)) : .stopped) } },
       ].compactMap { $0 }
@@ -70,7 +70,7 @@ private struct Moment: Hashable {
   var faults: [Moment] {
     guard faultsLeft > 0 else { return [] }
     var all = [after { $0.pass(20 * minute) }, after { $0.report(.failed("a GPU is lost")) }]
-    if nodes[1].checking != nil { all.append(after { $0.checked(.broken("wrong results")) }) }
+    if nodes[1].checking != nil { all.append(after { $0.checked(.broken("wrong results"), by: 1) }) }
     for (side, node) in nodes.enumerated() {
       all += [node.disk, LeaseRecord()].map { disk in after { $0.restart(side, with: disk) } }
       all.append(after { $0.post(.givenUp(sale.trade, note: ""), to: side) })
@@ -98,8 +98,8 @@ private struct Moment: Hashable {
     post(.looked(sale.trade, answers: isRunning), to: 1)
   }
 
-  private mutating func checked(_ result: CheckResult) {
-    if let ready = nodes[1].checking.take() { post(.checked(ready, result), to: 1) }
+  private mutating func checked(_ result: CheckResult, by side: Int) {
+    if let ready = nodes[side].checking.take() { post(.checked(ready, result), to: side) }
   }
 
   private mutating func report(_ report: WorkerReport) {
@@ -130,7 +130,7 @@ private struct Moment: Hashable {
       case .check(let ready, _): nodes[side].checking = ready
       case .refuse(_, let error): Issue.record("an honest node is refused: \(error)")
       case .look: nodes[side].isLooking = true
-      case .tell: break
+      case .tell, .probe, .booked: break
       }
     }
   }
@@ -175,7 +175,7 @@ struct ExplorationTests {
       try #require(moment.isRunning ? state == .ready : state.isOver)
     }
     let record = moment.nodes[0].disk
-    if !record.hasEnd, record.ready?.countersignature?.check.time == start {
+    if !record.hasEnd, record.ready?.check?.time == start {
       try #require(sale.micros(for: record.agreedReading?.reading) == sale.terms.total.micros)
     }
     return LeaseState(of: sale, record: record, now: moment.now)

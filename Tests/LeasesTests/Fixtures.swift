@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 
 @testable import Leases
@@ -12,6 +13,8 @@ let renter = Identity(seed: [UInt8](repeating: 2, count: 32))
 let start = Timestamp(milliseconds: 1_800_000_000_000)
 let second: Int64 = 1000
 let minute = 60 * second
+let day = 24 * 60 * minute
+let dollar: Int64 = 1_000_000
 
 /// A sale of GPUs with 80,000 MiB; the number makes the trade differ from others.
 func makeSale(
@@ -37,7 +40,7 @@ extension Sale {
   /// What the renter wants to run.
   func setup(revision: UInt64 = 1, image: String = "") -> SignedSetup {
     SignedSetup(
-      Setup(trade: trade, revision: revision, image: image, keys: ["ssh-ed25519 AAAA test"]), by: renter,
+      Setup(trade: trade, revision: revision, image: image, keys: ["ssh-ed25519 AAAA test"]), by: renter, as: .renter,
       network: networkID)
   }
 

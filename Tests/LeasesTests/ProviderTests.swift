@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Testing
 
 @testable import Leases
@@ -54,7 +55,7 @@ struct ProviderTests {
     #expect(desk.core.access(to: sale.trade, now: desk.now) == .check)
     #expect(desk.post(received(LeaseRecord(sale.countersigned()))).notices == [.ready])
     #expect(desk.core.access(to: sale.trade, now: desk.now) == .shell)
-    #expect(desk.disk.ready?.countersignature?.providerSignature != nil, "both sign what was found")
+    #expect(desk.disk.ready?.countersignature?.isAgreed == true, "both sign what was found")
     #expect(desk.core.access(to: sale.trade, now: start + 60 * minute) == .fetch)
     #expect(desk.core.access(to: sale.trade, now: start + 120 * minute) == .none)
   }
@@ -158,7 +159,7 @@ struct ProviderTests {
     for revision in UInt64(1)...2 {
       let setup = Setup(trade: next.trade, revision: revision, command: "run \(revision)", continues: sale.trade)
       var record = LeaseRecord()
-      record.insert(SignedSetup(setup, by: renter, network: networkID))
+      record.insert(SignedSetup(setup, by: renter, as: .renter, network: networkID))
       let effects = desk.post(.received(LeaseMessage(trade: next.trade, record: record), from: renter.nodeID))
       #expect(effects.acts == [.prepare(next, on: [], setup, after: sale.trade)])
     }

@@ -1,69 +1,9 @@
 import Market
+import Records
 import Settlement
 import Testing
 
 @testable import Leases
-
-/// A provider and a renter with a lease that is ready at its start, and a worker that reports every `step`.
-private struct Pair {
-  let sale: Sale
-  var desks = [Desk(.provider), Desk(.renter)]
-  var (isConnected, isProviderUp, machineAnswers) = (true, true, true)
-  var (since, step, rentersLag) = (start, 10 * second, Int64(0))
-  private(set) var isFrozen = false
-
-  init(minutes: Int64 = 60, price: Int64 = 2_000_000) throws {
-    var terms = makeSale(minutes: minutes).terms
-    terms.price = Price(micros: price)
-    terms.total = try #require(terms.price.total(gpus: 2, seconds: minutes * 60))
-    sale = Sale(terms, memoryMiB: 0)
-    var record = LeaseRecord()
-    record.insert(sale.setup())
-    record.insert(sale.countersigned(checked: start))
-    for side in 0...1 { post(.settled(sale, kept: record), to: side) }
-    post(.workerConnected(running: [sale.trade: makeGPUs(2)]), to: 0)
-  }
-
-  var now: Timestamp { desks[0].now }
-  var state: LeaseState { LeaseState(of: sale, record: desks[0].disk, now: now) }
-  var agreedMinutes: [Int64] { desks.map { ($0.disk.agreedReading?.reading.gpuSeconds ?? 0) / 120 } }
-  var objection: Objection? { desks[1].core.lease(sale.trade)?.objection }
-
-  mutating func post(_ event: LeaseEvent, to side: Int) {
-    guard side == 1 || isProviderUp else { return }
-    for effect in desks[side].post(event) {
-      switch effect {
-      case .send(let message, _):
-        if isConnected { post(.received(message, from: side == 0 ? provider.nodeID : renter.nodeID), to: 1 - side) }
-      case .look(let trade): post(.looked(trade, answers: machineAnswers), to: 1)
-      case .prepare(_, _, _, _, let isPaused): isFrozen = isPaused
-      case .stop(let trade): post(.worker(trade, .stopped), to: 0)
-      case .refuse(_, let error): Issue.record(error)
-      case .keep, .check, .tell: break
-      }
-    }
-  }
-
-  mutating func run(to minutes: Int64) {
-    while now < start + minutes * minute {
-      desks[0].now = min(now + step, start + minutes * minute)
-      desks[1].now = now - rentersLag
-      post(.metered(sale.trade, Usage(since: since, until: min(now, sale.terms.end))), to: 0)
-      for side in 0...1 { post(.timer, to: side) }
-    }
-  }
-
-  /// What the renter does with a reading that the provider makes up.
-  mutating func claim(minutes: Int64, at time: Int64) -> [LeaseEffect] {
-    var record = LeaseRecord()
-    let reading = Reading(
-      trade: sale.trade, number: 1000 + minutes, time: start + time * minute, gpuSeconds: minutes * 120)
-    record.insert(SignedReading(reading, by: provider, network: networkID))
-    return desks[1].post(
-      .received(LeaseMessage(trade: sale.trade, record: record), from: provider.nodeID),
-      .looked(sale.trade, answers: true))
-  }
-}
 
 @Suite("Readings")
 struct ReadingTests {
@@ -153,16 +93,20 @@ struct ReadingTests {
   @Test("at the limit comes a notice and then a pause, in which no claim is signed, until it is paid")
   func credit() throws {
     var pair = try Pair()
-    pair.post(.credit(renter.nodeID, .low), to: 0)
-    pair.run(to: 20)
-    #expect(!pair.isFrozen && pair.desks[1].disk.reading?.pause?.reason == .credit)
-    pair.post(.credit(renter.nodeID, .usedUp), to: 0)
+    let cover = Cover(extent: .partial(runsOut: start + 20 * minute), earlyEntryMilliseconds: 0)
+    pair.post(.covered(pair.sale.trade, cover), to: 0)
+    pair.run(to: 4)
+    #expect(pair.desks[1].disk.reading?.pause == nil)
+    pair.run(to: 5)
+    #expect(pair.desks[1].disk.reading?.pause == Pause(reason: .credit, hasBegun: false, deadline: start + 20 * minute))
+    pair.run(to: 19)
+    #expect(!pair.isFrozen)
     pair.run(to: 30)
     #expect(pair.isFrozen && pair.agreedMinutes == [20, 20])
     var cheated = pair
     _ = cheated.claim(minutes: 21, at: 30)
     #expect(cheated.agreedMinutes == [20, 20] && cheated.objection == .tooMuch)
-    pair.post(.credit(renter.nodeID, .enough), to: 0)
+    pair.post(.covered(pair.sale.trade, .unlimited), to: 0)
     pair.run(to: 61)
     #expect(pair.agreedMinutes == [50, 50])
   }
@@ -188,19 +132,5 @@ struct ReadingTests {
     record.insert(sale.countersigned(checked: start + 59 * minute))
     _ = desk.post(.settled(sale), .received(LeaseMessage(trade: sale.trade, record: record), from: renter.nodeID))
     #expect(desk.core.access(to: sale.trade, now: start) == .none)
-  }
-
-  @Test(
-    "a renter that ends a lease owes the rest, unless it has reported a problem",
-    arguments: [(1, "", 60), (1, "slow", 10), (0, "", 10)] as [(Int, String, Int64)])
-  func ended(by side: Int, problem: String, minutes: Int64) throws {
-    var pair = try Pair()
-    pair.step = 7 * second
-    pair.run(to: 10)
-    pair.post(.setUp(Setup(trade: pair.sale.trade, revision: 1, keys: [], problem: problem)), to: 1)
-    pair.post(.givenUp(pair.sale.trade, note: ""), to: side)
-    #expect(pair.agreedMinutes == [minutes, minutes])
-    pair.run(to: 61)
-    #expect(pair.agreedMinutes == [minutes, minutes] && pair.desks[0].disk.claimedReading == nil)
   }
 }

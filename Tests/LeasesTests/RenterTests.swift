@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Testing
 
 @testable import Leases
@@ -21,7 +22,7 @@ struct RenterTests {
     desk.now = start + minute
     let effects = desk.post(.checked(ready.ready, .found(makeGPUs(2))))
     #expect(effects.acts == [])
-    let check = effects.sent?.ready?.countersignature?.check
+    let check = effects.sent?.ready?.check
     #expect(check?.time == start + minute && check?.gpus == 2 && check?.memoryMiB == 79_000)
     #expect(desk.post(received(desk.disk, asks: false)) == [.tell(sale.trade, .ready)])
   }
@@ -115,7 +116,7 @@ struct RenterTests {
       desk.post(.received(message, from: renter.nodeID))
         == [.refuse(renter.nodeID, .stranger(renter.nodeID, allowed: provider.nodeID))])
     let forged = SignedReady(sale.ready().ready, by: renter, network: networkID)
-    let error = DocumentError.signature(.provider, provider.nodeID, purpose: "ready")
+    let error = DocumentError.signature(role: "provider", provider.nodeID, purpose: .ready)
     #expect(desk.post(received(LeaseRecord(forged))) == [.refuse(provider.nodeID, error)])
     #expect(desk.disk == LeaseRecord())
   }

@@ -1,4 +1,5 @@
 import NodeCrypto
+import Records
 import Testing
 
 @testable import Leases

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 
 @testable import Leases
 
@@ -138,6 +139,7 @@ final class World {
       after(draw(second), on: side) {
         $0.post(.looked(trade, answers: $0.sides[0].isUp && $0.running[trade] != nil && !$0.fails(4)), to: side)
       }
+    case .probe, .booked: break
     case .tell(_, let notice): notices.append(notice)
     case .refuse(_, let error): violations.append("refused: \(error)")
     }
@@ -146,7 +148,7 @@ final class World {
   private func send(_ message: LeaseMessage, from side: Int) {
     let bytes = message.encoded()
     let kept = sides[side].disk[message.trade] ?? LeaseMessage(trade: message.trade, record: LeaseRecord()).encoded()
-    if (try? LeaseMessage(decoding: kept))?.record != message.record {
+    if (try? SavedLease(decoding: kept))?.record != message.record {
       violations.append("a record is sent that is not on disk")
     }
     for _ in 0..<(fails(3) ? 0 : fails(4) ? 2 : 1) {
@@ -180,7 +182,7 @@ final class World {
     after(30 * second) { $0.use(sale) }
     guard sides[0].isUp, sides[0].core.access(to: sale.trade, now: now) == .shell else { return }
     uses += 1
-    let kept = sides[0].disk[sale.trade].flatMap { try? LeaseMessage(decoding: $0) }?.record
+    let kept = sides[0].disk[sale.trade].flatMap { try? SavedLease(decoding: $0) }?.record
     if kept?.isCountersigned != true || now >= sale.terms.end {
       violations.append("a shell without a countersigned ready, or past the end")
     }
@@ -203,14 +205,14 @@ final class World {
 
   func settle(_ sale: Sale, on side: Int) {
     guard sides[side].isUp else { return }
-    let kept = sides[side].disk[sale.trade].flatMap { try? LeaseMessage(decoding: $0) }
-    post(.settled(sale, kept: kept?.record ?? LeaseRecord()), to: side)
+    let kept = sides[side].disk[sale.trade].flatMap { try? SavedLease(decoding: $0) }
+    post(.settled(sale, kept: kept?.record ?? LeaseRecord(), notes: kept?.notes ?? LeaseNotes()), to: side)
     if sides[side].party == .renter { post(.setUp(sale.setup().setup), to: side) }
   }
 
   /// What the node's disk says of a lease.
   func record(_ sale: Sale, on side: Int) -> LeaseRecord {
-    sides[side].disk[sale.trade].flatMap { try? LeaseMessage(decoding: $0) }?.record ?? LeaseRecord()
+    sides[side].disk[sale.trade].flatMap { try? SavedLease(decoding: $0) }?.record ?? LeaseRecord()
   }
 
   // MARK: The worker

@@ -3,6 +3,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import Records
 import Settlement
 import Store
 import Testing
@@ -29,13 +30,17 @@ struct EarningsTests {
       SignedReady(
         Ready(trade: sale.trade, time: turn, gpus: [LeasedGPU(id: "G", name: "H", memoryMiB: 1)]), by: key,
         network: network))
-    record.insert(SignedReading(reading, by: key, network: network).countersigned(by: key, network: network))
+    record.insert(
+      SignedReading(reading, by: key, as: .provider, network: network).countersigned(
+        by: key, as: .renter, network: network))
+    let signature = sale.terms.signed(by: key, network: network).signature
+    let receipt = Receipt(termsBytes: [], takerSignature: signature, acceptanceBytes: [], makerSignature: signature)
     var log = ServiceLog([])
     // The last report comes after a day without the worker.
     for time in Array(stride(from: -5 * hour, through: 5 * hour, by: 30_000)) + [30 * hour] {
       _ = log.note(["h100": ["G"]], machine: "rack", nowMs: (turn + time).milliseconds)
     }
-    let rows = log.earnings([Charge(sale, record)])
+    let rows = log.earnings([Charge(sale, receipt: receipt, record: record)]) { _ in 0 }
     #expect(rows.map { "\($0.month) \($0.machine)" } == ["2027-01 rack", "2026-12 rack"])
     #expect(rows.map(\.idleGpuSeconds) == [10_800, 14_400] && rows.map(\.agreedMicros) == [6_000_000, 0])
     #expect(rows.map(\.perKwhMicros) == [4_000_000, nil])

@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import NodeProcesses
+import Records
 import Testing
 import Wire
 
@@ -14,19 +15,6 @@ import Wire
 private let shortCredit = "credit: {stranger: 1, known: 1, pause_after: 1s}\n"
 
 extension TestNode {
-  fileprivate func id() throws -> String { try IdentityFile.nodeID(inDirectory: directory).hex }
-
-  @discardableResult
-  fileprivate func account(_ what: String, _ holds: (AccountDocument) -> Bool) async throws -> AccountDocument {
-    try await eventually("at \(name), \(what)") { try await client.call(.accounts()).first(where: holds) }
-  }
-
-  /// Notes the payment of a bill, which the payee then confirms by hand.
-  fileprivate func pay(_ bill: BillDocument, to payee: TestNode) async throws {
-    let line = try await client.call(.note(bill.node, bill.payment))
-    try await eventually("the payee confirms") { try await payee.command("confirm", line.id).isSuccess }
-  }
-
   /// Says something to another node under the key of this one, which does not run.
   fileprivate func lie(to other: TestNode, _ messages: (Identity, NetworkID) throws -> [WirePeerMessage.OneOf_Message])
     async throws
@@ -137,6 +125,7 @@ extension NodeProcessTests {
             record.insert(
               SignedReading(
                 Reading(trade: trade, number: 1000 + seconds, time: .zero + lease.endMs, gpuSeconds: seconds), by: key,
+                as: .provider,
                 network: network))
             return .lease(Data(LeaseMessage(trade: trade, record: record).encoded()))
           }
@@ -186,7 +175,7 @@ extension NodeProcessTests {
             let payment = Payment(
               .payment, payer: key.nodeID, payee: try #require(NodeID(hex: bill.node)), reference: text, time: .zero,
               micros: 70_000_000, currency: "USD")
-            message.record.insert(SignedPayment(payment, by: key, network: network))
+            message.add(.payment(.signed(payment, by: key, network: network)))
           }
           return [.account(Data(message.encoded()))]
         }

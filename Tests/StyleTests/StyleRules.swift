@@ -19,12 +19,14 @@ enum StyleRules {
     "MarketData": [],
     "Settlement": [],
     "Invoicing": [],
+    "Records": [],
     "Leases": [],
     "Accounts": [],
     "Jobs": [],
     "Standing": [],
     "NodeCore": [],
     "Simulator": [],
+    "LedgerSimulator": [],
   ]
 
   /// The files of pure targets that touch the operating system.

@@ -1,11 +1,12 @@
 import Leases
 import Market
 import NodeCrypto
+import Records
 import Settlement
 import Wire
 
 /// What one node tells another about money: how much it may owe, and how it can pay.
-public struct Conditions: Signable {
+public struct Conditions: Signable, WireCoded {
   /// The purpose of the author's signature.
   public static let domain = SigningDomain.conditions
   /// The numbers of accounts.
@@ -25,66 +26,60 @@ public struct Conditions: Signable {
   public let endAfterMilliseconds: Int64
   /// The number of the reader's account with the author; 0 without one.
   public let number: Int64
-  /// How the author takes money, at most one way of each kind.
-  public let ways: [Way]
+  /// How the author takes money, at most one method of each kind.
+  public let methods: [PaymentMethod]
   /// Who the author says it is.
   public let business: Business
+  /// How the author sells to the reader; nil when one of the two has only ``LedgerVersion/payments``.
+  public let terms: SalesTerms?
 
-  /// The canonical encoding, which the author signs.
-  public func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, reader.bytes)
-    out.append(2, time.wire)
-    out.append(3, UInt64(limitMicros))
-    out.append(4, UInt64(pauseAfterMilliseconds))
-    out.append(5, UInt64(endAfterMilliseconds))
-    out.append(6, UInt64(number))
-    for way in ways { out.append(7, message: way.encoded()) }
-    out.append(8, business.name.utf8)
-    out.append(9, business.address.utf8)
-    out.append(10, business.taxID.utf8)
-    out.append(11, UInt64(business.taxBasisPoints))
-    return out.encoded
+  /// The first version that can read these conditions.
+  var version: LedgerVersion { terms == nil && business.country.isEmpty ? .payments : .wholeAccounts }
+
+  /// The conditions as a message.
+  public var wire: WireConditions {
+    var wire = WireConditions()
+    wire.reader = .init(reader.bytes)
+    wire.timeMs = time.wire
+    wire.limitMicros = UInt64(limitMicros)
+    wire.pauseAfterMs = UInt64(pauseAfterMilliseconds)
+    wire.endAfterMs = UInt64(endAfterMilliseconds)
+    wire.number = UInt32(number)
+    wire.ways = methods.map(\.wire)
+    wire.name = business.name
+    wire.address = business.address
+    wire.taxID = business.taxID
+    wire.taxBasisPoints = UInt32(business.taxBasisPoints)
+    if let terms { wire.terms = terms.wire }
+    wire.country = business.country
+    return wire
   }
 }
 
 extension Conditions {
-  fileprivate init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var fields = CanonicalReader(bytes)
-    reader = try identifier(fields.bytes(1), "reader")
-    time = try Leases.time(fields.uint64(2))
-    limitMicros = try Leases.number(fields.uint64(3), "limit_micros", 0...Payment.amounts.upperBound)
-    pauseAfterMilliseconds = try Leases.number(fields.uint64(4), "pause_after_ms", Self.spans)
-    endAfterMilliseconds = try Leases.number(fields.uint64(5), "end_after_ms", Self.spans)
-    number = try Leases.number(fields.uint64(6), "number", 0...Self.numbers.upperBound)
-    var ways: [Way] = []
-    while let way = fields.message(7) { ways.append(try Way(way)) }
+  /// Reads conditions.
+  public init(wire: WireConditions) throws(DocumentError) {
+    reader = try Field.identifier(wire.reader, "reader")
+    time = try Field.time(wire.timeMs)
+    limitMicros = try Field.number(wire.limitMicros, "limit_micros", 0...Payment.amounts.upperBound)
+    pauseAfterMilliseconds = try Field.number(wire.pauseAfterMs, "pause_after_ms", Self.spans)
+    endAfterMilliseconds = try Field.number(wire.endAfterMs, "end_after_ms", Self.spans)
+    number = try Field.number(wire.number, "number", 0...Self.numbers.upperBound)
+    methods = try wire.ways.map(PaymentMethod.init(wire:))
+    guard Set(methods.map(\.kind)).count == methods.count else {
+      throw .field("ways", value: "\(wire.ways.count)", allowed: "at most one of each kind")
+    }
     var business = Business()
-    business.name = try line(fields.string(8), "name", atMost: Business.longestText)
-    business.address = try line(fields.string(9), "address", atMost: Business.longestText)
-    business.taxID = try line(fields.string(10), "tax_id", atMost: Business.longestText)
-    business.taxBasisPoints = try Leases.number(fields.uint64(11), "tax_basis_points", 0...10_000)
-    guard fields.isComplete, Set(ways.map(\.kind)).count == ways.count else { throw .notCanonical("Conditions", bytes) }
-    (self.ways, self.business) = (ways, business)
-  }
-}
-
-extension Signed<Conditions> {
-  func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, bytes)
-    out.append(2, signer.bytes)
-    out.append(3, signature.bytes)
-    return out.encoded
-  }
-
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    let (conditions, author, signature) = (reader.bytes(1), reader.bytes(2), reader.bytes(3))
-    guard reader.isComplete else { throw .notCanonical("SignedConditions", bytes) }
-    self.init(
-      try Conditions(conditions), signer: try identifier(author, "author"), bytes: Array(conditions),
-      signature: try Leases.signature(signature, "signature"))
+    business.name = try Field.line(wire.name, "name", atMost: Business.longestText)
+    business.address = try Field.line(wire.address, "address", atMost: Business.longestText)
+    business.taxID = try Field.line(wire.taxID, "tax_id", atMost: Business.longestText)
+    business.taxBasisPoints = try Field.number(wire.taxBasisPoints, "tax_basis_points", 0...10_000)
+    guard wire.country.isEmpty || Business.isCountry(wire.country) else {
+      throw .field("country", value: "a text of \(wire.country.utf8.count) bytes", allowed: "two capital letters")
+    }
+    business.country = wire.country
+    self.business = business
+    terms = wire.hasTerms ? try SalesTerms(wire: wire.terms) : nil
   }
 }
 
@@ -101,7 +96,14 @@ public struct Business: Hashable, Sendable {
   public var taxID = ""
   /// The tax that its prices include, in hundredths of a percent.
   public var taxBasisPoints: Int64 = 0
+  /// Its country as an ISO 3166-1 alpha-2 code.
+  public var country = ""
 
   /// An owner that says nothing of itself.
   public init() {}
+
+  /// Whether a text has the form of a country's code.
+  public static func isCountry(_ text: String) -> Bool {
+    text.utf8.count == 2 && text.utf8.allSatisfy { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) }
+  }
 }

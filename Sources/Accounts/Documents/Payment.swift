@@ -1,13 +1,15 @@
-import Leases
 import Market
 import NodeCrypto
+import Records
 import Settlement
 import Wire
 
 /// An amount by which the payer owes the payee less. Of the payments with one payer and one reference, one counts.
-public struct Payment: Signable {
+public struct Payment: CosignedStatement {
   /// The purpose of both parties' signatures.
   public static let domain = SigningDomain.payment
+  /// The order of the signatures on the wire.
+  public static let roles: [Role] = [.payer, .payee, .decliner]
   /// The amounts in micro-units: up to a billion units.
   public static let amounts: ClosedRange<Int64> = 1...1_000_000_000_000_000
 
@@ -19,6 +21,13 @@ public struct Payment: Signable {
     case refund
     /// No money: the payee lets the payer off the amount, or admits that it owes it.
     case correction
+  }
+
+  /// Who signs a payment.
+  public enum Role: Hashable, Sendable {
+    case payer, payee
+    /// The payee, when it reports that it did not receive the payment.
+    case decliner
   }
 
   /// Who is credited.
@@ -35,14 +44,14 @@ public struct Payment: Signable {
   public var micros: Int64
   /// The market's currency.
   public var currency: String
-  /// Where the money went, with the rate that was used; nil for a way that the two have agreed on elsewhere.
-  public var way: Way?
-  /// The amount in the way's currency, in hundred-millionths of a unit; 0 without a way.
+  /// Where the money went, with the rate that was used; nil for a method that the two have agreed on elsewhere.
+  public var method: PaymentMethod?
+  /// The amount in the method's currency, in hundred-millionths of a unit; 0 without a method.
   public var sent: Int64 = 0
   /// For people.
   public var note = ""
 
-  /// A payment that names no way.
+  /// A payment that names no method.
   public init(
     _ kind: Kind, payer: NodeID, payee: NodeID, reference: String, time: Timestamp, micros: Int64, currency: String
   ) {
@@ -55,6 +64,8 @@ public struct Payment: Signable {
     self.currency = currency
   }
 
+  /// The party that signs first: the payee of a correction, the payer of anything else.
+  public var author: NodeID { kind == .correction ? payee : payer }
   /// The hash of all that it says.
   public var id: Digest { Blake2b.hash(encoded()) }
   /// The same for payments of which only one counts. Banks do not keep the case of a reference.
@@ -65,48 +76,64 @@ public struct Payment: Signable {
     guard Self.amounts.contains(micros) else {
       throw .field("the amount", value: Decimal.format(micros: micros), allowed: "0.000001 to 1000000000")
     }
-    _ = try line(reference, "the reference", atMost: 70)
+    try Field.line(reference, "the reference", atMost: 70)
     guard !reference.isEmpty, reference.allSatisfy({ $0.isLetterOrDigit || $0 == "-" }) else {
       throw .field("the reference", value: "\"\(reference)\"", allowed: "letters, digits and hyphens")
     }
-    _ = try line(note, "the note", atMost: 200)
-    _ = try line(currency, "currency", atMost: 16)
-    guard let way else { return }
-    guard (way.currency == currency) == (way.rate == nil), way.worth(of: sent) == micros else {
+    try Field.line(note, "the note", atMost: 200)
+    try Field.line(currency, "currency", atMost: 16)
+    guard let method else { return }
+    guard (method.currency == currency) == (method.rate == nil), method.worth(of: sent) == micros else {
       throw .field(
         "the amount", value: Decimal.format(micros: micros), allowed: "what was sent times the rate, rounded down")
     }
   }
 
-  /// The canonical encoding, which the parties sign.
-  public func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, payer.bytes)
-    out.append(2, payee.bytes)
-    out.append(3, UInt64(kind.rawValue))
-    out.append(4, reference.utf8)
-    out.append(5, time.wire)
-    out.append(6, UInt64(micros))
-    out.append(7, currency.utf8)
-    if let way { out.append(8, message: way.encoded()) }
-    out.append(9, UInt64(sent))
-    out.append(10, note.utf8)
-    return out.encoded
+  /// The payment as a message.
+  public var wire: WirePayment {
+    var wire = WirePayment()
+    wire.payer = .init(payer.bytes)
+    wire.payee = .init(payee.bytes)
+    wire.kind = UInt32(kind.rawValue)
+    wire.reference = reference
+    wire.timeMs = time.wire
+    wire.micros = UInt64(micros)
+    wire.currency = currency
+    if let method { wire.way = method.wire }
+    wire.sent = UInt64(sent)
+    wire.note = note
+    return wire
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    payer = try identifier(reader.bytes(1), "payer")
-    payee = try identifier(reader.bytes(2), "payee")
-    kind = try choice(reader.uint64(3), "kind")
-    reference = reader.string(4)
-    time = try Leases.time(reader.uint64(5))
-    micros = Int64(clamping: reader.uint64(6))
-    currency = reader.string(7)
-    if let part = reader.message(8) { way = try Way(part) }
-    sent = try number(reader.uint64(9), "sent", 0...(way == nil ? 0 : .max))
-    note = reader.string(10)
-    guard reader.isComplete else { throw .notCanonical("Payment", bytes) }
+  /// Reads a payment.
+  public init(wire: WirePayment) throws(DocumentError) {
+    payer = try Field.identifier(wire.payer, "payer")
+    payee = try Field.identifier(wire.payee, "payee")
+    kind = try Field.choice(wire.kind, "kind")
+    reference = wire.reference
+    time = try Field.time(wire.timeMs)
+    micros = Int64(clamping: wire.micros)
+    currency = wire.currency
+    if wire.hasWay { method = try PaymentMethod(wire: wire.way) }
+    sent = try Field.number(wire.sent, "sent", 0...(wire.hasWay ? .max : 0))
+    note = wire.note
     try check()
   }
+
+  /// Declining has its own purpose, so that it cannot pass for a confirmation.
+  public static func domain(of role: Role) -> SigningDomain { role == .decliner ? .decline : .payment }
+
+  /// Checks that the author has signed, and that the payee has not both confirmed and declined.
+  public func checkSigners(_ signers: Set<Role>) throws(DocumentError) {
+    let authorRole: Role = kind == .correction ? .payee : .payer
+    guard signers.contains(authorRole) else {
+      throw .field("\(authorRole)_signature", value: "0 bytes", allowed: "64 bytes")
+    }
+    guard !signers.isSuperset(of: [.payee, .decliner]) else {
+      throw .field("decliner_signature", value: "given", allowed: "none beside the payee's signature")
+    }
+  }
+
+  /// Of the payments with one reference, the one in the later state counts, then the higher one.
+  public func rank(signers: Set<Role>) -> [UInt64] { [PaymentState(signers: signers).rawValue, UInt64(micros)] }
 }

@@ -1,6 +1,6 @@
 import Market
 
-extension Way {
+extension PaymentMethod {
   /// Amounts that are sent count in these parts of a unit, as bitcoin does.
   fileprivate static let unit: Int128 = 100_000_000
 
@@ -9,7 +9,7 @@ extension Way {
   /// What an amount that was sent is worth, in micro-units of the market's currency.
   func worth(of sent: Int64) -> Int64 { Int64(clamping: Int128(sent) * rateMicros / Self.unit) }
 
-  /// The least amount that this way can carry and that is worth `micros`.
+  /// The least amount that this method can carry and that is worth `micros`.
   ///
   /// A transfer of tokens has no reference, and anybody can read it on the chain and call it their own. So the third to
   /// sixth decimals of its amount are the number of the payer's account.
@@ -28,43 +28,43 @@ extension Way {
 
 /// A payment in the forms that wallets and banking apps read.
 extension Payment {
-  /// Lets it go by a way. The amount is rounded up to one that the way can carry, and all of that is credited.
-  public mutating func send(by way: Way, account: Int64) {
-    self.way = way
-    sent = way.amount(worth: micros, account: account)
-    micros = way.worth(of: sent)
+  /// Lets it go by a method. The amount is rounded up to one that the method can carry, and all of that is credited.
+  public mutating func send(by method: PaymentMethod, account: Int64) {
+    self.method = method
+    sent = method.amount(worth: micros, account: account)
+    micros = method.worth(of: sent)
   }
 
-  /// The amount in the way's currency, with 2 to 8 decimals.
+  /// The amount in the method's currency, with 2 to 8 decimals.
   public var sentText: String {
-    var decimals = String(Int128(sent) % Way.unit + Way.unit).dropFirst()
+    var decimals = String(Int128(sent) % PaymentMethod.unit + PaymentMethod.unit).dropFirst()
     while decimals.count > 2, decimals.last == "0" { decimals.removeLast() }
-    return "\(Int128(sent) / Way.unit).\(decimals)"
+    return "\(Int128(sent) / PaymentMethod.unit).\(decimals)"
   }
 
   /// The link by BIP 21, LUD-16, EIP-681 or RFC 8905; nil for free text. A Lightning address takes no amount.
   public var link: String? {
-    guard let way else { return nil }
-    switch way.kind {
-    case .bitcoin: return "bitcoin:\(way.address)?amount=\(sentText)&message=\(reference)"
-    case .lightning: return "lightning:\(way.address)"
+    guard let method else { return nil }
+    switch method.kind {
+    case .bitcoin: return "bitcoin:\(method.address)?amount=\(sentText)&message=\(reference)"
+    case .lightning: return "lightning:\(method.address)"
     case .token:
-      let units = "\(sent / 100)" + String(repeating: "0", count: Int(way.decimals) - 6)
-      return "ethereum:\(way.contract)@\(way.chain)/transfer?address=\(way.address)&uint256=\(units)"
+      let units = "\(sent / 100)" + String(repeating: "0", count: Int(method.decimals) - 6)
+      return "ethereum:\(method.contract)@\(method.chain)/transfer?address=\(method.address)&uint256=\(units)"
     case .bank:
-      let holder = way.holder.utf8.map { byte in
+      let holder = method.holder.utf8.map { byte in
         let character = Character(Unicode.Scalar(byte))
         return character.isLetterOrDigit ? String(character) : "%" + String(byte, radix: 16, uppercase: true)
       }.joined()
-      return "payto://iban/\(way.address)?amount=EUR:\(sentText)&message=\(reference)&receiver-name=\(holder)"
+      return "payto://iban/\(method.address)?amount=EUR:\(sentText)&message=\(reference)&receiver-name=\(holder)"
     case .other: return nil
     }
   }
 
   /// What its QR code says: the link, or for a bank the lines of EPC069-12.
   public var codeText: String? {
-    guard let way, way.kind == .bank else { return link }
-    return ["BCD", "002", "1", "SCT", "", way.holder, way.address, "EUR\(sentText)", "", "", reference].joined(
+    guard let method, method.kind == .bank else { return link }
+    return ["BCD", "002", "1", "SCT", "", method.holder, method.address, "EUR\(sentText)", "", "", reference].joined(
       separator: "\n")
   }
 }

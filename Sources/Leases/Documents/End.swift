@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 import Wire
 
@@ -27,9 +28,11 @@ public enum EndReason: UInt8, Hashable, Sendable, CaseIterable {
 }
 
 /// The statement that a lease has ended before the end of its window. No statement is needed at that end.
-public struct End: Signable {
+public struct End: CosignedStatement {
   /// The purpose of the parties' signatures.
   public static let domain = SigningDomain.end
+  /// Either party may sign first.
+  public static let roles: [Party] = [.provider, .renter]
   /// The longest note in bytes.
   public static let maximumNoteBytes = 256
 
@@ -50,109 +53,63 @@ public struct End: Signable {
     self.time = time
     self.reason = reason
     self.fault = fault
-    self.note = printable(note, maximumBytes: Self.maximumNoteBytes)
+    self.note = Field.ascii(note, maximumBytes: Self.maximumNoteBytes)
   }
 
-  /// The canonical encoding, which the parties sign.
-  public func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, trade.bytes)
-    out.append(2, time.wire)
-    out.append(3, UInt64(reason.rawValue))
-    out.append(4, UInt64(fault.rawValue))
-    out.append(5, note.utf8)
-    return out.encoded
+  /// The end as a message.
+  public var wire: WireEnd {
+    var wire = WireEnd()
+    wire.trade = .init(trade.bytes)
+    wire.timeMs = time.wire
+    wire.reason = WireEndReason(rawValue: Int(reason.rawValue)) ?? .init()
+    wire.fault = fault == .provider ? .provider : .renter
+    wire.note = note
+    return wire
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    let (trade, timeMs) = (reader.bytes(1), reader.uint64(2))
-    let (reason, fault, note) = (reader.uint64(3), reader.uint64(4), reader.string(5))
-    guard reader.isComplete else { throw .notCanonical("End", bytes) }
-    self.trade = try identifier(trade, "trade")
-    time = try Leases.time(timeMs)
-    let known: EndReason = try choice(reason, "reason")
-    guard let party = UInt8(exactly: fault).flatMap(Party.init), known.faults.contains(party) else {
-      let allowed = known.faults.map { "\($0.rawValue) (\($0))" }.joined(separator: " or ")
-      throw .field("fault", value: "\(fault)", allowed: "\(allowed) with the reason \(reason)")
+  /// Reads an end.
+  public init(wire: WireEnd) throws(DocumentError) {
+    trade = try Field.identifier(wire.trade, "trade")
+    time = try Field.time(wire.timeMs)
+    let reason: EndReason = try Field.choice(wire.reason.rawValue, "reason")
+    guard let fault = reason.faults.first(where: { $0.rawValue == wire.fault.rawValue }) else {
+      let allowed = reason.faults.map { "\($0.rawValue) (\($0))" }.joined(separator: " or ")
+      throw .field("fault", value: "\(wire.fault.rawValue)", allowed: "\(allowed) with the reason \(reason.rawValue)")
     }
-    (self.reason, self.fault, self.note) = (known, party, note)
-    try checkText(note, "note", 0...Self.maximumNoteBytes)
+    try Field.checkASCII(wire.note, "note", 0...Self.maximumNoteBytes)
+    self.reason = reason
+    self.fault = fault
+    note = wire.note
   }
+
+  /// Checks that at least one party has signed.
+  public func checkSigners(_ signers: Set<Party>) throws(DocumentError) {
+    guard signers.isEmpty else { return }
+    throw .field("provider_signature", value: "empty, like renter_signature", allowed: "at least one of the two")
+  }
+
+  /// Of two ends, the later one counts.
+  public func rank(signers: Set<Party>) -> [UInt64] { [time.wire] }
 }
 
 /// An end that one party has signed, which is a claim, or both.
-public struct SignedEnd: Hashable, Sendable {
+public typealias SignedEnd = Cosigned<End>
+
+extension Cosigned<End> {
   /// What it says.
-  public let end: End
-  /// The provider's signature over it.
-  public private(set) var providerSignature: Signature?
-  /// The renter's signature over it.
-  public private(set) var renterSignature: Signature?
-
-  /// An end that one party signs.
-  public init(_ end: End, by identity: Identity, as party: Party, network: NetworkID) {
-    self.end = end
-    sign(by: identity, as: party, network: network)
-  }
-
-  /// Whether both have signed.
-  public var isAgreed: Bool { providerSignature != nil && renterSignature != nil }
+  public var end: End { statement }
 
   /// The party whose claim it is; the provider if both have signed.
-  var claimant: Party { providerSignature != nil ? .provider : .renter }
-
-  /// The same with the signature of the other party.
-  public func countersigned(by identity: Identity, as party: Party, network: NetworkID) -> SignedEnd {
-    var both = self
-    both.sign(by: identity, as: party, network: network)
-    return both
-  }
-
-  private mutating func sign(by identity: Identity, as party: Party, network: NetworkID) {
-    let signature = identity.sign(end.encoded(), domain: .end, network: network)
-    if party == .provider { providerSignature = signature } else { renterSignature = signature }
-  }
+  var claimant: Party { isSigned(by: .provider) ? .provider : .renter }
 
   /// Checks that this belongs to the sale, and the signatures.
-  ///
-  /// Complexity: up to two Ed25519 verifications.
-  public func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
+  func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(end.trade)
     guard end.time < sale.terms.end else {
       throw .field(
         "time_ms", value: "\(end.time.milliseconds)",
         allowed: "at most \(sale.terms.end.milliseconds - 1), before the lease ends by itself")
     }
-    if let providerSignature { try sale.check(providerSignature, of: .provider, over: end, network: network) }
-    if let renterSignature { try sale.check(renterSignature, of: .renter, over: end, network: network) }
-  }
-
-  func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, end.encoded())
-    out.append(2, providerSignature?.bytes ?? [])
-    out.append(3, renterSignature?.bytes ?? [])
-    return out.encoded
-  }
-
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    let (end, provider, renter) = (reader.bytes(1), reader.bytes(2), reader.bytes(3))
-    guard reader.isComplete else { throw .notCanonical("SignedEnd", bytes) }
-    self.end = try End(end)
-    guard !provider.isEmpty || !renter.isEmpty else {
-      throw .field("provider_signature", value: "empty, like renter_signature", allowed: "at least one of the two")
-    }
-    if !provider.isEmpty { providerSignature = try signature(provider, "provider_signature") }
-    if !renter.isEmpty { renterSignature = try signature(renter, "renter_signature") }
-  }
-}
-
-extension SignedEnd: Comparable {
-  /// The order in which ends of one lease count: the later one.
-  public static func < (left: SignedEnd, right: SignedEnd) -> Bool {
-    if left.end.time != right.end.time { return left.end.time < right.end.time }
-    return left != right && left.encoded().lexicographicallyPrecedes(right.encoded())
+    try verifySignatures(network: network, node: sale.node)
   }
 }

@@ -1,11 +1,12 @@
 import NodeCrypto
+import Records
 import Settlement
 
 /// What a node knows of a lease: the documents that count of all that it has made or received.
 ///
-/// Two records merge like a maximum: in whatever order and however often documents come, after a crash or with a
-/// restored backup, two nodes that have seen the same documents hold the same. Of several setups and of several readies the greatest counts,
-/// and of several ends that both have signed. Claims, of each party the greatest, count only until there is such an end.
+/// Records merge like a maximum: two nodes that have seen the same documents hold the same record, in whatever order and
+/// however often the documents arrived. The greatest document of each kind counts. An end that only one party has signed
+/// counts until there is one that both have signed.
 public struct LeaseRecord: Hashable, Sendable {
   /// The renter's latest setup.
   public private(set) var setup: SignedSetup?
@@ -46,9 +47,17 @@ public struct LeaseRecord: Hashable, Sendable {
 
   /// What can be shown to strangers: the agreed reading and the ends. A setup may have secrets.
   public var proof: LeaseRecord {
-    var proof = self
-    (proof.setup, proof.ready, proof.latestReading) = (nil, nil, nil)
+    var proof = billing
+    proof.latestReading = nil
     return proof
+  }
+
+  /// The documents that decide what the lease costs: the readings and the ends.
+  public var billing: LeaseRecord {
+    var billing = self
+    billing.setup = nil
+    billing.ready = nil
+    return billing
   }
 
   var readings: [SignedReading] { [latestReading, agreedReading].compactMap { $0 } }
@@ -75,7 +84,8 @@ public struct LeaseRecord: Hashable, Sendable {
   public mutating func insert(_ other: SignedEnd) {
     if other.isAgreed {
       agreedEnd = Self.greatest(agreedEnd, other)
-      (providerClaim, renterClaim) = (nil, nil)
+      providerClaim = nil
+      renterClaim = nil
     } else if agreedEnd == nil {
       if other.claimant == .provider {
         providerClaim = Self.greatest(providerClaim, other)

@@ -1,3 +1,4 @@
+import Records
 import Wire
 
 /// A GPU as a ready names it.
@@ -15,30 +16,30 @@ public struct LeasedGPU: Hashable, Sendable {
   /// A GPU with the given id, name and memory; of a longer name only the beginning is kept.
   public init(id: String, name: String, memoryMiB: UInt32) {
     self.id = id
-    self.name = printable(name, maximumBytes: Self.maximumTextBytes)
+    self.name = Field.ascii(name, maximumBytes: Self.maximumTextBytes)
     self.memoryMiB = memoryMiB
   }
 
-  func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, id.utf8)
-    out.append(2, name.utf8)
-    out.append(3, UInt64(memoryMiB))
-    return out.encoded
+  var wire: WireLeasedGPU {
+    var wire = WireLeasedGPU()
+    wire.id = id
+    wire.name = name
+    wire.memoryMib = memoryMiB
+    return wire
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    (id, name, memoryMiB) = (reader.string(1), reader.string(2), reader.uint32(3))
-    guard reader.isComplete else { throw .notCanonical("LeasedGPU", bytes) }
+  init(wire: WireLeasedGPU) {
+    id = wire.id
+    name = wire.name
+    memoryMiB = wire.memoryMib
   }
 
   /// Checks the GPUs of a ready: each once, in ascending order, so that equal GPUs are equal bytes.
   static func check(_ gpus: [LeasedGPU]) throws(DocumentError) {
     guard var last = gpus.first else { throw .field("gpus", value: "0", allowed: "1 or more") }
     for (index, gpu) in gpus.enumerated() {
-      try checkText(gpu.id, "gpus.id", 1...maximumTextBytes)
-      try checkText(gpu.name, "gpus.name", 1...maximumTextBytes)
+      try Field.checkASCII(gpu.id, "gpus.id", 1...maximumTextBytes)
+      try Field.checkASCII(gpu.name, "gpus.name", 1...maximumTextBytes)
       guard gpu.memoryMiB > 0 else { throw .field("gpus.memory_mib", value: "0", allowed: "1 or more") }
       guard index == 0 || last.precedes(gpu) else {
         throw .field("gpus.id", value: gpu.id, allowed: "one after \(last.id): ascending, each once")

@@ -1,12 +1,15 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 import Wire
 
 /// The provider's statement that from a moment on the leased machine can be used, with its GPUs.
-public struct Ready: Signable {
+public struct Ready: CosignedStatement {
   /// The purpose of the provider's signature.
   public static let domain = SigningDomain.ready
+  /// Only the provider signs.
+  public static let roles: [Party] = [.provider]
   /// The longest encoding in bytes, so that the document fits in one message: enough for some 500 GPUs.
   public static let maximumBytes = 45_056
 
@@ -24,27 +27,25 @@ public struct Ready: Signable {
     self.gpus = gpus.sorted { $0.precedes($1) }
   }
 
-  /// The canonical encoding, which the provider signs.
-  public func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, trade.bytes)
-    out.append(2, time.wire)
-    for gpu in gpus { out.append(3, message: gpu.encoded()) }
-    return out.encoded
+  /// The ready as a message.
+  public var wire: WireReady {
+    var wire = WireReady()
+    wire.trade = .init(trade.bytes)
+    wire.timeMs = time.wire
+    wire.gpus = gpus.map(\.wire)
+    return wire
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes.count, maximum: Self.maximumBytes) }
-    var reader = CanonicalReader(bytes)
-    let (trade, timeMs) = (reader.bytes(1), reader.uint64(2))
-    var gpus: [LeasedGPU] = []
-    while let gpu = reader.message(3) { gpus.append(try LeasedGPU(gpu)) }
-    guard reader.isComplete else { throw .notCanonical("Ready", bytes) }
-    self.trade = try identifier(trade, "trade")
-    time = try Leases.time(timeMs)
-    self.gpus = gpus
+  /// Reads a ready.
+  public init(wire: WireReady) throws(DocumentError) {
+    trade = try Field.identifier(wire.trade, "trade")
+    time = try Field.time(wire.timeMs)
+    gpus = wire.gpus.map(LeasedGPU.init(wire:))
     try LeasedGPU.check(gpus)
   }
+
+  /// Of two readies, the later one counts.
+  public func rank(signers: Set<Party>) -> [UInt64] { [time.wire] }
 
   /// Checks what the driver has said about the GPUs, before it is signed.
   func check() throws(DocumentError) {
@@ -55,9 +56,11 @@ public struct Ready: Signable {
 }
 
 /// What the renter's node has found on the machine of a ready. With its signature the ready is countersigned.
-public struct Check: Signable {
+public struct Check: CosignedStatement {
   /// The purpose of the parties' signatures.
   public static let domain = SigningDomain.check
+  /// The provider signs after the renter.
+  public static let roles: [Party] = [.renter, .provider]
 
   /// The BLAKE2b-256 of the encoded ready.
   public let ready: Digest
@@ -79,23 +82,26 @@ public struct Check: Signable {
     memoryMiB = gpus.map(\.memoryMiB).min() ?? 0
   }
 
-  /// The canonical encoding, which the renter signs.
-  public func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, ready.bytes)
-    out.append(2, time.wire)
-    out.append(3, UInt64(gpus))
-    out.append(4, UInt64(memoryMiB))
-    out.append(5, UInt64(milliseconds))
-    return out.encoded
+  /// The check as a message.
+  public var wire: WireCheck {
+    var wire = WireCheck()
+    wire.ready = .init(ready.bytes)
+    wire.timeMs = time.wire
+    wire.gpus = gpus
+    wire.memoryMib = memoryMiB
+    wire.durationMs = milliseconds
+    return wire
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    let (ready, timeMs) = (reader.bytes(1), reader.uint64(2))
-    (gpus, memoryMiB, milliseconds) = (reader.uint32(3), reader.uint32(4), reader.uint32(5))
-    guard reader.isComplete else { throw .notCanonical("Check", bytes) }
-    self.ready = try identifier(ready, "ready")
-    time = try Leases.time(timeMs)
+  /// Reads a check.
+  public init(wire: WireCheck) throws(DocumentError) {
+    ready = try Field.identifier(wire.ready, "ready")
+    time = try Field.time(wire.timeMs)
+    gpus = wire.gpus
+    memoryMiB = wire.memoryMib
+    milliseconds = wire.durationMs
   }
+
+  /// Checks have no order of their own; ``SignedReady`` orders them with their ready.
+  public func rank(signers: Set<Party>) -> [UInt64] { [] }
 }

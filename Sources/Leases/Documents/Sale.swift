@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 
 /// One of the two sides of a lease.
@@ -11,6 +12,11 @@ public enum Party: UInt8, Hashable, Sendable {
 
   /// The other side.
   public var other: Party { self == .provider ? .renter : .provider }
+}
+
+extension Cosigned where Statement.Role == Party {
+  /// Whether both parties have signed.
+  public var isAgreed: Bool { isSigned(by: .provider) && isSigned(by: .renter) }
 }
 
 /// A settled trade, with all that the rules of its lease need to know of it.
@@ -33,13 +39,13 @@ public struct Sale: Hashable, Sendable {
   public func node(_ party: Party) -> NodeID { party == .provider ? terms.provider : terms.buyer }
 
   /// The length of the lease.
-  var milliseconds: Int64 { terms.end - terms.start }
+  public var milliseconds: Int64 { terms.end - terms.start }
 
   /// Whether its machine can go on in another lease of the same renter: as many GPUs of the same class, right after it.
   public func canGoOn(in next: Sale) -> Bool {
-    let (own, other) = (terms, next.terms)
-    return own.provider == other.provider && own.buyer == other.buyer && own.gpuClass == other.gpuClass
-      && own.gpus == other.gpus && own.end == other.start
+    let hasSameParties = terms.provider == next.terms.provider && terms.buyer == next.terms.buyer
+    let hasSameGPUs = terms.gpuClass == next.terms.gpuClass && terms.gpus == next.terms.gpus
+    return hasSameParties && hasSameGPUs && terms.end == next.terms.start
   }
 
   /// What the GPUs lack of what was bought, for people; nil if they lack nothing.
@@ -70,18 +76,26 @@ public struct Sale: Hashable, Sendable {
     guard other == trade else { throw .field("trade", value: other.hex, allowed: trade.hex) }
   }
 
-  /// Checks a party's signature over a statement.
-  func check(
-    _ signature: Signature, of party: Party, over statement: some Signable, network: NetworkID
-  ) throws(DocumentError) {
-    let domain = type(of: statement).domain
-    guard let key = try? VerifyingKey(node(party)),
-      key.isValid(signature, over: statement.encoded(), domain: domain, network: network)
-    else { throw .signature(party, node(party), purpose: "\(domain)") }
-  }
-
   /// What is wrong with the GPUs that were found on the machine of a ready, for people; nil if nothing is.
   public func fault(of gpus: [LeasedGPU], against ready: Ready) -> String? {
     shortfall(of: gpus) ?? (ready.isOn(gpus) ? nil : "other GPUs than the provider has signed")
   }
+}
+
+extension Sale {
+  /// The lease's GPUs times the seconds that begin on the clock between two moments. Pieces add up to the whole, wherever
+  /// they are cut.
+  public func gpuSeconds(from start: Timestamp, to end: Timestamp) -> Int64 {
+    Int64(clamping: Int128(terms.gpus) * Int128(max(0, end.milliseconds / 1000 - start.milliseconds / 1000)))
+  }
+
+  /// What a reading costs in micro-units. It is rounded as the receipt's total is, and only once.
+  public func micros(for reading: Reading?) -> Int64 { micros(gpuSeconds: reading?.gpuSeconds ?? 0) }
+
+  /// What the lease's GPUs cost between two moments at its price, in micro-units.
+  public func micros(from start: Timestamp, to end: Timestamp) -> Int64 {
+    micros(gpuSeconds: gpuSeconds(from: start, to: end))
+  }
+
+  func micros(gpuSeconds: Int64) -> Int64 { (terms.price.total(gpus: 1, seconds: gpuSeconds) ?? terms.total).micros }
 }

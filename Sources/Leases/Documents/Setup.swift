@@ -1,13 +1,16 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 import Wire
 
 /// What the renter tells its provider: what to run, who may come in, and what is wrong with the machine. Each setup replaces
 /// the one before.
-public struct Setup: Signable {
+public struct Setup: CosignedStatement {
   /// The purpose of the renter's signature.
   public static let domain = SigningDomain.setup
+  /// Only the renter signs.
+  public static let roles: [Party] = [.renter]
   /// The longest encoding in bytes.
   public static let maximumBytes = 16_384
   /// The longest name of an image in bytes.
@@ -24,19 +27,6 @@ public struct Setup: Signable {
     public init(name: String, value: String) {
       self.name = name
       self.value = value
-    }
-
-    fileprivate func encoded() -> [UInt8] {
-      var out = CanonicalWriter()
-      out.append(1, name.utf8)
-      out.append(2, value.utf8)
-      return out.encoded
-    }
-
-    fileprivate init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-      var reader = CanonicalReader(bytes)
-      (name, value) = (reader.string(1), reader.string(2))
-      guard reader.isComplete else { throw .notCanonical("Variable", bytes) }
     }
   }
 
@@ -68,45 +58,49 @@ public struct Setup: Signable {
     self.command = command
     self.environment = environment.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
     self.keys = keys
-    self.problem = printable(problem, maximumBytes: End.maximumNoteBytes)
+    self.problem = Field.ascii(problem, maximumBytes: End.maximumNoteBytes)
     self.continues = continues
   }
 
-  /// The canonical encoding, which the renter signs.
-  public func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, trade.bytes)
-    out.append(2, revision)
-    out.append(3, image.utf8)
-    out.append(4, command.utf8)
-    for variable in environment { out.append(5, message: variable.encoded()) }
-    for key in keys { out.append(6, message: Array(key.utf8)) }
-    out.append(7, problem.utf8)
-    if let continues { out.append(8, continues.bytes) }
-    return out.encoded
+  /// The setup as a message.
+  public var wire: WireSetup {
+    var wire = WireSetup()
+    wire.trade = .init(trade.bytes)
+    wire.revision = revision
+    wire.image = image
+    wire.command = command
+    wire.environment = environment.map { variable in
+      var wire = WireVariable()
+      wire.name = variable.name
+      wire.value = variable.value
+      return wire
+    }
+    wire.keys = keys
+    wire.problem = problem
+    wire.continues = .init(continues?.bytes ?? [])
+    return wire
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes.count, maximum: Self.maximumBytes) }
-    var reader = CanonicalReader(bytes)
-    let (trade, revision) = (reader.bytes(1), reader.uint64(2))
-    (image, command) = (reader.string(3), reader.string(4))
-    var (environment, keys): ([Variable], [String]) = ([], [])
-    while let variable = reader.message(5) { environment.append(try Variable(variable)) }
-    while let key = reader.message(6) { keys.append(String(decoding: key, as: UTF8.self)) }
-    problem = reader.string(7)
-    let continues = reader.bytes(8)
-    guard reader.isComplete else { throw .notCanonical("Setup", bytes) }
-    self.trade = try identifier(trade, "trade")
-    self.continues = continues.isEmpty ? nil : try identifier(continues, "continues")
-    (self.revision, self.environment, self.keys) = (revision, environment, keys)
+  /// Reads a setup.
+  public init(wire: WireSetup) throws(DocumentError) {
+    trade = try Field.identifier(wire.trade, "trade")
+    revision = wire.revision
+    image = wire.image
+    command = wire.command
+    environment = wire.environment.map { Variable(name: $0.name, value: $0.value) }
+    keys = wire.keys
+    problem = wire.problem
+    continues = wire.continues.isEmpty ? nil : try Field.identifier(wire.continues, "continues")
     try check()
   }
+
+  /// Of two setups, the one with the higher revision counts.
+  public func rank(signers: Set<Party>) -> [UInt64] { [revision] }
 
   /// Checks what a person or a node has given.
   public func check() throws(DocumentError) {
     guard revision > 0 else { throw .field("revision", value: "0", allowed: "1 or more") }
-    try checkText(image, "image", 0...Self.maximumImageBytes)
+    try Field.checkASCII(image, "image", 0...Self.maximumImageBytes)
     guard !image.hasPrefix("-"), !image.utf8.contains(UInt8(ascii: " ")) else {
       throw .field("image", value: image, allowed: "a name such as docker.io/pytorch/pytorch:latest")
     }
@@ -120,8 +114,8 @@ public struct Setup: Signable {
       }
       try Self.checkValue(variable.value, "the value of \(variable.name)")
     }
-    for key in keys { try checkText(key, "a key", 1...Self.maximumBytes) }
-    try checkText(problem, "problem", 0...End.maximumNoteBytes)
+    for key in keys { try Field.checkASCII(key, "a key", 1...Self.maximumBytes) }
+    try Field.checkASCII(problem, "problem", 0...End.maximumNoteBytes)
     let count = encoded().count
     guard count <= Self.maximumBytes else { throw .tooLong(count, maximum: Self.maximumBytes) }
   }
@@ -155,58 +149,15 @@ public struct Setup: Signable {
 }
 
 /// A setup with the renter's signature.
-public struct SignedSetup: Sendable {
-  /// What it says.
-  public let setup: Setup
-  /// The renter's signature over it.
-  public let signature: Signature
-  private let bytes: [UInt8]
+public typealias SignedSetup = Cosigned<Setup>
 
-  /// A setup that the renter signs.
-  public init(_ setup: Setup, by renter: Identity, network: NetworkID) {
-    self.setup = setup
-    bytes = setup.encoded()
-    signature = renter.sign(bytes, domain: .setup, network: network)
-  }
+extension Cosigned<Setup> {
+  /// What it says.
+  public var setup: Setup { statement }
 
   /// Checks that this belongs to the sale, and the signature.
-  ///
-  /// Complexity: an Ed25519 verification.
-  public func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
+  func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(setup.trade)
-    try sale.check(signature, of: .renter, over: setup, network: network)
-  }
-
-  func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, bytes)
-    out.append(2, signature.bytes)
-    return out.encoded
-  }
-
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    let (setup, signature) = (reader.bytes(1), reader.bytes(2))
-    guard reader.isComplete else { throw .notCanonical("SignedSetup", bytes) }
-    self.setup = try Setup(setup)
-    self.bytes = Array(setup)
-    self.signature = try Leases.signature(signature, "renter_signature")
-  }
-}
-
-// Texts that look the same can be different bytes, so the bytes are compared.
-extension SignedSetup: Hashable, Comparable {
-  /// Whether the bytes are the same.
-  public static func == (left: SignedSetup, right: SignedSetup) -> Bool {
-    left.bytes == right.bytes && left.signature == right.signature
-  }
-
-  /// Adds the bytes.
-  public func hash(into hasher: inout Hasher) { hasher.combine(bytes) }
-
-  /// The order in which setups of one lease count: the later one.
-  public static func < (left: SignedSetup, right: SignedSetup) -> Bool {
-    if left.setup.revision != right.setup.revision { return left.setup.revision < right.setup.revision }
-    return left.encoded().lexicographicallyPrecedes(right.encoded())
+    try verifySignatures(network: network, node: sale.node)
   }
 }

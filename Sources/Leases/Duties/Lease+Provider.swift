@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 
 extension Lease {
@@ -16,10 +17,21 @@ extension Lease {
   enum Work: Hashable {
     case nothing, asked, stopping
     case running([LeasedGPU])
+
+    var isRunning: Bool {
+      if case .running = self { true } else { false }
+    }
+  }
+
+  /// What a lease has to know of the node's other leases.
+  struct Context {
+    let availability: GPUAvailability
+    /// Whether it continues a lease that is running.
+    let isExtension: Bool
   }
 
   /// Whether there are GPUs for a lease.
-  enum Room: Equatable {
+  enum GPUAvailability: Equatable {
     /// The worker has not said yet what it runs.
     case unknown
     /// Others come first.
@@ -31,21 +43,27 @@ extension Lease {
   }
 
   /// Whether the renter has a right to GPUs that do not run yet.
-  func isOwed(now: Timestamp) -> Bool {
-    if case .running = work { return false }
-    return own == .provider && !record.hasEnd && sale.terms.start <= now && now < sale.terms.end
+  func isOwed(_ rules: LeaseRules, now: Timestamp) -> Bool {
+    guard own == .provider, !work.isRunning, !record.hasEnd else { return false }
+    return sale.terms.start <= now && now < sale.terms.end && isAdmitted(rules, now: now)
   }
 
   /// The worker's connection has begun, and it runs the lease on these GPUs; on nil it does not.
   mutating func workerHas(_ gpus: [LeasedGPU]?, now: Timestamp) {
     work = gpus.map(Work.running) ?? .nothing
-    (runsSince, nextTry, givenSetup) = (now, .zero, nil)
+    runsSince = now
+    nextTry = .zero
+    givenSetup = nil
+    noteDowntime(now: now)
   }
 
   mutating func workerSays(_ report: WorkerReport, _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
     switch report {
-    case .prepared(let gpus): (work, runsSince) = (.running(gpus), now)
+    case .prepared(let gpus):
+      work = .running(gpus)
+      runsSince = now
     case .busy, .stopped:
+      if record.ready == nil { notes.entered = nil }
       work = .nothing
       nextTry = now + rules.retryMilliseconds
     case .failed(let reason):
@@ -56,9 +74,9 @@ extension Lease {
 
   /// Until when the renter has to come; nil unless the provider waits for it.
   func patienceEnd(_ rules: LeaseRules) -> Timestamp? {
-    guard own == .provider, hasWorker, !record.isCountersigned, !record.hasEnd else { return nil }
+    guard own == .provider, hasWorker, !record.isCountersigned, !record.hasEnd, !awaitsComparison else { return nil }
     if record.setup != nil {
-      guard case .running = work, record.ready != nil else { return nil }
+      guard work.isRunning, record.ready != nil else { return nil }
     }
     return max(sale.terms.start, runsSince) + min(rules.patienceMilliseconds, sale.milliseconds / 2)
   }
@@ -78,8 +96,8 @@ extension Lease {
 
   /// Signs what the renter has found, unless that is less than the ready says.
   mutating func acknowledge(_ signer: LeaseSigner) {
-    guard let ready = record.ready, let found = ready.countersignature, found.providerSignature == nil,
-      found.check.gpus == ready.ready.gpus.count, sale.isEnough(memoryMiB: found.check.memoryMiB)
+    guard let ready = record.ready, let found = ready.countersignature, !found.isAgreed,
+      found.statement.gpus == ready.ready.gpus.count, sale.isEnough(memoryMiB: found.statement.memoryMiB)
     else { return }
     add(ready.acknowledged(by: signer.identity, network: signer.network))
   }
@@ -87,31 +105,47 @@ extension Lease {
   /// Stops what runs past the lease's end, or on other GPUs than the ready names: a lease keeps its GPUs.
   mutating func stopIfOver(now: Timestamp, into effects: inout [LeaseEffect]) {
     guard work != .nothing, work != .stopping else { return }
-    var isWrong = record.hasEnd
+    var isWrong = record.hasEnd && !isUnderReview
     if case .running(let gpus) = work, let ready = record.ready?.ready { isWrong = isWrong || !ready.isOn(gpus) }
     guard now >= sale.terms.end || isKept && isWrong else { return }
     work = .stopping
     effects.append(.stop(sale.trade))
   }
 
-  mutating func prepare(_ rules: LeaseRules, room: Room, now: Timestamp, into effects: inout [LeaseEffect]) {
-    guard let setup = record.setup?.setup, room != .unknown, !record.hasEnd, now >= nextTry else { return }
-    if case .running(let gpus) = work, givenSetup != setup || givenPause != record.isPaused {
-      (givenSetup, givenPause) = (setup, record.isPaused)
-      effects.append(.prepare(sale, on: gpus.map(\.id), setup, after: nil, isPaused: givenPause))
+  /// Gives the worker the lease, or what has changed of it.
+  mutating func prepare(
+    _ rules: LeaseRules, availability: GPUAvailability, now: Timestamp, into effects: inout [LeaseEffect]
+  ) {
+    guard let setup = record.setup?.setup, availability != .unknown, cover != nil else { return }
+    guard !record.hasEnd, now >= nextTry else { return }
+    // An extension's container runs on without a reading that could pause it.
+    let isUnfunded = !record.isCountersigned && now >= sale.terms.start && isOutOfFunds(rules, now: now)
+    let isPaused = record.isPaused || (isUnfunded && setup.continues != nil)
+    let hasChanged = givenSetup != setup || givenPause != isPaused
+    var gpus = record.ready?.ready.gpus ?? []
+    var former: TradeID?
+    if case .held(let lease) = availability { former = lease }
+    switch work {
+    case .stopping: return
+    case .running(let running):
+      guard hasChanged else { return }
+      gpus = running
+      former = nil
+    case .asked, .nothing:
+      guard work == .nothing || hasChanged, now < sale.terms.end else { return }
+      // The worker hears of an extension at once, so that it needs no node at the moment of the change.
+      guard former != nil || entryTime(rules) <= now else { return }
+      guard work == .asked || isAdmitted(rules, now: now) else { return }
+      guard availability != .taken else {
+        nextTry = now + rules.retryMilliseconds
+        return
+      }
+      work = .asked
+      if former == nil, now < sale.terms.start, notes.entered == nil { notes.entered = now }
     }
-    guard work == .nothing || work == .asked && givenSetup != setup, now < sale.terms.end else { return }
-    // The worker hears of an extension at once, so that it needs no node at the moment of the change.
-    let former: TradeID? = if case .held(let lease) = room { lease } else { nil }
-    guard former != nil || opening(rules) <= now else { return }
-    guard room != .taken else {
-      nextTry = now + rules.retryMilliseconds
-      return
-    }
-    work = .asked
-    (givenSetup, givenPause) = (setup, record.isPaused)
-    effects.append(
-      .prepare(sale, on: record.ready?.ready.gpus.map(\.id) ?? [], setup, after: former, isPaused: givenPause))
+    givenSetup = setup
+    givenPause = isPaused
+    effects.append(.prepare(sale, on: gpus.map(\.id), setup, after: former, isPaused: isPaused))
   }
 }
 

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 
 extension Lease {

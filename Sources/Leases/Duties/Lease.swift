@@ -1,64 +1,86 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 
-/// One lease, as one of its two nodes sees it. What only one side does is in `Lease+Provider` and `Lease+Renter`.
+/// How a node came to know a lease.
+public enum LeaseOrigin: Hashable, Sendable {
+  /// The trade has just settled.
+  case new
+  /// It was in the store, which is up to date.
+  case stored
+  /// It was sold before the node was restored, so the other node may know more of it.
+  case restored
+}
+
+/// One lease, as one of its two nodes sees it. The extensions have what each side does.
 struct Lease: Hashable, Sendable {
   let sale: Sale
   let own: Party
+  var origin: LeaseOrigin
 
-  private(set) var record: LeaseRecord
-  /// The last record that was given to the disk, how many there were, and which of them is on disk.
-  private var written: LeaseRecord
-  private var revision = 0
-  var kept = 0
+  private var replica: Replica<LeaseRecord>
+  var notes: LeaseNotes
+  private var writtenNotes: LeaseNotes
   /// Whether a countersigned ready is on disk. From then on a slow or full disk locks no renter out.
   private(set) var isOpened = false
-
-  /// Whether the other node is known to have the same record.
-  private var isShared = false
-  private var owesAnswer = false
-  private var nextQuestion = Timestamp.zero
-  private var unanswered = 0
+  /// When the booking lapses unless it is covered: as the provider has decided, or as the renter was told.
+  var coverDeadline: Timestamp?
+  /// The lockout and the deadline that the other node was last sent.
+  private var sentLockout: Period?
+  private var sentCoverDeadline: Timestamp?
   private var told = Told.nothing
 
+  /// Whether the machine is being checked.
+  var isChecking = false
+  /// When the worker or the machine is tried again.
+  var nextTry = Timestamp.zero
+
+  /// Of a provider: the renter's cover; nil until the accounts have decided it.
+  var cover: Cover?
+  /// Of a provider: what the accounts were last told.
+  private var reportedBooking: Booking?
   /// Of a provider: what the worker does for the lease.
   var work = Work.nothing
   /// Of a provider: whether the worker has said what it runs.
   private(set) var hasWorker = false
   /// Of a provider: the setup that the worker was last given; nil when that is not known.
   var givenSetup: Setup?
-  /// Of a provider: since when the worker is known to run the lease. A renter cannot come to a machine that is down.
-  var runsSince = Timestamp.zero
-  /// Of a renter: whether the machine is being checked.
-  var isChecking = false
   /// Of a provider: whether the worker was last told to pause the lease.
   var givenPause = false
+  /// Of a provider: since when the worker is known to run the lease. A renter cannot come to a machine that is down.
+  var runsSince = Timestamp.zero
+  /// Of a provider: how often a reported machine could not be reached.
+  var failedReviews = 0
   var meter = Meter()
+
+  /// Of a renter: what it has seen of the machine.
   var watch = Watch()
-  /// When the worker or the machine is tried again.
-  var nextTry = Timestamp.zero
-  /// When the lease has to be looked at again.
-  private(set) var wake: Timestamp?
 
   /// What the user has been told, in the order in which it can happen.
   private enum Told: Int { case nothing, ready, endsSoon, failed, ended }
 
-  init(_ sale: Sale, own: Party, kept: LeaseRecord) {
+  init(_ sale: Sale, own: Party, record: LeaseRecord, notes: LeaseNotes, origin: LeaseOrigin) {
     self.sale = sale
     self.own = own
-    record = kept
-    written = kept
+    self.origin = origin
+    self.notes = notes
+    writtenNotes = notes
+    replica = Replica(record)
+    if origin == .new { replica.setNeedsWrite() }
   }
 
-  /// Until when the renter can fetch `/workspace`.
-  func fetchEnd(_ rules: LeaseRules) -> Timestamp {
-    (record.ends.map(\.end.time).min() ?? sale.terms.end) + rules.fetchMilliseconds
-  }
-
+  var record: LeaseRecord { replica.record }
   var counterparty: NodeID { sale.node(own.other) }
   /// Whether everything that is known is on disk.
-  var isKept: Bool { kept == revision }
+  var isKept: Bool { replica.isDurable }
+  /// Whether it was ended before it could be used.
+  var hasFailed: Bool { record.hasEnd && !record.isCountersigned }
+  /// Whether a restored node has yet to hear what it has lost. Until then it blames the renter for nothing.
+  var awaitsComparison: Bool { origin == .restored }
+
+  /// Whether the other node may not know something that decides what is owed.
+  var hasUrgentNews: Bool { !replica.isShared && (record.reading != nil || record.hasEnd || sentCoverDeadline != nil) }
 
   /// From when on the machine may be used.
   func opening(_ rules: LeaseRules) -> Timestamp {
@@ -67,11 +89,14 @@ struct Lease: Hashable, Sendable {
 
   // MARK: Documents
 
-  mutating func received(_ message: LeaseMessage) {
-    record.merge(message.record)
-    isShared = message.record == record
-    if message.asks { owesAnswer = true }
-    unanswered = 0
+  mutating func received(_ message: LeaseMessage, _ rules: LeaseRules, now: Timestamp) {
+    let hadEnd = record.hasEnd
+    add(message.record)
+    replica.heard(isSame: message.record == record, asks: message.asks)
+    if !hadEnd, record.hasEnd { noteReceivedEnd(rules, now: now) }
+    if let lockout = message.lockout { consider(lockout, rules, now: now) }
+    if own == .renter { coverDeadline = message.coverDeadline }
+    if origin == .restored { origin = .stored }
   }
 
   /// Signs what the renter wants to run, unless that is known.
@@ -83,121 +108,113 @@ struct Lease: Hashable, Sendable {
       environment: wanted.environment, keys: wanted.keys, problem: wanted.problem,
       continues: wanted.continues ?? known?.continues)
     guard known?.saysSame(as: setup) != true else { return }
-    record.insert(SignedSetup(setup, by: signer.identity, network: signer.network))
-    hasNews()
+    let signed = SignedSetup(setup, by: signer.identity, as: .renter, network: signer.network)
+    changeRecord { $0.insert(signed) }
   }
 
-  /// Adds a ready that this node has signed.
-  mutating func add(_ ready: SignedReady) {
-    record.insert(ready)
-    hasNews()
+  mutating func add(_ ready: SignedReady) { changeRecord { $0.insert(ready) } }
+  mutating func add(_ reading: SignedReading) { changeRecord { $0.insert(reading) } }
+  mutating func add(_ end: SignedEnd) { changeRecord { $0.insert(end) } }
+  private mutating func add(_ other: LeaseRecord) { changeRecord { $0.merge(other) } }
+
+  private mutating func changeRecord(_ change: (inout LeaseRecord) -> Void) {
+    replica.change { record in
+      let before = record
+      change(&record)
+      return record != before
+    }
   }
 
-  /// Adds a reading that this node has signed.
-  mutating func add(_ reading: SignedReading) {
-    record.insert(reading)
-    hasNews()
-  }
-
-  /// Whether the two nodes may differ in what is owed.
-  var hasOpenReading: Bool { !isShared && record.reading != nil }
-
-  /// Adds an end that this node has signed.
-  private mutating func add(_ end: SignedEnd) {
-    record.insert(end)
-    hasNews()
-  }
+  mutating func didWrite(revision: Int) { replica.didWrite(revision: revision) }
 
   /// The other node is connected.
   mutating func met() {
-    if !isShared { (nextQuestion, unanswered) = (.zero, 0) }
-    if own == .renter { nextTry = .zero }
-  }
-
-  /// Whether it was ended before it could be used.
-  var hasFailed: Bool { record.hasEnd && !record.isCountersigned }
-
-  private mutating func hasNews() {
-    isShared = false
-    nextQuestion = .zero
-    unanswered = 0
-  }
-
-  /// Claims that the lease has ended, unless it has.
-  mutating func end(_ reason: EndReason, fault: Party, note: String = "", _ signer: LeaseSigner, now: Timestamp) {
-    guard !record.hasEnd, now < sale.terms.end else { return }
-    let end = End(trade: sale.trade, time: now, reason: reason, fault: fault, note: note)
-    add(SignedEnd(end, by: signer.identity, as: own, network: signer.network))
-  }
-
-  /// A renter that has reported a problem blames the provider, and does not owe the rest of the window.
-  mutating func giveUp(_ note: String, _ signer: LeaseSigner, now: Timestamp) {
-    if own == .renter, let problem = record.setup?.setup.problem, !problem.isEmpty {
-      return end(.notAsSold, fault: .provider, note: note.isEmpty ? problem : note, signer, now: now)
-    }
-    end(.givenUp, fault: own, note: note, signer, now: now)
+    // The other node does not store a deadline, and may have restarted before it took a lockout off its meter.
+    if !replica.isShared || sentLockout != nil || sentCoverDeadline != nil { replica.compareAgain() }
+    guard own == .renter else { return }
+    nextTry = .zero
+    watch.nextProbe = .zero
   }
 
   // MARK: What follows
 
   /// Signs what is to be signed, and does what follows from the record and the time.
   mutating func proceed(
-    _ signer: LeaseSigner, _ rules: LeaseRules, room: Room, now: Timestamp, into effects: inout [LeaseEffect]
+    _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
-    hasWorker = room != .unknown
-    agree(signer)
-    if own == .provider { acknowledge(signer) }
-    if !record.hasEnd, sale.useTimes.contains(now) {
-      if own == .provider { decideAsProvider(signer, rules, now: now) } else { decideAsRenter(signer, now: now) }
+    hasWorker = context.availability != .unknown
+    agreeToEnd(signer, rules)
+    switch own {
+    case .provider: actAsProvider(signer, rules, context: context, now: now, into: &effects)
+    case .renter: actAsRenter(signer, rules, now: now, into: &effects)
     }
-    // While the disk takes nothing, readings would pile up unsent and count against the renter.
-    if own == .provider, isKept { read(signer, rules, now: now) }
-    if own == .renter { countersign(signer, rules, now: now, into: &effects) }
-    if record != written {
-      written = record
-      revision += 1
-      effects.append(.keep(LeaseMessage(trade: sale.trade, record: record), revision: revision))
-    }
-    if own == .provider { stopIfOver(now: now, into: &effects) }
-    if isKept {
-      isOpened = record.isCountersigned
-      if own == .provider { prepare(rules, room: room, now: now, into: &effects) }
-      if own == .renter { check(now: now, into: &effects) }
-      compare(rules, now: now, into: &effects)
-      tell(rules, now: now, into: &effects)
-    }
-    let end = sale.terms.end
-    wake = [
-      opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, end + rules.memoryMilliseconds, nextTry,
-      isShared ? .zero : nextQuestion, patienceEnd(rules) ?? .zero, record.reading?.pause?.deadline ?? .zero,
-      watch.waiting.map { min($0.reading.time, stopTime) } ?? .zero,
-    ].filter { $0 > now }.min()
+    write(into: &effects)
+    if own == .provider { reportBooking(rules, now: now, into: &effects) }
+    guard isKept else { return }
+    isOpened = record.isCountersigned
+    compare(rules, now: now, into: &effects)
+    tell(rules, now: now, into: &effects)
   }
 
-  /// Signs an end that the other party takes the blame for. Nobody signs its own blame without being asked: what the other
-  /// party says of this one stays a claim.
-  private mutating func agree(_ signer: LeaseSigner) {
-    guard let claim = record.claim(of: own.other), claim.end.fault == own.other else { return }
-    add(claim.countersigned(by: signer.identity, as: own, network: signer.network))
+  private mutating func actAsProvider(
+    _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
+  ) {
+    acknowledge(signer)
+    enforceCover(signer, rules, isExtension: context.isExtension, now: now)
+    if !record.hasEnd, sale.useTimes.contains(now) { decideAsProvider(signer, rules, now: now) }
+    review(now: now, into: &effects)
+    // While the disk takes nothing, readings would pile up unsent and count against the renter.
+    if isKept { read(signer, rules, now: now) }
+    stopIfOver(now: now, into: &effects)
+    if isKept { prepare(rules, availability: context.availability, now: now, into: &effects) }
+  }
+
+  private mutating func actAsRenter(
+    _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]
+  ) {
+    if !record.hasEnd, sale.useTimes.contains(now) { decideAsRenter(signer, now: now) }
+    probe(now: now, into: &effects)
+    countersign(signer, rules, now: now, into: &effects)
+    if isKept { check(now: now, into: &effects) }
+  }
+
+  private mutating func write(into effects: inout [LeaseEffect]) {
+    if notes != writtenNotes { replica.setNeedsWrite() }
+    guard let revision = replica.takeWrite() else { return }
+    writtenNotes = notes
+    effects.append(.keep(SavedLease(trade: sale.trade, record: record, notes: notes), revision: revision))
+  }
+
+  /// The accounts count a reading once it is on disk, and the booking must not be ahead of them.
+  private mutating func reportBooking(_ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]) {
+    guard isKept || reportedBooking == nil else { return }
+    let booking = booking(rules, now: now)
+    guard booking != reportedBooking else { return }
+    reportedBooking = booking
+    effects.append(.booked(booking))
   }
 
   /// Shows the other node what this one knows until it is known to have the same.
   private mutating func compare(_ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]) {
-    // Before the opening there is nothing to ask for.
-    let hasQuestion = !isShared && (record != LeaseRecord() || now >= opening(rules))
-    guard owesAnswer || hasQuestion && now >= nextQuestion else { return }
-    let message = LeaseMessage(trade: sale.trade, asks: !isShared, record: record)
+    var message = LeaseMessage(trade: sale.trade, record: record)
+    message.lockout = reportedLockout
+    message.coverDeadline = own == .provider ? coverDeadline : nil
+    let hasNewLockout = message.lockout != nil && message.lockout != sentLockout
+    if hasNewLockout || message.coverDeadline != sentCoverDeadline { replica.compareAgain() }
+    let hasNotice = message.coverDeadline != nil || sentCoverDeadline != nil
+    sentLockout = message.lockout
+    sentCoverDeadline = message.coverDeadline
+    // Before the opening there is usually nothing to ask for.
+    let mayAsk = record != LeaseRecord() || now >= opening(rules) || hasNotice || awaitsComparison
+    guard let turn = replica.takeTurn(mayAsk: mayAsk, backoff: rules.backoff, now: now) else { return }
+    message.asks = turn == .question
     effects.append(.send(message, to: counterparty))
-    owesAnswer = false
-    guard !isShared else { return }
-    nextQuestion = now + min(rules.questionMilliseconds << Int64(unanswered), rules.longestQuestionMilliseconds)
-    unanswered = min(unanswered + 1, 16)
   }
 
   private mutating func tell(_ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]) {
     switch LeaseState(of: sale, record: record, now: now) {
     // The provider lets nobody in before it has the renter's signature.
-    case .ready where own == .provider || isShared || told != .nothing:
+    case .ready where own == .provider || replica.isShared || told != .nothing:
       tell(.ready, .ready, into: &effects)
       if now >= sale.terms.end - rules.noticeMilliseconds, sale.milliseconds > rules.noticeMilliseconds {
         tell(.endsSoon, .endsSoon, into: &effects)
@@ -212,5 +229,17 @@ struct Lease: Hashable, Sendable {
     guard step.rawValue > told.rawValue else { return }
     told = step
     effects.append(.tell(sale.trade, notice))
+  }
+
+  /// When the lease has to be looked at again.
+  func nextWake(_ rules: LeaseRules, now: Timestamp) -> Timestamp? {
+    let end = sale.terms.end
+    let times: [Timestamp?] = [
+      opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, fetchEnd(rules),
+      end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, patienceEnd(rules),
+      record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
+      notes.isLockedOut ? watch.nextProbe : nil,
+    ]
+    return (times + coverWakes(rules, now: now)).compactMap { $0 }.filter { $0 > now }.min()
   }
 }

@@ -1,11 +1,12 @@
 import NodeCrypto
+import Records
 import Settlement
 
 /// What a node's leases want done.
 public enum LeaseEffect: Equatable, Sendable {
   /// Write to the disk what is known of a lease, in the place of what was kept before; comes back as
   /// ``LeaseEvent/kept(_:revision:)``.
-  case keep(LeaseMessage, revision: Int)
+  case keep(SavedLease, revision: Int)
   /// Send a message to the other party. It may be lost.
   case send(LeaseMessage, to: NodeID)
   /// Let the worker run the lease with this setup on the GPUs with these ids, or if there are none on any of the class. If
@@ -15,10 +16,15 @@ public enum LeaseEffect: Equatable, Sendable {
   case prepare(Sale, on: [String], Setup, after: TradeID?, isPaused: Bool = false)
   /// Let the worker stop a lease, whether it runs or is being prepared.
   case stop(TradeID)
-  /// Look at the machine that the ready describes; always comes back as ``LeaseEvent/checked(_:_:)``.
+  /// Look at the machine that the ready describes, as its renter or after a renter's report; always comes back as
+  /// ``LeaseEvent/checked(_:_:)``.
   case check(Ready, at: NodeID)
   /// See whether a rented machine answers; always comes back as ``LeaseEvent/looked(_:answers:)``.
   case look(TradeID)
+  /// Try to get into a rented machine; always comes back as ``LeaseEvent/entered(_:succeeded:)``.
+  case probe(TradeID)
+  /// Tell the accounts what a sold lease costs. They answer with ``LeaseEvent/covered(_:_:)`` when its cover changes.
+  case booked(Booking)
   /// Tell the user. After a restart the last notice may come again.
   case tell(TradeID, LeaseNotice)
   /// A node has sent what no honest node sends.

@@ -1,11 +1,15 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 
 /// What happens to a node's leases.
 public enum LeaseEvent: Sendable {
-  /// A trade of this node is settled, or is known from before a restart: then with what was kept of its lease.
-  case settled(Sale, kept: LeaseRecord = LeaseRecord())
+  /// A trade of this node is settled, or is known from before a restart: then with what was kept of its lease. Without a
+  /// cover, a provider waits for ``covered(_:_:)``.
+  case settled(
+    Sale, kept: LeaseRecord = LeaseRecord(), notes: LeaseNotes = LeaseNotes(), origin: LeaseOrigin = .stored,
+    cover: Cover? = .unlimited)
   /// What ``LeaseEffect/keep(_:revision:)`` gave is on disk, where it survives a loss of power.
   case kept(TradeID, revision: Int)
   /// The worker's connection to the node has begun, and it runs these leases, on these GPUs. Reports and effects from before
@@ -29,8 +33,12 @@ public enum LeaseEvent: Sendable {
   case looked(TradeID, answers: Bool)
   /// The owner of this node, who rents the machine, signs this reading whatever the node has seen.
   case accepted(Reading)
-  /// A renter's credit with this node has changed.
-  case credit(NodeID, CreditLevel)
+  /// The renter has tried to get into the machine.
+  case entered(TradeID, succeeded: Bool)
+  /// The cover of a sold lease has changed.
+  case covered(TradeID, Cover)
+  /// A provider has stated what ending early costs. It applies to the leases for which that was not known.
+  case termStated(EarlyEndTerm, by: NodeID)
   /// ``LeaseCore/nextWake`` has come.
   case timer
 }
@@ -69,14 +77,4 @@ public struct Usage: Hashable, Sendable {
     self.until = until
     self.evidence = evidence
   }
-}
-
-/// How much is left of what a renter may owe.
-public enum CreditLevel: Hashable, Sendable {
-  /// More than its leases cost during a notice.
-  case enough
-  /// Less than that.
-  case low
-  /// Nothing.
-  case usedUp
 }

@@ -1,3 +1,5 @@
+import Records
+
 /// How long a node waits in the course of a lease. The two nodes may wait differently.
 public struct LeaseRules: Hashable, Sendable {
   /// How long before its window a provider lets the renter in if the GPUs are free, in milliseconds; never longer than the
@@ -10,10 +12,8 @@ public struct LeaseRules: Hashable, Sendable {
   public var noticeMilliseconds: Int64 = 600_000
   /// After how many milliseconds a busy worker, or a machine that cannot be reached for the check, is tried again.
   public var retryMilliseconds: Int64 = 10_000
-  /// After how many milliseconds a question is repeated first; then after twice as long each time.
-  public var questionMilliseconds: Int64 = 5000
-  /// After how many milliseconds a question is repeated at the latest.
-  public var longestQuestionMilliseconds: Int64 = 300_000
+  /// How a question to the other node is repeated.
+  public var backoff = Backoff()
   /// How long after its end the renter can fetch `/workspace`, in milliseconds.
   public var fetchMilliseconds: Int64 = 3_600_000
   /// How long after its end a lease is forgotten, in milliseconds. What was kept stays on disk.
@@ -28,6 +28,19 @@ public struct LeaseRules: Hashable, Sendable {
   /// For how many milliseconds of a lease a renter signs without having seen the machine in between.
   public var unseenMilliseconds: Int64 = 3_600_000
 
+  /// How long a provider holds a booking that is not covered, in milliseconds.
+  public var coverWithinMilliseconds: Int64 = 3_600_000
+  /// How far the other node's clock may be off, in milliseconds.
+  public var skewMilliseconds: Int64 = 60_000
+
+  /// The length of the market's slots, in milliseconds.
+  public var slotMilliseconds: Int64 = 900_000
+  /// How long before its start a slot has to be on offer to be sold, in milliseconds.
+  public var saleLeadMilliseconds: Int64 = 10_000
+
   /// The usual times.
   public init() {}
+
+  /// A lease that starts within this time is a purchase of the next free hours, and not a booking for later.
+  public var immediateMilliseconds: Int64 { 2 * (slotMilliseconds + saleLeadMilliseconds) }
 }

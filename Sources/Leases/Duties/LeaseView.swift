@@ -1,4 +1,5 @@
 import Market
+import Records
 
 /// What a node knows of a lease, to be shown.
 public struct LeaseView: Sendable {
@@ -13,11 +14,41 @@ public struct LeaseView: Sendable {
   public let fetchEnd: Timestamp
   /// Of a renter: why its node does not sign the last reading.
   public let objection: Objection?
+  /// When the booking lapses unless it is covered.
+  public let coverDeadline: Timestamp?
+  /// What ending early costs; nil while a renter has not been told.
+  public let earlyEnd: EarlyEndTerm?
+  /// When the lease was ended early, as this node accepts it; nil if it was not.
+  public let endTime: Timestamp?
+  /// Whether the provider is checking a machine that the renter has reported.
+  public let isUnderReview: Bool
+  private let isClosed: Bool
+  private let isShared: Bool
 
   init(_ lease: Lease, _ rules: LeaseRules) {
+    sale = lease.sale
+    own = lease.own
+    record = lease.record
     fetchEnd = lease.fetchEnd(rules)
     objection = lease.watch.objection
-    (sale, own, record) = (lease.sale, lease.own, lease.record)
+    coverDeadline = lease.coverDeadline
+    earlyEnd = lease.notes.earlyEnd
+    endTime = lease.endTime
+    isUnderReview = lease.isUnderReview
+    isClosed = lease.notes.isClosed
+    isShared = !lease.hasUrgentNews
+  }
+
+  /// Whether the lease is over and nothing is left to sign for it. The other node gets as long for its last signature as
+  /// the renter gets for its files.
+  public func isFinished(_ rules: LeaseRules, now: Timestamp) -> Bool {
+    guard state(now: now).isOver else { return false }
+    guard now < fetchEnd else { return true }
+    guard own == .renter else { return isClosed && isShared }
+    // The provider's final reading follows the stop within moments.
+    let stop = endTime ?? sale.terms.end
+    let mayGetReading = (record.reading?.time ?? .zero) < sale.terms.end && now < stop + rules.readingMilliseconds
+    return isShared && !mayGetReading
   }
 
   /// How far the lease has come.

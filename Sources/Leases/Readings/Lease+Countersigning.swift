@@ -1,4 +1,5 @@
 import Market
+import Records
 import Settlement
 
 /// Why a renter's node does not sign a reading by itself.
@@ -9,9 +10,11 @@ public enum Objection: Hashable, Sendable {
   case unseen
   /// The machine does not answer.
   case noAnswer
+  /// It counts time in which the renter tried to get in and could not.
+  case lockedOut
 }
 
-/// The renter's side of readings: it signs what its own clock and its own look at the machine bear out.
+/// The renter's side of readings: it signs what its own clock and its own look at the machine confirm.
 extension Lease {
   /// What a renter has seen of the machine.
   struct Watch: Hashable {
@@ -21,47 +24,70 @@ extension Lease {
     /// The GPU-seconds that were signed since it last answered.
     var unseen: Int64 = 0
     var objection: Objection?
-    /// The reading that waits for this node's clock, or for the look. A later one does not push it aside, or with clocks
+    /// The reading that waits for this node's clock, or for the look. A later one does not replace it, or with clocks
     /// that are far apart none would ever be signed.
     var waiting: SignedReading?
+    var isProbing = false
+    var nextProbe = Timestamp.zero
   }
 
   mutating func countersign(
     _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
     let waiting = watch.waiting.take()
-    guard let latest = record.claimedReading else { return watch.objection = nil }
+    guard var claim = record.claimedReading else {
+      watch.objection = nil
+      return
+    }
     let agreed = record.agreedReading?.reading ?? zeroReading
-    var claim = latest
-    if min(latest.reading.time, stopTime) > now, let waiting, waiting.reading.number > agreed.number { claim = waiting }
+    if min(claim.reading.time, stopTime) > now, let waiting, waiting.reading.number > agreed.number { claim = waiting }
     let reading = claim.reading
-    guard reading.gpuSeconds <= ceiling(at: reading.time) else { return watch.objection = .tooMuch }
-    let added = max(0, reading.gpuSeconds - agreed.gpuSeconds - givenBack)
+    let added = max(0, reading.gpuSeconds - agreed.gpuSeconds - owedRest)
+    if let objection = objection(to: reading, adding: added, rules) {
+      watch.objection = objection
+      return
+    }
     if added > 0 {
-      guard watch.unseen + added <= sale.gpuSeconds(from: .zero, to: .zero + rules.unseenMilliseconds) else {
-        return watch.objection = .unseen
-      }
       watch.waiting = claim
       guard now >= min(reading.time, stopTime) else { return }
       // A machine that is paused or wiped cannot answer.
       if LeaseState(of: sale, record: record, now: now) == .ready, !watch.hasAnswered {
-        guard !watch.isLooking, now >= nextTry else { return }
-        watch.isLooking = true
-        return effects.append(.look(sale.trade))
+        look(now: now, into: &effects)
+        return
       }
     }
-    watch = Watch(isLooking: watch.isLooking, unseen: watch.hasAnswered ? 0 : watch.unseen + added)
-    add(claim.countersigned(by: signer.identity, network: signer.network))
+    watch.unseen = watch.hasAnswered ? 0 : watch.unseen + added
+    watch.hasAnswered = false
+    watch.objection = nil
+    watch.waiting = nil
+    add(claim.countersigned(by: signer.identity, as: .renter, network: signer.network))
+  }
+
+  private func objection(to reading: Reading, adding added: Int64, _ rules: LeaseRules) -> Objection? {
+    if reading.gpuSeconds > ceiling(at: reading.time, countingLockout: true) { return .tooMuch }
+    if reading.gpuSeconds > ceiling(at: reading.time) { return .lockedOut }
+    let unseenLimit = sale.gpuSeconds(from: .zero, to: .zero + rules.unseenMilliseconds)
+    return added > 0 && watch.unseen + added > unseenLimit ? .unseen : nil
+  }
+
+  private mutating func look(now: Timestamp, into effects: inout [LeaseEffect]) {
+    guard !watch.isLooking, now >= nextTry else { return }
+    watch.isLooking = true
+    effects.append(.look(sale.trade))
   }
 
   mutating func looked(answers: Bool, _ rules: LeaseRules, now: Timestamp) {
-    (watch.isLooking, watch.hasAnswered) = (false, answers)
-    if !answers { (watch.objection, nextTry) = (.noAnswer, now + rules.retryMilliseconds) }
+    watch.isLooking = false
+    watch.hasAnswered = answers
+    guard !answers else { return }
+    watch.objection = .noAnswer
+    nextTry = now + rules.retryMilliseconds
   }
 
+  /// Signs a reading for the owner, whatever this node has seen.
   mutating func accept(_ reading: Reading, _ signer: LeaseSigner) {
     guard own == .renter, let claim = record.claimedReading, claim.reading == reading else { return }
     watch.unseen = 0
-    add(claim.countersigned(by: signer.identity, network: signer.network))
+    add(claim.countersigned(by: signer.identity, as: .renter, network: signer.network))
   }
 }

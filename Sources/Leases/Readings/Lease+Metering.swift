@@ -1,67 +1,91 @@
 import Market
+import Records
 import Settlement
 
 /// The provider's side of readings: when it signs one, and when it pauses or ends a lease for money.
 extension Lease {
-  /// What a provider knows besides the record. A restart forgets it, and the worker and the accounts say it again.
+  /// What a provider knows besides the record. A restart forgets it.
   struct Meter: Hashable {
+    /// What the worker last reported.
     var usage: Usage?
-    var credit = CreditLevel.enough
+    /// The time that was taken off the meter on the renter's word alone.
+    var goodwillMilliseconds: Int64 = 0
   }
 
   /// So many readings without an answer bring the notice of a pause.
-  private static let mostUnsigned: Int64 = 2
+  private static let maximumUnsigned: Int64 = 2
 
   /// The meter before the first reading. Money runs from the renter's check; in an extension the machine has run on.
   var zeroReading: Reading {
-    let checked = record.setup?.setup.continues == nil ? record.ready?.countersignature?.check.time : nil
+    let checked = record.setup?.setup.continues == nil ? record.ready?.check?.time : nil
     return Reading(trade: sale.trade, number: 0, time: max(sale.terms.start, checked ?? .zero), gpuSeconds: 0)
   }
 
-  /// When the machine stops.
-  var stopTime: Timestamp { max(sale.terms.start, record.ends.map(\.end.time).min() ?? sale.terms.end) }
-
-  /// The GPU-seconds that the renter has bought and given back. They are owed, or every lease would be a free option.
-  var givenBack: Int64 {
-    guard let end = record.agreedEnd?.end, end.reason == .givenUp, end.fault == .renter else { return 0 }
-    return sale.gpuSeconds(from: max(stopTime, record.agreedReading?.reading.time ?? .zero), to: sale.terms.end)
-  }
-
   /// The highest total that the agreed reading and the clock allow at a moment.
-  func ceiling(at time: Timestamp) -> Int64 {
+  func ceiling(at time: Timestamp, countingLockout: Bool = false) -> Int64 {
     let agreed = record.agreedReading?.reading ?? zeroReading
-    let hasRun = record.isCountersigned && !agreed.isPaused
-    let since = hasRun ? sale.gpuSeconds(from: agreed.time, to: min(time, stopTime)) : 0
-    return agreed.gpuSeconds + since + (time == sale.terms.end ? givenBack : 0)
+    var total = agreed.gpuSeconds
+    if record.isCountersigned, !agreed.isPaused {
+      let until = min(time, stopTime)
+      total += sale.gpuSeconds(from: agreed.time, to: until)
+      if !countingLockout { total -= lockedOutGPUSeconds(from: agreed.time, to: until) }
+    }
+    return time == sale.terms.end ? total + owedRest : total
   }
 
   /// Signs the reading that is due.
   mutating func read(_ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
-    guard hasWorker else { return }
+    guard hasWorker, cover != nil else { return }
     let last = record.reading ?? zeroReading
-    var next = reading(after: last)
-    if record.hasEnd || now >= sale.terms.end {
-      // The worker's last word comes before it says that the lease has stopped.
-      guard work == .nothing else { return }
-      close(&next, after: last)
-      guard next.gpuSeconds != last.gpuSeconds else { return }
-    } else {
-      guard record.isCountersigned, now >= sale.terms.start else { return }
-      next.pause = pause(after: last, rules, now: now)
-      // A node that was away gives the renter a moment to reach it.
-      if let pause = next.pause, pause.hasBegun, now >= max(pause.deadline, runsSince + rules.readingMilliseconds) {
-        let note = pause.reason == .credit ? "the credit was used up" : "the readings were not signed"
-        return end(.unpaid, fault: .renter, note: note, signer, now: now)
-      }
-      let isDue = !last.isPaused && next.time - last.time >= rules.readingMilliseconds
-      guard isDue || next.pause != last.pause else { return }
-      if last.isPaused { next.time = max(next.time, now) }
+    let isOver = record.hasEnd || now >= sale.terms.end
+    guard let next = isOver ? finalReading(after: last) : nextReading(after: last, signer, rules, now: now) else {
+      return
     }
-    add(SignedReading(next, by: signer.identity, network: signer.network))
+    add(SignedReading(next, by: signer.identity, as: .provider, network: signer.network))
+  }
+
+  /// The reading of a running lease; nil when none is due.
+  private mutating func nextReading(after last: Reading, _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp)
+    -> Reading?
+  {
+    guard record.isCountersigned, now >= sale.terms.start else { return nil }
+    var next = metered(after: last)
+    next.pause = pause(after: last, rules, now: now)
+    // A node that was away gives the renter a moment to reach it.
+    if let pause = next.pause, pause.hasBegun, !awaitsComparison,
+      now >= max(pause.deadline, runsSince + rules.readingMilliseconds)
+    {
+      let note = pause.reason == .credit ? "the credit was used up" : "the readings were not signed"
+      end(.unpaid, fault: .renter, note: note, signer, now: now)
+      return nil
+    }
+    let isDue = !last.isPaused && next.time - last.time >= rules.readingMilliseconds
+    let isCorrected = notes.lockout != nil && next.gpuSeconds < last.gpuSeconds
+    guard isDue || isCorrected || next.pause != last.pause else { return nil }
+    if last.isPaused { next.time = max(next.time, now) }
+    return next
+  }
+
+  /// The reading of a lease that is over, with what the way in which it ended costs; nil when it adds nothing.
+  private mutating func finalReading(after last: Reading) -> Reading? {
+    // The worker's last report comes before it says that the lease has stopped.
+    guard work == .nothing, !isUnderReview, !awaitsComparison else { return nil }
+    notes.isClosed = true
+    // After a restore the documents are back, but not what this node knew when it made the final reading.
+    if record.hasEnd, notes.stop == nil, last.time == sale.terms.end { return nil }
+    var next = metered(after: last)
+    if owedRest > 0, last.time < sale.terms.end {
+      next.time = sale.terms.end
+      next.gpuSeconds = min(next.gpuSeconds + owedRest, ceiling(at: next.time))
+    } else if record.providerClaim?.end.reason == .renterAbsent, !record.isCountersigned {
+      next.time = stopTime
+      next.gpuSeconds = sale.gpuSeconds(from: max(sale.terms.start, record.ready?.ready.time ?? .zero), to: stopTime)
+    }
+    return next.gpuSeconds == last.gpuSeconds ? nil : next
   }
 
   /// The last reading with what the worker has seen since.
-  private func reading(after last: Reading) -> Reading {
+  private func metered(after last: Reading) -> Reading {
     var next = last
     next.number = (record.readings.map(\.reading.number).max() ?? 0) + 1
     guard record.isCountersigned, let usage = meter.usage else { return next }
@@ -72,28 +96,28 @@ extension Lease {
     return next
   }
 
-  /// Adds what the way in which the lease has ended costs.
-  private func close(_ next: inout Reading, after last: Reading) {
-    if givenBack > 0, last.time < sale.terms.end {
-      next.time = sale.terms.end
-      next.gpuSeconds = min(next.gpuSeconds + givenBack, ceiling(at: next.time))
-    } else if record.providerClaim?.end.reason == .renterAbsent, !record.isCountersigned {
-      next.time = stopTime
-      next.gpuSeconds = sale.gpuSeconds(from: max(sale.terms.start, record.ready?.ready.time ?? .zero), to: stopTime)
-    }
-  }
-
-  /// First a notice; then, if the cause is still there at its deadline, the pause.
+  /// The pause or notice that applies now.
+  ///
+  /// Unsigned readings get a full notice. The credit limit is never exceeded, so its notice is shorter when the funds
+  /// last for less than that.
   private func pause(after last: Reading, _ rules: LeaseRules, now: Timestamp) -> Pause? {
-    let isUnsigned = last.number - (record.agreedReading?.reading.number ?? 0) >= Self.mostUnsigned
-    let mustStop = isUnsigned || meter.credit == .usedUp
-    guard mustStop || meter.credit == .low else { return nil }
-    let reason: Pause.Reason = meter.credit == .enough ? .unsigned : .credit
-    guard var pause = last.pause, mustStop || !pause.hasBegun else {
-      return Pause(reason: reason, hasBegun: false, deadline: now + rules.pauseAfterMilliseconds)
+    let current = last.pause
+    func begun(_ reason: Pause.Reason) -> Pause {
+      let deadline = current.flatMap { $0.hasBegun ? $0.deadline : nil } ?? now + rules.endAfterMilliseconds
+      return Pause(reason: reason, hasBegun: true, deadline: deadline)
     }
-    pause.reason = reason
-    guard mustStop, !pause.hasBegun, now >= pause.deadline else { return pause }
-    return Pause(reason: reason, hasBegun: true, deadline: now + rules.endAfterMilliseconds)
+    if isOutOfFunds(rules, now: now) { return begun(.credit) }
+    let isUnsigned = last.number - (record.agreedReading?.reading.number ?? 0) >= Self.maximumUnsigned
+    if isUnsigned, let current, current.hasBegun || current.reason == .unsigned {
+      return current.hasBegun || now >= current.deadline ? begun(.unsigned) : current
+    }
+    if let fundsEnd, fundsEnd <= now + rules.pauseAfterMilliseconds {
+      // Each reading moves the estimate a little, which is no reason for another one.
+      if let current, !current.hasBegun, abs(current.deadline - fundsEnd) < rules.readingMilliseconds {
+        return Pause(reason: .credit, hasBegun: false, deadline: current.deadline)
+      }
+      return Pause(reason: .credit, hasBegun: false, deadline: fundsEnd)
+    }
+    return isUnsigned ? Pause(reason: .unsigned, hasBegun: false, deadline: now + rules.pauseAfterMilliseconds) : nil
   }
 }

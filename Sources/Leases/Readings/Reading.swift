@@ -1,13 +1,16 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 import Wire
 
 /// The provider's statement of the GPU time that a lease has delivered. It is a running total, so a reading that is lost
 /// or comes twice changes nothing.
-public struct Reading: Signable {
+public struct Reading: CosignedStatement {
   /// The purpose of both parties' signatures.
   public static let domain = SigningDomain.reading
+  /// The renter signs after the provider.
+  public static let roles: [Party] = [.provider, .renter]
 
   /// The trade.
   public let trade: TradeID
@@ -33,27 +36,48 @@ public struct Reading: Signable {
   /// Whether the machine stands still from this reading on.
   public var isPaused: Bool { pause?.hasBegun == true }
 
-  /// The canonical encoding, which the parties sign.
-  public func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, trade.bytes)
-    out.append(2, UInt64(number))
-    out.append(3, time.wire)
-    out.append(4, UInt64(gpuSeconds))
-    if let pause { out.append(5, message: pause.encoded()) }
-    if let evidence { out.append(6, message: evidence.encoded()) }
-    return out.encoded
+  /// The reading as a message.
+  public var wire: WireReading {
+    var wire = WireReading()
+    wire.trade = .init(trade.bytes)
+    wire.number = UInt64(number)
+    wire.timeMs = time.wire
+    wire.gpuSeconds = UInt64(gpuSeconds)
+    if let pause { wire.pause = pause.wire }
+    if let evidence { wire.evidence = evidence.wire }
+    return wire
   }
 
-  init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    trade = try identifier(reader.bytes(1), "trade")
-    number = try Leases.number(reader.uint64(2), "number", 1...1 << 32)
-    time = try Leases.time(reader.uint64(3))
-    gpuSeconds = try Leases.number(reader.uint64(4), "gpu_seconds", 0...GPUTime.maximum.gpuSeconds)
-    if let part = reader.message(5) { pause = try Pause(part) }
-    if let part = reader.message(6) { evidence = try Evidence(part) }
-    guard reader.isComplete else { throw .notCanonical("Reading", bytes) }
+  /// Reads a reading.
+  public init(wire: WireReading) throws(DocumentError) {
+    trade = try Field.identifier(wire.trade, "trade")
+    number = try Field.number(wire.number, "number", 1...1 << 32)
+    time = try Field.time(wire.timeMs)
+    gpuSeconds = try Field.number(wire.gpuSeconds, "gpu_seconds", 0...GPUTime.maximum.gpuSeconds)
+    if wire.hasPause { pause = try Pause(wire: wire.pause) }
+    if wire.hasEvidence { evidence = try Evidence(wire: wire.evidence) }
+  }
+
+  /// Of two claims the later one counts, so that a provider can take back a mistake; of two agreed readings the higher.
+  public func rank(signers: Set<Party>) -> [UInt64] {
+    signers.contains(.renter) ? [1, UInt64(gpuSeconds), UInt64(number)] : [0, UInt64(number)]
+  }
+}
+
+/// A reading that the provider has signed, which is a claim, or both parties.
+public typealias SignedReading = Cosigned<Reading>
+
+extension Cosigned<Reading> {
+  /// What it says.
+  public var reading: Reading { statement }
+
+  /// Checks that this is no more than was sold, and the signatures.
+  func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
+    try sale.checkTrade(reading.trade)
+    _ = try Field.number(reading.time.wire, "time_ms", sale.terms.start.milliseconds...sale.terms.end.milliseconds)
+    let elapsed = sale.gpuSeconds(from: sale.terms.start, to: reading.time)
+    _ = try Field.number(reading.gpuSeconds, "gpu_seconds", 0...elapsed)
+    try verifySignatures(network: network, node: sale.node)
   }
 }
 
@@ -74,22 +98,20 @@ public struct Pause: Hashable, Sendable {
   /// When the pause begins at the earliest; once it has begun, when the lease is ended.
   public var deadline: Timestamp
 
-  fileprivate func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, UInt64(reason.rawValue))
-    out.append(2, hasBegun ? 1 : 0)
-    out.append(3, deadline.wire)
-    return out.encoded
+  fileprivate var wire: WirePause {
+    var wire = WirePause()
+    wire.reason = UInt32(reason.rawValue)
+    wire.hasBegun_p = hasBegun
+    wire.deadlineMs = deadline.wire
+    return wire
   }
 }
 
 extension Pause {
-  fileprivate init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    reason = try choice(reader.uint64(1), "reason")
-    hasBegun = reader.bool(2)
-    deadline = try time(reader.uint64(3))
-    guard reader.isComplete else { throw .notCanonical("Pause", bytes) }
+  fileprivate init(wire: WirePause) throws(DocumentError) {
+    reason = try Field.choice(wire.reason, "reason")
+    hasBegun = wire.hasBegun_p
+    deadline = try Field.time(wire.deadlineMs, "deadline_ms")
   }
 }
 
@@ -109,28 +131,26 @@ public struct Evidence: Hashable, Sendable {
 
   /// Evidence with the figures brought into their ranges.
   public init(source: String, joules: Int64, loadPercent: Int64, memoryMiB: Int64) {
-    self.source = printable(source, maximumBytes: Self.longestSource)
+    self.source = Field.ascii(source, maximumBytes: Self.longestSource)
     self.joules = max(0, min(joules, Self.largest))
     self.loadPercent = max(0, min(loadPercent, 100))
     self.memoryMiB = max(0, min(memoryMiB, Self.largest))
   }
 
-  fileprivate func encoded() -> [UInt8] {
-    var out = CanonicalWriter()
-    out.append(1, source.utf8)
-    out.append(2, UInt64(joules))
-    out.append(3, UInt64(loadPercent))
-    out.append(4, UInt64(memoryMiB))
-    return out.encoded
+  fileprivate var wire: WireEvidence {
+    var wire = WireEvidence()
+    wire.source = source
+    wire.joules = UInt64(joules)
+    wire.loadPercent = UInt32(loadPercent)
+    wire.memoryMib = UInt64(memoryMiB)
+    return wire
   }
 
-  fileprivate init(_ bytes: UnsafeRawBufferPointer) throws(DocumentError) {
-    var reader = CanonicalReader(bytes)
-    source = reader.string(1)
-    joules = try number(reader.uint64(2), "joules", 0...Self.largest)
-    loadPercent = try number(reader.uint64(3), "load_percent", 0...100)
-    memoryMiB = try number(reader.uint64(4), "memory_mib", 0...Self.largest)
-    guard reader.isComplete else { throw .notCanonical("Evidence", bytes) }
-    try checkText(source, "source", 0...Self.longestSource)
+  fileprivate init(wire: WireEvidence) throws(DocumentError) {
+    try Field.checkASCII(wire.source, "source", 0...Self.longestSource)
+    source = wire.source
+    joules = try Field.number(wire.joules, "joules", 0...Self.largest)
+    loadPercent = try Field.number(wire.loadPercent, "load_percent", 0...100)
+    memoryMiB = try Field.number(wire.memoryMib, "memory_mib", 0...Self.largest)
   }
 }

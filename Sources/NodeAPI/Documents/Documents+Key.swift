@@ -40,9 +40,12 @@ public struct RotationRequest: Codable, Hashable, Sendable {
   public var previous: String
   /// The new key's signature over the handover.
   public var signature: String
+  /// Whether leases and payments that are under way are abandoned. Otherwise they are a reason to refuse.
+  public var force: Bool?
 
   /// A request that `successor` takes over.
-  public init(successor: String, sequence: UInt64, previous: String, signature: String) {
+  public init(successor: String, sequence: UInt64, previous: String, signature: String, force: Bool? = nil) {
+    self.force = force
     self.successor = successor
     self.sequence = sequence
     self.previous = previous

@@ -52,6 +52,10 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var currency: String
   /// What it has cost so far; nil before the first reading.
   public var reading: ReadingDocument?
+  /// What ending it early costs the renter; nil while the provider has not said so.
+  public var earlyEnd: EarlyEndDocument?
+  /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
+  public var coverDeadlineMs: Int64?
 
   /// A lease with the given facts.
   public init(

@@ -49,6 +49,8 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var delivery: DeliveryOutlook?
     /// What is open with the provider, and the credit that it gives.
     public var account: AccountDocument?
+    /// How long the provider holds these hours if they are not covered; nil when they start before that.
+    public var coverWithinMs: Int64?
     /// The offer's class.
     public var gpuClass: String
     /// GPUs in each slot of the lease.

@@ -197,6 +197,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var state: String
   /// What is wrong with the node now, such as a full disk; nil when nothing is.
   public var trouble: String?
+  /// What concerns all of its accounts together.
+  public var ledger: LedgerStatusDocument?
   /// Why the node writes nothing to its feed, so that orders are refused: `feed-end` while it waits for a peer that knows
   /// where its feed ends, `other-writer` when another node writes with its key, `clock` when its clock is wrong,
   /// `dated-ahead` when it was ahead at the last entry; nil while it writes. `trouble` has it in words.

@@ -3,8 +3,11 @@ import Market
 /// Accounts, bills and earnings.
 extension DocumentText {
   /// The list that `accounts` shows.
-  public func accounts(_ accounts: [AccountDocument]) -> String {
-    guard !accounts.isEmpty else { return "Nothing is owed or paid yet: an account begins with a lease." }
+  public func accounts(_ accounts: [AccountDocument], ledger: LedgerStatusDocument? = nil) -> String {
+    let notes = ledger.map(notes) ?? []
+    guard !accounts.isEmpty else {
+      return (["Nothing is owed or paid yet: an account begins with a lease."] + notes).joined(separator: "\n")
+    }
     let titles = ["CHARGED", "PAID", "BALANCE", "CLAIMED"]
     var table = TextTable([.init("NODE")] + titles.map { .init($0, .decimal) } + [.init("NAME")], spare: ["NAME"])
     for account in accounts {
@@ -15,8 +18,23 @@ extension DocumentText {
       ])
     }
     let legend = "In \(currency). A positive balance is owed to you, a negative one by you."
-    return ([table.render(colours: colours, width: width), style(legend, .dim)] + accounts.flatMap(tasks)).joined(
-      separator: "\n")
+    let lines = [table.render(colours: colours, width: width), style(legend, .dim)] + accounts.flatMap(tasks) + notes
+    return lines.joined(separator: "\n")
+  }
+
+  /// What concerns all accounts together.
+  private func notes(_ ledger: LedgerStatusDocument) -> [String] {
+    var lines: [String] = []
+    if ledger.strangerCostMicros > 0 {
+      let limit = money(ledger.strangerLimitMicros)
+      lines.append("Strangers use \(money(ledger.strangerCostMicros)) of the \(limit) that they may cost in 30 days.")
+    }
+    if let restored = ledger.restoredMs {
+      lines.append(
+        "This node was restored \(time.short(milliseconds: restored)). An account is missing here if its trades are "
+          + "no longer in the feeds and its node has not been online since.")
+    }
+    return lines
   }
 
   /// What an account waits for.
@@ -24,9 +42,10 @@ extension DocumentText {
     let node = Self.short(account.node)
     let claimed = account.claimed.receivedMicros
     return [
+      account.doubt.map { "\(node): \($0). To use it as it is: accept \(node)" },
       claimed > 0 ? "\(node) says it has paid \(money(claimed)): accounts \(node)" : nil,
       account.sells || account.agreed.soldMicros + account.claimed.soldMicros == 0
-        ? nil : "\(node) has used up its credit; nothing more is sold to it.",
+        ? nil : "\(node) has used up its credit or is not admitted; nothing more is sold to it.",
       account.buys ? nil : "You have used up your credit with \(node): pay \(node)",
     ].compactMap { $0 }
   }
@@ -36,7 +55,9 @@ extension DocumentText {
     let account = history.account
     var lines =
       [balance(account), "It may owe you \(money(account.limitMicros))."] + credit(account) + [conduct(account), ""]
+    if let doubt = account.doubt { lines.insert(style("Caution: \(doubt).", .yellow), at: 1) }
     lines += history.lines.map(line)
+    if account.claimed.soldMicros > 0 { lines.append("To give up what is claimed: waive \(Self.short(account.node))") }
     for line in history.lines
     where line.state == "claimed" && line.amountMicros < 0 && ["payment", "refund"].contains(line.kind) {
       lines.append("When \(line.reference ?? "") has come: confirm \(Self.short(line.id))")
@@ -68,7 +89,7 @@ extension DocumentText {
     return [
       "\(Self.short(account.node)) lets you owe \(money(credit.limitMicros)).",
       "At that limit it pauses leases, with \(span(0, credit.pauseAfterMs)) notice, and ends them \(span(0, credit.endAfterMs)) later.",
-    ]
+    ] + [credit.earlyEnd?.text].compactMap { $0 }
   }
 
   /// What a buyer should know of the providers in a quote.
@@ -161,6 +182,12 @@ extension DocumentText {
   /// What is about to stop for money, and what helps.
   func pause(_ lease: LeaseDocument) -> String? {
     let objection = lease.reading?.objection.map { "\($0); to sign all the same: lease \(lease.name) sign" }
+    if let deadline = lease.coverDeadlineMs {
+      let lapse = "the booking lapses \(time.short(milliseconds: deadline))"
+      return lease.role == "provider"
+        ? "\(lapse) unless its renter pays"
+        : "\(lapse) unless you pay for it: pay \(Self.short(lease.counterparty)) AMOUNT"
+    }
     guard let deadline = lease.reading?.deadlineMs else { return objection }
     let moment = time.short(milliseconds: deadline)
     let what = lease.state == "paused" ? "it is ended \(moment)" : "it may be paused from \(moment) on"
@@ -173,18 +200,5 @@ extension DocumentText {
 
   private func cell(_ micros: Int64, _ style: TextStyle = .plain) -> TextTable.Cell {
     .init(Decimal.format(micros: micros), micros == 0 ? .dim : style)
-  }
-}
-
-extension [QuoteDocument.Piece] {
-  /// A sentence for each provider whose credit does not cover what would be bought from it.
-  public var creditWarnings: [String] {
-    Dictionary(grouping: self, by: \.provider).sorted { $0.key < $1.key }.compactMap { provider, pieces in
-      guard let account = pieces[0].account, let credit = account.credit else { return nil }
-      let left = Swift.max(0, credit.limitMicros + account.agreed.netMicros - account.claimed.boughtMicros)
-      guard pieces.reduce(Int128(0), { $0 + Int128($1.totalMicros) }) > left else { return nil }
-      return
-        "Provider \(DocumentText.short(provider)) pauses the lease after \(Decimal.format(micros: left)) \(account.currency) unless you pay meanwhile."
-    }
   }
 }

@@ -26,6 +26,10 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var leasesBroken: Int
   /// Leases that failed by its fault, as only one has signed.
   public var leasesAccused: Int
+  /// What this node's open leases with it will still cost.
+  public var bookedMicros: Int64?
+  /// Why the balance may be incomplete after a restore, for people; nil when it is complete.
+  public var doubt: String?
 
   /// One with the fields that are always there.
   public init(
@@ -82,6 +86,12 @@ public struct CreditDocument: Codable, Hashable, Sendable {
   public var pauseAfterMs: Int64
   /// How long a pause lasts before it ends the lease.
   public var endAfterMs: Int64
+  /// What this node may buy; nil when the provider's software does not say.
+  public var admission: AdmissionDocument?
+  /// What ending a lease early costs.
+  public var earlyEnd: EarlyEndDocument?
+  /// How long it holds a booking that is not covered; nil when its bookings do not lapse.
+  public var coverWithinMs: Int64?
 
   /// One with the fields that are always there.
   public init(limitMicros: Int64, pauseAfterMs: Int64, endAfterMs: Int64) {
@@ -121,6 +131,8 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   public var text: String
   /// The reference of a payment.
   public var reference: String?
+  /// What is unpaid of an agreed lease. Payments settle the oldest leases first.
+  public var unpaidMicros: Int64?
 
   /// One with the fields that are always there.
   public init(id: String, kind: String, state: String, timeMs: Int64, amountMicros: Int64, text: String) {

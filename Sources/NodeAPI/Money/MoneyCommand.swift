@@ -14,6 +14,10 @@ public enum MoneyCommand: Hashable, Sendable {
   case answer(String, hasCome: Bool)
   /// `lease LEASE sign`.
   case sign(lease: String)
+  /// `waive NODE [LEASE]`.
+  case waive(String, lease: String?)
+  /// `accept NODE`.
+  case accept(String)
   /// `earnings`.
   case earnings
 
@@ -25,7 +29,7 @@ extension CommandTopic {
   /// Commands for accounts and payments.
   package static let money = CommandTopic([
     AccountsDeclaration(), PayDeclaration(), PaidDeclaration(), ConfirmDeclaration(), DeclineDeclaration(),
-    CorrectDeclaration(), EarningsDeclaration(),
+    CorrectDeclaration(), WaiveDeclaration(), AcceptDeclaration(), EarningsDeclaration(),
   ])
 }
 
@@ -111,6 +115,31 @@ struct CorrectDeclaration: CommandDeclaration {
     request.amountMicros = try parser.amount("amount", &reader)
     request.note = reader.rest()
     return .money(.note(node, request))
+  }
+}
+
+struct WaiveDeclaration: CommandDeclaration {
+  let name = "waive"
+  let usage = "waive NODE [LEASE]"
+  let summary = "Give up what you claim from a renter beyond what it has signed."
+  let details =
+    "Without LEASE, it waives the claims of all leases that are over. This cannot be undone.\n\nExample: waive 7f3a 52c1"
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    let node = try parser.nodeID(&reader)
+    return .money(.waive(node, lease: reader.isAtEnd ? nil : try parser.leaseID(&reader)))
+  }
+}
+
+struct AcceptDeclaration: CommandDeclaration {
+  let name = "accept"
+  let usage = "accept NODE"
+  let summary = "Accept a balance that is in doubt after a restore."
+  let details =
+    "Compare it with your own records first. Documents that arrive later are still added.\n\nExample: accept 7f3a"
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    .money(.accept(try parser.nodeID(&reader)))
   }
 }
 

@@ -133,11 +133,7 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
     guard let network = NetworkID(hex: network) else {
       throw .field("network", value: network, allowed: "64 hexadecimal digits")
     }
-    let receipt = Receipt(
-      termsBytes: try Self.base64(terms, "terms"),
-      takerSignature: try Self.signature(takerSignature, "taker_signature"),
-      acceptanceBytes: try Self.base64(acceptance, "acceptance"),
-      makerSignature: try Self.signature(makerSignature, "maker_signature"), confirmation: try signedConfirmation())
+    let receipt = try receipt()
     let parts: (terms: Terms, acceptance: Acceptance, confirmation: Confirmation?)
     do { parts = try receipt.verify(network: network) } catch { throw .receipt(error) }
     guard taker == parts.terms.taker.hex else {
@@ -152,6 +148,15 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
       throw .field("decoded.\(name)", value: shown, allowed: "\(allowed), as signed")
     }
     return (parts.acceptance.trade, parts.terms)
+  }
+
+  /// The receipt in the file. Nothing is verified.
+  public func receipt() throws(ReceiptFileError) -> Receipt {
+    Receipt(
+      termsBytes: try Self.base64(terms, "terms"),
+      takerSignature: try Self.signature(takerSignature, "taker_signature"),
+      acceptanceBytes: try Self.base64(acceptance, "acceptance"),
+      makerSignature: try Self.signature(makerSignature, "maker_signature"), confirmation: try signedConfirmation())
   }
 
   private func signedConfirmation() throws(ReceiptFileError) -> SignedBytes? {

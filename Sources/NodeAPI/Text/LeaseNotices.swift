@@ -20,8 +20,9 @@ public struct LeaseNotices: Sendable {
       lease.isOver ? .over : lease.endsSoon == true ? .endsSoon : lease.state == "ready" ? .ready : .nothing
     let isReported = lease.role == "provider" && lease.problem != nil && problems[lease.id] != lease.problem
     problems[lease.id] = lease.problem
-    let hasNewDeadline = !lease.isOver && deadlines[lease.id] != lease.reading?.deadlineMs
-    deadlines[lease.id] = lease.reading?.deadlineMs
+    let deadline = lease.coverDeadlineMs ?? lease.reading?.deadlineMs
+    let hasNewDeadline = !lease.isOver && deadlines[lease.id] != deadline
+    deadlines[lease.id] = deadline
     if isReported { return true }
     guard step.rawValue > told[lease.id, default: .nothing].rawValue else { return hasNewDeadline }
     told[lease.id] = step

@@ -17,7 +17,7 @@ struct APIServer: Sendable {
   /// The node's leases; without them there are no routes for them.
   let leases: (any LeaseDesk)?
   /// The same for its accounts.
-  var accounts: AccountRuntime?
+  var ledger: LedgerRuntime?
   let standing: StandingRuntime
   let requestStop: @Sendable () -> Void
   var spotIndex: SpotIndexSource { standing.spotIndex }
@@ -49,7 +49,7 @@ struct APIServer: Sendable {
     addBookRoutes(api)
     addTradeRoutes(api)
     if let leases { addLeaseRoutes(api, leases) }
-    if let accounts { addMoneyRoutes(api, accounts) }
+    if let ledger { addMoneyRoutes(api, ledger) }
     addQuoteRoutes(api)
     addMarketDataRoutes(api)
     addRecordRoutes(api)

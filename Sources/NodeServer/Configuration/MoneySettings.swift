@@ -3,6 +3,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import Records
 
 /// The settings under `credit`, `pay` and `invoice`, checked.
 struct MoneySettings: Equatable, Sendable {
@@ -14,9 +15,10 @@ struct MoneySettings: Equatable, Sendable {
 extension MoneySettings {
   init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
     func amount(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
-      try layers.required(key) {
-        Decimal.parse($0).flatMap { (0...Payment.amounts.upperBound).contains($0) ? $0 : nil }
-      }
+      try layers.required(key, Self.amount)
+    }
+    func nodes(_ key: ConfigurationKey) throws(ConfigurationError) -> Set<NodeID> {
+      Set(try layers.values(key) { NodeID(hex: $0.lowercased()) })
     }
     func span(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
       try layers.required(key) { DurationText.parse($0).flatMap { Conditions.spans.contains($0) ? $0 : nil } }
@@ -26,7 +28,15 @@ extension MoneySettings {
     }
     policy.strangerMicros = try amount(Self.stranger)
     policy.knownMicros = try amount(Self.known)
-    policy.known = Set(try layers.values(Self.nodes) { NodeID(hex: $0.lowercased()) })
+    let budget = max(policy.strangersMicros, policy.strangerMicros * Self.strangersPerBudget)
+    policy.strangersMicros = try layers.value(Self.strangers, Self.amount) ?? budget
+    policy.known = try nodes(Self.nodes)
+    policy.allowed = try nodes(Self.allow)
+    policy.blocked = try nodes(Self.block)
+    policy.earlyEnd = try layers.required(Self.earlyEnd) { EarlyEndDocument(rawValue: $0).map(EarlyEndTerm.init) }
+    policy.rules.coverWithinMilliseconds = try span(Self.coverWithin)
+    policy.rules.slotMilliseconds = genesis.slotMilliseconds
+    policy.rules.saleLeadMilliseconds = genesis.limits.proposalMilliseconds
     policy.rules.pauseAfterMilliseconds = try span(Self.pauseAfter)
     policy.rules.endAfterMilliseconds = try span(Self.endAfter)
     policy.rules.unseenMilliseconds = try span(Self.unseen)
@@ -38,14 +48,15 @@ extension MoneySettings {
     policy.business.taxBasisPoints = try layers.required(Self.tax) {
       Decimal.parse($0).flatMap { (0...100_000_000).contains($0) && $0.isMultiple(of: 10_000) ? $0 / 10_000 : nil }
     }
-    for kind in Way.Kind.allCases {
-      if let way = try Self.way(kind, layers, currency: genesis.currency) { policy.ways.append(way) }
+    for kind in PaymentMethod.Kind.allCases {
+      if let way = try Self.way(kind, layers, currency: genesis.currency) { policy.methods.append(way) }
     }
     confirmCommand = try layers.value(Self.confirm) { $0 }
   }
 
-  private static func way(_ kind: Way.Kind, _ layers: ConfigurationLayers, currency: String) throws(ConfigurationError)
-    -> Way?
+  private static func way(_ kind: PaymentMethod.Kind, _ layers: ConfigurationLayers, currency: String)
+    throws(ConfigurationError)
+    -> PaymentMethod?
   {
     let (key, rate): (ConfigurationKey, ConfigurationKey?) =
       switch kind {
@@ -57,10 +68,10 @@ extension MoneySettings {
       }
     func checked(_ text: String) -> String? {
       let text = kind == .bank ? text.uppercased().filter { !$0.isWhitespace } : text
-      return Way.isAddress(text, of: kind) ? text : nil
+      return PaymentMethod.isAddress(text, of: kind) ? text : nil
     }
     guard let address = try layers.value(key, checked) else { return nil }
-    var way = Way(kind, address: address, currency: kind.currency ?? currency)
+    var way = PaymentMethod(kind, address: address, currency: kind.currency ?? currency)
     if kind == .bank { way.holder = try layers.required(holder, line(70)) }
     if kind == .token {
       way.contract = try layers.required(contract, checked)
@@ -80,11 +91,18 @@ extension MoneySettings {
     return way
   }
 
-  private static func line(_ bytes: Int) -> (String) -> String? { { isLine($0, atMost: bytes) ? $0 : nil } }
+  private static func amount(_ text: String) -> Int64? {
+    Decimal.parse(text).flatMap { (0...Payment.amounts.upperBound).contains($0) ? $0 : nil }
+  }
+
+  private static func line(_ bytes: Int) -> (String) -> String? { { Field.isLine($0, atMost: bytes) ? $0 : nil } }
 
   // MARK: Keys
 
   private static let anAmount = "0 to 1000000000 in the market's currency, such as 12.50"
+  private static let someNodes = "a list of node ids, 64 hexadecimal digits each"
+  /// How many strangers can use their full credit at a time, unless the owner sets a budget.
+  private static let strangersPerBudget: Int64 = 25
   private static let aSpan = "1s to 30d, such as 15m"
   private static let aRate = "an amount in the market's currency and its source, such as: 1.08 from ECB"
   private static let anAddress = "0x and 40 hexadecimal digits"
@@ -92,11 +110,24 @@ extension MoneySettings {
 
   private static let stranger = ConfigurationKey.live(
     "credit.stranger", standard: "20", allowed: anAmount,
-    "How much a node may owe that has never paid; it grows by what the node pays")
+    "How much a node may owe that has never paid; it grows by what the node pays. 0: strangers pay first")
+  private static let strangers = ConfigurationKey.live(
+    "credit.strangers", allowed: anAmount,
+    "How much all strangers together may cost in 30 days; when left out, 500 or 25 times credit.stranger if that is more"
+  )
+  private static let allow = ConfigurationKey.live(
+    "credit.allow", kind: .list, allowed: someNodes, "If not empty, the only nodes besides the known ones that may buy")
+  private static let block = ConfigurationKey.live(
+    "credit.block", kind: .list, allowed: someNodes, "The nodes that may not buy")
+  private static let coverWithin = ConfigurationKey.live(
+    "credit.cover_within", standard: "1h", allowed: aSpan, "How long a booking beyond the renter's cover is held")
+  private static let earlyEnd = ConfigurationKey.live(
+    "credit.early_end", standard: "window", allowed: "window or used",
+    "What ending a lease early costs: the whole window, or the time used")
   private static let known = ConfigurationKey.live(
     "credit.known", standard: "500", allowed: anAmount, "How much a known node may owe, and a stranger at most")
   private static let nodes = ConfigurationKey.live(
-    "credit.nodes", kind: .list, allowed: "a list of node ids, 64 hexadecimal digits each",
+    "credit.nodes", kind: .list, allowed: someNodes,
     "The nodes that count as known")
   private static let pauseAfter = ConfigurationKey.live(
     "credit.pause_after", standard: "15m", allowed: aSpan, "How long before a pause a renter gets notice")
@@ -139,7 +170,8 @@ extension MoneySettings {
     "The tax that the node's prices include")
 
   static let keys = [
-    stranger, known, nodes, pauseAfter, endAfter, unseen, bitcoin, lightning, bitcoinRate, token, contract, chain,
+    stranger, strangers, known, nodes, allow, block, coverWithin, earlyEnd, pauseAfter, endAfter, unseen, bitcoin,
+    lightning, bitcoinRate, token, contract, chain,
     symbol, decimals, tokenRate, iban, holder, bankRate, other, confirm, name, address, taxID, tax,
   ]
 

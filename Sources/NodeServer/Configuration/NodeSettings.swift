@@ -42,6 +42,7 @@ package struct NodeSettings: Equatable, Sendable {
     logFormat = try layers.value(.logFormat) { ["auto", "human", "json"].contains($0) ? $0 : nil }
       .flatMap(LogFormat.init(rawValue:))
     money = try MoneySettings(layers, genesis: genesis)
+    money.policy.hasWorker = worker != nil
     standing = try StandingSettings(layers, genesis: genesis)
     offers.acceptsOffers = try layers.flag(.acceptOffers) ?? true
     offers.maximumOpenGPUs = try layers.number(.maximumOpenGPUs)

@@ -203,7 +203,7 @@ final class EventHub: Sendable {
   }
 
   private func accountDocuments() async -> [AccountDocument] {
-    await runtime.leases?.accounts.snapshot.documents(now: NodeRuntime.now) ?? []
+    await runtime.leases?.ledger.read { $0.documents() } ?? []
   }
 
   /// The documents that are new or changed.

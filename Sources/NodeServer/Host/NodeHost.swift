@@ -7,6 +7,7 @@ import NIOPosix
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Records
 import ServiceLifecycle
 import Store
 import Synchronization
@@ -97,7 +98,7 @@ package struct NodeHost {
     let endpoint = try await listen(on: transport, genesis: genesis)
     let listening = HostPort(host: endpoint.host, port: endpoint.port)
     let known = try store.addresses().compactMap { PeerAddress($0) }
-    let leases = try await leases(of: runtime, identity: identity, over: transport)
+    let leases = try await leases(of: runtime, identity: identity, origin: origin, over: transport)
     try prepareSocket(socketPath)
     // A killed node may have left its address and token, which are no longer valid.
     unlink(directory.accessFile)
@@ -130,7 +131,7 @@ package struct NodeHost {
     let api = APIServer(
       runtime: runtime, status: status, events: events, keyedOrders: KeyedOrders(runtime: runtime),
       tokens: try TokenBook(runtime: runtime, directory: options.directory.path), leases: leases,
-      accounts: leases.accounts, standing: standing, requestStop: stop.pull)
+      ledger: leases.ledger, standing: standing, requestStop: stop.pull)
     let node = NodeService(
       runtime: runtime, transport: transport, port: listening.port, known: known, events: events)
     let announcements = Announcements()
@@ -148,7 +149,7 @@ package struct NodeHost {
             .init(service: node, successTerminationBehavior: .gracefullyShutdownGroup),
             .init(service: leases, successTerminationBehavior: .ignore),
             .init(service: try leases.streamSocket(of: options.directory), successTerminationBehavior: .ignore),
-            .init(service: leases.accounts, successTerminationBehavior: .ignore),
+            .init(service: leases.ledger, successTerminationBehavior: .ignore),
             .init(service: standing, successTerminationBehavior: .ignore),
             .init(service: reloader, successTerminationBehavior: .ignore),
             .init(service: operations, successTerminationBehavior: .ignore),
@@ -164,19 +165,21 @@ package struct NodeHost {
   }
 
   /// The node's leases, with the streams to them.
-  private func leases(of runtime: NodeRuntime, identity: Identity, over transport: Transport) async throws
+  private func leases(of runtime: NodeRuntime, identity: Identity, origin: StoreOrigin, over transport: Transport)
+    async throws
     -> LeaseRuntime
   {
-    let accounts = try AccountRuntime(
-      node: runtime, identity: identity, settings: settings.money, directory: options.directory, logger: logger)
+    let ledger = try LedgerRuntime(
+      node: runtime, identity: identity, settings: settings.money, origin: origin, directory: options.directory,
+      logger: logger)
     let leases = try LeaseRuntime(
-      accounts: accounts, directory: options.directory, workerSocket: settings.worker, logger: logger)
+      ledger: ledger, directory: options.directory, workerSocket: settings.worker, logger: logger)
     leases.connect(over: transport)
 
     let delivery: Delivery = settings.worker == nil ? .byHand : .worker
     await runtime.onQueue {
       runtime.leases = leases
-      runtime.core.delivers(delivery)
+      runtime.core.delivers(delivery, ledgerVersion: LedgerVersion.current.rawValue)
     }
     return leases
   }

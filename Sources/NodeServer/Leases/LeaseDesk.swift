@@ -3,8 +3,8 @@ import NodeCrypto
 
 /// The node's leases, as the API shows and changes them.
 protocol LeaseDesk: Sendable {
-  /// All leases that the node knows, in any order. ``LeaseDocument/endsSoon`` is left out.
-  func leases() async -> [LeaseDocument]
+  /// The leases whose ids begin with these digits, in any order. ``LeaseDocument/endsSoon`` is left out.
+  func leases(matching digits: String) async -> [LeaseDocument]
 
   /// Changes what a rented lease runs. A lease that runs already is started anew with it.
   ///
@@ -63,8 +63,8 @@ extension LeaseRefusal: CustomStringConvertible {
 
 extension LeaseDesk {
   /// The leases as clients get them, in the order of their starts.
-  func documents(nowMs: Int64) async -> [LeaseDocument] {
-    await leases().map { lease in
+  func documents(matching digits: String = "", nowMs: Int64) async -> [LeaseDocument] {
+    await leases(matching: digits).map { lease in
       var lease = lease
       if lease.isEndingSoon(atMs: nowMs) { lease.endsSoon = true }
       return lease

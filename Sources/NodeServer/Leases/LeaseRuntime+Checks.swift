@@ -12,9 +12,11 @@ extension LeaseRuntime {
     // In an extension the renter's own programs may have all the memory of GPUs that were tried before.
     let former = lease.record.setup?.setup.continues.flatMap(core.lease)?.record
     let isTried = former?.isCountersigned == true && former?.ready?.ready.gpus == ready.gpus
+    // So may those of a renter that reports a machine which it has used.
+    let computes = lease.isUnderReview ? !lease.record.isCountersigned : !isTried
     Task {
       let result: CheckResult
-      do { result = try await inspect(lease.sale, ready, computes: !isTried) } catch {
+      do { result = try await inspect(lease.sale, ready, computes: computes) } catch {
         logger.info(
           "a leased machine could not be checked; trying again",
           metadata: ["lease": "\(ready.trade.short())", "why": "\(error)"])
@@ -55,6 +57,15 @@ extension LeaseRuntime {
     Task {
       let answers = (try? await load(of: trade)) != nil
       queue.async { self.handle(.looked(trade, answers: answers)) }
+    }
+  }
+
+  /// Sees whether the renter can get in again. The opener reports the attempt.
+  func probe(_ trade: TradeID) {
+    guard let opener else { return }
+    Task {
+      let stream = try? await opener.open(.ssh, of: trade.hex)
+      stream?.close(promise: nil)
     }
   }
 

@@ -3,19 +3,14 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import Records
 import Settlement
 
 extension LeaseRuntime: LeaseDesk {
-  func leases() async -> [LeaseDocument] {
+  func leases(matching digits: String) async -> [LeaseDocument] {
     await onQueue {
       let now = NodeRuntime.now
-      let sales = self.sales.all
-      let names = LeaseNames(sales.map(\.trade))
-      let extended = Set(sales.compactMap { self.core.lease($0.trade)?.record.setup?.setup.continues })
-      return sales.map { sale in
-        let next = extended.contains(sale.trade) ? self.core.successor(of: sale)?.sale.trade : nil
-        return self.document(sale, host: names.host(of: sale.trade), extendedBy: next, now: now)
-      }
+      return self.sales.matching(digits).map { self.document($0, now: now) }
     }
   }
 
@@ -51,7 +46,13 @@ extension LeaseRuntime: LeaseDesk {
         return .notNow("no reading of lease \(trade.short()) waits for a signature")
       }
       guard lease.own == .renter else { return .rentersOnly(trade) }
-      let claimed = Charge(lease.sale, lease.record).claimedMicros
+      let claimed = self.ledger.core.claim(for: lease)
+      guard
+        claimed == lease.sale.micros(for: claim.reading) - lease.sale.micros(for: lease.record.agreedReading?.reading)
+      else {
+        return .notNow(
+          "the claim for lease \(trade.short()) is settled or waived, at least in part; `correct` admits what is left")
+      }
       guard claimed <= micros else {
         return .notNow(
           "the claim is \(Decimal.format(micros: claimed)) \(lease.sale.terms.currency) by now; look at it again")
@@ -88,19 +89,20 @@ extension LeaseRuntime: LeaseDesk {
 
   private func document(of lease: TradeID, unless refusal: LeaseRefusal?) async throws(LeaseRefusal) -> LeaseDocument {
     if let refusal { throw refusal }
-    guard let document = await leases().first(where: { $0.id == lease.hex }) else { throw .unknown(lease) }
+    guard let document = await leases(matching: lease.hex).first else { throw .unknown(lease) }
     return document
   }
 
   // MARK: Documents
 
-  private func document(_ sale: Sale, host: String, extendedBy next: TradeID?, now: Timestamp) -> LeaseDocument {
+  private func document(_ sale: Sale, now: Timestamp) -> LeaseDocument {
     let terms = sale.terms
     let isProvider = terms.provider == own
     let lease = core.lease(sale.trade)
     let state = lease?.state(now: now)
+    let next = core.successor(of: sale)?.sale.trade
     var document = LeaseDocument(
-      id: sale.trade.hex, host: host, role: isProvider ? "provider" : "renter",
+      id: sale.trade.hex, host: host(of: sale.trade), role: isProvider ? "provider" : "renter",
       counterparty: (isProvider ? terms.buyer : terms.provider).hex,
       state: state?.name ?? handState(of: terms, now: now),
       gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start.milliseconds,
@@ -108,7 +110,7 @@ extension LeaseRuntime: LeaseDesk {
       currency: terms.currency)
     document.bid = terms.bid.hex
     guard let lease, let state else {
-      let delivery = isProvider ? .byHand : deliveries[terms.provider]
+      let delivery = isProvider ? .byHand : ledger.core.deliveries[terms.provider]
       if delivery != nil {
         document.byHand = true
       } else if now < terms.end {
@@ -118,15 +120,17 @@ extension LeaseRuntime: LeaseDesk {
     }
     (document.reason, document.isAgreed) = Self.reason(state)
     document.reason = document.reason ?? waiting(lease, state)
-    document.readyMs = lease.record.ready?.countersignature?.check.time.milliseconds
-    if let check = lease.record.ready?.countersignature?.check, check.milliseconds > 0 {
+    document.readyMs = lease.record.ready?.check?.time.milliseconds
+    if let check = lease.record.ready?.check, check.milliseconds > 0 {
       document.checkMs = Int64(check.milliseconds)
     }
     document.extendedBy = next?.hex
     if lease.record.ends.contains(where: { $0.end.reason == .givenUp && $0.end.fault == .renter }) {
       document.isGivenBack = true
     }
-    document.reading = ReadingDocument(lease, isOver: state.isOver)
+    document.reading = ReadingDocument(lease, claimedMicros: ledger.core.claim(for: lease), isOver: state.isOver)
+    document.earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
+    document.coverDeadlineMs = state.isOver ? nil : lease.coverDeadline?.milliseconds
     if case .ended = state, now < lease.fetchEnd, next == nil || lease.record.hasEnd {
       document.fetchEndMs = lease.fetchEnd.milliseconds
     }
@@ -136,6 +140,13 @@ extension LeaseRuntime: LeaseDesk {
       if !setup.problem.isEmpty { document.problem = setup.problem }
     }
     return document
+  }
+
+  /// The name of a lease for ssh: as many digits of its id as tell it from the others, and four at least.
+  private func host(of trade: TradeID) -> String {
+    let id = trade.hex
+    let shared = sales.neighbours(of: trade).map { id.commonPrefix(with: $0.hex).count }.max() ?? 0
+    return LeaseDocument.hostPrefix + id.prefix(max(4, shared + 1))
   }
 
   /// The state of a lease whose machine people hand over: only time says anything.
@@ -176,24 +187,5 @@ extension LeaseRuntime: LeaseDesk {
       case .givenUp: "the \(end.fault) has ended it"
       }
     return end.note.isEmpty ? reason : "\(reason): \(end.note)"
-  }
-}
-
-/// Short names for leases: as many digits of each id as tell it from the others, and four at least.
-struct LeaseNames {
-  private static let fewestDigits = 4
-  private var digits: [TradeID: Int] = [:]
-
-  init(_ trades: [TradeID]) {
-    let sorted = trades.sorted()
-    for (trade, next) in zip(sorted, sorted.dropFirst()) {
-      let count = trade.hex.commonPrefix(with: next.hex).count + 1
-      for trade in [trade, next] { digits[trade] = max(digits[trade] ?? Self.fewestDigits, count) }
-    }
-  }
-
-  /// The name of a lease for ssh.
-  func host(of trade: TradeID) -> String {
-    LeaseDocument.hostPrefix + trade.hex.prefix(digits[trade] ?? Self.fewestDigits)
   }
 }

@@ -62,8 +62,8 @@ extension LeaseRuntime {
   func call(_ renter: NodeID, _ ticket: [UInt8]) {
     guard let server, let transport = node.transport, let ticket = StreamTicket(bytes: ticket) else { return }
     Task {
-      // Whoever has no lease here gets no connection.
-      let lease = await onQueue { self.core.leases.first { $0.sale.terms.buyer == renter } }
+      // A node without a lease here gets no connection.
+      let lease = await onQueue { self.core.leaseInUse(with: renter) }
       guard let lease, let address = await node.read({ core, _ in core.address(of: renter) }) else { return }
       let route = LeaseRoute(trade: lease.sale.trade, node: renter, addresses: [address])
       await server.call(renter, at: route, ticket: ticket, transport: transport)
@@ -77,6 +77,7 @@ extension LeaseRuntime: LeaseGate {
       guard let known = self.core.lease(lease), known.own == .provider, known.sale.terms.buyer == renter else {
         return "no lease \(lease.short()) of this node is known here"
       }
+      if known.isUnderReview, service == .check { return nil }
       switch self.core.access(to: lease, now: NodeRuntime.now) {
       case .shell: return nil
       case .check where service == .check: return nil
@@ -93,7 +94,7 @@ extension LeaseRuntime: LeaseRoutes {
   func route(to lease: String) async throws -> LeaseRoute {
     let digits = LeaseDocument.digits(of: lease).lowercased()
     let found = await onQueue {
-      self.core.leases.filter { $0.own == .renter && $0.sale.trade.hex.hasPrefix(digits) }.map(\.sale)
+      self.sales.matching(digits).filter { self.core.lease($0.trade)?.own == .renter }
     }
     guard let sale = found.first, found.count == 1, !digits.isEmpty else {
       throw StreamError.refused(
@@ -104,6 +105,8 @@ extension LeaseRuntime: LeaseRoutes {
     let current = await onQueue { self.current(sale) }
     return await route(to: current)
   }
+
+  func noteEntry(into lease: TradeID, succeeded: Bool) { ledger.post(.lease(.entered(lease, succeeded: succeeded))) }
 
   /// The lease in which the machine of a lease that is over goes on.
   private func current(_ sale: Sale) -> Sale {

@@ -3,69 +3,127 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import Records
 import Settlement
 
 /// Accounts as the API shows them.
 extension AccountCore {
   /// All accounts, the largest balance first.
-  func documents(now: Timestamp) -> [AccountDocument] {
-    ledger.pages.keys.map { document(of: $0, now: now) }.sorted {
+  func documents() -> [AccountDocument] {
+    counterparties.map(document(of:)).sorted {
       (abs($1.agreed.netMicros), $0.node) < (abs($0.agreed.netMicros), $1.node)
     }
   }
 
-  func document(of node: NodeID, now: Timestamp) -> AccountDocument {
-    let page = ledger[node]
-    let (standing, conduct) = (standing(of: node, now: now), page.conduct(now: now))
+  /// Every lease that this node has sold, in any order.
+  var soldLeases: [Charge] {
+    counterparties.map(journal(of:)).flatMap { journal in journal.charges.values.filter(journal.isSold) }
+  }
+
+  var statusDocument: LedgerStatusDocument {
+    LedgerStatusDocument(
+      strangerCostMicros: strangerBudget.spentMicros, strangerLimitMicros: strangerBudget.limitMicros,
+      restoredMs: restoreTime?.milliseconds)
+  }
+
+  func document(of node: NodeID) -> AccountDocument {
+    let journal = journal(of: node)
+    let status = creditStatus(of: node)
     var document = AccountDocument(
-      node: node.hex, currency: currency, agreed: BalanceDocument(page.agreed), claimed: BalanceDocument(page.claimed),
-      limitMicros: limit(of: node),
-      sells: standing.sells, buys: standing.buys, leasesKept: conduct.kept, leasesBroken: conduct.broken,
-      leasesAccused: conduct.accused)
+      node: node.hex, currency: currency, agreed: BalanceDocument(journal.agreed),
+      claimed: BalanceDocument(journal.claimed), limitMicros: status.limitMicros, sells: status.sells,
+      buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
+      leasesAccused: journal.conduct.accused)
+    document.bookedMicros = journal.bookedMicros
+    document.doubt = doubt(about: node)?.text(about: node)
     guard let stated = conditions(of: node) else { return document }
-    document.ways = stated.ways.map { "\($0.kind)" }
+    document.ways = stated.methods.map { "\($0.kind)" }
     document.name = stated.business.name.isEmpty ? nil : stated.business.name
-    document.credit = CreditDocument(
+    var credit = CreditDocument(
       limitMicros: stated.limitMicros, pauseAfterMs: stated.pauseAfterMilliseconds,
       endAfterMs: stated.endAfterMilliseconds)
+    credit.earlyEnd = EarlyEndDocument(stated.terms?.earlyEnd ?? .wholeWindow)
+    credit.admission = stated.terms.map { AdmissionDocument($0.admission) }
+    credit.coverWithinMs = stated.terms?.coverWithinMilliseconds
+    document.credit = credit
     return document
   }
 
   func history(of node: NodeID, now: Timestamp) -> AccountHistoryDocument {
+    let journal = journal(of: node)
+    let unpaid = journal.unpaidLeases()
+    let leases = journal.charges.values.filter { $0.isLease && ($0.sale.terms.start <= now || $0.record.hasEnd) }
     let lines =
-      ledger[node].charges.filter { $0.sale.terms.start <= now || $0.proof.hasEnd }.flatMap(lines)
-      + ledger[node].payments.map(line)
+      leases.flatMap { self.lines($0, in: journal, unpaid: unpaid[$0.sale.trade] ?? 0) }
+      + journal.payments.values.map { line($0, now: now) }
     return AccountHistoryDocument(
-      account: document(of: node, now: now),
-      lines: lines.sorted { ($0.timeMs, $0.id, $0.state) > ($1.timeMs, $1.id, $1.state) })
+      account: document(of: node), lines: lines.sorted { ($0.timeMs, $0.id, $0.state) > ($1.timeMs, $1.id, $1.state) })
   }
 
-  private func lines(_ charge: Charge) -> [AccountLineDocument] {
-    let terms = charge.sale.terms
-    let sign: Int64 = ledger.ownKeys.contains(terms.provider) ? 1 : -1
-    let agreed = AccountLineDocument(
+  private func lines(_ charge: Charge, in journal: Journal, unpaid: Int64) -> [AccountLineDocument] {
+    let sign: Int64 = journal.isSold(charge) ? 1 : -1
+    var agreed = AccountLineDocument(
       id: charge.sale.trade.hex, kind: "lease", state: "agreed",
-      timeMs: (charge.reading?.time ?? terms.start).milliseconds,
+      timeMs: (charge.reading?.time ?? charge.sale.terms.start).milliseconds,
       amountMicros: sign * charge.agreedMicros, text: charge.text)
-    guard charge.claimedMicros > 0 else { return [agreed] }
     var claimed = agreed
-    (claimed.state, claimed.amountMicros, claimed.text) = (
-      "claimed", sign * charge.claimedMicros, "the renter has not signed this part"
-    )
-    return [agreed, claimed]
+    agreed.unpaidMicros = unpaid
+    claimed.state = "claimed"
+    claimed.amountMicros = sign * journal.claim(for: charge)
+    claimed.text = "the renter has not signed this part"
+    return claimed.amountMicros == 0 ? [agreed] : [agreed, claimed]
   }
 
-  func line(_ signed: SignedPayment) -> AccountLineDocument {
+  func line(_ signed: SignedPayment, now: Timestamp) -> AccountLineDocument {
     let payment = signed.payment
     var line = AccountLineDocument(
       id: payment.id.hex, kind: "\(payment.kind)", state: "\(signed.state)", timeMs: payment.time.milliseconds,
-      amountMicros: ledger.ownKeys.contains(payment.payer) ? payment.micros : -payment.micros, text: payment.text)
+      amountMicros: ownKeys.contains(payment.payer) ? payment.micros : -payment.micros, text: payment.text)
     line.reference = payment.reference
-    // The payer chooses what it signs, so the payee has to see where that is not what it has asked for.
-    if signed.state == .claimed, line.amountMicros < 0, let way = payment.way, !policy.ways.contains(way) {
+    guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return line }
+    // The author chooses what it signs, so the owner has to see where that is not what it has asked for.
+    if let method = payment.method, !policy.methods.contains(method) {
       line.text = "not your address or not your rate: " + line.text
     }
+    if payment.time < now - Self.paymentAgeMilliseconds { line.text = "dated more than a week ago: " + line.text }
     return line
+  }
+}
+
+extension Doubt {
+  /// Why the balance with a node may be incomplete, for people.
+  func text(about node: NodeID) -> String {
+    let reason: String
+    switch self {
+    case .notCompared:
+      reason = "this node was restored and has not compared the account with \(node.short()) since"
+    case .missingReadings(let trades):
+      let named = trades.prefix(3).map { $0.short() }.joined(separator: ", ")
+      let others = trades.count > 3 ? " and \(trades.count - 3) more" : ""
+      reason = "after the restore, \(node.short()) did not return all readings of lease \(named)\(others)"
+    case .olderSoftware:
+      reason = "this node was restored, and the software of \(node.short()) returns only the leases of the last week"
+    }
+    return "the balance may be incomplete: \(reason)"
+  }
+}
+
+extension EarlyEndDocument {
+  init(_ term: EarlyEndTerm) { self = term == .timeUsed ? .used : .window }
+}
+
+extension EarlyEndTerm {
+  init(_ document: EarlyEndDocument) { self = document == .used ? .timeUsed : .wholeWindow }
+}
+
+extension AdmissionDocument {
+  fileprivate init(_ admission: SalesTerms.Admission) {
+    self =
+      switch admission {
+      case .onCredit: .credit
+      case .coveredOnly: .covered
+      case .refused: .refused
+      }
   }
 }
 
@@ -78,24 +136,28 @@ extension BalanceDocument {
 }
 
 extension ReadingDocument {
-  init?(_ lease: LeaseView, isOver: Bool) {
+  init?(_ lease: LeaseView, claimedMicros: Int64, isOver: Bool) {
     guard let reading = lease.record.reading else { return nil }
-    let charge = Charge(lease.sale, lease.record)
+    let agreed = lease.record.agreedReading?.reading
     self.init(
-      agreedMicros: charge.agreedMicros, claimedMicros: charge.claimedMicros,
-      gpuSeconds: charge.reading?.gpuSeconds ?? 0)
+      agreedMicros: lease.sale.micros(for: agreed), claimedMicros: claimedMicros, gpuSeconds: agreed?.gpuSeconds ?? 0)
     objection =
-      switch lease.objection {
+      switch claimedMicros > 0 ? lease.objection : nil {
       case .tooMuch: "the provider claims time in which the machine could not be used"
       case .unseen: "the provider claims more time than this node signs for unseen"
       case .noAnswer: "the machine does not answer"
+      case .lockedOut: "the provider claims time in which you tried to get in and could not"
       case nil: nil
       }
     if let pause = reading.pause, !isOver {
-      (pauseReason, deadlineMs) = ("\(pause.reason)", pause.deadline.milliseconds)
+      pauseReason = "\(pause.reason)"
+      deadlineMs = pause.deadline.milliseconds
     }
     if let found = reading.evidence {
-      (source, joules, loadPercent, memoryMib) = (found.source, found.joules, found.loadPercent, found.memoryMiB)
+      source = found.source
+      joules = found.joules
+      loadPercent = found.loadPercent
+      memoryMib = found.memoryMiB
     }
   }
 }

@@ -19,7 +19,7 @@ struct ConfirmProgram: Sendable {
 
   func run(_ command: String, expecting expected: [Expected]) throws -> [Expected] {
     let items = expected.compactMap { payment, earlier in
-      payment.way.map {
+      payment.method.map {
         Item(
           id: payment.id.hex, payer: payment.payer.hex, reference: payment.reference, amount: payment.sentText,
           way: "\($0.kind)", address: $0.address,

@@ -4,6 +4,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import Records
 import Settlement
 
 /// Why an invoice is invalid.
@@ -17,16 +18,17 @@ struct InvoiceError: Error, CustomStringConvertible {
 extension InvoiceDocument {
   /// The invoice of a month, with all nodes or with one.
   init(
-    _ month: Month, with node: NodeID?, of core: AccountCore, receipts: [TradeID: Receipt], by identity: Identity,
+    _ month: Month, with node: NodeID?, of core: AccountCore, by identity: Identity,
     network: NetworkID
   ) throws {
     self.init(
       format: InvoiceFormat.name, network: network.hex, month: "\(month)", currency: core.currency,
-      issuer: InvoicePartyDocument(core.policy.business, keys: core.ledger.ownKeys), parties: [], lines: [],
+      issuer: InvoicePartyDocument(core.policy.business, keys: core.ownKeys), parties: [], lines: [],
       grossMicros: 0, taxMicros: 0, paidMicros: 0)
-    for (other, page) in core.ledger.pages.sorted(by: { $0.key < $1.key }) where node ?? other == other {
-      let charges = page.charges.filter { month.times.contains($0.time) && $0.proof != LeaseRecord() }
-      let payments = page.payments.filter { month.times.contains($0.payment.time) && $0.state == .agreed }
+    for other in core.counterparties where node == nil || node == other {
+      let journal = core.journal(of: other)
+      let charges = journal.charges.values.filter { month.times.contains($0.time) && $0.record.proof != LeaseRecord() }
+      let payments = journal.payments.values.filter { month.times.contains($0.payment.time) && $0.state == .agreed }
       let keys = Set(
         charges.flatMap { [$0.sale.terms.provider, $0.sale.terms.buyer] }
           + payments.flatMap { [$0.payment.payer, $0.payment.payee] })
@@ -34,13 +36,8 @@ extension InvoiceDocument {
       parties.append(
         InvoicePartyDocument(
           core.conditions(of: other)?.business ?? Business(),
-          keys: [other] + keys.subtracting(core.ledger.ownKeys + [other]).sorted()))
-      for charge in charges {
-        guard let receipt = receipts[charge.sale.trade] else {
-          throw InvoiceError("the receipt of \(charge.sale.trade) is missing")
-        }
-        lines.append(try line(charge, ReceiptDocument(receipt, network: network)))
-      }
+          keys: [other] + keys.subtracting(core.ownKeys + [other]).sorted()))
+      lines += try charges.map { try line($0, ReceiptDocument($0.receipt, network: network)) }
       lines += try payments.map(line)
     }
     lines.sort { ($0.timeMs, $0.id) < ($1.timeMs, $1.id) }
@@ -92,7 +89,7 @@ extension InvoiceDocument {
       Sale(try receipt.verify().terms, memoryMiB: 0), try LeaseMessage(decoding: Array(proof)).record
     )
     try record.verify(sale, network: network)
-    return (try line(Charge(sale, record), receipt), sale.trade.hex)
+    return (try line(Charge(sale, receipt: try receipt.receipt(), record: record), receipt), sale.trade.hex)
   }
 
   private var sums: (Int64, Int64, Int64) {
@@ -115,7 +112,7 @@ extension InvoiceDocument {
       gpuSeconds: charge.reading?.gpuSeconds ?? 0,
       grossMicros: side.sign * charge.agreedMicros, taxMicros: side.sign * side.seller.tax(in: charge.agreedMicros),
       paidMicros: 0,
-      proof: Data(LeaseMessage(trade: trade, record: charge.proof).encoded()).base64EncodedString())
+      proof: Data(LeaseMessage(trade: trade, record: charge.record.proof).encoded()).base64EncodedString())
     line.receipt = receipt
     return line
   }
@@ -174,8 +171,8 @@ extension Charge {
 
 extension Payment {
   var text: String {
-    let rate = way?.rate.map { "rate \(Market.Decimal.format(micros: $0.micros)) from \($0.source)" }
-    return [reference, way.map { "\(sentText) \($0.currency) by \($0.kind)" }, rate, note.isEmpty ? nil : note]
+    let rate = method?.rate.map { "rate \(Market.Decimal.format(micros: $0.micros)) from \($0.source)" }
+    return [reference, method.map { "\(sentText) \($0.currency) by \($0.kind)" }, rate, note.isEmpty ? nil : note]
       .compactMap { $0 }.joined(separator: ", ")
   }
 }

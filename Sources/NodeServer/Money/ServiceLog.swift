@@ -40,7 +40,7 @@ struct ServiceLog: Sendable {
   }
 
   /// A row for each month, class and machine, the latest month first.
-  func earnings(_ sold: [Charge]) -> [EarningsDocument] {
+  func earnings(_ sold: [Charge], claim: (Charge) -> Int64) -> [EarningsDocument] {
     struct Key: Hashable {
       let month: Month
       let gpuClass, machine: String
@@ -51,7 +51,7 @@ struct ServiceLog: Sendable {
         rows[Key(month: month, gpuClass: time.gpuClass, machine: time.machine), default: ([], 0)].idleMs += Int128(span)
       }
     }
-    for charge in sold where charge.agreedMicros + charge.claimedMicros > 0 {
+    for charge in sold where charge.agreedMicros + claim(charge) > 0 {
       let (terms, machine) = (charge.sale.terms, charge.gpu.flatMap { latest[$0] }.map { times[$0].machine } ?? "")
       func key(_ month: Month) -> Key { Key(month: month, gpuClass: terms.gpuClass, machine: machine) }
       rows[key(Month(of: charge.time)), default: ([], 0)].charges.append(charge)
@@ -66,7 +66,7 @@ struct ServiceLog: Sendable {
         month: "\(key.month)", gpuClass: key.gpuClass, machine: key.machine,
         soldGpuSeconds: row.charges.sum { $0.reading?.gpuSeconds ?? 0 },
         idleGpuSeconds: Int64(clamping: max(0, row.idleMs / 1000)), agreedMicros: row.charges.sum(\.agreedMicros),
-        claimedMicros: row.charges.sum(\.claimedMicros))
+        claimedMicros: row.charges.sum(claim))
       func energy(_ charge: Charge) -> Int64 { charge.reading?.evidence?.joules ?? 0 }
       let (joules, earned) = (row.charges.sum(energy), row.charges.sum { energy($0) > 0 ? $0.agreedMicros : 0 })
       if joules > 0 {

@@ -64,7 +64,7 @@ struct ConfigurationReloader: Service {
       return
     }
     await standing.go(by: new.standing, new.offers)
-    runtime.leases?.accounts.go(by: new.money)
+    runtime.leases?.ledger.apply(new.money)
     log.level = new.logLevel
     operations.configurationTrouble.set(nil)
     operations.instruments.reloads["done"].increment()

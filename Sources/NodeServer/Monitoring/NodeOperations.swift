@@ -113,8 +113,9 @@ final class NodeOperations: Service {
     samples.append(MetricSample("p2pnode_event_listeners", events.listeners))
     samples += queueSamples(figures) + MetricSample.core(figures.core) + MetricSample.runtime(figures)
     let desk = runtime.leases
-    samples += await desk?.accounts.samples ?? []
-    samples += MetricSample.leases(await desk?.leases() ?? [], hasWorker: desk?.worker?.isConnected ?? false)
+    samples += await desk?.ledger.samples ?? []
+    samples += MetricSample.leases(
+      await desk?.leases(matching: "") ?? [], hasWorker: desk?.worker?.isConnected ?? false)
     samples.append(MetricSample("p2pnode_ready", isTrue: obstacles(figures.core).isEmpty))
     samples += [
       ("store", figures.core.storeTrouble), ("clock", NodeClock.trouble), ("configuration", configurationTrouble.text),

@@ -6,6 +6,7 @@ import Market
 import NIOCore
 import NodeCore
 import NodeCrypto
+import Records
 import Settlement
 import Store
 import Synchronization
@@ -139,9 +140,10 @@ final class NodeRuntime: @unchecked Sendable {
       self.core.listens(on: listenPort)
       for address in known { self.core.learn(address, now: Self.now) }
       self.core.finishRestore(now: Self.now, into: &self.effects)
+      if let limits = self.leases?.ledger.start(self.core) {
+        self.core.handle(.creditLimits(limits), now: Self.now, into: &self.effects)
+      }
       self.core.handle(.timer, now: Self.now, into: &self.effects)
-      self.leases?.accounts.begin()
-      self.leases?.restore(self.core.ownSales(now: Self.now))
       self.performAll()
       self.drain()
     }
@@ -254,8 +256,8 @@ final class NodeRuntime: @unchecked Sendable {
 
   private func performAll() {
     performEffects()
-    let sales = settling.take(from: core)
-    if !sales.isEmpty { leases?.settled(sales) }
+    let trades = settling.take(from: core)
+    if !trades.isEmpty { leases?.ledger.settled(trades) }
     rebuildWhenDue()
     writeNotes.follow(isFeedEndKnown: core.isFeedEndKnown, obstacle: core.obstacle(now: Self.now), writer: writer)
     if !toVerify.isEmpty {
@@ -308,6 +310,7 @@ final class NodeRuntime: @unchecked Sendable {
     case .persist(let entry, let operations):
       note(entry, operations)
       settling.note(operations)
+      if entry.author == own, core.state == .recovering { leases?.ledger.foundOwnEntry() }
       toWrite.append(entry, isOwn: entry.author == own)
     case .prune(let author, let first):
       keepEntries()
@@ -323,7 +326,8 @@ final class NodeRuntime: @unchecked Sendable {
     case .serve(let connection, let request, let ranges):
       keepEntries()
       if let open = connections[connection] { server.serve(open, id: connection, request: request, ranges: ranges) }
-    case .greeted(let node, let delivery, _): leases?.greeted(node, delivery)
+    case .greeted(let node, let delivery, let version):
+      leases?.ledger.post(.greeted(node, delivery, LedgerVersion(announced: version)))
     case .heard(let message, let node): leases?.heard(message, from: node)
     case .dial(let address): dial(address)
     case .disconnect(let connection, let cause):

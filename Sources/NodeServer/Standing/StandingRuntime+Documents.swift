@@ -64,7 +64,7 @@ extension StandingRuntime {
 
   /// What is signed of each lease counts as spread evenly over its time.
   private func earnedByLeases(since start: Timestamp) async -> Int64 {
-    await leases.accounts.snapshot.ledger.pages.values.flatMap(\.sold.values).sum { charge in
+    await leases.ledger.snapshot.soldLeases.sum { charge in
       let begin = charge.sale.terms.start
       guard let end = charge.reading?.time, end > max(start, begin) else { return 0 }
       return Int64(Int128(charge.agreedMicros) * Int128(end - max(start, begin)) / Int128(end - begin))

@@ -70,7 +70,7 @@ extension StandingRuntime {
   }
 
   func signed(_ report: ShedReportDocument) throws -> ShedReportDocument {
-    try report.signed(by: leases.accounts.identity, network: genesis.networkID)
+    try report.signed(by: leases.ledger.identity, network: genesis.networkID)
   }
 
   private func begin(cause: String, now: Timestamp) -> ShedReportDocument {

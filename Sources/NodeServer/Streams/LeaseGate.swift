@@ -17,6 +17,9 @@ protocol LeaseRoutes: Sendable {
   /// - Parameter lease: its id, or the first digits.
   /// - Throws: what a person can read, when there is none.
   func route(to lease: String) async throws -> LeaseRoute
+
+  /// Notes an attempt to reach a lease's ssh server. A renter does not sign for time in which that fails.
+  func noteEntry(into lease: TradeID, succeeded: Bool)
 }
 
 /// The way to a lease that this node has rented.

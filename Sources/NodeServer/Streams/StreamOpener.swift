@@ -3,6 +3,7 @@ import Leases
 import NIOCore
 import NodeAPI
 import NodeCrypto
+import Records
 import Transport
 
 /// Opens streams to the services of leases that this node has rented.
@@ -31,12 +32,17 @@ struct StreamOpener: Sendable {
     _ service: WorkerStream.Service, of lease: String, on eventLoop: (any EventLoop)? = nil
   ) async throws -> any Channel {
     let route = try await routes.route(to: lease)
+    var hasSucceeded = false
+    defer {
+      if service == .ssh { routes.noteEntry(into: route.trade, succeeded: hasSucceeded) }
+    }
     let stream = try await stream(along: route, on: eventLoop)
     do {
       try await stream.writeMessage(StreamOpening.lease(route.trade, service: service.rawValue).encoded())
       let answer = try StreamAnswer(
         decoding: await stream.message(maximum: StreamAnswer.maximumBytes, within: Self.answerSeconds))
       if let reason = answer.refusal { throw StreamError.refused(reason) }
+      hasSucceeded = true
       return stream
     } catch {
       stream.close(promise: nil)

@@ -4,6 +4,7 @@ import NIOCore
 import NIOPosix
 import NodeAPI
 import NodeCrypto
+import Records
 import Transport
 
 /// Serves the streams that renters open: from the renter's node to this machine's worker.

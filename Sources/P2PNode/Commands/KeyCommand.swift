@@ -21,13 +21,16 @@ struct RotateCommand: AsyncParsableCommand {
     abstract: "Hand the running node's feed over to a new key, by an operation that both keys sign.",
     discussion: """
       The record goes on with the new key, and so do other nodes' lists that name the old one. The node's orders are \
-      cancelled; nothing may be undecided. Restart the node then and place its orders again. The passphrase is that of \
-      the new key.
+      cancelled; no trade may be undecided, and no lease or payment under way. Restart the node then and place its \
+      orders again. The passphrase is that of the new key.
       """)
 
   @OptionGroup var data: DataOption
 
   @OptionGroup var passphrase: PassphraseOption
+
+  @Flag(help: "Replace the key although leases or payments are under way. They cannot be finished afterwards.")
+  var force = false
 
   @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
   var isJSON = false
@@ -38,7 +41,8 @@ struct RotateCommand: AsyncParsableCommand {
     let outcome: Result<RotationDocument, any Error>
     do {
       outcome = .success(
-        try await KeyExchange(client: client, directory: data.directory).run(passphrase: passphrase.source))
+        try await KeyExchange(client: client, directory: data.directory, isForced: force).run(
+          passphrase: passphrase.source))
     } catch { outcome = .failure(error) }
     switch outcome {
     case .success(let document): try show(document)
@@ -78,6 +82,8 @@ struct KeyExchange {
 
   let client: NodeClient
   let directory: DataDirectory
+  /// Whether leases and payments that are under way are abandoned.
+  var isForced = false
 
   func run(passphrase: PassphraseSource, cost: IdentityFile.Cost = .standard) async throws -> RotationDocument {
     let key = try await client.key()
@@ -119,7 +125,7 @@ struct KeyExchange {
         return try await client.rotate(
           RotationRequest(
             successor: new.nodeID.hex, sequence: key.sequence, previous: key.previous,
-            signature: Hex.encode(signed.signature.bytes)))
+            signature: Hex.encode(signed.signature.bytes), force: isForced ? true : nil))
       } catch {
         guard case .problem(let problem) = error, problem.status == 409, attempt < Self.attempts else { throw error }
       }

@@ -80,13 +80,20 @@ extension CommandInterpreter {
     if let question, !lease.isOver {
       let loss =
         "\(text.lease(lease, login: login(lease)))\nWhat runs is stopped, and what is left of the window is lost."
-        + (lease.role == "renter" && lease.problem == nil
-          ? " You still owe its price, unless you report a problem first." : "")
+        + Self.costOfEnding(lease)
       guard await question("\(loss) End it?") else {
         return CommandResult(failure: "The lease was not ended.", isSuccess: false)
       }
     }
     return show(try await client.end(lease.id, note: note), text)
+  }
+
+  private static func costOfEnding(_ lease: LeaseDocument) -> String {
+    guard lease.role == "renter" else { return "" }
+    if lease.earlyEnd == .used { return " \(EarlyEndDocument.used.text)" }
+    return lease.problem == nil
+      ? " You still owe its price, unless the machine has failed and you report that first."
+      : " If the provider finds that the machine works, it claims the rest of the price."
   }
 
   /// Checks a rented machine again; fails when it is not what was bought.

@@ -5,14 +5,21 @@ import NodeClient
 extension CommandInterpreter {
   func perform(_ command: MoneyCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
     switch command {
-    case .accounts: show(try await client.call(.accounts()), text.accounts)
+    case .accounts: try await accounts(text)
     case .account(let node): show(try await client.call(.account(node)), text.history)
     case .pay(let node, let request): try await pay(node, request, text)
     case .note(let node, let request): show(try await client.call(.note(node, request)), text.line)
     case .answer(let id, let hasCome): show(try await client.call(.answer(id, hasCome: hasCome)), text.line)
     case .sign(let id): try await sign(id, text)
+    case .waive(let node, let lease): show(try await client.call(.waive(node, lease: lease)), text.history)
+    case .accept(let node): show(try await client.call(.acceptBalance(node)), text.history)
     case .earnings: show(try await client.call(.earnings()), text.earnings)
     }
+  }
+
+  private func accounts(_ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    let ledger = try await client.status().ledger
+    return show(try await client.call(.accounts())) { text.accounts($0, ledger: ledger) }
   }
 
   /// Shows a bill. A person who pays it at once has it noted; for anybody else there is the line that does.

@@ -1,29 +1,26 @@
 import Leases
 import Market
 import NodeCrypto
-import TestLength
+import Records
+import Settlement
 import Testing
 
 @testable import Accounts
 
-private let dollar: Int64 = 1_000_000
-
 @Suite("Accounts")
 struct AccountTests {
-  /// Of a lease at 4 USD an hour, `agreed` minutes are signed by both, and `claimed` by the provider.
+  /// Two nodes that have stored a lease, which is long over.
   private func charged(agreed: Int64, claimed: Int64 = 0) -> Books {
-    let sale = makeSale(minutes: 6000)
-    func reading(_ minutes: Int64) -> SignedReading {
-      SignedReading(
-        Reading(trade: sale.trade, number: 1, time: sale.terms.end, gpuSeconds: minutes * 120), by: provider,
-        network: networkID)
-    }
-    var (books, record) = (Books(), LeaseRecord())
-    record.insert(reading(agreed).countersigned(by: renter, network: networkID))
-    record.insert(reading(claimed))
-    for side in 0...1 { books.post(.charged(Charge(sale, record)), to: side) }
+    let charge = Charge.lease(makeSale(minutes: 6000), agreed: agreed, billed: claimed)
+    var books = Books()
+    books.now = start + 20 * day
+    for side in 0...1 { books.restart(side, with: [charge.row], trades: [charge]) }
     books.settle()
     return books
+  }
+
+  private func correction(_ micros: Int64, by side: Int, in books: Books) -> Payment {
+    books.accounts(side).draft(.correction, with: Books.keys[1 - side].nodeID, micros: micros, now: books.now)
   }
 
   @Test("a payment is a claim until the payee signs it, also after it has declined it")
@@ -32,16 +29,17 @@ struct AccountTests {
     let payment = books.payment(5 * dollar)
     try books.note(payment)
     #expect(books.balances == [4 * dollar, -4 * dollar])
-    #expect(books.page(0).claimed == Balance(sold: 2 * dollar, bought: 0, received: 5 * dollar, paid: 0, corrected: 0))
+    #expect(
+      books.journal(0).claimed == Balance(sold: 2 * dollar, bought: 0, received: 5 * dollar, paid: 0, corrected: 0))
     #expect(throws: DocumentError.self) {
-      try books.act(1) { try $0.answer(payment, hasCome: true, now: start, into: &$1) }
+      try books.perform(.answer(payment, wasReceived: true), by: 1)
     }
-    try books.answer(payment, hasCome: false)
-    #expect(books.page(1).claimed.paid == 0 && books.page(1).agreed.paid == 0)
+    try books.answer(payment, wasReceived: false)
+    #expect(books.journal(1).claimed.paid == 0 && books.journal(1).agreed.paid == 0)
     try books.answer(payment)
     #expect(books.balances == [-dollar, dollar])
-    #expect(throws: DocumentError.self) { try books.answer(payment, hasCome: false) }
-    try books.note(books.sides[0].core.draft(.correction, with: renter.nodeID, micros: dollar, now: start), by: 0)
+    #expect(throws: DocumentError.self) { try books.answer(payment, wasReceived: false) }
+    try books.note(correction(dollar, by: 0, in: books), by: 0)
     #expect(books.balances == [-2 * dollar, 2 * dollar])
   }
 
@@ -55,41 +53,90 @@ struct AccountTests {
     }
     (payment.micros, payment.reference) = (9 * dollar, payment.reference.lowercased())
     #expect(throws: DocumentError.self) { try books.note(payment) }
-    var message = AccountMessage()
-    message.record.insert(SignedPayment(payment, by: renter, network: networkID))
-    books.post(.received(message, from: renter.nodeID), to: 0)
+    books.receive(.payment(.signed(payment, by: renter, network: networkID)))
     books.settle()
-    #expect(books.balances == [-dollar, dollar] && books.page(0).claimed.net == 0)
+    #expect(books.balances == [-dollar, dollar] && books.journal(0).claimed.net == 0)
   }
 
-  @Test("a forged confirmation is refused, and so is a payment of other nodes")
+  @Test("a forged confirmation is refused, and a payment of other nodes is not taken")
   func forged() {
     let stranger = Identity(seed: [UInt8](repeating: 3, count: 32))
-    var (books, message) = (Books(), AccountMessage(isOpen: true))
-    let claim = SignedPayment(books.payment(dollar), by: renter, network: networkID)
-    message.record.insert(claim)
-    books.post(.received(message, from: stranger.nodeID), to: 0)
-    message.record.insert(claim.countersigned(by: stranger, network: networkID))
-    books.post(.received(message, from: renter.nodeID), to: 0)
+    var books = Books()
+    let claim = SignedPayment.signed(books.payment(dollar), by: renter, network: networkID)
+    books.receive(.payment(claim), from: stranger)
+    books.receive(.payment(claim.countersigned(by: stranger, as: .payee, network: networkID)))
     books.settle()
-    #expect(books.refusals == 2 && books.page(0).payments.isEmpty)
+    #expect(books.refusals == 1 && books.accounts(0).counterparties.isEmpty)
   }
 
   @Test("claims count against the limit, both sides stop trading at it, and it grows by what is paid")
   func limits() throws {
-    #expect(
-      [280, 290].map { charged(agreed: $0).sides[0].core.standing(of: renter.nodeID, now: start).credit } == [
-        .enough, .low,
-      ])
     var books = charged(agreed: 150, claimed: 300)
-    #expect(books.sides[0].core.standing(of: renter.nodeID, now: start) == Standing(credit: .usedUp, sells: false))
-    #expect(books.sides[1].core.standing(of: provider.nodeID, now: start) == Standing(buys: false))
+    #expect(!books.accounts(0).creditStatus(of: renter.nodeID).sells)
+    #expect(!books.accounts(1).creditStatus(of: provider.nodeID).buys)
     let payment = books.payment(3 * dollar)
     try books.note(payment)
-    #expect(!books.sides[0].core.standing(of: renter.nodeID, now: start).sells)
+    #expect(!books.accounts(0).creditStatus(of: renter.nodeID).sells)
     try books.answer(payment)
-    #expect(books.sides[1].core.conditions(of: provider.nodeID)?.limitMicros == 23 * dollar)
-    #expect(books.sides[0].core.standing(of: renter.nodeID, now: start) == Standing())
+    #expect(books.accounts(1).conditions(of: provider.nodeID)?.limitMicros == 23 * dollar)
+    #expect(books.accounts(0).creditStatus(of: renter.nodeID).sells)
+    #expect(books.accounts(1).creditStatus(of: provider.nodeID).buys)
+  }
+
+  @Test("a claim that the renter admits or the provider waives is gone on both sides")
+  func settledClaim() throws {
+    var books = charged(agreed: 0, claimed: 300)
+    let trade = try #require(books.journal(0).openClaims.first).sale.trade
+    try books.note(correction(15 * dollar, by: 1, in: books))
+    #expect(books.balances == [15 * dollar, -15 * dollar])
+    #expect(books.journal(0).claimed.sold == 5 * dollar && books.journal(1).claimed.bought == 5 * dollar)
+    #expect(throws: DocumentError.self) { try books.perform(.waive(trade, renter: provider.nodeID), by: 1) }
+    try books.perform(.waive(trade, renter: renter.nodeID), by: 0)
+    books.settle()
+    #expect(books.journal(0).claimed.net == 0 && books.journal(1).claimed.net == 0)
+    #expect(books.balances == [15 * dollar, -15 * dollar] && books.accounts(0).creditStatus(of: renter.nodeID).sells)
+  }
+
+  @Test("a renter cannot waive a claim against itself")
+  func ownWaiver() throws {
+    var books = charged(agreed: 0, claimed: 300)
+    let trade = try #require(books.journal(0).openClaims.first).sale.trade
+    let waiver = Waiver(trade: trade, renter: provider.nodeID, micros: 20 * dollar, time: books.now)
+    books.receive(.waiver(waiver.signed(by: renter, network: networkID)))
+    books.settle()
+    #expect(books.journal(0).claimed.sold == 20 * dollar)
+  }
+
+  @Test("a payment that is dated ahead waits for its time, and a backdated correction for the owner")
+  func dates() throws {
+    var books = charged(agreed: 60)
+    var early = books.payment(dollar)
+    early.time = books.now + 5 * minute
+    try books.note(early)
+    #expect(books.journal(0).payments.isEmpty)
+    books.heal()
+    #expect(books.journal(0).claimed.received == dollar)
+    var old = correction(dollar, by: 1, in: books)
+    old.time = books.now - 8 * day
+    try books.note(old)
+    #expect(books.balances[0] == 4 * dollar)
+    try books.answer(old)
+    #expect(books.balances == [5 * dollar, -5 * dollar])
+  }
+
+  @Test("payments settle the oldest leases first")
+  func oldestFirst() throws {
+    let charges = (0..<3).map { Charge.lease(makeSale(from: Int64($0) * day, number: $0), agreed: 60) }
+    var books = Books()
+    books.now = start + 20 * day
+    books.restart(0, with: charges.map(\.row), trades: charges)
+    let payment = books.payment(5 * dollar)
+    try books.note(payment)
+    try books.answer(payment)
+    for side in 0...1 {
+      #expect(
+        books.journal(side).unpaidLeases() == [charges[1].sale.trade: 3 * dollar, charges[2].sale.trade: 4 * dollar])
+    }
   }
 
   @Test("a new key has the debt of the old one")
@@ -97,24 +144,25 @@ struct AccountTests {
     var books = charged(agreed: 300)
     let new = Identity(seed: [UInt8](repeating: 3, count: 32)).nodeID
     books.post(.handedOver(from: renter.nodeID, to: new), to: 0)
-    #expect(Array(books.sides[0].core.ledger.pages.keys) == [new])
-    #expect(books.sides[0].core.accounts[new]?.standing.sells == false)
+    #expect(books.accounts(0).counterparties == [new])
+    #expect(!books.accounts(0).creditStatus(of: new).sells)
   }
 
-  @Test("a node that has lost its disk gets back more payments than fit in a message")
-  func restored() throws {
-    var books = charged(agreed: 0)
-    var record = try #require(books.sides[0].disk)
-    for number in 0..<500 {
-      var payment = books.payment(1)
-      payment.reference = "R\(number)"
-      record.insert(
-        SignedPayment(payment, by: renter, network: networkID).countersigned(by: provider, network: networkID))
+  @Test("after thousands of strangers, a new customer's advance payment is still taken")
+  func strangers() throws {
+    var books = Books()
+    var opening = AccountMessage()
+    opening.isOpen = true
+    for number in 0..<UInt64(AccountCore.maximumStrangers + 100) {
+      let stranger = NodeID(word0: number, word1: 1, word2: 2, word3: 3)
+      books.post(.received(.account(opening.encoded()), from: stranger), to: 0)
     }
-    books.restart(0, with: record)
-    books.restart(1, with: nil)
     books.settle()
-    #expect(books.balances == [-500, 500])
+    let payment = books.payment(dollar)
+    try books.note(payment)
+    try books.answer(payment)
+    #expect(books.balances == [-dollar, dollar])
+    #expect(books.sides[0].disk.count <= AccountCore.maximumStrangers + 1)
   }
 
   @Test("in every order of disks, messages and faults, a payment counts at most once and both sides end alike")
@@ -122,51 +170,23 @@ struct AccountTests {
     var first = Books()
     first.post(.asked(provider.nodeID, opens: true), to: 1)
     first.settle()
-    first.faultsLeft = TestLength.isFull ? 2 : 1
+    first.faultsLeft = 1
     let payment = first.payment(7)
-    try first.act(1) { try $0.note(payment, now: start, into: &$1) }
-    var (seen, open, outcomes) = (Set([first]), [first], Set<Int64>())
+    try first.perform(.note(payment), by: 1)
+    var seen = Set([first.fingerprint])
+    var open = [first]
+    var outcomes = Set<Int64>()
     while let books = open.popLast() {
       let steps = books.steps
       if steps.isEmpty {
         let end = books.after { $0.heal() }
-        try #require(end.sides[0].disk?.payments ?? [:] == end.sides[1].disk?.payments ?? [:] && end.refusals == 0)
+        try #require(end.sides[0].payments == end.sides[1].payments && end.refusals == 0)
         try #require(end.balances == (books.balances == [0, 0] ? [0, 0] : [-7, 7]))
         outcomes.insert(end.balances[1])
       }
-      let confirmed = books.after { try? $0.act(0) { try $0.answer(payment, hasCome: true, now: start, into: &$1) } }
-      open += (steps + books.faults + [confirmed]).filter { seen.insert($0).inserted }
+      let confirmed = books.after { try? $0.perform(.answer(payment, wasReceived: true), by: 0) }
+      open += (steps + books.faults + [confirmed]).filter { seen.insert($0.fingerprint).inserted }
     }
-    print("\(seen.count) states of a payment")
     #expect(outcomes == [0, 7])
-  }
-
-  @Test(
-    "after random payments, answers and faults in both directions, the balance is the plain sum",
-    arguments: UInt64(0)..<20)
-  func simulated(seed: UInt64) {
-    var (books, chance) = (Books(), SplitMix64(seed: seed))
-    books.faultsLeft = 8
-    for turn in 1...Int64(150) {
-      let side = Int(chance.next() % 2)
-      switch chance.next() % 12 {
-      case 0:
-        try? books.act(side) {
-          try $0.note(
-            $0.draft(.payment, with: Books.keys[1 - side].nodeID, micros: turn, now: start), now: start, into: &$1)
-        }
-      case 1, 2:
-        guard let one = books.sides[side].disk?.sortedPayments.randomElement(using: &chance) else { break }
-        try? books.act(side) { try $0.answer(one.payment, hasCome: turn % 4 > 0, now: start, into: &$1) }
-      case 3: books = books.faults.randomElement(using: &chance) ?? books
-      default: books = books.steps.randomElement(using: &chance) ?? books
-      }
-    }
-    books.heal()
-    let payments = books.sides.map { $0.disk?.sortedPayments ?? [] }
-    let sum = payments[0].filter { $0.state == .agreed }.map(\.payment).reduce(0) {
-      $0 + ($1.payer == provider.nodeID ? $1.micros : -$1.micros)
-    }
-    #expect(payments[0] == payments[1] && books.balances == [sum, -sum] && books.refusals == 0)
   }
 }

@@ -1,5 +1,6 @@
 import Leases
 import Market
+import Records
 import Testing
 
 @testable import Accounts
@@ -9,13 +10,13 @@ struct PayingTests {
   private let address = "0x" + String(repeating: "a", count: 40)
   private let contract = "0x" + String(repeating: "c", count: 40)
 
-  private var token: Way {
-    var way = Way(.token, address: address, currency: "DAI", rate: Rate(micros: 1_000_000, source: "par"))
+  private var token: PaymentMethod {
+    var way = PaymentMethod(.token, address: address, currency: "DAI", rate: Rate(micros: 1_000_000, source: "par"))
     (way.contract, way.chain, way.decimals) = (contract, 8453, 18)
     return way
   }
 
-  private func payment(by way: Way, account: Int64 = 1, reference: String = "R-1") -> Payment {
+  private func payment(by way: PaymentMethod, account: Int64 = 1, reference: String = "R-1") -> Payment {
     var payment = Books().payment(12_345_678)
     payment.reference = reference
     payment.send(by: way, account: account)
@@ -25,7 +26,7 @@ struct PayingTests {
   @Test("links and codes have the amount, rounded up to what the way can carry")
   func links() {
     let coin = payment(
-      by: Way(
+      by: PaymentMethod(
         .bitcoin, address: "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4", currency: "BTC",
         rate: Rate(micros: 100_000_000_000, source: "test")))
     #expect(
@@ -34,7 +35,7 @@ struct PayingTests {
     #expect(
       payment(by: token, account: 42).link
         == "ethereum:\(contract)@8453/transfer?address=\(address)&uint256=12350042000000000000")
-    var bank = Way(
+    var bank = PaymentMethod(
       .bank, address: "DE89370400440532013000", currency: "EUR", rate: Rate(micros: 1_100_000, source: "ECB"))
     bank.holder = "Ä & B"
     #expect(payment(by: bank).codeText == "BCD\n002\n1\nSCT\n\nÄ & B\nDE89370400440532013000\nEUR11.23\n\n\nR-1")
@@ -45,10 +46,14 @@ struct PayingTests {
 
   @Test("an address has no typing error that can be found, and nothing that changes a link")
   func addresses() {
-    #expect(Way.isAddress("DE89370400440532013000", of: .bank) && !Way.isAddress("DE89370400440532013001", of: .bank))
-    #expect(!Way.isAddress("bc1qw508d6qejxtdg4y5r3zarvary0?amount=9", of: .bitcoin))
-    #expect(Way.isAddress("a@b.example", of: .lightning) && !Way.isAddress("a@b.example/?", of: .lightning))
-    #expect(!Way.isAddress("cash\u{1B}[2J", of: .other))
+    #expect(
+      PaymentMethod.isAddress("DE89370400440532013000", of: .bank)
+        && !PaymentMethod.isAddress("DE89370400440532013001", of: .bank))
+    #expect(!PaymentMethod.isAddress("bc1qw508d6qejxtdg4y5r3zarvary0?amount=9", of: .bitcoin))
+    #expect(
+      PaymentMethod.isAddress("a@b.example", of: .lightning)
+        && !PaymentMethod.isAddress("a@b.example/?", of: .lightning))
+    #expect(!PaymentMethod.isAddress("cash\u{1B}[2J", of: .other))
   }
 
   @Test("a payment is worth what was sent")
@@ -61,34 +66,34 @@ struct PayingTests {
   @Test("a program is asked neither about another's transfer nor about a made-up rate, and told of a repeated amount")
   func expected() throws {
     var (books, policy, dear) = (Books(), MoneyPolicy(), token)
-    policy.ways = [token]
+    policy.methods = [token]
     dear.rate = Rate(micros: 9_000_000, source: "par")
     books.post(.policy(policy), to: 0)
     let (first, again) = (payment(by: token), payment(by: token, reference: "R-2"))
     for one in [first, payment(by: token, account: 2, reference: "R-3"), payment(by: dear, reference: "R-4")] {
       try books.note(one)
     }
-    #expect(books.sides[0].core.expected(now: start).elementsEqual([(first, 0)]) { $0 == $1 })
-    #expect(books.sides[0].core.expected(now: Timestamp(milliseconds: start.milliseconds + 8 * 86_400_000)).isEmpty)
+    #expect(books.accounts(0).expected(now: start).elementsEqual([(first, 0)]) { $0 == $1 })
+    #expect(books.accounts(0).expected(now: Timestamp(milliseconds: start.milliseconds + 8 * 86_400_000)).isEmpty)
     try books.answer(first)
     try books.note(again)
-    #expect(books.sides[0].core.expected(now: start).elementsEqual([(again, 1)]) { $0 == $1 })
+    #expect(books.accounts(0).expected(now: start).elementsEqual([(again, 1)]) { $0 == $1 })
   }
 
   @Test("a message with any byte changed is refused or says something else, and never counts")
   func damaged() throws {
     var (books, policy) = (Books(), MoneyPolicy())
-    policy.ways = [token]
-    books.post(.policy(policy), to: 1)
+    policy.methods = [token]
+    books.post(.policy(policy), to: 0)
     try books.note(payment(by: token))
     try books.answer(payment(by: token))
-    let bytes = AccountMessage(isOpen: true, record: try #require(books.sides[1].disk)).encoded()
+    let bytes = AccountMessage(entries: books.sides[1].payments.map(AccountEntry.payment)).encoded()
     for index in bytes.indices {
       var (changed, fresh) = (bytes, Books())
       changed[index] ^= 1 << (index % 8)
-      guard let message = try? AccountMessage(decoding: changed) else { continue }
-      fresh.post(.received(message, from: renter.nodeID), to: 0)
-      #expect(fresh.sides[0].writing?.payments.isEmpty != false, "byte \(index)")
+      fresh.post(.received(.account(changed), from: renter.nodeID), to: 0)
+      fresh.settle()
+      #expect(fresh.sides[0].payments.isEmpty, "byte \(index)")
     }
   }
 }

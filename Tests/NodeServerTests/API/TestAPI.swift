@@ -30,18 +30,18 @@ struct TestAPI {
       isBootstrap: false)
     let status = StatusSource(networkName: "", listen: nil, startedAt: NodeRuntime.now, operations: operations)
     let (data, logger) = (DataDirectory(path: directory.path), Logger(label: "routes"))
-    let accounts = try AccountRuntime(
-      node: runtime, identity: identity, settings: MoneySettings(), directory: data, logger: logger)
+    let ledger = try LedgerRuntime(
+      node: runtime, identity: identity, settings: MoneySettings(), origin: .latest, directory: data, logger: logger)
     let source = ConfigurationSource(
       flags: [:], environment: [:], path: data.path + "/config.yaml", genesis: directory.genesis)
     let standing = try StandingRuntime(
-      leases: try LeaseRuntime(accounts: accounts, directory: data, workerSocket: nil, logger: logger), source: source,
+      leases: try LeaseRuntime(ledger: ledger, directory: data, workerSocket: nil, logger: logger), source: source,
       settings: source.settings(), directory: data)
     server = APIServer(
       runtime: runtime, status: status, events: EventHub(runtime: runtime, status: status, leases: desk),
       keyedOrders: KeyedOrders(runtime: runtime), tokens: try TokenBook(runtime: runtime, directory: directory.path),
       leases: desk,
-      accounts: accounts, standing: standing, requestStop: {})
+      ledger: ledger, standing: standing, requestStop: {})
   }
 
   /// Calls `body` with a client while the API is served.

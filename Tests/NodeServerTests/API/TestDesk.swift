@@ -16,7 +16,9 @@ final class TestDesk: LeaseDesk {
       startMs: hours * 3_600_000, endMs: (hours + 1) * 3_600_000, priceMicros: 1, totalMicros: 1, currency: "USD")
   }
 
-  func leases() async -> [LeaseDocument] { all.withLock { $0 } }
+  func leases(matching digits: String) async -> [LeaseDocument] {
+    all.withLock { $0.filter { $0.id.hasPrefix(digits) } }
+  }
 
   private func change(
     _ id: TradeID, _ body: (inout LeaseDocument) -> Void

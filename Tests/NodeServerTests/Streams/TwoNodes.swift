@@ -114,6 +114,8 @@ struct TwoNodes {
       guard route.trade.hex.hasPrefix(lease) else { throw StreamError.refused("no lease begins with \(lease)") }
       return route
     }
+
+    func noteEntry(into lease: TradeID, succeeded: Bool) {}
   }
 
   /// Runs a program that sends `input` to a service, and returns what the service has sent.

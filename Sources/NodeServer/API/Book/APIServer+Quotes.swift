@@ -38,12 +38,18 @@ extension APIServer {
     }
     let providers = (quote.cheapest.pieces + quote.soonest.pieces).compactMap { NodeID(hex: $0.provider) }
     let outlooks = await leases?.outlooks(of: Set(providers)) ?? [:]
-    let core = await accounts?.ask(Set(outlooks.filter { $1 == .worker }.keys), opens: false)
+    await ledger?.ask(Set(outlooks.filter { $1 == .worker }.keys), opens: false)
+    let accounts = await ledger?.read { core in Dictionary(providers.map { ($0, core.document(of: $0)) }) { $1 } }
+    let soonest = await ledger?.read { NodeRuntime.now + $0.policy.rules.immediateMilliseconds }
     func complete(_ pieces: inout [QuoteDocument.Piece]) {
       for index in pieces.indices {
         guard let provider = NodeID(hex: pieces[index].provider) else { continue }
         pieces[index].delivery = outlooks[provider]
-        if outlooks[provider] != .byHand { pieces[index].account = core?.document(of: provider, now: NodeRuntime.now) }
+        guard outlooks[provider] != .byHand, let account = accounts?[provider] else { continue }
+        pieces[index].account = account
+        guard let soonest, let hold = account.credit?.coverWithinMs else { continue }
+        let isBooking = pieces[index].startMs > max(soonest.milliseconds, NodeRuntime.now.milliseconds + hold)
+        pieces[index].coverWithinMs = isBooking ? hold : nil
       }
     }
     complete(&quote.cheapest.pieces)

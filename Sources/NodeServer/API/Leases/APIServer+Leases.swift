@@ -85,7 +85,8 @@ extension APIServer {
   }
 
   private func lease(_ context: BasicRequestContext, _ desk: any LeaseDesk) async throws -> LeaseDocument {
-    let leases = await desk.documents(nowMs: NodeRuntime.now.milliseconds)
+    let digits = try context.parameters.require("id").lowercased()
+    let leases = await desk.documents(matching: digits, nowMs: NodeRuntime.now.milliseconds)
     let id = try identifier(context, among: leases).hex
     guard let lease = leases.first(where: { $0.id == id }) else {
       throw Problem.notFound("no lease \(id) is known; `leases` lists them")
@@ -94,7 +95,7 @@ extension APIServer {
   }
 
   private func identifier(_ context: BasicRequestContext, _ desk: any LeaseDesk) async throws -> TradeID {
-    try identifier(context, among: await desk.leases())
+    try identifier(context, among: await desk.leases(matching: context.parameters.require("id").lowercased()))
   }
 
   /// The lease that the path names by its id or the beginning of it.

@@ -12,57 +12,67 @@ import Settlement
 
 /// Accounts, payments and invoices.
 extension APIServer {
-  func addMoneyRoutes(_ api: RouterGroup<BasicRequestContext>, _ accounts: AccountRuntime) {
+  func addMoneyRoutes(_ api: RouterGroup<BasicRequestContext>, _ ledger: LedgerRuntime) {
     api.get("accounts") { request, _ in
-      try await json(page(of: accounts.snapshot.documents(now: NodeRuntime.now), request, id: \.node))
+      try await json(page(of: ledger.read { $0.documents() }, request, id: \.node))
     }
     api.get("accounts/:node") { request, context in
-      let node = try await counterparty(context.parameters.require("node"), accounts)
-      var history = await accounts.snapshot.history(of: node, now: NodeRuntime.now)
+      let node = try await counterparty(context, ledger)
+      var history = await ledger.snapshot.history(of: node, now: NodeRuntime.now)
       history.lines = try page(of: history.lines.reversed(), request, id: \.id).reversed()
       return try json(history)
     }
     api.post("accounts/:node/bill") { request, context in
-      try await json(accounts.bill(counterparty(context.parameters.require("node"), accounts), document(of: request)))
+      try await json(ledger.bill(counterparty(context, ledger), document(of: request)))
     }
     api.post("accounts/:node/payments") { request, context in
-      try await json(accounts.note(counterparty(context.parameters.require("node"), accounts), document(of: request)))
+      try await json(ledger.note(counterparty(context, ledger), document(of: request)))
+    }
+    api.post("accounts/:node/waive") { request, context in
+      let body = try await document(WaiverRequest.self, of: request)
+      return try await json(ledger.waive(claimsAgainst: counterparty(context, ledger), lease: body.lease))
+    }
+    api.post("accounts/:node/accept") { _, context in
+      try await json(ledger.acceptBalance(with: counterparty(context, ledger)))
     }
     api.post("payments/:id/confirm") { _, context in
-      try await json(accounts.answer(payment(context, accounts), hasCome: true))
+      try await json(ledger.answer(payment(context, ledger), wasReceived: true))
     }
     api.post("payments/:id/decline") { _, context in
-      try await json(accounts.answer(payment(context, accounts), hasCome: false))
+      try await json(ledger.answer(payment(context, ledger), wasReceived: false))
     }
     api.get("earnings") { _, _ in
-      let (log, ledger) = await accounts.onQueue { (accounts.service, accounts.core.ledger) }
-      return try json(log.earnings(ledger.pages.values.flatMap(\.sold.values)))
+      let (log, accounts) = await ledger.onQueue { (ledger.service, ledger.core.accounts) }
+      return try json(log.earnings(accounts.soldLeases) { accounts.journal(of: $0.sale.terms.buyer).claim(for: $0) })
     }
-    api.get("invoices/:month") { request, context in try await invoice(request, context, accounts) }
+    api.get("invoices/:month") { request, context in try await invoice(request, context, ledger) }
   }
 
-  private func counterparty(_ text: String, _ accounts: AccountRuntime) async throws -> NodeID {
-    let ledger = await accounts.snapshot.ledger
+  /// The present key of the node that the path names.
+  private func counterparty(_ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws -> NodeID {
+    try await counterparty(context.parameters.require("node"), ledger)
+  }
+
+  private func counterparty(_ text: String, _ ledger: LedgerRuntime) async throws -> NodeID {
+    let (known, ownKeys) = await ledger.read { ($0.counterparties, $0.ownKeys) }
     let node: NodeID = try await only("other node", named: text.lowercased(), hint: "; `accounts` lists them") {
       core, _ in
-      (core.feeds.sorted.map(\.author) + core.peers.map(\.node) + ledger.pages.keys).filter {
-        !ledger.ownKeys.contains($0)
-      }
+      (core.feeds.sorted.map(\.author) + core.peers.map(\.node) + known).filter { !ownKeys.contains($0) }
     }
-    return ledger.presentKey(of: node)
+    return await ledger.read { $0.presentKey(of: node) }
   }
 
-  private func payment(_ context: BasicRequestContext, _ accounts: AccountRuntime) async throws -> Payment {
+  private func payment(_ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws -> Payment {
     let text = try context.parameters.require("id").lowercased()
     let prefix = try prefix("payment", named: text)
-    let found = await accounts.snapshot.ledger.pages.values.flatMap(\.payments).map(\.payment).filter {
-      prefix.matches($0.id)
-    }
+    let accounts = await ledger.snapshot
+    let found = accounts.counterparties.flatMap { accounts.journal(of: $0).payments.values }.map(\.payment)
+      .filter { prefix.matches($0.id) }
     _ = try only("payment", named: text, hint: "; `accounts NODE` lists them", found: found.map(\.id))
     return found[0]
   }
 
-  private func invoice(_ request: Request, _ context: BasicRequestContext, _ accounts: AccountRuntime) async throws
+  private func invoice(_ request: Request, _ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws
     -> Response
   {
     let (text, query) = (try context.parameters.require("month"), request.uri.queryParameters)
@@ -75,14 +85,9 @@ extension APIServer {
         "format is \"\(name.excerpt)\"; allowed: \(InvoiceFormat.allCases.map(\.rawValue).joined(separator: ", "))")
     }
     var node: NodeID?
-    if let digits = query["node"] { node = try await counterparty(String(digits), accounts) }
-    let core = await accounts.snapshot
-    let trades = core.ledger.pages.values.flatMap(\.charges).filter { month.times.contains($0.time) }.map(\.sale.trade)
-    let receipts = await runtime.read { core, _ in
-      trades.reduce(into: [TradeID: Receipt]()) { $0[$1] = core.ledger[$1]?.receipt }
-    }
-    let invoice = try InvoiceDocument(
-      month, with: node, of: core, receipts: receipts, by: accounts.identity, network: runtime.genesis.networkID)
+    if let digits = query["node"] { node = try await counterparty(String(digits), ledger) }
+    let invoice = try await InvoiceDocument(
+      month, with: node, of: ledger.snapshot, by: ledger.identity, network: runtime.genesis.networkID)
     guard format != .json else { return try json(invoice) }
     let ending = format == .html ? "html" : "csv"
     return Response(

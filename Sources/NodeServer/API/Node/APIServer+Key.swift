@@ -25,6 +25,9 @@ extension APIServer {
         throw Problem.badRequest(
           "successor, previous or signature is not valid; allowed: 64, 64 and 128 hexadecimal digits")
       }
+      if body.force != true, let obstacle = await ledger?.obstacleToRotation() {
+        throw Problem.notNow("Leases or payments are under way", obstacle)
+      }
       let handover = Handover(author: runtime.own, sequence: body.sequence, previous: previous)
       let signed = Signed(handover, signer: successor, bytes: handover.encoded(), signature: signature)
       switch await runtime.rotate(signed) {

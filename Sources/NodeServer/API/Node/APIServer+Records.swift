@@ -14,9 +14,7 @@ extension APIServer {
     api.get("records/:node") { _, context in
       let node = try await node(context)
       var record = await runtime.read { core, now in DocumentBuilder(core: core, now: now).nodeRecord(of: node) }
-      if let core = await accounts?.snapshot, core.ledger.pages[node] != nil {
-        record.account = core.document(of: node, now: NodeRuntime.now)
-      }
+      record.account = await ledger?.read { $0.counterparties.contains(node) ? $0.document(of: node) : nil }
       return try json(record)
     }
   }

@@ -14,6 +14,7 @@ struct StatusSource: Sendable {
     let figures = await operations.statusFigures()
     let rates = operations.rates
     let trouble = operations.configurationTrouble.text
+    let ledger = await runtime.leases?.ledger.read { $0.statusDocument }
     return await runtime.read { core, now in
       let own = core.own
       var document = StatusDocument(
@@ -31,6 +32,7 @@ struct StatusSource: Sendable {
       if core.peers.isEmpty { document.unreached = runtime.unreached.documents }
       document.predecessors = predecessors.isEmpty ? nil : predecessors
       document.waitsFor = core.obstacle(now: now)?.name
+      document.ledger = ledger
       document.queues = figures.queues
       document.rates = rates
       document.disk = figures.disk

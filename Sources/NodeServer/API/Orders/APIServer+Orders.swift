@@ -94,7 +94,7 @@ extension APIServer {
   /// The lease that a bid extends; nil for none.
   private func extendedLease(of request: OrderRequest) async throws -> TradeID? {
     guard let text = request.extends, text != OrderRequest.newMachine else { return nil }
-    let lease = await leases?.leases().first { $0.id == text && tokens.isVisible(order: $0.bid) }
+    let lease = await leases?.leases(matching: text).first { $0.id == text && tokens.isVisible(order: $0.bid) }
     guard let lease, lease.role == "renter", request.side == "bid" else {
       throw Problem.badRequest(
         "extends is \"\(text.excerpt)\"; allowed: in a bid, the id of a lease that this node rents")

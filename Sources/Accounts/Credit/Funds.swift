@@ -1,0 +1,38 @@
+import NodeCrypto
+
+/// What the credit rules need to know of an account, in micro-units.
+struct Funds: Sendable {
+  /// The other owner's keys.
+  var keys: Set<NodeID>
+  /// What it owes, with open claims; negative when it has paid ahead.
+  var debt: Int128 = 0
+  /// What it has paid, less refunds.
+  var paid: Int128 = 0
+  /// The part of that which went to leases.
+  var paidForLeases: Int128 = 0
+  /// Whether this node has credit left with it.
+  var mayBuy = true
+
+  init(keys: Set<NodeID>) { self.keys = keys }
+
+  init(_ journal: Journal, keys: Set<NodeID>, mayBuy: Bool) {
+    let agreed = journal.agreed
+    self.keys = keys
+    self.mayBuy = mayBuy
+    debt = Int128(journal.creditGiven)
+    paid = Int128(max(0, agreed.received - agreed.paid))
+    paidForLeases = min(paid, Int128(agreed.sold))
+  }
+}
+
+/// What a node may owe this one and buy from it.
+public struct CreditStatus: Hashable, Sendable {
+  /// How much it may owe, in micro-units.
+  public let limitMicros: Int64
+  /// What it may buy.
+  public let admission: SalesTerms.Admission
+  /// Whether this node makes new sales to it.
+  public let sells: Bool
+  /// Whether this node makes new purchases from it.
+  public let buys: Bool
+}

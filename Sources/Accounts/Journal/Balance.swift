@@ -1,0 +1,52 @@
+/// The sums of an account in micro-units, either of what both nodes have signed or of what one has.
+public struct Balance: Hashable, Sendable {
+  /// Leases that this node has sold.
+  public let sold: Int64
+  /// Leases that it has rented.
+  public let bought: Int64
+  /// Money that it has received.
+  public let received: Int64
+  /// Money that it has paid.
+  public let paid: Int64
+  /// Corrections in this node's favour, less those in the other's.
+  public let corrected: Int64
+
+  /// What the other node owes this one; negative when it is the other way round.
+  public var net: Int64 { sold - bought - received + paid + corrected }
+}
+
+/// What one document adds to an account.
+struct Posting {
+  /// The sum of a ``Balance`` to which it belongs.
+  enum Column { case sold, bought, received, paid, corrected }
+
+  let column: Column
+  /// Whether both nodes have signed it.
+  let isAgreed: Bool
+  let micros: Int64
+}
+
+/// Running sums of postings. They are wide enough for whatever strangers have signed.
+struct RunningTotals: Sendable {
+  private var sums: [Posting.Column: Int128] = [:]
+
+  mutating func add(_ micros: Int64, to column: Posting.Column) { sums[column, default: 0] += Int128(micros) }
+
+  var balance: Balance {
+    func sum(_ column: Posting.Column) -> Int64 { Int64(jsonClamping: sums[column] ?? 0) }
+    return Balance(
+      sold: sum(.sold), bought: sum(.bought), received: sum(.received), paid: sum(.paid), corrected: sum(.corrected))
+  }
+}
+
+extension Int64 {
+  /// The nearest value that every JSON reader takes exactly.
+  init(jsonClamping value: Int128) { self = Int64(Swift.max(-(1 << 53), Swift.min(value, 1 << 53))) }
+}
+
+extension Sequence {
+  /// The sum of a figure. It stays within what every JSON reader takes exactly, whatever strangers have signed.
+  public func sum(_ figure: (Element) -> Int64) -> Int64 {
+    Int64(jsonClamping: reduce(Int128(0)) { $0 + Int128(figure($1)) })
+  }
+}

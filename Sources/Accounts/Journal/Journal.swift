@@ -1,0 +1,175 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// The entries of one account that are on disk, with running balances.
+///
+/// Each entry yields postings. When a later version replaces an entry, the old postings are reversed and the new ones
+/// made, so that no event has to add up the account's history.
+public struct Journal: Sendable {
+  /// How the other node has behaved in leases with this one.
+  public struct Conduct: Hashable, Sendable {
+    /// Leases that are over and signed, and for which it is not blamed.
+    public fileprivate(set) var kept = 0
+    /// Leases that failed by its fault, as both have signed.
+    public fileprivate(set) var broken = 0
+    /// Leases that failed by its fault, as only one has signed.
+    public fileprivate(set) var accused = 0
+  }
+
+  /// This node's key and those before it.
+  var ownKeys: Set<NodeID>
+  /// Every trade with the other node. For look-up, or to be sorted.
+  public private(set) var charges: [TradeID: Charge] = [:]
+  /// Every payment and correction, by ``Payment/key``. For look-up, or to be sorted.
+  public private(set) var payments: [Digest: SignedPayment] = [:]
+  /// How the other node has behaved.
+  public private(set) var conduct = Conduct()
+
+  /// What the provider has waived of each lease.
+  private(set) var waived: [TradeID: Int64] = [:]
+  /// What corrections have settled of each lease's claim.
+  var settled: [TradeID: Int64] = [:]
+  /// The leases with a reading that the renter has not signed.
+  private(set) var unsigned: Set<TradeID> = []
+  /// The agreed corrections.
+  private(set) var corrections: [Digest: Payment] = [:]
+  private var latestCorrection: Timestamp?
+
+  private var agreedTotals = RunningTotals()
+  private var claimedTotals = RunningTotals()
+  private var bookedTotal: Int128 = 0
+  /// The ends of the windows that are not over. Conduct and bookings change when they pass.
+  private var windows = Schedule<TradeID>()
+  private var clock = Timestamp.zero
+
+  init(ownKeys: Set<NodeID>) { self.ownKeys = ownKeys }
+
+  // MARK: Balances
+
+  /// What both have signed.
+  public var agreed: Balance { agreedTotals.balance }
+  /// What only one has signed, without the claims that are settled or waived.
+  public var claimed: Balance { claimedTotals.balance }
+  /// What this node's open leases with the other node will still cost it.
+  public var bookedMicros: Int64 { Int64(jsonClamping: bookedTotal) }
+
+  /// What counts against the other node's limit. Claims do, or a renter that signs nothing would never reach it.
+  public var creditGiven: Int64 { agreed.net + claimed.sold }
+  /// What counts against this node's limit with the other.
+  public var creditTaken: Int64 { claimed.bought - agreed.net }
+
+  /// Whether this node is the provider of a trade.
+  public func isSold(_ charge: Charge) -> Bool { ownKeys.contains(charge.sale.terms.provider) }
+  /// Whether this node is the payee of a payment.
+  public func isIncoming(_ payment: Payment) -> Bool { ownKeys.contains(payment.payee) }
+
+  /// What the provider still claims for a lease beyond the agreed reading, in micro-units.
+  public func claim(for charge: Charge) -> Int64 {
+    max(0, unwaivedClaim(for: charge) - settled[charge.sale.trade, default: 0])
+  }
+
+  func unwaivedClaim(for charge: Charge) -> Int64 {
+    max(0, charge.billedMicros - charge.agreedMicros - waived[charge.sale.trade, default: 0])
+  }
+
+  // MARK: Posting
+
+  /// Posts an entry in the place of its earlier version.
+  ///
+  /// - Complexity: O(log entries); O(claims + corrections) when a claim can be settled by a correction.
+  mutating func post(_ entry: AccountEntry) {
+    switch entry {
+    case .charge(let charge):
+      let trade = charge.sale.trade
+      let merged = charges[trade].map { $0.merged(with: charge) ?? $0 } ?? charge
+      let wasUnsigned = unsigned.contains(trade)
+      repost(trade) { $0.charges[trade] = merged }
+      if merged.billedMicros > merged.agreedMicros { unsigned.insert(trade) } else { unsigned.remove(trade) }
+      if merged.isLease, merged.sale.terms.end > clock { windows.set(trade, to: merged.sale.terms.end) }
+      let isSettleable = latestCorrection.map { merged.stopTime <= $0 + Self.settlementSkewMilliseconds } ?? false
+      if isSettleable, wasUnsigned || unsigned.contains(trade) { settleClaims() }
+    case .payment(let signed):
+      post(signed)
+    case .waiver(let signed):
+      let trade = signed.statement.trade
+      repost(trade) { $0.waived[trade] = max($0.waived[trade, default: 0], signed.statement.micros) }
+      if latestCorrection != nil { settleClaims() }
+    }
+  }
+
+  private mutating func post(_ signed: SignedPayment) {
+    let payment = signed.payment
+    let key = payment.key
+    if let earlier = payments[key] {
+      guard earlier < signed else { return }
+      apply(posting(of: earlier), sign: -1)
+    }
+    payments[key] = signed
+    apply(posting(of: signed), sign: 1)
+    let isCorrection = payment.kind == .correction && signed.state == .agreed
+    guard isCorrection || corrections[key] != nil else { return }
+    corrections[key] = isCorrection ? payment : nil
+    latestCorrection = max(latestCorrection ?? .zero, payment.time)
+    settleClaims()
+  }
+
+  /// Lets the windows pass that have ended by `now`.
+  mutating func advance(to now: Timestamp) {
+    guard now > clock else { return }
+    let passed = windows.takeDue(now: now).compactMap { charges[$0] }
+    for charge in passed { apply(charge, sign: -1) }
+    clock = now
+    for charge in passed { apply(charge, sign: 1) }
+  }
+
+  /// Reverses a lease's postings, changes what they follow from, and makes them again.
+  mutating func repost(_ trade: TradeID, _ change: (inout Journal) -> Void) {
+    if let charge = charges[trade] { apply(charge, sign: -1) }
+    change(&self)
+    if let charge = charges[trade] { apply(charge, sign: 1) }
+  }
+
+  private func posting(of signed: SignedPayment) -> Posting? {
+    guard signed.state != .declined else { return nil }
+    let payment = signed.payment
+    let isAgreed = signed.state == .agreed
+    guard payment.kind == .correction else {
+      return Posting(column: isIncoming(payment) ? .received : .paid, isAgreed: isAgreed, micros: payment.micros)
+    }
+    let micros = isIncoming(payment) ? -payment.micros : payment.micros
+    return Posting(column: .corrected, isAgreed: isAgreed, micros: micros)
+  }
+
+  private mutating func apply(_ posting: Posting?, sign: Int64) {
+    guard let posting else { return }
+    if posting.isAgreed {
+      agreedTotals.add(sign * posting.micros, to: posting.column)
+    } else {
+      claimedTotals.add(sign * posting.micros, to: posting.column)
+    }
+  }
+
+  private mutating func apply(_ charge: Charge, sign: Int64) {
+    guard charge.isLease else { return }
+    let isSold = isSold(charge)
+    let claim = claim(for: charge)
+    apply(Posting(column: isSold ? .sold : .bought, isAgreed: true, micros: charge.agreedMicros), sign: sign)
+    apply(Posting(column: isSold ? .sold : .bought, isAgreed: false, micros: claim), sign: sign)
+    let isOver = charge.record.hasEnd || charge.sale.terms.end <= clock
+    guard isOver else {
+      if !isSold { bookedTotal += Int128(sign) * Int128(charge.sale.terms.total.micros - charge.billedMicros) }
+      return
+    }
+    if let blame = charge.blame(of: isSold ? .renter : .provider) {
+      if blame.isAgreed { conduct.broken += Int(sign) } else { conduct.accused += Int(sign) }
+    } else if charge.agreedMicros > 0, claim == 0 {
+      conduct.kept += Int(sign)
+    } else if !isSold, charge.record == LeaseRecord() {
+      // A provider that never shows up leaves no end, only a receipt without a reading.
+      conduct.accused += Int(sign)
+    }
+  }
+}

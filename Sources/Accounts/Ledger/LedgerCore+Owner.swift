@@ -1,0 +1,64 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// What the owner signs or decides in an account.
+public enum AccountAction: Sendable {
+  /// Sign a payment that this node has made, or a correction. Noting the same again changes nothing.
+  case note(Payment)
+  /// Sign that a payment was received, or that it was not.
+  case answer(Payment, wasReceived: Bool)
+  /// Give up what is claimed for a lease.
+  case waive(TradeID, renter: NodeID)
+  /// Take an account that is in doubt as complete.
+  case acceptBalance(NodeID)
+}
+
+/// What a new key could not finish, because only the present one can sign for it.
+public struct UnfinishedBusiness: Sendable {
+  /// The leases that are not over, or whose last reading is still to be made or signed.
+  public let leases: [TradeID]
+  /// The payments that wait for a second signature.
+  public let payments: [Payment]
+
+  /// Whether the key can be replaced without losing anything.
+  public var isEmpty: Bool { leases.isEmpty && payments.isEmpty }
+}
+
+extension LedgerCore {
+  /// Carries out what the owner wants. It counts once the effects' rows are on disk.
+  ///
+  /// - Throws: why the account does not allow it; nothing has changed then.
+  public mutating func perform(_ action: AccountAction, now: Timestamp, into effects: inout [LedgerEffect])
+    throws(DocumentError)
+  {
+    var produced: [AccountEffect] = []
+    switch action {
+    case .note(let payment): try accounts.note(payment, now: now, into: &produced)
+    case .answer(let payment, let wasReceived):
+      try accounts.answer(payment, wasReceived: wasReceived, now: now, into: &produced)
+    case .waive(let trade, let renter): try accounts.waive(trade, of: renter, now: now, into: &produced)
+    case .acceptBalance(let node): accounts.acceptBalance(with: node, now: now, into: &produced)
+    }
+    forward(produced, now: now, into: &effects)
+  }
+
+  /// What the provider still claims for a lease, counting a reading that is not on disk yet.
+  public func claim(for lease: LeaseView) -> Int64 {
+    guard let receipt = receipts[lease.sale.trade] else { return 0 }
+    let journal = accounts.journal(of: lease.sale.node(lease.own.other))
+    return journal.claim(for: Charge(lease.sale, receipt: receipt, record: lease.record))
+  }
+
+  /// What has to be finished before the node's key is replaced.
+  ///
+  /// - Complexity: O(recent leases + accounts).
+  public func unfinishedBusiness(now: Timestamp) -> UnfinishedBusiness {
+    let open = leases.leases.filter { !$0.isFinished(rules, now: now) }.map(\.sale.trade)
+    let unconfirmed = ungreeted.keys.flatMap { undelivered[$0] }.filter { sales[$0].map { now < $0.terms.end } == true }
+    let payments = accounts.waitingPayments.filter { $0.payer == own || $0.payee == own }
+    return UnfinishedBusiness(leases: open + unconfirmed.sorted(), payments: payments)
+  }
+}

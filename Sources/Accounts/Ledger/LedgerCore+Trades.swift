@@ -1,0 +1,114 @@
+import Gossip
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// Which trades become leases, and under which terms.
+extension LedgerCore {
+  mutating func start(now: Timestamp, into effects: inout [LedgerEffect]) {
+    post(.policy(accounts.policy), now: now, into: &effects)
+    // In the order of their sales, so that the same leases are covered as before the restart.
+    let trades = startingTrades.sorted {
+      ($0.sale.terms.deadline, $0.sale.trade) < ($1.sale.terms.deadline, $1.sale.trade)
+    }
+    startingTrades = []
+    for (sale, receipt) in trades { takeUp(sale, receipt, now: now, into: &effects) }
+    expireSales(now: now)
+  }
+
+  /// Shows a trade, and gives it to the leases' core if a worker delivers it.
+  mutating func takeUp(_ sale: Sale, _ receipt: Receipt, now: Timestamp, into effects: inout [LedgerEffect]) {
+    let terms = sale.terms
+    guard terms.provider == own || terms.buyer == own, now < terms.end + rules.memoryMilliseconds else {
+      countPastLease(sale, now: now, into: &effects)
+      return
+    }
+    guard receipts.updateValue(receipt, forKey: sale.trade) == nil else { return }
+    receiptExpiries.set(sale.trade, to: terms.end + rules.memoryMilliseconds)
+    sales.add(sale)
+    let isProvider = terms.provider == own
+    if isProvider { effects.append(.sold(sale)) }
+    // A known buyer whose node knows no leases gets its machine by hand. A stranger could say so to escape every limit.
+    let needsHand = deliveries[terms.buyer] == .unknown && accounts.policy.known.contains(terms.buyer)
+    let isDelivered = isProvider ? accounts.policy.hasWorker && !needsHand : deliveries[terms.provider] == .worker
+    if isDelivered || savedLeases[sale.trade] != nil {
+      begin(sale, now: now, into: &effects)
+    } else if !isProvider {
+      undelivered.set(sale.trade, under: terms.provider, isMember: true)
+      // Only a provider's hello tells whether it has a worker.
+      if deliveries[terms.provider] == nil, now < terms.end {
+        ungreeted[terms.provider] = max(ungreeted[terms.provider] ?? .zero, terms.end)
+      }
+    }
+  }
+
+  /// Begins the leases that waited for their provider's hello.
+  mutating func takeUpPurchases(from provider: NodeID, now: Timestamp, into effects: inout [LedgerEffect]) {
+    ungreeted[provider] = nil
+    guard deliveries[provider] == .worker else { return }
+    let waiting = undelivered[provider].compactMap { sales[$0] }
+    undelivered.removeAll(under: provider)
+    for sale in waiting.sorted(by: { ($0.terms.end, $0.trade) < ($1.terms.end, $1.trade) }) {
+      begin(sale, now: now, into: &effects)
+    }
+  }
+
+  /// A lease that is no longer shown still counts against the budget for strangers for a while.
+  private mutating func countPastLease(_ sale: Sale, now: Timestamp, into effects: inout [LedgerEffect]) {
+    let saved = savedLeases.removeValue(forKey: sale.trade)
+    guard accounts.ownKeys.contains(sale.terms.provider), accounts.credit.cover(of: sale.trade) == nil,
+      now < sale.terms.end + MoneyPolicy.strangerMemoryMilliseconds
+    else { return }
+    guard let record = saved?.record ?? accounts.journal(of: sale.terms.buyer).charges[sale.trade]?.record,
+      record != LeaseRecord()
+    else { return }
+    post(.booked(Booking(past: sale, record: record, notes: saved?.notes, rules)), now: now, into: &effects)
+  }
+
+  private mutating func begin(_ sale: Sale, now: Timestamp, into effects: inout [LedgerEffect]) {
+    let saved = savedLeases.removeValue(forKey: sale.trade)
+    let isProvider = sale.terms.provider == own
+    // A proposal's deadline is at most the time for an answer after the trade.
+    let soldAt = sale.terms.deadline - rules.saleLeadMilliseconds
+    let wasRestored = accounts.restore.map { soldAt <= $0.time } ?? false
+    let origin: LeaseOrigin = wasRestored ? .restored : saved == nil ? .new : .stored
+    var notes = saved?.notes ?? LeaseNotes()
+    if saved == nil {
+      notes.memoryMiB = sale.memoryMiB
+      notes.earlyEnd =
+        isProvider ? accounts.policy.earlyEnd : accounts.conditions(of: sale.terms.provider)?.terms?.earlyEnd
+      notes.mayLapse = isProvider && !wasRestored
+    }
+    let promised = notes.memoryMiB > 0 ? Sale(sale.terms, memoryMiB: notes.memoryMiB) : sale
+    let record = saved?.record ?? LeaseRecord()
+    post(.settled(promised, kept: record, notes: notes, origin: origin, cover: nil), now: now, into: &effects)
+    guard !isProvider, record.setup == nil, now < sale.terms.end else { return }
+    if let setup = continuedSetup(for: sale) {
+      post(.setUp(setup), now: now, into: &effects)
+    } else {
+      effects.append(.needsSetup(sale.trade))
+    }
+  }
+
+  /// The setup of the one lease that a purchase extends; nil for a new machine.
+  private func continuedSetup(for sale: Sale) -> Setup? {
+    let wanted = extensions[sale.terms.bid]
+    let candidates = leases.extendableLeases(into: sale).filter { wanted == nil || wanted?.lease == $0.sale.trade }
+    guard candidates.count == 1, let former = candidates.first, let setup = former.record.setup?.setup else {
+      return nil
+    }
+    return Setup(
+      trade: sale.trade, revision: 1, image: setup.image, command: setup.command, environment: setup.environment,
+      keys: setup.keys, continues: former.sale.trade)
+  }
+
+  mutating func expireSales(now: Timestamp) {
+    for sale in sales.expire(memory: rules.memoryMilliseconds, now: now) {
+      undelivered.set(sale.trade, under: sale.terms.provider, isMember: false)
+    }
+    for trade in receiptExpiries.takeDue(now: now) { receipts[trade] = nil }
+    ungreeted = ungreeted.filter { now < $0.value }
+  }
+}

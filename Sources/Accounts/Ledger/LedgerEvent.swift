@@ -1,0 +1,68 @@
+import Gossip
+import Leases
+import Market
+import NodeCore
+import NodeCrypto
+import Records
+import Settlement
+
+/// What happens to a node's ledger.
+public enum LedgerEvent: Sendable {
+  /// The node has started. It is the first event.
+  case start
+  /// The owner has changed the policy.
+  case policy(MoneyPolicy)
+  /// A trade of this node, under any of its keys, has settled.
+  case traded(Sale, Receipt)
+  /// Something has happened to a lease: the worker reports, a check has ended, or the owner acts.
+  case lease(LeaseEvent)
+  /// The rows of ``LedgerEffect/write(_:_:)`` are on disk, where they survive a loss of power.
+  case written(WriteToken)
+  /// A node is connected, and has said how it delivers and which messages it reads.
+  case greeted(NodeID, Delivery, LedgerVersion)
+  /// A node has sent a message.
+  case received(CounterpartyMessage, from: NodeID)
+  /// The owner wants a node's present conditions; to pay it, the account is opened.
+  case asked(NodeID, opens: Bool)
+  /// A bid buys the hours after a lease, or with nil a new machine. It has left the book by `expiry`.
+  case extends(OrderID, lease: TradeID?, expiry: Timestamp)
+  /// The feeds say that another node's key has taken over from an earlier one.
+  case handedOver(from: NodeID, to: NodeID)
+  /// The feeds say which keys this node had before, and whether its own feed lacks its beginning.
+  case history(formerKeys: [NodeID], isFeedPartial: Bool)
+  /// The store has turned out to be a backup, a copy or empty.
+  case restored
+  /// ``LedgerCore/nextWake`` has come.
+  case timer
+  /// Some seconds have passed. These nodes are connected.
+  case tick(connected: Set<NodeID>)
+}
+
+/// What a node's ledger wants done.
+public enum LedgerEffect: Sendable {
+  /// Write rows in one transaction, after all earlier ones. With a token, report it by ``LedgerEvent/written(_:)``.
+  case write([StoredRow], WriteToken?)
+  /// Send a message. It may be lost.
+  case send(CounterpartyMessage, to: NodeID)
+  /// A node has sent what no honest node sends.
+  case refuse(NodeID, DocumentError)
+  /// Do something for a lease: use the worker, look at a machine, or tell the user.
+  case lease(LeaseEffect)
+  /// A rented lease needs its first setup; comes back as ``LeaseEvent/setUp(_:)``.
+  case needsSetup(TradeID)
+  /// A sale of this node's present key has become known.
+  case sold(Sale)
+  /// Trade within these limits.
+  case limits(CreditLimits)
+}
+
+/// Names a write, so that the ledger knows what is on disk when it is done.
+public struct WriteToken: Sendable {
+  enum Subject: Sendable {
+    case lease(TradeID, Charge?)
+    case account(NodeID)
+  }
+
+  let subject: Subject
+  let revision: Int
+}

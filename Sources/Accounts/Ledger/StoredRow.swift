@@ -1,0 +1,107 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Wire
+
+/// A row of the ledger in the node's store. It replaces the row with the same kind and key.
+public struct StoredRow: Hashable, Sendable {
+  /// What a row holds. The numbers are on disk.
+  public enum Kind: Int, Sendable {
+    /// A ``SavedLease``, by its trade.
+    case lease = 1
+    /// An ``AccountMessage`` with an entry or with conditions. Store version 9 kept a whole account in one.
+    case account
+    /// A note of the latest restore.
+    case restore
+    /// A note of how far an account has recovered from a restore, by the other node and the stage.
+    case recovery
+    /// A note of the lease that a bid extends, by the bid.
+    case extendingBid
+  }
+
+  /// What it holds.
+  public let kind: Kind
+  /// Unique within its kind.
+  public let key: [UInt8]
+  /// The encoded value; nil deletes the row.
+  public let bytes: [UInt8]?
+
+  /// A row, or its deletion.
+  public init(_ kind: Kind, key: [UInt8], bytes: [UInt8]?) {
+    self.kind = kind
+    self.key = key
+    self.bytes = bytes
+  }
+
+  init(_ restore: Restore) {
+    var note = WireLedgerNote()
+    note.timeMs = restore.time.wire
+    note.backupMs = restore.backupTime.wire
+    self.init(.restore, key: [0], bytes: note.encoded())
+  }
+
+  init(recoveryOf node: NodeID, stage: Recovery.Stage, after restore: Restore) {
+    var note = WireLedgerNote()
+    note.timeMs = restore.time.wire
+    self.init(.recovery, key: node.bytes + [stage.rawValue], bytes: note.encoded())
+  }
+
+  init(_ bid: OrderID, purpose: BidExtension) {
+    var note = WireLedgerNote()
+    note.timeMs = purpose.expiry.wire
+    note.lease = .init(purpose.lease?.bytes ?? [])
+    self.init(.extendingBid, key: bid.bytes, bytes: note.encoded())
+  }
+}
+
+/// What a bid is for, where several leases could continue in the hours that it buys.
+struct BidExtension: Sendable {
+  /// The lease that it extends; nil for a new machine.
+  let lease: TradeID?
+  /// When the bid has certainly left the book.
+  let expiry: Timestamp
+}
+
+/// The rows of a store, decoded.
+struct StoredLedger {
+  private(set) var leases: [TradeID: SavedLease] = [:]
+  private(set) var accounts: [AccountMessage] = []
+  private(set) var restore: Restore?
+  private(set) var recoveries: [(node: NodeID, stage: Recovery.Stage, restoreTime: Timestamp)] = []
+  private(set) var extensions: [OrderID: BidExtension] = [:]
+  /// Why rows could not be read.
+  private(set) var faults: [DocumentError] = []
+
+  init(_ rows: [StoredRow]) {
+    for row in rows {
+      do {
+        try read(row)
+      } catch {
+        faults.append(error)
+      }
+    }
+  }
+
+  private mutating func read(_ row: StoredRow) throws(DocumentError) {
+    let bytes = row.bytes ?? []
+    switch row.kind {
+    case .lease:
+      let lease = try SavedLease(decoding: bytes)
+      leases[lease.trade] = lease
+    case .account:
+      accounts.append(try AccountMessage(wire: WireAccount(canonical: bytes)))
+    case .restore:
+      let note = try WireLedgerNote(canonical: bytes)
+      restore = Restore(time: try Field.time(note.timeMs), backupTime: try Field.time(note.backupMs, "backup_ms"))
+    case .recovery:
+      let note = try WireLedgerNote(canonical: bytes)
+      let node: NodeID = try Field.identifier(row.key.dropLast(), "node")
+      recoveries.append((node, try Field.choice(row.key.last ?? 0, "stage"), try Field.time(note.timeMs)))
+    case .extendingBid:
+      let note = try WireLedgerNote(canonical: bytes)
+      let lease: TradeID? = note.lease.isEmpty ? nil : try Field.identifier(note.lease, "lease")
+      extensions[try Field.identifier(row.key, "bid")] = BidExtension(lease: lease, expiry: try Field.time(note.timeMs))
+    }
+  }
+}

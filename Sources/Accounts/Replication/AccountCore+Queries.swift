@@ -1,0 +1,56 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// What the owner asks of the accounts.
+extension AccountCore {
+  /// The owners with whom there is something to show: a lease, a payment, or a trade whose lease may be missing.
+  public var counterparties: [NodeID] {
+    accounts.values.filter { account in
+      let journal = account.journal
+      if !journal.payments.isEmpty || (account.isOpen && journal.charges.values.contains(where: \.isLease)) {
+        return true
+      }
+      return !account.isStranger && doubt(about: account) != nil
+    }.map(\.node).sorted()
+  }
+
+  /// Every key for which there is an account, and the keys that the policy names, ascending.
+  public var watchedKeys: [NodeID] {
+    let named = policy.known.union(policy.allowed).union(policy.blocked).map(presentKey(of:))
+    return Set(accounts.keys).union(named).sorted()
+  }
+
+  /// The journal of the account with an owner, under any of its keys.
+  public func journal(of node: NodeID) -> Journal {
+    accounts[presentKey(of: node)]?.journal ?? Journal(ownKeys: Set(ownKeys))
+  }
+
+  /// What a node has stated to this one.
+  public func conditions(of node: NodeID) -> Conditions? {
+    let key = presentKey(of: node)
+    return accounts[key]?.record.conditions[key]?.statement
+  }
+
+  /// What a node may owe this one and buy from it.
+  public func creditStatus(of node: NodeID) -> CreditStatus { credit.status(of: presentKey(of: node)) }
+
+  /// What strangers have cost this node, and may.
+  public var strangerBudget: (spentMicros: Int64, limitMicros: Int64) { (credit.spentMicros, policy.strangersMicros) }
+
+  /// When the node was last restored; nil if it never was.
+  public var restoreTime: Timestamp? { restore?.time }
+
+  /// Whether a node has the same record, by an answer since it was last asked.
+  public func isShared(with node: NodeID) -> Bool { accounts[node]?.replica.isShared == true }
+
+  /// The payments that wait for a second signature, the oldest first.
+  public var waitingPayments: [Payment] {
+    accounts.values.flatMap(\.record.waitingPayments.values).sorted { ($0.time, $0.key) < ($1.time, $1.key) }
+  }
+
+  /// The other owner of a payment.
+  public func counterparty(of payment: Payment) -> NodeID? { counterparty(of: (payment.payer, payment.payee)) }
+}

@@ -1,0 +1,128 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// What a node takes from the other node's messages, and how much strangers can make it keep.
+extension AccountCore {
+  /// The most accounts that are kept for nodes with which nothing was traded or paid.
+  static let maximumStrangers = 2000
+  /// The most payments of one author that wait for the other's signature.
+  static let maximumWaitingPayments = 16
+  /// The most corrections that are signed without the owner, beyond one for each trade.
+  private static let maximumCorrections = 1000
+  /// How far back a payment may be dated and still be signed without the owner. Its date decides its month.
+  public static let paymentAgeMilliseconds: Int64 = 7 * 86_400_000
+
+  mutating func receive(
+    _ message: AccountMessage, from node: NodeID, now: Timestamp, into effects: inout [AccountEffect]
+  ) {
+    guard var account = accounts.removeValue(forKey: node) else { return }
+    let before = account.record.conditions[node]?.statement
+    do throws(DocumentError) {
+      try take(message, into: &account, now: now)
+      account.heard(message, in: scope(with: node))
+    } catch {
+      effects.append(.refuse(node, error))
+    }
+    let stated = account.record.conditions[node]?.statement
+    accounts[node] = account
+    guard stated != before else { return }
+    reviewCredit(of: node, now: now, into: &effects)
+    if let term = stated?.terms?.earlyEnd, term != before?.terms?.earlyEnd {
+      effects.append(.termStated(term, by: node))
+    }
+  }
+
+  private func take(_ message: AccountMessage, into account: inout Account, now: Timestamp) throws(DocumentError) {
+    for (author, signed) in message.conditions.sorted(by: { $0.key < $1.key })
+    where signed != account.record.conditions[author] {
+      let reader = signed.statement.reader
+      guard Set([author, reader]) == [own, account.node] else {
+        throw .stranger(account.node, allowed: author == own ? reader : author)
+      }
+      try signed.verifySignature(network: network)
+      account.add(signed)
+    }
+    if message.isOpen { account.open() }
+    // Other entries refer to charges.
+    let entries = message.sortedEntries
+    for entry in entries.filter({ $0.charge != nil }) + entries.filter({ $0.charge == nil }) {
+      let known = account.record[entry.key]
+      guard known == nil || known?.merged(with: entry) != nil else { continue }
+      // The feeds may not have shown yet that one of its keys belongs to one of the two owners.
+      guard counterparty(of: entry.parties) == account.node else { continue }
+      guard try isAcceptable(entry, isNew: known == nil, in: account, now: now) else { continue }
+      try entry.verify(network: network, known: known)
+      if let signed = entry.payment, known == nil, signsUnasked(signed, in: account, now: now) {
+        account.add(.payment(signed.confirmed(by: identity, network: network)), isOwn: true)
+      } else {
+        account.add(entry, isOwn: false)
+      }
+    }
+  }
+
+  /// Whether an entry is taken now. One that is not may be taken in a later comparison.
+  private func isAcceptable(_ entry: AccountEntry, isNew: Bool, in account: Account, now: Timestamp)
+    throws(DocumentError) -> Bool
+  {
+    switch entry {
+    case .charge(let charge):
+      try checkCurrency(charge.sale.terms.currency)
+      return true
+    case .waiver(let signed):
+      guard let charge = account.record[AccountEntry.key(ofCharge: signed.statement.trade)]?.charge else {
+        return false
+      }
+      return ownKeys.contains(signed.signer) == ownKeys.contains(charge.sale.terms.provider)
+    case .payment(let signed):
+      let payment = signed.payment
+      try checkCurrency(payment.currency)
+      guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return true }
+      guard payment.time <= now + policy.rules.skewMilliseconds else { return false }
+      // A correction replaces no payment, and is not for a stranger.
+      if payment.kind == .correction, !isNew || account.record.chargeCount == 0 { return false }
+      let waiting = account.record.waitingPayments.values.count { !ownKeys.contains($0.author) }
+      return !isNew || waiting < Self.maximumWaitingPayments
+    }
+  }
+
+  private func checkCurrency(_ other: String) throws(DocumentError) {
+    guard other == currency else { throw .field("currency", value: other, allowed: currency) }
+  }
+
+  /// A correction is in this node's favour, so it is signed without asking the owner, unless it is backdated.
+  private func signsUnasked(_ signed: SignedPayment, in account: Account, now: Timestamp) -> Bool {
+    let payment = signed.payment
+    guard payment.kind == .correction, signed.state == .claimed, payment.payer == own else { return false }
+    let isWithinBounds = account.record.correctionCount < Self.maximumCorrections + account.record.chargeCount
+    return isWithinBounds && payment.time >= now - Self.paymentAgeMilliseconds
+  }
+
+  // MARK: Strangers
+
+  /// Makes sure that there is an account with a node that has written or that the owner asks about.
+  mutating func use(_ node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
+    if accounts[node] == nil, accounts.count >= Self.maximumStrangers { evictStrangers(into: &effects) }
+    ensureAccount(with: node)
+    accounts[node]?.lastUse = now
+  }
+
+  /// Keys are free, so the oldest strangers make room for new ones. A payer sends an evicted payment again, because its
+  /// node keeps comparing the account.
+  private mutating func evictStrangers(into effects: inout [AccountEffect]) {
+    let strangers = accounts.values.filter(\.isStranger)
+    guard strangers.count >= Self.maximumStrangers else { return }
+    func importance(_ account: Account) -> (Int, Timestamp, NodeID) {
+      let rank = !account.record.waitingPayments.isEmpty ? 2 : account.isOpen ? 1 : 0
+      return (rank, account.lastUse, account.node)
+    }
+    for account in strangers.sorted(by: { importance($0) < importance($1) }).prefix(Self.maximumStrangers / 10) {
+      accounts[account.node] = nil
+      numbers.release(account.number)
+      credit.forget(account.node)
+      if account.isOpen { effects.append(.note(account.deletion(own: own))) }
+    }
+  }
+}

@@ -1,0 +1,92 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// Loading accounts from the store, and telling whether they are complete after a restore.
+extension AccountCore {
+  /// Takes the stored parts of all accounts.
+  mutating func load(_ messages: [AccountMessage], now: Timestamp) {
+    for entry in messages.flatMap(\.sortedEntries) {
+      guard let node = counterparty(of: entry.parties) else { continue }
+      ensureAccount(with: node)
+      accounts[node]?.open(isStored: true)
+      if let charge = entry.charge { absorb(charge, now: now) } else { accounts[node]?.absorb(entry) }
+    }
+    // The latest conditions keep a number that has been given twice.
+    let conditions = messages.flatMap(\.conditions.values)
+      .sorted {
+        ($0.statement.time, $0.signer, $0.statement.reader) > ($1.statement.time, $1.signer, $1.statement.reader)
+      }
+    for signed in conditions {
+      let reader = signed.statement.reader
+      guard let node = counterparty(of: (signed.signer, reader)) else { continue }
+      ensureAccount(with: node)
+      accounts[node]?.open(isStored: true)
+      if signed.signer == own || reader == own { accounts[node]?.absorb(signed) }
+      if ownKeys.contains(signed.signer), accounts[node]?.number == 0, numbers.reserve(signed.statement.number) {
+        accounts[node]?.number = signed.statement.number
+      }
+    }
+  }
+
+  /// The last moment of which the accounts know by this node's own clock.
+  var latestKnownTime: Timestamp {
+    let times = accounts.values.flatMap { account in
+      // A lease that was given back has a reading that is dated at the end of its window.
+      let readings = account.journal.charges.values.compactMap { charge in
+        charge.reading.map { min($0.time, charge.stopTime) }
+      }
+      return readings + [account.record.conditions[own]?.statement.time ?? .zero]
+    }
+    return times.max() ?? .zero
+  }
+
+  /// Puts every account in doubt until it has been compared.
+  mutating func noteRestore(_ restore: Restore) {
+    self.restore = restore
+    for node in accounts.keys {
+      var recovery = Recovery()
+      for charge in accounts[node]?.journal.charges.values ?? [:].values {
+        recovery.note(charge, after: restore, policy.rules)
+      }
+      accounts[node]?.recovery = recovery
+      accounts[node]?.nextCall = .zero
+      accounts[node]?.compareAgain()
+    }
+  }
+
+  /// Notes that the two nodes hold the same record for the first time since the restore.
+  func noteComparison(of account: inout Account, version: LedgerVersion, into effects: inout [AccountEffect]) {
+    guard account.replica.isShared, account.replica.isDurable else { return }
+    advanceRecovery(of: &account, to: version == .payments ? .paymentsCompared : .compared, into: &effects)
+  }
+
+  func advanceRecovery(of account: inout Account, to stage: Recovery.Stage, into effects: inout [AccountEffect]) {
+    guard let restore, account.recovery.stage.map({ $0 < stage }) ?? true else { return }
+    // An account that is not stored is compared again after a restart.
+    guard account.isOpen || !account.isStranger || stage == .accepted else { return }
+    account.recovery.stage = stage
+    effects.append(.note([StoredRow(recoveryOf: account.node, stage: stage, after: restore)]))
+  }
+
+  /// Why the balance with a node may be incomplete; nil when there is no reason to think so.
+  public func doubt(about node: NodeID) -> Doubt? { accounts[presentKey(of: node)].flatMap(doubt(about:)) }
+
+  func doubt(about account: Account) -> Doubt? {
+    guard let restore, account.recovery.stage != .accepted else { return nil }
+    guard let stage = account.recovery.stage else { return account.replica.isShared ? nil : .notCompared }
+    let hasMetered = account.record.conditions[own]?.statement.terms?.isMetered ?? true
+    let missing = account.recovery.unproven.filter { trade in
+      guard let charge = account.journal.charges[trade] else { return false }
+      // A provider gains nothing by leaving out what it is owed.
+      guard account.journal.isSold(charge) else { return stage == .paymentsCompared }
+      return charge.isLease || hasMetered
+    }
+    if !missing.isEmpty { return .missingReadings(missing.sorted()) }
+    let hasOtherKeys = ownKeys.count > 1 || account.keys.count > 1
+    let mayLackHistory = restore.backupTime == .zero && (isFeedPartial || hasOtherKeys)
+    return stage == .paymentsCompared && mayLackHistory ? .olderSoftware : nil
+  }
+}

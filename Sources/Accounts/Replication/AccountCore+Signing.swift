@@ -1,0 +1,103 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// What the owner signs: payments, answers to payments, and waivers.
+extension AccountCore {
+  /// A payment from this node, or a correction in the other's favour, with a reference that the two have not used.
+  public func draft(_ kind: Payment.Kind, with node: NodeID, micros: Int64, now: Timestamp) -> Payment {
+    let isCorrection = kind == .correction
+    let payer = isCorrection ? node : own
+    let payee = isCorrection ? own : node
+    var payment = Payment(
+      kind, payer: payer, payee: payee, reference: "", time: now, micros: micros, currency: currency)
+    for count in 1... {
+      payment.reference = "\(isCorrection ? "COR" : "GPU")-\(payer.short(8))-\(payee.short(4))-\(count)".uppercased()
+      if accounts[node]?.record[payment.key] == nil { break }
+    }
+    return payment
+  }
+
+  /// Signs a payment that this node has made, or a correction. Noting the same again changes nothing.
+  mutating func note(_ payment: Payment, now: Timestamp, into effects: inout [AccountEffect]) throws(DocumentError) {
+    try payment.check()
+    guard payment.author == own, let node = counterparty(of: payment) else {
+      throw .field("the payment", value: payment.reference, allowed: "one from this node to another")
+    }
+    if let known = accounts[node]?.record[payment.key]?.payment?.payment {
+      if known.kind == payment.kind, known.micros == payment.micros, known.method == payment.method { return }
+      let amount = Decimal.format(micros: known.micros)
+      throw .field(
+        "the reference", value: "\(payment.reference), which a \(known.kind) of \(amount) \(currency) has",
+        allowed: "one that was not used before")
+    }
+    let waiting = accounts[node]?.record.waitingPayments.values.count { $0.author == own } ?? 0
+    guard waiting < Self.maximumWaitingPayments else {
+      throw .field(
+        "this payment", value: "one too many", allowed: "\(Self.maximumWaitingPayments) that wait for the other node")
+    }
+    add(.payment(.signed(payment, by: identity, network: network)), to: node, now: now, into: &effects)
+  }
+
+  /// Signs that exactly this payment was received, or that it was not. One that was declined can still be confirmed.
+  mutating func answer(_ payment: Payment, wasReceived: Bool, now: Timestamp, into effects: inout [AccountEffect])
+    throws(DocumentError)
+  {
+    let answerer = payment.kind == .correction ? payment.payer : payment.payee
+    guard answerer == own, let node = counterparty(of: payment),
+      let known = accounts[node]?.record[payment.key]?.payment, known.payment == payment
+    else {
+      throw .field(
+        "the payment", value: payment.reference, allowed: "one that another node says it has made to this key")
+    }
+    let answer: SignedPayment
+    if wasReceived {
+      answer = known.confirmed(by: identity, network: network)
+    } else if known.state == .agreed {
+      throw .field("payment \(payment.reference)", value: "final", allowed: "one that was not confirmed")
+    } else if payment.kind == .correction {
+      throw .field(payment.reference, value: "a correction in your favour", allowed: "a payment or a refund")
+    } else {
+      answer = known.countersigned(by: identity, as: .decliner, network: network)
+    }
+    add(.payment(answer), to: node, now: now, into: &effects)
+  }
+
+  /// The claims against a node that this one can waive: those of leases that are over, the oldest first.
+  public func waivableClaims(against node: NodeID, now: Timestamp) -> [Charge] {
+    let journal = journal(of: node)
+    return journal.openClaims.filter { journal.isSold($0) && ($0.record.hasEnd || $0.sale.terms.end <= now) }
+  }
+
+  /// Gives up what is claimed for a lease.
+  mutating func waive(_ trade: TradeID, of node: NodeID, now: Timestamp, into effects: inout [AccountEffect])
+    throws(DocumentError)
+  {
+    guard let charge = waivableClaims(against: node, now: now).first(where: { $0.sale.trade == trade }) else {
+      throw .field(
+        "lease \(trade.short())", value: "without a claim", allowed: "a sold lease that is over and unsigned")
+    }
+    // Only the open part is waived. What a correction has settled must not become free for another claim.
+    let waived = accounts[node]?.journal.waived[trade] ?? 0
+    let micros = min(waived + journal(of: node).claim(for: charge), Payment.amounts.upperBound)
+    let waiver = Waiver(trade: trade, renter: node, micros: micros, time: now)
+    add(.waiver(waiver.signed(by: identity, network: network)), to: node, now: now, into: &effects)
+  }
+
+  /// Takes an account that is in doubt as complete.
+  mutating func acceptBalance(with node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
+    guard var account = accounts.removeValue(forKey: node) else { return }
+    advanceRecovery(of: &account, to: .accepted, into: &effects)
+    accounts[node] = account
+    proceed(node, now: now, into: &effects)
+  }
+
+  /// Adds an entry that this node has signed.
+  mutating func add(_ entry: AccountEntry, to node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
+    ensureAccount(with: node)
+    accounts[node]?.add(entry, isOwn: true)
+    proceed(node, now: now, into: &effects)
+  }
+}

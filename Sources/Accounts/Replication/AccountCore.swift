@@ -1,0 +1,292 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// A node's accounts as a value: events go in with the time, effects come out.
+///
+/// An entry is on disk before it is sent or counted, and two nodes compare their records until they are the same. An
+/// account belongs to two owners, not to two keys: it continues when either hands over to a new key.
+public struct AccountCore: Sendable {
+  /// How often a quiet account is compared, so that a restored node gets it back without knowing whom to ask.
+  private static let callIntervalMilliseconds: Int64 = 6 * 3_600_000
+  /// How long a node is dialled for one comparison.
+  private static let callMilliseconds: Int64 = 300_000
+  /// How many nodes are dialled for comparisons at a time.
+  private static let maximumCalls = 32
+
+  let identity: Identity
+  let network: NetworkID
+  /// The market's currency.
+  public let currency: String
+  /// What the owner has decided.
+  public private(set) var policy: MoneyPolicy
+  /// This node's key and those before it.
+  public private(set) var ownKeys: [NodeID]
+
+  /// By the other owner's present key. For look-up, or to be sorted.
+  var accounts: [NodeID: Account] = [:]
+  var credit = CreditCore()
+  var restore: Restore?
+  /// Whether the own feed lacks its beginning, and with it the oldest trades.
+  var isFeedPartial = false
+  /// The versions of the nodes that have been connected.
+  var versions: [NodeID: LedgerVersion] = [:]
+  var numbers = AccountNumbers()
+  private var successors: [NodeID: NodeID] = [:]
+  /// The nodes that are being dialled, and until when.
+  private var calls: [NodeID: Timestamp] = [:]
+
+  init(identity: Identity, formerKeys: [NodeID], network: NetworkID, currency: String, policy: MoneyPolicy) {
+    self.identity = identity
+    self.network = network
+    self.currency = currency
+    self.policy = policy
+    ownKeys = [identity.nodeID] + formerKeys
+  }
+
+  var own: NodeID { identity.nodeID }
+
+  /// Handles one event and appends the effects.
+  ///
+  /// - Complexity: independent of the history, except O(accounts) for a timer or a policy.
+  mutating func handle(_ event: AccountEvent, now: Timestamp, into effects: inout [AccountEffect]) {
+    switch event {
+    case .policy(let new):
+      policy = new
+      for node in accounts.keys.sorted() { noteFunds(of: node) }
+      credit.apply(new, presentKey: { [successors] in successors[$0] ?? $0 }, now: now, into: &effects)
+      for node in accounts.keys.sorted() { proceed(node, now: now, into: &effects) }
+    case .charged(let charge):
+      enter(charge, now: now, into: &effects)
+    case .booked(let booking):
+      let node = presentKey(of: booking.sale.terms.buyer)
+      credit.note(booking, accounts[node]?.journal.charges[booking.sale.trade], of: node)
+      reviewCredit(of: node, now: now, into: &effects)
+    case .asked(let node, let opens):
+      use(node, now: now, into: &effects)
+      if opens {
+        accounts[node]?.open()
+        accounts[node]?.isWanted = true
+      }
+      accounts[node]?.compareAgain()
+      proceed(node, now: now, into: &effects)
+    case .written(let node, let revision):
+      let entries = accounts[node]?.didWrite(revision: revision) ?? []
+      for charge in entries.compactMap(\.charge) {
+        noteCharge(charge.sale.trade, of: node)
+        effects.append(.recovered(charge))
+      }
+      if !entries.isEmpty { reviewCredit(of: node, now: now, into: &effects) }
+      proceed(node, now: now, into: &effects)
+    case .received(let message, let node):
+      // A key that has handed over no longer speaks for its owner.
+      guard presentKey(of: node) == node, !ownKeys.contains(node) else { return }
+      use(node, now: now, into: &effects)
+      receive(message, from: node, now: now, into: &effects)
+      proceed(node, now: now, into: &effects)
+    case .met(let node, let version):
+      versions[node] = version
+      accounts[node]?.compareAgain()
+      proceed(node, now: now, into: &effects)
+    case .handedOver(let old, let new):
+      handOver(from: old, to: new, now: now, into: &effects)
+    case .timer:
+      credit.expire(now: now, into: &effects)
+      // The accounts that have waited longest get the free calls.
+      for (_, node) in accounts.values.map({ ($0.nextCall, $0.node) }).sorted(by: <) {
+        accounts[node]?.journal.advance(to: now)
+        proceed(node, restating: false, now: now, into: &effects)
+      }
+    }
+  }
+
+  // MARK: Accounts and keys
+
+  /// The key that an owner has now.
+  public func presentKey(of node: NodeID) -> NodeID { successors[node] ?? node }
+
+  /// The other owner in a document between two keys; nil unless exactly one of them is this node's.
+  func counterparty(of parties: (NodeID, NodeID)) -> NodeID? {
+    let isFirstOwn = ownKeys.contains(parties.0)
+    guard isFirstOwn != ownKeys.contains(parties.1) else { return nil }
+    return presentKey(of: isFirstOwn ? parties.1 : parties.0)
+  }
+
+  mutating func ensureAccount(with node: NodeID) {
+    if accounts[node] == nil { accounts[node] = Account(with: node, ownKeys: Set(ownKeys)) }
+  }
+
+  /// Notes that the feeds have shown more of this node's former keys.
+  mutating func setFormerKeys(_ keys: [NodeID]) {
+    ownKeys = [own] + keys
+    for node in accounts.keys {
+      accounts[node]?.journal.ownKeys = Set(ownKeys)
+      accounts[node]?.compareAgain()
+    }
+  }
+
+  private mutating func handOver(from old: NodeID, to new: NodeID, now: Timestamp, into effects: inout [AccountEffect])
+  {
+    // The feeds keep saying so, and the event comes again.
+    guard successors[old] == nil, !ownKeys.contains(new), accounts[old]?.replica.isDurable != false else { return }
+    successors = successors.mapValues { $0 == old ? new : $0 }
+    successors[old] = new
+    calls[old] = nil
+    ensureAccount(with: new)
+    accounts[new]?.keys.insert(old)
+    credit.rename(old, to: new)
+    if let former = accounts.removeValue(forKey: old) {
+      accounts[new]?.keys.formUnion(former.keys)
+      if former.isOpen { accounts[new]?.open() }
+      if accounts[new]?.number == 0 { accounts[new]?.number = former.number }
+      if accounts[new]?.recovery.stage == nil { accounts[new]?.recovery.stage = former.recovery.stage }
+      for entry in former.record.entries {
+        accounts[new]?.absorb(entry)
+        if let charge = entry.charge { noteCharge(charge.sale.trade, of: new) }
+      }
+    }
+    accounts[new]?.compareAgain()
+    reviewCredit(of: new, now: now, into: &effects)
+    proceed(new, now: now, into: &effects)
+  }
+
+  // MARK: Charges and credit
+
+  /// Counts a charge that is on disk.
+  ///
+  /// - Returns: the other owner.
+  @discardableResult
+  mutating func absorb(_ charge: Charge, now: Timestamp) -> NodeID? {
+    guard let node = counterparty(of: AccountEntry.charge(charge).parties) else { return nil }
+    ensureAccount(with: node)
+    accounts[node]?.journal.advance(to: now)
+    accounts[node]?.absorb(.charge(charge))
+    if charge.isLease { accounts[node]?.open() }
+    noteCharge(charge.sale.trade, of: node)
+    return node
+  }
+
+  private mutating func enter(_ charge: Charge, now: Timestamp, into effects: inout [AccountEffect]) {
+    guard let node = absorb(charge, now: now), charge.isLease else { return }
+    reviewCredit(of: node, now: now, into: &effects)
+    // Stating the limit again with every reading would double the traffic.
+    let isFirst = accounts[node]?.number == 0
+    proceed(node, restating: isFirst, now: now, into: &effects)
+  }
+
+  private mutating func noteCharge(_ trade: TradeID, of node: NodeID) {
+    guard let charge = accounts[node]?.journal.charges[trade] else { return }
+    accounts[node]?.recovery.note(charge, after: restore, policy.rules)
+    credit.note(charge, of: node)
+  }
+
+  private mutating func noteFunds(of node: NodeID) {
+    guard let account = accounts[node] else { return }
+    let limit = account.record.conditions[node]?.statement.limitMicros ?? .max
+    let funds = Funds(account.journal, keys: account.keys, mayBuy: account.journal.creditTaken < max(1, limit))
+    credit.note(funds, of: node)
+  }
+
+  mutating func reviewCredit(of node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
+    noteFunds(of: node)
+    credit.review(node, now: now, into: &effects)
+  }
+
+  // MARK: What follows
+
+  /// Writes, sends and dials what is due for an account.
+  mutating func proceed(_ node: NodeID, restating: Bool = true, now: Timestamp, into effects: inout [AccountEffect]) {
+    // Taken out, so that changing it copies none of its history.
+    guard var account = accounts.removeValue(forKey: node) else { return }
+    defer { accounts[node] = account }
+    if restating { stateConditions(in: &account, now: now) }
+    if let write = account.takeWrite(own: own) {
+      effects.append(.write(write.rows, of: node, revision: write.revision))
+    }
+    if let version = versions[node] {
+      noteComparison(of: &account, version: version, into: &effects)
+      let message = account.takeMessage(in: scope(with: node), backoff: policy.rules.backoff, now: now)
+      if let message { effects.append(.send(message, to: node)) }
+    }
+    scheduleCall(to: &account, now: now)
+  }
+
+  func scope(with node: NodeID) -> AccountRecord.Scope {
+    AccountRecord.Scope(version: versions[node] ?? .payments, keys: [own, node])
+  }
+
+  /// Signs new conditions where the last ones no longer hold.
+  private mutating func stateConditions(in account: inout Account, now: Timestamp) {
+    let node = account.node
+    let last = account.record.conditions[own]?.statement
+    let isRecovering = restore != nil && account.recovery.stage == nil
+    // The lost conditions have the account's number and say whether there were readings. New ones would replace them.
+    if isRecovering, last == nil, account.theirs == nil { return }
+    if account.number == 0, account.isOpen { account.number = numbers.take(preferring: last?.number) }
+    let version = versions[node] ?? last?.version ?? .payments
+    let status = credit.status(of: node)
+    let mayHaveMetered = last?.terms?.isMetered ?? (restore != nil && !account.recovery.unproven.isEmpty)
+    let terms = SalesTerms(
+      admission: status.admission, earlyEnd: policy.earlyEnd,
+      coverWithinMilliseconds: policy.rules.coverWithinMilliseconds, isMetered: policy.hasWorker || mayHaveMetered)
+    var business = policy.business
+    if version == .payments { business.country = "" }
+    var conditions = Conditions(
+      reader: node, time: last?.time ?? .zero, limitMicros: status.limitMicros,
+      pauseAfterMilliseconds: policy.rules.pauseAfterMilliseconds,
+      endAfterMilliseconds: policy.rules.endAfterMilliseconds, number: account.number, methods: policy.methods,
+      business: business, terms: version == .payments ? nil : terms)
+    guard conditions != last else { return }
+    conditions.time = max(now, conditions.time + 1)
+    account.add(conditions.signed(by: identity, network: network))
+  }
+
+  // MARK: Dialling
+
+  /// The nodes to dial for a comparison, ascending.
+  var callees: [NodeID] { calls.keys.sorted() }
+
+  private mutating func scheduleCall(to account: inout Account, now: Timestamp) {
+    let node = account.node
+    guard let deadline = calls[node] else {
+      let isWorthCalling = !account.isStranger && (account.isOpen || doubt(about: account) == .notCompared)
+      guard isWorthCalling, account.nextCall <= now, calls.count < Self.maximumCalls else { return }
+      if account.replica.isShared { account.compareAgain() }
+      calls[node] = now + Self.callMilliseconds
+      return
+    }
+    guard account.replica.isShared || deadline <= now else { return }
+    calls[node] = nil
+    let hasOwnClaim = account.record.waitingPayments.values.contains { $0.author == own }
+    let isUrgent = !account.replica.isShared && (hasOwnClaim || doubt(about: account) == .notCompared)
+    account.nextCall = now + (isUrgent ? 1 : Self.callIntervalMilliseconds)
+  }
+}
+
+/// The numbers of accounts. Each is given to one owner at a time.
+struct AccountNumbers: Sendable {
+  private var taken: Set<Int64> = []
+  private var last: Int64 = 0
+
+  /// Marks a number as used.
+  ///
+  /// - Returns: whether it was free.
+  @discardableResult
+  mutating func reserve(_ number: Int64) -> Bool {
+    guard Conditions.numbers.contains(number) else { return false }
+    last = max(last, number)
+    return taken.insert(number).inserted
+  }
+
+  /// A free number; 0 when there is none. Numbers that were released are reused last.
+  mutating func take(preferring wanted: Int64?) -> Int64 {
+    if let wanted, reserve(wanted) { return wanted }
+    guard taken.count < Conditions.numbers.count else { return 0 }
+    repeat { last = last % Conditions.numbers.upperBound + 1 } while !taken.insert(last).inserted
+    return last
+  }
+
+  mutating func release(_ number: Int64) { taken.remove(number) }
+}

@@ -1,0 +1,103 @@
+import NodeCrypto
+import Records
+import Settlement
+
+/// All that two owners have signed about money, under any of their keys. Records merge like a maximum.
+///
+/// Entries are grouped by the first byte of their keys. Two nodes compare a hash of each group and send only the groups
+/// that differ, so a comparison costs little however long the history is.
+struct AccountRecord: Sendable {
+  /// The part of a record that the other node can read.
+  struct Scope: Hashable, Sendable {
+    let version: LedgerVersion
+    /// The two nodes' present keys.
+    let keys: Set<NodeID>
+
+    func contains(_ entry: AccountEntry) -> Bool {
+      guard entry.version <= version else { return false }
+      // The first version refuses what former keys have signed.
+      return version > .payments || keys == [entry.parties.0, entry.parties.1]
+    }
+  }
+
+  /// What a message tells of its sender's whole record.
+  struct Summary: Hashable, Sendable {
+    let conditions: [NodeID: Signed<Conditions>]
+    let groups: Set<Digest>
+  }
+
+  /// The latest conditions of the two present keys, by their author.
+  private(set) var conditions: [NodeID: Signed<Conditions>] = [:]
+  /// The payments that wait for a second signature.
+  private(set) var waitingPayments: [Digest: Payment] = [:]
+  private(set) var chargeCount = 0
+  private(set) var correctionCount = 0
+  private(set) var hasAgreedPayment = false
+
+  private var groups: [UInt8: [Digest: AccountEntry]] = [:]
+  private var hashes: [UInt8: Digest] = [:]
+  private var hashedScope: Scope?
+  private var changedGroups: Set<UInt8> = []
+
+  subscript(key: Digest) -> AccountEntry? { groups[key.bytes[0]]?[key] }
+
+  /// All entries, by ascending keys.
+  var entries: [AccountEntry] { groups.keys.sorted().flatMap(sortedEntries(in:)).map(\.value) }
+
+  /// - Returns: whether the conditions are later than the known ones.
+  mutating func insert(_ signed: Signed<Conditions>) -> Bool {
+    if let known = conditions[signed.signer] {
+      let isLater = known.statement.time < signed.statement.time
+      let winsTie = known.statement.time == signed.statement.time && known.bytes.lexicographicallyPrecedes(signed.bytes)
+      guard isLater || winsTie else { return false }
+    }
+    conditions[signed.signer] = signed
+    return true
+  }
+
+  /// - Returns: the version that counts now; nil when the entry adds nothing.
+  mutating func insert(_ entry: AccountEntry) -> AccountEntry? {
+    let key = entry.key
+    let known = self[key]
+    guard let merged = known == nil ? entry : known?.merged(with: entry) else { return nil }
+    groups[key.bytes[0], default: [:]][key] = merged
+    changedGroups.insert(key.bytes[0])
+    if known == nil, merged.charge != nil { chargeCount += 1 }
+    if let signed = merged.payment {
+      waitingPayments[key] = signed.state == .claimed ? signed.payment : nil
+      hasAgreedPayment = hasAgreedPayment || signed.state == .agreed
+      if known == nil, signed.payment.kind == .correction { correctionCount += 1 }
+    }
+    return merged
+  }
+
+  /// The summary of the part that is in scope.
+  ///
+  /// - Complexity: O(entries of the groups that have changed).
+  mutating func summary(in scope: Scope) -> Summary {
+    if scope != hashedScope { changedGroups = Set(groups.keys) }
+    hashedScope = scope
+    for group in changedGroups {
+      let bytes = sortedEntries(in: group).map(\.value).filter(scope.contains).flatMap(\.comparedBytes)
+      hashes[group] = bytes.isEmpty ? nil : Blake2b.hash(bytes)
+    }
+    changedGroups = []
+    let readable = conditions.filter { $0.value.statement.version <= scope.version }
+    return Summary(conditions: readable, groups: Set(hashes.values))
+  }
+
+  /// The entries after a key in the groups that the other node does not have, by ascending keys. The hashes are those of
+  /// the last ``summary(in:)``.
+  func entries(missingFrom theirs: Summary, after cursor: Digest?, in scope: Scope) -> some Sequence<AccountEntry> {
+    let first = cursor?.bytes[0] ?? 0
+    let differing = hashes.filter { $0.key >= first && !theirs.groups.contains($0.value) }.keys.sorted()
+    return differing.lazy.flatMap { group in
+      sortedEntries(in: group).filter { key, entry in (cursor.map { $0 < key } ?? true) && scope.contains(entry) }
+        .map(\.value)
+    }
+  }
+
+  private func sortedEntries(in group: UInt8) -> [(key: Digest, value: AccountEntry)] {
+    (groups[group] ?? [:]).sorted { $0.key < $1.key }
+  }
+}

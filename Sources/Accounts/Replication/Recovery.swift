@@ -1,0 +1,68 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// A time at which the node's store was found to be a backup, a copy or empty.
+struct Restore: Hashable, Sendable {
+  /// When the node started with that store.
+  let time: Timestamp
+  /// The last moment of which the store knew; zero for a restore from the key alone.
+  let backupTime: Timestamp
+}
+
+/// Why a balance may be incomplete after a restore.
+public enum Doubt: Hashable, Sendable {
+  /// The account has not been compared with the other node since.
+  case notCompared
+  /// The readings of these trades did not come back, or stop before the lease did.
+  case missingReadings([TradeID])
+  /// The other node's software returns only recent leases, and this node's own feed does not list the older ones.
+  case olderSoftware
+}
+
+/// What is known of how complete an account is after a restore.
+///
+/// The other node cannot add anything that this one has not signed, but it can leave things out. The only independent
+/// record is the own feed, which lists the trades. So a trade without its readings keeps the account in doubt.
+struct Recovery: Sendable {
+  /// What has happened since the restore. A later stage replaces an earlier one.
+  enum Stage: UInt8, Comparable, CaseIterable, Sendable {
+    /// The other node has returned the payments, which is all that its software can do.
+    case paymentsCompared = 1
+    /// The other node has returned the whole account.
+    case compared
+    /// The owner has accepted the balance as it is.
+    case accepted
+
+    static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
+  }
+
+  /// Nil until something has happened.
+  var stage: Stage?
+  /// The trades whose readings may be incomplete.
+  private(set) var unproven: Set<TradeID> = []
+
+  /// Notes whether a trade that ran in the lost time has all of its readings.
+  mutating func note(_ charge: Charge, after restore: Restore?, _ rules: LeaseRules) {
+    guard let restore else { return }
+    let ranInLostTime = restore.backupTime < charge.sale.terms.end && charge.sale.terms.end <= restore.time
+    if ranInLostTime, !Self.isComplete(charge, rules) {
+      unproven.insert(charge.sale.trade)
+    } else {
+      unproven.remove(charge.sale.trade)
+    }
+  }
+
+  private static func isComplete(_ charge: Charge, _ rules: LeaseRules) -> Bool {
+    guard let reading = charge.record.reading else {
+      // A lease that failed or lapsed has no readings. One that the renter gave back after its start has.
+      return charge.record.ends.contains { signed in
+        let isGivenBack = signed.end.reason == .givenUp && signed.end.fault == .renter
+        return !isGivenBack || signed.end.time <= charge.sale.terms.start
+      }
+    }
+    return reading.isPaused || reading.time >= charge.stopTime - 2 * rules.readingMilliseconds
+  }
+}

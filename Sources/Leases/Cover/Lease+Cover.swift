@@ -1,0 +1,137 @@
+import Market
+import Records
+import Settlement
+
+/// What a provider does about a renter's cover: who is let in, which bookings lapse, and what a lease has cost it.
+extension Lease {
+  /// When the renter's funds run out; nil when they last for the whole window, or nothing is known yet.
+  var fundsEnd: Timestamp? {
+    guard case .partial(let runsOut?)? = cover?.extent, runsOut < sale.terms.end else { return nil }
+    return runsOut
+  }
+
+  /// Whether the renter has nothing left to pay with.
+  func isOutOfFunds(_ rules: LeaseRules, now: Timestamp) -> Bool {
+    guard let fundsEnd else { return false }
+    if meteredUntil != nil { return fundsEnd <= now }
+    // The last reading before a pause leaves a little over. That must not restart the machine.
+    return fundsEnd < max(now, sale.terms.start) + rules.readingMilliseconds
+  }
+
+  /// Whether the renter may be given a machine that it does not have yet.
+  func isAdmitted(_ rules: LeaseRules, now: Timestamp) -> Bool {
+    guard let cover else { return false }
+    if record.isCountersigned || cover.extent == .full { return true }
+    return !(cover.isRequiredInFull && notes.mayLapse) && !isOutOfFunds(rules, now: now)
+  }
+
+  /// From when on the renter's funds allow it to come in.
+  func entryTime(_ rules: LeaseRules) -> Timestamp {
+    guard notes.entered == nil, record.ready == nil else { return opening(rules) }
+    return sale.terms.start - min(sale.terms.start - opening(rules), cover?.earlyEntryMilliseconds ?? 0)
+  }
+
+  // MARK: Lapsing
+
+  /// Starts or clears the deadline of an uncovered booking, and ends a lease that the provider no longer holds.
+  ///
+  /// - Parameter isExtension: whether the lease continues one that is running, which makes the two one purchase.
+  mutating func enforceCover(_ signer: LeaseSigner, _ rules: LeaseRules, isExtension: Bool, now: Timestamp) {
+    coverDeadline = nil
+    guard let cover, !record.hasEnd, now < sale.terms.end, !awaitsComparison else { return }
+    let isJustSold = origin == .new
+    origin = .stored
+    let isUncovered = notes.mayLapse && !record.isCountersigned && cover.extent != .full
+    if cover.isRevoked, isUncovered || record.isPaused {
+      end(.unpaid, fault: .renter, note: "the provider's credit for strangers is used up", signer, now: now)
+      return
+    }
+    let isAdmitted = isAdmitted(rules, now: now)
+    guard isUncovered, !(isExtension && isAdmitted) else {
+      if !record.isCountersigned { notes.uncovered = nil }
+      return
+    }
+    // A purchase of the next free hours is paid as it goes.
+    let waitingSince = notes.uncovered?.since ?? now
+    let isImmediate = sale.terms.start - waitingSince <= rules.immediateMilliseconds
+    if isAdmitted, isImmediate || now >= sale.terms.start { return }
+    let grace = cover.isRequiredInFull && isJustSold ? 0 : rules.coverWithinMilliseconds
+    let uncovered = notes.uncovered ?? Period(since: now, until: now + grace)
+    notes.uncovered = uncovered
+    if now >= uncovered.until {
+      end(.unpaid, fault: .renter, note: "the booking was not covered in time", signer, now: now)
+    } else if !isAdmitted || uncovered.until < sale.terms.start {
+      coverDeadline = uncovered.until
+    }
+  }
+
+  // MARK: What the lease costs the provider
+
+  /// The time of the last reading while the meter runs. In an extension the container runs on before the renter's check.
+  private var meteredUntil: Timestamp? {
+    let hasRun = record.isCountersigned || record.setup?.setup.continues != nil
+    return hasRun && !record.isPaused ? (record.reading ?? zeroReading).time : nil
+  }
+
+  /// From when on the accounts have to know the moment at which the renter's funds run out.
+  func dueTime(_ rules: LeaseRules) -> Timestamp {
+    min(opening(rules), sale.terms.start - rules.pauseAfterMilliseconds)
+  }
+
+  func booking(_ rules: LeaseRules, now: Timestamp) -> Booking {
+    // Without a worker there is never a final reading.
+    let isClosed = notes.isClosed || now >= fetchEnd(rules)
+    let earlyEnd = min(endTime ?? sale.terms.start, sale.terms.start)
+    return Booking(
+      sale: sale, phase: isClosed ? .closed : now < dueTime(rules) ? .future : .due, stopTime: stopTime,
+      meteredUntil: meteredUntil, wantsEarlyEntry: notes.entered == nil && now < sale.terms.start && !record.hasEnd,
+      earlyMicros: notes.entered.map { sale.micros(from: $0, to: earlyEnd) } ?? 0,
+      heldMicros: sale.micros(gpuSeconds: waitedGPUSeconds(now: now) + unbilledGPUSeconds(rules, now: now)))
+  }
+
+  /// An uncovered booking keeps others from buying its hours. That counts as if its GPUs were held for as long.
+  private func waitedGPUSeconds(now: Timestamp) -> Int64 {
+    guard let since = notes.uncovered?.since else { return 0 }
+    let until = min(now, notes.stop?.seen ?? now, sale.terms.start, since + sale.milliseconds)
+    return sale.gpuSeconds(from: since, to: until)
+  }
+
+  /// The GPU time of the window that has passed, or can no longer be sold, without being billed.
+  private func unbilledGPUSeconds(_ rules: LeaseRules, now: Timestamp) -> Int64 {
+    let start = sale.terms.start
+    var billed = record.reading?.gpuSeconds ?? 0
+    var until = record.isCountersigned && now < sale.terms.end ? meteredUntil ?? now : now
+    if let stop = notes.stop {
+      guard record.ends.allSatisfy({ $0.end.reason != .givenUp || $0.end.fault == .renter }) || stop.cause != .provider
+      else { return 0 }
+      // What is owed for the rest of the window does not make up for hours that cannot be resold.
+      billed = min(billed, sale.gpuSeconds(from: start, to: stop.seen))
+      let slots = max(0, stop.seen + rules.saleLeadMilliseconds - start + rules.slotMilliseconds - 1)
+      until = start + slots / rules.slotMilliseconds * rules.slotMilliseconds
+    } else if record.hasEnd {
+      return 0
+    }
+    return max(0, sale.gpuSeconds(from: start, to: min(until, sale.terms.end)) - billed - notes.excusedGPUSeconds)
+  }
+
+  /// When the lease's cover or cost next changes by itself.
+  func coverWakes(_ rules: LeaseRules, now: Timestamp) -> [Timestamp?] {
+    guard own == .provider, !record.hasEnd, now < sale.terms.end else { return [] }
+    let isWaiting = now >= sale.terms.start ? meteredUntil == nil || !record.isCountersigned : cover?.extent != .full
+    let nextInterval = now + (rules.readingMilliseconds - now.milliseconds % rules.readingMilliseconds)
+    return [
+      dueTime(rules), entryTime(rules), notes.uncovered?.until, fundsEnd,
+      fundsEnd.map { $0 - rules.pauseAfterMilliseconds }, isWaiting ? nextInterval : nil,
+    ]
+  }
+}
+
+extension Booking {
+  /// The booking of a sold lease that is long over. Without notes, no held time is known of it.
+  public init(past sale: Sale, record: LeaseRecord, notes: LeaseNotes?, _ rules: LeaseRules) {
+    var known = notes ?? LeaseNotes()
+    if notes == nil { known.excusedGPUSeconds = sale.gpuSeconds(from: sale.terms.start, to: sale.terms.end) }
+    let lease = Lease(sale, own: .provider, record: record, notes: known, origin: .stored)
+    self = lease.booking(rules, now: sale.terms.end + rules.memoryMilliseconds)
+  }
+}

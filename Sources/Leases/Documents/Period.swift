@@ -1,0 +1,36 @@
+import Market
+import Records
+import Wire
+
+/// A span of time, which may be empty.
+public struct Period: Hashable, Sendable {
+  /// Its first moment.
+  public var since: Timestamp
+  /// The moment after it.
+  public var until: Timestamp
+
+  /// The span between two moments.
+  public init(since: Timestamp, until: Timestamp) {
+    self.since = since
+    self.until = until
+  }
+
+  /// Its length.
+  var milliseconds: Int64 { max(0, until - since) }
+}
+
+extension Period: WireCoded {
+  /// The span as a message.
+  public var wire: WirePeriod {
+    var wire = WirePeriod()
+    wire.sinceMs = since.wire
+    wire.untilMs = until.wire
+    return wire
+  }
+
+  /// Reads a span.
+  public init(wire: WirePeriod) throws(DocumentError) {
+    since = try Field.time(wire.sinceMs, "since_ms")
+    until = try Field.time(wire.untilMs, "until_ms")
+  }
+}

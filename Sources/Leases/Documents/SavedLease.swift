@@ -1,0 +1,115 @@
+import Market
+import NodeCrypto
+import Records
+import Wire
+
+/// A lease as it is stored: the documents that both nodes hold, and this node's private notes.
+public struct SavedLease: Hashable, Sendable {
+  /// The trade.
+  public let trade: TradeID
+  /// The documents.
+  public let record: LeaseRecord
+  /// Nil in a lease that store version 9 or earlier wrote.
+  public let notes: LeaseNotes?
+
+  /// A lease to store.
+  public init(trade: TradeID, record: LeaseRecord, notes: LeaseNotes?) {
+    self.trade = trade
+    self.record = record
+    self.notes = notes
+  }
+}
+
+extension SavedLease: WireCoded {
+  /// A whole message, and the notes.
+  public static let maximumBytes = LeaseMessage.maximumBytes + 512
+
+  /// The lease as a message.
+  public var wire: WireLease {
+    var wire = LeaseMessage(trade: trade, record: record).wire
+    if let notes { wire.notes = notes.wire }
+    return wire
+  }
+
+  /// Reads a stored lease.
+  public init(wire: WireLease) throws(DocumentError) {
+    var documents = wire
+    documents.clearNotes()
+    let message = try LeaseMessage(wire: documents)
+    trade = message.trade
+    record = message.record
+    notes = wire.hasNotes ? try LeaseNotes(wire: wire.notes) : nil
+  }
+}
+
+/// What a node has observed of a lease by itself, and has to remember across restarts. It is never sent.
+public struct LeaseNotes: Hashable, Sendable {
+  /// The memory of one GPU as the offer stated it at the sale. The offer can be amended or expire later.
+  public var memoryMiB: UInt32 = 0
+  /// What ending early costs, as the provider stated it at the sale; nil while a renter has not been told.
+  public var earlyEnd: EarlyEndTerm?
+  /// Whether the lease was sold under the rule that uncovered bookings lapse.
+  public var mayLapse = false
+
+  /// Of a provider: since when the booking lacks cover, until its deadline.
+  var uncovered: Period?
+  /// Of a provider: when it let the renter in before the window.
+  var entered: Timestamp?
+  /// Of a provider: its latest outage.
+  var downtime: Period?
+  /// Of a provider: the GPU time in all its outages, which is not held against the renter.
+  var excusedGPUSeconds: Int64 = 0
+  /// When the renter could not get in: as the renter saw it, or as the provider has accepted it.
+  var lockout: Period?
+  /// Of a renter: whether the lockout still lasts.
+  var isLockedOut = false
+  /// The early end, as this node saw it happen.
+  var stop: EarlyStop?
+  /// Of a provider: whether it has made the final reading.
+  var isClosed = false
+
+  /// Notes that say nothing.
+  public init() {}
+}
+
+extension LeaseNotes: WireCoded {
+  /// The notes as a message.
+  public var wire: WireLeaseNotes {
+    var wire = WireLeaseNotes()
+    wire.memoryMib = memoryMiB
+    wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
+    wire.mayLapse = mayLapse
+    if let uncovered { wire.uncovered = uncovered.wire }
+    wire.enteredMs = entered?.wire ?? 0
+    if let downtime { wire.downtime = downtime.wire }
+    wire.excusedGpuSeconds = UInt64(excusedGPUSeconds)
+    if let lockout { wire.lockout = lockout.wire }
+    wire.isLockedOut = isLockedOut
+    if let stop {
+      wire.endSeenMs = stop.seen.wire
+      wire.stoppedMs = stop.time.wire
+      wire.endCause = UInt32(stop.cause.rawValue)
+    }
+    wire.isClosed = isClosed
+    return wire
+  }
+
+  /// Reads stored notes.
+  public init(wire: WireLeaseNotes) throws(DocumentError) {
+    memoryMiB = wire.memoryMib
+    if wire.earlyEnd > 0 { earlyEnd = try Field.choice(wire.earlyEnd, "early_end") as EarlyEndTerm }
+    mayLapse = wire.mayLapse
+    if wire.hasUncovered { uncovered = try Period(wire: wire.uncovered) }
+    entered = try Field.optionalTime(wire.enteredMs, "entered_ms")
+    if wire.hasDowntime { downtime = try Period(wire: wire.downtime) }
+    excusedGPUSeconds = try Field.number(wire.excusedGpuSeconds, "excused_gpu_seconds", 0...GPUTime.maximum.gpuSeconds)
+    if wire.hasLockout { lockout = try Period(wire: wire.lockout) }
+    isLockedOut = wire.isLockedOut
+    if wire.endCause > 0 {
+      stop = EarlyStop(
+        seen: try Field.time(wire.endSeenMs, "end_seen_ms"), time: try Field.time(wire.stoppedMs, "stopped_ms"),
+        cause: try Field.choice(wire.endCause, "end_cause"))
+    }
+    isClosed = wire.isClosed
+  }
+}

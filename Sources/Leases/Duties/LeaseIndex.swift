@@ -1,0 +1,49 @@
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// Finds leases without looking at all of them, so that an event costs the same however many there are.
+struct LeaseIndex: Sendable {
+  var wakes = Schedule<TradeID>()
+  private(set) var byCounterparty = Multimap<NodeID, TradeID>()
+  private(set) var byEnd = Multimap<Timestamp, TradeID>()
+  /// The leases whose setups continue a lease.
+  private(set) var byFormer = Multimap<TradeID, TradeID>()
+  /// The leases that can be used or fetched from.
+  private(set) var inUse = Multimap<NodeID, TradeID>()
+  /// The leases of which the other node may lack something urgent.
+  private(set) var untold = Multimap<NodeID, TradeID>()
+  /// The sold leases between their opening and their end.
+  private(set) var open: Set<TradeID> = []
+
+  mutating func update(_ lease: Lease, _ rules: LeaseRules, now: Timestamp) {
+    let trade = lease.sale.trade
+    wakes.set(trade, to: lease.nextWake(rules, now: now))
+    byCounterparty.set(trade, under: lease.counterparty, isMember: true)
+    byEnd.set(trade, under: lease.sale.terms.end, isMember: true)
+    if let former = lease.record.setup?.setup.continues { byFormer.set(trade, under: former, isMember: true) }
+    let hasOpened = lease.opening(rules) <= now
+    inUse.set(trade, under: lease.counterparty, isMember: hasOpened && now < lease.fetchEnd(rules))
+    untold.set(trade, under: lease.counterparty, isMember: lease.hasUrgentNews)
+    if lease.own == .provider, hasOpened, now < lease.sale.terms.end, !lease.record.hasEnd {
+      open.insert(trade)
+    } else {
+      open.remove(trade)
+    }
+  }
+
+  /// Drops a lease from the list of a former lease that its setup no longer names.
+  mutating func unlink(_ trade: TradeID, from former: TradeID) { byFormer.set(trade, under: former, isMember: false) }
+
+  mutating func remove(_ lease: Lease) {
+    let trade = lease.sale.trade
+    wakes.set(trade, to: nil)
+    byCounterparty.set(trade, under: lease.counterparty, isMember: false)
+    byEnd.set(trade, under: lease.sale.terms.end, isMember: false)
+    if let former = lease.record.setup?.setup.continues { unlink(trade, from: former) }
+    inUse.set(trade, under: lease.counterparty, isMember: false)
+    untold.set(trade, under: lease.counterparty, isMember: false)
+    open.remove(trade)
+  }
+}

@@ -1,0 +1,31 @@
+import Market
+
+/// What it costs a renter to end a lease before its window is over.
+public enum EarlyEndTerm: UInt8, CaseIterable, Sendable {
+  /// The whole window.
+  case wholeWindow = 1
+  /// Only the time used, once the lease has started. Before that it costs the whole window, or every booking would be a
+  /// free option.
+  case timeUsed = 2
+}
+
+/// An early end as one node saw it happen. It is fixed when the first end arrives, so that a later one cannot move it.
+struct EarlyStop: Hashable, Sendable {
+  /// Why the lease stopped, in this node's judgement.
+  enum Cause: UInt8, CaseIterable, Sendable {
+    /// The provider ended it.
+    case provider = 1
+    /// The renter left a machine that worked.
+    case renterLeft
+    /// The renter blames the machine, and the provider is checking it.
+    case underReview
+    /// The machine failed.
+    case failure
+  }
+
+  /// When this node first knew of it.
+  let seen: Timestamp
+  /// Up to when the lease counts.
+  let time: Timestamp
+  var cause: Cause
+}

@@ -1,0 +1,118 @@
+import Market
+import Records
+import Settlement
+
+/// Ending a lease early: which time counts, who caused it, and what that costs.
+extension Lease {
+  /// How often a provider tries to reach a machine that the renter has reported. The renter can restart its container.
+  private static let reviewAttempts = 3
+
+  /// When the lease was ended early; nil if it was not.
+  var endTime: Timestamp? { notes.stop?.time ?? record.ends.map(\.end.time).min() }
+
+  /// When the machine stops.
+  var stopTime: Timestamp { max(sale.terms.start, endTime ?? sale.terms.end) }
+
+  /// Until when the renter can fetch `/workspace`.
+  func fetchEnd(_ rules: LeaseRules) -> Timestamp { (endTime ?? sale.terms.end) + rules.fetchMilliseconds }
+
+  /// Whether the provider is checking a machine that the renter has reported.
+  var isUnderReview: Bool { notes.stop?.cause == .underReview }
+
+  /// Whether the renter ended the lease although the machine worked.
+  var hasRenterLeft: Bool {
+    let hasAgreedToLeave = record.agreedEnd.map { $0.end.reason == .givenUp && $0.end.fault == .renter } ?? false
+    guard let stop = notes.stop else { return hasAgreedToLeave }
+    return stop.cause == .renterLeft || (own == .renter && hasAgreedToLeave)
+  }
+
+  /// The GPU-seconds after the stop that the renter still owes.
+  var owedRest: Int64 {
+    guard hasRenterLeft else { return 0 }
+    let hasStarted = record.isCountersigned || (endTime ?? sale.terms.end) >= sale.terms.start
+    if notes.earlyEnd == .timeUsed, hasStarted { return 0 }
+    return sale.gpuSeconds(from: max(stopTime, record.agreedReading?.reading.time ?? .zero), to: sale.terms.end)
+  }
+
+  // MARK: This node's ends
+
+  /// Claims that the lease has ended, unless it has.
+  mutating func end(_ reason: EndReason, fault: Party, note: String = "", _ signer: LeaseSigner, now: Timestamp) {
+    guard !record.hasEnd, now < sale.terms.end else { return }
+    let end = End(trade: sale.trade, time: now, reason: reason, fault: fault, note: note)
+    add(SignedEnd(end, by: signer.identity, as: own, network: signer.network))
+    let rentersCause: EarlyStop.Cause = fault == .renter ? .renterLeft : .failure
+    notes.stop = EarlyStop(seen: now, time: now, cause: own == .provider ? .provider : rentersCause)
+  }
+
+  /// Ends the lease for its owner. A renter that has reported a problem blames the provider.
+  mutating func giveUp(_ note: String, _ signer: LeaseSigner, now: Timestamp) {
+    if own == .renter, let problem = record.setup?.setup.problem, !problem.isEmpty {
+      end(.notAsSold, fault: .provider, note: note.isEmpty ? problem : note, signer, now: now)
+    } else {
+      end(.givenUp, fault: own, note: note, signer, now: now)
+    }
+  }
+
+  // MARK: The other node's ends
+
+  /// Fixes when and why the lease stopped, once the first end has arrived from the other node.
+  mutating func noteReceivedEnd(_ rules: LeaseRules, now: Timestamp) {
+    // An end with this node's signature comes back after a restore, and was judged when it was signed.
+    guard !record.ends.contains(where: { $0.isSigned(by: own) }), let end = record.ends.first?.end else { return }
+    // An end counts no later than its arrival. It counts earlier only if the meter has not run on since.
+    let meteredUntil = min(now, record.reading?.time ?? .zero)
+    let isBackdated = own == .provider && end.time < meteredUntil - rules.skewMilliseconds
+    let seen = min(now, sale.terms.end)
+    let time = isBackdated ? seen : min(seen, end.time)
+    notes.stop = EarlyStop(seen: seen, time: time, cause: cause(of: end, rules, now: now))
+    nextTry = .zero
+  }
+
+  private func cause(of end: End, _ rules: LeaseRules, now: Timestamp) -> EarlyStop.Cause {
+    guard own == .provider else { return .provider }
+    guard end.fault == .provider else { return .renterLeft }
+    // Nothing can be wrong with a machine that is neither due nor delivered.
+    if record.ready == nil { return now < sale.terms.start ? .renterLeft : .failure }
+    let wasDown = notes.downtime.map { now < $0.until + rules.unseenMilliseconds } ?? false
+    // A paused machine cannot be checked.
+    return work.isRunning && !wasDown && !record.isPaused && now < sale.terms.end ? .underReview : .failure
+  }
+
+  /// Signs an end for which the other party takes the blame, if its time is believable. Nobody signs its own blame: what
+  /// the other party says of this one stays a claim.
+  mutating func agreeToEnd(_ signer: LeaseSigner, _ rules: LeaseRules) {
+    guard let claim = record.claim(of: own.other), claim.end.fault == own.other else { return }
+    if let stop = notes.stop, own == .provider, abs(claim.end.time - stop.time) > rules.skewMilliseconds { return }
+    add(claim.countersigned(by: signer.identity, as: own, network: signer.network))
+  }
+
+  // MARK: Reviewing a report
+
+  /// Checks a reported machine before it is stopped.
+  mutating func review(now: Timestamp, into effects: inout [LeaseEffect]) {
+    guard isUnderReview, hasWorker else { return }
+    guard work.isRunning, let ready = record.ready?.ready else {
+      notes.stop?.cause = .failure
+      return
+    }
+    guard !isChecking, now >= nextTry else { return }
+    isChecking = true
+    effects.append(.check(ready, at: sale.terms.provider))
+  }
+
+  mutating func reviewed(_ ready: Ready, _ result: CheckResult, _ rules: LeaseRules, now: Timestamp) {
+    isChecking = false
+    guard isUnderReview else { return }
+    switch result {
+    case .found(let gpus, _):
+      notes.stop?.cause = sale.fault(of: gpus, against: ready) == nil ? .renterLeft : .failure
+    case .broken:
+      notes.stop?.cause = .failure
+    case .unreachable:
+      failedReviews += 1
+      nextTry = now + rules.retryMilliseconds
+      if failedReviews >= Self.reviewAttempts { notes.stop?.cause = .failure }
+    }
+  }
+}

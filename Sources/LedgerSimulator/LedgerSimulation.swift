@@ -1,0 +1,91 @@
+import Accounts
+import HeapModule
+import Leases
+import Market
+import NodeCrypto
+
+/// A provider, its customers and a crowd of cheats, over three months of virtual time.
+///
+/// Every node runs the real `LedgerCore` on a virtual disk and network. The provider's worker and the market are models:
+/// trades settle at once, within the limits that the provider's ledger sets. All chance comes from the seed.
+public final class LedgerSimulation {
+  /// A rule that a run has broken.
+  public struct Violation: Hashable, Sendable {
+    /// The rule.
+    public let rule: String
+    /// What was found.
+    public let detail: String
+  }
+
+  /// What has happened in a run, so that a test can tell that the runs are hard enough.
+  public enum Occurrence: Hashable, CaseIterable, Sendable {
+    case lease, payment, correction, waiver, pause, lapse, lockout, crash, rotation, backupRestore, keyRestore
+    case cheatAdmitted, cheatRefused, doubt
+  }
+
+  private struct Step: Comparable {
+    let time: Timestamp
+    let number: Int
+    let act: () -> Void
+
+    static func == (left: Step, right: Step) -> Bool { left.number == right.number }
+    static func < (left: Step, right: Step) -> Bool { (left.time, left.number) < (right.time, right.number) }
+  }
+
+  static let minute: Int64 = 60_000
+  static let hour = 60 * minute
+  static let day = 24 * hour
+  static let network = NetworkID(word0: 1, word1: 2, word2: 3, word3: 4)
+  static let start = Timestamp(milliseconds: 1_800_000_000_000)
+
+  /// The rules that the run has broken.
+  public private(set) var violations: [Violation] = []
+  /// How often each thing has happened.
+  public private(set) var occurrences: [Occurrence: Int] = [:]
+
+  private(set) var now = LedgerSimulation.start
+  private var chance: SplitMix64
+  private var steps = Heap<Step>()
+  private var stepCount = 0
+
+  /// The provider comes first.
+  var owners: [Owner] = []
+  var ownersByKey: [NodeID: Owner] = [:]
+  var handovers: [(old: NodeID, new: NodeID)] = []
+  var deals: [Deal] = []
+  var dealsByTrade: [TradeID: Deal] = [:]
+  var audit = Audit()
+  /// Whether messages are lost, doubled and delayed.
+  var isNetworkFaulty = true
+
+  var provider: Owner { owners[0] }
+
+  /// Runs one seed to its end, and judges it.
+  public init(seed: UInt64) {
+    chance = SplitMix64(seed: seed)
+    let end = plan()
+    while let step = steps.popMin(), step.time <= end, violations.isEmpty {
+      now = step.time
+      step.act()
+    }
+    if violations.isEmpty { judge() }
+    // The steps refer to the run.
+    steps = Heap()
+  }
+
+  func after(_ milliseconds: Int64, _ act: @escaping () -> Void) {
+    stepCount += 1
+    steps.insert(Step(time: now + max(0, milliseconds), number: stepCount, act: act))
+  }
+
+  func draw(_ range: ClosedRange<Int64>) -> Int64 { .random(in: range, using: &chance) }
+  func happens(oneIn count: Int64) -> Bool { draw(1...count) == 1 }
+  func pick<Element>(_ elements: [Element]) -> Element? { elements.randomElement(using: &chance) }
+  func newIdentity() -> Identity { Identity(seed: (0..<32).map { _ in UInt8(draw(0...255)) }) }
+
+  func count(_ occurrence: Occurrence) { occurrences[occurrence, default: 0] += 1 }
+
+  func require(_ holds: Bool, _ rule: String, _ detail: @autoclosure () -> String) {
+    if !holds { violations.append(Violation(rule: rule, detail: detail())) }
+  }
+}

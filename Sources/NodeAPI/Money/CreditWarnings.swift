@@ -1,0 +1,39 @@
+import Market
+
+extension [QuoteDocument.Piece] {
+  /// What a buyer has to know about each provider whose credit does not cover what would be bought from it.
+  public var creditWarnings: [String] {
+    Dictionary(grouping: self, by: \.provider).sorted { $0.key < $1.key }.flatMap { $0.value.warningsAboutProvider }
+  }
+
+  /// The warnings for pieces that are all from one provider.
+  private var warningsAboutProvider: [String] {
+    guard let account = first?.account, let credit = account.credit else { return [] }
+    let provider = DocumentText.short(account.node)
+    guard credit.admission != .refused else { return ["Provider \(provider) does not sell to this node."] }
+    let committed = account.claimed.boughtMicros + (account.bookedMicros ?? 0)
+    let cover = Swift.max(0, credit.limitMicros + account.agreed.netMicros - committed)
+    let lacking = reduce(Int128(0)) { $0 + Int128($1.totalMicros) } - Int128(cover)
+    guard lacking > 0 else { return [] }
+    let payment = "pay \(provider) \(Decimal.format(micros: lacking))"
+    guard credit.admission != .covered else {
+      return ["Provider \(provider) sells only what is paid for in advance. First: \(payment)"]
+    }
+    guard let hold = compactMap(\.coverWithinMs).first else {
+      let amount = "\(Decimal.format(micros: cover)) \(account.currency)"
+      return ["Provider \(provider) pauses the lease after \(amount) unless you pay meanwhile."]
+    }
+    let span = DurationText.format(milliseconds: hold)
+    return ["Provider \(provider) cancels this booking unless it has confirmed your payment within \(span): \(payment)"]
+  }
+}
+
+extension EarlyEndDocument {
+  /// The term in a sentence.
+  public var text: String {
+    switch self {
+    case .window: "Ending a lease early costs its whole window."
+    case .used: "Ending a lease early costs only the time used, once it has started."
+    }
+  }
+}

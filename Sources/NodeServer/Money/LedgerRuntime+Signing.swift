@@ -1,0 +1,133 @@
+import Accounts
+import Gossip
+import Leases
+import Market
+import NodeAPI
+import NodeCore
+import NodeCrypto
+import Records
+
+/// What the owner signs or decides in an account. Each method answers once the result is on disk.
+extension LedgerRuntime {
+  /// Asks nodes for their present conditions, and waits a moment for those that are connected.
+  func ask(_ nodes: Set<NodeID>, opens: Bool) async {
+    await onQueue { for node in nodes.sorted() { self.handle(.asked(node, opens: opens)) } }
+    let connected = await node.read { core, _ in
+      nodes.intersection(core.peers.filter { $0.delivery != .unknown }.map(\.node))
+    }
+    _ = await wait(atMost: .seconds(opens ? 5 : 1)) { connected.allSatisfy($0.isShared) ? true : nil }
+  }
+
+  /// Looks at the accounts until `find` has a result.
+  func wait<Value: Sendable>(atMost limit: Duration, for find: @escaping @Sendable (AccountCore) -> Value?) async
+    -> Value?
+  {
+    let deadline = ContinuousClock.now + limit
+    while true {
+      if let found = await read(find) { return found }
+      guard ContinuousClock.now < deadline, (try? await Task.sleep(for: .milliseconds(10))) != nil else { return nil }
+    }
+  }
+
+  /// Carries out the actions that `decide` chooses, with no event in between.
+  func perform<Value: Sendable>(_ decide: @escaping @Sendable (AccountCore) throws -> ([AccountAction], Value))
+    async throws -> Value
+  {
+    let result = await onQueue {
+      Result {
+        let (actions, value) = try decide(self.core.accounts)
+        for action in actions { try self.change { try $0.perform(action, now: NodeRuntime.now, into: &$1) } }
+        return value
+      }
+    }
+    do {
+      return try result.get()
+    } catch let error as DocumentError {
+      throw Problem.notNow("The account does not allow it", error.description)
+    }
+  }
+
+  /// Waits until what was signed counts.
+  func whenStored<Value: Sendable>(_ what: String, _ find: @escaping @Sendable (AccountCore) -> Value?) async throws
+    -> Value
+  {
+    guard let found = await wait(atMost: .seconds(10), for: find) else {
+      throw Problem.notNow("The store is slow or full", "\(what) is signed, and counts as soon as the disk takes it")
+    }
+    return found
+  }
+
+  func note(_ other: NodeID, _ request: PaymentRequest) async throws -> AccountLineDocument {
+    let payment = try await perform { accounts in
+      let payment = try accounts.payment(with: other, request, now: NodeRuntime.now)
+      guard request.reference != nil || payment.kind == .correction else {
+        throw Problem.badRequest(
+          "the reference is missing; allowed: the one that the money was sent with, such as \(payment.reference)")
+      }
+      return ([.note(payment)], payment)
+    }
+    return try await line(of: payment, reaching: .claimed)
+  }
+
+  func answer(_ payment: Payment, wasReceived: Bool) async throws -> AccountLineDocument {
+    try await perform { _ in ([.answer(payment, wasReceived: wasReceived)], ()) }
+    return try await line(of: payment, reaching: wasReceived ? .agreed : .declined)
+  }
+
+  private func line(of payment: Payment, reaching state: PaymentState) async throws -> AccountLineDocument {
+    try await whenStored(payment.reference) { accounts in
+      let signed = accounts.counterparty(of: payment).flatMap { accounts.journal(of: $0).payments[payment.key] }
+      return signed.flatMap { $0.state >= state ? accounts.line($0, now: NodeRuntime.now) : nil }
+    }
+  }
+
+  /// Gives up the claims against a renter: all of them, or that of the lease whose id begins with `digits`.
+  func waive(claimsAgainst renter: NodeID, lease digits: String?) async throws -> AccountHistoryDocument {
+    let trades = try await perform { accounts in
+      let trades = accounts.waivableClaims(against: renter, now: NodeRuntime.now).map(\.sale.trade)
+        .filter { $0.hex.hasPrefix(digits?.lowercased() ?? "") }
+      guard !trades.isEmpty else {
+        let which = digits.map { "no lease \($0.excerpt)" } ?? "no lease"
+        throw Problem.notNow("Nothing to waive", "\(renter.short()) has \(which) that is over and has an open claim")
+      }
+      guard digits == nil || trades.count == 1 else {
+        throw Problem.badRequest("\(trades.count) leases begin with these digits; type more of them")
+      }
+      return (trades.map { .waive($0, renter: renter) }, trades)
+    }
+    return try await whenStored("the waiver") { accounts in
+      let isOpen = accounts.journal(of: renter).openClaims.contains { trades.contains($0.sale.trade) }
+      return isOpen ? nil : accounts.history(of: renter, now: NodeRuntime.now)
+    }
+  }
+
+  /// Takes an account that is in doubt as complete.
+  func acceptBalance(with other: NodeID) async throws -> AccountHistoryDocument {
+    try await perform { accounts in
+      guard accounts.doubt(about: other) != nil else {
+        throw Problem.notNow("Nothing to accept", "the balance with \(other.short()) is not in doubt")
+      }
+      return ([.acceptBalance(other)], ())
+    }
+    return await read { $0.history(of: other, now: NodeRuntime.now) }
+  }
+
+  /// Why the node's key cannot be replaced yet; nil when nothing would be lost.
+  func obstacleToRotation() async -> String? {
+    let unfinished = await onQueue { self.core.unfinishedBusiness(now: NodeRuntime.now) }
+    guard !unfinished.isEmpty else { return nil }
+    func list(_ names: [String]) -> String {
+      names.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "")
+    }
+    var steps: [String] = []
+    if !unfinished.leases.isEmpty {
+      steps.append(
+        "end these leases or wait until they are over and signed: \(list(unfinished.leases.map { $0.short() }))")
+    }
+    if !unfinished.payments.isEmpty {
+      steps.append("have these payments confirmed or declined: \(list(unfinished.payments.map(\.reference)))")
+    }
+    return "only the present key can finish what is under way. First \(steps.joined(separator: "; and ")). "
+      + "If the key is compromised, --force replaces it and abandons them"
+  }
+}

@@ -1,0 +1,28 @@
+import NodeCrypto
+import Wire
+
+/// Why a document between two nodes is invalid.
+public enum DocumentError: Error, Equatable, CustomStringConvertible {
+  /// More bytes than an honest node makes.
+  case tooLong(Int, maximum: Int)
+  /// Not a canonical encoding.
+  case malformed(WireError)
+  /// A field has a value that is not allowed.
+  case field(String, value: String, allowed: String)
+  /// The node did not sign this statement on this network.
+  case signature(role: String, NodeID, purpose: SigningDomain)
+  /// The node that sent the document is not the other party.
+  case stranger(NodeID, allowed: NodeID)
+
+  /// What was wrong, with what value, and what is allowed.
+  public var description: String {
+    switch self {
+    case .tooLong(let count, let maximum): "\(count) bytes; allowed: at most \(maximum)"
+    case .malformed(let error): error.description
+    case .field(let name, let value, let allowed): "\(name) is \(value); allowed: \(allowed)"
+    case .signature(let role, let node, let purpose):
+      "the \(role)'s signature is not one of \(node) over this \(purpose) on this network"
+    case .stranger(let node, let allowed): "the sender is \(node); allowed: the other party, \(allowed)"
+    }
+  }
+}

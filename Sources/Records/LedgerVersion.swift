@@ -1,0 +1,16 @@
+/// Which lease and account messages a node reads. Two nodes use the lower of their versions.
+public enum LedgerVersion: UInt32, Comparable, CaseIterable, Sendable {
+  /// An account has only conditions and payments. Leases are compared for a week after their end.
+  case payments = 0
+  /// An account also has every trade's charge and the other kinds of entries, however old they are.
+  case wholeAccounts = 1
+
+  /// The version of this software.
+  public static let current = LedgerVersion.wholeAccounts
+
+  /// The version to use with a node that has announced this number.
+  public init(announced number: UInt32) { self = LedgerVersion(rawValue: number) ?? .current }
+
+  /// Older versions come first.
+  public static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
+}

@@ -1,0 +1,31 @@
+import ArgumentParser
+import LedgerSimulator
+
+/// `simulate ledger`: runs leases and accounts over months.
+struct Ledger: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "ledger",
+    abstract: "Runs leases and accounts over three months, with restores, new keys and dishonest renters.",
+    discussion: "Prints each broken rule with its seed.")
+
+  @Option(help: "The first seed.")
+  var start: UInt64 = 1
+
+  @Option(help: "How many seeds to run.")
+  var seeds: UInt64 = 100
+
+  @Flag(help: "Print one JSON document.")
+  var json = false
+
+  func run() throws {
+    var broken: [(seed: UInt64, violation: LedgerSimulation.Violation)] = []
+    for seed in start..<start + seeds {
+      guard let violation = LedgerSimulation(seed: seed).violations.first else { continue }
+      broken.append((seed, violation))
+      if !json { print("seed \(seed): \(violation.rule): \(violation.detail)") }
+    }
+    let entries = broken.map { #"{"seed":\#($0.seed),"rule":"\#($0.violation.rule)"}"# }
+    print(json ? #"{"violations":[\#(entries.joined(separator: ","))]}"# : "\(seeds) seeds, \(broken.count) broken")
+    if !broken.isEmpty { throw ExitCode(1) }
+  }
+}

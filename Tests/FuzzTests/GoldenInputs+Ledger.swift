@@ -1,0 +1,75 @@
+import Accounts
+import Foundation
+import FuzzTargets
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+import Wire
+
+extension GoldenInputs {
+  /// One input for each parser of the ledger, with every kind of document among them.
+  func ledgerMessages() throws -> [String: [UInt8]] {
+    let network = FuzzMarket.genesis.networkID
+    let sale = LedgerCheck.trade.sale
+    let setup = Setup(trade: sale.trade, revision: 1, image: "a/b", environment: [.init(name: "A", value: "b")])
+    let end = End(trade: sale.trade, time: sale.terms.start + 30_000, reason: .givenUp, fault: .renter)
+    var reading = Reading(trade: sale.trade, number: 1, time: end.time, gpuSeconds: 30)
+    reading.evidence = Evidence(source: "nvml", joules: 9000, loadPercent: 90, memoryMiB: 70_000)
+    var record = LeaseRecord()
+    record.insert(SignedSetup(setup, by: FuzzMarket.buyer, as: .renter, network: network))
+    record.insert(SignedEnd(end, by: FuzzMarket.buyer, as: .renter, network: network))
+    record.insert(SignedReading(reading, by: FuzzMarket.provider, as: .provider, network: network))
+    var lease = LeaseMessage(trade: sale.trade, asks: true, record: record)
+    lease.lockout = Period(since: sale.terms.start, until: end.time)
+    var notes = LeaseNotes()
+    notes.earlyEnd = .timeUsed
+
+    let inputs: [String: (LedgerCheck.Parser, [UInt8])] = [
+      "ready": (.lease, self["lease_message"]),
+      "lease": (.lease, lease.encoded()),
+      "account": (.account, try account(with: Charge(sale, receipt: LedgerCheck.trade.receipt, record: record))),
+      "saved": (.savedLease, SavedLease(trade: sale.trade, record: record, notes: notes).encoded()),
+      "opening": (.streamOpening, StreamOpening.lease(sale.trade, service: "ssh").encoded()),
+      "answer": (.streamAnswer, StreamAnswer(refusal: "not ready").encoded()),
+    ]
+    return inputs.mapValues { [$0.rawValue] + $1 }
+  }
+
+  private func account(with charge: Charge) throws -> [UInt8] {
+    let network = FuzzMarket.genesis.networkID
+    let method = PaymentMethod(
+      .bank, address: "DE89370400440532013000", currency: "EUR", rate: Rate(micros: 1_100_000, source: "ECB"))
+    var conditions = WireConditions()
+    conditions.reader = Data(FuzzMarket.provider.nodeID.bytes)
+    conditions.timeMs = FuzzMarket.start.wire
+    conditions.pauseAfterMs = 900_000
+    conditions.endAfterMs = 3_600_000
+    conditions.ways = [method.wire]
+    conditions.country = "DE"
+    conditions.terms = .with {
+      $0.admission = 1
+      $0.earlyEnd = 2
+      $0.coverWithinMs = 3_600_000
+    }
+    var payment = Payment(
+      .payment, payer: FuzzMarket.buyer.nodeID, payee: FuzzMarket.provider.nodeID, reference: "R-1",
+      time: FuzzMarket.start, micros: 11_000_000, currency: "USD")
+    payment.send(by: method, account: 1)
+    var waiver = WireWaiver()
+    waiver.trade = Data(charge.sale.trade.bytes)
+    waiver.renter = Data(FuzzMarket.buyer.nodeID.bytes)
+    waiver.micros = 1000
+
+    var account = WireAccount()
+    account.asks = true
+    account.conditions = [try Conditions(wire: conditions).signed(by: FuzzMarket.buyer, network: network).wire]
+    account.payments = [SignedPayment(payment, by: FuzzMarket.buyer, as: .payer, network: network).wire]
+    let signedWaiver = try Waiver(wire: waiver).signed(by: FuzzMarket.provider, network: network)
+    account.entries = [.with { $0.charge = charge.wire }, .with { $0.waiver = signedWaiver.wire }]
+    // Entries are ordered by their keys.
+    if (try? AccountMessage(wire: account)) == nil { account.entries.reverse() }
+    return account.encoded()
+  }
+}

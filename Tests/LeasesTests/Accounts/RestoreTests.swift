@@ -1,0 +1,85 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Testing
+
+@testable import Accounts
+
+@Suite("Accounts after a restore")
+struct RestoreTests {
+  private let charges = (0..<3).map { Charge.lease(makeSale(from: Int64($0) * day, number: $0), agreed: 60) }
+
+  /// A year after three leases, of which one is paid.
+  private func traded(version: LedgerVersion = .current) throws -> Books {
+    var policy = MoneyPolicy()
+    policy.hasWorker = true
+    var books = Books(version: version, policy: policy)
+    books.now = start + 365 * day
+    for side in 0...1 { books.restart(side, with: charges.map(\.row), trades: charges) }
+    let payment = books.payment(4 * dollar)
+    try books.note(payment)
+    try books.answer(payment)
+    return books
+  }
+
+  @Test(
+    "the key alone brings the whole account back, with or without a worker or a feed", arguments: [0, 1], [true, false])
+  func whole(side: Int, hasFeed: Bool) throws {
+    var books = try traded()
+    let other = Books.keys[1 - side].nodeID
+    books.policies[0].hasWorker = hasFeed
+    books.restart(side, with: [], trades: hasFeed ? charges : [], isRestored: true)
+    if hasFeed { #expect(books.accounts(side).doubt(about: other) == .notCompared) }
+    books.settle()
+    #expect(books.balances == [8 * dollar, -8 * dollar] && books.accounts(side).doubt(about: other) == nil)
+    books.restart(side, trades: hasFeed ? charges : [])
+    #expect(books.balances == [8 * dollar, -8 * dollar] && books.accounts(side).doubt(about: other) == nil)
+  }
+
+  @Test(
+    "a debtor that leaves out a lease, or returns an early reading, leaves the balance in doubt", arguments: [0, 20])
+  func withheld(minutes: Int) throws {
+    var books = try traded()
+    let shortened = Charge.lease(charges[2].sale, agreed: Int64(minutes))
+    books.restart(0, with: [], trades: charges, isRestored: true)
+    books.restart(1, with: [charges[0].row, charges[1].row, shortened.row], trades: charges)
+    books.settle()
+    books.restart(0, trades: charges)
+    #expect(books.accounts(0).doubt(about: renter.nodeID) == .missingReadings([charges[2].sale.trade]))
+    try books.perform(.acceptBalance(renter.nodeID), by: 0)
+    books.settle()
+    books.restart(0, trades: charges)
+    #expect(books.accounts(0).doubt(about: renter.nodeID) == nil)
+  }
+
+  @Test("a node with the first version returns the payments, and the leases are in doubt")
+  func olderSoftware() throws {
+    var books = try traded(version: .payments)
+    books.restart(0, with: [], trades: charges, isRestored: true)
+    books.settle()
+    #expect(books.journal(0).agreed.received == 4 * dollar && books.refusals == 0)
+    #expect(books.accounts(0).doubt(about: renter.nodeID) == .missingReadings(charges.map(\.sale.trade).sorted()))
+  }
+
+  @Test("a group with more payments than fit in a message comes back whole", arguments: LedgerVersion.allCases)
+  func largeGroup(version: LedgerVersion) {
+    var books = Books(version: version)
+    var payment = books.payment(1)
+    payment.note = String(repeating: "n", count: 200)
+    let payments = (0...).lazy.map { number in
+      var numbered = payment
+      numbered.reference = "R\(number)"
+      return numbered
+    }.filter { $0.key.bytes[0] == 7 }.prefix(250)
+    let entries = payments.map {
+      AccountEntry.payment(
+        SignedPayment.signed($0, by: renter, network: networkID).confirmed(by: provider, network: networkID))
+    }
+    // As store version 9 kept it: the whole account in one row.
+    books.restart(0, with: [StoredRow(.account, key: [1], bytes: AccountMessage(entries: Array(entries)).encoded())])
+    books.restart(1, with: [], isRestored: true)
+    books.settle()
+    #expect(books.balances == [-250, 250])
+  }
+}
