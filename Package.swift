@@ -66,12 +66,12 @@ let package = Package(
       ]),
     .target(name: "MarketData", dependencies: ["NodeCrypto", "Market"]),
     .target(name: "Settlement", dependencies: ["NodeCrypto", "Market", "Wire", "MarketData"]),
-    .target(name: "Invoicing", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement"]),
     .target(
       name: "Records",
       dependencies: [
         "NodeCrypto", "Market", "Wire", "Settlement", .product(name: "HeapModule", package: "swift-collections"),
       ]),
+    .target(name: "Invoicing", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
     .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
     .target(
       name: "NodeCore",
@@ -82,7 +82,9 @@ let package = Package(
       ]),
     .target(
       name: "Accounts",
-      dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases", "NodeCore"]),
+      dependencies: [
+        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Invoicing", "Leases", "NodeCore",
+      ]),
 
     .target(
       name: "Simulator",
@@ -141,7 +143,7 @@ let package = Package(
       dependencies: [
         "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
         "Gossip", "MarketData", "Settlement", "Records", "Leases", "NodeCore", "Store", "Transport", "NodeAPI",
-        "NodeMetrics",
+        "NodeMetrics", "Invoicing",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
         .product(name: "Hummingbird", package: "hummingbird"),
@@ -233,13 +235,13 @@ let package = Package(
     .testTarget(name: "MarketDataTests", dependencies: ["MarketData", "Market", "NodeCrypto"]),
     .testTarget(name: "SettlementTests", dependencies: ["Settlement", "Market", "NodeCrypto", "Wire"]),
     .testTarget(
-      name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Wire"], exclude: ["Validator"]),
+      name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "Wire"],
+      exclude: ["Validator"]),
     .testTarget(
       name: "LeasesTests",
       dependencies: [
         "LedgerSimulator", "Accounts", "Gossip", "NodeCore", "Leases", "Records", "Settlement", "Market", "NodeCrypto",
-        "Wire",
-        "TestLength",
+        "Wire", "Invoicing", "TestLength",
       ]),
     .testTarget(
       name: "NodeCoreTests",
@@ -280,7 +282,7 @@ let package = Package(
       name: "NodeServerTests",
       dependencies: [
         "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "Gossip",
-        "Settlement", "Records", "Leases", "Market", "Store", "Transport",
+        "Settlement", "Records", "Invoicing", "Leases", "Market", "Store", "Transport",
         .product(name: "Logging", package: "swift-log"),
         .product(name: "Metrics", package: "swift-metrics"),
         .product(name: "NIOCore", package: "swift-nio"),

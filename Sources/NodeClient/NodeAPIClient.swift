@@ -58,6 +58,8 @@ public protocol NodeAPIClient: Sendable {
   func load(ofLease id: String) async throws(NodeClientError) -> [GPULoadDocument]
   /// `GET /v1/leases/{id}/log`: the end of what the start command has written.
   func log(ofLease id: String) async throws(NodeClientError) -> String
+  /// `GET /v1/sales-invoices/{invoice}?format=…`: an invoice or credit note as a file.
+  func file(ofInvoice invoice: String, as format: SalesInvoiceFormat) async throws(NodeClientError) -> String
   /// A request.
   func call<Answer>(_ route: APIRoute<Answer>) async throws(NodeClientError) -> Answer
   /// `GET /v1/proofs`.

@@ -48,6 +48,10 @@ extension FakeNode {
     try answer("load \(id)") { _ in [GPULoadDocument(id: "GPU-1", loadPercent: 87)] }
   }
 
+  func file(ofInvoice invoice: String, as format: SalesInvoiceFormat) async throws(NodeClientError) -> String {
+    throw .problem(ProblemDocument(type: "urn:p2pnode:http", title: "Not Found", status: 404, detail: invoice))
+  }
+
   /// A node of the last release, which has no accounts.
   func call<Answer>(_ route: APIRoute<Answer>) async throws(NodeClientError) -> Answer {
     throw .problem(ProblemDocument(type: "urn:p2pnode:http", title: "Not Found", status: 404, detail: route.target))

@@ -35,7 +35,7 @@ enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
     case .keyboard: "an offer is placed and the charts are read with the keyboard alone"
     case .peers: "a peer with another book stands out"
     case .leases: "the line that opens a rented machine is copied, and the machine is given back after a question"
-    case .money: "a debt is paid by its QR code, confirmed, and stands in an invoice that verifies"
+    case .money: "a debt is paid by its QR code, confirmed, listed in a statement that verifies, and invoiced"
     case .standing: "an owner sets a machine up, reads why an hour has its price, and sheds load"
     case .load: "ten thousand orders and a thousand changes a second are drawn once a frame"
     case .phone: "no view is wider than a phone"

@@ -1,6 +1,7 @@
 import Invoicing
 import Market
 import NodeCrypto
+import Records
 import Testing
 import Wire
 
@@ -52,21 +53,26 @@ struct DecodingTests {
       ("lines.net_cents", { $0.lines[0].netCents = .max }),
       ("the sum of ledger_micros", { $0.lines[0].ledgerMicros = 1_000_000_000_000_000 }),
       ("note", { $0.note = "two\nlines" }),
-      ("the invoice", { $0.note = String(repeating: "x", count: 40_000) }),
     ]
     for (field, change) in changes {
       var message = try WireSalesInvoice.decodeCanonical(invoice.encoded())
       change(&message)
-      let error = #expect(throws: InvoiceDecodingError.self, "\(field)") { try Invoice(decoding: message.encoded()) }
+      let error = #expect(throws: DocumentError.self, "\(field)") { try Invoice(decoding: message.encoded()) }
       #expect(error?.description.hasPrefix("\(field) is") == true, "\(field)")
     }
+  }
+
+  @Test("an invoice that does not fit in a message is refused")
+  func tooLong() {
+    let bytes = [UInt8](repeating: 0, count: 40_001)
+    #expect(throws: DocumentError.tooLong(40_001, maximum: 40_000)) { try Invoice(decoding: bytes) }
   }
 
   @Test("an unknown field is refused")
   func unknownField() {
     let bytes = invoice.encoded() + [0x78, 0x01]
     let expected = WireError.notCanonical(message: "p2pnode.v1.SalesInvoice", byteCount: bytes.count)
-    #expect(throws: InvoiceDecodingError.malformed(expected)) { try Invoice(decoding: bytes) }
+    #expect(throws: DocumentError.malformed(expected)) { try Invoice(decoding: bytes) }
   }
 
   @Test("the largest amounts that decode also render")

@@ -1,4 +1,3 @@
-import Accounts
 import Leases
 import Market
 import NodeAPI
@@ -8,6 +7,7 @@ import Settlement
 import Store
 import Testing
 
+@testable import Accounts
 @testable import NodeServer
 
 @Suite("Earnings")
@@ -40,9 +40,10 @@ struct EarningsTests {
     for time in Array(stride(from: -5 * hour, through: 5 * hour, by: 30_000)) + [30 * hour] {
       _ = log.note(["h100": ["G"]], machine: "rack", nowMs: (turn + time).milliseconds)
     }
-    let rows = log.earnings([Charge(sale, receipt: receipt, record: record)]) { _ in 0 }
+    let rows = log.earnings([SalesEntry(.lease(Charge(sale, receipt: receipt, record: record)), taxBasisPoints: 2000)])
     #expect(rows.map { "\($0.month) \($0.machine)" } == ["2027-01 rack", "2026-12 rack"])
     #expect(rows.map(\.idleGpuSeconds) == [10_800, 14_400] && rows.map(\.agreedMicros) == [6_000_000, 0])
+    #expect(rows.map(\.taxMicros) == [1_000_000, 0])
     #expect(rows.map(\.perKwhMicros) == [4_000_000, nil])
   }
 }

@@ -1,3 +1,4 @@
+import Invoicing
 import Leases
 import NodeCrypto
 
@@ -23,14 +24,25 @@ public struct MoneyPolicy: Hashable, Sendable {
   public var rules = LeaseRules()
   /// How the node takes money.
   public var methods: [PaymentMethod] = []
-  /// Who the owner is.
-  public var business = Business()
+  /// Who the owner is, and how it invoices.
+  public var invoicing = InvoiceSettings()
 
   /// For how long after a lease its renter's debt and unbilled hours count against ``strangersMicros``.
   public static let strangerMemoryMilliseconds: Int64 = 30 * 86_400_000
 
   /// The usual limits.
   public init() {}
+
+  /// What the owner tells other nodes about itself.
+  public var business: Business {
+    var business = Business()
+    business.name = invoicing.seller.name ?? ""
+    business.address = invoicing.seller.address ?? ""
+    business.taxID = invoicing.seller.taxID ?? ""
+    business.country = invoicing.seller.country?.code ?? ""
+    business.taxBasisPoints = invoicing.taxBasisPoints
+    return business
+  }
 
   /// Whether the owner with these keys may buy at all.
   func admits(_ keys: Set<NodeID>) -> Bool {

@@ -1,3 +1,4 @@
+import Invoicing
 import Leases
 import NodeCrypto
 import Records
@@ -12,6 +13,7 @@ public enum AccountEntry: Sendable {
   case payment(SignedPayment)
   case charge(Charge)
   case waiver(Signed<Waiver>)
+  case invoice(Signed<Invoice>)
 
   /// Entries with the same key are versions of one document, and merge.
   var key: Digest {
@@ -19,6 +21,8 @@ public enum AccountEntry: Sendable {
     case .payment(let signed): signed.payment.key
     case .charge(let charge): Self.key(ofCharge: charge.sale.trade)
     case .waiver(let signed): Blake2b.hash(Array("waiver".utf8) + signed.statement.trade.bytes + signed.signer.bytes)
+    // By content, not by number: an invoice must never replace another one.
+    case .invoice(let signed): Blake2b.hash(Array("invoice".utf8) + signed.bytes)
     }
   }
 
@@ -30,6 +34,7 @@ public enum AccountEntry: Sendable {
     case .payment(let signed): (signed.payment.payer, signed.payment.payee)
     case .charge(let charge): (charge.sale.terms.provider, charge.sale.terms.buyer)
     case .waiver(let signed): (signed.signer, signed.statement.renter)
+    case .invoice(let signed): (signed.statement.seller.node, signed.statement.customer.node)
     }
   }
 
@@ -37,7 +42,7 @@ public enum AccountEntry: Sendable {
   var version: LedgerVersion {
     switch self {
     case .payment: .payments
-    case .charge, .waiver: .wholeAccounts
+    case .charge, .waiver, .invoice: .wholeAccounts
     }
   }
 
@@ -47,6 +52,7 @@ public enum AccountEntry: Sendable {
     case .payment(let signed): signed.encoded()
     case .charge(let charge): charge.leaseBytes
     case .waiver(let signed): signed.wire.encoded()
+    case .invoice(let signed): signed.bytes
     }
   }
 
@@ -73,6 +79,10 @@ public enum AccountEntry: Sendable {
     case .payment(let signed): try signed.verify(network: network)
     case .charge(let charge): try charge.verify(network: network, known: known?.charge)
     case .waiver(let signed): try signed.verifySignature(network: network)
+    case .invoice(let signed):
+      let seller = signed.statement.seller.node
+      guard signed.signer == seller else { throw .signature(role: "seller", seller, purpose: .salesInvoice) }
+      try signed.verifySignature(network: network)
     }
   }
 
@@ -95,6 +105,7 @@ public enum AccountEntry: Sendable {
       return
     case .charge(let charge): entry.charge = charge.wire
     case .waiver(let signed): entry.waiver = signed.wire
+    case .invoice(let signed): entry.invoice = signed.wire
     }
     message.entries.append(entry)
   }
@@ -103,6 +114,7 @@ public enum AccountEntry: Sendable {
     switch wire.entry {
     case .charge(let charge)?: self = .charge(try Charge(wire: charge))
     case .waiver(let waiver)?: self = .waiver(try Signed(wire: waiver))
+    case .invoice(let invoice)?: self = .invoice(try Signed(wire: invoice))
     case nil: throw .field("entry", value: "empty", allowed: "one of the known kinds")
     }
   }

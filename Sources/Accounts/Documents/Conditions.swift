@@ -103,7 +103,7 @@ public struct Business: Hashable, Sendable {
   public init() {}
 
   /// Whether a text has the form of a country's code.
-  public static func isCountry(_ text: String) -> Bool {
+  static func isCountry(_ text: String) -> Bool {
     text.utf8.count == 2 && text.utf8.allSatisfy { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) }
   }
 }

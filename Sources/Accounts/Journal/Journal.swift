@@ -1,3 +1,4 @@
+import Invoicing
 import Leases
 import Market
 import NodeCrypto
@@ -25,6 +26,8 @@ public struct Journal: Sendable {
   public private(set) var charges: [TradeID: Charge] = [:]
   /// Every payment and correction, by ``Payment/key``. For look-up, or to be sorted.
   public private(set) var payments: [Digest: SignedPayment] = [:]
+  /// The invoices and credit notes of both owners, by their entries' keys. They change no balance.
+  public private(set) var invoices: [Digest: Invoice] = [:]
   /// How the other node has behaved.
   public private(set) var conduct = Conduct()
 
@@ -97,6 +100,8 @@ public struct Journal: Sendable {
       let trade = signed.statement.trade
       repost(trade) { $0.waived[trade] = max($0.waived[trade, default: 0], signed.statement.micros) }
       if latestCorrection != nil { settleClaims() }
+    case .invoice(let signed):
+      invoices[entry.key] = signed.statement
     }
   }
 

@@ -1,3 +1,4 @@
+import Invoicing
 import Leases
 import Market
 import NodeCrypto
@@ -12,6 +13,8 @@ public enum AccountAction: Sendable {
   case answer(Payment, wasReceived: Bool)
   /// Give up what is claimed for a lease.
   case waive(TradeID, renter: NodeID)
+  /// Sign the documents from ``AccountCore/newInvoices(to:_:now:)``.
+  case issue([Invoice])
   /// Take an account that is in doubt as complete.
   case acceptBalance(NodeID)
 }
@@ -40,6 +43,7 @@ extension LedgerCore {
     case .answer(let payment, let wasReceived):
       try accounts.answer(payment, wasReceived: wasReceived, now: now, into: &produced)
     case .waive(let trade, let renter): try accounts.waive(trade, of: renter, now: now, into: &produced)
+    case .issue(let invoices): accounts.issue(invoices, now: now, into: &produced)
     case .acceptBalance(let node): accounts.acceptBalance(with: node, now: now, into: &produced)
     }
     forward(produced, now: now, into: &effects)

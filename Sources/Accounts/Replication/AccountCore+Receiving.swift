@@ -1,3 +1,4 @@
+import Invoicing
 import Leases
 import Market
 import NodeCrypto
@@ -12,6 +13,10 @@ extension AccountCore {
   static let maximumWaitingPayments = 16
   /// The most corrections that are signed without the owner, beyond one for each trade.
   private static let maximumCorrections = 1000
+  /// The room for the other node's invoices in any account, in bytes.
+  private static let baseInvoiceBytes = 64_000
+  /// The further room for each trade and correction: enough to bill it alone, cancel that, and bill it again.
+  private static let invoiceBytesPerEntry = 2000
   /// How far back a payment may be dated and still be signed without the owner. Its date decides its month.
   public static let paymentAgeMilliseconds: Int64 = 7 * 86_400_000
 
@@ -76,6 +81,9 @@ extension AccountCore {
         return false
       }
       return ownKeys.contains(signed.signer) == ownKeys.contains(charge.sale.terms.provider)
+    case .invoice(let signed):
+      try checkCurrency(signed.statement.currency)
+      return ownKeys.contains(signed.statement.seller.node) || acceptsInvoice(signed, in: account.record, now: now)
     case .payment(let signed):
       let payment = signed.payment
       try checkCurrency(payment.currency)
@@ -86,6 +94,15 @@ extension AccountCore {
       let waiting = account.record.waitingPayments.values.count { !ownKeys.contains($0.author) }
       return !isNew || waiting < Self.maximumWaitingPayments
     }
+  }
+
+  /// The other node signs its invoices alone, so the room for them grows only with what there is to bill.
+  private func acceptsInvoice(_ signed: Signed<Invoice>, in record: AccountRecord, now: Timestamp) -> Bool {
+    guard record.chargeCount > 0 || record.hasAgreedPayment else { return false }
+    guard signed.statement.issueDate <= CalendarDate(of: now + policy.rules.skewMilliseconds) else { return false }
+    let usedBytes = record.invoiceBytes.filter { !ownKeys.contains($0.key) }.values.reduce(0, +)
+    let billableCount = record.chargeCount + record.correctionCount
+    return usedBytes + signed.bytes.count <= Self.baseInvoiceBytes + billableCount * Self.invoiceBytesPerEntry
   }
 
   private func checkCurrency(_ other: String) throws(DocumentError) {

@@ -1,3 +1,4 @@
+import Invoicing
 import NodeCrypto
 import Records
 import Settlement
@@ -30,6 +31,10 @@ struct AccountRecord: Sendable {
   private(set) var conditions: [NodeID: Signed<Conditions>] = [:]
   /// The payments that wait for a second signature.
   private(set) var waitingPayments: [Digest: Payment] = [:]
+  /// The invoices and credit notes of both owners.
+  private(set) var invoices: [Invoice] = []
+  /// The size of those documents, by the key that has signed them.
+  private(set) var invoiceBytes: [NodeID: Int] = [:]
   private(set) var chargeCount = 0
   private(set) var correctionCount = 0
   private(set) var hasAgreedPayment = false
@@ -63,6 +68,10 @@ struct AccountRecord: Sendable {
     groups[key.bytes[0], default: [:]][key] = merged
     changedGroups.insert(key.bytes[0])
     if known == nil, merged.charge != nil { chargeCount += 1 }
+    if case .invoice(let signed) = merged {
+      invoices.append(signed.statement)
+      invoiceBytes[signed.signer, default: 0] += signed.bytes.count
+    }
     if let signed = merged.payment {
       waitingPayments[key] = signed.state == .claimed ? signed.payment : nil
       hasAgreedPayment = hasAgreedPayment || signed.state == .agreed

@@ -1,51 +1,40 @@
 import Market
 import NodeCrypto
+import Records
 import Wire
 
 extension Invoice {
   /// The most that the net amounts of one document can add up to. With it, no total or conversion overflows.
   static let maximumNetCents: Int64 = 1_000_000_000_000
 
-  /// Decodes an invoice from its canonical encoding and checks every field.
-  public init(decoding bytes: [UInt8]) throws(InvoiceDecodingError) {
-    guard bytes.count <= Self.maximumBytes else {
-      throw .field("the invoice", value: "\(bytes.count) bytes", allowed: "at most \(Self.maximumBytes) bytes")
-    }
-    let message: WireSalesInvoice
-    do {
-      message = try WireSalesInvoice.decodeCanonical(bytes)
-    } catch {
-      throw .malformed(error)
-    }
-    guard let kind = UInt8(exactly: message.kind).flatMap(Kind.init) else {
-      throw .field("kind", value: "\(message.kind)", allowed: "1 or 2")
-    }
-    self.kind = kind
+  /// Reads a message and checks every field.
+  public init(wire message: WireSalesInvoice) throws(DocumentError) {
+    kind = try Field.choice(message.kind, "kind")
     number = try InvoiceNumber(message.number)
-    month = try InvoiceField("month").month(message.month)
-    issueDate = try InvoiceField("issue_date").date(message.issueDate)
-    dueDate = try InvoiceField("due_date").date(message.dueDate)
-    currency = try InvoiceField("currency").currency(message.currency)
+    month = try Field.month(message.month, "month")
+    issueDate = try Field.date(message.issueDate, "issue_date")
+    dueDate = try Field.date(message.dueDate, "due_date")
+    currency = try Field.currency(message.currency, "currency")
     seller = try InvoiceParty(message.seller, role: "seller")
     customer = try InvoiceParty(message.customer, role: "customer")
     tax = try TaxTreatment(message.tax)
     exchangeRate = message.tax.hasExchangeRate ? try ExchangeRate(message.tax.exchangeRate) : nil
     relation = try Relation(message)
-    lines = try message.lines.map { line throws(InvoiceDecodingError) in try InvoiceLine(line) }
-    note = try InvoiceField("note").optionalText(message.note, maximumBytes: Self.maximumNoteBytes)
+    lines = try message.lines.map { line throws(DocumentError) in try InvoiceLine(line) }
+    note = try Field.line(message.note, "note", atMost: Self.maximumNoteBytes)
     try checkLines()
     try checkDates()
     try checkTax()
   }
 
-  private func checkLines() throws(InvoiceDecodingError) {
+  private func checkLines() throws(DocumentError) {
     // The count comes first: it keeps the sums below from overflowing.
-    _ = try InvoiceField("the number of lines").number(lines.count, in: 1...Int64(Self.maximumLines))
-    _ = try InvoiceField("the sum of ledger_micros").number(ledgerMicros, in: 1...Self.maximumMicros)
-    _ = try InvoiceField("the sum of net_cents").number(net.count, in: 0...Self.maximumNetCents)
+    _ = try Field.number(lines.count, "the number of lines", 1...Int64(Self.maximumLines))
+    _ = try Field.number(ledgerMicros, "the sum of ledger_micros", 1...Self.maximumMicros)
+    _ = try Field.number(net.count, "the sum of net_cents", 0...Self.maximumNetCents)
   }
 
-  private func checkDates() throws(InvoiceDecodingError) {
+  private func checkDates() throws(DocumentError) {
     guard month <= issueDate.month else {
       throw .field("month", value: "\(month)", allowed: "not after the issue date, \(issueDate)")
     }
@@ -57,7 +46,7 @@ extension Invoice {
     }
   }
 
-  private func checkTax() throws(InvoiceDecodingError) {
+  private func checkTax() throws(DocumentError) {
     guard !seller.taxID.isBlank else {
       throw .field("seller.tax_id", value: "empty", allowed: "the seller's tax number")
     }
@@ -71,21 +60,21 @@ extension Invoice {
 }
 
 extension Invoice.Relation {
-  fileprivate init?(_ message: WireSalesInvoice) throws(InvoiceDecodingError) {
+  fileprivate init?(_ message: WireSalesInvoice) throws(DocumentError) {
     if message.isCancellation, !message.hasCorrects {
       throw .field("corrects", value: "missing", allowed: "in a cancellation, the document that it cancels")
     }
     guard message.hasCorrects else { return nil }
     let reference = InvoiceReference(
-      id: try InvoiceField("corrects.id").identifier(message.corrects.id),
+      id: try Field.identifier(message.corrects.id, "corrects.id"),
       number: try InvoiceNumber(message.corrects.number),
-      issueDate: try InvoiceField("corrects.issue_date").date(message.corrects.issueDate))
+      issueDate: try Field.date(message.corrects.issueDate, "corrects.issue_date"))
     self = message.isCancellation ? .cancels(reference) : .corrects(reference)
   }
 }
 
 extension InvoiceNumber {
-  fileprivate init(_ message: WireInvoiceNumber) throws(InvoiceDecodingError) {
+  fileprivate init(_ message: WireInvoiceNumber) throws(DocumentError) {
     guard Self.isSeries(message.series) else {
       throw .field("number.series", value: "malformed", allowed: "12 to 64 hexadecimal digits in upper case")
     }
@@ -97,32 +86,33 @@ extension InvoiceNumber {
 }
 
 extension InvoiceParty {
-  fileprivate init(_ message: WireInvoiceParty, role: String) throws(InvoiceDecodingError) {
+  fileprivate init(_ message: WireInvoiceParty, role: String) throws(DocumentError) {
     guard let country = Country(message.country) else {
       throw .field("\(role).country", value: "unknown", allowed: Country.allowed)
     }
     self.init(
-      node: try InvoiceField("\(role).node").identifier(message.node),
-      name: try InvoiceField("\(role).name").text(message.name, maximumBytes: Self.maximumTextBytes),
-      address: try InvoiceField("\(role).address").text(message.address, maximumBytes: Self.maximumTextBytes),
+      node: try Field.identifier(message.node, "\(role).node"),
+      name: try Field.requiredLine(message.name, "\(role).name", atMost: Self.maximumTextBytes),
+      address: try Field.requiredLine(message.address, "\(role).address", atMost: Self.maximumTextBytes),
       country: country,
-      taxID: try InvoiceField("\(role).tax_id").optionalText(message.taxID, maximumBytes: Self.maximumTextBytes))
+      taxID: try Field.line(message.taxID, "\(role).tax_id", atMost: Self.maximumTextBytes))
   }
 }
 
 extension TaxTreatment {
-  fileprivate init(_ message: WireInvoiceTax) throws(InvoiceDecodingError) {
+  fileprivate init(_ message: WireInvoiceTax) throws(DocumentError) {
     switch TaxCategory(rawValue: message.category) {
     case .standard:
-      let field = InvoiceField("tax.basis_points")
-      self = .standard(basisPoints: try field.number(message.basisPoints, in: 1...Self.wholeBasisPoints))
+      self = .standard(
+        basisPoints: try Field.number(message.basisPoints, "tax.basis_points", 1...Self.wholeBasisPoints))
     case .reverseCharge:
       self = .reverseCharge
     case .outsideScope:
       self = .outsideScope
     case .exempt:
-      let field = InvoiceField("tax.exemption_reason")
-      self = .exempt(reason: try field.text(message.exemptionReason, maximumBytes: Self.maximumReasonBytes))
+      self = .exempt(
+        reason: try Field.requiredLine(message.exemptionReason, "tax.exemption_reason", atMost: Self.maximumReasonBytes)
+      )
     case nil:
       throw .field("tax.category", value: "\(message.category)", allowed: "1 to 4")
     }
@@ -134,18 +124,18 @@ extension TaxTreatment {
 }
 
 extension ExchangeRate {
-  fileprivate init(_ message: WireInvoiceExchangeRate) throws(InvoiceDecodingError) {
+  fileprivate init(_ message: WireInvoiceExchangeRate) throws(DocumentError) {
     self.init(
-      currency: try InvoiceField("exchange_rate.currency").currency(message.currency),
-      micros: try InvoiceField("exchange_rate.micros").number(message.micros, in: Self.allowedMicros),
-      source: try InvoiceField("exchange_rate.source").text(message.source, maximumBytes: Self.maximumSourceBytes))
+      currency: try Field.currency(message.currency, "exchange_rate.currency"),
+      micros: try Field.number(message.micros, "exchange_rate.micros", Self.allowedMicros),
+      source: try Field.requiredLine(message.source, "exchange_rate.source", atMost: Self.maximumSourceBytes))
   }
 }
 
 extension InvoiceLine {
   private static let maximumGPUSeconds: Int64 = 1_000_000_000_000_000
 
-  fileprivate init(_ message: WireInvoiceLine) throws(InvoiceDecodingError) {
+  fileprivate init(_ message: WireInvoiceLine) throws(DocumentError) {
     let item = try InvoiceItem(message.item)
     let allowedSeconds: ClosedRange<Int64> =
       switch item {
@@ -153,26 +143,26 @@ extension InvoiceLine {
       case .adjustment: 0...0
       }
     self.init(
-      month: try InvoiceField("lines.month").month(message.month),
+      month: try Field.month(message.month, "lines.month"),
       item: item,
-      gpuSeconds: try InvoiceField("lines.gpu_seconds").number(message.gpuSeconds, in: allowedSeconds),
-      ledgerMicros: try InvoiceField("lines.ledger_micros").number(message.ledgerMicros, in: 0...Invoice.maximumMicros),
-      net: Cents(try InvoiceField("lines.net_cents").number(message.netCents, in: 0...Invoice.maximumNetCents)))
+      gpuSeconds: try Field.number(message.gpuSeconds, "lines.gpu_seconds", allowedSeconds),
+      ledgerMicros: try Field.number(message.ledgerMicros, "lines.ledger_micros", 0...Invoice.maximumMicros),
+      net: Cents(try Field.number(message.netCents, "lines.net_cents", 0...Invoice.maximumNetCents)))
   }
 }
 
 extension InvoiceItem {
-  fileprivate init(_ item: WireInvoiceLine.OneOf_Item?) throws(InvoiceDecodingError) {
+  fileprivate init(_ item: WireInvoiceLine.OneOf_Item?) throws(DocumentError) {
     switch item {
     case .gpuTime(let time):
-      let gpuClass = try InvoiceField("lines.gpu_class").text(time.gpuClass, maximumBytes: Self.maximumClassBytes)
-      let micros = try InvoiceField("lines.price_micros").number(time.priceMicros, in: 0...Invoice.maximumMicros)
+      let gpuClass = try Field.requiredLine(time.gpuClass, "lines.gpu_class", atMost: Self.maximumClassBytes)
+      let micros = try Field.number(time.priceMicros, "lines.price_micros", 0...Invoice.maximumMicros)
       self = .gpuTime(gpuClass: gpuClass, price: Price(micros: micros))
     case .adjustment(let adjustment):
-      let field = InvoiceField("lines.description")
       self = .adjustment(
-        id: try InvoiceField("lines.id").identifier(adjustment.id),
-        description: try field.text(adjustment.description_p, maximumBytes: Self.maximumDescriptionBytes))
+        id: try Field.identifier(adjustment.id, "lines.id"),
+        description: try Field.requiredLine(
+          adjustment.description_p, "lines.description", atMost: Self.maximumDescriptionBytes))
     case nil:
       throw .field("lines.item", value: "missing", allowed: "gpu_time or adjustment")
     }

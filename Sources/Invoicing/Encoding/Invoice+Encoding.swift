@@ -1,10 +1,11 @@
 import Market
 import NodeCrypto
+import Records
 import Wire
 
-extension Invoice {
-  /// The canonical encoding, which the seller signs.
-  public func encoded() -> [UInt8] {
+extension Invoice: WireCoded {
+  /// The message whose canonical encoding the seller signs.
+  public var wire: WireSalesInvoice {
     var message = WireSalesInvoice()
     message.kind = UInt32(kind.rawValue)
     message.number = number.wire
@@ -20,7 +21,7 @@ extension Invoice {
     message.isCancellation = isCancellation
     message.lines = lines.map(\.wire)
     message.note = note
-    return message.encoded()
+    return message
   }
 }
 

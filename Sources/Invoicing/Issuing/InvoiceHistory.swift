@@ -39,6 +39,15 @@ public struct InvoiceHistory: Sendable {
     return (sales + reversedLines).grouped()
   }
 
+  /// The tax treatment under which each item was last billed; nil for an item that is on no document in force.
+  public func taxTreatments(of items: [BillableItem]) -> [TaxTreatment?] {
+    var treatments: [LineKey: TaxTreatment] = [:]
+    for invoice in inForce {
+      for line in invoice.lines { treatments[LineKey(month: line.month, item: line.item)] = invoice.tax }
+    }
+    return items.map { treatments[LineKey(month: $0.month, item: $0.item)] }
+  }
+
   /// The months that are invoiced. A cancellation reopens its month until the month is issued again.
   var invoicedMonths: Set<Month> {
     var months: Set<Month> = []

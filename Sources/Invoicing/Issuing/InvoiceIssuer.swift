@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 
 /// Makes a seller's next invoices and credit notes for one customer.
 ///

@@ -1,4 +1,5 @@
 import Market
+import Records
 import Wire
 
 extension InvoiceLine {

@@ -60,7 +60,7 @@ public struct InvoiceSettings: Hashable, Sendable {
 public struct Customer: Sendable {
   /// The key that its node has now.
   public let node: NodeID
-  /// The keys that it had before, the most recent first.
+  /// The keys that it had before.
   public let formerKeys: [NodeID]
   /// What it says about itself.
   public let stated: BusinessDetails

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 
 /// Why a seller cannot issue or cancel an invoice.
 public enum InvoicingError: Error, Equatable, CustomStringConvertible {
@@ -24,7 +25,7 @@ public enum InvoicingError: Error, Equatable, CustomStringConvertible {
   /// The document is a cancellation, which is final.
   case cancellationIsFinal(InvoiceNumber)
   /// The result would break a limit of the format, so the customer would refuse it.
-  case invalid(InvoiceDecodingError)
+  case invalid(DocumentError)
 
   /// What is missing or wrong, and what to do about it.
   public var description: String {

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Records
 import Settlement
 
 /// An invoice or a credit note from one seller to one customer.

@@ -22,10 +22,13 @@ public enum TaxTreatment: Hashable, Sendable {
     return basisPoints
   }
 
-  /// What is left of an amount that includes tax once the tax is taken out, in the same unit.
-  public func net(of gross: Int64) -> Int64 {
-    gross.scaled(by: Self.wholeBasisPoints, over: Self.wholeBasisPoints + basisPoints)
+  /// The tax that an amount includes at a rate, in the same unit and rounded to the nearest.
+  public static func tax(includedIn gross: Int64, basisPoints: Int64) -> Int64 {
+    gross.scaled(by: basisPoints, over: wholeBasisPoints + basisPoints)
   }
+
+  /// An amount without the tax that it includes, in the same unit.
+  func net(of gross: Int64) -> Int64 { gross - Self.tax(includedIn: gross, basisPoints: basisPoints) }
 
   /// The tax on a net total, rounded to cents as rule BR-CO-17 of EN 16931 requires.
   func amount(on net: Cents) -> Cents { Cents(net.count.scaled(by: basisPoints, over: Self.wholeBasisPoints)) }

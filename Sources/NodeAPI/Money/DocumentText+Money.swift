@@ -154,18 +154,22 @@ extension DocumentText {
 
   /// The table that `earnings` shows.
   public func earnings(_ rows: [EarningsDocument]) -> String {
-    guard !rows.isEmpty else { return "Nothing is earned yet: only leases that a worker runs are metered." }
-    let figures = ["SOLD", "IDLE", "EARNED", "CLAIMED", "PER kWh"].map { TextTable.Column($0, .decimal) }
-    var table = TextTable([.init("MONTH"), .init("CLASS"), .init("MACHINE")] + figures, spare: ["CLAIMED", "MACHINE"])
+    guard !rows.isEmpty else { return "Nothing is earned yet. A sale counts once both nodes have signed its amount." }
+    let figures = ["SOLD", "IDLE", "EARNED", "TAX", "CLAIMED", "PER kWh"].map { TextTable.Column($0, .decimal) }
+    var table = TextTable(
+      [.init("MONTH"), .init("CLASS"), .init("MACHINE")] + figures, spare: ["CLAIMED", "MACHINE", "IDLE"])
+    let hasTax = rows.contains { $0.taxMicros != 0 }
     for row in rows {
-      table.append([
-        .init(row.month), .init(row.gpuClass), .init(String(row.machine.prefix(16))),
-        .init(gpuHours(row.soldGpuSeconds)), .init(gpuHours(row.idleGpuSeconds)),
-        cell(row.agreedMicros, .bold), cell(row.claimedMicros, .yellow),
-        row.perKwhMicros.map { cell($0 / 10_000 * 10_000) } ?? "",
-      ])
+      let isMetered = row.source == .leases
+      var cells: [TextTable.Cell] = [.init(row.month), .init(isMetered ? row.gpuClass : row.source.rawValue)]
+      cells.append(.init(String(row.machine.prefix(16))))
+      cells += [row.soldGpuSeconds, row.idleGpuSeconds].map { .init(isMetered ? gpuHours($0) : "") }
+      cells += [cell(row.agreedMicros - row.taxMicros, .bold), hasTax ? cell(row.taxMicros) : ""]
+      cells += [cell(row.claimedMicros, .yellow), row.perKwhMicros.map { cell($0 / 10_000 * 10_000) } ?? ""]
+      table.append(cells)
     }
-    return table.render(colours: colours, width: width) + "\n" + style("In GPU-hours and \(currency).", .dim)
+    let legend = "In GPU-hours and \(currency)." + (hasTax ? " Customers owe EARNED plus TAX." : "")
+    return table.render(colours: colours, width: width) + "\n" + style(legend, .dim)
   }
 
   /// The rows of `lease ID` about its meter.

@@ -30,6 +30,8 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var bookedMicros: Int64?
   /// Why the balance may be incomplete after a restore, for people; nil when it is complete.
   public var doubt: String?
+  /// How many invoices and credit notes the two nodes have issued to each other.
+  public var invoiceCount: Int?
 
   /// One with the fields that are always there.
   public init(
@@ -229,11 +231,26 @@ public struct ReadingDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What the GPUs of one class and machine have earned in a month: the element of `GET /v1/earnings`.
+/// What one source has earned in a month: the element of `GET /v1/earnings`.
 public struct EarningsDocument: Codable, Hashable, Sendable {
+  /// Where the money comes from.
+  public enum Source: String, CaseIterable, Codable, Comparable, Sendable {
+    /// The leases of one class and machine.
+    case leases
+    /// Sales without a meter reading, which the renter has admitted with a correction.
+    case unmetered
+    /// Corrections in a renter's favour.
+    case corrections
+
+    /// In the order of the cases.
+    public static func < (left: Self, right: Self) -> Bool { allCases.prefix { $0 != right }.contains(left) }
+  }
+
   /// The month in UTC, such as `2026-12`.
   public var month: String
-  /// The class's id.
+  /// Where the money comes from.
+  public var source: Source
+  /// The class's id; empty unless the source is `leases`.
   public var gpuClass: String
   /// The machine's name; empty for leases that never had one.
   public var machine: String
@@ -241,26 +258,30 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
   public var soldGpuSeconds: Int64
   /// The GPU time in which node and worker ran and nothing was charged.
   public var idleGpuSeconds: Int64
-  /// What both have signed.
+  /// What both have signed, with tax. Negative for corrections.
   public var agreedMicros: Int64
+  /// The tax that `agreedMicros` includes.
+  public var taxMicros: Int64
   /// What only this node has signed.
   public var claimedMicros: Int64
   /// The energy of the leases in which it was measured.
   public var joules: Int64?
-  /// What those leases have earned for each kWh.
+  /// What those leases have earned for each kWh, with tax.
   public var perKwhMicros: Int64?
 
   /// One with the fields that are always there.
   public init(
-    month: String, gpuClass: String, machine: String, soldGpuSeconds: Int64, idleGpuSeconds: Int64, agreedMicros: Int64,
-    claimedMicros: Int64
+    month: String, source: Source, gpuClass: String, machine: String, soldGpuSeconds: Int64, idleGpuSeconds: Int64,
+    agreedMicros: Int64, taxMicros: Int64, claimedMicros: Int64
   ) {
     self.month = month
+    self.source = source
     self.gpuClass = gpuClass
     self.machine = machine
     self.soldGpuSeconds = soldGpuSeconds
     self.idleGpuSeconds = idleGpuSeconds
     self.agreedMicros = agreedMicros
+    self.taxMicros = taxMicros
     self.claimedMicros = claimedMicros
   }
 }

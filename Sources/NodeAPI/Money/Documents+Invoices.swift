@@ -1,4 +1,4 @@
-/// What both sides have signed in a month, with the proofs: `GET /v1/invoices/{month}`.
+/// The statement of account: what both sides have signed in a month, with the proofs. `GET /v1/invoices/{month}`.
 public struct InvoiceDocument: Codable, Hashable, Sendable {
   /// `p2pnode-invoice-v1`.
   public var format: String
@@ -81,8 +81,10 @@ public struct InvoiceLineDocument: Codable, Hashable, Sendable {
   public var gpuSeconds: Int64
   /// What a lease or a correction charges, with tax.
   public var grossMicros: Int64
-  /// The tax in that, at the seller's rate.
+  /// The tax in that.
   public var taxMicros: Int64
+  /// The rate in hundredths of a percent, if it is not that of the lease's provider or the correction's author.
+  public var taxBasisPoints: Int64?
   /// What a payment or a refund has moved.
   public var paidMicros: Int64
   /// The receipt of a lease.

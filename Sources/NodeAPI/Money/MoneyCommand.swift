@@ -29,7 +29,7 @@ extension CommandTopic {
   /// Commands for accounts and payments.
   package static let money = CommandTopic([
     AccountsDeclaration(), PayDeclaration(), PaidDeclaration(), ConfirmDeclaration(), DeclineDeclaration(),
-    CorrectDeclaration(), WaiveDeclaration(), AcceptDeclaration(), EarningsDeclaration(),
+    CorrectDeclaration(), WaiveDeclaration(), AcceptDeclaration(), EarningsDeclaration(), InvoicesDeclaration(),
   ])
 }
 

@@ -156,7 +156,7 @@ public struct DaySumDocument: Codable, Hashable, Sendable {
   public var joules: Int64
   /// What the energy has cost, as far as its price is known.
   public var costMicros: Int64
-  /// Of leases what both sides have signed; of idle work what the owner's figure gives.
+  /// Of leases the sales that both sides have signed, without tax; of idle work what the owner's figure gives.
   public var earnedMicros: Int64
 
   /// One with the fields that are always there.

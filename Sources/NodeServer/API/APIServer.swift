@@ -49,7 +49,10 @@ struct APIServer: Sendable {
     addBookRoutes(api)
     addTradeRoutes(api)
     if let leases { addLeaseRoutes(api, leases) }
-    if let ledger { addMoneyRoutes(api, ledger) }
+    if let ledger {
+      addMoneyRoutes(api, ledger)
+      addInvoiceRoutes(api, ledger)
+    }
     addQuoteRoutes(api)
     addMarketDataRoutes(api)
     addRecordRoutes(api)

@@ -50,7 +50,9 @@ struct ConfigurationFile: Sendable {
     self.lines = lines
     if let offers = standing?.sequence { mapping[StandingSettings.list.name] = try Self.lines(of: offers, path: path) }
     do {
-      let utf8 = Array((standing == nil ? text : try Yams.serialize(node: .mapping(mapping))).utf8)
+      let hasCustomers = try Self.flattenCustomers(in: &mapping)
+      let isRewritten = standing != nil || hasCustomers
+      let utf8 = Array((isRewritten ? try Yams.serialize(node: .mapping(mapping)) : text).utf8)
       values = try YAMLSnapshot(data: utf8.span.bytes, providerName: path, parsingOptions: .default)
     } catch {
       throw .notYAML(path: path, why: Self.text(error))
@@ -69,6 +71,22 @@ struct ConfigurationFile: Sendable {
           throw ConfigurationError(error, ofOffer: index, location: location(path, offer.mark?.line))
         }
       })
+  }
+
+  /// Turns each entry of `invoice.customers` into one line of YAML, for the same reason.
+  ///
+  /// - Returns: whether the file has that setting.
+  private static func flattenCustomers(in root: inout Node.Mapping) throws -> Bool {
+    guard var section = root["invoice"]?.mapping, let customers = section["customers"]?.sequence else { return false }
+    let lines = try customers.map { customer in
+      guard var fields = customer.mapping else { return customer }
+      fields.style = .flow
+      let line = try Yams.serialize(node: .mapping(fields), width: -1, allowUnicode: true)
+      return Node(line.trimmingCharacters(in: .newlines))
+    }
+    section["customers"] = Node(lines)
+    root["invoice"] = .mapping(section)
+    return true
   }
 
   /// Where a setting is in the file, such as `config.yaml, line 3`.

@@ -1,4 +1,5 @@
 import Accounts
+import Invoicing
 import Leases
 import Market
 import NodeAPI
@@ -23,9 +24,6 @@ extension MoneySettings {
     func span(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
       try layers.required(key) { DurationText.parse($0).flatMap { Conditions.spans.contains($0) ? $0 : nil } }
     }
-    func text(_ key: ConfigurationKey) throws(ConfigurationError) -> String {
-      try layers.value(key, Self.line(Business.longestText)) ?? ""
-    }
     policy.strangerMicros = try amount(Self.stranger)
     policy.knownMicros = try amount(Self.known)
     let budget = max(policy.strangersMicros, policy.strangerMicros * Self.strangersPerBudget)
@@ -42,12 +40,7 @@ extension MoneySettings {
     policy.rules.unseenMilliseconds = try span(Self.unseen)
     policy.rules.earlyMilliseconds = min(policy.rules.earlyMilliseconds, genesis.slotMilliseconds)
     policy.rules.readingMilliseconds = min(policy.rules.readingMilliseconds, max(1000, genesis.slotMilliseconds / 2))
-    policy.business.name = try text(Self.name)
-    policy.business.address = try text(Self.address)
-    policy.business.taxID = try text(Self.taxID)
-    policy.business.taxBasisPoints = try layers.required(Self.tax) {
-      Decimal.parse($0).flatMap { (0...100_000_000).contains($0) && $0.isMultiple(of: 10_000) ? $0 / 10_000 : nil }
-    }
+    policy.invoicing = try InvoiceSettings(layers)
     for kind in PaymentMethod.Kind.allCases {
       if let way = try Self.way(kind, layers, currency: genesis.currency) { policy.methods.append(way) }
     }
@@ -161,19 +154,13 @@ extension MoneySettings {
   private static let other = ConfigurationKey.live("pay.other", allowed: aLine, "Another way to pay, in words")
   private static let confirm = ConfigurationKey.live(
     "pay.confirm", allowed: "a command for /bin/sh", "The program that says which payments have come")
-  private static let name = ConfigurationKey.live(
-    "invoice.name", allowed: aLine, "The owner's name, for invoices and counterparties")
-  private static let address = ConfigurationKey.live("invoice.address", allowed: aLine, "The owner's postal address")
-  private static let taxID = ConfigurationKey.live("invoice.tax_id", allowed: aLine, "The owner's tax number")
-  private static let tax = ConfigurationKey.live(
-    "invoice.tax_percent", standard: "0", allowed: "0 to 100, with at most 2 decimals",
-    "The tax that the node's prices include")
 
-  static let keys = [
-    stranger, strangers, known, nodes, allow, block, coverWithin, earlyEnd, pauseAfter, endAfter, unseen, bitcoin,
-    lightning, bitcoinRate, token, contract, chain,
-    symbol, decimals, tokenRate, iban, holder, bankRate, other, confirm, name, address, taxID, tax,
-  ]
+  static let keys =
+    [
+      stranger, strangers, known, nodes, allow, block, coverWithin, earlyEnd, pauseAfter, endAfter, unseen, bitcoin,
+      lightning, bitcoinRate, token, contract, chain,
+      symbol, decimals, tokenRate, iban, holder, bankRate, other, confirm,
+    ] + InvoiceSettings.Keys.all
 
 }
 

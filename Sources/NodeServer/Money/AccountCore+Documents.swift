@@ -15,10 +15,8 @@ extension AccountCore {
     }
   }
 
-  /// Every lease that this node has sold, in any order.
-  var soldLeases: [Charge] {
-    counterparties.map(journal(of:)).flatMap { journal in journal.charges.values.filter(journal.isSold) }
-  }
+  /// This node's sales to all customers.
+  var ownSales: [SalesEntry] { counterparties.flatMap { sales(with: $0, by: .own) } }
 
   var statusDocument: LedgerStatusDocument {
     LedgerStatusDocument(
@@ -35,6 +33,7 @@ extension AccountCore {
       buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
       leasesAccused: journal.conduct.accused)
     document.bookedMicros = journal.bookedMicros
+    document.invoiceCount = journal.invoices.count
     document.doubt = doubt(about: node)?.text(about: node)
     guard let stated = conditions(of: node) else { return document }
     document.ways = stated.methods.map { "\($0.kind)" }

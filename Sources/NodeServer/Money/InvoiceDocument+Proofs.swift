@@ -1,5 +1,6 @@
 import Accounts
 import Foundation
+import Invoicing
 import Leases
 import Market
 import NodeAPI
@@ -7,16 +8,16 @@ import NodeCrypto
 import Records
 import Settlement
 
-/// Why an invoice is invalid.
+/// Why a statement of account is invalid.
 struct InvoiceError: Error, CustomStringConvertible {
   let description: String
 
   init(_ description: String) { self.description = description }
 }
 
-/// Writing an invoice, and checking one by writing its lines again from their proofs.
+/// Writing a statement of account, and checking one by writing its lines again from their proofs.
 extension InvoiceDocument {
-  /// The invoice of a month, with all nodes or with one.
+  /// The statement for a month, with all nodes or with one.
   init(
     _ month: Month, with node: NodeID?, of core: AccountCore, by identity: Identity,
     network: NetworkID
@@ -37,8 +38,12 @@ extension InvoiceDocument {
         InvoicePartyDocument(
           core.conditions(of: other)?.business ?? Business(),
           keys: [other] + keys.subtracting(core.ownKeys + [other]).sorted()))
-      lines += try charges.map { try line($0, ReceiptDocument($0.receipt, network: network)) }
-      lines += try payments.map(line)
+      let rates = SalesTaxRates(AccountSide.allCases.flatMap { core.sales(with: other, by: $0) })
+      for charge in charges {
+        let receipt = try ReceiptDocument(charge.receipt, network: network)
+        lines.append(try line(charge, receipt, taxBasisPoints: rates.leases[charge.sale.trade]))
+      }
+      lines += try payments.map { try line($0, taxBasisPoints: rates.corrections[$0.payment.key]) }
     }
     lines.sort { ($0.timeMs, $0.id) < ($1.timeMs, $1.id) }
     (grossMicros, taxMicros, paidMicros) = sums
@@ -78,18 +83,21 @@ extension InvoiceDocument {
   /// The line that a proof gives, and the key under which it counts once.
   private func proven(_ shown: InvoiceLineDocument, network: NetworkID) throws -> (InvoiceLineDocument, String) {
     guard let proof = Data(base64Encoded: shown.proof) else { throw InvoiceError("the proof is not Base64") }
+    let rate = shown.taxBasisPoints
+    guard (0...10_000).contains(rate ?? 0) else { throw InvoiceError("the tax rate is not 0 to 100%") }
     guard let receipt = shown.receipt else {
       let signed = try SignedPayment(decoding: Array(proof))
       try signed.verify(network: network)
       guard signed.state == .agreed else { throw InvoiceError("only one party has signed it") }
-      return (try line(signed), signed.payment.key.hex)
+      return (try line(signed, taxBasisPoints: rate), signed.payment.key.hex)
     }
     guard receipt.network == self.network else { throw InvoiceError("the receipt is of another network") }
     let (sale, record) = (
       Sale(try receipt.verify().terms, memoryMiB: 0), try LeaseMessage(decoding: Array(proof)).record
     )
     try record.verify(sale, network: network)
-    return (try line(Charge(sale, receipt: try receipt.receipt(), record: record), receipt), sale.trade.hex)
+    let charge = Charge(sale, receipt: try receipt.receipt(), record: record)
+    return (try line(charge, receipt, taxBasisPoints: rate), sale.trade.hex)
   }
 
   private var sums: (Int64, Int64, Int64) {
@@ -104,28 +112,32 @@ extension InvoiceDocument {
 
   // MARK: Lines
 
-  private func line(_ charge: Charge, _ receipt: ReceiptDocument) throws -> InvoiceLineDocument {
+  private func line(_ charge: Charge, _ receipt: ReceiptDocument, taxBasisPoints: Int64?) throws -> InvoiceLineDocument
+  {
     let (trade, terms) = (charge.sale.trade, charge.sale.terms)
     let side = try side(seller: terms.provider, buyer: terms.buyer, currency: terms.currency)
     var line = InvoiceLineDocument(
       id: trade.hex, kind: "lease", timeMs: charge.time.milliseconds, counterparty: side.other, text: charge.text,
       gpuSeconds: charge.reading?.gpuSeconds ?? 0,
-      grossMicros: side.sign * charge.agreedMicros, taxMicros: side.sign * side.seller.tax(in: charge.agreedMicros),
+      grossMicros: side.sign * charge.agreedMicros, taxMicros: 0,
       paidMicros: 0,
       proof: Data(LeaseMessage(trade: trade, record: charge.record.proof).encoded()).base64EncodedString())
     line.receipt = receipt
+    line.setTax(basisPoints: taxBasisPoints, usual: side.seller.taxBasisPoints)
     return line
   }
 
-  private func line(_ signed: SignedPayment) throws -> InvoiceLineDocument {
+  private func line(_ signed: SignedPayment, taxBasisPoints: Int64?) throws -> InvoiceLineDocument {
     let payment = signed.payment
     let side = try side(seller: payment.payee, buyer: payment.payer, currency: payment.currency)
     let (waived, paid) = payment.kind == .correction ? (payment.micros, 0) : (0, payment.micros)
-    return InvoiceLineDocument(
+    var line = InvoiceLineDocument(
       id: payment.id.hex, kind: "\(payment.kind)", timeMs: payment.time.milliseconds, counterparty: side.other,
       text: payment.text, gpuSeconds: 0,
-      grossMicros: -side.sign * waived, taxMicros: -side.sign * side.seller.tax(in: waived),
+      grossMicros: -side.sign * waived, taxMicros: 0,
       paidMicros: side.sign * paid, proof: Data(signed.encoded()).base64EncodedString())
+    line.setTax(basisPoints: taxBasisPoints, usual: side.seller.taxBasisPoints)
+    return line
   }
 
   private func side(seller: NodeID, buyer: NodeID, currency: String) throws -> (
@@ -146,11 +158,30 @@ extension InvoicePartyDocument {
       keys: keys.map(\.hex), name: business.name, address: business.address, taxId: business.taxID,
       taxBasisPoints: business.taxBasisPoints)
   }
+}
 
-  /// The tax that an amount includes, to the nearest micro-unit.
-  fileprivate func tax(in gross: Int64) -> Int64 {
-    let whole = Int128(10_000 + taxBasisPoints)
-    return Int64((Int128(gross) * Int128(taxBasisPoints) + whole / 2) / whole)
+extension InvoiceLineDocument {
+  /// Sets the tax at the line's own rate, or else at the usual one.
+  ///
+  /// The first release knows only the usual rate, so the line states its own only where that makes a difference.
+  fileprivate mutating func setTax(basisPoints: Int64?, usual: Int64) {
+    taxBasisPoints = grossMicros == 0 || basisPoints == usual ? nil : basisPoints
+    taxMicros = TaxTreatment.tax(includedIn: grossMicros, basisPoints: taxBasisPoints ?? usual)
+  }
+}
+
+/// The tax rates of an account's sales, by the documents behind them.
+private struct SalesTaxRates {
+  private(set) var leases: [TradeID: Int64] = [:]
+  private(set) var corrections: [Digest: Int64] = [:]
+
+  init(_ entries: [SalesEntry]) {
+    for entry in entries {
+      switch entry.source {
+      case .lease(let charge): leases[charge.sale.trade] = entry.taxBasisPoints
+      case .unmeteredSale(let payment), .correction(let payment): corrections[payment.key] = entry.taxBasisPoints
+      }
+    }
   }
 }
 

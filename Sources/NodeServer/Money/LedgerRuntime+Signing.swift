@@ -104,7 +104,7 @@ extension LedgerRuntime {
   /// Takes an account that is in doubt as complete.
   func acceptBalance(with other: NodeID) async throws -> AccountHistoryDocument {
     try await perform { accounts in
-      guard accounts.doubt(about: other) != nil else {
+      guard accounts.doubt(about: other) != nil || accounts.mayLackInvoices(to: other) else {
         throw Problem.notNow("Nothing to accept", "the balance with \(other.short()) is not in doubt")
       }
       return ([.acceptBalance(other)], ())

@@ -39,44 +39,80 @@ struct ServiceLog: Sendable {
     return due
   }
 
-  /// A row for each month, class and machine, the latest month first.
-  func earnings(_ sold: [Charge], claim: (Charge) -> Int64) -> [EarningsDocument] {
-    struct Key: Hashable {
-      let month: Month
-      let gpuClass, machine: String
-    }
-    var rows: [Key: (charges: [Charge], idleMs: Int128)] = [:]
+  /// A row for each month, class and machine, and rows for each month's unmetered sales and corrections. The latest month
+  /// comes first.
+  func earnings(_ sales: [SalesEntry]) -> [EarningsDocument] {
+    var rows: [EarningsRow.Key: EarningsRow] = [:]
     for time in times {
       for (month, span) in Month.pieces(from: .zero + time.sinceMs, to: .zero + time.untilMs) {
-        rows[Key(month: month, gpuClass: time.gpuClass, machine: time.machine), default: ([], 0)].idleMs += Int128(span)
+        let key = EarningsRow.Key(month: month, source: .leases, gpuClass: time.gpuClass, machine: time.machine)
+        rows[key, default: EarningsRow()].idleMilliseconds += Int128(span)
       }
     }
-    for charge in sold where charge.agreedMicros + claim(charge) > 0 {
-      let (terms, machine) = (charge.sale.terms, charge.gpu.flatMap { latest[$0] }.map { times[$0].machine } ?? "")
-      func key(_ month: Month) -> Key { Key(month: month, gpuClass: terms.gpuClass, machine: machine) }
-      rows[key(Month(of: charge.time)), default: ([], 0)].charges.append(charge)
-      guard let reading = charge.reading else { continue }
-      for (month, span) in Month.pieces(from: terms.start, to: reading.time) {
-        rows[key(month)]?.idleMs -=
-          Int128(reading.gpuSeconds) * 1000 * Int128(span) / Int128(reading.time - terms.start)
+    for entry in sales where entry.micros != 0 || entry.claimedMicros > 0 {
+      var key = rowKey(of: entry)
+      rows[key, default: EarningsRow()].entries.append(entry)
+      // A lease is booked in one month, but it keeps its GPUs busy in every month in which it runs.
+      guard let charge = entry.charge, let reading = charge.reading else { continue }
+      let start = charge.sale.terms.start
+      for (month, span) in Month.pieces(from: start, to: reading.time) {
+        key.month = month
+        rows[key]?.idleMilliseconds -= Int128(reading.gpuSeconds) * 1000 * Int128(span) / Int128(reading.time - start)
       }
     }
-    return rows.map { key, row in
-      var document = EarningsDocument(
-        month: "\(key.month)", gpuClass: key.gpuClass, machine: key.machine,
-        soldGpuSeconds: row.charges.sum { $0.reading?.gpuSeconds ?? 0 },
-        idleGpuSeconds: Int64(clamping: max(0, row.idleMs / 1000)), agreedMicros: row.charges.sum(\.agreedMicros),
-        claimedMicros: row.charges.sum(claim))
-      func energy(_ charge: Charge) -> Int64 { charge.reading?.evidence?.joules ?? 0 }
-      let (joules, earned) = (row.charges.sum(energy), row.charges.sum { energy($0) > 0 ? $0.agreedMicros : 0 })
-      if joules > 0 {
-        (document.joules, document.perKwhMicros) = (
-          joules, Int64(clamping: Int128(earned) * 3_600_000 / Int128(joules))
-        )
-      }
-      return document
-    }.sorted {
-      ($1.month, $1.agreedMicros, $0.gpuClass, $0.machine) < ($0.month, $0.agreedMicros, $1.gpuClass, $1.machine)
+    return rows.map { $1.document(for: $0) }.sorted { left, right in
+      (right.month, left.source, right.agreedMicros, left.gpuClass, left.machine)
+        < (left.month, right.source, left.agreedMicros, right.gpuClass, right.machine)
     }
   }
+
+  private func rowKey(of entry: SalesEntry) -> EarningsRow.Key {
+    switch entry.source {
+    case .lease(let charge):
+      let machine = charge.gpu.flatMap { latest[$0] }.map { times[$0].machine } ?? ""
+      return .init(month: entry.month, source: .leases, gpuClass: charge.sale.terms.gpuClass, machine: machine)
+    case .unmeteredSale:
+      return .init(month: entry.month, source: .unmetered)
+    case .correction:
+      return .init(month: entry.month, source: .corrections)
+    }
+  }
+}
+
+/// What belongs to one row of `earnings`.
+private struct EarningsRow {
+  struct Key: Hashable {
+    var month: Month
+    let source: EarningsDocument.Source
+    var gpuClass = ""
+    var machine = ""
+  }
+
+  private static let joulesPerKilowattHour: Int128 = 3_600_000
+
+  var entries: [SalesEntry] = []
+  var idleMilliseconds: Int128 = 0
+
+  func document(for key: Key) -> EarningsDocument {
+    var document = EarningsDocument(
+      month: "\(key.month)", source: key.source, gpuClass: key.gpuClass, machine: key.machine,
+      soldGpuSeconds: entries.sum { $0.charge?.reading?.gpuSeconds ?? 0 },
+      idleGpuSeconds: Int64(clamping: max(0, idleMilliseconds / 1000)), agreedMicros: entries.sum(\.micros),
+      taxMicros: entries.sum(\.taxMicros), claimedMicros: entries.sum(\.claimedMicros))
+    let measured = entries.filter { $0.joules > 0 }
+    guard !measured.isEmpty else { return document }
+    let joules = measured.sum(\.joules)
+    document.joules = joules
+    document.perKwhMicros = Int64(
+      clamping: Int128(measured.sum(\.micros)) * Self.joulesPerKilowattHour / Int128(joules))
+    return document
+  }
+}
+
+extension SalesEntry {
+  fileprivate var charge: Charge? {
+    if case .lease(let charge) = source { charge } else { nil }
+  }
+
+  fileprivate var joules: Int64 { charge?.reading?.evidence?.joules ?? 0 }
 }

@@ -48,7 +48,8 @@ extension StandingRuntime {
   private func document(_ settings: StandingSettings, _ situation: Situation, _ supply: Supply) async throws
     -> StandingDocument
   {
-    let earned = await earnedByLeases(since: calendar.midnight(before: NodeRuntime.now))
+    let midnight = calendar.midnight(before: NodeRuntime.now)
+    let earned = await leases.ledger.snapshot.ownSales.sum { $0.netMicros(earnedSince: midnight) }
     let now = NodeRuntime.now
     var document = StandingDocument(
       offers: settings.offers.map(\.document), classes: situation.week(of: supply, devices: devices, at: now),
@@ -60,14 +61,5 @@ extension StandingRuntime {
     (document.powerPrice, document.idleEarns) = (settings.priceText, settings.earnsText)
     document.shed = try journal.meter.event.map(signed)
     return document
-  }
-
-  /// What is signed of each lease counts as spread evenly over its time.
-  private func earnedByLeases(since start: Timestamp) async -> Int64 {
-    await leases.ledger.snapshot.soldLeases.sum { charge in
-      let begin = charge.sale.terms.start
-      guard let end = charge.reading?.time, end > max(start, begin) else { return 0 }
-      return Int64(Int128(charge.agreedMicros) * Int128(end - max(start, begin)) / Int128(end - begin))
-    }
   }
 }

@@ -4,13 +4,13 @@ import NodeAPI
 import NodeClient
 import NodeServer
 
-/// `p2pnode invoice`: a month's leases and payments with their proofs.
+/// `p2pnode invoice`: the statement of account, which has a month's leases and payments with their proofs.
 struct InvoiceCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
-    commandName: "invoice", abstract: "Print a month's leases and payments with their proofs, for bookkeeping.",
+    commandName: "invoice", abstract: "Print a month's statement of account, with proofs.",
     discussion: """
       It has what both sides have signed. p2pnode verify checks the file, in any of the formats. csv-de is for a \
-      spreadsheet with German settings.
+      spreadsheet with German settings. To bill a customer, use p2pnode invoices.
 
       Example: p2pnode invoice --month 2026-12 --node 7f3a --format html > december.html
       """)
@@ -28,7 +28,11 @@ struct InvoiceCommand: ReportingCommand {
       throw ValidationError("--month is \"\(month ?? "")\"; allowed: \(Month.allowed)")
     }
     let client = NodeClient(dataDirectory: data.directory.path)
-    try CommandResult(output: format.text(await client.call(.invoice(wanted, node: node)))).finish()
+    var result = CommandResult(output: try format.text(await client.call(.invoice(wanted, node: node))))
+    let accounts =
+      if let node { [try await client.call(.account(node)).account] } else { try await client.call(.accounts()) }
+    result.warnings = accounts.compactMap(\.doubt).map { "warning: \($0)" }
+    try result.finish()
   }
 }
 

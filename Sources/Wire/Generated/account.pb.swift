@@ -78,11 +78,22 @@ public nonisolated struct WireAccountEntry: Sendable {
     set {entry = .waiver(newValue)}
   }
 
+  /// SalesInvoice
+  public var invoice: WireAuthored {
+    get {
+      if case .invoice(let v)? = entry {return v}
+      return WireAuthored()
+    }
+    set {entry = .invoice(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Entry: Equatable, Sendable {
     case charge(WireCharge)
     case waiver(WireAuthored)
+    /// SalesInvoice
+    case invoice(WireAuthored)
 
   }
 
@@ -426,7 +437,7 @@ nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".AccountEntry"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}charge\0\u{1}waiver\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}charge\0\u{1}waiver\0\u{1}invoice\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -460,6 +471,19 @@ nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._Me
           self.entry = .waiver(v)
         }
       }()
+      case 3: try {
+        var v: WireAuthored?
+        var hadOneofValue = false
+        if let current = self.entry {
+          hadOneofValue = true
+          if case .invoice(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.entry = .invoice(v)
+        }
+      }()
       default: break
       }
     }
@@ -478,6 +502,10 @@ nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._Me
     case .waiver?: try {
       guard case .waiver(let v)? = self.entry else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case .invoice?: try {
+      guard case .invoice(let v)? = self.entry else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
     }()
     case nil: break
     }

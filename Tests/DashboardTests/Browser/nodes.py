@@ -193,7 +193,9 @@ def market(binary, directory):
     provider = Node(binary, os.path.join(directory, "provider"), genesis)
     renter = Node(binary, os.path.join(directory, "renter"), genesis)
     (provider.directory / "config.yaml").write_text(
-        "pay: {bank: {iban: DE89370400440532013000, holder: <b>Example</b>, rate: 1.25 from ECB}}")
+        "pay: {bank: {iban: DE89370400440532013000, holder: <b>Example</b>, rate: 1.25 from ECB}}\n"
+        "invoice: {name: <i>Example</i>, address: Hamburg, country: DE, tax_id: DE136695976}")
+    (renter.directory / "config.yaml").write_text("invoice: {name: Renter, address: Boston, country: US}")
     try:
         provider.start()
         renter.start([provider.get("status")["listen"]])

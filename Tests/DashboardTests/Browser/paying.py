@@ -9,7 +9,7 @@ from browser import Visitor, panel, show
 
 
 def money(stage):
-    """A debt is paid by its QR code, confirmed in the other node's page, and stands in an invoice that verifies."""
+    """A debt is paid by its QR code, confirmed in the other node's page, and is listed in a statement and invoiced."""
     payee = stage.provider.get("status")["node"]
     stage.renter.post(f"accounts/{payee}/payments", {"kind": "correction", "amount_micros": 10_000_000})
     visitors = [Visitor(stage.browser, 1280, 720, theme) for theme in ("dark", "light")]
@@ -30,8 +30,32 @@ def money(stage):
     provider.get_by_role("dialog").get_by_role("button", name="Confirm").click()
     expect(panel(renter, "Accounts")).to_contain_text("even")
     with provider.expect_download() as download:
-        panel(provider, "History").get_by_role("button", name="Invoice as html").click()
+        panel(provider, "History").get_by_role("button", name="Statement as html").click()
     verdict = subprocess.check_output([stage.provider.binary, "verify", download.value.path()], text=True)
     assert "2 lines, 10.00 USD charged, 10.00 paid" in verdict, verdict
+    invoice(stage, provider, renter)
     for visitor in visitors:
         visitor.close()
+
+
+def invoice(stage, provider, renter):
+    """The provider issues and cancels an invoice for the debt, and the renter downloads it."""
+    customer = stage.renter.get("status")["node"]
+    number = f"{customer[:12].upper()}-0001"
+    month = stage.provider.get("earnings")[0]["month"]
+    provider.get_by_role("button", name=f"Invoice {customer[:8]}").click()
+    dialog = provider.get_by_role("dialog")
+    dialog.get_by_label("Month", exact=True).fill(month)
+    dialog.get_by_role("button", name="Issue").click()
+    expect(dialog).to_contain_text(number)
+    dialog.get_by_role("button", name="Close").click()
+
+    expect(panel(renter, "Invoices")).to_contain_text("from <i>Example</i>")
+    with renter.expect_download() as download:
+        renter.get_by_role("button", name=f"{number} as xml").click()
+    assert "<ram:GrandTotalAmount>10.00<" in download.value.path().read_text()
+
+    provider.get_by_role("button", name=f"Cancel {number}").click()
+    dialog.get_by_role("button", name="Cancel the invoice").click()
+    dialog.get_by_role("button", name="Close").click()
+    expect(panel(renter, "Invoices")).to_contain_text(f"cancels {number}")

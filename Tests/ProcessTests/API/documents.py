@@ -105,7 +105,7 @@ def main():
     other = node.ask("/v1/peers")[0]["node"]
     bill = node.ask(f"/v1/accounts/{other}/bill", "POST", {"amount_micros": 1})
     node.ask(f"/v1/accounts/{other}/payments", "POST", bill["payment"])
-    for path in ("accounts", f"accounts/{other}", f"records/{other}", "earnings", "invoices/2026-12"):
+    for path in ("accounts", f"accounts/{other}", f"records/{other}", "earnings", "invoices/2026-12", "sales-invoices"):
         node.ask(f"/v1/{path}")
     print(json.dumps(sorted(node.checked)))
 

@@ -10,7 +10,7 @@ import NodeCore
 import NodeCrypto
 import Settlement
 
-/// Accounts, payments and invoices.
+/// Accounts, payments, earnings and statements of account.
 extension APIServer {
   func addMoneyRoutes(_ api: RouterGroup<BasicRequestContext>, _ ledger: LedgerRuntime) {
     api.get("accounts") { request, _ in
@@ -43,17 +43,17 @@ extension APIServer {
     }
     api.get("earnings") { _, _ in
       let (log, accounts) = await ledger.onQueue { (ledger.service, ledger.core.accounts) }
-      return try json(log.earnings(accounts.soldLeases) { accounts.journal(of: $0.sale.terms.buyer).claim(for: $0) })
+      return try json(log.earnings(accounts.ownSales))
     }
-    api.get("invoices/:month") { request, context in try await invoice(request, context, ledger) }
+    api.get("invoices/:month") { request, context in try await statement(request, context, ledger) }
   }
 
   /// The present key of the node that the path names.
-  private func counterparty(_ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws -> NodeID {
+  func counterparty(_ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws -> NodeID {
     try await counterparty(context.parameters.require("node"), ledger)
   }
 
-  private func counterparty(_ text: String, _ ledger: LedgerRuntime) async throws -> NodeID {
+  func counterparty(_ text: String, _ ledger: LedgerRuntime) async throws -> NodeID {
     let (known, ownKeys) = await ledger.read { ($0.counterparties, $0.ownKeys) }
     let node: NodeID = try await only("other node", named: text.lowercased(), hint: "; `accounts` lists them") {
       core, _ in
@@ -72,7 +72,7 @@ extension APIServer {
     return found[0]
   }
 
-  private func invoice(_ request: Request, _ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws
+  private func statement(_ request: Request, _ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws
     -> Response
   {
     let (text, query) = (try context.parameters.require("month"), request.uri.queryParameters)
@@ -86,16 +86,26 @@ extension APIServer {
     }
     var node: NodeID?
     if let digits = query["node"] { node = try await counterparty(String(digits), ledger) }
-    let invoice = try await InvoiceDocument(
-      month, with: node, of: ledger.snapshot, by: ledger.identity, network: runtime.genesis.networkID)
-    guard format != .json else { return try json(invoice) }
+    let accounts = await ledger.snapshot
+    let statement = try InvoiceDocument(
+      month, with: node, of: accounts, by: ledger.identity, network: runtime.genesis.networkID)
+    var response = format == .json ? try json(statement) : try file(of: statement, as: format)
+    // The format has no field for it, and a new one would not verify with the first release.
+    let doubtful = (node.map { [$0] } ?? accounts.counterparties).count { accounts.doubt(about: $0) != nil }
+    if doubtful > 0 { response.headers[Self.accountsInDoubt] = "\(doubtful)" }
+    return response
+  }
+
+  private static let accountsInDoubt = HTTPField.Name("P2PNode-Accounts-In-Doubt")!
+
+  private func file(of statement: InvoiceDocument, as format: InvoiceFormat) throws -> Response {
     let ending = format == .html ? "html" : "csv"
     return Response(
       status: .ok,
       headers: [
         .contentType: "text/\(ending); charset=utf-8",
-        .contentDisposition: "attachment; filename=invoice-\(month).\(ending)",
+        .contentDisposition: "attachment; filename=invoice-\(statement.month).\(ending)",
       ],
-      body: .init(byteBuffer: ByteBuffer(string: try format.text(invoice) + "\n")))
+      body: .init(byteBuffer: ByteBuffer(string: try format.text(statement) + "\n")))
   }
 }

@@ -10,12 +10,14 @@ import { gpuHours, shortID } from "../lib/text.js";
 import { moment } from "../lib/time.js";
 import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
+import { cancelInvoice, downloadInvoice, issueInvoice, totalText } from "../ticket/invoice.js";
 import { pay } from "../ticket/pay.js";
 
 /** The node whose history is shown. */
 let chosen = null;
 
-export const moneyView = () => h("div", { class: "stack" }, accountsPanel(), historyPanel(), earningsPanel());
+export const moneyView = () => h("div", { class: "stack" },
+  accountsPanel(), historyPanel(), invoicesPanel(), earningsPanel());
 
 function accountsPanel() {
   const rows = list("Accounts", ({ node }) => node, [
@@ -31,13 +33,14 @@ function accountsPanel() {
       mark("accounts");
     }),
     button("Pay", `Pay ${shortID(node)}`, () => pay(state.accounts.get(node))),
+    button("Invoice", `Invoice ${shortID(node)}`, () => issueInvoice(node)),
   ]);
   const empty = emptyLine("accounts", "Nothing is owed or paid yet: an account begins with a lease.");
   onView("money", ["accounts"], () => {
     rows.show([...state.accounts.values()]);
     empty.update(state.accounts.size === 0);
   });
-  return panel("Accounts", { tools: invoiceTools(() => ({})) }, h("p", {
+  return panel("Accounts", { tools: statementTools(() => ({})) }, h("p", {
     class: "note lead-note", text: "A balance is what both nodes have signed. What only one has signed is claimed.",
   }), rows, empty);
 }
@@ -64,7 +67,7 @@ function historyPanel() {
     ["Amount", "number", (line) => formatMicros(line.amount_micros)], ["State", "strong", (line) => line.state],
     ["What", "what", ({ text }) => text],
   ], answers);
-  const element = panel("History", { tools: invoiceTools(() => ({ node: chosen })) }, rows, follow(rows, async () => {
+  const element = panel("History", { tools: statementTools(() => ({ node: chosen })) }, rows, follow(rows, async () => {
     chosen ??= state.accounts.keys().next().value;
     setAttribute(element, "hidden", !chosen);
     if (!chosen) return [];
@@ -87,28 +90,55 @@ function answers(line) {
     line.state === "claimed" ? answer("Decline", "If it comes after all, you can still confirm it.") : null];
 }
 
+function invoicesPanel() {
+  // A row's buttons are made once, so a cancellation has to change its key.
+  const rows = list("Invoices", (invoice) => invoice.id + invoice.is_cancelled, [
+    ["Number", "", (invoice) => invoice.number], ["Date", "", (invoice) => invoice.issue_date],
+    ["Month", "", (invoice) => invoice.month],
+    ["Party", "what", ({ direction, name }) => `${direction === "issued" ? "to" : "from"} ${name}`],
+    ["Total", "number", totalText], ["Note", "what", invoiceRemark],
+  ], invoiceActions);
+  return panel("Invoices", {}, rows, follow(rows, async () => (await get("sales-invoices")).reverse()));
+}
+
+function invoiceRemark({ is_cancelled: isCancelled, cancels, corrects }) {
+  if (isCancelled) return "cancelled";
+  if (cancels) return `cancels ${cancels}`;
+  return corrects ? `corrects ${corrects}` : "";
+}
+
+function invoiceActions(invoice) {
+  const downloads = ["html", "xml"].map((format) => button(format.toUpperCase(), `${invoice.number} as ${format}`,
+    () => downloadInvoice(invoice, format)));
+  const canCancel = invoice.direction === "issued" && !invoice.is_cancelled && !invoice.cancels;
+  return [...downloads, canCancel ? button("Cancel", `Cancel ${invoice.number}`, () => cancelInvoice(invoice)) : null];
+}
+
 function earningsPanel() {
-  const rows = list("Earnings", (row) => [row.month, row.gpu_class, row.machine].join(), [
-    ["Month", "", (row) => row.month], ["Class", "", (row) => row.gpu_class], ["Machine", "", (row) => row.machine],
+  const rows = list("Earnings", (row) => [row.month, row.source, row.gpu_class, row.machine].join(), [
+    ["Month", "", (row) => row.month], ["Class", "", (row) => row.gpu_class || row.source],
+    ["Machine", "", (row) => row.machine],
     ["GPU-hours sold", "number", (row) => gpuHours(row.sold_gpu_seconds)],
     ["Idle", "number", (row) => gpuHours(row.idle_gpu_seconds)],
-    ["Earned", "number", (row) => formatMicros(row.agreed_micros)],
+    ["Net", "number", (row) => formatMicros(micros(row.agreed_micros) - micros(row.tax_micros))],
+    ["Tax", "number", (row) => formatMicros(row.tax_micros)],
+    ["Total", "number", (row) => formatMicros(row.agreed_micros)],
     ["Claimed", "number", (row) => formatMicros(row.claimed_micros)],
     ["Per kWh", "number", (row) => (row.joules ? roundMicros(row.per_kwh_micros) : "not measured")],
   ]);
   return panel("Earnings", {}, rows, follow(rows, () => get("earnings")));
 }
 
-/** A month, and buttons that download its invoice. */
-function invoiceTools(parameters) {
+/** A month, and buttons that download its statement of account. */
+function statementTools(parameters) {
   const month = h("input", {
-    type: "month", required: true, pattern: "\\d{4}-\\d\\d", "aria-label": "Month of the invoice",
+    type: "month", required: true, pattern: "\\d{4}-\\d\\d", "aria-label": "Month of the statement",
     value: new Date().toISOString().slice(0, 7),
   });
   const save = (format) => month.reportValidity() && h("a", {
     href: `/v1/invoices/${month.value}?${new URLSearchParams({ format, ...parameters() })}`,
     download: `invoice-${month.value}.${format.replace("-de", "")}`,
   }).click();
-  return [h("span", { class: "note", text: "Invoice" }), month,
-    ["csv", "csv-de", "html", "json"].map((format) => button(format.toUpperCase(), `Invoice as ${format}`, () => save(format)))];
+  return [h("span", { class: "note", text: "Statement" }), month,
+    ["csv", "csv-de", "html", "json"].map((format) => button(format.toUpperCase(), `Statement as ${format}`, () => save(format)))];
 }

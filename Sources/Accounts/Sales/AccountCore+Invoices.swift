@@ -1,0 +1,116 @@
+import Invoicing
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// What the owner wants to issue to a customer.
+public enum InvoiceOrder: Sendable {
+  /// The invoices and credit notes for a month.
+  case month(Month, InvoiceIssuer.Mode)
+  /// The cancellation of a document that this node has issued.
+  case cancellation(of: Invoice)
+}
+
+/// Why an account does not allow issuing an invoice.
+public enum InvoiceRefusal: Error, Equatable, Sendable {
+  /// After a restore, sales or invoices may be missing.
+  case inDoubt(Doubt)
+  /// After a restore, the customer's software could not return the invoices that were issued before.
+  case invoicesNotReturned
+  /// A setting is missing, or the request is not possible.
+  case invoicing(InvoicingError)
+}
+
+/// Sales and invoices.
+extension AccountCore {
+  /// One owner's sales in the account with a node.
+  ///
+  /// An entry has the tax rate at which it was invoiced. Until then it has the rate that an invoice would have now, or
+  /// the seller's usual rate if that cannot be decided yet.
+  ///
+  /// - Complexity: O(n log n) in the account's entries.
+  public func sales(with node: NodeID, by seller: AccountSide) -> [SalesEntry] {
+    let expectedBasisPoints =
+      switch seller {
+      case .own:
+        (try? policy.invoicing.taxTreatment(for: customer(node)))?.basisPoints ?? policy.business.taxBasisPoints
+      case .other: conditions(of: node)?.business.taxBasisPoints ?? 0
+      }
+    var entries = journal(of: node).sales(by: seller, policy.rules)
+    let invoiced = invoices(with: node, by: seller).taxTreatments(of: entries.map(\.billableItem))
+    for index in entries.indices {
+      entries[index].taxBasisPoints = invoiced[index]?.basisPoints ?? expectedBasisPoints
+    }
+    return entries
+  }
+
+  /// The invoices and credit notes that one owner has issued in the account with a node, as far as they are on disk.
+  public func invoices(with node: NodeID, by seller: AccountSide) -> InvoiceHistory {
+    history(of: journal(of: node).invoices.values, by: seller)
+  }
+
+  /// What this node's sales to a customer in a month exceed its invoices by, in micro-units with tax.
+  public func unbilledMicros(to node: NodeID, in month: Month) -> Int64 {
+    let unbilled = invoices(with: node, by: .own).unbilled(of: billableItems(of: node))
+    return unbilled.filter { $0.month == month }.sum(\.micros)
+  }
+
+  /// Whether this node was restored, and a customer's software cannot return the invoices that were issued before.
+  public func mayLackInvoices(to node: NodeID) -> Bool {
+    accounts[presentKey(of: node)]?.recovery.stage == .paymentsCompared
+  }
+
+  /// The documents that an order adds, without signing them. There are none if it has been carried out before.
+  public func newInvoices(to node: NodeID, _ order: InvoiceOrder, now: Timestamp) throws(InvoiceRefusal) -> [Invoice] {
+    guard let account = accounts[presentKey(of: node)] else { return [] }
+    if let doubt = doubt(about: account) { throw .inDoubt(doubt) }
+    if mayLackInvoices(to: node) { throw .invoicesNotReturned }
+
+    let otherInvoices = accounts.values.filter { $0.node != account.node }.flatMap(\.record.invoices)
+    let otherSeries = Set(otherInvoices.filter { side(of: $0) == .own }.map(\.number.series))
+    do {
+      // The record also has the invoices that are still being written, whose numbers are taken.
+      let issuer = try InvoiceIssuer(
+        settings: policy.invoicing, seller: own, customer: customer(node), currency: currency,
+        history: history(of: account.record.invoices, by: .own), otherSeries: otherSeries,
+        today: CalendarDate(of: now))
+      switch order {
+      case .month(let month, let mode):
+        return try issuer.invoices(for: month, sales: billableItems(of: node), mode: mode)
+      case .cancellation(let invoice): return try issuer.cancellations(of: invoice)
+      }
+    } catch {
+      throw .invoicing(error)
+    }
+  }
+
+  /// Signs documents for one customer. They are written together, so a crash leaves no month half invoiced.
+  mutating func issue(_ invoices: [Invoice], now: Timestamp, into effects: inout [AccountEffect]) {
+    guard let node = invoices.first?.customer.node else { return }
+    for invoice in invoices {
+      accounts[node]?.add(.invoice(invoice.signed(by: identity, network: network)), isOwn: true)
+    }
+    proceed(node, now: now, into: &effects)
+  }
+
+  private func side(of invoice: Invoice) -> AccountSide { ownKeys.contains(invoice.seller.node) ? .own : .other }
+
+  private func history(of invoices: some Sequence<Invoice>, by seller: AccountSide) -> InvoiceHistory {
+    InvoiceHistory(invoices.filter { side(of: $0) == seller })
+  }
+
+  private func billableItems(of node: NodeID) -> [BillableItem] {
+    journal(of: node).sales(by: .own, policy.rules).map(\.billableItem)
+  }
+
+  private func customer(_ node: NodeID) -> Customer {
+    let key = presentKey(of: node)
+    let formerKeys = accounts[key]?.keys.subtracting([key]).sorted() ?? []
+    let business = conditions(of: key)?.business ?? Business()
+    let stated = BusinessDetails(
+      name: business.name, address: business.address, country: Country(business.country), taxID: business.taxID)
+    return Customer(node: key, formerKeys: formerKeys, stated: stated)
+  }
+}

@@ -1,0 +1,98 @@
+import Invoicing
+import Leases
+import Market
+import NodeCrypto
+import Settlement
+
+/// One of the two owners of an account.
+public enum AccountSide: CaseIterable, Sendable {
+  /// This node's owner.
+  case own
+  /// The other node's owner.
+  case other
+
+  var opposite: AccountSide { self == .own ? .other : .own }
+}
+
+/// An agreed amount in one owner's sales to the other. Invoices, statements, earnings and the standing view all add up
+/// these entries, so they show the same money.
+public struct SalesEntry: Sendable {
+  /// The document behind an entry.
+  public enum Source: Sendable {
+    /// A metered lease.
+    case lease(Charge)
+    /// A correction by which the buyer admits a debt that no agreed reading covers.
+    case unmeteredSale(Payment)
+    /// A correction by which the seller lowers the buyer's debt.
+    case correction(Payment)
+  }
+
+  /// The document behind it.
+  public let source: Source
+  /// The tax that its amount includes, in hundredths of a percent.
+  public internal(set) var taxBasisPoints: Int64
+  /// What the provider claims for a lease beyond the agreed amount, in micro-units.
+  public let claimedMicros: Int64
+
+  init(_ source: Source, taxBasisPoints: Int64 = 0, claimedMicros: Int64 = 0) {
+    self.source = source
+    self.taxBasisPoints = taxBasisPoints
+    self.claimedMicros = claimedMicros
+  }
+
+  /// The amount in micro-units, with tax. A correction's is negative.
+  public var micros: Int64 {
+    switch source {
+    case .lease(let charge): charge.agreedMicros
+    case .unmeteredSale(let payment): payment.micros
+    case .correction(let payment): -payment.micros
+    }
+  }
+
+  /// The tax in the amount, in micro-units.
+  public var taxMicros: Int64 { TaxTreatment.tax(includedIn: micros, basisPoints: taxBasisPoints) }
+
+  /// The month in which it is booked.
+  public var month: Month {
+    switch source {
+    case .lease(let charge): Month(of: charge.time)
+    case .unmeteredSale(let payment), .correction(let payment): Month(of: payment.time)
+    }
+  }
+
+  /// The part of the amount without tax that was earned since a moment, in micro-units.
+  ///
+  /// A lease earns evenly while its machine runs. What it costs to end early is earned by then too, not in the hours that
+  /// the lease no longer uses.
+  public func netMicros(earnedSince start: Timestamp) -> Int64 {
+    let netMicros = micros - taxMicros
+    switch source {
+    case .unmeteredSale(let payment), .correction(let payment):
+      return payment.time >= start ? netMicros : 0
+    case .lease(let charge):
+      guard let reading = charge.reading else { return 0 }
+      let begin = charge.sale.terms.start
+      let end = min(reading.time, charge.stopTime)
+      guard end > start else { return 0 }
+      guard begin < start else { return netMicros }
+      return Int64(Int128(netMicros) * Int128(end - start) / Int128(end - begin))
+    }
+  }
+
+  var billableItem: BillableItem {
+    switch source {
+    case .lease(let charge):
+      let item = InvoiceItem.gpuTime(gpuClass: charge.sale.terms.gpuClass, price: charge.sale.terms.price)
+      return BillableItem(month: month, item: item, gpuSeconds: charge.reading?.gpuSeconds ?? 0, micros: micros)
+    case .unmeteredSale(let payment):
+      return BillableItem(month: month, item: Self.adjustment("GPU time, unmetered", payment), micros: micros)
+    case .correction(let payment):
+      return BillableItem(month: month, item: Self.adjustment("Correction", payment), micros: micros)
+    }
+  }
+
+  private static func adjustment(_ title: String, _ payment: Payment) -> InvoiceItem {
+    let note = payment.note.isEmpty ? "" : ": \(payment.note)"
+    return .adjustment(id: payment.key, description: "\(title) (\(payment.reference))\(note)")
+  }
+}

@@ -1,0 +1,66 @@
+import Market
+
+/// A parsed line about invoices. An invoice is named by its number or by its id.
+public enum InvoicesCommand: Hashable, Sendable {
+  /// `invoices [NODE]`.
+  case list(node: String?)
+  /// `invoices issue NODE MONTH [supplement]`.
+  case issue(node: String, InvoiceRequest)
+  /// `invoices html INVOICE` or `invoices xml INVOICE`.
+  case export(invoice: String, SalesInvoiceFormat)
+  /// `invoices cancel INVOICE`.
+  case cancel(invoice: String)
+}
+
+struct InvoicesDeclaration: CommandDeclaration {
+  private static let actions = ["issue", "html", "xml", "cancel"]
+
+  let name = "invoices"
+  let usage = "invoices [NODE | issue … | html … | xml … | cancel …]"
+  let summary = "List, issue, export and cancel invoices and credit notes."
+  let details = """
+    An issued invoice never changes, and the customer's node receives it.
+
+      invoices [NODE]               lists what you have issued and received
+      invoices issue NODE MONTH     issues the month's invoice, once
+        … supplement                also bills what has changed since then
+      invoices html INVOICE         prints it as a page
+      invoices xml INVOICE          prints it as EN 16931 XML
+      invoices cancel INVOICE       reverses it, so that you can issue it again
+
+    INVOICE is a number or an id from the list. MONTH is in UTC.
+
+    Example: invoices issue 7f3a 2026-12
+    """
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    guard let word = reader.upcoming else { return .invoices(.list(node: nil)) }
+    if word.isLowercaseHexadecimal { return .invoices(.list(node: try parser.nodeID(&reader))) }
+    if reader.accept("issue") { return .invoices(try issue(&reader, with: parser)) }
+    if reader.accept("cancel") { return .invoices(.cancel(invoice: try invoice(&reader))) }
+
+    let action = try reader.next("what to do")
+    guard let format = SalesInvoiceFormat(rawValue: word) else {
+      throw reader.failure(.unknownWord(action, allowed: Self.actions))
+    }
+    return .invoices(.export(invoice: try invoice(&reader), format))
+  }
+
+  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
+    if arguments.isEmpty { return Self.actions }
+    return arguments.first == "issue" && arguments.count == 3 ? ["supplement"] : []
+  }
+
+  private func issue(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> InvoicesCommand {
+    let node = try parser.nodeID(&reader)
+    let month = try reader.next(Month.allowed)
+    guard Month(month) != nil else {
+      throw reader.failure(.notAllowed(name: "month", value: month, allowed: Month.allowed))
+    }
+    return .issue(node: node, InvoiceRequest(month: month, supplement: reader.accept("supplement")))
+  }
+
+  private func invoice(_ reader: inout WordReader) throws(CommandError) -> String {
+    try reader.next("an invoice's number or id")
+  }
+}

@@ -1,0 +1,125 @@
+/// An invoice or credit note that this node has issued or received: the element of `GET /v1/sales-invoices`.
+public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
+  /// Which way the money goes.
+  public enum Kind: String, Codable, Sendable {
+    /// The customer owes the total.
+    case invoice
+    /// The customer is credited the total.
+    case creditNote = "credit_note"
+  }
+
+  /// Which side this node is on.
+  public enum Direction: String, Codable, Sendable {
+    /// It is the seller.
+    case issued
+    /// It is the customer.
+    case received
+  }
+
+  /// The figures of a document. They are never negative.
+  public struct Amounts: Codable, Hashable, Sendable {
+    /// The currency's code.
+    public var currency: String
+    /// The total without tax.
+    public var netCents: Int64
+    /// The tax.
+    public var taxCents: Int64
+    /// The total with tax.
+    public var totalCents: Int64
+    /// The part of the account that the document bills, before rounding.
+    public var ledgerMicros: Int64
+
+    /// The figures in one currency.
+    public init(currency: String, netCents: Int64, taxCents: Int64, totalCents: Int64, ledgerMicros: Int64) {
+      self.currency = currency
+      self.netCents = netCents
+      self.taxCents = taxCents
+      self.totalCents = totalCents
+      self.ledgerMicros = ledgerMicros
+    }
+  }
+
+  /// The hash of the signed document.
+  public var id: String
+  /// Its number, such as `7F3A9C21B0DE-0007`.
+  public var number: String
+  /// Whether it is an invoice or a credit note.
+  public var kind: Kind
+  /// Whether this node has issued or received it.
+  public var direction: Direction
+  /// The other node's present key.
+  public var node: String
+  /// The other party's name, as the document states it.
+  public var name: String
+  /// The billing month, such as `2026-12`.
+  public var month: String
+  /// The issue date in UTC, such as `2027-01-04`.
+  public var issueDate: String
+  /// The due date in UTC.
+  public var dueDate: String
+  /// Its figures.
+  public var amounts: Amounts
+  /// Whether a later document has cancelled it.
+  public var isCancelled: Bool
+  /// The number of the document that it corrects in part.
+  public var corrects: String?
+  /// The number of the document that it cancels.
+  public var cancels: String?
+
+  /// A document that neither corrects nor cancels another.
+  public init(
+    id: String, number: String, kind: Kind, direction: Direction, node: String, name: String, month: String,
+    issueDate: String, dueDate: String, amounts: Amounts, isCancelled: Bool
+  ) {
+    self.id = id
+    self.number = number
+    self.kind = kind
+    self.direction = direction
+    self.node = node
+    self.name = name
+    self.month = month
+    self.issueDate = issueDate
+    self.dueDate = dueDate
+    self.amounts = amounts
+    self.isCancelled = isCancelled
+  }
+}
+
+/// The body of `POST /v1/accounts/{node}/invoices`.
+public struct InvoiceRequest: Codable, Hashable, Sendable {
+  /// The billing month, such as `2026-12`.
+  public var month: String
+  /// Whether to issue further documents if the month is already invoiced and has changed since.
+  public var supplement: Bool?
+
+  /// A request for a month.
+  public init(month: String, supplement: Bool? = nil) {
+    self.month = month
+    self.supplement = supplement
+  }
+}
+
+/// The answer to issuing or cancelling an invoice.
+public struct InvoicingResultDocument: Codable, Hashable, Sendable {
+  /// All of the customer's documents for the month, and any new ones for other months, the oldest first.
+  public var invoices: [SalesInvoiceDocument]
+  /// The ids of the documents that this request has issued.
+  public var newIds: [String]
+  /// What the customer's sales in the month exceed its invoices by, with tax. Negative if a credit note is due.
+  public var unbilledMicros: Int64
+
+  /// A result with all of its fields.
+  public init(invoices: [SalesInvoiceDocument], newIds: [String], unbilledMicros: Int64) {
+    self.invoices = invoices
+    self.newIds = newIds
+    self.unbilledMicros = unbilledMicros
+  }
+}
+
+/// The files that an invoice or credit note comes as.
+public enum SalesInvoiceFormat: String, CaseIterable, Sendable {
+  /// A printable page.
+  case html
+  /// EN 16931, in the Cross Industry Invoice syntax.
+  case xml
+}
