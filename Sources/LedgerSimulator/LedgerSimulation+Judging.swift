@@ -56,8 +56,8 @@ extension LedgerSimulation {
       journal.agreed.net == expected, "every balance equals its recomputation",
       "cheat \(cheat.number): \(journal.agreed.net); recomputed: \(expected)")
     let rules = provider.policy.rules
-    let used = own.reduce(0) { $0 + $1.micros(seconds: usableSeconds(of: $1)) }
-    // A pause is billed up to the worker's last report, and a backdated end is believed within a reading and the skew.
+    let used = own.reduce(0) { $0 + $1.micros(seconds: $1.activeSeconds(from: .zero, to: $1.sale.terms.end)) }
+    // A pause is billed up to the worker's last report, and a renter gets a minute for its check.
     let lag = own.reduce(0) { $0 + $1.micros(seconds: 70) }
     require(
       used <= provider.policy.strangerMicros + lag, "a stranger uses no more than its credit",
@@ -66,7 +66,7 @@ extension LedgerSimulation {
       let terms = deal.sale.terms
       let billed = journal.charges[deal.sale.trade]?.billedMicros ?? 0
       let tolerance = (rules.readingMilliseconds + 2 * rules.skewMilliseconds) / 1000
-      var owed = usableSeconds(of: deal, from: terms.start)
+      var owed = deal.activeSeconds(from: terms.start, to: terms.end)
       if deal.isGivenBack, provider.policy.earlyEnd == .wholeWindow, let end = deal.releasedAt {
         owed += max(0, terms.end - max(end, terms.start)) / 1000
       }
@@ -74,10 +74,6 @@ extension LedgerSimulation {
         billed >= deal.micros(seconds: owed - tolerance), "no way of ending a lease makes it cheaper",
         "cheat \(cheat.number), \(cheat.cheat.map { "\($0)" } ?? ""): \(billed) for \(owed) s")
     }
-  }
-
-  private func usableSeconds(of deal: Deal, from start: Timestamp = .zero) -> Int64 {
-    deal.renter.cheat == .staysAway ? 0 : deal.activeSeconds(from: start, to: deal.sale.terms.end)
   }
 
   private func judgeMeter(of deal: Deal) {

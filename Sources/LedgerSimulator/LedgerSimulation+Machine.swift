@@ -94,7 +94,7 @@ extension LedgerSimulation {
 
   /// The GPUs that a node finds on a lease's machine; nil when it cannot get there.
   private func reach(_ trade: TradeID, from owner: Owner) -> [LeasedGPU]? {
-    guard let leases = provider.core?.leases else { return nil }
+    guard let leases = provider.core?.leases, owner.cheat != .skipsCheck else { return nil }
     return owner === provider || leases.access(to: trade, now: now) != .none ? dealsByTrade[trade]?.gpus : nil
   }
 

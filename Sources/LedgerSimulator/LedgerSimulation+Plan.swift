@@ -183,7 +183,7 @@ extension LedgerSimulation {
       post(.lease(.givenUp(trade, note: "")), to: cheat)
     case .backdatesEnd: forgeEnd(of: deal, at: deal.sale.terms.start)
     case .postdatesEnd: forgeEnd(of: deal, at: deal.sale.terms.end - 1000)
-    case .neverPays, .staysAway, .booksAhead, nil: break
+    case .neverPays, .staysAway, .skipsCheck, .booksAhead, nil: break
     }
   }
 

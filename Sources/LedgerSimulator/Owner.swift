@@ -15,6 +15,8 @@ final class Owner {
     case vanishes
     /// It buys, and never comes.
     case staysAway
+    /// It lets its start command run, and never checks the machine.
+    case skipsCheck
     /// It books hours next week.
     case booksAhead
     case givesBack, reportsFalsely, backdatesEnd, postdatesEnd

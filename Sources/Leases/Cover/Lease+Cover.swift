@@ -4,6 +4,8 @@ import Settlement
 
 /// What a provider does about a renter's cover: who is let in, which bookings lapse, and what a lease has cost it.
 extension Lease {
+  private static let checkMilliseconds: Int64 = 60_000
+
   /// When the renter's funds run out; nil when they last for the whole window, or nothing is known yet.
   var fundsEnd: Timestamp? {
     guard case .partial(let runsOut?)? = cover?.extent, runsOut < sale.terms.end else { return nil }
@@ -13,9 +15,12 @@ extension Lease {
   /// Whether the renter has nothing left to pay with.
   func isOutOfFunds(_ rules: LeaseRules, now: Timestamp) -> Bool {
     guard let fundsEnd else { return false }
-    if meteredUntil != nil { return fundsEnd <= now }
     // The last reading before a pause leaves a little over. That must not restart the machine.
-    return fundsEnd < max(now, sale.terms.start) + rules.readingMilliseconds
+    if record.isPaused { return fundsEnd < now + rules.readingMilliseconds }
+    if record.isCountersigned { return fundsEnd <= now }
+    guard let since = meteredUntil else { return fundsEnd <= max(now, sale.terms.start) }
+    // However small its funds are, a renter gets the time to check the machine.
+    return max(fundsEnd, since + Self.checkMilliseconds) <= now
   }
 
   /// Whether the renter may be given a machine that it does not have yet.
@@ -67,10 +72,11 @@ extension Lease {
 
   // MARK: What the lease costs the provider
 
-  /// The time of the last reading while the meter runs. In an extension the container runs on before the renter's check.
+  /// The time of the last reading while the meter runs. The start command runs before the renter's check, so the
+  /// time until then counts against its funds too.
   private var meteredUntil: Timestamp? {
-    let hasRun = record.isCountersigned || record.setup?.setup.continues != nil
-    return hasRun && !record.isPaused ? (record.reading ?? zeroReading).time : nil
+    guard let ready = record.ready?.ready, !record.isPaused else { return nil }
+    return record.isCountersigned ? (record.reading ?? zeroReading).time : max(sale.terms.start, ready.time)
   }
 
   /// From when on the accounts have to know the moment at which the renter's funds run out.
@@ -122,6 +128,7 @@ extension Lease {
     return [
       dueTime(rules), entryTime(rules), notes.uncovered?.until, fundsEnd,
       fundsEnd.map { $0 - rules.pauseAfterMilliseconds }, isWaiting ? nextInterval : nil,
+      record.isCountersigned ? nil : meteredUntil.map { $0 + Self.checkMilliseconds },
     ]
   }
 }

@@ -118,9 +118,9 @@ extension Lease {
   ) {
     guard let setup = record.setup?.setup, availability != .unknown, cover != nil else { return }
     guard !record.hasEnd, now >= nextTry else { return }
-    // An extension's container runs on without a reading that could pause it.
+    // Before the renter's check there is no reading that could pause the container.
     let isUnfunded = !record.isCountersigned && now >= sale.terms.start && isOutOfFunds(rules, now: now)
-    let isPaused = record.isPaused || (isUnfunded && setup.continues != nil)
+    let isPaused = record.isPaused || isUnfunded
     let hasChanged = givenSetup != setup || givenPause != isPaused
     var gpus = record.ready?.ready.gpus ?? []
     var former: TradeID?

@@ -76,7 +76,8 @@ export function leaseNote(lease, now) {
   ].filter(Boolean).join(". ");
 }
 
-function pauseNote({ state, role, reading }, now) {
+function pauseNote({ state, role, reading, cover_deadline_ms: lapse }, now) {
+  if (lapse) return `Lapses ${moment(lapse, now)} unless ${role === "renter" ? "you pay for it, under Money" : "its renter pays"}`;
   if (!reading?.deadline_ms) return "";
   const remedy = reading.pause_reason !== "credit" ? "its readings are signed"
     : role === "renter" ? "you pay, under Money" : "its renter pays";

@@ -172,7 +172,8 @@ function confirmEnd(lease) {
     body: [
       facts([
         ["Given back", whatEnds(lease, now()), "strong"],
-        !lease.problem && ["Its price stays", `${formatMicros(lease.total_micros)} ${lease.currency ?? currency()}`],
+        lease.early_end === "used" && ["Cost", "only the time used, once the lease has started"],
+        lease.early_end !== "used" && !lease.problem && ["Its price stays", `${formatMicros(lease.total_micros)} ${lease.currency ?? currency()}`],
       ]),
       h("p", { text: "What runs on the machine is stopped, and wiped. /workspace can be fetched for an hour." }),
       field("Why, for the provider", note, "May be empty."),
