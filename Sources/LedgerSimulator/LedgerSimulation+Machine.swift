@@ -78,7 +78,8 @@ extension LedgerSimulation {
     case .check(let ready, _):
       answer { [self] in .checked(ready, reach(ready.trade, from: owner).map { .found($0) } ?? .unreachable) }
     case .look(let trade): answer { [self] in .looked(trade, answers: reach(trade, from: owner) != nil) }
-    case .probe(let trade): answer { [self] in .entered(trade, succeeded: reach(trade, from: owner) != nil) }
+    case .probe(let trade):
+      answer { [self] in .entered(trade, reach(trade, from: owner) == nil ? .unreachable : .succeeded) }
     case .tell(let trade, _): noteRelease(of: trade, by: owner)
     case .keep, .send, .booked, .refuse: require(false, "the ledger carries out its own effects", "\(effect)")
     }

@@ -39,6 +39,8 @@ extension LedgerSimulation {
     owner.core = nil
     owner.timer = nil
     owner.life += 1
+    // A node that is down no longer tries to get in.
+    for deal in deals where deal.renter === owner { deal.lockouts.removeAll { $0.until > now } }
     disconnect(owner)
   }
 

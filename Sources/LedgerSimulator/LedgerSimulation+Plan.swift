@@ -115,7 +115,7 @@ extension LedgerSimulation {
       guard deal.renter.core?.leases.lease(deal.sale.trade)?.state(now: now) == .ready else { return }
       count(.lockout)
       deal.lockouts.append(Period(since: now, until: back))
-      post(.lease(.entered(deal.sale.trade, succeeded: false)), to: deal.renter)
+      post(.lease(.entered(deal.sale.trade, .unreachable)), to: deal.renter)
     }
   }
 

@@ -113,7 +113,7 @@ struct LockoutTests {
     pair.run(to: 10)
     pair.isProviderUp = false
     pair.run(to: 12)
-    pair.post(.entered(pair.sale.trade, succeeded: false), to: 1)
+    pair.post(.entered(pair.sale.trade, .unreachable), to: 1)
     pair.run(to: backAt)
     pair.isProviderUp = true
     pair.post(.workerConnected(running: backAt < 60 ? [pair.sale.trade: makeGPUs(2)] : [:]), to: 0)
@@ -123,12 +123,35 @@ struct LockoutTests {
     #expect(pair.agreedMinutes == [minutes, minutes] && pair.billedMinutes == minutes)
   }
 
+  @Test("a refusal counts, unless the renter has just changed what the machine runs", arguments: ["", "new/image"])
+  func restarting(image: String) throws {
+    var pair = try Pair()
+    pair.run(to: 10)
+    pair.post(.setUp(pair.sale.setup(image: image).setup), to: 1)
+    pair.post(.entered(pair.sale.trade, .refused), to: 1)
+    #expect(pair.desks[1].notes.isLockedOut == image.isEmpty)
+  }
+
+  @Test("a renter's node that falls asleep after a failed attempt signs when it wakes up")
+  func asleep() throws {
+    var pair = try Pair()
+    pair.run(to: 10)
+    pair.isConnected = false
+    pair.post(.entered(pair.sale.trade, .unreachable), to: 1)
+    pair.isRenterUp = false
+    pair.run(to: 20)
+    pair.isRenterUp = true
+    pair.isConnected = true
+    pair.run(to: 22)
+    #expect(pair.agreedMinutes == [22, 22])
+  }
+
   @Test("a provider that was up takes a short one on trust, and keeps its claim for a long one", arguments: [2, 10])
   func rentersWord(minutes: Int) throws {
     var pair = try Pair()
     pair.run(to: 10)
     pair.isConnected = false
-    pair.post(.entered(pair.sale.trade, succeeded: false), to: 1)
+    pair.post(.entered(pair.sale.trade, .unreachable), to: 1)
     pair.run(to: 10 + Int64(minutes))
     pair.isConnected = true
     pair.post(.met(provider.nodeID), to: 1)

@@ -11,6 +11,7 @@ struct Pair {
   var desks = [Desk(.provider), Desk(.renter)]
   var (isConnected, isProviderUp, machineAnswers) = (true, true, true)
   var (since, step, rentersLag) = (start, 10 * second, Int64(0))
+  var isRenterUp = true
   /// What the provider finds when it checks a reported machine.
   var review = CheckResult.found(makeGPUs(2))
   private(set) var isFrozen = false
@@ -36,7 +37,7 @@ struct Pair {
   var objection: Objection? { desks[1].core.lease(sale.trade)?.objection }
 
   mutating func post(_ event: LeaseEvent, to side: Int) {
-    guard side == 1 || isProviderUp else { return }
+    guard side == 1 ? isRenterUp : isProviderUp else { return }
     for effect in desks[side].post(event) {
       switch effect {
       case .send(let message, _):
@@ -46,7 +47,7 @@ struct Pair {
       case .stop(let trade): post(.worker(trade, .stopped), to: 0)
       case .refuse(_, let error): Issue.record(error)
       case .check(let ready, _): post(.checked(ready, review), to: side)
-      case .probe(let trade): post(.entered(trade, succeeded: isProviderUp && isConnected), to: 1)
+      case .probe(let trade): post(.entered(trade, isProviderUp && isConnected ? .succeeded : .unreachable), to: 1)
       case .keep, .booked, .tell: break
       }
     }

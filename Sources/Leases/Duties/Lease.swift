@@ -100,7 +100,7 @@ struct Lease: Hashable, Sendable {
   }
 
   /// Signs what the renter wants to run, unless that is known.
-  mutating func setUp(_ wanted: Setup, _ signer: LeaseSigner) {
+  mutating func setUp(_ wanted: Setup, _ signer: LeaseSigner, now: Timestamp) {
     guard own == .renter else { return }
     let known = record.setup?.setup
     let setup = Setup(
@@ -108,6 +108,7 @@ struct Lease: Hashable, Sendable {
       environment: wanted.environment, keys: wanted.keys, problem: wanted.problem,
       continues: wanted.continues ?? known?.continues)
     guard known?.saysSame(as: setup) != true else { return }
+    if known?.runsSame(as: setup) == false { watch.setupChanged = now }
     let signed = SignedSetup(setup, by: signer.identity, as: .renter, network: signer.network)
     changeRecord { $0.insert(signed) }
   }

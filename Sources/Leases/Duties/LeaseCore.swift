@@ -82,7 +82,7 @@ public struct LeaseCore: Sendable {
       return [ready.trade]
     case .setUp(let setup):
       unlinkFormer(of: setup.trade)
-      held[setup.trade]?.setUp(setup, signer)
+      held[setup.trade]?.setUp(setup, signer, now: now)
       return [setup.trade]
     case .givenUp(let trade, let note):
       held[trade]?.giveUp(note, signer, now: now)
@@ -94,8 +94,8 @@ public struct LeaseCore: Sendable {
     case .looked(let trade, let answers):
       held[trade]?.looked(answers: answers, rules, now: now)
       return [trade]
-    case .entered(let trade, let succeeded):
-      held[trade]?.triedToEnter(succeeded: succeeded, rules, now: now)
+    case .entered(let trade, let outcome):
+      held[trade]?.triedToEnter(outcome, rules, now: now)
       return [trade]
     case .accepted(let reading):
       held[reading.trade]?.accept(reading, signer)

@@ -21,7 +21,7 @@ public enum LeaseEffect: Equatable, Sendable {
   case check(Ready, at: NodeID)
   /// See whether a rented machine answers; always comes back as ``LeaseEvent/looked(_:answers:)``.
   case look(TradeID)
-  /// Try to get into a rented machine; always comes back as ``LeaseEvent/entered(_:succeeded:)``.
+  /// Try to get into a rented machine; always comes back as ``LeaseEvent/entered(_:_:)``.
   case probe(TradeID)
   /// Tell the accounts what a sold lease costs. They answer with ``LeaseEvent/covered(_:_:)`` when its cover changes.
   case booked(Booking)

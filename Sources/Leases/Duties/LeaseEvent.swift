@@ -34,7 +34,7 @@ public enum LeaseEvent: Sendable {
   /// The owner of this node, who rents the machine, signs this reading whatever the node has seen.
   case accepted(Reading)
   /// The renter has tried to get into the machine.
-  case entered(TradeID, succeeded: Bool)
+  case entered(TradeID, EntryOutcome)
   /// The cover of a sold lease has changed.
   case covered(TradeID, Cover)
   /// A provider has stated what ending early costs. It applies to the leases for which that was not known.
@@ -62,6 +62,16 @@ public enum CheckResult: Sendable {
   /// Something that was bought does not work.
   case broken(String)
   /// Nothing: the machine could not be reached.
+  case unreachable
+}
+
+/// How a renter's attempt to reach the ssh server of its machine has ended.
+public enum EntryOutcome: Sendable {
+  /// It got through.
+  case succeeded
+  /// The provider's node answered, and did not let it through.
+  case refused
+  /// The provider's node did not answer.
   case unreachable
 }
 

@@ -29,6 +29,8 @@ extension Lease {
     var waiting: SignedReading?
     var isProbing = false
     var nextProbe = Timestamp.zero
+    /// When the renter last changed what the machine runs.
+    var setupChanged: Timestamp?
   }
 
   mutating func countersign(

@@ -8,6 +8,8 @@ import Settlement
 extension Lease {
   /// How long after a provider's outage a renter may need to reconnect, in milliseconds.
   private static let reconnectMilliseconds: Int64 = 300_000
+  /// The longest time between two failed attempts that still counts as trying, in milliseconds.
+  private static let longestGapMilliseconds: Int64 = 120_000
   /// The most time that a provider takes off a lease on the renter's word alone, in milliseconds.
   private static let maximumGoodwillMilliseconds: Int64 = 600_000
 
@@ -28,16 +30,23 @@ extension Lease {
   }
 
   /// Notes an attempt to get into the machine.
-  mutating func triedToEnter(succeeded: Bool, _ rules: LeaseRules, now: Timestamp) {
+  mutating func triedToEnter(_ outcome: EntryOutcome, _ rules: LeaseRules, now: Timestamp) {
     guard own == .renter else { return }
     watch.isProbing = false
-    if succeeded {
+    // A container that restarts with the renter's new image is not the provider's fault, and its time counts.
+    let mayBeRestarting = watch.setupChanged.map { now < $0 + rules.unseenMilliseconds } ?? false
+    guard outcome == .unreachable || (outcome == .refused && !mayBeRestarting) else {
       endLockout(at: now)
       return
     }
     watch.nextProbe = now + rules.retryMilliseconds
-    guard !notes.isLockedOut, LeaseState(of: sale, record: record, now: now) == .ready else { return }
-    notes.lockout = Period(since: reportedLockout?.since ?? now, until: now)
+    guard LeaseState(of: sale, record: record, now: now) == .ready else { return }
+    // Only one lockout is kept, so an unsigned one is extended, unless it was brief and long ago.
+    let earlier = notes.lockout.flatMap { $0.until > signedUntil || notes.isLockedOut ? $0 : nil }
+    let isNegligible =
+      earlier.map { $0.milliseconds < Self.longestGapMilliseconds && now - $0.until > Self.longestGapMilliseconds }
+      ?? true
+    notes.lockout = Period(since: isNegligible ? now : earlier?.since ?? now, until: now)
     notes.isLockedOut = true
   }
 
@@ -52,9 +61,10 @@ extension Lease {
   }
 
   private mutating func endLockout(at time: Timestamp) {
-    guard notes.isLockedOut else { return }
+    guard notes.isLockedOut, let lastAttempt = notes.lockout?.until else { return }
     notes.isLockedOut = false
-    notes.lockout?.until = time
+    // A node that was asleep has not tried to get in meanwhile.
+    if time - lastAttempt <= Self.longestGapMilliseconds { notes.lockout?.until = time }
   }
 
   // MARK: The provider
@@ -81,7 +91,7 @@ extension Lease {
     if wasDown != true {
       let known = notes.lockout.map { Period(since: max($0.since, lockout.since), until: min($0.until, lockout.until)) }
       let goodwill = meter.goodwillMilliseconds + lockout.milliseconds - (known?.milliseconds ?? 0)
-      let limit = max(rules.retryMilliseconds, min(Self.maximumGoodwillMilliseconds, sale.milliseconds / 20))
+      let limit = max(2 * rules.retryMilliseconds, min(Self.maximumGoodwillMilliseconds, sale.milliseconds / 20))
       guard goodwill <= limit else { return }
       meter.goodwillMilliseconds = goodwill
     }

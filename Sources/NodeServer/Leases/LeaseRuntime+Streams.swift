@@ -106,7 +106,7 @@ extension LeaseRuntime: LeaseRoutes {
     return await route(to: current)
   }
 
-  func noteEntry(into lease: TradeID, succeeded: Bool) { ledger.post(.lease(.entered(lease, succeeded: succeeded))) }
+  func noteEntry(into lease: TradeID, _ outcome: EntryOutcome) { ledger.post(.lease(.entered(lease, outcome))) }
 
   /// The lease in which the machine of a lease that is over goes on.
   private func current(_ sale: Sale) -> Sale {

@@ -33,6 +33,7 @@ final class LedgerRuntime: @unchecked Sendable {
   private(set) var settings: MoneySettings
   var isConfirming = false
   private var limits = CreditLimits()
+  private var hasStarted = false
   private var hasNotedRestore = false
   private var wantedPeers: [NodeID] = []
   private var timerDeadline = Timestamp.maximum
@@ -75,6 +76,7 @@ final class LedgerRuntime: @unchecked Sendable {
       if isStoreCopied || !core.storeFaults.isEmpty { noteRestore() }
       handle(.start)
       leases?.supply.leasesRestored()
+      hasStarted = true
       return limits
     }
   }
@@ -156,7 +158,7 @@ final class LedgerRuntime: @unchecked Sendable {
         logger.warning("strangers have used nearly all of credit.strangers; new ones have to pay first")
       }
       limits = new
-      node.post(.creditLimits(new))
+      if hasStarted { node.post(.creditLimits(new)) }
     case .lease(let effect): leases?.perform(effect)
     case .needsSetup(let trade): leases?.setUpByDefault(trade)
     case .sold(let sale): leases?.supply.sold(sale.trade, terms: sale.terms)

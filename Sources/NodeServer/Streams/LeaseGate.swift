@@ -1,4 +1,5 @@
 import Gossip
+import Leases
 import NodeAPI
 import NodeCrypto
 
@@ -19,7 +20,7 @@ protocol LeaseRoutes: Sendable {
   func route(to lease: String) async throws -> LeaseRoute
 
   /// Notes an attempt to reach a lease's ssh server. A renter does not sign for time in which that fails.
-  func noteEntry(into lease: TradeID, succeeded: Bool)
+  func noteEntry(into lease: TradeID, _ outcome: EntryOutcome)
 }
 
 /// The way to a lease that this node has rented.

@@ -32,17 +32,17 @@ struct StreamOpener: Sendable {
     _ service: WorkerStream.Service, of lease: String, on eventLoop: (any EventLoop)? = nil
   ) async throws -> any Channel {
     let route = try await routes.route(to: lease)
-    var hasSucceeded = false
+    var outcome = EntryOutcome.unreachable
     defer {
-      if service == .ssh { routes.noteEntry(into: route.trade, succeeded: hasSucceeded) }
+      if service == .ssh { routes.noteEntry(into: route.trade, outcome) }
     }
     let stream = try await stream(along: route, on: eventLoop)
     do {
       try await stream.writeMessage(StreamOpening.lease(route.trade, service: service.rawValue).encoded())
       let answer = try StreamAnswer(
         decoding: await stream.message(maximum: StreamAnswer.maximumBytes, within: Self.answerSeconds))
+      outcome = answer.refusal == nil ? .succeeded : .refused
       if let reason = answer.refusal { throw StreamError.refused(reason) }
-      hasSucceeded = true
       return stream
     } catch {
       stream.close(promise: nil)

@@ -115,7 +115,7 @@ struct TwoNodes {
       return route
     }
 
-    func noteEntry(into lease: TradeID, succeeded: Bool) {}
+    func noteEntry(into lease: TradeID, _ outcome: EntryOutcome) {}
   }
 
   /// Runs a program that sends `input` to a service, and returns what the service has sent.
