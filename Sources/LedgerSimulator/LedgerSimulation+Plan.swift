@@ -28,7 +28,7 @@ extension LedgerSimulation {
     for customer in customers {
       for _ in 0..<12 { after(draw(0...span)) { [self] in rent(by: customer) } }
       for _ in 0..<8 { after(draw(0...span)) { [self] in pay(by: customer) } }
-      for _ in 0..<2 { after(draw(0...span)) { [self] in settleClaims(with: customer) } }
+      for _ in 0..<4 { after(draw(0...span)) { [self] in settleClaims(with: customer) } }
     }
     for day in 1...Self.tradingDays + 5 { after(day * Self.day) { [self] in confirmPayments() } }
     // Each period has one event, so that two nodes never lose the same document at the same time.
@@ -48,6 +48,8 @@ extension LedgerSimulation {
     let delay = happens(oneIn: 4) ? draw(0...2 * Self.day) : 0
     guard let deal = sell(gpus: draw(1...4), slots: draw(1...12), after: delay, to: customer) else { return }
     let terms = deal.sale.terms
+    // A customer that misses its lease leaves a claim.
+    if happens(oneIn: 8) { after(100) { [self] in crash(customer, for: terms.end - now) } }
     after(draw(0...terms.end - now)) { [self] in
       switch draw(1...10) {
       case 1: giveBack(deal)

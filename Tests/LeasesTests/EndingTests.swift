@@ -143,7 +143,7 @@ struct LockoutTests {
     pair.isRenterUp = true
     pair.isConnected = true
     pair.run(to: 22)
-    #expect(pair.agreedMinutes == [22, 22])
+    #expect(pair.agreedMinutes == [21, 21] && pair.billedMinutes == 21 && pair.objection == nil)
   }
 
   @Test("a provider that was up takes a short one on trust, and keeps its claim for a long one", arguments: [2, 10])

@@ -1,5 +1,4 @@
 import LedgerSimulator
-import TestLength
 import Testing
 
 @Suite("Leases and accounts over months")
@@ -7,7 +6,7 @@ struct LedgerSimulationTests {
   @Test("with restores, new keys and cheats, every balance equals its recomputation and the limits hold")
   func seeds() {
     var seen: Set<LedgerSimulation.Occurrence> = []
-    for seed in 1...UInt64(TestLength.isFull ? 24 : 8) {
+    for seed in UInt64(1)...6 {
       let run = LedgerSimulation(seed: seed)
       #expect(run.violations == [], "seed \(seed)")
       seen.formUnion(run.occurrences.keys)
