@@ -109,9 +109,21 @@ extension NodeProcessTests {
         #expect(try await pair.customer.command("invoices").output.contains("from Rechenwerk GmbH"))
         #expect(try await pair.customer.command("invoices", "cancel", invoice.id).error.contains("only the seller"))
 
-        // Without its settings, so that nothing can be made again from them.
+        // The seller comes back without its settings, and at first reaches only a node that has the feeds.
+        let bystander = try market.node("bystander")
+        try await bystander.start(peers: [try await pair.seller.address()])
+        try await agreement(of: [pair.seller, pair.customer, bystander])
+        _ = try await pair.customer.stop()
         try await pair.loseSellersDisk(in: market)
-        try await pair.seller.start(peers: [try await pair.customer.address()])
+        try await pair.seller.start(peers: [try await bystander.address()])
+        try await eventually("the statement works and warns") {
+          let statement = try await pair.seller.command("invoice", "--month", pair.month)
+          return statement.isSuccess && statement.error.contains("may be incomplete")
+        }
+        let refusal = try await pair.seller.command("invoices", "issue", pair.customerID, pair.month)
+        #expect(!refusal.isSuccess && refusal.error.contains("may be incomplete"))
+
+        try await pair.customer.start(peers: [try await pair.seller.address()])
         let again = try await eventually("the account is back") { try await pair.issue() as InvoicingResultDocument }
         #expect(again.invoices == [invoice] && again.newIds.isEmpty)
         #expect(try await pair.files(at: pair.seller) == files)

@@ -1,6 +1,6 @@
 /// The statement of account: what both sides have signed in a month, with the proofs. `GET /v1/invoices/{month}`.
 public struct InvoiceDocument: Codable, Hashable, Sendable {
-  /// `p2pnode-invoice-v1`.
+  /// `p2pnode-invoice-v1`, or `p2pnode-invoice-v2` if a line has a tax rate of its own.
   public var format: String
   /// The network's id.
   public var network: String

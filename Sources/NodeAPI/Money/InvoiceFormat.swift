@@ -1,7 +1,7 @@
 import Foundation
 import Market
 
-/// The files that an invoice can be. Each has the whole document in it. `verify` takes that out, writes the file again and
+/// The files that a statement of account can be. Each has the whole document in it. `verify` takes that out, writes the file again and
 /// compares the two, so the layouts are part of the format `p2pnode-invoice-v1`.
 public enum InvoiceFormat: String, CaseIterable, Sendable {
   case csv
@@ -11,6 +11,8 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
 
   /// The name and version of the document's format.
   public static let name = "p2pnode-invoice-v1"
+  /// The name of the same format when a line has a tax rate of its own, which the first release cannot verify.
+  public static let nameWithLineRates = "p2pnode-invoice-v2"
   /// Stands before each part of the document, which follows as JSON in Base64 at the end of a line.
   private static let mark = name + ":"
 
@@ -30,7 +32,8 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
     let bytes = PlainText.utf8(file)
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
-      guard (try? NodeJSON.decode(Head.self, from: bytes))?.format == name else { return nil }
+      let format = (try? NodeJSON.decode(Head.self, from: bytes))?.format
+      guard format == name || format == nameWithLineRates else { return nil }
       return (try NodeJSON.decode(from: bytes), true)
     }
     guard bytes.starts(with: "month".utf8) || bytes.starts(with: "<!doctype".utf8) else { return nil }

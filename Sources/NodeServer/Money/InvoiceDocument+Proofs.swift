@@ -47,12 +47,13 @@ extension InvoiceDocument {
     }
     lines.sort { ($0.timeMs, $0.id) < ($1.timeMs, $1.id) }
     (grossMicros, taxMicros, paidMicros) = sums
+    format = requiredFormat
     signature = identity.sign(try signedBytes(), domain: .invoice, network: network).hex
   }
 
   /// Checks all signatures, and that each line and each sum follows from what is signed.
   func verify() throws -> InvoiceSumDocument {
-    guard format == InvoiceFormat.name, let network = NetworkID(hex: network), let times = Month(month)?.times,
+    guard format == requiredFormat, let network = NetworkID(hex: network), let times = Month(month)?.times,
       let author = issuer.keys.first.flatMap({ NodeID(hex: $0) }),
       ([issuer] + parties).allSatisfy({ (0...10_000).contains($0.taxBasisPoints) })
     else { throw InvoiceError("the format, the network, the month or a party is malformed") }
@@ -98,6 +99,11 @@ extension InvoiceDocument {
     try record.verify(sale, network: network)
     let charge = Charge(sale, receipt: try receipt.receipt(), record: record)
     return (try line(charge, receipt, taxBasisPoints: rate), sale.trade.hex)
+  }
+
+  /// The oldest format that can hold the lines.
+  private var requiredFormat: String {
+    lines.contains { $0.taxBasisPoints != nil } ? InvoiceFormat.nameWithLineRates : InvoiceFormat.name
   }
 
   private var sums: (Int64, Int64, Int64) {

@@ -158,8 +158,7 @@ struct InvoiceTests {
   func givenBack() {
     let sale = makeSale(minutes: 3 * 24 * 60)
     var record = Charge.lease(sale, agreed: 3 * 24 * 60).record
-    let end = End(trade: sale.trade, time: start + 60 * minute, reason: .givenUp, fault: .renter, note: "")
-    record.insert(SignedEnd(end, by: renter, as: .renter, network: networkID))
+    record.insert(sale.end(by: .renter, at: start + 60 * minute))
     let entry = SalesEntry(.lease(Charge(sale, receipt: Self.lease.receipt, record: record)), taxBasisPoints: 2000)
 
     #expect(entry.netMicros(earnedSince: start) == 240 * dollar)

@@ -1,0 +1,33 @@
+import Foundation
+import NodeAPI
+import Testing
+
+@testable import NodeServer
+
+@Suite("Statements of account")
+struct StatementTests {
+  /// Written by the first release. It taxes a sale without a worker at the buyer's 20%, not at the seller's 19%.
+  private let statement: InvoiceDocument
+
+  init() throws {
+    statement = try NodeJSON.decode(from: Repository.data("Tests/Fixtures/statements/first-release.json"))
+  }
+
+  @Test("a statement of the first release still verifies")
+  func firstRelease() throws {
+    #expect(statement.taxMicros == 250_000)
+    #expect(try statement.verify().grossMicros == 1_500_000)
+  }
+
+  @Test("a line's own tax rate needs the second format, and is at most 100%")
+  func lineRates() {
+    var changed = statement
+    changed.lines[0].taxBasisPoints = -10_000
+    let wrongFormat = #expect(throws: InvoiceError.self) { try changed.verify() }
+    #expect(wrongFormat?.description.contains("format") == true)
+
+    changed.format = InvoiceFormat.nameWithLineRates
+    let wrongRate = #expect(throws: InvoiceError.self) { try changed.verify() }
+    #expect(wrongRate?.description.contains("tax rate") == true)
+  }
+}
