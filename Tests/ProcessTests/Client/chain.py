@@ -46,11 +46,17 @@ def serve():
         token, to, amount = re.fullmatch(rf"ethereum:(\w+)@{chain_id}/transfer\?address=0x(\w+)&uint256=(\d+)", link).groups()
         assert send(to=token, data=f"0xa9059cbb{to:0>64}{int(amount):064x}")["status"] == 1
 
+    def logs(query):
+        found = chain.get_logs(int(query["fromBlock"], 16), int(query["toBlock"], 16), query["address"], query["topics"])
+        return [
+            {"blockNumber": hex(log["block_number"]), "transactionHash": log["transaction_hash"],
+             "logIndex": hex(log["log_index"]), "topics": log["topics"], "data": log["data"]} for log in found]
+
     methods = {
         "eth_chainId": lambda: hex(chain_id),
         "eth_blockNumber": lambda: hex(chain.get_block_by_number("latest")["number"]),
-        "eth_getLogs": lambda query: chain.get_logs(
-            int(query["fromBlock"], 16), int(query["toBlock"], 16), query["address"], query["topics"]),
+        "eth_getBlockByNumber": lambda number, _: {"timestamp": hex(chain.get_block_by_number(int(number, 16))["timestamp"])},
+        "eth_getLogs": logs,
         "pay": pay, "mine": chain.mine_block,
     }
 
