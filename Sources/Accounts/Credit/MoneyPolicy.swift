@@ -24,6 +24,10 @@ public struct MoneyPolicy: Hashable, Sendable {
   public var rules = LeaseRules()
   /// How the node takes money.
   public var methods: [PaymentMethod] = []
+  /// For how long a replaced rate stays valid.
+  public var rateGraceMilliseconds: Int64 = 3 * 86_400_000
+  /// The replaced rates that are still valid; ``RateHistory`` fills it in.
+  var formerRates: Set<MethodRate> = []
   /// Who the owner is, and how it invoices.
   public var invoicing = InvoiceSettings()
 

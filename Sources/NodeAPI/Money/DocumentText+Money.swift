@@ -34,7 +34,11 @@ extension DocumentText {
         "This node was restored \(time.short(milliseconds: restored)). An account is missing here if its trades are "
           + "no longer in the feeds and its node has not been online since.")
     }
-    return lines
+    return lines + warningLines(ledger.warnings)
+  }
+
+  private func warningLines(_ warnings: [String]?) -> [String] {
+    (warnings ?? []).map { style($0, .yellow) }
   }
 
   /// What an account waits for.
@@ -65,10 +69,11 @@ extension DocumentText {
     return lines.joined(separator: "\n")
   }
 
-  /// A lease or a payment, in two lines.
+  /// A lease or a payment, in two lines, and its warnings.
   public func line(_ line: AccountLineDocument) -> String {
     "\(time.short(milliseconds: line.timeMs))  \(line.kind) \(style(Self.short(line.id), .cyan))  \(money(line.amountMicros))  "
       + "\(style(line.state, line.state == "agreed" ? .green : .yellow))\n  \(style(line.text, .dim))"
+      + warningLines(line.warnings).map { "\n  " + $0 }.joined()
   }
 
   /// Who owes whom, in a sentence.
@@ -122,7 +127,8 @@ extension DocumentText {
       },
       others.isEmpty ? nil : "or by      \(others.joined(separator: ", "))",
     ]
-    return (code(bill.code ?? []) + rows.compactMap { $0 }.map(TerminalText.clean)).joined(separator: "\n")
+    let details = rows.compactMap { $0 }.map(TerminalText.clean)
+    return (code(bill.code ?? []) + details + warningLines(bill.warnings)).joined(separator: "\n")
   }
 
   /// The line that notes the payment of a bill. Of a stranger's words it keeps none that a shell would act on.

@@ -133,6 +133,8 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   public var text: String
   /// The reference of a payment.
   public var reference: String?
+  /// What the owner should check about a payment; nil when there is nothing.
+  public var warnings: [String]?
   /// What is unpaid of an agreed lease. Payments settle the oldest leases first.
   public var unpaidMicros: Int64?
 
@@ -190,6 +192,8 @@ public struct BillDocument: Codable, Hashable, Sendable {
   public var link: String?
   /// The QR code's rows without a margin, `1` for dark.
   public var code: [String]?
+  /// What the payer should check first, such as a rate that is out of date; nil when there is nothing.
+  public var warnings: [String]?
 
   /// One with the fields that are always there.
   public init(node: String, payment: PaymentRequest, amountMicros: Int64, ways: [String]) {

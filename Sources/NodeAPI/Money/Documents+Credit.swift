@@ -24,6 +24,8 @@ public struct LedgerStatusDocument: Codable, Hashable, Sendable {
   public var strangerLimitMicros: Int64
   /// When the node was last restored from a backup, a copy or its key; nil if it never was.
   public var restoredMs: Int64?
+  /// What the owner should correct, such as a rate that is out of date; nil when there is nothing.
+  public var warnings: [String]?
 
   /// One with all fields.
   public init(strangerCostMicros: Int64, strangerLimitMicros: Int64, restoredMs: Int64?) {

@@ -41,54 +41,14 @@ extension MoneySettings {
     policy.rules.earlyMilliseconds = min(policy.rules.earlyMilliseconds, genesis.slotMilliseconds)
     policy.rules.readingMilliseconds = min(policy.rules.readingMilliseconds, max(1000, genesis.slotMilliseconds / 2))
     policy.invoicing = try InvoiceSettings(layers)
-    for kind in PaymentMethod.Kind.allCases {
-      if let way = try Self.way(kind, layers, currency: genesis.currency) { policy.methods.append(way) }
-    }
+    policy.methods = try PaymentMethodSettings(layers: layers, currency: genesis.currency).methods()
+    policy.rateGraceMilliseconds = try span(Self.rateGrace)
     confirmCommand = try layers.value(Self.confirm) { $0 }
-  }
-
-  private static func way(_ kind: PaymentMethod.Kind, _ layers: ConfigurationLayers, currency: String)
-    throws(ConfigurationError)
-    -> PaymentMethod?
-  {
-    let (key, rate): (ConfigurationKey, ConfigurationKey?) =
-      switch kind {
-      case .bitcoin: (bitcoin, bitcoinRate)
-      case .lightning: (lightning, bitcoinRate)
-      case .token: (token, tokenRate)
-      case .bank: (iban, bankRate)
-      case .other: (other, nil)
-      }
-    func checked(_ text: String) -> String? {
-      let text = kind == .bank ? text.uppercased().filter { !$0.isWhitespace } : text
-      return PaymentMethod.isAddress(text, of: kind) ? text : nil
-    }
-    guard let address = try layers.value(key, checked) else { return nil }
-    var way = PaymentMethod(kind, address: address, currency: kind.currency ?? currency)
-    if kind == .bank { way.holder = try layers.required(holder, line(70)) }
-    if kind == .token {
-      way.contract = try layers.required(contract, checked)
-      way.currency = try layers.required(symbol, line(16))
-      let (id, places) = (try layers.number(chain), try layers.number(decimals))
-      (way.chain, way.decimals) = (
-        try layers.required(chain) { _ in id }, try layers.required(decimals) { _ in places }
-      )
-    }
-    guard let rate, way.currency != currency else { return way }
-    way.rate = try layers.value(rate) { text in
-      let parts = text.split(separator: " from ", maxSplits: 1)
-      return parts.first.flatMap { Decimal.parse($0) }.flatMap {
-        Rate(micros: $0, source: parts.count == 2 ? String(parts[1]) : "the payee")
-      }
-    }
-    return way
   }
 
   private static func amount(_ text: String) -> Int64? {
     Decimal.parse(text).flatMap { (0...Payment.amounts.upperBound).contains($0) ? $0 : nil }
   }
-
-  private static func line(_ bytes: Int) -> (String) -> String? { { Field.isLine($0, atMost: bytes) ? $0 : nil } }
 
   // MARK: Keys
 
@@ -97,9 +57,6 @@ extension MoneySettings {
   /// How many strangers can use their full credit at a time, unless the owner sets a budget.
   private static let strangersPerBudget: Int64 = 25
   private static let aSpan = "1s to 30d, such as 15m"
-  private static let aRate = "an amount in the market's currency and its source, such as: 1.08 from ECB"
-  private static let anAddress = "0x and 40 hexadecimal digits"
-  private static let aLine = "one line of at most 200 bytes"
 
   private static let stranger = ConfigurationKey.live(
     "credit.stranger", standard: "20", allowed: anAmount,
@@ -129,39 +86,14 @@ extension MoneySettings {
   private static let unseen = ConfigurationKey.live(
     "credit.unseen", standard: "1h", allowed: aSpan,
     "How much of a rented lease the node signs for without having seen the machine")
-  private static let bitcoin = ConfigurationKey.live(
-    "pay.bitcoin.address", allowed: "a bitcoin address, 26 to 90 letters and digits", "Where the node takes bitcoin")
-  private static let lightning = ConfigurationKey.live(
-    "pay.bitcoin.lightning", allowed: "a Lightning address, NAME@HOST", "Where it takes bitcoin over Lightning")
-  private static let bitcoinRate = ConfigurationKey.live(
-    "pay.bitcoin.rate", allowed: aRate, "What it takes a bitcoin for")
-  private static let token = ConfigurationKey.live(
-    "pay.token.address", allowed: anAddress, "Where it takes a token on an EVM chain")
-  private static let contract = ConfigurationKey.live("pay.token.contract", allowed: anAddress, "The token's contract")
-  private static let chain = ConfigurationKey.live(
-    "pay.token.chain", kind: .number(1...1 << 53), allowed: "the id of a chain, such as 1 for Ethereum",
-    "The token's chain")
-  private static let symbol = ConfigurationKey.live(
-    "pay.token.symbol", standard: "USDC", allowed: "at most 16 bytes", "The token's symbol")
-  private static let decimals = ConfigurationKey.live(
-    "pay.token.decimals", kind: .number(6...18), standard: "6", allowed: "6 to 18", "The token's decimals")
-  private static let tokenRate = ConfigurationKey.live("pay.token.rate", allowed: aRate, "What it takes a token for")
-  private static let iban = ConfigurationKey.live(
-    "pay.bank.iban", allowed: "an IBAN with the right check digits", "Where it takes euros")
-  private static let holder = ConfigurationKey.live(
-    "pay.bank.holder", allowed: "a name of at most 70 bytes", "Whose bank account that is")
-  private static let bankRate = ConfigurationKey.live("pay.bank.rate", allowed: aRate, "What it takes a euro for")
-  private static let other = ConfigurationKey.live("pay.other", allowed: aLine, "Another way to pay, in words")
+  private static let rateGrace = ConfigurationKey.live(
+    "pay.rate_grace", standard: "3d", allowed: aSpan, "How long a replaced rate stays valid for payments under way")
   private static let confirm = ConfigurationKey.live(
     "pay.confirm", allowed: "a command for /bin/sh", "The program that says which payments have come")
 
-  static let keys =
-    [
-      stranger, strangers, known, nodes, allow, block, coverWithin, earlyEnd, pauseAfter, endAfter, unseen, bitcoin,
-      lightning, bitcoinRate, token, contract, chain,
-      symbol, decimals, tokenRate, iban, holder, bankRate, other, confirm,
-    ] + InvoiceSettings.Keys.all
-
+  static let keys: [ConfigurationKey] =
+    [stranger, strangers, known, nodes, allow, block, coverWithin, earlyEnd, pauseAfter, endAfter, unseen]
+    + PaymentMethodSettings.keys + [rateGrace, confirm] + InvoiceSettings.Keys.all
 }
 
 extension ConfigurationLayers {

@@ -140,6 +140,13 @@ extension ConfigurationLayers {
       allowed: "\(tick) to \(Decimal.format(micros: limits.priceMicros)) \(genesis.currency) per GPU-hour\(multiples)")
   }
 
+  /// The error for a setting whose value has the right form but cannot be used.
+  func refusal(of key: ConfigurationKey, because reason: String) -> ConfigurationError {
+    let allowed = "\(key.allowed) (\(reason))"
+    guard let entry = self[key] else { return .value(name: key.name, location: nil, value: "", allowed: allowed) }
+    return refusal(of: entry, entry.texts.joined(separator: ", "), allowed: allowed)
+  }
+
   private func refusal(of entry: Entry, _ text: String, allowed: String) -> ConfigurationError {
     switch entry.layer {
     case .flag?: .value(name: entry.key.flag, location: nil, value: text, allowed: allowed)

@@ -18,10 +18,13 @@ extension AccountCore {
   /// This node's sales to all customers.
   var ownSales: [SalesEntry] { counterparties.flatMap { sales(with: $0, by: .own) } }
 
-  var statusDocument: LedgerStatusDocument {
-    LedgerStatusDocument(
+  func statusDocument(now: Timestamp) -> LedgerStatusDocument {
+    var document = LedgerStatusDocument(
       strangerCostMicros: strangerBudget.spentMicros, strangerLimitMicros: strangerBudget.limitMicros,
       restoredMs: restoreTime?.milliseconds)
+    let warnings = policy.staleRateWarnings(now: now)
+    document.warnings = warnings.isEmpty ? nil : warnings
+    return document
   }
 
   func document(of node: NodeID) -> AccountDocument {
@@ -81,10 +84,15 @@ extension AccountCore {
     line.reference = payment.reference
     guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return line }
     // The author chooses what it signs, so the owner has to see where that is not what it has asked for.
-    if let method = payment.method, !policy.methods.contains(method) {
+    if let method = payment.method, !policy.accepts(method) {
       line.text = "not your address or not your rate: " + line.text
     }
     if payment.time < now - Self.paymentAgeMilliseconds { line.text = "dated more than a week ago: " + line.text }
+    if payment.kind != .correction, let earlier = possibleDuplicate(of: payment) {
+      line.warnings = [
+        "You have confirmed \(earlier.reference) for about the same amount. Check that both have arrived."
+      ]
+    }
     return line
   }
 }

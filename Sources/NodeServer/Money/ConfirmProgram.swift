@@ -3,34 +3,78 @@ import Market
 import NodeAPI
 import NodeCrypto
 
-/// Runs the owner's program: it reads the expected payments as JSON, and prints the ids of those that have come.
+/// The owner's program in `pay.confirm`. It reads the expected payments as JSON, and prints the id of each one that has
+/// arrived. A line of the form `ID note TEXT` tells the owner something about a payment.
 struct ConfirmProgram: Sendable {
-  typealias Expected = (payment: Payment, earlier: Int)
+  /// What one run has printed about the payments that it was asked about.
+  struct Findings: Equatable {
+    /// The most characters of a note.
+    static let maximumNoteLength = 400
 
+    /// The ids of the payments that have arrived.
+    var arrived: Set<Digest> = []
+    /// The notes, by the id of their payment.
+    var notes: [Digest: String] = [:]
+
+    /// Reads a program's output. Lines of any other form, or about other payments, are ignored.
+    init(output: String, askedAbout asked: Set<Digest>) {
+      for line in output.split(whereSeparator: \.isNewline) {
+        let words = line.split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false)
+        guard let id = Digest(hex: String(words[0])), asked.contains(id) else { continue }
+        if words.count == 1 {
+          arrived.insert(id)
+        } else if words.count == 3, words[1] == "note" {
+          notes[id] = TerminalText.clean(String(words[2].prefix(Self.maximumNoteLength)))
+        }
+      }
+    }
+  }
+
+  /// One payment in the program's input.
+  private struct Item: Encodable {
+    let id: String
+    let payer: String
+    let reference: String
+    let amount: String
+    let way: String
+    let address: String
+    let currency: String
+    let contract: String
+    let chain: Int64
+    let decimals: Int64
+    let timeMs: Int64
+    let earlier: Int
+    let credited: String
+    let creditedBeforeMs: Int64
+    let restoredMs: Int64?
+
+    init(_ expected: ExpectedPayment) {
+      id = expected.payment.id.hex
+      payer = expected.payment.payer.hex
+      reference = expected.payment.reference
+      amount = expected.payment.sentText
+      way = "\(expected.method.kind)"
+      address = expected.method.address
+      currency = expected.method.currency
+      contract = expected.method.contract
+      chain = expected.method.chain
+      decimals = expected.method.decimals
+      timeMs = expected.payment.time.milliseconds
+      earlier = expected.earlier
+      credited = PaymentMethod.text(ofAmount: expected.credited)
+      creditedBeforeMs = expected.creditedBefore.milliseconds
+      restoredMs = expected.restoreTime?.milliseconds
+    }
+  }
+
+  /// The command for `/bin/sh`.
+  let command: String
   /// Where it runs.
   let directory: String
 
-  private struct Item: Encodable {
-    let id, payer, reference, amount: String
-    let way, address, currency, contract: String
-    let chain, decimals, timeMs: Int64
-    let earlier: Int
+  func run(expecting expected: [ExpectedPayment]) throws -> Findings {
+    let input = try NodeJSON.text(expected.map(Item.init))
+    let output = try OwnersCommand.output(of: command, in: directory, input: input)
+    return Findings(output: String(decoding: output, as: UTF8.self), askedAbout: Set(expected.map(\.payment.id)))
   }
-
-  func run(_ command: String, expecting expected: [Expected]) throws -> [Expected] {
-    let items = expected.compactMap { payment, earlier in
-      payment.method.map {
-        Item(
-          id: payment.id.hex, payer: payment.payer.hex, reference: payment.reference, amount: payment.sentText,
-          way: "\($0.kind)", address: $0.address,
-          currency: $0.currency, contract: $0.contract, chain: $0.chain, decimals: $0.decimals,
-          timeMs: payment.time.milliseconds, earlier: earlier)
-      }
-    }
-
-    let output = try OwnersCommand.output(of: command, in: directory, input: NodeJSON.text(items))
-    let ids = Set(String(decoding: output, as: UTF8.self).split(whereSeparator: \.isNewline))
-    return expected.filter { ids.contains($0.payment.id.hex[...]) }
-  }
-
 }

@@ -24,14 +24,13 @@ final class LedgerRuntime: @unchecked Sendable {
   /// Set once, before the first event.
   weak var leases: LeaseRuntime?
   let logger: Logger
-  let program: ConfirmProgram
   private let isStoreCopied: Bool
 
   /// The properties below are used on the queue only.
   private(set) var core: LedgerCore
   var service: ServiceLog
   private(set) var settings: MoneySettings
-  var isConfirming = false
+  let payments: PaymentTracker
   private var limits = CreditLimits()
   private var hasStarted = false
   private var hasNotedRestore = false
@@ -49,7 +48,8 @@ final class LedgerRuntime: @unchecked Sendable {
     self.logger = logger
     self.settings = settings
     isStoreCopied = origin == .copied
-    program = ConfirmProgram(directory: directory.path)
+    payments = PaymentTracker(directory: directory, logger: logger)
+    let policy = payments.effectivePolicy(settings.policy, now: NodeRuntime.now)
     service = ServiceLog(try node.store.services())
     let stored = try node.store.ledgerRows()
     let rows = stored.compactMap { row in
@@ -58,7 +58,7 @@ final class LedgerRuntime: @unchecked Sendable {
     let (trades, formerKeys) = node.queue.sync { (node.core.ownTrades, node.core.predecessors(of: node.own)) }
     core = LedgerCore(
       identity: identity, formerKeys: formerKeys, network: node.genesis.networkID, currency: node.genesis.currency,
-      policy: settings.policy, rows: rows, trades: trades, now: NodeRuntime.now)
+      policy: policy, rows: rows, trades: trades, now: NodeRuntime.now)
     let unreadable = stored.count - rows.count + core.storeFaults.count
     if unreadable > 0 {
       logger.error(
@@ -103,7 +103,7 @@ final class LedgerRuntime: @unchecked Sendable {
       let hasWorker = self.settings.policy.hasWorker
       self.settings = settings
       self.settings.policy.hasWorker = hasWorker
-      self.handle(.policy(self.settings.policy))
+      self.refreshPolicy()
     }
   }
 
@@ -215,6 +215,7 @@ final class LedgerRuntime: @unchecked Sendable {
       for event in events + trades.map({ .traded($0.sale, $0.receipt) }) { self.handle(event) }
       self.handle(.tick(connected: connected))
       if let wake = self.core.nextWake, wake <= NodeRuntime.now { self.fireTimer() }
+      self.refreshPolicy()
       self.confirmReceivedPayments()
     }
   }

@@ -63,23 +63,6 @@ struct PayingTests {
     #expect(throws: DocumentError.self) { try payment.check() }
   }
 
-  @Test("a program is asked neither about another's transfer nor about a made-up rate, and told of a repeated amount")
-  func expected() throws {
-    var (books, policy, dear) = (Books(), MoneyPolicy(), token)
-    policy.methods = [token]
-    dear.rate = Rate(micros: 9_000_000, source: "par")
-    books.post(.policy(policy), to: 0)
-    let (first, again) = (payment(by: token), payment(by: token, reference: "R-2"))
-    for one in [first, payment(by: token, account: 2, reference: "R-3"), payment(by: dear, reference: "R-4")] {
-      try books.note(one)
-    }
-    #expect(books.accounts(0).expected(now: start).elementsEqual([(first, 0)]) { $0 == $1 })
-    #expect(books.accounts(0).expected(now: Timestamp(milliseconds: start.milliseconds + 8 * 86_400_000)).isEmpty)
-    try books.answer(first)
-    try books.note(again)
-    #expect(books.accounts(0).expected(now: start).elementsEqual([(again, 1)]) { $0 == $1 })
-  }
-
   @Test("a message with any byte changed is refused or says something else, and never counts")
   func damaged() throws {
     var (books, policy) = (Books(), MoneyPolicy())

@@ -157,6 +157,12 @@ class MatchingTest(ProgramTest):
         self.assertEqual(self.confirmed(payment("m", "20.000002", MALLORY)), [])
         self.assertEqual(self.notes, {})
 
+    def test_a_stranger_that_got_an_old_account_number_after_a_restore_cannot_claim_its_transfers(self):
+        self.send(25_000_001, timestamp=NOW - DAY)
+        self.send(3_000_001)
+        claims = [payment("old", "25.000001", MALLORY), payment("new", "3.000001", MALLORY)]
+        self.assertEqual(self.confirmed(*[claim | {"restored_ms": (NOW - 60) * 1000} for claim in claims]), ["new"])
+
     def test_a_rounded_amount_is_reported_and_credited_to_nobody(self):
         self.send(20_000_000, sender=7)
         self.send(90_000_000, sender=8)

@@ -18,7 +18,7 @@ extension APIServer {
     }
     api.get("accounts/:node") { request, context in
       let node = try await counterparty(context, ledger)
-      var history = await ledger.snapshot.history(of: node, now: NodeRuntime.now)
+      var history = await ledger.history(of: node)
       history.lines = try page(of: history.lines.reversed(), request, id: \.id).reversed()
       return try json(history)
     }

@@ -14,7 +14,7 @@ struct StatusSource: Sendable {
     let figures = await operations.statusFigures()
     let rates = operations.rates
     let trouble = operations.configurationTrouble.text
-    let ledger = await runtime.leases?.ledger.read { $0.statusDocument }
+    let ledger = await runtime.leases?.ledger.read { $0.statusDocument(now: NodeRuntime.now) }
     return await runtime.read { core, now in
       let own = core.own
       var document = StatusDocument(

@@ -42,7 +42,8 @@ export async function pay({ node, currency, ways = [] }) {
   }
   if (!bill) return;
   await ask({
-    title, action: "I have paid", body: [billBody(bill, currency)],
+    title, action: "I have paid",
+    body: [...(bill.warnings ?? []).map((text) => h("p", { class: "problem", text })), billBody(bill, currency)],
     run: () => post(`accounts/${node}/payments`, bill.payment),
     done: () => h("p", { text: "The payment is noted. It is final when the payee confirms it." }),
   });

@@ -65,7 +65,7 @@ function historyPanel() {
     ["When", "", (line) => moment(line.time_ms, now())],
     ["Kind", "", ({ kind }) => ` ${kind}`, ({ kind, id }) => (kind === "lease" ? idButton("trade", id) : shortID(id))],
     ["Amount", "number", (line) => formatMicros(line.amount_micros)], ["State", "strong", (line) => line.state],
-    ["What", "what", ({ text }) => text],
+    ["What", "what", ({ text, warnings = [] }) => [text, ...warnings].join(" — ")],
   ], answers);
   const element = panel("History", { tools: statementTools(() => ({ node: chosen })) }, rows, follow(rows, async () => {
     chosen ??= state.accounts.keys().next().value;
@@ -83,7 +83,7 @@ function answers(line) {
   const answer = (action, text) => button(action, `${action} ${line.reference}`, () => ask({
     title: `${action} ${line.reference}?`, action,
     body: [facts([["Amount", `${formatMicros(-micros(line.amount_micros))} ${currency()}`, "strong"], ["What", line.text]]),
-      h("p", { text })],
+      ...(line.warnings ?? []).map((warning) => h("p", { class: "problem", text: warning })), h("p", { text })],
     run: () => post(`payments/${line.id}/${action.toLowerCase()}`, {}),
   }));
   return [answer("Confirm", "Look at your wallet or your bank first: this is final."),

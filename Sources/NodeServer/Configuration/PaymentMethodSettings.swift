@@ -1,0 +1,112 @@
+import Accounts
+import Market
+import Records
+
+/// Reads the settings under `pay` that say how the node takes money.
+struct PaymentMethodSettings {
+  let layers: ConfigurationLayers
+  /// The market's currency.
+  let currency: String
+
+  /// The methods that the settings state.
+  func methods() throws(ConfigurationError) -> [PaymentMethod] {
+    var methods: [PaymentMethod] = []
+    for kind in PaymentMethod.Kind.allCases {
+      if let method = try method(kind) { methods.append(method) }
+    }
+    return methods
+  }
+
+  private func method(_ kind: PaymentMethod.Kind) throws(ConfigurationError) -> PaymentMethod? {
+    let addressKey = Self.addressKey(of: kind)
+    guard let address = try layers.value(addressKey, { Self.address($0, of: kind) }) else { return nil }
+    var method = PaymentMethod(kind, address: address, currency: kind.currency ?? currency)
+    if kind == .bank {
+      method.holder = try layers.required(Self.holder) { Field.isLine($0, atMost: 70) ? $0 : nil }
+    }
+    if kind == .token {
+      method.contract = try layers.required(Self.contract) { Self.address($0, of: kind) }
+      method.currency = try layers.required(Self.symbol) { Field.isLine($0, atMost: 16) ? $0 : nil }
+      method.chain = try requiredNumber(Self.chain)
+      method.decimals = try requiredNumber(Self.decimals)
+    }
+    if let fault = method.addressFault {
+      throw layers.refusal(of: fault == .invalidContract ? Self.contract : addressKey, because: fault.description)
+    }
+    if let rateKey = Self.rateKey(of: kind), method.currency != currency {
+      method.rate = try layers.value(rateKey, Self.rate)
+    }
+    return method
+  }
+
+  private func requiredNumber(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
+    let number = try layers.number(key)
+    return try layers.required(key) { _ in number }
+  }
+
+  /// The text if it has the form of an address. An IBAN may have spaces and lowercase letters.
+  private static func address(_ text: String, of kind: PaymentMethod.Kind) -> String? {
+    let address = kind == .bank ? text.uppercased().filter { !$0.isWhitespace } : text
+    return PaymentMethod.isAddress(address, of: kind) ? address : nil
+  }
+
+  /// Reads `AMOUNT` or `AMOUNT from SOURCE`.
+  private static func rate(_ text: String) -> Rate? {
+    let parts = text.split(separator: " from ", maxSplits: 1)
+    guard let amount = parts.first, let micros = Decimal.parse(amount) else { return nil }
+    return Rate(micros: micros, source: parts.count == 2 ? String(parts[1]) : "the payee")
+  }
+
+  // MARK: Keys
+
+  private static func addressKey(of kind: PaymentMethod.Kind) -> ConfigurationKey {
+    switch kind {
+    case .bitcoin: bitcoin
+    case .lightning: lightning
+    case .token: token
+    case .bank: iban
+    case .other: other
+    }
+  }
+
+  private static func rateKey(of kind: PaymentMethod.Kind) -> ConfigurationKey? {
+    switch kind {
+    case .bitcoin, .lightning: bitcoinRate
+    case .token: tokenRate
+    case .bank: bankRate
+    case .other: nil
+    }
+  }
+
+  private static let aRate = "an amount in the market's currency and its source, such as: 1.08 from ECB"
+  private static let anAddress = "0x and 40 hexadecimal digits with a correct checksum"
+
+  private static let bitcoin = ConfigurationKey.live(
+    "pay.bitcoin.address", allowed: "a bitcoin address with a correct checksum", "Where the node takes bitcoin")
+  private static let lightning = ConfigurationKey.live(
+    "pay.bitcoin.lightning", allowed: "a Lightning address, NAME@HOST", "Where it takes bitcoin over Lightning")
+  private static let bitcoinRate = ConfigurationKey.live(
+    "pay.bitcoin.rate", allowed: aRate, "What it takes a bitcoin for")
+  private static let token = ConfigurationKey.live(
+    "pay.token.address", allowed: "\(anAddress), not the contract or zero", "Where it takes a token on an EVM chain")
+  private static let contract = ConfigurationKey.live("pay.token.contract", allowed: anAddress, "The token's contract")
+  private static let chain = ConfigurationKey.live(
+    "pay.token.chain", kind: .number(1...1 << 53), allowed: "the id of a chain, such as 1 for Ethereum",
+    "The token's chain")
+  private static let symbol = ConfigurationKey.live(
+    "pay.token.symbol", standard: "USDC", allowed: "at most 16 bytes", "The token's symbol")
+  private static let decimals = ConfigurationKey.live(
+    "pay.token.decimals", kind: .number(6...18), standard: "6", allowed: "6 to 18", "The token's decimals")
+  private static let tokenRate = ConfigurationKey.live("pay.token.rate", allowed: aRate, "What it takes a token for")
+  private static let iban = ConfigurationKey.live(
+    "pay.bank.iban", allowed: "an IBAN with the right check digits", "Where it takes euros")
+  private static let holder = ConfigurationKey.live(
+    "pay.bank.holder", allowed: "a name of at most 70 bytes", "Whose bank account that is")
+  private static let bankRate = ConfigurationKey.live("pay.bank.rate", allowed: aRate, "What it takes a euro for")
+  private static let other = ConfigurationKey.live(
+    "pay.other", allowed: "one line of at most 200 bytes", "Another way to pay, in words")
+
+  static let keys = [
+    bitcoin, lightning, bitcoinRate, token, contract, chain, symbol, decimals, tokenRate, iban, holder, bankRate, other,
+  ]
+}

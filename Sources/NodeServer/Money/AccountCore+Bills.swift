@@ -1,0 +1,138 @@
+import Accounts
+import CQREncode
+import Market
+import NodeAPI
+import NodeCrypto
+import Records
+
+/// The payer's side: from a request to a payment, and to the bill that shows how to make it.
+extension AccountCore {
+  func bill(_ payee: NodeID, _ request: PaymentRequest, now: Timestamp) throws -> BillDocument {
+    let offered = conditions(of: payee)?.methods ?? []
+    let used = methodsUsed(toPay: payee)
+    var completed = request
+    completed.amountMicros = try request.amountMicros ?? amountOwed(to: payee)
+    completed.way = request.way ?? preferredMethod(among: offered, lastUsed: used.last).map { "\($0.kind)" }
+
+    let payment = try payment(with: payee, completed, now: now)
+    completed.amountMicros = payment.micros
+    completed.reference = payment.reference
+    completed.address = payment.method?.address
+    completed.rateMicros = payment.method?.rate?.micros
+    completed.rateSource = payment.method?.rate?.source
+    var bill = BillDocument(
+      node: payee.hex, payment: completed, amountMicros: payment.micros, ways: offered.map { "\($0.kind)" })
+    guard let method = payment.method else { return bill }
+
+    if let fault = method.addressFault {
+      throw Problem.notNow(
+        "The payee's address is wrong",
+        "money sent to \(method.destination) would be lost: \(fault). Ask the owner of \(payee.short()) to correct it")
+    }
+    bill.sent = "\(payment.sentText) \(method.currency)"
+    bill.destination = method.destination
+    if let date = method.rate?.staleDate(now: now) {
+      bill.warnings = ["The rate is from \(date) and may be out of date. Check it before you pay."]
+    }
+    let isKnownDestination = request.address != nil || used.contains { $0.destination == method.destination }
+    if let last = used.last, !isKnownDestination {
+      bill.formerDestination = last.destination
+    } else {
+      bill.link = payment.link
+      bill.code = payment.codeText.flatMap(Self.qrCode)
+    }
+    return bill
+  }
+
+  /// The payment that a request describes.
+  func payment(with other: NodeID, _ request: PaymentRequest, now: Timestamp) throws -> Payment {
+    guard let kind = Payment.Kind.allCases.first(where: { "\($0)" == request.kind ?? "payment" }) else {
+      throw Problem.badRequest("kind is \"\(request.kind?.excerpt ?? "")\"; allowed: payment, refund, correction")
+    }
+    guard let micros = request.amountMicros else {
+      throw Problem.badRequest("the amount is missing; allowed: more than 0 \(currency)")
+    }
+    var payment = draft(kind, with: other, micros: micros, now: now)
+    payment.reference = request.reference ?? payment.reference
+    payment.note = request.note ?? ""
+    do throws(DocumentError) {
+      try payment.check()
+    } catch {
+      throw Problem.badRequest(error.description)
+    }
+    guard let name = request.way, kind != .correction else {
+      guard request.rateMicros == nil else {
+        throw Problem.badRequest("a rate is given without a way; allowed: both, or no rate")
+      }
+      return payment
+    }
+
+    let stated = conditions(of: other)
+    guard let stated, var method = stated.methods.first(where: { "\($0.kind)" == name }) else {
+      let names = (stated?.methods ?? []).map { "\($0.kind)" }.joined(separator: ", ")
+      let allowed = names.isEmpty ? "none, since \(other.short()) has named none" : names
+      throw Problem.badRequest("the way is \"\(name.excerpt)\"; allowed: \(allowed)")
+    }
+    if let address = request.address, address != method.address {
+      throw Problem.badRequest(
+        "the address is \"\(address.excerpt)\"; allowed: the one that the payee names, \(method.address)")
+    }
+    method.rate = method.currency == currency ? nil : try rate(of: method, request)
+    payment.send(by: method, account: stated.number)
+    return payment
+  }
+
+  private func amountOwed(to payee: NodeID) throws -> Int64 {
+    if let doubt = doubt(about: payee) {
+      throw Problem.notNow("The balance is in doubt", "\(doubt.text(about: payee)); name an amount to pay")
+    }
+    let journal = journal(of: payee)
+    let owed = -journal.agreed.net - journal.claimed.paid
+    guard owed > 0 else {
+      let waiting = journal.claimed.paid > 0 ? " beyond what waits for its confirmation" : ""
+      throw Problem.notNow(
+        "Nothing is owed", "nothing is owed to \(payee.short())\(waiting); name an amount to pay ahead")
+    }
+    return owed
+  }
+
+  /// The methods of this node's payments to a payee, the oldest first. A declined payment may have gone astray, so it
+  /// does not count.
+  private func methodsUsed(toPay payee: NodeID) -> [PaymentMethod] {
+    let journal = journal(of: payee)
+    let payments = journal.payments.values.filter { $0.state != .declined }.map(\.payment)
+    let outgoing = payments.filter { !journal.isIncoming($0) && $0.kind != .correction }
+    return outgoing.sorted { $0.time < $1.time }.compactMap(\.method)
+  }
+
+  /// The method for a request that names none. One with a wrong address comes last, so that the bill can say so.
+  private func preferredMethod(among offered: [PaymentMethod], lastUsed: PaymentMethod?) -> PaymentMethod? {
+    let usable = offered.filter { $0.addressFault == nil }
+    if let asBefore = usable.first(where: { $0.kind == lastUsed?.kind }) { return asBefore }
+    let priced = usable.first { $0.rate != nil || $0.currency == currency }
+    return priced ?? usable.first ?? offered.first
+  }
+
+  /// The payee's rate, unless the request states another.
+  private func rate(of method: PaymentMethod, _ request: PaymentRequest) throws -> Rate {
+    let overridesRate = request.rateMicros != nil && request.rateMicros != method.rate?.micros
+    if let stated = method.rate, !overridesRate { return stated }
+    guard let rate = Rate(micros: request.rateMicros ?? 0, source: request.rateSource ?? "") else {
+      throw Problem.badRequest(
+        "the rate for \(method.currency) is missing or has no source; allowed: what 1 \(method.currency) is worth in "
+          + "\(currency), and in at most \(Rate.longestSource) bytes where that is from, as in: rate 1.08 from ECB")
+    }
+    return rate
+  }
+
+  /// The rows of a QR code, at the level of error correction that EPC069-12 demands.
+  private static func qrCode(_ text: String) -> [String]? {
+    guard let code = QRcode_encodeString8bit(text, 0, QR_ECLEVEL_M) else { return nil }
+    defer { QRcode_free(code) }
+    let width = Int(code.pointee.width)
+    let modules: [Character] = UnsafeBufferPointer(start: code.pointee.data, count: width * width).map {
+      $0 & 1 == 1 ? "1" : "0"
+    }
+    return (0..<width).map { String(modules.dropFirst($0 * width).prefix(width)) }
+  }
+}

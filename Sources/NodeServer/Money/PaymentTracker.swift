@@ -1,0 +1,98 @@
+import Accounts
+import Logging
+import Market
+import NodeAPI
+import NodeCrypto
+
+/// The payee's bookkeeping around incoming payments: which rates are valid, when payments were confirmed, and what the
+/// program in `pay.confirm` has noted about them. It is used on the ledger's queue only.
+final class PaymentTracker {
+  private static let staleRateReminderMilliseconds: Int64 = 86_400_000
+  /// How many notes are kept. Strangers can cause them, so there is a limit.
+  private static let maximumNotes = 1000
+
+  /// The data directory, in which the program runs.
+  let directory: String
+  /// Whether the program is running, or is pausing after a failure.
+  var isProgramBusy = false
+  /// The program's latest note about each payment, by the payment's id.
+  private(set) var notes: [Digest: String] = [:]
+
+  private let path: String
+  private let logger: Logger
+  private var memory = PaymentMemory()
+  private var savedMemory = PaymentMemory()
+  private var hasSaveFailed = false
+  private var nextStaleRateReminder = Timestamp.zero
+
+  init(directory: DataDirectory, logger: Logger) {
+    self.directory = directory.path
+    self.logger = logger
+    path = directory.path + "/payments.json"
+    do {
+      memory = try PaymentMemory.load(from: path)
+      savedMemory = memory
+    } catch {
+      logger.warning(
+        "payments.json cannot be read; payments at replaced rates have to be confirmed by hand",
+        metadata: ["why": "\(error)"])
+    }
+  }
+
+  /// The owner's policy as it applies now: with the rates in their grace period, and the age of stale rates.
+  func effectivePolicy(_ stated: MoneyPolicy, now: Timestamp) -> MoneyPolicy {
+    let policy = memory.rates.update(with: stated, now: now)
+    saveChanges()
+    if now >= nextStaleRateReminder, case let warnings = policy.staleRateWarnings(now: now), !warnings.isEmpty {
+      nextStaleRateReminder = now + Self.staleRateReminderMilliseconds
+      logger.warning("an exchange rate is out of date", metadata: ["why": "\(warnings.joined(separator: " "))"])
+    }
+    return policy
+  }
+
+  /// The payments that the program may confirm.
+  func expectedPayments(in accounts: AccountCore, now: Timestamp) -> [ExpectedPayment] {
+    memory.confirmationTimes.update(from: accounts, now: now)
+    saveChanges()
+    return accounts.expectedPayments(times: memory.confirmationTimes, now: now)
+  }
+
+  /// Replaces the notes about the payments that the program was asked about, and logs the new ones.
+  func record(_ findings: ConfirmProgram.Findings, about asked: [ExpectedPayment]) {
+    let askedIDs = Set(asked.map(\.payment.id))
+    if notes.count >= Self.maximumNotes { notes = notes.filter { askedIDs.contains($0.key) } }
+    for payment in asked.map(\.payment) {
+      let id = payment.id
+      let note = findings.notes[id]
+      guard note != notes[id], notes[id] != nil || notes.count < Self.maximumNotes else { continue }
+      notes[id] = note
+      guard let note else { continue }
+      logger.warning(
+        "a payment needs your attention",
+        metadata: ["payer": "\(payment.payer.short())", "reference": "\(payment.reference)", "note": "\(note)"])
+    }
+  }
+
+  /// A failed write is repeated at the next call, and logged once.
+  private func saveChanges() {
+    guard memory != savedMemory else { return }
+    do {
+      try memory.save(to: path)
+      savedMemory = memory
+      hasSaveFailed = false
+    } catch {
+      if !hasSaveFailed { logger.warning("payments.json cannot be written", metadata: ["why": "\(error)"]) }
+      hasSaveFailed = true
+    }
+  }
+}
+
+extension MoneyPolicy {
+  /// A sentence for each of the owner's rates that is out of date.
+  func staleRateWarnings(now: Timestamp) -> [String] {
+    methods.compactMap { method in
+      guard let date = method.rate?.staleDate(now: now) else { return nil }
+      return "Your \(method.kind) rate for \(method.currency) is from \(date). Update it in config.yaml."
+    }
+  }
+}
