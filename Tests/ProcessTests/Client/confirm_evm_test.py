@@ -190,4 +190,4 @@ class MatchingTest(ProgramTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(testRunner=unittest.TextTestRunner(stream=sys.stdout))
