@@ -4,7 +4,6 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
-import Records
 
 /// The settings under `credit`, `pay` and `invoice`, checked.
 struct MoneySettings: Equatable, Sendable {
