@@ -24,7 +24,8 @@ struct NamesTests {
     let blocks = Markdown(try Repository.text("docs/PROTOCOL.md")).blocks("proto")
     let shown = Self.declarations(in: blocks.map(\.text).joined())
     let files = try [
-      "proto/account.proto", "proto/feed.proto", "proto/invoice.proto", "proto/lease.proto", "proto/peer.proto", "proto/signed.proto",
+      "proto/account.proto", "proto/feed.proto", "proto/invoice.proto", "proto/lease.proto", "proto/peer.proto",
+      "proto/signed.proto",
     ].map {
       try Repository.text($0)
     }

@@ -192,9 +192,11 @@ extension NodeProcessTests {
           try await payer.command("pay", bill.node, "1", "to", "GB82WEST12345698765432").output.contains(
             "payto://iban/GB82"))
 
-        #expect(
-          try await NodeBinary.run(["key", "rotate", "--data", payer.directory], environment: TestNode.environment)
-            .isSuccess)
+        let rotation = ["key", "rotate", "--data", payer.directory]
+        try await payer.account("the payment that waits is back") { $0.claimed.paidMicros == 70_000_000 }
+        let refused = try await NodeBinary.run(rotation, environment: TestNode.environment)
+        #expect(refused.error.contains("confirmed or declined: NEW"), "\(refused)")
+        #expect(try await NodeBinary.run(rotation + ["--force"], environment: TestNode.environment).isSuccess)
         _ = try await payer.stop()
         let new = try await payer.start(peers: [try await payee.address()]).node
         try await payee.account("the new key has the balance") { $0.node == new && $0.agreed.netMicros == -10_000_000 }

@@ -56,7 +56,7 @@ struct CreditCore: Sendable {
   mutating func note(_ booking: Booking, _ charge: Charge?, of node: NodeID) {
     let sale = booking.sale
     let rules = policy.rules
-    // A lease is looked at once in a reading's time, and its hours can be sold again from the next slot on.
+    // A lease is reviewed once for each reading, and its hours can be sold again from the next slot on.
     let exit = rules.readingMilliseconds + rules.saleLeadMilliseconds + rules.slotMilliseconds
     var item =
       renters[node]?.commitments.items[sale.trade]
