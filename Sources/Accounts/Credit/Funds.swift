@@ -10,6 +10,8 @@ struct Funds: Sendable {
   var paid: Int128 = 0
   /// The part of that which went to leases.
   var paidForLeases: Int128 = 0
+  /// Whether one of its leases is paused until it pays.
+  var isPaused = false
   /// Whether this node has credit left with it.
   var mayBuy = true
 
@@ -19,6 +21,7 @@ struct Funds: Sendable {
     let agreed = journal.agreed
     self.keys = keys
     self.mayBuy = mayBuy
+    isPaused = journal.creditPauses.sold > 0
     debt = Int128(journal.creditGiven)
     paid = Int128(max(0, agreed.received - agreed.paid))
     paidForLeases = min(paid, Int128(agreed.sold))

@@ -49,7 +49,7 @@ struct Renter: Sendable {
     let unused = limit(policy, budget: budget) - owed
     switch admission(policy, budget: budget) {
     case .refused: return .none
-    case .onCredit: return unused > 0 ? .any : .none
+    case .onCredit: return unused > 0 && !funds.isPaused ? .any : .none
     case .coveredOnly:
       // Otherwise one advance payment could hold hours again and again.
       let spare = unused - commitments.reserved - commitments.unreserved - unpaidHours(withExits: false)

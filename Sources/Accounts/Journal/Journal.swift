@@ -20,6 +20,12 @@ public struct Journal: Sendable {
     public fileprivate(set) var accused = 0
   }
 
+  /// The open leases that are paused because their renter's credit is used up.
+  struct CreditPauses: Sendable {
+    fileprivate(set) var sold = 0
+    fileprivate(set) var bought = 0
+  }
+
   /// This node's key and those before it.
   var ownKeys: Set<NodeID>
   /// Every trade with the other node. For look-up, or to be sorted.
@@ -40,6 +46,8 @@ public struct Journal: Sendable {
   /// The agreed corrections.
   private(set) var corrections: [Digest: Payment] = [:]
   private var latestCorrection: Timestamp?
+  /// A pause begins just short of the limit, so the balance alone does not show that the credit is used up.
+  private(set) var creditPauses = CreditPauses()
 
   private var agreedTotals = RunningTotals()
   private var claimedTotals = RunningTotals()
@@ -166,6 +174,9 @@ public struct Journal: Sendable {
     let isOver = charge.record.hasEnd || charge.sale.terms.end <= clock
     guard isOver else {
       if !isSold { bookedTotal += Int128(sign) * Int128(charge.sale.terms.total.micros - charge.billedMicros) }
+      if charge.record.isPaused, charge.record.reading?.pause?.reason == .credit {
+        if isSold { creditPauses.sold += Int(sign) } else { creditPauses.bought += Int(sign) }
+      }
       return
     }
     if let blame = charge.blame(of: isSold ? .renter : .provider) {

@@ -185,8 +185,9 @@ public struct AccountCore: Sendable {
   private mutating func noteFunds(of node: NodeID) {
     guard let account = accounts[node] else { return }
     let limit = account.record.conditions[node]?.statement.limitMicros ?? .max
-    let funds = Funds(account.journal, keys: account.keys, mayBuy: account.journal.creditTaken < max(1, limit))
-    credit.note(funds, of: node)
+    let journal = account.journal
+    let mayBuy = journal.creditTaken < max(1, limit) && journal.creditPauses.bought == 0
+    credit.note(Funds(journal, keys: account.keys, mayBuy: mayBuy), of: node)
   }
 
   mutating func reviewCredit(of node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
