@@ -120,7 +120,8 @@ final class MachineMemory: Sendable {
       guard name.utf8.count == node.hex.utf8.count, name != node.hex else { continue }
       let other = open("\(folder)/\(name)", O_RDONLY | O_NOFOLLOW | O_CLOEXEC)
       guard other >= 0 else { continue }
-      if flock(other, LOCK_EX | LOCK_NB) == 0, let note = read(other), access(note.path, F_OK) != 0 {
+      // The lock comes last. A node that starts while it is held would conclude that its key is in use.
+      if let note = read(other), access(note.path, F_OK) != 0, flock(other, LOCK_EX | LOCK_NB) == 0 {
         unlink("\(folder)/\(name)")
       }
       Glibc.close(other)
