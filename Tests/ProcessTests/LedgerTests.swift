@@ -40,7 +40,8 @@ extension NodeProcessTests {
         where name.hasPrefix("store.sqlite") {
           try FileManager.default.removeItem(atPath: provider.file(name))
         }
-        try await provider.start(peers: [try await renter.address()])
+        // The new key has written nothing, so the node does not trade until `key resume`. Accounts do not wait for that.
+        try provider.launch(peers: [try await renter.address()])
         try await provider.account("the account is back") { $0.agreed == before.agreed && $0.doubt == nil }
       }
     }
