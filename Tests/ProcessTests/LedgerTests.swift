@@ -55,7 +55,8 @@ extension NodeProcessTests {
           try await renter.command("quote", booking).output.contains("cancels this booking")
         }
         let _: OrderDocument = try await renter.document("bid", booking)
-        try await rental.lease(at: renter, "lapsed") { $0.reason?.contains("not covered in time") == true }
+        let lapsed = try await rental.lease(at: renter, "lapsed") { $0.reason != nil }
+        #expect(lapsed.reason?.hasSuffix("it was not paid for: the booking was not covered in time") == true)
 
         let lease = try await rental.buy(for: "20m")
         #expect(try await renter.command("lease", lease.name, "report", "it is broken").isSuccess)

@@ -118,7 +118,7 @@ extension LeaseRuntime: LeaseDesk {
       }
       return document
     }
-    (document.reason, document.isAgreed) = Self.reason(state)
+    (document.reason, document.isAgreed) = Self.reason(state, wasPaused: lease.record.isPaused)
     document.reason = document.reason ?? waiting(lease, state)
     document.readyMs = lease.record.ready?.check?.time.milliseconds
     if let check = lease.record.ready?.check, check.milliseconds > 0 {
@@ -164,8 +164,9 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   /// Why a lease is over, and whether both parties have signed it.
-  private static func reason(_ state: LeaseState) -> (String?, Bool?) {
-    switch state {
+  private static func reason(_ state: LeaseState, wasPaused: Bool) -> (String?, Bool?) {
+    let text = { (end: End) in Self.text(end, wasPaused: wasPaused) }
+    return switch state {
     case .scheduled, .preparing, .ready, .paused: (nil, nil)
     case .ended(.windowOver): (nil, nil)
     case .failed(.windowOver): ("the machine could not be used before the lease's end", nil)
@@ -177,13 +178,13 @@ extension LeaseRuntime: LeaseDesk {
     }
   }
 
-  private static func text(_ end: End) -> String {
+  private static func text(_ end: End, wasPaused: Bool) -> String {
     let reason =
       switch end.reason {
       case .renterAbsent: "the renter did not come"
       case .notAsSold: "the machine is not what was sold"
       case .notPrepared: "the provider cannot deliver"
-      case .unpaid: "it was paused for too long"
+      case .unpaid: wasPaused ? "it was paused for too long" : "it was not paid for"
       case .givenUp: "the \(end.fault) has ended it"
       }
     return end.note.isEmpty ? reason : "\(reason): \(end.note)"
