@@ -91,7 +91,8 @@ public struct AccountCore: Sendable {
       accounts[node]?.compareAgain()
       proceed(node, now: now, into: &effects)
     case .handedOver(let old, let new):
-      handOver(from: old, to: new, now: now, into: &effects)
+      // A later handover may have been followed first.
+      handOver(from: old, to: presentKey(of: new), now: now, into: &effects)
     case .timer:
       credit.expire(now: now, into: &effects)
       // The accounts that have waited longest get the free calls.
@@ -130,7 +131,8 @@ public struct AccountCore: Sendable {
   private mutating func handOver(from old: NodeID, to new: NodeID, now: Timestamp, into effects: inout [AccountEffect])
   {
     // The feeds keep saying so, and the event comes again.
-    guard successors[old] == nil, !ownKeys.contains(new), accounts[old]?.replica.isDurable != false else { return }
+    guard successors[old] == nil, old != new, !ownKeys.contains(new) else { return }
+    guard accounts[old]?.replica.isDurable != false else { return }
     successors = successors.mapValues { $0 == old ? new : $0 }
     successors[old] = new
     calls[old] = nil

@@ -148,6 +148,16 @@ struct AccountTests {
     #expect(!books.accounts(0).creditStatus(of: new).sells)
   }
 
+  @Test("the debt reaches the latest key when two handovers are followed in reverse order")
+  func handoversInReverse() {
+    var books = charged(agreed: 300)
+    let second = Identity(seed: [UInt8](repeating: 3, count: 32)).nodeID
+    let third = Identity(seed: [UInt8](repeating: 4, count: 32)).nodeID
+    books.post(.handedOver(from: second, to: third), to: 0)
+    books.post(.handedOver(from: renter.nodeID, to: second), to: 0)
+    #expect(books.accounts(0).counterparties == [third])
+  }
+
   @Test("after thousands of strangers, a new customer's advance payment is still taken")
   func strangers() throws {
     var books = Books()
