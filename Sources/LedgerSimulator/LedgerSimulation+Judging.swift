@@ -76,6 +76,15 @@ extension LedgerSimulation {
     }
   }
 
+  /// A forged end counts no earlier than the last reading before it, and no later than now.
+  func judgeEndTime(of deal: Deal, meteredUntil: Timestamp) {
+    guard let endTime = provider.core?.leases.lease(deal.sale.trade)?.endTime else { return }
+    let earliest = meteredUntil - provider.policy.rules.skewMilliseconds
+    require(
+      earliest <= endTime && endTime <= now, "no end time is believed unchecked",
+      "\(deal.sale.trade.short()) ended \(now - endTime) ms ago")
+  }
+
   private func judgeMeter(of deal: Deal) {
     guard !deal.isGivenBack else { return }
     let terms = deal.sale.terms

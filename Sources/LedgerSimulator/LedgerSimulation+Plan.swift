@@ -197,6 +197,8 @@ extension LedgerSimulation {
     deal.isGivenBack = true
     stop(cheat)
     let message = LeaseMessage(trade: deal.sale.trade, record: record)
+    let meteredUntil = provider.core?.leases.lease(deal.sale.trade)?.record.reading?.time ?? .zero
     post(.received(.lease(message.encoded()), from: cheat.key), to: provider)
+    after(1000) { [self] in judgeEndTime(of: deal, meteredUntil: meteredUntil) }
   }
 }
