@@ -118,15 +118,16 @@ let package = Package(
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),
       ]),
-    .target(name: "NodeAPI", dependencies: ["NodeCrypto", "Market", "Settlement"]),
+    .target(name: "WorkerProtocol", dependencies: ["Market"]),
+    .target(name: "NodeAPI", dependencies: ["NodeCrypto", "Market", "Settlement", "WorkerProtocol"]),
     .target(name: "Jobs", dependencies: ["Market", "NodeAPI"]),
-    .target(name: "Standing", dependencies: ["NodeCrypto", "Market", "OrderBook", "NodeAPI"]),
+    .target(name: "Standing", dependencies: ["NodeCrypto", "Market", "OrderBook", "NodeAPI", "WorkerProtocol"]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: [.product(name: "CoreMetrics", package: "swift-metrics")]),
     .target(
       name: "NodeClient",
       dependencies: [
-        "Market", "NodeAPI",
+        "Market", "NodeAPI", "WorkerProtocol",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
@@ -137,12 +138,16 @@ let package = Package(
     .target(name: "Programs", dependencies: ["CLinux"]),
     .target(
       name: "Worker",
-      dependencies: ["Programs", "CLinux", "Hardware", "Leases", "NodeAPI", .product(name: "Yams", package: "Yams")]),
+      dependencies: [
+        "Programs", "CLinux", "Hardware", "Leases", "NodeAPI", "WorkerProtocol",
+        .product(name: "Yams", package: "Yams"),
+      ]),
     .target(
       name: "NodeServer",
       dependencies: [
         "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
         "Gossip", "MarketData", "Settlement", "Records", "Leases", "NodeCore", "Store", "Transport", "NodeAPI",
+        "WorkerProtocol",
         "NodeMetrics", "Invoicing",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
@@ -160,18 +165,19 @@ let package = Package(
     .executableTarget(
       name: "P2PNode",
       dependencies: [
-        "CLibedit", "NodeCrypto", "Market", "Settlement", "NodeAPI", "NodeClient", "NodeServer", "Hardware", "Worker",
+        "CLibedit", "NodeCrypto", "Market", "Settlement", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeServer",
+        "Hardware", "Worker",
         "Jobs", "Programs", "Store",
         .product(name: "Yams", package: "Yams"),
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
         .product(name: "Logging", package: "swift-log"),
       ]),
     .target(name: "MarketFiles", dependencies: ["Market"], path: "Testnet/MarketFiles"),
-    .target(name: "NodeProcesses", dependencies: ["NodeAPI", "Worker"], path: "Testnet/Processes"),
+    .target(name: "NodeProcesses", dependencies: ["NodeAPI", "WorkerProtocol", "Worker"], path: "Testnet/Processes"),
     .executableTarget(
       name: "Testnet",
       dependencies: [
-        "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses",
+        "Market", "MarketFiles", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeProcesses",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       path: "Testnet/Launcher"),
@@ -191,7 +197,8 @@ let package = Package(
       name: "Benchmarks",
       dependencies: [
         "CMalloc", "CSodium", "Jobs", "Standing", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement",
-        "NodeAPI", "Gossip", "Leases", "NodeCore", "Store", "NodeClient", "NodeProcesses", "Transport",
+        "NodeAPI", "WorkerProtocol", "Gossip", "Leases", "NodeCore", "Store", "NodeClient", "NodeProcesses",
+        "Transport",
         .product(name: "GRDB", package: "GRDB.swift"),
         .product(name: "Logging", package: "swift-log"),
         .product(name: "NIOCore", package: "swift-nio"),
@@ -263,17 +270,22 @@ let package = Package(
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),
       ]),
-    .testTarget(name: "NodeAPITests", dependencies: ["NodeAPI", "Market", "NodeCrypto", "Settlement"]),
-    .testTarget(name: "StandingTests", dependencies: ["Standing", "Market", "MarketData", "NodeAPI", "NodeCrypto"]),
+    .testTarget(
+      name: "NodeAPITests", dependencies: ["NodeAPI", "WorkerProtocol", "Market", "NodeCrypto", "Settlement"]),
+    .testTarget(
+      name: "StandingTests",
+      dependencies: ["Standing", "Market", "MarketData", "NodeAPI", "WorkerProtocol", "NodeCrypto"]),
     .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
     .testTarget(
       name: "WorkerTests",
-      dependencies: ["Programs", "Worker", "Hardware", "Leases", "NodeAPI", "NodeProcesses", "TestLength"],
+      dependencies: [
+        "Programs", "Worker", "Hardware", "Leases", "NodeAPI", "WorkerProtocol", "NodeProcesses", "TestLength",
+      ],
       exclude: ["Client"]),
     .testTarget(
       name: "ConsoleTests",
       dependencies: [
-        "P2PNode", "NodeServer", "Jobs", "NodeAPI", "NodeClient", "NodeCrypto", "Market",
+        "P2PNode", "NodeServer", "Jobs", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
@@ -281,7 +293,8 @@ let package = Package(
     .testTarget(
       name: "NodeServerTests",
       dependencies: [
-        "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "Gossip",
+        "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCore", "NodeCrypto",
+        "Gossip",
         "Settlement", "Records", "Invoicing", "Leases", "Market", "Store", "Transport",
         .product(name: "Logging", package: "swift-log"),
         .product(name: "Metrics", package: "swift-metrics"),
@@ -293,7 +306,7 @@ let package = Package(
     .testTarget(
       name: "TestnetTests",
       dependencies: [
-        "Testnet", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses",
+        "Testnet", "Market", "MarketFiles", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeProcesses",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ]),
     .testTarget(
@@ -317,7 +330,8 @@ let package = Package(
     .testTarget(
       name: "ProcessTests",
       dependencies: [
-        "NodeServer", "NodeAPI", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement", "Store", "Transport",
+        "NodeServer", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement",
+        "Store", "Transport",
         "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Records", "Leases", "TestLength",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),

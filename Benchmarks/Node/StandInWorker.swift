@@ -4,6 +4,7 @@ import NIOCore
 import NIOPosix
 import NodeAPI
 import NodeProcesses
+import WorkerProtocol
 
 /// A worker without containers. It speaks the worker's socket protocol, so a real node prepares, checks and meters
 /// leases on it.
@@ -34,29 +35,29 @@ private final class Machine {
 
   private var nowMs: Int64 { Int64(Date().timeIntervalSince1970 * 1000) }
 
-  var meters: WorkerReportDocument {
+  var meters: WorkerMessage {
     let meters = leases.mapValues { lease in
       var meter = LeaseMeter(atMs: lease.sinceMs)
       meter.untilMs = nowMs
       return meter
     }
-    return WorkerReportDocument(meters: meters, machine: "stand-in", uses: [])
+    return .meters(MeterReport(meters: meters, machine: "stand-in", uses: []))
   }
 
   /// Carries out a command, and returns the report about it, if there is one.
-  func carryOut(_ command: WorkerCommand) -> WorkerReportDocument? {
-    if let id = command.stop {
+  func carryOut(_ command: WorkerCommand) -> WorkerMessage? {
+    if case .stop(let id) = command {
       leases[id] = nil
-      return WorkerReportDocument(lease: id, .stopped)
+      return .lease(id, .stopped(reason: nil))
     }
-    guard let wanted = command.prepare else { return nil }
+    guard case .prepare(let wanted) = command else { return nil }
     if leases[wanted.lease] == nil {
       let taken = Set(leases.values.flatMap(\.gpus))
       let free = gpus.filter { wanted.among.contains($0.id) && !taken.contains($0) }
-      guard free.count >= wanted.gpus else { return WorkerReportDocument(lease: wanted.lease, .busy) }
+      guard free.count >= wanted.gpus else { return .lease(wanted.lease, .busy(reason: "its GPUs are taken")) }
       leases[wanted.lease] = (Array(free.prefix(Int(wanted.gpus))), nowMs)
     }
-    return WorkerReportDocument(lease: wanted.lease, .prepared, gpus: leases[wanted.lease]?.gpus)
+    return .lease(wanted.lease, .prepared(leases[wanted.lease]?.gpus ?? []))
   }
 }
 
@@ -99,13 +100,15 @@ private final class Connection: ChannelInboundHandler {
     switch expected {
     case .greeting:
       let greeting: WorkerGreeting = try NodeJSON.decode(from: line)
-      if let stream = greeting.stream {
+      if case .stream(let stream) = greeting {
         try serve(stream, on: channel)
       } else {
         try beginControl(on: channel)
       }
     case .command:
-      if let report = machine.carryOut(try NodeJSON.decode(from: line)) { try send(report, on: channel) }
+      if let report = machine.carryOut(try NodeJSON.decode(TimedCommand.self, from: line).command) {
+        try send(report, on: channel)
+      }
     case .checkRequest(let gpus):
       let request: GPUCheckRequest = try NodeJSON.decode(from: line)
       try send(GPUCheckDocument(gpus: gpus), on: channel)
@@ -120,7 +123,7 @@ private final class Connection: ChannelInboundHandler {
     expected = .command
     try send(WorkerAnswer(), on: channel)
     let running = machine.leases.mapValues { $0.gpus.map(\.id) }
-    try send(WorkerReportDocument(gpus: machine.gpus, running: running), on: channel)
+    try send(WorkerMessage.machine(MachineReport(gpus: machine.gpus, running: running)), on: channel)
     sendMeters(on: channel)
   }
 
@@ -142,6 +145,7 @@ private final class Connection: ChannelInboundHandler {
     switch stream.service {
     case .check: expected = .checkRequest(gpus)
     case .load: try send(gpus.map { GPULoadDocument(id: $0.id, loadPercent: 100) }, on: channel)
+    case .progress: try send(LeaseProgress(), on: channel)
     // The number of the container's start. Its log stays empty.
     case .log: try send(1, on: channel)
     case .ssh: channel.close(promise: nil)

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import WorkerProtocol
 
 /// A program's way into the container of a lease, through the node that runs on its machine.
 ///

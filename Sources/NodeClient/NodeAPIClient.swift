@@ -1,4 +1,5 @@
 import NodeAPI
+import WorkerProtocol
 
 /// The node's API with one function for each route.
 public protocol NodeAPIClient: Sendable {

@@ -1,5 +1,6 @@
 import NIOHTTP1
 import NodeAPI
+import WorkerProtocol
 
 /// What the node rents and lets.
 extension NodeClient {

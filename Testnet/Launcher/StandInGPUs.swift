@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import WorkerProtocol
 
 /// What `p2pnode worker --stand-in` takes in the place of the machine's own GPUs.
 enum StandInGPUs {

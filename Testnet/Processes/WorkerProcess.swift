@@ -2,6 +2,7 @@ import Foundation
 import NodeAPI
 import Synchronization
 import Worker
+import WorkerProtocol
 
 /// One `p2pnode worker` with stand-in GPUs and real containers, over all its restarts. All that it runs and keeps is
 /// wiped when this process ends, however it ends.

@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import WorkerProtocol
 
 extension FakeNode {
   func leases() async throws(NodeClientError) -> [LeaseDocument] { try answer("leases") { $0.leases } }

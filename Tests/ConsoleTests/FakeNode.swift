@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeClient
 import Synchronization
+import WorkerProtocol
 
 /// A node that answers from memory and remembers what it was asked.
 final class FakeNode: NodeAPIClient {

@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeClient
 import Testing
+import WorkerProtocol
 
 @testable import P2PNode
 

@@ -1,5 +1,6 @@
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 @Suite("The grammar of leases")
 struct LeaseGrammarTests {

@@ -1,5 +1,6 @@
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 @Suite("What a lease may run")
 struct LeaseSetupTests {

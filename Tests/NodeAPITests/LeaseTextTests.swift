@@ -1,5 +1,6 @@
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 @Suite("Leases in words")
 struct LeaseTextTests {

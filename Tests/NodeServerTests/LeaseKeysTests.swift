@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 @testable import NodeServer
 

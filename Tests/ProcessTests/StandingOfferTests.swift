@@ -16,7 +16,7 @@ extension TestNode {
 
   fileprivate func uses(_ wanted: String...) async throws {
     try await eventually("the GPUs do \(wanted)") {
-      try await client.call(.standing()).classes.first?.devices.map(\.use) == wanted
+      try await client.call(.standing()).classes.first?.devices.map(\.use.rawValue) == wanted
     }
   }
 }

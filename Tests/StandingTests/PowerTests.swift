@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 @testable import Standing
 
@@ -67,7 +68,7 @@ struct PowerTests {
   func meter() throws {
     var seller = try Seller(power: "0.50")
     seller.situation.idleEarnings = try #require(IdleEarnings("0.36", genesis: seller.genesis))
-    var (meter, gpu) = (PowerMeter(), GPUUseDocument(id: "a", use: "idle", hasIdleWork: true))
+    var (meter, gpu) = (PowerMeter(), GPUUseDocument(id: "a", use: .idle, hasIdleWork: true))
     func run(steps: Int) {
       for _ in 0..<steps {
         seller.time = seller.time + 10_000
@@ -78,7 +79,7 @@ struct PowerTests {
     run(steps: 361)
     #expect(meter.watts(of: ["a"], isIdle: true) == 400 && meter.watts(of: ["a"], isIdle: false) == nil)
     meter.event = ShedReportDocument(cause: "file", [Seller.h100: [gpu]], genesis: seller.genesis, at: seller.time)
-    (gpu.use, gpu.watts, gpu.loadPercent) = ("off", 36, 0)
+    (gpu.use, gpu.watts, gpu.loadPercent) = (.off, 36, 0)
     run(steps: 360)
     let event = try #require(meter.event)
     #expect((event.watts, event.joules, event.gpus[0].measuredBy) == (360, 1_296_000, "nvml"))

@@ -2,6 +2,7 @@ import Market
 import MarketFiles
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 @testable import Testnet
 

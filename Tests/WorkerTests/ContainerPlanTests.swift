@@ -3,6 +3,7 @@ import Hardware
 import NodeAPI
 import Programs
 import Testing
+import WorkerProtocol
 
 @testable import Worker
 

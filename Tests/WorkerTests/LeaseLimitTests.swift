@@ -20,12 +20,12 @@ struct LeaseLimitTests {
     _ = try await node.report()
     // Each process becomes two, and none of them ends when it is asked to.
     let bomb = try worker.lease("aaaaaaaa", command: "trap '' TERM; bomb() { bomb | bomb & }; bomb; wait")
-    #expect(try await node.send(WorkerCommand(prepare: bomb)).outcome == .prepared)
+    #expect(try await node.send(.prepare(bomb)).outcome == .prepared)
     _ = try await worker.log(of: bomb.lease, until: "Resource temporarily unavailable")
 
     let other = try worker.lease("bbbbbbbb")
-    #expect(try await node.send(WorkerCommand(prepare: other)).outcome == .prepared)
-    #expect(try await node.send(WorkerCommand(stop: bomb.lease)).outcome == .stopped)
+    #expect(try await node.send(.prepare(other)).outcome == .prepared)
+    #expect(try await node.send(.stop(lease: bomb.lease)).outcome == .stopped)
 
     #expect(
       try await worker.shell(other.lease, "python3 -c 'b\"x\" * (1 << 33)'; echo $?") == "137\n", "killed by the kernel"
@@ -42,7 +42,7 @@ struct LeaseLimitTests {
     let node = try await worker.connect()
     _ = try await node.report()
     let id = "cccccccc"
-    #expect(try await node.send(WorkerCommand(prepare: try worker.lease(id))).outcome == .prepared)
+    #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
     let fill = "cat /dev/zero > full; head -c 1000000 /dev/zero > /root/more; echo $?; stat -c %s full"
     let words = try await worker.shell(id, "exec 2> /dev/null; \(fill)").split(separator: "\n")
     #expect(words.first == "1", "the container's root is on the same disk")
@@ -50,7 +50,7 @@ struct LeaseLimitTests {
     #expect((800_000_000...1_000_000_000).contains(bytes))
 
     let changed = try worker.lease(id, environment: ["NEW": "setup"])
-    #expect(try await node.send(WorkerCommand(prepare: changed)).outcome == .prepared)
+    #expect(try await node.send(.prepare(changed)).outcome == .prepared)
     #expect(try await worker.shell(id, "stat -c %s full; rm full; echo $NEW > new; cat new") == "\(bytes)\nsetup\n")
     try await worker.remove()
   }
@@ -61,7 +61,7 @@ struct LeaseLimitTests {
     let node = try await worker.connect()
     _ = try await node.report()
     let id = "dddddddd"
-    #expect(try await node.send(WorkerCommand(prepare: try worker.lease(id))).outcome == .prepared)
+    #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
 
     let status = try await worker.shell(id, "grep -E '^(CapBnd|CapAmb|NoNewPrivs|Seccomp):' /proc/1/status")
     // CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, SETGID, SETUID and NET_BIND_SERVICE.

@@ -1,5 +1,6 @@
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 @testable import Worker
 

@@ -3,6 +3,7 @@ import NodeAPI
 import Programs
 import TestLength
 import Testing
+import WorkerProtocol
 
 @testable import Worker
 
@@ -23,8 +24,8 @@ struct LeaseTests {
 
     let first = try worker.lease(
       id, command: "echo \"$GREETING\" from $(nvidia-smi -L)", environment: ["GREETING": "it's on"])
-    let prepared = try await node.send(WorkerCommand(prepare: first))
-    #expect(prepared == WorkerReportDocument(lease: id, .prepared, gpus: [worker.gpus[0]]))
+    let prepared = try await node.send(.prepare(first))
+    #expect(prepared == .lease(id, .prepared([worker.gpus[0]])))
     #expect(try await worker.check(id) == (GPUCheckDocument(gpus: [worker.gpus[0]]), true))
     // What is in memory lives as long as the container, and what is in /root as long as the setup.
     #expect(
@@ -40,19 +41,19 @@ struct LeaseTests {
 
     var shared = first
     shared.isPaused = true
-    #expect(try await node.send(WorkerCommand(prepare: shared)).outcome == .prepared)
+    #expect(try await node.send(.prepare(shared)).outcome == .prepared)
     shared.isPaused = nil
     shared.setup.keys.append(first.setup.keys[0] + " again")
-    #expect(try await node.send(WorkerCommand(prepare: shared)).outcome == .prepared)
+    #expect(try await node.send(.prepare(shared)).outcome == .prepared)
     #expect(
       try await worker.shell(id, "ls /dev/shm; wc -l < .ssh/authorized_keys") == "here\n2\n",
       "a pause and a key end nothing")
 
-    let other = try await node.send(WorkerCommand(prepare: try worker.lease("fedcba98", gpus: 2)))
+    let other = try await node.send(.prepare(try worker.lease("fedcba98", gpus: 2)))
     #expect(other.outcome == .busy)
 
     let second = try worker.lease(id, command: "echo second", image: "localhost/none")
-    #expect(try await node.send(WorkerCommand(prepare: second)).outcome == .prepared)
+    #expect(try await node.send(.prepare(second)).outcome == .prepared)
     #expect(try await worker.log(of: id, until: "second").contains("localhost/none does not run here"))
     #expect(try await worker.shell(id, "ls /dev/shm /root | grep here; ls") == "kept\n")
 
@@ -60,15 +61,15 @@ struct LeaseTests {
     _ = try? await worker.shell(id, "kill 1")
     #expect(try await node.report().outcome == .prepared, "a container that ends starts again")
 
-    #expect(try await node.send(WorkerCommand(stop: id)).outcome == .stopped)
-    #expect(try await node.send(WorkerCommand(prepare: try worker.lease("eeeeeeee"))).outcome == .prepared)
+    #expect(try await node.send(.stop(lease: id)).outcome == .stopped)
+    #expect(try await node.send(.prepare(try worker.lease("eeeeeeee"))).outcome == .prepared)
     var short = try worker.lease("eeeeeeee")
     // What is frozen has to end all the same.
     short.isPaused = true
-    #expect(try await node.send(WorkerCommand(prepare: short)).outcome == .prepared)
+    #expect(try await node.send(.prepare(short)).outcome == .prepared)
     short.endMs = try worker.lease("eeeeeeee", milliseconds: 2000).endMs
-    #expect(try await node.send(WorkerCommand(prepare: short)).outcome == .prepared)
-    #expect(try await node.report() == WorkerReportDocument(lease: "eeeeeeee", .stopped, reason: "its time is over"))
+    #expect(try await node.send(.prepare(short)).outcome == .prepared)
+    #expect(try await node.report() == .lease("eeeeeeee", .stopped(reason: "its time is over")))
     try await Self.expectNothing(of: worker)
     try await worker.remove()
   }
@@ -79,7 +80,7 @@ struct LeaseTests {
     let node = try await worker.connect()
     #expect(try await node.report().gpus == worker.gpus)
     let lease = try worker.lease("ffffffff")
-    #expect(try await node.send(WorkerCommand(prepare: lease)).gpus == worker.gpus)
+    #expect(try await node.send(.prepare(lease)).gpus == worker.gpus)
     #expect(try await worker.shell(lease.lease, "ls /dev | grep nvidia") == "nvidia0\n")
     let check = try await worker.check(lease.lease)
     #expect(check.found == GPUCheckDocument(gpus: worker.gpus))
@@ -95,15 +96,13 @@ struct LeaseTests {
     _ = try await node.report()
     var lease = try worker.lease("abababab")
     lease.fetchMs = 3_600_000
-    #expect(try await node.send(WorkerCommand(prepare: lease)).outcome == .prepared)
+    #expect(try await node.send(.prepare(lease)).outcome == .prepared)
     _ = try await worker.shell(lease.lease, "echo result > file; touch /root/secret")
-    #expect(try await node.send(WorkerCommand(stop: lease.lease)).outcome == .stopped)
+    #expect(try await node.send(.stop(lease: lease.lease)).outcome == .stopped)
     let look = "exec 2> /dev/null; cat file; rm file || ls /root/secret || nvidia-smi || ip route | wc -l"
     #expect(try await worker.shell(lease.lease, look) == "result\n0\n")
 
-    var later = WorkerCommand(stop: "00000000")
-    later.nowMs = lease.endMs + 3_600_000
-    _ = try await node.send(later)
+    _ = try await node.send(.stop(lease: "00000000"), at: lease.endMs + 3_600_000)
     #expect(try await node.report().reason == "its /workspace is wiped")
     try await Self.expectNothing(of: worker)
     try await worker.remove()
@@ -114,7 +113,7 @@ struct LeaseTests {
     let worker = try await TestWorker(gpus: 1, isSandbox: true)
     let node = try await worker.connect()
     _ = try await node.report()
-    let report = try await node.send(WorkerCommand(prepare: try worker.lease("cdcdcdcd")))
+    let report = try await node.send(.prepare(try worker.lease("cdcdcdcd")))
     try #require(report.outcome == .prepared, "\(report)")
     #expect(try await worker.shell("cdcdcdcd", "dmesg").contains("gVisor"))
     #expect(try await worker.check("cdcdcdcd").isRight)

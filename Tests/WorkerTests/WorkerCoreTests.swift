@@ -1,5 +1,6 @@
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 @testable import Worker
 
@@ -24,7 +25,7 @@ struct WorkerCoreTests {
       var machine = Machine()
       _ = machine(.gpus(WorkerCoreTests.gpus))
       for lease in leases {
-        let effects = machine(.command(WorkerCommand(prepare: lease)))
+        let effects = machine(.command(.prepare(lease)))
         guard case .start(let held) = try #require(effects.last) else { throw Unexpected() }
         _ = machine(.started(held))
       }
@@ -46,7 +47,7 @@ struct WorkerCoreTests {
     HeldLease(lease: lease, gpus: numbers.map { gpus[$0 - 1] })
   }
 
-  private static func outcomes(_ effects: [WorkerEffect]) -> [WorkerReportDocument.Outcome] {
+  private static func outcomes(_ effects: [WorkerEffect]) -> [WorkerMessage.OutcomeKind] {
     effects.compactMap { if case .report(let report) = $0 { report.outcome } else { nil } }
   }
 
@@ -55,18 +56,18 @@ struct WorkerCoreTests {
     var machine = try Machine.running(Self.lease("aaaaaaaa", gpus: 2))
     let second = Self.lease("bbbbbbbb", among: ["GPU-2", "GPU-4"])
     let held = Self.held(second, 4)
-    #expect(machine(.command(WorkerCommand(prepare: second))) == [.keep(held), .start(held)])
-    #expect(machine(.started(held)) == [.report(WorkerReportDocument(lease: "bbbbbbbb", .prepared, gpus: held.gpus))])
+    #expect(machine(.command(.prepare(second))) == [.keep(held), .start(held)])
+    #expect(machine(.started(held)) == [.report(.lease("bbbbbbbb", .prepared(held.gpus)))])
     #expect(machine.core.running == ["aaaaaaaa", "bbbbbbbb"])
   }
 
   @Test("without free GPUs a lease is busy, and without enough of them it fails")
   func refusals() throws {
     var machine = try Machine.running(Self.lease("aaaaaaaa", gpus: 3))
-    #expect(Self.outcomes(machine(.command(WorkerCommand(prepare: Self.lease("bbbbbbbb", gpus: 2))))) == [.busy])
-    #expect(Self.outcomes(machine(.command(WorkerCommand(prepare: Self.lease("bbbbbbbb", gpus: 5))))) == [.failed])
+    #expect(Self.outcomes(machine(.command(.prepare(Self.lease("bbbbbbbb", gpus: 2))))) == [.busy])
+    #expect(Self.outcomes(machine(.command(.prepare(Self.lease("bbbbbbbb", gpus: 5))))) == [.failed])
     for lease in [Self.lease("../../etc"), Self.lease(gpus: 0), Self.lease("cccccccc", image: "--privileged")] {
-      #expect(Self.outcomes(machine(.command(WorkerCommand(prepare: lease)))) == [.failed])
+      #expect(Self.outcomes(machine(.command(.prepare(lease)))) == [.failed])
     }
     #expect(machine.core.running == ["aaaaaaaa"])
   }
@@ -74,9 +75,9 @@ struct WorkerCoreTests {
   @Test("another setup starts the lease anew on its GPUs, and the same one only says that it runs")
   func newSetup() throws {
     var machine = try Machine.running(Self.lease())
-    #expect(Self.outcomes(machine(.command(WorkerCommand(prepare: Self.lease())))) == [.prepared])
+    #expect(Self.outcomes(machine(.command(.prepare(Self.lease())))) == [.prepared])
     let changed = Self.held(Self.lease(image: "debian:12"), 1)
-    #expect(machine(.command(WorkerCommand(prepare: changed.lease))) == [.keep(changed), .start(changed)])
+    #expect(machine(.command(.prepare(changed.lease))) == [.keep(changed), .start(changed)])
     #expect(machine(.started(Self.held(Self.lease(), 1))).isEmpty, "the older setup has started, and is not wanted")
     #expect(Self.outcomes(machine(.started(changed))) == [.prepared])
   }
@@ -84,11 +85,11 @@ struct WorkerCoreTests {
   @Test("a lease holds its GPUs until it is wiped")
   func stop() throws {
     var machine = try Machine.running(Self.lease(gpus: 4))
-    #expect(machine(.command(WorkerCommand(stop: "aaaaaaaa"))) == [.wipe("aaaaaaaa")])
-    #expect(Self.outcomes(machine(.command(WorkerCommand(prepare: Self.lease("bbbbbbbb"))))) == [.busy])
+    #expect(machine(.command(.stop(lease: "aaaaaaaa"))) == [.wipe("aaaaaaaa")])
+    #expect(Self.outcomes(machine(.command(.prepare(Self.lease("bbbbbbbb"))))) == [.busy])
     #expect(Self.outcomes(machine(.wiped("aaaaaaaa"))) == [.stopped])
-    #expect(machine(.command(WorkerCommand(prepare: Self.lease("bbbbbbbb")))).count == 2)
-    #expect(Self.outcomes(machine(.command(WorkerCommand(stop: "cccccccc")))) == [.stopped], "it never ran")
+    #expect(machine(.command(.prepare(Self.lease("bbbbbbbb")))).count == 2)
+    #expect(Self.outcomes(machine(.command(.stop(lease: "cccccccc")))) == [.stopped], "it never ran")
   }
 
   @Test("a lease ends by itself at its end, also when the worker was away")
@@ -119,7 +120,7 @@ struct WorkerCoreTests {
     var lease = lease(gpus: 4)
     lease.fetchMs = 60_000
     var machine = try Machine.running(lease)
-    #expect(machine(.command(WorkerCommand(stop: "aaaaaaaa"))).last == .close("aaaaaaaa"))
+    #expect(machine(.command(.stop(lease: "aaaaaaaa"))).last == .close("aaaaaaaa"))
     #expect(outcomes(machine(.wiped("aaaaaaaa"))) == [.stopped])
     return machine
   }
@@ -128,7 +129,7 @@ struct WorkerCoreTests {
   func workspace() throws {
     var machine = try Self.closed()
     let next = Self.lease("bbbbbbbb", gpus: 4)
-    #expect(machine(.command(WorkerCommand(prepare: next))).last == .start(Self.held(next, 1, 2, 3, 4)))
+    #expect(machine(.command(.prepare(next))).last == .start(Self.held(next, 1, 2, 3, 4)))
     #expect(machine(.timer, after: 59_999).isEmpty)
     #expect(machine(.timer, after: 1) == [.wipe("aaaaaaaa")])
     _ = machine(.wiped("aaaaaaaa"))
@@ -139,7 +140,7 @@ struct WorkerCoreTests {
   func room() throws {
     var machine = try Self.closed()
     let held = Self.held(Self.lease("bbbbbbbb"), 1)
-    _ = machine(.command(WorkerCommand(prepare: held.lease)))
+    _ = machine(.command(.prepare(held.lease)))
     #expect(machine(.noRoom(held)) == [.wipe("aaaaaaaa")])
     #expect(machine(.timer, after: WorkerCore.firstWait) == [.start(held)])
   }
@@ -149,13 +150,13 @@ struct WorkerCoreTests {
     var next = Self.lease("bbbbbbbb")
     (next.after, next.endMs) = ("aaaaaaaa", 10_000_000)
     var machine = try Machine.running(Self.lease())
-    _ = machine(.command(WorkerCommand(prepare: next)))
+    _ = machine(.command(.prepare(next)))
     var early = machine
-    #expect(early(.command(WorkerCommand(stop: "aaaaaaaa"))) == [.wipe("aaaaaaaa")])
+    #expect(early(.command(.stop(lease: "aaaaaaaa"))) == [.wipe("aaaaaaaa")])
     #expect(Self.outcomes(machine(.timer, after: 8_000_000)) == [.stopped, .prepared])
     #expect(machine.core.running == ["bbbbbbbb"])
     var late = try Self.closed()
-    _ = late(.command(WorkerCommand(prepare: next)))
+    _ = late(.command(.prepare(next)))
     #expect(late.core.entry(of: "bbbbbbbb")?.held.id == "aaaaaaaa")
   }
 
@@ -163,7 +164,7 @@ struct WorkerCoreTests {
   func failedStart() throws {
     var machine = try Machine.running()
     let held = Self.held(Self.lease(), 1)
-    _ = machine(.command(WorkerCommand(prepare: held.lease)))
+    _ = machine(.command(.prepare(held.lease)))
     for _ in 0..<WorkerCore.firstTries {
       #expect(machine(.startFailed(held, reason: "no engine")).isEmpty)
       #expect(machine(.timer, after: WorkerCore.longestWait) == [.start(held)])

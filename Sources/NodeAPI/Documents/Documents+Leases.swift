@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// A lease, which is what a settled trade gives: the element of `GET /v1/leases`.
 public struct LeaseDocument: Codable, Hashable, Sendable {
   /// The trade's id, which is also the lease's, in hexadecimal.
@@ -116,57 +118,6 @@ public struct LeaseNote: Codable, Hashable, Sendable {
 
   /// A note.
   public init(note: String? = nil) { self.note = note }
-}
-
-/// A GPU of a lease.
-public struct LeasedGPUDocument: Codable, Hashable, Sendable {
-  /// The driver's unchanging name for the board, such as NVIDIA's UUID.
-  public var id: String
-  /// The maker's name for it.
-  public var name: String
-  /// Its memory in MiB.
-  public var memoryMib: Int64
-
-  /// A GPU.
-  public init(id: String, name: String, memoryMib: Int64) {
-    self.id = id
-    self.name = name
-    self.memoryMib = memoryMib
-  }
-}
-
-/// What a renter wants to run: the body of `PUT /v1/leases/{id}/setup`.
-public struct LeaseSetupDocument: Codable, Hashable, Sendable {
-  /// The image, with its registry and tag; nil for the provider's own.
-  public var image: String?
-  /// The start command, carried out by the image's shell; nil for none but the ssh server.
-  public var command: String?
-  /// Variables for the start command and for shells.
-  public var environment: [String: String]?
-  /// The public ssh keys that may come in, each as a line of `authorized_keys`.
-  public var keys: [String]
-
-  /// A setup.
-  public init(image: String? = nil, command: String? = nil, environment: [String: String]? = nil, keys: [String] = []) {
-    self.image = image
-    self.command = command
-    self.environment = environment
-    self.keys = keys
-  }
-}
-
-/// How busy a leased GPU is, as its provider's worker says: the element of `GET /v1/leases/{id}/load`.
-public struct GPULoadDocument: Codable, Hashable, Sendable {
-  /// The GPU's id.
-  public var id: String
-  /// How busy it is, 0 to 100; nil when the driver does not report it.
-  public var loadPercent: Int64?
-
-  /// The load of a GPU.
-  public init(id: String, loadPercent: Int64?) {
-    self.id = id
-    self.loadPercent = loadPercent
-  }
 }
 
 /// What a repeated check has found: the answer of `POST /v1/leases/{id}/check`.

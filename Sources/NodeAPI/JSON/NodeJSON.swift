@@ -29,7 +29,7 @@ public enum NodeJSON {
     guard json.withUnsafeBytes({ $0.contains { $0 >= 0x7F } }) else { return json }
     var text = String.UnicodeScalarView()
     for scalar in String(decoding: json, as: UTF8.self).unicodeScalars {
-      guard scalar.value >= 0x7F, TerminalText.isUnprintable(scalar) else {
+      guard scalar.value >= 0x7F, scalar.isUnprintable else {
         text.append(scalar)
         continue
       }

@@ -1,4 +1,5 @@
 import Market
+import WorkerProtocol
 
 /// A parsed line about leases.
 public enum LeaseCommand: Hashable, Sendable {

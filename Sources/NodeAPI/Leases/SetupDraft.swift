@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// The changes that a line states for what a lease runs.
 public struct SetupDraft: Hashable, Sendable {
   /// The words that begin a change.

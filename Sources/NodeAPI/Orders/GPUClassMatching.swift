@@ -30,15 +30,13 @@ public enum GPUClassMatching {
     return candidates.min { difference(device, $0) < difference(device, $1) }?.id
   }
 
-  /// Whether a GPU can be what is sold as a class: it is of that class, or of none and has the model in its name.
-  public static func fits(_ gpu: LeasedGPUDocument, _ id: String, among classes: [NetworkDocument.GPUClassDocument])
-    -> Bool
+  /// The id of the class of a GPU with this name and memory.
+  public static func gpuClass(name: String, memoryMiB: Int64, among classes: [NetworkDocument.GPUClassDocument])
+    -> String?
   {
-    guard let sold = classes.first(where: { $0.id == id }),
-      Set(Board(sold.model).words).isSubset(of: Board(gpu.name).words)
-    else { return false }
-    let device = DeviceDocument(source: "worker", index: 0, vendor: sold.vendor, name: gpu.name, vramMib: gpu.memoryMib)
-    return gpuClass(of: device, among: classes) ?? id == id
+    Set(classes.map(\.vendor)).sorted().lazy.compactMap { vendor in
+      gpuClass(of: DeviceDocument(source: "", index: 0, vendor: vendor, name: name, vramMib: memoryMiB), among: classes)
+    }.first
   }
 
   /// A board's name in parts.

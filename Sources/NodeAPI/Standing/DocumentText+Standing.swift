@@ -28,7 +28,7 @@ extension DocumentText {
     for week in classes {
       let prices = Set(week.hours.compactMap(\.priceMicros)).sorted().map { Decimal.format(micros: $0) }
       let range = (prices.prefix(1) + prices.dropFirst().suffix(1)).joined(separator: " to ")
-      let idle = week.devices.count { $0.use == "idle" }
+      let idle = week.devices.count { $0.use == .idle }
       table.appendRule(
         week.gpuClass + (range.isEmpty ? "" : " at \(range) \(currency)")
           + (idle > 0 ? "; idle work runs on \(idle)" : ""),

@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// A standing offer in the owner's words, as `config.yaml` has it.
 public struct StandingOfferDocument: Codable, Hashable, Sendable {
   /// `all`, a number, a class, or a number and a class.
@@ -88,31 +90,6 @@ public struct ClassWeekDocument: Codable, Hashable, Sendable {
     self.gpus = gpus
     self.devices = devices
     self.hours = hours
-  }
-}
-
-/// What a GPU does now.
-public struct GPUUseDocument: Codable, Hashable, Sendable {
-  /// Its id.
-  public var id: String
-  /// `lease`, `idle` or `off`.
-  public var use: String
-  /// Whether the worker has idle work for it.
-  public var hasIdleWork: Bool
-  /// What it draws; nil when that is not measured.
-  public var watts: Int64?
-  /// How busy it is.
-  public var loadPercent: Int64?
-  /// The driver that has measured it.
-  public var source: String?
-  /// Why its idle work has ended by itself.
-  public var problem: String?
-
-  /// One with the fields that are always there.
-  public init(id: String, use: String, hasIdleWork: Bool) {
-    self.id = id
-    self.use = use
-    self.hasIdleWork = hasIdleWork
   }
 }
 

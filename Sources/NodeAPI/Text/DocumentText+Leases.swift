@@ -1,4 +1,5 @@
 import Market
+import WorkerProtocol
 
 /// What a node rents and lets.
 extension DocumentText {

@@ -1,25 +1,19 @@
+import Market
+
 /// Makes text from elsewhere safe for a terminal, and counts the columns that it takes there.
 public enum TerminalText {
   /// `text` with each character that could move the cursor, colour the screen or reverse the writing replaced by
   /// U+FFFD. Everything that a peer wrote passes here before it is printed.
   public static func clean(_ text: String) -> String {
-    guard text.unicodeScalars.contains(where: isUnprintable) else { return text }
+    guard text.unicodeScalars.contains(where: \.isUnprintable) else { return text }
     var out = String.UnicodeScalarView()
-    for scalar in text.unicodeScalars { out.append(isUnprintable(scalar) ? "\u{FFFD}" : scalar) }
+    for scalar in text.unicodeScalars { out.append(scalar.isUnprintable ? "\u{FFFD}" : scalar) }
     return String(out)
   }
 
   /// The columns that `text`, which holds no control characters, takes on a terminal.
   public static func width(_ text: String) -> Int {
     text.reduce(0) { $0 + width($1) }
-  }
-
-  /// Whether a terminal may do something else with the character than to show it.
-  static func isUnprintable(_ scalar: Unicode.Scalar) -> Bool {
-    switch scalar.properties.generalCategory {
-    case .control, .format, .lineSeparator, .paragraphSeparator, .surrogate: true
-    default: false
-    }
   }
 
   private static func width(_ character: Character) -> Int {

@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeCrypto
+import WorkerProtocol
 
 /// The node's leases, as the API shows and changes them.
 protocol LeaseDesk: Sendable {

@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeCrypto
+import WorkerProtocol
 
 /// The ssh keys in a node's data directory: the node's own pair, and the public keys that may come into what it rents.
 /// The node needs no other directory for them.

@@ -3,6 +3,7 @@ import NIOCore
 import NIOPosix
 import NodeAPI
 import NodeCrypto
+import WorkerProtocol
 
 /// Looking at a leased machine: whether it is what was bought, and how busy it is.
 extension LeaseRuntime {

@@ -5,6 +5,7 @@ import NodeAPI
 import NodeCrypto
 import Records
 import Settlement
+import WorkerProtocol
 
 extension LeaseRuntime: LeaseDesk {
   func leases(matching digits: String) async -> [LeaseDocument] {

@@ -7,6 +7,7 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import Transport
+import WorkerProtocol
 
 /// What a lease's streams are for: the renter's way in and the log.
 extension LeaseRuntime {

@@ -11,6 +11,7 @@ import Records
 import ServiceLifecycle
 import Settlement
 import Store
+import WorkerProtocol
 
 /// Carries out what the ledger wants done with machines: it drives the worker, checks rented machines, and keeps logs.
 final class LeaseRuntime: @unchecked Sendable {
@@ -103,8 +104,8 @@ final class LeaseRuntime: @unchecked Sendable {
         setup: LeaseSetupDocument(setup), after: former?.hex)
       lease.fetchMs = core.rules.fetchMilliseconds
       lease.isPaused = isPaused ? true : nil
-      worker?.send(WorkerCommand(prepare: lease))
-    case .stop(let trade): worker?.send(WorkerCommand(stop: trade.hex))
+      worker?.send(.prepare(lease))
+    case .stop(let trade): worker?.send(.stop(lease: trade.hex))
     case .check(let ready, _): check(ready)
     case .look(let trade): look(at: trade)
     case .probe(let trade): probe(trade)
@@ -138,22 +139,32 @@ final class LeaseRuntime: @unchecked Sendable {
   }
 
   /// Takes what the worker says. On the queue only.
-  private func workerSaid(_ report: WorkerReportDocument, isFirst: Bool) {
-    if let uses = report.uses { machine.uses = uses }
-    if let meters = report.meters { return metered(meters, machine: report.machine ?? "") }
-    if let gpus = report.gpus, let running = report.running {
-      machine.update(gpus)
+  private func workerSaid(_ message: WorkerMessage, isFirst: Bool) {
+    switch message {
+    case .meters(let report):
+      machine.uses = report.uses
+      metered(report.meters, machine: report.machine)
+    case .machine(let report):
+      machine.update(report.gpus)
       supply.machineChanged(gpus: machine.ids(in: node.genesis).mapValues { Int64($0.count) })
       guard isFirst else { return }
-      let leases = running.compactMap { id, gpus in TradeID(hex: id).map { ($0, machine.leased(gpus)) } }
-      return handle(.workerConnected(running: Dictionary(leases) { $1 }))
+      let leases = report.running.compactMap { id, gpus in TradeID(hex: id).map { ($0, machine.leased(gpus)) } }
+      handle(.workerConnected(running: Dictionary(leases) { $1 }))
+    case .lease(let id, let outcome):
+      guard let trade = TradeID(hex: id) else { return }
+      handle(.worker(trade, WorkerReport(outcome)))
+    case .unknown: break
     }
-    guard let trade = report.lease.flatMap({ TradeID(hex: $0) }), let outcome = report.outcome else { return }
+  }
+}
+
+extension WorkerReport {
+  fileprivate init(_ outcome: LeaseOutcome) {
     switch outcome {
-    case .prepared: handle(.worker(trade, .prepared((report.gpus ?? []).map(LeasedGPU.init))))
-    case .busy: handle(.worker(trade, .busy))
-    case .failed: handle(.worker(trade, .failed(report.reason ?? "")))
-    case .stopped: handle(.worker(trade, .stopped))
+    case .prepared(let gpus): self = .prepared(gpus.map(LeasedGPU.init))
+    case .busy: self = .busy
+    case .failed(let reason): self = .failed(reason)
+    case .stopped: self = .stopped
     }
   }
 }

@@ -1,6 +1,7 @@
 import Leases
 import NIOCore
 import NodeAPI
+import WorkerProtocol
 
 /// The renter's side of the service `check`.
 struct MachineInspection {
@@ -22,7 +23,9 @@ struct MachineInspection {
     let found = try await stream.line(GPUCheckDocument.self, within: Self.seconds, after: GPUCheckRequest(seed: seed))
     let gpus = found.gpus.map(LeasedGPU.init)
     if let problem = found.problem ?? sale.fault(of: gpus, against: ready) { return .broken(problem) }
-    if let other = found.gpus.first(where: { !GPUClassMatching.fits($0, sale.terms.gpuClass, among: classes) }) {
+    for other in found.gpus {
+      let gpuClass = GPUClassMatching.gpuClass(name: other.name, memoryMiB: other.memoryMib, among: classes)
+      guard gpuClass != sale.terms.gpuClass else { continue }
       return .broken("\(other.name); bought: \(sale.terms.gpuClass)")
     }
     guard let seed else { return .found(gpus) }

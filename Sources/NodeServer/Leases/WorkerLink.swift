@@ -3,6 +3,7 @@ import NIOCore
 import NIOPosix
 import NodeAPI
 import Synchronization
+import WorkerProtocol
 
 /// The node's control connection to its worker. It is opened again whenever it ends.
 final class WorkerLink: Sendable {
@@ -25,15 +26,14 @@ final class WorkerLink: Sendable {
 
   /// Sends a command; without a connection it is lost, and the core repeats it when there is one.
   func send(_ command: WorkerCommand) {
-    var command = command
-    command.nowMs = NodeRuntime.now.milliseconds
+    let command = TimedCommand(command, nowMs: NodeRuntime.now.milliseconds)
     channel.withLock { $0 }?.writeAndFlush(Self.line(command), promise: nil)
   }
 
   /// Keeps the connection until the task is cancelled.
   ///
   /// - Parameter report: takes the worker's reports; up to the first about the machine they are marked.
-  func run(_ report: @escaping @Sendable (WorkerReportDocument, _ isFirst: Bool) -> Void) async {
+  func run(_ report: @escaping @Sendable (WorkerMessage, _ isFirst: Bool) -> Void) async {
     var wasConnected: Bool?
     while !Task.isCancelled {
       do {
@@ -61,13 +61,14 @@ final class WorkerLink: Sendable {
   }
 
   private func connect(
-    _ report: @escaping @Sendable (WorkerReportDocument, Bool) -> Void
+    _ report: @escaping @Sendable (WorkerMessage, Bool) -> Void
   ) async throws -> any Channel {
     let connection = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .channelOption(.autoRead, value: false)
       .connect(unixDomainSocketPath: path).get()
     do {
-      let answer = try await connection.line(WorkerAnswer.self, within: Self.answerSeconds, after: WorkerGreeting())
+      let answer = try await connection.line(
+        WorkerAnswer.self, within: Self.answerSeconds, after: WorkerGreeting.control(nodeIDs: []))
       if let reason = answer.error { throw StreamError.refused(reason) }
       try await connection.eventLoop.submit { [logger] in
         try connection.pipeline.syncOperations.addHandler(
@@ -80,7 +81,7 @@ final class WorkerLink: Sendable {
     }
   }
 
-  private static func line(_ command: WorkerCommand) -> ByteBuffer {
+  private static func line(_ command: TimedCommand) -> ByteBuffer {
     guard let json = try? NodeJSON.encode(command) else { preconditionFailure("a command does not encode") }
     return ByteBuffer(bytes: json + [UInt8(ascii: "\n")])
   }
@@ -92,11 +93,11 @@ private final class LineReader: ChannelInboundHandler {
 
   private let maximumBytes: Int
   private let logger: Logger
-  private let take: @Sendable (WorkerReportDocument, Bool) -> Void
+  private let take: @Sendable (WorkerMessage, Bool) -> Void
   private var held = ByteBuffer()
   private var isFirst = true
 
-  init(maximumBytes: Int, logger: Logger, take: @escaping @Sendable (WorkerReportDocument, Bool) -> Void) {
+  init(maximumBytes: Int, logger: Logger, take: @escaping @Sendable (WorkerMessage, Bool) -> Void) {
     self.maximumBytes = maximumBytes
     self.logger = logger
     self.take = take
@@ -109,9 +110,9 @@ private final class LineReader: ChannelInboundHandler {
       let line = held.readBytes(length: end - held.readerIndex) ?? []
       held.moveReaderIndex(forwardBy: 1)
       do {
-        let report = try NodeJSON.decode(WorkerReportDocument.self, from: line)
+        let report = try NodeJSON.decode(WorkerMessage.self, from: line)
         take(report, isFirst)
-        if report.running != nil { isFirst = false }
+        if case .machine = report { isFirst = false }
       } catch {
         logger.error("the worker has sent an unreadable report", metadata: ["why": "\(error)"])
         return context.close(promise: nil)

@@ -2,6 +2,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import WorkerProtocol
 
 /// The GPUs of this machine, as its worker names them, with the class of each.
 struct WorkerMachine: Sendable {
@@ -19,14 +20,14 @@ struct WorkerMachine: Sendable {
 
   /// Takes what the worker says of the machine. A GPU counts for one class, or it could be sold once for each.
   mutating func update(_ gpus: [LeasedGPUDocument]) {
-    (self.gpus, idsByClass, isKnown) = (gpus, [:], true)
-    for (kind, same) in Dictionary(
-      grouping: gpus, by: { LeasedGPUDocument(id: "", name: $0.name, memoryMib: $0.memoryMib) })
-    {
-      let fitting = classes.filter { GPUClassMatching.fits(kind, $0.id, among: classes) }
-      guard let nearest = fitting.min(by: { abs($0.vramMib - kind.memoryMib) < abs($1.vramMib - kind.memoryMib) })
-      else { continue }
-      idsByClass[nearest.id, default: []] += same.map(\.id)
+    self.gpus = gpus
+    isKnown = true
+    idsByClass = [:]
+    for gpu in gpus {
+      guard let gpuClass = GPUClassMatching.gpuClass(name: gpu.name, memoryMiB: gpu.memoryMib, among: classes) else {
+        continue
+      }
+      idsByClass[gpuClass, default: []].append(gpu.id)
     }
   }
 

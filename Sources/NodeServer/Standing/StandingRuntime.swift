@@ -6,6 +6,7 @@ import NodeCore
 import NodeCrypto
 import ServiceLifecycle
 import Standing
+import WorkerProtocol
 
 /// Carries out what standing offers, the price of power and power events call for: changes offers, and tells the worker
 /// where idle work may run.
@@ -167,10 +168,10 @@ actor StandingRuntime {
     guard machine.uses.contains(where: \.hasIdleWork) else { return }
     let allowed = situation.idleGPUs(at: now)
     let gpus = devices.flatMap { gpuClass, gpus in
-      let count = Int(allowed[gpuClass] ?? 0) - gpus.count { $0.use == "lease" }
-      return gpus.filter { $0.hasIdleWork && $0.use != "lease" }.prefix(max(0, count)).map(\.id)
+      let count = Int(allowed[gpuClass] ?? 0) - gpus.count { $0.use == .lease }
+      return gpus.filter { $0.hasIdleWork && $0.use != .lease }.prefix(max(0, count)).map(\.id)
     }
-    leases.worker?.send(WorkerCommand(idle: gpus))
+    leases.worker?.send(.allowIdleWork(gpus: gpus))
   }
 
   /// Holds all offers to the owner's policy, to the floor of idle work and to the power event.

@@ -2,6 +2,7 @@ import Gossip
 import Leases
 import NodeAPI
 import NodeCrypto
+import WorkerProtocol
 
 /// Decides who may use a lease of this machine.
 protocol LeaseGate: Sendable {

@@ -5,6 +5,7 @@ import NodeAPI
 import NodeCrypto
 import Records
 import Transport
+import WorkerProtocol
 
 /// Opens streams to the services of leases that this node has rented.
 struct StreamOpener: Sendable {

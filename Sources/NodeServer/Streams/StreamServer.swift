@@ -6,6 +6,7 @@ import NodeAPI
 import NodeCrypto
 import Records
 import Transport
+import WorkerProtocol
 
 /// Serves the streams that renters open: from the renter's node to this machine's worker.
 ///
@@ -124,7 +125,7 @@ struct StreamServer: Sendable {
     }
     let answer: WorkerAnswer
     do {
-      let greeting = WorkerGreeting(stream: WorkerStream(lease: trade.hex, service: service))
+      let greeting = WorkerGreeting.stream(WorkerStream(lease: trade.hex, service: service))
       answer = try await worker.line(WorkerAnswer.self, within: Self.workerSeconds, after: greeting)
     } catch {
       worker.close(promise: nil)

@@ -5,6 +5,7 @@ import NIOPosix
 import NodeAPI
 import ServiceLifecycle
 import Transport
+import WorkerProtocol
 
 /// The socket in the data directory where programs of this machine get streams to leases, see ``NodeSocket``.
 struct StreamSocket: Service {

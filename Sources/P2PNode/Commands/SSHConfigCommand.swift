@@ -1,6 +1,7 @@
 import ArgumentParser
 import NodeAPI
 import NodeServer
+import WorkerProtocol
 
 /// `p2pnode ssh-config`: tells the user's `ssh` how to reach leases.
 struct SSHConfigCommand: ParsableCommand {

@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import WorkerProtocol
 
 /// What the node rents and lets.
 extension CommandInterpreter {

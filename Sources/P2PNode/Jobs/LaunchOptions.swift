@@ -3,6 +3,7 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import WorkerProtocol
 
 /// What can be said of a task beside its file, and wins over that.
 struct LaunchOptions: ParsableArguments {

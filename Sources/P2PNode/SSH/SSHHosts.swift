@@ -2,6 +2,7 @@ import Foundation
 import NodeAPI
 import NodeServer
 import Programs
+import WorkerProtocol
 
 /// The hosts `lease-*` for the user's `ssh`, which reaches them through a node on this machine.
 ///

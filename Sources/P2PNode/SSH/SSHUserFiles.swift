@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeServer
+import WorkerProtocol
 
 /// The user's own files for `ssh`, in `~/.ssh`.
 struct SSHUserFiles {

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import WorkerProtocol
 
 /// Adds up what the worker reports: what each GPU draws, what the day has cost, and what a power event has saved.
 package struct PowerMeter: Codable, Equatable, Sendable {
@@ -56,23 +57,23 @@ package struct PowerMeter: Codable, Equatable, Sendable {
       for gpu in gpus {
         let watts = Self.watts(of: gpu, gpuClass, situation.genesis)
         if gpu.watts != nil, gpu.loadPercent ?? 0 >= 50 {
-          if gpu.use == "idle" {
+          if gpu.use == .idle {
             atIdleWork[gpu.id, default: Mean()].add(watts, for: span)
           } else {
             underLoad[gpu.id, default: Mean()].add(watts, for: span)
           }
         }
-        let millijoules = (watts + (gpu.use == "off" ? 0 : situation.overheadWatts)) * span
-        var sum = day[gpu.use] ?? Sum()
+        let millijoules = (watts + (gpu.use == .off ? 0 : situation.overheadWatts)) * span
+        var sum = day[gpu.use.rawValue] ?? Sum()
         sum.milliseconds += span
         sum.millijoules += millijoules
         sum.costNanos += Int64(clamping: Int128(millijoules) * Int128(price) / 3_600_000)
-        if gpu.use == "idle" { sum.earnedNanos += (situation.idleEarnings[gpuClass] ?? 0) * span / 3600 }
-        day[gpu.use] = sum
+        if gpu.use == .idle { sum.earnedNanos += (situation.idleEarnings[gpuClass] ?? 0) * span / 3600 }
+        day[gpu.use.rawValue] = sum
         event?.observe(gpu.id, watts: watts, for: span, until: time)
       }
     }
-    if event?.idleEndedMs == nil, !devices.values.joined().contains(where: { $0.use == "idle" }) {
+    if event?.idleEndedMs == nil, !devices.values.joined().contains(where: { $0.use == .idle }) {
       event?.idleEndedMs = time.milliseconds
     }
   }
@@ -88,7 +89,7 @@ package struct PowerMeter: Codable, Equatable, Sendable {
   }
 
   fileprivate static func watts(of gpu: GPUUseDocument, _ gpuClass: GPUClassIndex, _ genesis: Genesis) -> Int64 {
-    gpu.watts ?? (gpu.use == "off" ? 0 : genesis.gpuClass(at: gpuClass).boardPowerWatts)
+    gpu.watts ?? (gpu.use == .off ? 0 : genesis.gpuClass(at: gpuClass).boardPowerWatts)
   }
 }
 
@@ -96,7 +97,7 @@ extension ShedReportDocument {
   /// Begins a power event, with what idle work draws now as its baseline.
   package init(cause: String, _ devices: [GPUClassIndex: [GPUUseDocument]], genesis: Genesis, at time: Timestamp) {
     let gpus = devices.sorted { $0.key < $1.key }.flatMap { gpuClass, gpus in
-      gpus.filter { $0.use == "idle" }.map { gpu in
+      gpus.filter { $0.use == .idle }.map { gpu in
         ShedGPUDocument(
           id: gpu.id, measuredBy: gpu.watts.flatMap { _ in gpu.source } ?? ShedReportDocument.estimate,
           wattsBefore: PowerMeter.watts(of: gpu, gpuClass, genesis), joules: 0, observedMs: 0)

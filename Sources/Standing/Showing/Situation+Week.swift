@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import WorkerProtocol
 
 /// The owner's screen.
 extension Situation {
@@ -28,7 +29,7 @@ extension Situation {
       return ClassWeekDocument(
         gpuClass: genesis.gpuClass(at: gpuClass).id,
         gpus: week.map { $0.sold + $0.onSale }.reduce(machine?[gpuClass] ?? shares.map(\.gpus).reduce(0, +), max),
-        devices: ["lease", "idle", "off"].flatMap { use in devices.filter { $0.use == use } }, hours: week)
+        devices: GPUUseDocument.Use.allCases.flatMap { use in devices.filter { $0.use == use } }, hours: week)
     }
   }
 

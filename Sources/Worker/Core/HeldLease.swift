@@ -1,4 +1,5 @@
 import NodeAPI
+import WorkerProtocol
 
 /// A lease that holds GPUs of the machine: what the worker keeps on disk of it, before its container exists and until all
 /// of it is wiped.

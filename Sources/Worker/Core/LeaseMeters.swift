@@ -1,4 +1,5 @@
 import NodeAPI
+import WorkerProtocol
 
 /// What a driver says of a GPU at a moment.
 struct GPUSample: Hashable, Sendable {

@@ -1,4 +1,5 @@
 import NodeAPI
+import WorkerProtocol
 
 /// Why a worker does not take a lease.
 public enum LeaseProblem: Error, Equatable, CustomStringConvertible {

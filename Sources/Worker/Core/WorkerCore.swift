@@ -1,4 +1,5 @@
 import NodeAPI
+import WorkerProtocol
 
 /// Which lease gets which GPUs, what is started, stopped and wiped, and when a lease ends, as a value: events go in with
 /// the time in milliseconds since 1970, effects come out.
@@ -75,9 +76,12 @@ public struct WorkerCore: Sendable {
     case .drained(let reason): drain(for: reason.map { "the machine is drained: \($0)" }, now: now, into: &effects)
     case .nodeConnected: if isMachineKnown { effects.append(.report(machineReport)) }
     case .command(let command):
-      if let lease = command.prepare { prepare(lease, now: now, into: &effects) }
-      if let id = command.stop { stop(id, now: now, into: &effects) }
-      if let gpus = command.idle { idle = (Set(gpus), now + 30_000) }
+      switch command {
+      case .prepare(let lease): prepare(lease, now: now, into: &effects)
+      case .stop(let id): stop(id, now: now, into: &effects)
+      case .allowIdleWork(let gpus): idle = (Set(gpus), now + 30_000)
+      case .prefetch, .unknown: break
+      }
     case .started(let held): started(held, now: now, into: &effects)
     case .startFailed(let held, let reason): startFailed(held, reason: reason, now: now, into: &effects)
     case .noRoom(let held): makeRoom(for: held, now: now, into: &effects)
@@ -111,9 +115,9 @@ public struct WorkerCore: Sendable {
   /// The GPUs on which idle work is to run.
   func idleGPUs(now: Int64) -> Set<String> { drain == nil && now < idle.until ? idle.gpus.subtracting(taken) : [] }
 
-  private var machineReport: WorkerReportDocument {
+  private var machineReport: WorkerMessage {
     let running = leases.values.filter { $0.phase == .running }.map { ($0.lease, $0.held.gpus.map(\.id)) }
-    return WorkerReportDocument(gpus: drain == nil ? machine : [], running: Dictionary(running) { $1 })
+    return .machine(MachineReport(gpus: drain == nil ? machine : [], running: Dictionary(running) { $1 }))
   }
 
   private mutating func update(_ gpus: [LeasedGPUDocument], now: Int64, into effects: inout [WorkerEffect]) {
@@ -152,28 +156,30 @@ public struct WorkerCore: Sendable {
   // MARK: Commands
 
   private mutating func prepare(_ lease: WorkerLease, now: Int64, into effects: inout [WorkerEffect]) {
-    func answer(_ outcome: WorkerReportDocument.Outcome, _ reason: String? = nil) {
-      effects.append(.report(WorkerReportDocument(lease: lease.lease, outcome, reason: reason)))
+    func answer(_ outcome: LeaseOutcome) {
+      effects.append(.report(.lease(lease.lease, outcome)))
     }
-    do throws(LeaseProblem) { try lease.check(now: now) } catch { return answer(.failed, error.description) }
-    if let drain { return answer(.failed, drain) }
+    do throws(LeaseProblem) { try lease.check(now: now) } catch { return answer(.failed(reason: error.description)) }
+    if let drain { return answer(.failed(reason: drain)) }
     let known = entry(of: lease.lease) ?? lease.after.flatMap(entry)
     if let known, known.phase != .closed {
-      if known.isOver { return answer(.busy, "what ran before is being wiped") }
+      if known.isOver { return answer(.busy(reason: "what ran before is being wiped")) }
       if known.lease == lease.lease { return change(known, to: lease, into: &effects) }
-      guard known.held.gpus.count == lease.gpus else { return answer(.failed, "the lease before it has other GPUs") }
+      guard known.held.gpus.count == lease.gpus else {
+        return answer(.failed(reason: "the lease before it has other GPUs"))
+      }
       if known.held.next != lease { keep(lease, after: known.held.id, into: &effects) }
       return
     }
-    guard isMachineKnown else { return answer(.busy, "the worker is still looking for the machine's GPUs") }
+    guard isMachineKnown else { return answer(.busy(reason: "the worker is still looking for the machine's GPUs")) }
     let suitable = machine.filter { lease.among.contains($0.id) }
     guard suitable.count >= lease.gpus else {
-      return answer(.failed, "the machine has \(suitable.count) of the GPUs, and the lease needs \(lease.gpus)")
+      return answer(.failed(reason: "the machine has \(suitable.count) of the GPUs, and the lease needs \(lease.gpus)"))
     }
     let taken = taken
     let free = suitable.filter { !taken.contains($0.id) }
     guard free.count >= lease.gpus else {
-      return answer(.busy, "\(free.count) of the GPUs are free, and the lease needs \(lease.gpus)")
+      return answer(.busy(reason: "\(free.count) of the GPUs are free, and the lease needs \(lease.gpus)"))
     }
     var held = HeldLease(lease: lease, gpus: Array(free.prefix(Int(lease.gpus))))
     held.folder = known?.held.id
@@ -204,12 +210,12 @@ public struct WorkerCore: Sendable {
     guard let id = folder(of: lease), let entry = leases[id] else {
       let former = leases.first { $0.value.held.next?.lease == lease }?.key
       if let former { keep(nil, after: former, into: &effects) }
-      return effects.append(.report(WorkerReportDocument(lease: lease, .stopped)))
+      return effects.append(.report(.lease(lease, .stopped(reason: nil))))
     }
     switch entry.phase {
     // The node has changed its mind about a failure; it hears of the end when there is nothing left.
     case .wiping(let reason, _): leases[id]?.phase = .wiping(reason: reason, failed: false)
-    case .closed: effects.append(.report(WorkerReportDocument(lease: lease, .stopped)))
+    case .closed: effects.append(.report(.lease(lease, .stopped(reason: nil))))
     case .starting, .running:
       // What is ended early must not run on until the next lease begins.
       if entry.held.next != nil, now >= entry.held.lease.endMs { return goOn(id, into: &effects) }
@@ -229,7 +235,7 @@ public struct WorkerCore: Sendable {
   /// Ends a lease whose machine goes on in the next one.
   private mutating func goOn(_ id: String, into effects: inout [WorkerEffect]) {
     guard let entry = leases[id], let next = entry.held.next else { return }
-    effects.append(.report(WorkerReportDocument(lease: entry.lease, .stopped, reason: "it goes on in the next one")))
+    effects.append(.report(.lease(entry.lease, .stopped(reason: "it continues in the next lease"))))
     leases[id]?.held.folder = id
     leases[id]?.held.next = nil
     // From here on it is the next lease, with the setup of the former one until that is changed.
@@ -243,8 +249,8 @@ public struct WorkerCore: Sendable {
 
   // MARK: Course of a lease
 
-  private func prepared(_ held: HeldLease) -> WorkerReportDocument {
-    WorkerReportDocument(lease: held.lease.lease, .prepared, gpus: held.gpus)
+  private func prepared(_ held: HeldLease) -> WorkerMessage {
+    .lease(held.lease.lease, .prepared(held.gpus))
   }
 
   private mutating func started(_ held: HeldLease, now: Int64, into effects: inout [WorkerEffect]) {
@@ -316,9 +322,9 @@ public struct WorkerCore: Sendable {
 
   private mutating func wiped(_ id: String, into effects: inout [WorkerEffect]) {
     guard var entry = leases[id], case .wiping(let reason, let failed) = entry.phase else { return }
-    effects.append(.report(WorkerReportDocument(lease: entry.lease, failed ? .failed : .stopped, reason: reason)))
+    effects.append(.report(.lease(entry.lease, failed ? .failed(reason: reason) : .stopped(reason: reason))))
     // The node asks for it again, and it gets GPUs of its own.
-    if let next = entry.held.next { effects.append(.report(WorkerReportDocument(lease: next.lease, .stopped))) }
+    if let next = entry.held.next { effects.append(.report(.lease(next.lease, .stopped(reason: nil)))) }
     (entry.phase, entry.held.gpus, entry.held.next) = (.closed, [], nil)
     leases[id] = entry.held.fetchEndMs == nil ? nil : entry
     if entry.held.fetchEndMs != nil { effects.append(.keep(entry.held)) }

@@ -1,4 +1,5 @@
 import NodeAPI
+import WorkerProtocol
 
 /// What happens to a worker.
 public enum WorkerEvent: Sendable {
@@ -29,7 +30,7 @@ public enum WorkerEvent: Sendable {
 /// What a worker wants done. What concerns one lease is done in the order of the effects.
 public enum WorkerEffect: Equatable, Sendable {
   /// Tell the node, if it is connected.
-  case report(WorkerReportDocument)
+  case report(WorkerMessage)
   /// Write down what is kept of a lease, where it survives a loss of power.
   case keep(HeldLease)
   /// Let the lease's container run with its setup: do nothing if it does, start it, or make it anew around the same

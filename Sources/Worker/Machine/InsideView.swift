@@ -2,6 +2,7 @@ import Foundation
 import Hardware
 import Leases
 import NodeAPI
+import WorkerProtocol
 
 /// The GPUs that a program in a lease's container has.
 public enum InsideView {

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import WorkerProtocol
 
 /// A GPU of this machine, and how a container gets it.
 public struct MachineGPU: Hashable, Sendable {

@@ -3,6 +3,7 @@ import Hardware
 import NodeAPI
 import Programs
 import Synchronization
+import WorkerProtocol
 
 /// The GPUs of this machine, as they were found last.
 final class MachineGPUs: Sendable {

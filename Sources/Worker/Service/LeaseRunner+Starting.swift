@@ -2,6 +2,7 @@ import Foundation
 import NodeAPI
 import Programs
 import Synchronization
+import WorkerProtocol
 
 extension LeaseRunner {
   /// Lets the container run or stand still. A pause freezes its processes, which keep their memory.

@@ -2,6 +2,7 @@ import CLinux
 import Foundation
 import NodeAPI
 import Programs
+import WorkerProtocol
 
 /// Serves one stream of a lease on the thread of its connection.
 struct LeaseServices {
@@ -16,6 +17,9 @@ struct LeaseServices {
     case .check: serveCheck()
     case .log: serveLog()
     case .load: serveLoad()
+    case .progress:
+      connection.put(WorkerAnswer())
+      connection.put(LeaseProgress())
     }
   }
 

@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import Synchronization
+import WorkerProtocol
 
 /// A worker: its socket, the core that decides, and what carries out its effects.
 ///
@@ -134,7 +135,6 @@ public final class WorkerHost: Sendable {
   private func handle(_ event: WorkerEvent) {
     var effects: [WorkerEffect] = []
     state.withLock { state in
-      if case .command(let command) = event, let nowMs = command.nowMs { state.clock = WorkerClock(nowMs: nowMs) }
       state.core.handle(event, now: state.clock.nowMs, into: &effects)
     }
     // Before a lease starts, which then waits for the work to leave.
@@ -159,7 +159,9 @@ public final class WorkerHost: Sendable {
       default: return (state.node, hasSwitched ? changed : nil)
       }
     }
-    if let meters { node?.send(WorkerReportDocument(meters: meters, machine: Self.machineName, uses: uses)) }
+    if let meters {
+      node?.send(WorkerMessage.meters(MeterReport(meters: meters, machine: Self.machineName, uses: uses)))
+    }
   }
 
   private var uses: [GPUUseDocument] {
@@ -167,7 +169,7 @@ public final class WorkerHost: Sendable {
     return surroundings.machine.gpus.map { gpu in
       let id = gpu.document.id
       var use = GPUUseDocument(
-        id: id, use: idle.runs(on: id) ? "idle" : taken.contains(id) ? "lease" : "off",
+        id: id, use: idle.runs(on: id) ? .idle : taken.contains(id) ? .lease : .off,
         hasIdleWork: idle.isMeant(for: id))
       (use.watts, use.loadPercent, use.source) = (gpu.sample?.watts, gpu.sample?.loadPercent, gpu.sample?.source)
       use.problem = idle.problem(on: id)
@@ -181,8 +183,8 @@ public final class WorkerHost: Sendable {
   private func carryOut(_ effect: WorkerEffect) {
     switch effect {
     case .report(let report):
-      if let lease = report.lease, let outcome = report.outcome {
-        log("lease \(lease.prefix(8)): \(outcome.rawValue)\(report.reason.map { ", \($0)" } ?? "")")
+      if case .lease(let lease, let outcome) = report {
+        log("lease \(lease.prefix(8)): \(outcome)")
       }
       state.withLock { $0.node }?.send(report)
     case .keep(let held):
@@ -230,11 +232,11 @@ public final class WorkerHost: Sendable {
     do { greeting = try NodeJSON.decode(from: line) } catch {
       return connection.put(WorkerAnswer(error: "the first line is not a greeting: \(error)"))
     }
-    guard greeting.version == WorkerGreeting.currentVersion else {
-      let versions = "version \(greeting.version); this worker speaks \(WorkerGreeting.currentVersion)"
+    if case .unsupported(let version) = greeting {
+      let versions = "version \(version); this worker speaks \(WorkerGreeting.currentVersion)"
       return connection.put(WorkerAnswer(error: versions))
     }
-    if let stream = greeting.stream {
+    if case .stream(let stream) = greeting {
       serve(stream, on: connection)
       return connection.finish()
     }
@@ -248,8 +250,11 @@ public final class WorkerHost: Sendable {
     }
     while let line = connection.line(isLast: false, from: &buffer) {
       do {
-        let command = try NodeJSON.decode(WorkerCommand.self, from: line)
-        queue.async { self.handle(.command(command)) }
+        let command = try NodeJSON.decode(TimedCommand.self, from: line)
+        queue.async {
+          if let nowMs = command.nowMs { self.state.withLock { $0.clock = WorkerClock(nowMs: nowMs) } }
+          self.handle(.command(command.command))
+        }
       } catch {
         log("the node has sent an unreadable command: \(error)")
         break

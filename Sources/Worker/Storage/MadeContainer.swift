@@ -1,4 +1,5 @@
 import NodeAPI
+import WorkerProtocol
 
 /// What a lease's container was made of, by which a worker that was started anew knows it.
 struct MadeContainer: Codable, Equatable {

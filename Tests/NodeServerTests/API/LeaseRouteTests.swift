@@ -1,6 +1,7 @@
 import NodeAPI
 import Synchronization
 import Testing
+import WorkerProtocol
 
 @testable import NodeClient
 @testable import NodeServer

@@ -1,6 +1,7 @@
 import NodeAPI
 import NodeCrypto
 import Synchronization
+import WorkerProtocol
 
 @testable import NodeServer
 

@@ -6,6 +6,7 @@ import NodeAPI
 import NodeCrypto
 import Testing
 import Transport
+import WorkerProtocol
 
 @testable import NodeServer
 

@@ -2,6 +2,7 @@ import NIOCore
 import NIOPosix
 import NodeAPI
 import Testing
+import WorkerProtocol
 
 /// A worker that has one lease. Its ssh server sends back what it gets, and its log says one line.
 final class TestWorker: Sendable {
@@ -49,11 +50,12 @@ final class TestWorker: Sendable {
       guard service == nil else { return context.writeAndFlush(wrapOutboundOut(bytes), promise: nil) }
       line.writeBuffer(&bytes)
       guard let length = line.readableBytesView.firstIndex(of: UInt8(ascii: "\n")).map({ $0 - line.readerIndex }),
-        let greeting = try? NodeJSON.decode(WorkerGreeting.self, from: line.readBytes(length: length) ?? [])
+        case .stream(let stream)? = try? NodeJSON.decode(
+          WorkerGreeting.self, from: line.readBytes(length: length) ?? [])
       else { return }
       #expect(line.readableBytes == 1, "nothing is sent before the answer")
-      #expect(greeting.version == WorkerGreeting.currentVersion && greeting.stream?.lease == lease)
-      service = greeting.stream?.service
+      #expect(stream.lease == lease)
+      service = stream.service
       switch manner {
       case .answers: answer(nil, context: context)
       case .refuses(let reason): answer(reason, context: context)

@@ -10,6 +10,7 @@ import NodeCrypto
 import Synchronization
 import Testing
 import Transport
+import WorkerProtocol
 
 @testable import NodeServer
 

@@ -4,6 +4,7 @@ import NodeAPI
 import NodeProcesses
 import Programs
 import Synchronization
+import WorkerProtocol
 
 @testable import Worker
 
@@ -214,7 +215,7 @@ final class TestWorker: Sendable {
     return try await blocking {
       guard let descriptor = try SocketFile.connection(to: socket) else { throw Failure(description: "nobody listens") }
       let connection = NodeConnection(descriptor)
-      connection.put(WorkerGreeting(stream: WorkerStream(lease: lease, service: .log)))
+      connection.put(WorkerGreeting.stream(WorkerStream(lease: lease, service: .log)))
       var buffer: [UInt8] = []
       var lines: [String] = []
       while lines.last?.contains(end) != true {
@@ -256,7 +257,7 @@ final class ControlConnection: Sendable {
     connection = NodeConnection(descriptor)
     var limit = timeval(tv_sec: 60, tv_usec: 0)
     setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
-    connection.put(WorkerGreeting())
+    connection.put(WorkerGreeting.control(nodeIDs: []))
     let answer: WorkerAnswer = try next()
     if let error = answer.error { throw TestWorker.Failure(description: error) }
   }
@@ -271,16 +272,17 @@ final class ControlConnection: Sendable {
   }
 
   /// Waits for the next report that is not about the meters.
-  func report() async throws -> WorkerReportDocument {
+  func report() async throws -> WorkerMessage {
     while true {
-      let report: WorkerReportDocument = try await blocking { try self.next() }
-      if report.meters == nil { return report }
+      let report: WorkerMessage = try await blocking { try self.next() }
+      if case .meters = report { continue }
+      return report
     }
   }
 
   /// Sends a command and waits for the next report.
-  func send(_ command: WorkerCommand) async throws -> WorkerReportDocument {
-    connection.put(command)
+  func send(_ command: WorkerCommand, at nowMs: Int64? = nil) async throws -> WorkerMessage {
+    connection.put(TimedCommand(command, nowMs: nowMs))
     return try await report()
   }
 }

@@ -3,6 +3,7 @@ import Hummingbird
 import NIOCore
 import NodeAPI
 import NodeCrypto
+import WorkerProtocol
 
 /// What this node rents and lets.
 extension APIServer {

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 
 /// A public key for ssh, as a line of `authorized_keys` or of a `.pub` file holds it.
 public struct SSHPublicKey: Hashable, Sendable {
@@ -21,7 +22,7 @@ public struct SSHPublicKey: Hashable, Sendable {
   ///
   /// The key begins with its kind (RFC 4253, section 6.6), which a line that was cut or mixed up does not show.
   public init?(_ text: String) {
-    guard text.utf8.count <= Self.maximumBytes, !text.unicodeScalars.contains(where: TerminalText.isUnprintable) else {
+    guard text.utf8.count <= Self.maximumBytes, !text.unicodeScalars.contains(where: \.isUnprintable) else {
       return nil
     }
     let words = text.split(separator: " ", omittingEmptySubsequences: true).map(String.init)

@@ -1,0 +1,19 @@
+/// What a renter wants to run: the body of `PUT /v1/leases/{id}/setup`.
+public struct LeaseSetupDocument: Codable, Hashable, Sendable {
+  /// The image, with its registry and tag; nil for the provider's own.
+  public var image: String?
+  /// The start command, carried out by the image's shell; nil for none but the ssh server.
+  public var command: String?
+  /// Variables for the start command and for shells.
+  public var environment: [String: String]?
+  /// The public ssh keys that may come in, each as a line of `authorized_keys`.
+  public var keys: [String]
+
+  /// A setup.
+  public init(image: String? = nil, command: String? = nil, environment: [String: String]? = nil, keys: [String] = []) {
+    self.image = image
+    self.command = command
+    self.environment = environment
+    self.keys = keys
+  }
+}

@@ -1,0 +1,93 @@
+/// What the node wants of its worker.
+public enum WorkerCommand: Hashable, Sendable {
+  /// Run a lease. If it already runs with another setup, restart it with this one.
+  case prepare(WorkerLease)
+  /// Stop and wipe the lease with this id.
+  case stop(lease: String)
+  /// Allow idle work on these GPUs while no lease has them. The work ends unless the node repeats this.
+  case allowIdleWork(gpus: [String])
+  /// Download these images for leases that start later, in this order, and keep them. Replaces the previous list.
+  case prefetch(images: [String])
+  /// A command from a newer node.
+  case unknown
+}
+
+/// A command as it is sent.
+public struct TimedCommand: Hashable, Sendable {
+  /// The command.
+  public var command: WorkerCommand
+  /// The node's time in milliseconds since 1970. The node compares its clock with its peers', so the worker follows it.
+  public var nowMs: Int64?
+
+  /// A command that is sent at a time.
+  public init(_ command: WorkerCommand, nowMs: Int64? = nil) {
+    self.command = command
+    self.nowMs = nowMs
+  }
+}
+
+extension TimedCommand: Codable {
+  private enum CodingKeys: CodingKey {
+    case prepare, stop, idle, prefetch, nowMs
+  }
+
+  public init(from decoder: any Decoder) throws {
+    let fields = try decoder.container(keyedBy: CodingKeys.self)
+    nowMs = try fields.decodeIfPresent(Int64.self, forKey: .nowMs)
+    if let lease = try fields.decodeIfPresent(WorkerLease.self, forKey: .prepare) {
+      command = .prepare(lease)
+    } else if let lease = try fields.decodeIfPresent(String.self, forKey: .stop) {
+      command = .stop(lease: lease)
+    } else if let gpus = try fields.decodeIfPresent([String].self, forKey: .idle) {
+      command = .allowIdleWork(gpus: gpus)
+    } else if let images = try fields.decodeIfPresent([String].self, forKey: .prefetch) {
+      command = .prefetch(images: images)
+    } else {
+      command = .unknown
+    }
+  }
+
+  public func encode(to encoder: any Encoder) throws {
+    var fields = encoder.container(keyedBy: CodingKeys.self)
+    try fields.encodeIfPresent(nowMs, forKey: .nowMs)
+    switch command {
+    case .prepare(let lease): try fields.encode(lease, forKey: .prepare)
+    case .stop(let lease): try fields.encode(lease, forKey: .stop)
+    case .allowIdleWork(let gpus): try fields.encode(gpus, forKey: .idle)
+    case .prefetch(let images): try fields.encode(images, forKey: .prefetch)
+    case .unknown: break
+    }
+  }
+}
+
+/// A lease as its worker knows it.
+public struct WorkerLease: Codable, Hashable, Sendable {
+  /// The lease's id in hexadecimal.
+  public var lease: String
+  /// How many GPUs it gets.
+  public var gpus: Int64
+  /// The ids of the GPUs from which the worker chooses them.
+  public var among: [String]
+  /// When it ends by itself, in milliseconds since 1970.
+  public var endMs: Int64
+  /// What the renter wants to run.
+  public var setup: LeaseSetupDocument
+  /// The id of the lease whose container and files this one takes over; nil for a new start.
+  public var after: String?
+  /// For how many milliseconds after its end the renter can fetch `/workspace`; nil when it is wiped at once.
+  public var fetchMs: Int64?
+  /// `true` while its processes are to be frozen.
+  public var isPaused: Bool?
+
+  /// A lease on `gpus` of the GPUs with the ids `among`.
+  public init(
+    lease: String, gpus: Int64, among: [String], endMs: Int64, setup: LeaseSetupDocument, after: String? = nil
+  ) {
+    self.lease = lease
+    self.gpus = gpus
+    self.among = among
+    self.endMs = endMs
+    self.setup = setup
+    self.after = after
+  }
+}

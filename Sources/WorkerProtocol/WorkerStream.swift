@@ -1,0 +1,85 @@
+/// A service of a lease's container.
+public struct WorkerStream: Codable, Hashable, Sendable {
+  /// What a worker serves for a lease.
+  public enum Service: String, Codable, Hashable, Sendable, CaseIterable {
+    /// The container's ssh server.
+    case ssh
+    /// Takes a ``GPUCheckRequest`` as a line, and answers with a ``GPUCheckDocument`` as a line and the products.
+    case check
+    /// A line that names this start of the container, then what the start command writes, until the container ends.
+    case log
+    /// A list of ``GPULoadDocument`` as a line. It is also served while the lease's image is being downloaded.
+    case load
+    /// A ``LeaseProgress`` as a line. It is served at once, whether or not the container runs.
+    case progress
+  }
+
+  /// The lease's id in hexadecimal.
+  public var lease: String
+  /// The service.
+  public var service: Service
+
+  /// A service of a lease.
+  public init(lease: String, service: Service) {
+    self.lease = lease
+    self.service = service
+  }
+}
+
+/// What a renter's node wants to have checked.
+public struct GPUCheckRequest: Codable, Hashable, Sendable {
+  /// The seed of the capacity check; nil to have the GPUs only named.
+  public var seed: UInt64?
+
+  /// A request.
+  public init(seed: UInt64?) { self.seed = seed }
+}
+
+/// What was found inside a lease's container.
+public struct GPUCheckDocument: Codable, Hashable, Sendable {
+  /// The GPUs that it has.
+  public var gpus: [LeasedGPUDocument]
+
+  /// What did not work; nil when everything did.
+  public var problem: String?
+
+  /// The result of a check.
+  public init(gpus: [LeasedGPUDocument], problem: String? = nil) {
+    self.gpus = gpus
+    self.problem = problem
+  }
+}
+
+/// What a renter who waits for a container, or wonders about a killed program, should know.
+public struct LeaseProgress: Codable, Hashable, Sendable {
+  /// The download that the container waits for; nil when there is none.
+  public var download: ImageDownload?
+  /// How many programs the kernel has killed for lack of memory since the container started.
+  public var outOfMemoryKills: Int64
+  /// The container's memory limit; nil while no container runs.
+  public var memoryLimitBytes: Int64?
+
+  /// The progress of a lease.
+  public init(download: ImageDownload? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil) {
+    self.download = download
+    self.outOfMemoryKills = outOfMemoryKills
+    self.memoryLimitBytes = memoryLimitBytes
+  }
+}
+
+/// An image that is being downloaded and unpacked.
+public struct ImageDownload: Codable, Hashable, Sendable {
+  /// The image's name.
+  public var image: String
+  /// How much has arrived. Engines do not report an image's size beforehand.
+  public var receivedBytes: Int64
+  /// For how long the download has run.
+  public var seconds: Int64
+
+  /// A download.
+  public init(image: String, receivedBytes: Int64, seconds: Int64) {
+    self.image = image
+    self.receivedBytes = receivedBytes
+    self.seconds = seconds
+  }
+}
