@@ -1,4 +1,5 @@
 import Foundation
+import Programs
 
 /// Reads the AMD GPUs of this machine with `rocm-smi`, or with `amd-smi` where that is missing or fails.
 enum AMDProbe {
@@ -10,7 +11,8 @@ enum AMDProbe {
   static func read(within limit: Duration) -> HardwareProbe.Finding {
     var found = failure(.rocmSMI, .absent("there is no rocm-smi or amd-smi on the path or in \(usualFolder)"))
     for source in [HardwareSource.rocmSMI, .amdSMI] where found.report.outcome != .read {
-      if let path = find(source.rawValue) { found = ask(source, at: path, within: limit) }
+      let path = Program.find(source.rawValue) ?? Program.find("\(usualFolder)/\(source.rawValue)")
+      if let path { found = ask(source, at: path, within: limit) }
     }
     return found
   }
@@ -23,20 +25,25 @@ enum AMDProbe {
         "--showproductname", "--showuniqueid", "--showmeminfo", "vram", "--showmaxpower", "--showdriverversion",
         "--showbus",
       ]
-    let result: CommandRunner.Result
+    let result: Program.Outcome
     do {
-      result = try CommandRunner.run(path, arguments + ["--json"], within: limit, maximumBytes: maximumOutputBytes)
-    } catch { return failure(source, .failed("\(path) \(error)")) }
-    let text = String(decoding: result.output, as: UTF8.self).lowercased()
+      result = try Program.outcome(of: path, arguments + ["--json"], within: limit, maximumBytes: maximumOutputBytes)
+    } catch { return failure(source, .failed("\(path): \(error.reason)")) }
+    // Depending on the release, messages go to either stream.
+    let output = Array(result.errorOutput.utf8) + [0x0A] + result.output
+    let succeeded = result.exit == .status(0)
+    let text = String(decoding: output, as: UTF8.self).lowercased()
     if ["driver not initialized", "driver not loaded", "drivers not loaded", "not found in modules"].contains(
       where: text.contains)
     {
       return failure(source, .absent("\(path) is there, but AMD's driver is not loaded"))
     }
+    // Without a GPU, rocm-smi prints only a message.
+    let document = result.output.contains(UInt8(ascii: "{")) ? result.output : output
     do throws(AMDOutput.OutputError) {
-      let reading = try source == .amdSMI ? AMDOutput(amdSMI: result.output) : AMDOutput(rocmSMI: result.output)
-      guard result.status == 0 || !reading.devices.isEmpty else {
-        return failure(source, .failed("\(path) ended with status \(result.status)"))
+      let reading = try source == .amdSMI ? AMDOutput(amdSMI: document) : AMDOutput(rocmSMI: document)
+      guard succeeded || !reading.devices.isEmpty else {
+        return failure(source, .failed("\(path) ended with \(result.exit)"))
       }
       var report = SourceReport(source, .read)
       report.problems = reading.problems
@@ -44,26 +51,21 @@ enum AMDProbe {
       let devices = reading.devices.map { device in
         var device = device
         let found = kernel.first { $0.id == device.uuid }
-        (device.loadPercent, device.drawWatts, device.usedMiB) = (found?.loadPercent, found?.drawWatts, found?.usedMiB)
+        device.loadPercent = found?.loadPercent
+        device.drawWatts = found?.drawWatts
+        device.usedMiB = found?.usedMiB
         return device
       }
       return HardwareProbe.Finding(devices: devices, report: report)
     } catch {
-      let said = AMDOutput.firstLine(of: result.output).map { ": \($0)" } ?? ""
+      let said = AMDOutput.firstLine(of: output).map { ": \($0)" } ?? ""
       return failure(
         source,
-        .failed(result.status == 0 ? "\(path) printed \(error)" : "\(path) ended with status \(result.status)\(said)"))
+        .failed(succeeded ? "\(path) printed \(error)" : "\(path) ended with \(result.exit)\(said)"))
     }
   }
 
   private static func failure(_ source: HardwareSource, _ outcome: SourceReport.Outcome) -> HardwareProbe.Finding {
     HardwareProbe.Finding(report: SourceReport(source, outcome))
-  }
-
-  private static func find(_ command: String) -> String? {
-    let path = (ProcessInfo.processInfo.environment["PATH"] ?? "") + ":" + usualFolder
-    // An empty or relative part of the path would run a program in the working directory.
-    return path.split(separator: ":").filter { $0.hasPrefix("/") }.map { "\($0)/\(command)" }.first(
-      where: FileManager.default.isExecutableFile)
   }
 }

@@ -4,12 +4,32 @@ import Synchronization
 
 /// Runs other programs, without a shell: every argument arrives as it is.
 package enum Program {
-  /// Why a program did not do what it should.
+  /// Why a program failed.
   package struct Failure: Error, CustomStringConvertible {
     package var program: String
     package var reason: String
+    /// The exit status, or nil if the program did not exit by itself.
+    package var status: Int32?
+    /// The last 4 KiB of its standard error.
+    package var errorOutput: String
+
+    fileprivate init(_ name: String, _ reason: String, status: Int32? = nil, errorOutput: String = "") {
+      program = name.split(separator: "/").last.map(String.init) ?? name
+      self.reason = reason
+      self.status = status
+      self.errorOutput = errorOutput
+    }
 
     package var description: String { "\(program): \(reason)" }
+  }
+
+  /// How a program ended, and what it wrote.
+  package struct Outcome: Sendable {
+    package var exit: ProcessExit
+    /// Its standard output.
+    package var output: [UInt8]
+    /// The last 4 KiB of its standard error.
+    package var errorOutput: String
   }
 
   /// Ends the programs of a job that nobody wants any more.
@@ -45,24 +65,16 @@ package enum Program {
     fileprivate func leave() { state.withLock { $0.child = nil } }
   }
 
-  /// The folders in which programs are found when the environment names none.
-  private static let usualFolders = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-
-  /// The path of an installed program; nil when there is none.
-  package static func find(_ name: String) -> String? {
-    if name.hasPrefix("/") { return access(name, X_OK) == 0 ? name : nil }
-    // A service's path may lack the folders of the system's programs.
-    let path = (ProcessInfo.processInfo.environment["PATH"] ?? "") + ":" + usualFolders
-    return path.split(separator: ":").filter { $0.hasPrefix("/") }.map { "\($0)/\(name)" }.first {
-      access($0, X_OK) == 0
-    }
-  }
+  /// Enough for the capacity check of 255 GPUs.
+  package static let defaultMaximumBytes = 256 << 20
+  private static let errorOutputBytes = 4096
 
   /// Runs a program to its end.
   ///
-  /// - Parameter problem: asked once a second; the program is killed for what it answers.
-  /// - Returns: what it wrote to standard output.
-  /// - Throws: when it is not there, fails, is cancelled or takes longer than `limit`; with the last line of its error output.
+  /// - Parameter problem: called once a second on the calling thread. If it returns a reason, the program's process
+  ///   group is killed.
+  /// - Returns: what the program wrote to standard output.
+  /// - Throws: if the program is missing, fails, is cancelled or takes longer than `limit`.
   @discardableResult
   package static func run(
     _ name: String, _ arguments: [String], input: String = "", within limit: Duration = .seconds(60),
@@ -83,68 +95,56 @@ package enum Program {
     of name: String, _ arguments: [String], input: String = "", within limit: Duration,
     cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
   ) throws(Failure) -> [UInt8] {
-    func failure(_ reason: String) -> Failure {
-      Failure(program: name.split(separator: "/").last.map(String.init) ?? name, reason: reason)
+    let ended = try outcome(
+      of: name, arguments, input: input, within: limit, cancellation: cancellation, unless: problem)
+    switch ended.exit {
+    case .status(0):
+      return ended.output
+    case .status(let status):
+      let lastLine = ended.errorOutput.split(whereSeparator: \.isNewline).last.map { String($0.prefix(500)) }
+      throw Failure(name, lastLine ?? "it ended with \(ended.exit)", status: status, errorOutput: ended.errorOutput)
+    case .signal:
+      // What a killed program wrote last rarely says why it died.
+      throw Failure(name, "it was killed by \(ended.exit)", errorOutput: ended.errorOutput)
     }
-    guard let path = find(name) else { throw failure("it is not installed") }
-    guard let source = UnnamedFile(input), let output = UnnamedFile(), let errors = UnnamedFile() else {
-      throw failure("there is no place for its output: \(String(cString: strerror(errno)))")
-    }
-    let child: pid_t
-    switch spawn(path, arguments, streams: [source.descriptor, output.descriptor, errors.descriptor]) {
-    case .success(let process): child = process
-    case .failure(let error): throw failure(error.localizedDescription)
-    }
-    if cancellation?.enter(child) == false { kill(-child, SIGKILL) }
-    let obstacle = wait(for: child, within: limit) {
-      output.isTooLong || errors.isTooLong ? "it writes too much" : problem?()
-    }
-    if obstacle != nil { kill(-child, SIGKILL) }
-    // Whoever cancels must not kill a process that has the id after this one.
-    cancellation?.leave()
-    var status: Int32 = 0
-    while waitpid(child, &status, 0) < 0, errno == EINTR {}
-    if cancellation?.isCancelled == true { throw failure("it was stopped") }
-    if let obstacle { throw failure(obstacle) }
-    guard status == 0 else {
-      let said = String(decoding: errors.bytes.suffix(4096), as: UTF8.self).split(separator: "\n").last.map {
-        String($0.prefix(500))
-      }
-      throw failure(said ?? "it ended with status \(status >> 8 & 0xFF)")
-    }
-    return output.bytes
   }
 
-  /// Starts a program in a process group of its own with the given standard input, output and error.
-  package static func spawn(_ path: String, _ arguments: [String], streams: [Int32]) -> Result<pid_t, POSIXError> {
-    let argv = ([path] + arguments).map { strdup($0) } + [nil]
-    var variables = ProcessInfo.processInfo.environment
-    variables["PATH"] = (variables["PATH"].map { $0 + ":" } ?? "") + usualFolders
-    variables["LC_ALL"] = "C.UTF-8"
-    let environment = variables.map { strdup("\($0.key)=\($0.value)") } + [nil]
-    defer { for text in argv + environment { free(text) } }
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    for (number, stream) in streams.enumerated() { posix_spawn_file_actions_adddup2(&actions, stream, Int32(number)) }
-    // What the worker has inherited would stay open for as long as a container runs.
-    linux_close_from(&actions, Int32(streams.count))
-    var attributes = posix_spawnattr_t()
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    // The worker may ignore or block signals that the program has to hear.
-    var all = sigset_t()
-    var none = sigset_t()
-    sigfillset(&all)
-    sigemptyset(&none)
-    posix_spawnattr_setsigdefault(&attributes, &all)
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setflags(
-      &attributes, Int16(POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK))
-    var child: pid_t = 0
-    let number = posix_spawn(&child, path, &actions, &attributes, argv, environment)
-    guard number == 0 else { return .failure(POSIXError(POSIXErrorCode(rawValue: number) ?? .EIO)) }
-    return .success(child)
+  /// Like ``output(of:_:input:within:cancellation:unless:)``, for a caller that judges the exit status itself.
+  ///
+  /// - Parameter maximumBytes: the most that the program may write to either stream.
+  /// - Throws: if the program did not start, wrote too much, or had to be stopped.
+  package static func outcome(
+    of name: String, _ arguments: [String], input: String = "", within limit: Duration,
+    maximumBytes: Int = defaultMaximumBytes, cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
+  ) throws(Failure) -> Outcome {
+    guard let path = find(name) else { throw Failure(name, "it is not installed") }
+    guard cancellation?.isCancelled != true else { throw Failure(name, "it was stopped") }
+    guard let source = UnnamedFile(input), let output = UnnamedFile(), let errors = UnnamedFile() else {
+      throw Failure(name, "there is no place for its output: \(String(cString: strerror(errno)))")
+    }
+    func excess() -> String? {
+      max(output.size, errors.size) > maximumBytes ? "it wrote more than \(maximumBytes) bytes" : nil
+    }
+
+    let child: pid_t
+    // A release build could otherwise close the input file before the child has it.
+    defer { withExtendedLifetime(source) {} }
+    switch spawn(path, arguments, streams: [source.descriptor, output.descriptor, errors.descriptor]) {
+    case .success(let process): child = process
+    case .failure(let error): throw Failure(name, "it did not start: \(String(cString: strerror(error.code.rawValue)))")
+    }
+    if cancellation?.enter(child) == false { kill(-child, SIGKILL) }
+    let obstacle = wait(for: child, within: limit) { excess() ?? problem?() }
+    if obstacle != nil { kill(-child, SIGKILL) }
+    // Once the child is reaped, a cancellation could hit another process with its id.
+    cancellation?.leave()
+    let exit = ProcessExit.reap(child)
+
+    let errorOutput = String(decoding: errors.suffix(errorOutputBytes), as: UTF8.self)
+    let stopReason = cancellation?.isCancelled == true ? "it was stopped" : obstacle ?? excess()
+    if let stopReason { throw Failure(name, stopReason, errorOutput: errorOutput) }
+    guard let exit else { throw Failure(name, "its exit status is unknown", errorOutput: errorOutput) }
+    return Outcome(exit: exit, output: output.suffix(maximumBytes), errorOutput: errorOutput)
   }
 
   /// Waits until a child has ended, without collecting it.

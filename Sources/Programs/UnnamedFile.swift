@@ -23,20 +23,24 @@ final class UnnamedFile {
 
   deinit { close(descriptor) }
 
-  /// Enough for the capacity check of 255 GPUs.
-  private static let maximumBytes = 256 << 20
+  /// Its length in bytes.
+  var size: Int {
+    var status = stat()
+    fstat(descriptor, &status)
+    return Int(status.st_size)
+  }
 
-  /// Whether more was written than anybody reads.
-  var isTooLong: Bool { lseek(descriptor, 0, SEEK_CUR) > Self.maximumBytes }
-
-  /// What is in it.
-  var bytes: [UInt8] {
+  /// Its last bytes, at most `maximumCount` of them.
+  func suffix(_ maximumCount: Int) -> [UInt8] {
+    let end = size
+    var offset = max(0, end - maximumCount)
     var bytes: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 65_536)
-    while bytes.count < Self.maximumBytes {
-      let count = pread(descriptor, &buffer, buffer.count, off_t(bytes.count))
+    while offset < end {
+      let count = pread(descriptor, &buffer, min(buffer.count, end - offset), off_t(offset))
       guard count > 0 else { break }
       bytes += buffer.prefix(count)
+      offset += count
     }
     return bytes
   }

@@ -100,42 +100,6 @@ struct AMDOutputTests {
   }
 }
 
-@Suite("Running a program for its output")
-struct CommandRunnerTests {
-  private func run(_ script: String, seconds: Int = 30, maximumBytes: Int = 1000) throws -> CommandRunner.Result {
-    try CommandRunner.run("/bin/sh", ["-c", script], within: .seconds(seconds), maximumBytes: maximumBytes)
-  }
-
-  @Test("output, errors and status come back")
-  func output() throws {
-    #expect(try run("echo a; echo b >&2; exit 3") == .init(status: 3, output: Array("a\nb\n".utf8)))
-    #expect(try run("kill -9 $$").status == 137)
-  }
-
-  @Test("a program that hangs is killed at the deadline, with its child processes")
-  func hanging() {
-    #expect(throws: CommandRunner.RunError.tooSlow(.seconds(1))) {
-      try run("while :; do sleep 1000; done & wait", seconds: 1)
-    }
-    // It has closed its output and still runs.
-    #expect(throws: CommandRunner.RunError.tooSlow(.seconds(1))) {
-      try run("exec >/dev/null 2>&1; while :; do :; done", seconds: 1)
-    }
-  }
-
-  @Test("a program that prints for ever is killed")
-  func endless() {
-    #expect(throws: CommandRunner.RunError.tooMuch(1000)) { try run("while :; do echo line; done") }
-  }
-
-  @Test("the error of a missing program is reported")
-  func missing() {
-    #expect(throws: CommandRunner.RunError.notStarted(2)) {
-      try CommandRunner.run("/nowhere/rocm-smi", [], within: .seconds(1), maximumBytes: 1)
-    }
-  }
-}
-
 @Suite("The states of NVML's calls")
 struct NVMLStatusTests {
   @Test("each is described by its name in the reference and its number")
