@@ -55,9 +55,8 @@ struct TestnetRun: Sendable {
 
   private func stay() async throws {
     if ending == .console, let renter = fleet.renters.first {
-      let console = try ConsoleProcess(executable: installation.nodeExecutable, directory: renter.directory)
       trap.leaveInterruptsToChild()
-      await console.wait()
+      try await ConsoleProcess.run(executable: installation.nodeExecutable, directory: renter.directory)
     } else {
       while true { try await Task.sleep(for: .seconds(3600)) }
     }

@@ -66,7 +66,7 @@ extension NodeProcessTests {
         let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 900 for 30m within 2h")
         let lease = try await rental.lease(at: renter, "paused") { $0.state == "paused" }
         try await eventually("its processes are frozen") {
-          try await NodeProcesses.ChildProcess.run(["podman", "ps", "--all", "--filter", "status=paused"]).contains(
+          try await ChildProcess.run(["podman", "ps", "--all", "--filter", "status=paused"]).contains(
             lease.id)
         }
         for node in [provider, renter] { try await node.kill() }

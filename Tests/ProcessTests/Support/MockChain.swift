@@ -1,4 +1,5 @@
 import Foundation
+import NodeProcesses
 
 /// A mock of an EVM chain's RPC server on loopback. It starts much faster than ``TestChain``, and runs no contract.
 final class MockChain {

@@ -1,4 +1,5 @@
 import Foundation
+import NodeProcesses
 
 /// The `p2pnode` executable under test.
 enum NodeBinary {

@@ -13,7 +13,7 @@ struct RawRequest {
   /// Requests a path, and reads the whole answer.
   static func get(_ path: String, from node: TestNode) throws -> Answer {
     let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0)
-    guard descriptor >= 0 else { throw ChildProcess.SystemError("socket", errno) }
+    guard descriptor >= 0 else { throw SystemError("socket", errno) }
     defer { close(descriptor) }
     var address = sockaddr_un()
     address.sun_family = sa_family_t(AF_UNIX)
@@ -24,10 +24,10 @@ struct RawRequest {
         connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
       }
     }
-    guard result == 0 else { throw ChildProcess.SystemError("connect", errno) }
+    guard result == 0 else { throw SystemError("connect", errno) }
     let request = Array("GET \(path) HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n".utf8)
     guard write(descriptor, request, request.count) == request.count else {
-      throw ChildProcess.SystemError("write", errno)
+      throw SystemError("write", errno)
     }
     let data = try FileHandle(fileDescriptor: descriptor, closeOnDealloc: false).readToEnd() ?? Data()
     let parts = String(decoding: data, as: UTF8.self).split(separator: "\r\n\r\n", maxSplits: 1).map(String.init)

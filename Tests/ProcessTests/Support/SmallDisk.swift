@@ -12,9 +12,9 @@ final class SmallDisk: Sendable {
   }()
 
   /// Mounts it over the directory at `path`.
-  init(at path: String, megabytes: Int) throws(ChildProcess.SystemError) {
+  init(at path: String, megabytes: Int) throws(SystemError) {
     guard mount("tmpfs", path, "tmpfs", 0, "size=\(megabytes)m,mode=0700") == 0 else {
-      throw ChildProcess.SystemError("mount", errno)
+      throw SystemError("mount", errno)
     }
     self.path = path
   }
@@ -22,9 +22,9 @@ final class SmallDisk: Sendable {
   deinit { umount2(path, Int32(MNT_DETACH)) }
 
   /// Fills it completely.
-  func fill() throws(ChildProcess.SystemError) {
+  func fill() throws(SystemError) {
     let descriptor = open(path + "/filler", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw ChildProcess.SystemError("open", errno) }
+    guard descriptor >= 0 else { throw SystemError("open", errno) }
     defer { close(descriptor) }
     var size = 1 << 20
     while size > 0 {

@@ -1,4 +1,5 @@
 import Foundation
+import NodeProcesses
 import Testing
 
 /// A program on a terminal that `tmux` emulates, to check what a user sees and types.

@@ -1,4 +1,5 @@
 import Foundation
+import NodeProcesses
 
 /// A local EVM chain with a token, and a wallet.
 final class TestChain {

@@ -3,6 +3,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
+import NodeProcesses
 import Synchronization
 
 /// A node: its directory, its process and a client of its API.

@@ -1,4 +1,5 @@
 import Foundation
+import NodeProcesses
 
 /// The Python environment in which `scripts/setup --tests` installs packages from PyPI.
 enum TestPython {
