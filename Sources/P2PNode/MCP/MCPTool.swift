@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import NodeClient
 import NodeServer
@@ -43,21 +44,40 @@ enum MCPTool: String, CaseIterable {
   }
 
   /// The tool as `tools/list` describes it.
-  var definition: [String: Any] {
-    let schema: [String: Any] = [
-      "type": "object", "additionalProperties": false,
-      "required": [.logs, .results, .stop].contains(self) ? ["job"] : [],
-      "properties": Dictionary(
-        uniqueKeysWithValues: parameters.map { ($0.name, ["type": $0.type, "description": $0.text]) }),
+  var definition: JSONValue {
+    var properties: [String: JSONValue] = [:]
+    for parameter in parameters {
+      properties[parameter.name] = ["type": .string(parameter.type), "description": .string(parameter.text)]
+    }
+    let needsJob = [.logs, .results, .stop].contains(self)
+    let isReadOnly = self != .launch && self != .stop
+    let schema: JSONValue = [
+      "type": "object", "additionalProperties": .boolean(false), "required": .strings(needsJob ? ["job"] : []),
+      "properties": .object(properties),
     ]
     return [
-      "name": rawValue, "description": summary, "inputSchema": schema,
-      "annotations": ["readOnlyHint": self != .launch && self != .stop],
+      "name": .string(rawValue), "description": .string(summary), "inputSchema": schema,
+      "annotations": ["readOnlyHint": .boolean(isReadOnly)],
     ]
   }
 
-  func call(_ given: [String: Any], _ client: NodeClient) async throws -> String {
-    var arguments = given.filter { !($1 is NSNull) }.mapValues { "\($0)" }
+  /// The arguments as they would be typed on the command line. A null is the same as no argument.
+  private static func words(of arguments: [String: JSONValue]) throws -> [String: String] {
+    var words: [String: String] = [:]
+    for (name, value) in arguments {
+      switch value {
+      case .null: break
+      case .string(let text): words[name] = text
+      case .integer(let number): words[name] = String(number)
+      case .number(let number): words[name] = String(number)
+      case .boolean, .array, .object: throw JobError("the argument \"\(name.excerpt)\" must be a string or a number")
+      }
+    }
+    return words
+  }
+
+  func call(_ given: [String: JSONValue], _ client: NodeClient) async throws -> String {
+    var arguments = try Self.words(of: given)
     if let other = Set(arguments.keys).subtracting(parameters.map(\.name)).min() {
       throw JobError("an argument", is: other, allowed: parameters.map(\.name).joined(separator: ", "))
     }
@@ -67,6 +87,8 @@ enum MCPTool: String, CaseIterable {
         arguments.map { "--\(["gpu_class": "class", "duration": "for", "at_most": "at-most"][$0] ?? $0)=\($1)" })
       let plan = try await LaunchPlan(
         yaml: yaml.map { Array($0.utf8) }, command: command, options, client, isConfined: true)
+      // The client would never learn of a job that is launched after it has cancelled the call.
+      try Task.checkCancellation()
       return try self == .quote ? NodeJSON.text(plan.document) : NodeJSON.text(JobDocument(plan.launch().job()))
     }
     let token = try await client.call(.tokens())[0]

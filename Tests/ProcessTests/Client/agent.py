@@ -23,6 +23,7 @@ async def main():
             assert bool(result.is_error) == refused, result
             return result.content[0].text if refused or tool == "logs" else json.loads(result.content[0].text)
 
+        assert client.protocol_version == "2026-07-28"
         assert [tool.name for tool in (await client.list_tools()).tools] == "quote launch status logs results stop".split()
         task = {"command": command, "gpus": 1, "duration": "10m", "at_most": 0.9}
         assert (await call("quote", **task))["expected_micros"] == 333_334
