@@ -70,7 +70,7 @@ extension NodeProcessTests {
         try NodeJSON.encode(card).write(to: URL(fileURLWithPath: file))
         #expect(try await !rental.renter.command("lease", lease.name, "check").isSuccess)
         let told = try await rental.lease(at: rental.provider, "reported") { $0.problem != nil }
-        #expect(told.problem == "a check failed: NVIDIA A100-SXM4-80GB; bought: h100-sxm-80g")
+        #expect(told.problem == "a check failed: NVIDIA A100-SXM4-80GB with 81559 MiB; bought: h100-sxm-80g")
       }
     }
 

@@ -75,6 +75,9 @@ extension NodeProcessTests {
       mi300x.uuid = "0xab"
       mi300x.driver = "6.8.5"
       mi300x.wattsPerGpu = 750
+      let classes = try await node.client.network().gpuClasses
+      small.advice = GPUClassMatching.advice(name: small.name, memoryMiB: small.vramMib, among: classes)
+      mi300x.advice = GPUClassMatching.advice(name: mi300x.name, memoryMiB: mi300x.vramMib, among: classes)
       #expect(Array(document.devices.dropFirst()) == [h100, small, mi300x])
       #expect(document.sources.map(\.state) == ["read", "read"] && document.sources.allSatisfy { $0.problems.isEmpty })
 
@@ -84,6 +87,7 @@ extension NodeProcessTests {
       #expect(rows.contains("1 NVIDIA H100 80GB HBM3 81559 h100-sxm-80g nvlink 550.54.15 700"))
       #expect(rows.contains("2 NVIDIA RTX A2000 6138 none of this network pcie 550.54.15 -"))
       #expect(rows.contains("nvml read 3 GPUs"))
+      #expect(rows.contains { $0.hasPrefix("NVIDIA RTX A2000 with 6138 MiB has no class in this market.") })
     }
 
     @Test("an offer from the hardware marks what was read as probed and what was typed as declared")
@@ -130,12 +134,19 @@ extension NodeProcessTests {
       #expect(order.gpus == 2)
       _ = try await node.client.cancel(order.id)
 
-      let odd = try FakeGPUs(nvml: "driver 1\ngpu 24576 250000 0 0 Quadro RTX 6000\n")
-      #expect(
-        try await run(line, on: odd)
-          == .failure(
-            "error: none of this machine's GPUs is of a class of this network: 1 x Quadro RTX 6000 with 24576 MiB; "
-              + "classes lists those"))
+      let smallA100 = "gpu 40960 400000 0 0 NVIDIA A100-SXM4-40GB\n"
+      let advice =
+        "NVIDIA A100-SXM4-40GB with 40960 MiB has no class in this market. The nearest class, a100-sxm-80g, has 81920 "
+        + "MiB. To sell it, join or start a market whose network file has a class for it."
+      let refused = try await run(line, on: FakeGPUs(nvml: "driver 1\n" + smallA100))
+      #expect(refused == .failure("error: no GPU of this machine can be offered. \(advice)"))
+
+      let mixed = try FakeGPUs(nvml: "driver 1\n" + smallA100 + FakeGPUs.lines(1, FakeGPUs.a100))
+      let placed = try await run(line + ["--json"], on: mixed)
+      #expect(placed.error.contains("warning: \(advice)"))
+      let partial = try NodeJSON.decode(OrderDocument.self, from: placed.output.utf8)
+      #expect(partial.gpus == 1)
+      _ = try await node.client.cancel(partial.id)
     }
 
     @Test("GPUs that are divided into instances are shown but not offered")
@@ -206,6 +217,7 @@ extension NodeProcessTests {
       let nvml = "driver 1\n" + FakeGPUs.lines(1, FakeGPUs.h100)
       for (script, detail) in [
         ("echo 'ERROR:root:Permission denied'; exit 2", "ended with status 2: ERROR:root:Permission denied"),
+        ("echo 'no access' >&2; kill -s TERM $$", "ended with signal SIGTERM: no access"),
         ("echo nonsense", "printed no JSON document"),
         ("echo '{\"card0\": [1]}'", "printed a JSON document that is not an object of objects of texts"),
       ] {
@@ -223,7 +235,7 @@ extension NodeProcessTests {
       #expect(result.exit == .status(1))
       let details = document.sources.compactMap(\.detail)
       #expect(details.first == "it did not answer within 40 s; the driver may hang")
-      #expect(details.last?.hasSuffix("did not end within 40 s and was killed") == true)
+      #expect(details.last?.hasSuffix("/rocm-smi: it did not end within 40 s") == true)
     }
   }
 

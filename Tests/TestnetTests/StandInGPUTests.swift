@@ -49,7 +49,6 @@ import WorkerProtocol
         id: $0.id, vendor: $0.vendor, model: $0.model, interface: $0.interface, vramMib: $0.vramMiB,
         boardPowerWatts: $0.boardPowerWatts)
     }
-    let device = DeviceDocument(source: "nvml", index: 0, vendor: "NVIDIA", name: gpu.name, vramMib: gpu.memoryMib)
-    return GPUClassMatching.gpuClass(of: device, among: classes) ?? "none"
+    return GPUClassMatching.gpuClass(name: gpu.name, memoryMiB: gpu.memoryMib, among: classes) ?? "none"
   }
 }

@@ -10,6 +10,12 @@ public struct DevicesDocument: Codable, Hashable, Sendable {
     self.devices = devices
     self.sources = sources
   }
+
+  /// The advice about the GPUs without a class, once for each kind of GPU.
+  public var advice: [String] {
+    var seen: Set<String> = []
+    return devices.compactMap(\.advice).filter { seen.insert($0).inserted }
+  }
 }
 
 /// One GPU, as its driver describes it; what the driver does not report is missing.
@@ -42,6 +48,8 @@ public struct DeviceDocument: Codable, Hashable, Sendable {
   public var partitioned: Bool
   /// Its class; nil when the network has none for it, or when no network is known.
   public var gpuClass: String?
+  /// For a whole GPU without a class in a known network: why it has none, and what its owner can do.
+  public var advice: String?
 
   /// A GPU with what every source reports.
   public init(source: String, index: Int, vendor: String, name: String, vramMib: Int64) {
@@ -51,6 +59,13 @@ public struct DeviceDocument: Codable, Hashable, Sendable {
     self.name = name
     self.vramMib = vramMib
     partitioned = false
+  }
+
+  /// Sets its class, or the advice if it has none. A partitioned GPU gets neither.
+  public mutating func classify(among classes: [NetworkDocument.GPUClassDocument]) {
+    guard !partitioned else { return }
+    gpuClass = GPUClassMatching.gpuClass(name: name, memoryMiB: vramMib, among: classes)
+    advice = gpuClass == nil ? GPUClassMatching.advice(name: name, memoryMiB: vramMib, among: classes) : nil
   }
 }
 

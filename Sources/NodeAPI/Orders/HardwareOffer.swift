@@ -56,12 +56,12 @@ public struct HardwareOffer: Hashable, Sendable {
     let counts = groups.map { HardwareOfferError.Group(gpuClass: $0.gpuClass, gpus: $0.devices.count) }
     if let gpuClass {
       guard let group = groups.first(where: { $0.gpuClass == gpuClass }) else {
-        guard !groups.isEmpty else { throw .unknownClass(whole) }
+        guard !groups.isEmpty else { throw .unknownClass(advice: machine.advice) }
         throw .notHere(gpuClass, here: counts)
       }
       return group
     }
-    guard let first = groups.first else { throw .unknownClass(whole) }
+    guard let first = groups.first else { throw .unknownClass(advice: machine.advice) }
     guard groups.count == 1 else { throw .severalClasses(counts) }
     return first
   }
@@ -117,8 +117,8 @@ public enum HardwareOfferError: Error, Hashable, Sendable {
   case noGPUs([DeviceSourceDocument])
   /// All GPUs are cut into instances.
   case onlyPartitioned(Int)
-  /// No GPU belongs to a class of the network.
-  case unknownClass([DeviceDocument])
+  /// No GPU belongs to a class of the network; with the advice for each kind of GPU.
+  case unknownClass(advice: [String])
   /// There are several classes, and the line names none.
   case severalClasses([Group])
   /// The machine has no GPU of the class that the line names; with what it has.
@@ -137,8 +137,8 @@ extension HardwareOfferError: CustomStringConvertible {
     case .onlyPartitioned(let count):
       return "each of the \(count) GPUs is cut into instances or partitions, and only whole GPUs are sold; "
         + "`nvidia-smi -mig 0` or `amd-smi set -C SPX` joins them again"
-    case .unknownClass(let devices):
-      return "none of this machine's GPUs is of a class of this network: \(Self.list(devices)); classes lists those"
+    case .unknownClass(let advice):
+      return (["no GPU of this machine can be offered."] + advice).joined(separator: " ")
     case .severalClasses(let groups):
       return "this machine has GPUs of \(groups.count) classes (\(Self.list(groups))); name one of them: "
         + "offer from-hardware \(groups[0].gpuClass) at …"
@@ -151,17 +151,5 @@ extension HardwareOfferError: CustomStringConvertible {
 
   private static func list(_ groups: [Group]) -> String {
     groups.map(\.description).joined(separator: ", ")
-  }
-
-  /// The GPUs' names and numbers, in the order of their first appearance.
-  private static func list(_ devices: [DeviceDocument]) -> String {
-    var names: [String] = []
-    var counts: [String: Int] = [:]
-    for device in devices {
-      let name = "\(TerminalText.clean(device.name)) with \(device.vramMib) MiB"
-      if counts[name] == nil { names.append(name) }
-      counts[name, default: 0] += 1
-    }
-    return names.map { "\(counts[$0] ?? 0) x \($0)" }.joined(separator: ", ")
   }
 }

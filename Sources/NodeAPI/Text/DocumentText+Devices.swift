@@ -10,6 +10,7 @@ extension DocumentText {
     } else {
       parts.append(table(of: document.devices, hasNetwork: hasNetwork).render(colours: colours, width: width))
     }
+    parts += document.advice.map(TerminalText.clean)
     var sources = TextTable([.init(""), .init(""), .init("")])
     for source in document.sources {
       let count = document.devices.count { $0.source == source.source }

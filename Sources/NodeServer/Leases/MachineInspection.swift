@@ -23,10 +23,12 @@ struct MachineInspection {
     let found = try await stream.line(GPUCheckDocument.self, within: Self.seconds, after: GPUCheckRequest(seed: seed))
     let gpus = found.gpus.map(LeasedGPU.init)
     if let problem = found.problem ?? sale.fault(of: gpus, against: ready) { return .broken(problem) }
-    for other in found.gpus {
-      let gpuClass = GPUClassMatching.gpuClass(name: other.name, memoryMiB: other.memoryMib, among: classes)
-      guard gpuClass != sale.terms.gpuClass else { continue }
-      return .broken("\(other.name); bought: \(sale.terms.gpuClass)")
+    let wrongGPU = found.gpus.first {
+      GPUClassMatching.gpuClass(name: $0.name, memoryMiB: $0.memoryMib, among: classes) != sale.terms.gpuClass
+    }
+    // The conversion shortens the provider's text and keeps only ASCII.
+    if let gpu = wrongGPU.map(LeasedGPU.init) {
+      return .broken("\(gpu.name) with \(gpu.memoryMiB) MiB; bought: \(sale.terms.gpuClass)")
     }
     guard let seed else { return .found(gpus) }
     // As many as were bought: the provider does not get to choose how much this node holds in memory.

@@ -9,7 +9,7 @@ extension CommandInterpreter {
     var classes: [NetworkDocument.GPUClassDocument]?
     // The list does not need a running node.
     do throws(NodeClientError) { classes = try await network().gpuClasses } catch {}
-    let document = await machine(classes: classes ?? [])
+    let document = await readDevices(classes: classes)
     var result = show(document) {
       DocumentText.devices($0, hasNetwork: classes != nil, colours: colours, width: width())
     }
@@ -17,8 +17,18 @@ extension CommandInterpreter {
     return result
   }
 
-  /// The machine's GPUs, each with its class if it is one of `classes`.
+  /// The machine's GPUs for an offer. Warns about those that the offer leaves out because they have no class.
   func machine(classes: [NetworkDocument.GPUClassDocument]) async -> DevicesDocument {
+    let document = await readDevices(classes: classes)
+    // If no GPU has a class, the offer fails with the same advice.
+    if document.devices.contains(where: { $0.gpuClass != nil }) {
+      for advice in document.advice { Terminal.write("warning: \(advice)", to: .error) }
+    }
+    return document
+  }
+
+  /// The machine's GPUs, each with its class if the network's classes are known.
+  private func readDevices(classes: [NetworkDocument.GPUClassDocument]?) async -> DevicesDocument {
     let notice = Task { [screen] in
       try await Task.sleep(for: .seconds(2))
       if screen != nil { Terminal.write("Waiting for the driver: waking idle GPUs takes up to 30 s.", to: .error) }
@@ -34,9 +44,10 @@ extension CommandInterpreter {
       document.driver = device.driver
       document.wattsPerGpu = device.powerCapWatts
       document.loadPercent = device.loadPercent
-      (document.drawWatts, document.usedMib) = (device.drawWatts, device.usedMiB)
+      document.drawWatts = device.drawWatts
+      document.usedMib = device.usedMiB
       document.partitioned = device.isPartitioned
-      if !device.isPartitioned { document.gpuClass = GPUClassMatching.gpuClass(of: document, among: classes) }
+      if let classes { document.classify(among: classes) }
       return document
     }
     return DevicesDocument(devices: devices, sources: report.sources.map(Self.document))
