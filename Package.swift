@@ -37,6 +37,7 @@ let package = Package(
     .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1"),
     .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
+    .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
   ],
   targets: [
     .systemLibrary(
@@ -134,8 +135,8 @@ let package = Package(
       ]),
     // The page is served as it stands: no build step, no dependency.
     .target(name: "Dashboard", dependencies: ["NodeCrypto"], resources: [.copy("Site")]),
-    .target(name: "Hardware", dependencies: ["CNVML", "COpenCL"]),
     .target(name: "Programs", dependencies: ["CLinux"]),
+    .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(
       name: "Worker",
       dependencies: [
@@ -173,12 +174,18 @@ let package = Package(
         .product(name: "Logging", package: "swift-log"),
       ]),
     .target(name: "MarketFiles", dependencies: ["Market"], path: "Testnet/MarketFiles"),
-    .target(name: "NodeProcesses", dependencies: ["NodeAPI", "WorkerProtocol", "Worker"], path: "Testnet/Processes"),
+    .target(
+      name: "NodeProcesses",
+      dependencies: [
+        "NodeAPI", "WorkerProtocol", "Programs", "Worker", .product(name: "Subprocess", package: "swift-subprocess"),
+      ],
+      path: "Testnet/Processes"),
     .executableTarget(
       name: "Testnet",
       dependencies: [
         "Market", "MarketFiles", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeProcesses",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
+        .product(name: "Subprocess", package: "swift-subprocess"),
       ],
       path: "Testnet/Launcher"),
     // Preloaded into a node, never linked: it stands in front of the C library.
@@ -275,6 +282,7 @@ let package = Package(
     .testTarget(
       name: "StandingTests",
       dependencies: ["Standing", "Market", "MarketData", "NodeAPI", "WorkerProtocol", "NodeCrypto"]),
+    .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
     .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
     .testTarget(
       name: "WorkerTests",

@@ -3,6 +3,7 @@ import Foundation
 import NodeAPI
 import NodeClient
 import NodeServer
+import Programs
 
 /// `p2pnode dashboard`: prints the link to the page of a running node.
 struct DashboardCommand: AsyncParsableCommand {
@@ -80,13 +81,11 @@ private enum Browser {
     let file =
       access(UserHome.path + "/snap", F_OK) == 0 ? UserHome.path + "/p2pnode-dashboard.html" : directory.dashboardFile
     try PrivateFile.write(page, to: file)
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    process.arguments = ["xdg-open", file]
-    process.standardError = FileHandle.nullDevice
-    try process.run()
-    process.waitUntilExit()
-    guard process.terminationStatus == 0 else {
+    // Not `Program.run`: the command may last as long as the browser, which needs the user's locale.
+    let started = Program.spawn(
+      "/bin/sh", ["-c", #"exec xdg-open "$0" 2> /dev/null"#, file],
+      streams: [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO], environment: ProcessInfo.processInfo.environment)
+    guard ProcessExit.reap(try started.get()) == .status(0) else {
       Terminal.write("error: no browser could be opened (xdg-open); open the link yourself", to: .error)
       throw ExitCode.failure
     }
