@@ -123,6 +123,7 @@ let package = Package(
     .target(name: "NodeAPI", dependencies: ["NodeCrypto", "Market", "Settlement", "WorkerProtocol"]),
     .target(name: "Jobs", dependencies: ["Market", "NodeAPI"]),
     .target(name: "Standing", dependencies: ["NodeCrypto", "Market", "OrderBook", "NodeAPI", "WorkerProtocol"]),
+    .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: [.product(name: "CoreMetrics", package: "swift-metrics")]),
     .target(
@@ -149,7 +150,7 @@ let package = Package(
         "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
         "Gossip", "MarketData", "Settlement", "Records", "Leases", "NodeCore", "Store", "Transport", "NodeAPI",
         "WorkerProtocol",
-        "NodeMetrics", "Invoicing",
+        "NodeMetrics", "Invoicing", "PriceFiles",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
         .product(name: "Hummingbird", package: "hummingbird"),
@@ -205,7 +206,7 @@ let package = Package(
       dependencies: [
         "CMalloc", "CSodium", "Jobs", "Standing", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement",
         "NodeAPI", "WorkerProtocol", "Gossip", "Leases", "NodeCore", "Store", "NodeClient", "NodeProcesses",
-        "Transport",
+        "Transport", "PriceFiles",
         .product(name: "GRDB", package: "GRDB.swift"),
         .product(name: "Logging", package: "swift-log"),
         .product(name: "NIOCore", package: "swift-nio"),
@@ -281,7 +282,7 @@ let package = Package(
       name: "NodeAPITests", dependencies: ["NodeAPI", "WorkerProtocol", "Market", "NodeCrypto", "Settlement"]),
     .testTarget(
       name: "StandingTests",
-      dependencies: ["Standing", "Market", "MarketData", "NodeAPI", "WorkerProtocol", "NodeCrypto"]),
+      dependencies: ["Standing", "PriceFiles", "Market", "MarketData", "NodeAPI", "WorkerProtocol", "NodeCrypto"]),
     .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
     .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
     .testTarget(
@@ -359,7 +360,7 @@ for target in package.targets where target.type != .system {
 let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
-  "Simulator", "LedgerSimulator", "Standing", "BookChecking", "Invoicing",
+  "Simulator", "LedgerSimulator", "Standing", "PriceFiles", "BookChecking", "Invoicing",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

@@ -4,6 +4,8 @@ import MarketFiles
 import NodeAPI
 import NodeCrypto
 import OrderBook
+import PriceFiles
+import Standing
 
 /// The real offers and the busiest week of the real demand through the product's book: what its users would have got.
 /// Once with each job as it is, which leaves most machines idle, and once with each job many times, which fills them.
@@ -53,7 +55,7 @@ struct ReplaySection: Section {
       demand: try text(MarketData.FileName.demand))
     return (
       try MarketData(files, genesis: genesis), genesis,
-      try PriceCurve(file: Array(content("data/power-prices.csv")), calendar: .utc)
+      try PriceCurve(file: Array(content("data/power-prices.csv")), format: PriceFormat())
     )
   }
 

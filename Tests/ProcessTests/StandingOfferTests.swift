@@ -87,6 +87,24 @@ struct StandingOfferTests {
       #expect(try await node.command("offer", "1 h100-sxm-80g at 1.40 for 1h").error.contains("1.50"))
       try power(costs: 2)
       try await node.offers(280)
+
+      // New settings apply to an unchanged file: in a dry run at once, and to the offers after a reload.
+      func configure(_ power: String) throws {
+        try node.configure("{standing: [4 h100-sxm-80g at cost + 100%], power: {file: power.csv, \(power)}}")
+      }
+      try configure("column: missing")
+      let refused: StandingDocument = try await node.document("standing", "--dry-run")
+      #expect(refused.dryRun?.priceFile == nil)
+      #expect(refused.dryRun?.offers == [])
+      #expect(refused.troubles.contains { $0.contains(#"use "start" or "price per kWh""#) })
+      try configure("column: 2, unit: ct/kWh")
+      let cents: StandingDocument = try await node.document("standing", "--dry-run")
+      #expect(cents.dryRun?.priceFile?.unit == .init("cents per kWh", source: .setting))
+      #expect(cents.dryRun?.priceFile?.firstPrices.first?.priceMicros == 20_000)
+      #expect(try await node.command("standing", "--dry-run").output.contains("202 prices in steps of 1h"))
+      #expect(try await node.command("standing", "reload").isSuccess)
+      let reloaded: StandingDocument = try await node.document("standing")
+      #expect(reloaded.classes.first?.hours.first?.costMicros == 14_000)
     }
   }
 

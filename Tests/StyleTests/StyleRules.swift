@@ -24,6 +24,8 @@ enum StyleRules {
     "Accounts": [],
     "Jobs": [],
     "Standing": [],
+    // For JSON, text encodings and the rules of time zones.
+    "PriceFiles": ["Foundation"],
     "NodeCore": [],
     "Simulator": [],
     "LedgerSimulator": [],

@@ -13,7 +13,10 @@ extension DocumentText {
     if let earns = week.idleEarns { head.append(style("Idle work in \(currency) per GPU-hour: \(earns)", .plain)) }
     if let report = week.shed { head.append(shed(report)) }
     head += week.troubles.map { style($0, .red) }
-    let parts = [head.joined(separator: "\n"), chart(week.classes), week.dryRun.map(dryRun) ?? today(week.today)]
+    let parts = [
+      head.joined(separator: "\n"), week.dryRun?.priceFile.map(priceFile) ?? "", chart(week.classes),
+      week.dryRun.map(dryRun) ?? today(week.today),
+    ]
     return parts.filter { !$0.isEmpty }.joined(separator: "\n\n")
   }
 

@@ -158,6 +158,8 @@ public struct DryRunDocument: Codable, Hashable, Sendable {
   public var gpuSeconds: Int64
   /// What they would have paid, at the standing offers' prices.
   public var earnedMicros: Int64
+  /// How the day-ahead prices were read; nil without any, or if they were refused.
+  public var priceFile: PriceFileDocument?
 
   /// One with the fields that are always there.
   public init(offers: [PlannedOfferDocument], marketTrades: Int, trades: Int, gpuSeconds: Int64, earnedMicros: Int64) {

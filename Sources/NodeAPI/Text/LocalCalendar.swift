@@ -117,7 +117,7 @@ public struct LocalCalendar: Sendable {
 
   /// The moments at which a local clock shows `local`, ascending: mostly one, two in the hour that comes twice, none in
   /// one that is skipped. No zone changes its offset twice within two days.
-  private func moments(showing local: Int64) -> [Int64] {
+  package func moments(showing local: Int64) -> [Int64] {
     let offsets = Set([offset(local - Self.daySeconds), offset(local + Self.daySeconds)])
     return offsets.map { local - $0 }.filter { $0 + offset($0) == local }.sorted()
   }

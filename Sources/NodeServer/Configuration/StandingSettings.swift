@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import PriceFiles
 import Standing
 
 /// The settings under `standing`, `idle` and `power`, checked.
@@ -14,6 +15,7 @@ struct StandingSettings: Equatable, Sendable {
   /// Without its curve; nil when the owner has given none.
   var tariff: Tariff?
   var curve: Source?
+  var priceFormat = PriceFormat()
   var overheadWatts: Int64 = 0
   var shedFile = "shed"
   var earnings = IdleEarnings()
@@ -42,6 +44,7 @@ extension StandingSettings {
     }
     let (factor, surcharge) = (try amount(Self.rate), try amount(Self.surcharge))
     tariff = try layers.value(Self.price) { Tariff($0) } ?? curve.map { _ in Tariff() }
+    priceFormat = try PriceFormat(layers, rateMicros: factor)
     tariff?.curveFactor = factor
     tariff?.surchargeMicros = surcharge
     overheadWatts = try layers.number(Self.overhead) ?? 0
@@ -74,7 +77,8 @@ extension StandingSettings {
   private static let shed = ConfigurationKey.live(
     "power.shed_file", standard: "shed", allowed: aPath, "A power event lasts while this file is there")
 
-  static let keys = [list, earns, earnsCommand, price, file, command, rate, surcharge, overhead, shed]
+  static let keys =
+    [list, earns, earnsCommand, price, file, command, rate, surcharge, overhead, shed] + PriceFormat.keys
 }
 
 extension ConfigurationError {

@@ -41,6 +41,7 @@ extension StandingRuntime {
     let result = situation.dryRun(&supply, at: now, on: trades, index: index)
     var document = try await document(settings, situation, supply)
     document.dryRun = result
+    if polled.curve.trouble == nil { document.dryRun?.priceFile = polled.curve.value?.file }
     document.troubles += Self.troubles(polled)
     return document
   }

@@ -1,5 +1,6 @@
 import Dispatch
 import NodeAPI
+import PriceFiles
 import Standing
 
 /// What a file or a command of the owner's has said. When it fails, the last answer holds.
@@ -63,8 +64,10 @@ extension StandingRuntime {
   }
 
   func polled(for settings: StandingSettings, isForced: Bool) async -> Polled {
-    let curve = await curve.polled(settings.curve, in: directory, isForced: isForced) { [calendar] bytes, _ in
-      try PriceCurve(file: bytes, calendar: calendar)
+    // Prices that were read with other settings must not stay in force, even if the file has not changed.
+    let known = settings.priceFormat == self.settings.priceFormat ? self.curve : PolledValue()
+    let curve = await known.polled(settings.curve, in: directory, isForced: isForced) { bytes, _ in
+      try PriceCurve(file: bytes, format: settings.priceFormat)
     }
     let earnings = await earnings.polled(settings.earningsSource, in: directory, isForced: isForced) {
       [genesis] bytes, former in

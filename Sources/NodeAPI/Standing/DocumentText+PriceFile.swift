@@ -1,0 +1,41 @@
+import Market
+
+extension DocumentText {
+  /// How a price file was read, so that the owner can compare it with the supplier's figures.
+  func priceFile(_ file: PriceFileDocument) -> String {
+    var table = TextTable([.init("POWER PRICES"), .init("READ AS"), .init("SOURCE")])
+    let findings: [(label: String, setting: String, finding: PriceFileDocument.Finding?)] = [
+      ("column", "column", file.column), ("unit", "unit", file.unit), ("time", "time", file.time),
+      ("times mark the", "time_marks", file.timeMarks), ("zone", "zone", file.zone),
+      ("date order", "date_order", file.dateOrder),
+    ]
+    for case (let label, let setting, let finding?) in findings {
+      let source =
+        switch finding.source {
+        case .file: "the file"
+        case .setting: "your settings"
+        case .default: "the default; power.\(setting) changes it"
+        }
+      table.append([.init(label), .init(finding.value), .init(source)])
+    }
+    var lines = [table.render(colours: colours)]
+    if let stepMs = file.stepMs {
+      let span = "from \(time.short(milliseconds: file.startMs)) until \(time.short(milliseconds: file.endMs))"
+      let gaps = file.gaps == 0 ? "" : ", with \(Self.count(file.gaps, "gap"))"
+      let prices = file.firstPrices.map {
+        "  \(time.short(milliseconds: $0.startMs))  \(Decimal.format(micros: $0.priceMicros))"
+      }
+      lines.append(
+        "\(Self.count(file.count, "price")) in steps of \(DurationText.format(milliseconds: stepMs)), \(span)\(gaps).")
+      lines.append("The first ones per kWh, by this machine's clock, before power.rate and power.surcharge:")
+      lines += prices
+    } else {
+      lines += file.firstPrices.map {
+        "\(Decimal.format(micros: $0.priceMicros)) per kWh at all times, before power.rate and power.surcharge."
+      }
+    }
+    if file.endMs <= time.now.milliseconds { lines.append(style("All of these prices are in the past.", .red)) }
+    lines += file.warnings.map { style($0, .red) }
+    return lines.joined(separator: "\n")
+  }
+}

@@ -1,0 +1,80 @@
+/// How the node read `power.file` or the output of `power.command`. A single number has only a unit and a price.
+public struct PriceFileDocument: Codable, Hashable, Sendable {
+  /// Where a property of the file comes from.
+  public enum Source: String, Codable, Sendable {
+    /// The file states it.
+    case file
+    /// A setting under `power` names it.
+    case setting
+    /// Neither does, and the documented default applies.
+    case `default`
+  }
+
+  /// One property of the file.
+  public struct Finding: Codable, Hashable, Sendable {
+    /// What it is, in words.
+    public var value: String
+    /// Where it comes from.
+    public var source: Source
+
+    /// A property with its source.
+    public init(_ value: String, source: Source) {
+      self.value = value
+      self.source = source
+    }
+  }
+
+  /// The price of one interval.
+  public struct Price: Codable, Hashable, Sendable {
+    /// The interval's start.
+    public var startMs: Int64
+    /// Its end.
+    public var endMs: Int64
+    /// Per kWh in the file's currency, before `power.rate` and `power.surcharge`.
+    public var priceMicros: Int64
+
+    /// A price with its interval.
+    public init(startMs: Int64, endMs: Int64, priceMicros: Int64) {
+      self.startMs = startMs
+      self.endMs = endMs
+      self.priceMicros = priceMicros
+    }
+  }
+
+  /// The column or field with the prices.
+  public var column: Finding?
+  /// The unit of its numbers.
+  public var unit: Finding
+  /// The columns or fields with the times.
+  public var time: Finding?
+  /// Whether a time is the `start` or the `end` of its interval.
+  public var timeMarks: Finding?
+  /// The time zone.
+  public var zone: Finding?
+  /// The order of day, month and year; nil for Unix times.
+  public var dateOrder: Finding?
+  /// The length of the shortest interval.
+  public var stepMs: Int64?
+  /// How many prices there are.
+  public var count: Int
+  /// How many stretches between the first and the last price have none.
+  public var gaps: Int
+  /// The start of the first interval.
+  public var startMs: Int64
+  /// The end of the last interval.
+  public var endMs: Int64
+  /// The first few prices.
+  public var firstPrices: [Price]
+  /// What to set so that the file is also read on other days.
+  public var warnings: [String] = []
+
+  /// A document with the fields that are always present.
+  public init(unit: Finding, count: Int, gaps: Int, startMs: Int64, endMs: Int64, firstPrices: [Price]) {
+    self.unit = unit
+    self.count = count
+    self.gaps = gaps
+    self.startMs = startMs
+    self.endMs = endMs
+    self.firstPrices = firstPrices
+  }
+}
