@@ -69,6 +69,32 @@ extension NodeProcessTests {
       #expect(try text(hosts).hasSuffix("\n" + printed.output))
     }
 
+    @Test(
+      "a lease gets neither agent nor display, also with hosts that an earlier version wrote, unless ssh is told to",
+      .enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/ssh"), "ssh is not here"))
+    func forwarding() async throws {
+      func forwarded(_ options: String...) async throws -> [Substring] {
+        let read = try await FinishedCommand.run(
+          "/usr/bin/ssh", ["-G", "-F", configuration] + options + ["lease-52c1"])
+        return read.output.split(separator: "\n").filter { $0 == "forwardagent yes" || $0 == "forwardx11 yes" }
+      }
+      func connect() async throws -> String {
+        try await NodeBinary.run(["connect", "lease-52c1", "--data", node], environment: ["HOME": home.path]).error
+      }
+      // ssh finds relative includes in the real home, whatever HOME says.
+      try home.write("Include \(hosts)\nHost *\n  ForwardAgent yes\n  ForwardX11 yes\n".utf8, to: ".ssh/config")
+      #expect(try await setUp().isSuccess)
+      #expect(try await forwarded() == [])
+      #expect(try await forwarded("-A") == ["forwardagent yes"])
+
+      let current = try text(hosts)
+      try home.write(current.replacing("  ForwardAgent no\n  ForwardX11 no\n", with: "").utf8, to: ".ssh/p2pnode_hosts")
+      #expect(try await forwarded().count == 2)
+      #expect(try await connect().contains("run the command again"))
+      #expect(try text(hosts) == current)
+      #expect(try await connect().contains("no node is running"))
+    }
+
     @Test("what the user has written stays, with its mode, its line ends and its link")
     func kept() async throws {
       let written = "# mine\r\nHost a\r\n  User b\r\n  Include p2pnode_hosts\r\n"

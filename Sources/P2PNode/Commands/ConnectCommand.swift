@@ -1,6 +1,7 @@
 import ArgumentParser
 import NodeAPI
 import NodeClient
+import Programs
 
 /// `p2pnode connect`: what `ssh` runs to reach a lease (its option `ProxyCommand`).
 struct ConnectCommand: AsyncParsableCommand {
@@ -15,18 +16,41 @@ struct ConnectCommand: AsyncParsableCommand {
   func run() async throws {
     let directory = data.directory.path
     do {
-      do throws(NodeClientError) { return try connect(directory) } catch {
-        guard case .noStream = error else { throw error }
+      try refuseInheritedForwarding()
+      let client = NodeClient(dataDirectory: directory)
+      var hasWaited = false
+      while true {
+        do throws(NodeClientError) { return try connect(directory) } catch {
+          guard case .noStream = error else { throw error }
+          // A lease that has just become ready may go on to download its image.
+          if hasWaited, (try? await client.lease(LeaseDocument.digits(of: lease)))?.download == nil { throw error }
+        }
+        // It may not be ready yet, which the node's API explains.
+        _ = try await LeaseEntry.wait(for: lease, client) { Terminal.write(TerminalText.clean($0), to: .error) }
+        hasWaited = true
       }
-      // It may not be ready yet, which the node's API explains.
-      _ = try await LeaseEntry.wait(for: lease, NodeClient(dataDirectory: directory)) {
-        Terminal.write(TerminalText.clean($0), to: .error)
-      }
-      try connect(directory)
     } catch {
       Terminal.write("error: \(TerminalText.clean("\(error)"))", to: .error)
       throw ExitCode.failure
     }
+  }
+
+  /// Updates hosts that an earlier version wrote. The calling `ssh` has read them already, so it gets no connection if they
+  /// let it forward the user's agent or display.
+  private func refuseInheritedForwarding() throws {
+    let files = SSHUserFiles(home: UserHome.path)
+    guard files.hostsAllowForwarding else { return }
+    let host = LeaseDocument.hostPrefix + LeaseDocument.digits(of: lease)
+    let settings = (try? Program.run("ssh", ["-G", "-F", files.configuration, host]))?.split(separator: "\n") ?? []
+    guard !SSHHosts.noForwarding.allSatisfy({ settings.contains("\($0.name.lowercased()) \($0.value)") }) else {
+      // Nothing is forwarded today, so a file that cannot be written is no reason to refuse.
+      try? files.disableForwarding()
+      return
+    }
+    try files.disableForwarding()
+    throw LeaseEntryError(
+      why: "your ssh configuration would have forwarded your agent or display to the provider. "
+        + "\(files.hosts) now turns that off for leases; run the command again")
   }
 
   private func connect(_ directory: String) throws(NodeClientError) {

@@ -13,7 +13,7 @@ struct SSHCommand: AsyncParsableCommand {
     usage: "p2pnode ssh [--data <dir>] LEASE [COMMAND …]",
     discussion: """
       LEASE is the name that `leases` shows. A lease that is being prepared is waited for. What follows LEASE goes to ssh \
-      as it is, so its options work too, such as -L 8888:localhost:8888. scp, rsync, sftp and editors find the leases by \
+      as it is, so its options work too, such as -L 8888:localhost:8888. Your ssh agent is forwarded only with -A. scp, rsync, sftp and editors find the leases by \
       themselves after p2pnode ssh-config.
 
       Example: p2pnode ssh 52c1
@@ -34,6 +34,8 @@ struct SSHCommand: AsyncParsableCommand {
       guard Program.isInstalled("ssh") else { throw SSHError.missing }
       let client = NodeClient(dataDirectory: directory.path)
       let lease = try await LeaseEntry.wait(for: name, client) { Terminal.write(TerminalText.clean($0), to: .error) }
+      // The options below turn forwarding off in any case. This only spares `connect` a refusal.
+      try? SSHUserFiles(home: UserHome.path).disableForwarding()
       let options = try SSHHosts(directory).options.flatMap { ["-o", "\($0.name)=\($0.value)"] }
       throw SSHError.system(Program.become("ssh", options + [lease.host] + rest))
     } catch {

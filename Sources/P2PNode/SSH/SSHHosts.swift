@@ -26,11 +26,20 @@ struct SSHHosts {
     self.identity = "\"\(Self.literal(identity))\""
     let words = [program, "connect", "%n", "--data", path]
     let command = words.map { $0 == "%n" ? $0 : Self.literal($0.shellWord) }.joined(separator: " ")
-    options = [
-      ("User", "root"), ("ProxyCommand", command), ("IdentityFile", self.identity), ("IdentitiesOnly", "yes"),
-      ("StrictHostKeyChecking", "no"), ("UserKnownHostsFile", "/dev/null"), ("LogLevel", "ERROR"),
-      ("ServerAliveInterval", "15"),
-    ]
+    options =
+      [
+        ("User", "root"), ("ProxyCommand", command), ("IdentityFile", self.identity), ("IdentitiesOnly", "yes"),
+        ("StrictHostKeyChecking", "no"), ("UserKnownHostsFile", "/dev/null"), ("LogLevel", "ERROR"),
+        ("ServerAliveInterval", "15"),
+      ] + Self.noForwarding
+  }
+
+  /// Overrides a user's `Host *`: a provider that got the agent could log in wherever the user can.
+  static let noForwarding: [(name: String, value: String)] = [("ForwardAgent", "no"), ("ForwardX11", "no")]
+
+  /// Options as the lines below a `Host`.
+  static func lines(_ options: [(name: String, value: String)]) -> String {
+    options.map { "  \($0.name) \($0.value)\n" }.joined()
   }
 
   /// What the file of these hosts begins with.
@@ -38,7 +47,7 @@ struct SSHHosts {
 
   /// The hosts as a part of `ssh_config`.
   var text: String {
-    "Host \(LeaseDocument.hostPrefix)*\n" + options.map { "  \($0.name) \($0.value)\n" }.joined()
+    "Host \(LeaseDocument.hostPrefix)*\n" + Self.lines(options)
   }
 
   /// Gives the command that opens a shell in a lease of a node: the short one if `ssh` knows the hosts.

@@ -50,6 +50,24 @@ struct SSHUserFiles {
     do { try PrivateFile.write("\(SSHHosts.mark)\n\(hosts.text)", to: self.hosts) } catch { throw .file("\(error)") }
   }
 
+  /// Whether the hosts were written by a version that did not turn forwarding off.
+  var hostsAllowForwarding: Bool { hostsWithoutForwardingOptions != nil }
+
+  /// Turns forwarding off in hosts that an earlier version wrote. They keep the node that they belong to.
+  func disableForwarding() throws(SSHSetupError) {
+    guard let text = hostsWithoutForwardingOptions else { return }
+    let updated = text + (text.hasSuffix("\n") ? "" : "\n") + SSHHosts.lines(SSHHosts.noForwarding)
+    do { try PrivateFile.write(updated, to: hosts) } catch {
+      throw .file("ForwardAgent no and ForwardX11 no could not be added to \(hosts): \(error)")
+    }
+  }
+
+  private var hostsWithoutForwardingOptions: String? {
+    guard let bytes = try? InputFile.read(hosts, limit: Self.maximumBytes) else { return nil }
+    let text = String(decoding: bytes, as: UTF8.self)
+    return text.hasPrefix(SSHHosts.mark) && !text.contains(SSHHosts.lines(SSHHosts.noForwarding)) ? text : nil
+  }
+
   /// Makes the user's configuration include the hosts.
   ///
   /// - Returns: why the file was left as it is; nil when it includes them.
