@@ -80,6 +80,8 @@ extension LedgerSimulation {
     case .look(let trade): answer { [self] in .looked(trade, answers: reach(trade, from: owner) != nil) }
     case .probe(let trade):
       answer { [self] in .entered(trade, reach(trade, from: owner) == nil ? .unreachable : .succeeded) }
+    // Simulated containers need no image.
+    case .prefetch: break
     case .tell(let trade, _): noteRelease(of: trade, by: owner)
     case .keep, .send, .booked, .refuse: require(false, "the ledger carries out its own effects", "\(effect)")
     }

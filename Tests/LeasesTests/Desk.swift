@@ -12,6 +12,8 @@ struct Desk {
   private(set) var notes = LeaseNotes()
   /// What the accounts were last told.
   private(set) var booking: Booking?
+  /// The lists of images that the worker was told to fetch.
+  private(set) var prefetches: [[String]] = []
 
   init(_ party: Party, at now: Timestamp = start) {
     core = LeaseCore(identity: party == .provider ? provider : renter, network: networkID)
@@ -32,6 +34,8 @@ struct Desk {
           events.append(.kept(message.trade, revision: revision))
         } else if case .booked(let latest) = effect {
           booking = latest
+        } else if case .prefetch(let images) = effect {
+          prefetches.append(images)
         } else {
           others.append(effect)
         }

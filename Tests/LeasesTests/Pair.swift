@@ -48,7 +48,7 @@ struct Pair {
       case .refuse(_, let error): Issue.record(error)
       case .check(let ready, _): post(.checked(ready, review), to: side)
       case .probe(let trade): post(.entered(trade, isProviderUp && isConnected ? .succeeded : .unreachable), to: 1)
-      case .keep, .booked, .tell: break
+      case .keep, .booked, .prefetch, .tell: break
       }
     }
   }

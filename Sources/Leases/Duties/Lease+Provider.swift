@@ -54,16 +54,23 @@ extension Lease {
     runsSince = now
     nextTry = .zero
     givenSetup = nil
+    imageState = ImageState(isPostponed: imageState.isPostponed)
     noteDowntime(now: now)
   }
 
   mutating func workerSays(_ report: WorkerReport, _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
     switch report {
+    case .prepared where imageState.nextReport == .ambiguous:
+      imageState.nextReport = .toBeRequested
     case .prepared(let gpus):
+      // A renter that keeps restarting its container gains no time to come.
+      if !work.isRunning || imageState.isPending || record.isCountersigned { runsSince = now }
       work = .running(gpus)
-      runsSince = now
+      imageState.isPending = false
     case .busy, .stopped:
       if record.ready == nil { notes.entered = nil }
+      givenSetup = nil
+      imageState = ImageState(isPostponed: imageState.isPostponed)
       work = .nothing
       nextTry = now + rules.retryMilliseconds
     case .failed(let reason):
@@ -76,10 +83,14 @@ extension Lease {
   func patienceEnd(_ rules: LeaseRules) -> Timestamp? {
     guard own == .provider, hasWorker, !record.isCountersigned, !record.hasEnd, !awaitsComparison else { return nil }
     if record.setup != nil {
-      guard work.isRunning, record.ready != nil else { return nil }
+      // The renter cannot check a container that waits for its image.
+      guard work.isRunning, !imageState.isPending, record.ready != nil else { return nil }
     }
-    return max(sale.terms.start, runsSince) + min(rules.patienceMilliseconds, sale.milliseconds / 2)
+    return max(sale.terms.start, runsSince) + patienceMilliseconds(rules)
   }
+
+  /// How long the provider waits unpaid, for the renter or for its image.
+  func patienceMilliseconds(_ rules: LeaseRules) -> Int64 { min(rules.patienceMilliseconds, sale.milliseconds / 2) }
 
   mutating func decideAsProvider(_ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
     if let end = patienceEnd(rules), end <= now { return self.end(.renterAbsent, fault: .renter, signer, now: now) }
@@ -116,12 +127,12 @@ extension Lease {
   mutating func prepare(
     _ rules: LeaseRules, availability: GPUAvailability, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
-    guard let setup = record.setup?.setup, availability != .unknown, cover != nil else { return }
+    guard let setup = setupToRun(rules, now: now), availability != .unknown, cover != nil else { return }
     guard !record.hasEnd, now >= nextTry else { return }
     // Before the renter's check there is no reading that could pause the container.
     let isUnfunded = !record.isCountersigned && now >= sale.terms.start && isOutOfFunds(rules, now: now)
     let isPaused = record.isPaused || isUnfunded
-    let hasChanged = givenSetup != setup || givenPause != isPaused
+    let hasChanged = givenSetup != setup || givenPause != isPaused || imageState.nextReport == .toBeRequested
     var gpus = record.ready?.ready.gpus ?? []
     var former: TradeID?
     if case .held(let lease) = availability { former = lease }
@@ -143,6 +154,7 @@ extension Lease {
       work = .asked
       if former == nil, now < sale.terms.start, notes.entered == nil { notes.entered = now }
     }
+    noteImage(of: setup, now: now)
     givenSetup = setup
     givenPause = isPaused
     effects.append(.prepare(sale, on: gpus.map(\.id), setup, after: former, isPaused: isPaused))

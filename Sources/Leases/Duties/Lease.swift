@@ -46,6 +46,7 @@ struct Lease: Hashable, Sendable {
   private(set) var hasWorker = false
   /// Of a provider: the setup that the worker was last given; nil when that is not known.
   var givenSetup: Setup?
+  var imageState = ImageState()
   /// Of a provider: whether the worker was last told to pause the lease.
   var givenPause = false
   /// Of a provider: since when the worker is known to run the lease. A renter cannot come to a machine that is down.
@@ -82,6 +83,12 @@ struct Lease: Hashable, Sendable {
   /// Whether the other node may not know something that decides what is owed.
   var hasUrgentNews: Bool { !replica.isShared && (record.reading != nil || record.hasEnd || sentCoverDeadline != nil) }
 
+  /// Whether the provider may not know the image of a lease that has yet to start, and so cannot fetch it ahead.
+  func hasUnsentImage(now: Timestamp) -> Bool {
+    guard own == .renter, !replica.isShared, now < sale.terms.start else { return false }
+    return record.setup?.setup.image.isEmpty == false
+  }
+
   /// From when on the machine may be used.
   func opening(_ rules: LeaseRules) -> Timestamp {
     sale.terms.start - min(rules.earlyMilliseconds, sale.milliseconds)
@@ -108,7 +115,10 @@ struct Lease: Hashable, Sendable {
       environment: wanted.environment, keys: wanted.keys, problem: wanted.problem,
       continues: wanted.continues ?? known?.continues)
     guard known?.saysSame(as: setup) != true else { return }
-    if known?.runsSame(as: setup) == false { watch.setupChanged = now }
+    if known?.runsSame(as: setup) == false {
+      watch.setupChanged = now
+      watch.downloadClock = nil
+    }
     let signed = SignedSetup(setup, by: signer.identity, as: .renter, network: signer.network)
     changeRecord { $0.insert(signed) }
   }
@@ -239,7 +249,7 @@ struct Lease: Hashable, Sendable {
       opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, fetchEnd(rules),
       end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, patienceEnd(rules),
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
-      notes.isLockedOut ? watch.nextProbe : nil,
+      notes.isLockedOut ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
     ]
     return (times + coverWakes(rules, now: now)).compactMap { $0 }.filter { $0 > now }.min()
   }

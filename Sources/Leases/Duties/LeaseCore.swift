@@ -15,6 +15,9 @@ import Settlement
 ///    after a restart.
 /// 4. A node or a worker that cannot be reached ends nothing.
 public struct LeaseCore: Sendable {
+  /// The most images that are fetched ahead, which bounds the disk space that bookings can take.
+  private static let maximumPrefetchedImages = 4
+
   /// How long this node waits.
   public var rules: LeaseRules
 
@@ -26,6 +29,9 @@ public struct LeaseCore: Sendable {
   /// What the worker runs for trades that are not known yet: a node with a restored backup learns of them from its peers.
   private var unclaimed: [TradeID: [LeasedGPU]] = [:]
   private var earlyUsage: [TradeID: Usage] = [:]
+  /// The images that the worker was last told to fetch; nil when it has not been told on this connection.
+  private var prefetched: [String]?
+  private var haveImagesChanged = false
 
   /// A node without leases.
   public init(identity: Identity, network: NetworkID, rules: LeaseRules = LeaseRules()) {
@@ -38,6 +44,18 @@ public struct LeaseCore: Sendable {
   /// - Complexity: O(log leases) and some signatures for each lease that the event concerns.
   public mutating func handle(_ event: LeaseEvent, now: Timestamp, into effects: inout [LeaseEffect]) {
     for trade in apply(event, now: now, into: &effects) { proceed(trade, now: now, into: &effects) }
+    if haveImagesChanged, isWorkerKnown { prefetch(into: &effects) }
+  }
+
+  /// Tells the worker which images to fetch, those of the earliest leases first.
+  private mutating func prefetch(into effects: inout [LeaseEffect]) {
+    haveImagesChanged = false
+    var seen: Set<String> = []
+    let needed = inOrder(index.images.keys).compactMap { index.images[$0] }.filter { seen.insert($0).inserted }
+    let images = Array(needed.prefix(Self.maximumPrefetchedImages))
+    guard images != prefetched else { return }
+    prefetched = images
+    effects.append(.prefetch(images: images))
   }
 
   /// - Returns: the leases that have to be looked at, in order.
@@ -56,6 +74,8 @@ public struct LeaseCore: Sendable {
       return [trade]
     case .workerConnected(let running):
       isWorkerKnown = true
+      prefetched = nil
+      haveImagesChanged = true
       unclaimed = running.filter { held[$0.key] == nil }
       let trades = inOrder(held.keys)
       for trade in trades { held[trade]?.workerHas(running[trade], now: now) }
@@ -93,6 +113,14 @@ public struct LeaseCore: Sendable {
       return [trade]
     case .looked(let trade, let answers):
       held[trade]?.looked(answers: answers, rules, now: now)
+      return [trade]
+    case .progressed(let trade, let progress):
+      // A download does not get more time by continuing in an extension.
+      if let lease = held[trade], lease.watch.progress == nil, lease.watch.downloadClock == nil {
+        let inherited = former(of: lease)?.watch.downloadClock
+        held[trade]?.watch.downloadClock = inherited
+      }
+      held[trade]?.noteProgress(progress, now: now)
       return [trade]
     case .entered(let trade, let outcome):
       held[trade]?.triedToEnter(outcome, rules, now: now)
@@ -141,6 +169,8 @@ public struct LeaseCore: Sendable {
 
   private mutating func proceed(_ trade: TradeID, now: Timestamp, into effects: inout [LeaseEffect]) {
     guard var lease = held[trade] else { return }
+    let image = index.images[trade]
+    defer { haveImagesChanged = haveImagesChanged || index.images[trade] != image }
     guard now < lease.sale.terms.end + rules.memoryMilliseconds else {
       if lease.own == .provider { effects.append(.booked(lease.booking(rules, now: now))) }
       index.remove(lease)
@@ -206,6 +236,15 @@ extension LeaseCore {
   /// One of the leases with a node that can be used or fetched from.
   public func leaseInUse(with node: NodeID) -> LeaseView? { index.inUse[node].min().flatMap(lease) }
 
+  /// The rented leases that are being prepared or used, in the order of their starts. An extension is left out until the
+  /// machine has passed to it.
+  public func activeRentals(now: Timestamp) -> [LeaseView] {
+    inOrder(index.inUse.keys.flatMap { index.inUse[$0] }).compactMap(lease).filter { lease in
+      let awaitsMachine = lease.record.setup?.setup.continues != nil && now < lease.sale.terms.start
+      return lease.own == .renter && !awaitsMachine && !lease.state(now: now).isOver
+    }
+  }
+
   /// The lease in which the machine of a lease continues; nil when it is not extended.
   public func successor(of sale: Sale) -> LeaseView? {
     let candidates = index.byFormer[sale.trade].filter { trade in
@@ -224,7 +263,7 @@ extension LeaseCore {
   /// The other parties of the leases that can be used or fetched from, ascending: the node stays connected with them.
   public var counterparties: [NodeID] { index.inUse.keys.sorted() }
 
-  /// The nodes that may not know a reading, an end or a deadline, ascending.
+  /// The nodes that may not know a reading, an end, a deadline or an image, ascending.
   public var uninformed: [NodeID] { index.untold.keys.sorted() }
 
   /// What the provider lets the renter do now. Without a ready that both have signed there is no shell.

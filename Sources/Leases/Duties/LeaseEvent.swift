@@ -31,6 +31,8 @@ public enum LeaseEvent: Sendable {
   case metered(TradeID, Usage)
   /// The look at a rented machine has ended.
   case looked(TradeID, answers: Bool)
+  /// The provider's worker has reported on a rented lease's container; nil when it was asked and did not.
+  case progressed(TradeID, ContainerProgress?)
   /// The owner of this node, who rents the machine, signs this reading whatever the node has seen.
   case accepted(Reading)
   /// The renter has tried to get into the machine.

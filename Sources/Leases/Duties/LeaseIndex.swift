@@ -16,6 +16,8 @@ struct LeaseIndex: Sendable {
   private(set) var untold = Multimap<NodeID, TradeID>()
   /// The sold leases between their opening and their end.
   private(set) var open: Set<TradeID> = []
+  /// The images that sold leases need and do not run yet.
+  private(set) var images: [TradeID: String] = [:]
 
   mutating func update(_ lease: Lease, _ rules: LeaseRules, now: Timestamp) {
     let trade = lease.sale.trade
@@ -25,7 +27,8 @@ struct LeaseIndex: Sendable {
     if let former = lease.record.setup?.setup.continues { byFormer.set(trade, under: former, isMember: true) }
     let hasOpened = lease.opening(rules) <= now
     inUse.set(trade, under: lease.counterparty, isMember: hasOpened && now < lease.fetchEnd(rules))
-    untold.set(trade, under: lease.counterparty, isMember: lease.hasUrgentNews)
+    untold.set(trade, under: lease.counterparty, isMember: lease.hasUrgentNews || lease.hasUnsentImage(now: now))
+    images[trade] = lease.imageToPrefetch(rules, now: now)
     if lease.own == .provider, hasOpened, now < lease.sale.terms.end, !lease.record.hasEnd {
       open.insert(trade)
     } else {
@@ -45,5 +48,6 @@ struct LeaseIndex: Sendable {
     inUse.set(trade, under: lease.counterparty, isMember: false)
     untold.set(trade, under: lease.counterparty, isMember: false)
     open.remove(trade)
+    images[trade] = nil
   }
 }

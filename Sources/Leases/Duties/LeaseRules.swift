@@ -6,8 +6,10 @@ public struct LeaseRules: Hashable, Sendable {
   /// lease itself. At most a slot: what is further away can still be sold to others.
   public var earlyMilliseconds: Int64 = 900_000
   /// How long a renter has to come once it could use the machine in its window, in milliseconds; never longer than half of
-  /// the lease.
+  /// the lease. A provider waits as long for the renter's image before it begins to charge.
   public var patienceMilliseconds: Int64 = 900_000
+  /// How long before its window a provider begins to fetch a lease's image, in milliseconds.
+  public var prefetchMilliseconds: Int64 = 86_400_000
   /// How long before the end the user is told, in milliseconds.
   public var noticeMilliseconds: Int64 = 600_000
   /// After how many milliseconds a busy worker, or a machine that cannot be reached for the check, is tried again.

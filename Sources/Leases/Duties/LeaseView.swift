@@ -22,8 +22,9 @@ public struct LeaseView: Sendable {
   public let endTime: Timestamp?
   /// Whether the provider is checking a machine that the renter has reported.
   public let isUnderReview: Bool
-  private let isClosed: Bool
-  private let isShared: Bool
+  /// Of a renter: what the provider's worker last reported; nil when it reports nothing.
+  public let progress: ContainerProgress?
+  private let lease: Lease
 
   init(_ lease: Lease, _ rules: LeaseRules) {
     sale = lease.sale
@@ -35,8 +36,8 @@ public struct LeaseView: Sendable {
     earlyEnd = lease.notes.earlyEnd
     endTime = lease.endTime
     isUnderReview = lease.isUnderReview
-    isClosed = lease.notes.isClosed
-    isShared = !lease.hasUrgentNews
+    progress = lease.watch.progress
+    self.lease = lease
   }
 
   /// Whether the lease is over and nothing is left to sign for it. The other node gets as long for its last signature as
@@ -44,12 +45,16 @@ public struct LeaseView: Sendable {
   public func isFinished(_ rules: LeaseRules, now: Timestamp) -> Bool {
     guard state(now: now).isOver else { return false }
     guard now < fetchEnd else { return true }
-    guard own == .renter else { return isClosed && isShared }
+    let isShared = !lease.hasUrgentNews
+    guard own == .renter else { return lease.notes.isClosed && isShared }
     // The provider's final reading follows the stop within moments.
     let stop = endTime ?? sale.terms.end
     let mayGetReading = (record.reading?.time ?? .zero) < sale.terms.end && now < stop + rules.readingMilliseconds
     return isShared && !mayGetReading
   }
+
+  /// Whether the container waits for a download that has stalled or has taken too long.
+  public func isDownloadOverdue(now: Timestamp) -> Bool { lease.isDownloadOverdue(at: now) }
 
   /// How far the lease has come.
   public func state(now: Timestamp) -> LeaseState { LeaseState(of: sale, record: record, now: now) }

@@ -12,6 +12,8 @@ public enum Objection: Hashable, Sendable {
   case noAnswer
   /// It counts time in which the renter tried to get in and could not.
   case lockedOut
+  /// It counts time in which the container waited for a download that has stalled or has taken too long.
+  case overdueDownload
 }
 
 /// The renter's side of readings: it signs what its own clock and its own look at the machine confirm.
@@ -31,6 +33,9 @@ extension Lease {
     var nextProbe = Timestamp.zero
     /// When the renter last changed what the machine runs.
     var setupChanged: Timestamp?
+    /// What the provider's worker last reported.
+    var progress: ContainerProgress?
+    var downloadClock: DownloadClock?
   }
 
   mutating func countersign(
@@ -68,6 +73,7 @@ extension Lease {
   private func objection(to reading: Reading, adding added: Int64, _ rules: LeaseRules) -> Objection? {
     if reading.gpuSeconds > ceiling(at: reading.time, countingLockout: true) { return .tooMuch }
     if reading.gpuSeconds > ceiling(at: reading.time) { return .lockedOut }
+    if added > 0, isDownloadOverdue(at: min(reading.time, stopTime)) { return .overdueDownload }
     let unseenLimit = sale.gpuSeconds(from: .zero, to: .zero + rules.unseenMilliseconds)
     return added > 0 && watch.unseen + added > unseenLimit ? .unseen : nil
   }

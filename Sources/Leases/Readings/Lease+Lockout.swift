@@ -34,7 +34,9 @@ extension Lease {
     guard own == .renter else { return }
     watch.isProbing = false
     // A container that restarts with the renter's new image is not the provider's fault, and its time counts.
-    let mayBeRestarting = watch.setupChanged.map { now < $0 + rules.unseenMilliseconds } ?? false
+    let hasNewSetup = watch.setupChanged.map { now < $0 + rules.unseenMilliseconds } ?? false
+    let mayBeRestarting = hasNewSetup || (isDownloading && !isDownloadOverdue(at: now))
+    if outcome == .succeeded { watch.downloadClock = nil }
     guard outcome == .unreachable || (outcome == .refused && !mayBeRestarting) else {
       endLockout(at: now)
       return

@@ -58,6 +58,12 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var earlyEnd: EarlyEndDocument?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
   public var coverDeadlineMs: Int64?
+  /// Of a renter: the download that the container waits for; nil when the provider reports none.
+  public var download: DownloadDocument?
+  /// Of a renter: the container's memory limit; nil when the provider does not report it.
+  public var memoryLimitBytes: Int64?
+  /// Of a renter: how many programs were killed for lack of memory since the container started; nil for none.
+  public var outOfMemoryKills: Int64?
 
   /// A lease with the given facts.
   public init(
@@ -105,6 +111,26 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// Whether it is time to tell the lease's users that it ends.
   public func isEndingSoon(atMs now: Int64) -> Bool {
     state == "ready" && extendedBy == nil && endMs - startMs > Self.noticeMs && now >= endMs - Self.noticeMs
+  }
+}
+
+/// The download of a lease's image, as its provider reports it.
+public struct DownloadDocument: Codable, Hashable, Sendable {
+  /// The image's name.
+  public var image: String
+  /// How much has arrived. The total is not known beforehand.
+  public var receivedBytes: Int64
+  /// For how long the download has run, in milliseconds.
+  public var elapsedMs: Int64
+  /// Whether it has stalled or has taken too long, so that the renter's node signs for no more time.
+  public var isOverdue: Bool
+
+  /// A download.
+  public init(image: String, receivedBytes: Int64, elapsedMs: Int64, isOverdue: Bool = false) {
+    self.image = image
+    self.receivedBytes = receivedBytes
+    self.elapsedMs = elapsedMs
+    self.isOverdue = isOverdue
   }
 }
 

@@ -23,7 +23,9 @@ extension DocumentText {
       ])
     }
     let notes = leases.flatMap { lease in
-      [reason(lease), problem(lease)].compactMap { $0 }.map { TerminalText.clean("\(lease.name): \($0)") }
+      [reason(lease), lease.download?.text, problem(lease)].compactMap { $0 }.map {
+        TerminalText.clean("\(lease.name): \($0)")
+      }
     }
     return ([table.render(colours: colours, width: width)] + notes.map { style($0, .dim) }).joined(separator: "\n")
   }
@@ -39,13 +41,15 @@ extension DocumentText {
     ]
     if let next = lease.extendedBy { rows.append(("then", "lease \(Self.short(next))")) }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
+    if let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
     if let reading = lease.reading { rows += meter(reading) }
     if let setup = lease.setup { rows += Self.rows(setup) }
     var table = TextTable([.init(""), .init("")])
     for (name, value) in rows { table.append([.init(name, .dim), .init(value)]) }
     var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(money(lease.totalMicros))"]
-    for note in [reason(lease), problem(lease)].compactMap({ $0 }) { lines.append(TerminalText.clean(note)) }
+    let notes = [reason(lease), lease.download?.text, lease.outOfMemoryText, problem(lease)]
+    lines += notes.compactMap { $0 }.map(TerminalText.clean)
     lines.append(table.render(colours: colours, width: width))
     if lease.role != "provider", !lease.isOver, lease.state != "paused" { lines.append(use(lease, login: login)) }
     if let line = fetching(lease) { lines.append(line) }

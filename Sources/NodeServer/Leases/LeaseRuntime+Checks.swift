@@ -42,6 +42,8 @@ extension LeaseRuntime {
 
   func load(of trade: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] {
     let (lease, ready) = try await usable(trade)
+    // A worker also serves the load while it downloads, so its answer alone does not show that a container runs.
+    if lease.own == .renter { await refreshProgress(of: lease.sale) }
     do {
       let stream = try await open(.load, of: lease.sale)
       defer { stream.close(promise: nil) }
@@ -53,7 +55,7 @@ extension LeaseRuntime {
     } catch { throw .notNow("the machine of lease \(trade.short()) does not answer: \(error)") }
   }
 
-  /// Sees whether the container of a rented lease runs: only then does the worker serve its load.
+  /// Sees whether the container of a rented lease runs or waits for its image: only then is its load served.
   func look(at trade: TradeID) {
     Task {
       let answers = (try? await load(of: trade)) != nil
@@ -88,7 +90,7 @@ extension LeaseRuntime {
   }
 
   /// A service of a lease: through the provider's node, or from this node's own worker.
-  private func open(_ service: WorkerStream.Service, of sale: Sale) async throws -> any Channel {
+  func open(_ service: WorkerStream.Service, of sale: Sale) async throws -> any Channel {
     guard let opener, let server else { preconditionFailure("a stream before the node has begun") }
     guard sale.terms.provider == own else { return try await opener.open(service, of: sale.trade.hex) }
     return try await server.service(

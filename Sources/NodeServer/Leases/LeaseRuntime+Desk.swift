@@ -126,6 +126,7 @@ extension LeaseRuntime: LeaseDesk {
       document.checkMs = Int64(check.milliseconds)
     }
     document.extendedBy = next?.hex
+    document.addProgress(of: lease, now: now)
     if lease.record.ends.contains(where: { $0.end.reason == .givenUp && $0.end.fault == .renter }) {
       document.isGivenBack = true
     }

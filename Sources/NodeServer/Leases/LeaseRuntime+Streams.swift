@@ -24,6 +24,7 @@ extension LeaseRuntime {
     }
     opener = StreamOpener(transport: transport, routes: self, tickets: tickets)
     server = StreamServer(gate: self, workerSocket: worker?.path, tickets: tickets, logger: logger)
+    followProgress()
   }
 
   /// The socket through which programs of this machine reach leases.
@@ -79,6 +80,7 @@ extension LeaseRuntime: LeaseGate {
         return "no lease \(lease.short()) of this node is known here"
       }
       if known.isUnderReview, service == .check { return nil }
+      if service == .progress, !known.state(now: NodeRuntime.now).isOver { return nil }
       switch self.core.access(to: lease, now: NodeRuntime.now) {
       case .shell: return nil
       case .check where service == .check: return nil

@@ -4,6 +4,9 @@ import NodeClient
 
 /// Whether a shell can be opened in a lease now.
 enum LeaseEntry: Equatable {
+  /// The time between two lines about a download, in milliseconds.
+  private static let progressMs: Int64 = 10_000
+
   /// It can.
   case open
   /// It will be possible soon; says what for a person waits.
@@ -20,8 +23,12 @@ enum LeaseEntry: Equatable {
     case "ended" where lease.fetchEndMs != nil: self = .open
     case "ended": self = .closed("\(name) is over\(reason)")
     case "failed": self = .closed("\(name) has failed\(reason)")
-    case "ready": self = .open
     case "paused": self = .closed("\(name) is paused; `p2pnode \(name)` says what helps")
+    case _ where lease.download?.isOverdue == true:
+      self = .closed(
+        "the download for \(name) has stalled or has taken too long; change its image, or report and end it")
+    case _ where lease.download != nil: self = .soon("Waiting for \(name), \(lease.download?.text ?? "")")
+    case "ready": self = .open
     case _ where lease.byHand == true:
       self = .closed("the provider of \(name) runs no worker: ask it for the way in")
     case "preparing": self = .soon("Waiting until \(name) is prepared\(reason)")
@@ -31,7 +38,7 @@ enum LeaseEntry: Equatable {
     }
   }
 
-  /// Waits until a lease can be used, and says once for what.
+  /// Waits until a lease can be used. Says once for what, and regularly how far a download is.
   ///
   /// - Parameters:
   ///   - name: the lease's id, its first digits, or its host.
@@ -44,6 +51,7 @@ enum LeaseEntry: Equatable {
     let network = try await client.network()
     var lease = try await client.lease(LeaseDocument.digits(of: name))
     var isTold = false
+    var toldInterval: Int64?
     while true {
       while lease.isOver, lease.fetchEndMs == nil, let next = lease.extendedBy { lease = try await client.lease(next) }
       let text = DocumentText(
@@ -52,7 +60,9 @@ enum LeaseEntry: Equatable {
       case .open: return lease
       case .closed(let why): throw LeaseEntryError(why: why)
       case .soon(let what):
-        if !isTold { tell(what) }
+        let interval = lease.download.map { $0.elapsedMs / Self.progressMs }
+        if !isTold || (interval != nil && interval != toldInterval) { tell(what) }
+        toldInterval = interval
         isTold = true
       }
       try await Task.sleep(for: pause)

@@ -1,7 +1,7 @@
 import { mark } from "/js/core/frames.js";
 import { state } from "/js/core/state.js";
 import { takeEvent } from "/js/core/sync.js";
-import { deviceNames, inOrder, isCurrent, leaseState, summary, timeLeft } from "/js/lib/leases.js";
+import { deviceNames, inOrder, isCurrent, leaseNote, leaseState, summary, timeLeft } from "/js/lib/leases.js";
 import { HOUR, MINUTE } from "/js/lib/time.js";
 import { leasesView } from "/js/views/leases.js";
 import { equal, holds, test } from "./harness.js";
@@ -24,6 +24,13 @@ test("a lease's state has its reason, and says when only one side claims it", ()
     "ended: given up", "paused",
     "scheduled: the provider's node starts no machines, so its owner hands this one over",
   ]);
+});
+
+test("a lease's note has its download and its killed programs", () => {
+  const download = { image: "big:1", received_bytes: 1_500_000_000, elapsed_ms: 2 * MINUTE, is_overdue: false };
+  equal(leaseNote(lease("a", { download }), START), "Downloading big:1: 1.5 GB in 2 min, 12.5 MB/s");
+  equal(leaseNote(lease("a", { out_of_memory_kills: 1, memory_limit_bytes: 64e9 }), START),
+    "1 program was killed because the lease ran out of its 64.0 GB of RAM");
 });
 
 test("the time of a lease is told until it begins or ends, to the minute", () => {

@@ -1,6 +1,6 @@
 // Leases in words: how far each has come, how long it lasts, and which GPUs it has.
 
-import { plural, shortID } from "./text.js";
+import { bytes, plural, shortID } from "./text.js";
 import { HOUR, MINUTE, duration, moment } from "./time.js";
 
 const states = {
@@ -69,11 +69,24 @@ export function leaseNote(lease, now) {
   const left = Math.floor((lease.fetch_end_ms - now) / MINUTE) * MINUTE;
   return [
     pauseNote(lease, now),
+    lease.download && downloadNote(lease.download),
+    lease.out_of_memory_kills && memoryNote(lease),
     lease.reading?.objection && `Not signed: ${lease.reading.objection}`,
     lease.problem && `${isRenter ? "You have reported" : "Its renter reports"}: ${lease.problem}`,
     lease.extended_by && `Goes on in lease-${lease.extended_by.slice(0, 4)}`,
     isRenter && left > 0 && `/workspace can be fetched for ${duration(left)}`,
   ].filter(Boolean).join(". ");
+}
+
+function downloadNote({ image, received_bytes: received, elapsed_ms: elapsed, is_overdue: isOverdue }) {
+  const rate = received / Math.max(1, elapsed / 1000);
+  const progress = `Downloading ${image}: ${bytes(received)} in ${duration(elapsed)}, ${bytes(rate)}/s`;
+  return isOverdue ? `${progress}; it has stalled or has taken too long` : progress;
+}
+
+function memoryNote({ out_of_memory_kills: kills, memory_limit_bytes: limit }) {
+  const memory = limit ? `its ${bytes(limit)} of RAM` : "RAM";
+  return `${plural(kills, "program was", "programs were")} killed because the lease ran out of ${memory}`;
 }
 
 function pauseNote({ state, role, reading, cover_deadline_ms: lapse }, now) {

@@ -1,0 +1,33 @@
+import Market
+
+extension DownloadDocument {
+  /// For example `downloading debian:12: 1.2 GB in 2m, 10.0 MB/s`.
+  public var text: String {
+    let rate = receivedBytes / max(1, elapsedMs / 1000)
+    let elapsed = DurationText.brief(milliseconds: max(1000, elapsedMs))
+    let progress = "downloading \(image): \(byteCount(receivedBytes)) in \(elapsed), \(byteCount(rate))/s"
+    return isOverdue ? "\(progress); it has stalled or has taken too long" : progress
+  }
+}
+
+extension LeaseDocument {
+  /// The container's memory limit, such as `64.0 GB`; nil when it is not known.
+  var memoryLimitText: String? { memoryLimitBytes.map(byteCount) }
+
+  /// Explains that programs were killed for lack of memory, and what to do; nil when none was.
+  public var outOfMemoryText: String? {
+    guard let kills = outOfMemoryKills else { return nil }
+    let programs = kills == 1 ? "1 program was" : "\(kills) programs were"
+    let limit = memoryLimitText.map { "its \($0) of " } ?? ""
+    return "\(programs) killed because the lease ran out of \(limit)RAM. Use less, for example with fewer data loader "
+      + "workers, or rent more GPUs: RAM comes in proportion to them."
+  }
+}
+
+/// A size in decimal units, rounded down to a tenth.
+private func byteCount(_ bytes: Int64) -> String {
+  let units: [(name: String, bytes: Int64)] = [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1000)]
+  guard let unit = units.first(where: { bytes >= $0.bytes }) else { return "\(bytes) B" }
+  let tenths = bytes / (unit.bytes / 10)
+  return "\(tenths / 10).\(tenths % 10) \(unit.name)"
+}

@@ -1,0 +1,77 @@
+import Leases
+import Market
+import NIOCore
+import NodeAPI
+import NodeCrypto
+import WorkerProtocol
+
+/// Asks providers how far an image has been downloaded, and whether programs have run out of memory.
+extension LeaseRuntime {
+  /// The time between two questions while the renter waits for a container, and while it does not, in milliseconds.
+  private static let waitingPollMilliseconds: Int64 = 3000
+  private static let runningPollMilliseconds: Int64 = 20_000
+  /// How long after a change of the setup a download is expected to begin, in milliseconds.
+  private static let restartMilliseconds: Int64 = 30_000
+
+  /// Follows each rented lease from its opening to its end, for as long as this runtime exists.
+  func followProgress() {
+    Task { [weak self] in
+      var followed: Set<TradeID> = []
+      while (try? await Task.sleep(for: .seconds(1))) != nil, let self {
+        let trades = await onQueue { Set(self.core.activeRentals(now: NodeRuntime.now).map(\.sale.trade)) }
+        for trade in trades.subtracting(followed) { Task { await self.followProgress(of: trade) } }
+        followed = trades
+      }
+    }
+  }
+
+  private func followProgress(of trade: TradeID) async {
+    var askedAt = Timestamp.zero
+    var changedAt = Timestamp.zero
+    var revision: UInt64?
+    while let lease = await onQueue({ self.core.lease(trade) }), !lease.state(now: NodeRuntime.now).isOver {
+      let now = NodeRuntime.now
+      if lease.record.setup?.setup.revision != revision || !lease.record.isCountersigned {
+        revision = lease.record.setup?.setup.revision
+        changedAt = now
+      }
+      let isWaiting = lease.progress?.download != nil || now < changedAt + Self.restartMilliseconds
+      // The clock may have been set back.
+      if abs(now - askedAt) >= (isWaiting ? Self.waitingPollMilliseconds : Self.runningPollMilliseconds) {
+        await refreshProgress(of: lease.sale)
+        askedAt = NodeRuntime.now
+      }
+      guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
+    }
+  }
+
+  /// Asks once, and tells the core. Providers of earlier versions refuse, and then there is nothing to show.
+  func refreshProgress(of sale: Sale) async {
+    let progress = try? await progress(of: sale)
+    await onQueue { self.handle(.progressed(sale.trade, progress)) }
+  }
+
+  private func progress(of sale: Sale) async throws -> ContainerProgress {
+    let stream = try await open(.progress, of: sale)
+    defer { stream.close(promise: nil) }
+    let report = try await stream.line(LeaseProgress.self, within: StreamServer.workerSeconds)
+    let download = report.download.map {
+      ContainerProgress.Download(image: $0.image, receivedBytes: $0.receivedBytes, seconds: $0.seconds)
+    }
+    return ContainerProgress(
+      download: download, outOfMemoryKills: report.outOfMemoryKills, memoryLimitBytes: report.memoryLimitBytes)
+  }
+}
+
+extension LeaseDocument {
+  /// Adds what the provider's worker last reported.
+  mutating func addProgress(of lease: LeaseView, now: Timestamp) {
+    guard let progress = lease.progress else { return }
+    memoryLimitBytes = progress.memoryLimitBytes
+    outOfMemoryKills = progress.outOfMemoryKills > 0 ? progress.outOfMemoryKills : nil
+    guard let running = progress.download, !isOver else { return }
+    download = DownloadDocument(
+      image: running.image, receivedBytes: running.receivedBytes, elapsedMs: running.seconds * 1000,
+      isOverdue: lease.isDownloadOverdue(now: now))
+  }
+}
