@@ -115,6 +115,53 @@ struct LeaseCommandTests {
     #expect(told == ["Waiting until lease abab is prepared"])
   }
 
+  @Test("ssh waits for a download and shows its progress, but not for one that is overdue")
+  func downloading() async throws {
+    func lease(seconds: Int64, isOverdue: Bool = false) -> LeaseDocument {
+      FakeNode.lease("ready") {
+        $0.download = DownloadDocument(
+          image: "big:1", receivedBytes: seconds * 12_500_000, elapsedMs: seconds * 1000, isOverdue: isOverdue)
+      }
+    }
+    give(lease(seconds: 3), lease(seconds: 6), lease(seconds: 120), FakeNode.lease("ready"))
+    var told: [String] = []
+    _ = try await LeaseEntry.wait(for: "abab", node, pause: .zero) { told.append($0) }
+    #expect(
+      told == [
+        "Waiting for lease abab, downloading big:1: 37.5 MB in 3s, 12.5 MB/s",
+        "Waiting for lease abab, downloading big:1: 1.5 GB in 2m, 12.5 MB/s",
+      ])
+    give(lease(seconds: 9000, isOverdue: true))
+    await #expect(throws: LeaseEntryError.self) { try await LeaseEntry.wait(for: "abab", node, pause: .zero) { _ in } }
+  }
+
+  @Test("a lease shows its download as text, and explains killed programs")
+  func progress() async {
+    give(
+      FakeNode.lease("ready") {
+        $0.download = DownloadDocument(image: "\u{1B}[2Jbig", receivedBytes: 0, elapsedMs: 0)
+        $0.outOfMemoryKills = 2
+        $0.memoryLimitBytes = 64_000_000_000
+      })
+    let output = await interpreter().run(line: "lease abab").output
+    #expect(output.contains("big: 0 B") && !output.contains("\u{1B}"))
+    #expect(output.contains("2 programs were killed because the lease ran out of its 64.0 GB of RAM"))
+  }
+
+  @Test("a template warns of a driver that is too old for it, or unknown", arguments: ["550.54", "580.65", nil])
+  func templateDriver(driver: String?) async throws {
+    var offer = OrderRequest(side: "offer", gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 1)
+    offer.attributes = AttributesDocument()
+    offer.attributes?.driver = driver
+    var trade = FakeNode.trade("ab", role: "buyer", state: "settled")
+    trade.offer = try await node.place(offer).id
+    node.state.withLock { [trade] in $0.trades = [trade] }
+    give(FakeNode.lease("ready"))
+    let result = await interpreter().run(line: "lease abab template vllm")
+    #expect(result.isSuccess && result.warnings.count == (driver == "580.65" ? 0 : 1))
+    #expect(result.warnings.allSatisfy { $0.contains("driver 570 or later") && $0.contains(driver ?? "not known") })
+  }
+
   @Test("where waiting does not help, ssh says why")
   func closed() async throws {
     let time = TimeText(calendar: LocalCalendar(timeZone: .gmt), now: noon, showsSeconds: false)

@@ -14,7 +14,7 @@ struct CommandErrorTests {
     "for, from, until, in, pieces, all-or-none, lease, interconnect, vram, driver, watts, co2, gtc, ioc, fok, "
     + "post-only, expires"
   static let bidParts =
-    "for, from, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, watts, co2, probed, "
+    "for, from, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, driver, watts, co2, probed, "
     + "providers, not-providers, trades, failures, gtc, ioc, fok, post-only, expires"
 
   static let cases: [(String, String)] = [

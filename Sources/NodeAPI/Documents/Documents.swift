@@ -97,6 +97,8 @@ public struct RequirementsDocument: Codable, Hashable, Sendable {
   public var maximumGco2PerKwh: Int64?
   /// The least video memory of one GPU in MiB.
   public var minimumVramMib: Int64?
+  /// The oldest acceptable driver. Only in a new bid or a quote, where it becomes `providers`: see ``DriverDemand``.
+  public var minimumDriver: String?
   /// Whether each demanded attribute must be one that the provider's node read from the machine.
   public var probedOnly: Bool?
   /// The only acceptable providers: node ids, or in a request their first digits, at least 4.

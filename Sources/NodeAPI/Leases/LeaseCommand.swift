@@ -65,7 +65,7 @@ struct LeaseDeclaration: CommandDeclaration {
     \(leaseIDHelp) What stands behind it changes what the lease runs; the rest stays.
     If it runs already, its container starts anew, and /workspace is kept.
 
-      template NAME          pytorch, cuda, vllm (with env MODEL=NAME) or jupyter
+      template NAME          pytorch, cuda, vllm (with env MODEL=NAME) or jupyter; they need NVIDIA driver \(LeaseTemplate.pytorch.minimumDriver) or later
       image NAME             an image of any registry
       command TEXT           the start command, quoted
       env NAME=VALUE         a variable for the start command and for shells; several times for several
@@ -77,7 +77,7 @@ struct LeaseDeclaration: CommandDeclaration {
       report TEXT            tell the provider what is wrong with the machine
 
     Example: lease 52c1
-    Example: lease 52c1 image docker.io/pytorch/pytorch:latest command "python3 train.py" env EPOCHS=3
+    Example: lease 52c1 image docker.io/library/python:3.12 command "python3 train.py" env EPOCHS=3
     """
   let keepsDashes = true
 

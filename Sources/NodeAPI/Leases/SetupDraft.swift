@@ -22,7 +22,7 @@ public struct SetupDraft: Hashable, Sendable {
   static let removable = [Part.image, .command, .env].map(\.rawValue)
 
   /// Replaces image and start command, unless the line states them too.
-  var template: LeaseTemplate?
+  public var template: LeaseTemplate?
   /// The image; nil to keep it.
   public var image: String?
   /// The start command; nil to keep it.

@@ -56,7 +56,7 @@ enum OrderClause: Hashable {
   func isAllowed(in form: OrderForm) -> Bool {
     switch self {
     case .gpus, .class, .without: form == .amend
-    case .until, .lease, .attribute(.driver): form == .offer || form == .amend
+    case .until, .lease: form == .offer || form == .amend
     case .within, .by, .split, .apart, .coLocated, .probed, .providers, .notProviders, .trades, .failures:
       form != .offer
     case .gtc, .postOnly, .expires: form != .quote
@@ -70,6 +70,7 @@ enum OrderClause: Hashable {
     switch self {
     case .gpus, .at, .without: true
     case .class: side == .bid
+    case .attribute(.driver): side == .offer
     default: isAllowed(in: OrderForm(side))
     }
   }
@@ -117,7 +118,7 @@ enum OrderClause: Hashable {
   /// Whether `at least` stands before its value, or `at most`; nil when neither does.
   var bound: String? {
     switch self {
-    case .lease, .trades: "least"
+    case .lease, .trades, .attribute(.driver): "least"
     case .failures: "most"
     case .attribute(.number(let number)): number.definition.bound.rawValue
     default: nil
@@ -256,6 +257,7 @@ struct OrderClauses: Hashable, Sendable {
     var requirements = RequirementsDocument()
     requirements.regions = regions.isEmpty ? nil : regions
     requirements.interconnect = interconnect
+    requirements.minimumDriver = driver
     for (number, value) in numbers { requirements[number] = value }
     requirements.probedOnly = has(.probed) ? true : nil
     requirements.providers = providers

@@ -33,6 +33,8 @@ enum OrderHelp {
 
   static let demands = """
     \(Attribute.inLineOrder.compactMap(line(demanding:)).joined(separator: "\n"))
+      driver VERSION         only from the providers whose offers state this driver or a later one now:
+                             the \(OrderRules.maximumProviders) cheapest at most, and none that appears while the bid waits
       probed                 each of these must be read from the machine, not declared by its owner
       providers ID[,ID]      only from these nodes: their ids or first digits; or:
       not-providers ID[,ID]  from all but these nodes

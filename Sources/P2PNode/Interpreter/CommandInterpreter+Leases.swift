@@ -35,7 +35,29 @@ extension CommandInterpreter {
   ) async throws(NodeClientError) -> CommandResult {
     let lease = try await client.lease(id)
     let setup = draft.applied(to: lease.setup ?? LeaseSetupDocument())
-    return show(try await client.setUp(lease.id, setup), text)
+    var warnings: [String] = []
+    if let template = draft.template, setup.image == template.image {
+      warnings = try await self.warnings(about: template, on: lease)
+    }
+    var result = show(try await client.setUp(lease.id, setup), text)
+    result.warnings = labelled(warnings)
+    return result
+  }
+
+  /// Why a template may not work on the machine of a lease.
+  private func warnings(about template: LeaseTemplate, on lease: LeaseDocument) async throws(NodeClientError)
+    -> [String]
+  {
+    let classes = try await network().gpuClasses
+    if let gpuClass = classes.first(where: { $0.id == lease.gpuClass }), !template.supports(gpuClass) {
+      return ["The template \(template.rawValue) does not support the \(gpuClass.vendor) \(gpuClass.model)."]
+    }
+    var driver: String?
+    if let trade = try await client.trades(.mine).first(where: { $0.id == lease.id }) {
+      // The offer may have left the book.
+      driver = try? await client.order(trade.offer).attributes?.driver
+    }
+    return template.warning(aboutDriver: driver).map { [$0] } ?? []
   }
 
   /// Buys the hours after a lease of its provider.

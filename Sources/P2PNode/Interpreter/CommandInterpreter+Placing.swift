@@ -100,7 +100,7 @@ extension CommandInterpreter {
     question == nil ? labelled(order.warnings) : []
   }
 
-  private func labelled(_ warnings: [String]?) -> [String] {
+  func labelled(_ warnings: [String]?) -> [String] {
     let label = TextStyle.yellow.apply(to: "warning:", colours: colours && Terminal.showsColours(.error))
     return (warnings ?? []).map { "\(label) \(TerminalText.clean($0))" }
   }
