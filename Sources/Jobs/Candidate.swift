@@ -17,7 +17,7 @@ package struct Candidate: Sendable {
   ) {
     let hourly = offer.priceMicros * resources.gpus
     guard !offer.own, !offer.stale, !job.avoided.contains(offer.owner),
-      resources.gpuClasses.contains(offer.gpuClasses[0]),
+      resources.gpuClasses.contains(offer.gpuClasses[0]), resources.accepts(driver: offer.attributes?.driver),
       offer.minimumGpus <= resources.gpus, resources.gpus <= offer.gpus, hourly <= resources.hourlyMicros ?? .max
     else { return nil }
     let step = max(min(job.task.stepMs, job.task.workMs), offer.minimumMs ?? 0).roundedUp(to: slotMs)

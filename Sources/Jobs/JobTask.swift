@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// What a renter wants to have done.
 package struct JobTask: Codable, Hashable, Sendable {
   /// One kind of machine that will do.
@@ -6,6 +8,10 @@ package struct JobTask: Codable, Hashable, Sendable {
     package var gpus: Int64 = 1
     /// Nil for the provider's own.
     package var image: String?
+    /// The template that the image is from. Offers that state a driver too old for it are left out.
+    package var template: LeaseTemplate?
+    /// Only offers that state this driver or a later one are taken.
+    package var minimumDriver: DriverVersion?
     package var diskBytes: Int64 = 0
     /// The most that all its GPUs may cost an hour.
     package var hourlyMicros: Int64?
@@ -17,6 +23,12 @@ package struct JobTask: Codable, Hashable, Sendable {
     package var rank = 0
 
     package init() {}
+
+    /// Whether an offer that states this driver will do. A template also accepts one that states none.
+    package func accepts(driver stated: String?) -> Bool {
+      guard let version = stated.flatMap({ DriverVersion($0) }) else { return minimumDriver == nil }
+      return [minimumDriver, template?.minimumDriver].compactMap { $0 }.allSatisfy { version >= $0 }
+    }
   }
 
   /// A local file or folder, and where it is on the machine.
@@ -28,10 +40,22 @@ package struct JobTask: Codable, Hashable, Sendable {
       self.source = source
       self.target = target
     }
+
+    /// The absolute path on a machine. A target that begins with a dot is below `home`; other relative ones, and the
+    /// working directory by either name, are below `/workspace`.
+    package func path(home: String) -> String {
+      guard !target.hasPrefix("/") else { return target }
+      let parts = target.split(separator: "/").filter { $0 != "." }
+      let isInHome = target.hasPrefix(".") && parts.first != JobTask.workdir[...]
+      let path = ([isInHome ? home : "/workspace"] + parts.map(String.init)).joined(separator: "/")
+      return target.hasSuffix("/") ? path + "/" : path
+    }
   }
 
-  /// Where the task runs, below the home of the machine's user.
+  /// The name of the working directory, in `/workspace` and in the home of the machine's user.
   package static let workdir = "sky_workdir"
+  /// Where the task runs. Only `/workspace` can be read after the end of a lease.
+  package static let workdirPath = "/workspace/\(workdir)"
 
   package var name = ""
   package var resources = [Resources()]

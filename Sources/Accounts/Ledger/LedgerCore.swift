@@ -185,7 +185,7 @@ public struct LedgerCore: Sendable {
         effects.append(.send(.lease(message.limited(to: accounts.versions[node] ?? .payments).encoded()), to: node))
       case .refuse(let node, let error): effects.append(.refuse(node, error))
       case .booked(let booking): bookings.append(booking)
-      case .prepare, .stop, .check, .look, .probe, .tell: effects.append(.lease(effect))
+      case .prepare, .stop, .prefetch, .check, .look, .probe, .tell: effects.append(.lease(effect))
       }
     }
     // Last, because what follows from a booking must not overtake the effects that were decided before it.

@@ -106,6 +106,7 @@ final class LeaseRuntime: @unchecked Sendable {
       lease.isPaused = isPaused ? true : nil
       worker?.send(.prepare(lease))
     case .stop(let trade): worker?.send(.stop(lease: trade.hex))
+    case .prefetch(let images): worker?.send(.prefetch(images: images))
     case .check(let ready, _): check(ready)
     case .look(let trade): look(at: trade)
     case .probe(let trade): probe(trade)

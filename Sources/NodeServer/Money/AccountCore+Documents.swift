@@ -154,6 +154,7 @@ extension ReadingDocument {
       case .unseen: "the provider claims more time than this node signs for unseen"
       case .noAnswer: "the machine does not answer"
       case .lockedOut: "the provider claims time in which you tried to get in and could not"
+      case .overdueDownload: "the download of the image has stalled or has taken too long"
       case nil: nil
       }
     if let pause = reading.pause, !isOver {

@@ -12,8 +12,10 @@ extension JobRunner {
     case left(String, isProblem: Bool)
   }
 
-  /// How long a provider may take to fetch an image.
+  /// How long a provider that reports no progress may take to fetch an image.
   private static let imagePatience = Duration.seconds(1800)
+  /// The time between two lines about a download, in milliseconds.
+  private static let progressMs: Int64 = 30_000
 
   private var shell: JobShell {
     // The node follows a lease into its extensions, and forgets it a week after its end.
@@ -48,7 +50,9 @@ extension JobRunner {
     switch (outcome, failure) {
     case (.ended(let status), nil):
       job.status = status
-      try tell("ended with status \(status) for \(cost); outputs: \(job.results)", status == 0 ? .succeeded : .failed)
+      let hint = await hint(forStatus: status, now: now).map { ". \($0)" } ?? ""
+      try tell(
+        "ended with status \(status) for \(cost); outputs: \(job.results)\(hint)", status == 0 ? .succeeded : .failed)
     case (.ended(let status), let why?):
       try tell(
         "ended with status \(status), but not all outputs have come: \(why). \(shell.host) has them for an hour",
@@ -58,6 +62,15 @@ extension JobRunner {
       if isProblem { machine.problem = why }
       try tell("leaving the machine: \(why)", .buying)
     }
+  }
+
+  private func hint(forStatus status: Int32, now: Int64) async -> String? {
+    guard status != 0, let id = machine.lease(at: now)?.id else { return nil }
+    // Asking for the load makes the node refresh what it knows of killed programs.
+    let owner = NodeClient(dataDirectory: client.dataDirectory)
+    _ = try? await owner.load(ofLease: id)
+    let lease = try? await owner.lease(id)
+    return machine.resources.hint(forStatus: status, in: lease)
   }
 
   /// `/workspace` can be read after the end of a lease too.
@@ -97,6 +110,7 @@ extension JobRunner {
   }
 
   private func watchLeases() async throws -> Outcome {
+    var toldInterval: Int64?
     while !folder.isToStop {
       let status = try await client.status()
       guard let held = machine.lease(at: status.timeMs), status.timeMs < held.endMs else {
@@ -117,6 +131,13 @@ extension JobRunner {
         try tell(
           "\(lease.state == "paused" ? "paused" : "the credit runs out"); see: p2pnode \(remedy)",
           lease.state == "paused" ? .paused : nil)
+      }
+      if let download = lease.download {
+        guard !download.isOverdue else { return .left(download.text, isProblem: true) }
+        trouble = nil
+        let interval = download.elapsedMs / Self.progressMs
+        if interval != toldInterval { try tell(download.text) }
+        toldInterval = interval
       }
       // Without any peer it is this node that is cut off.
       if lease.state == "paused" || status.timeMs < lease.startMs || status.peers == 0 { trouble = nil }
@@ -158,6 +179,10 @@ extension JobRunner {
         switch try await look() {
         case (.early, _): throw JobError("the image is not there")
         case (.noImage, _): return .ended(status: 125)
+        case (.noRsync, _):
+          return .left(
+            "neither the image nor the provider has rsync, which sends your files; choose an image that has it",
+            isProblem: false)
         case (.new(let disk), _):
           guard disk >= machine.resources.diskBytes else {
             return .left("its disk has \(disk / 1_000_000_000) GB", isProblem: false)

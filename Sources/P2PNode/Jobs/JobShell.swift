@@ -12,6 +12,8 @@ struct JobShell: Sendable {
     case early
     /// The image does not run there.
     case noImage
+    /// Neither the image nor the provider has rsync, so no file can be sent.
+    case noRsync
     /// The task has not started in this container.
     case new(diskBytes: Int64)
     case running
@@ -22,6 +24,9 @@ struct JobShell: Sendable {
   static let mark = "P2PNODE_JOB"
   /// The most bytes of the log at a time.
   static let logBytes = 256 << 10
+
+  /// Where the worker puts an rsync for images that have none, or an old one.
+  private static let tools = "/run/p2pnode/tools/bin"
 
   let folder: JobFolder
   let job: Job
@@ -38,6 +43,7 @@ struct JobShell: Sendable {
       if [ ! -d \(started) ] && [ ! -s \(control)/status ]; then
         [ -w /workspace ] && [ "$\(Self.mark)" = '\(resources.image == nil ? "" : job.id)' ] || exec echo early
         if [ -f /run/p2pnode/lease/notice ]; then echo notice; exec cat /run/p2pnode/lease/notice; fi
+        (PATH=\(Self.tools):$PATH; command -v rsync > /dev/null) || exec echo no-rsync
         set -- $(df -Pk /workspace | tail -n 1); exec echo new "$2"
       fi
       cd \(control) || exec echo ended 1
@@ -53,6 +59,7 @@ struct JobShell: Sendable {
       switch (words.first, number) {
       case ("early", _): .early
       case ("notice", _): .noImage
+      case ("no-rsync", _): .noRsync
       case ("new", let size?): .new(diskBytes: size * 1024)
       case ("running", _): .running
       case ("ended", let status?): .ended(status: Int32(min(status, 255)))
@@ -63,19 +70,21 @@ struct JobShell: Sendable {
 
   /// Sends the files and what was fetched from earlier machines, and starts the task unless it runs.
   func start(isFirstTime: Bool) async throws {
-    // `/workspace` outlives a container, and by now has newer outputs than this machine.
+    let home = try await home()
+    // `/workspace` and the home outlive a container, and by now have newer outputs than this machine.
     for mount in job.task.mounts
     where isFirstTime || mount.target.hasPrefix("/") && !mount.target.hasPrefix("/workspace") {
+      let target = mount.path(home: home)
       guard let names = try LocalFiles(mount.source, without: folder.directory.path).names else {
-        try await send([mount.source], to: mount.target)
+        try await send([mount.source], to: target)
         continue
       }
       try PrivateFile.write(names.map { $0 + "\0" }.joined(), to: folder.file("private/names"))
       try await send(
-        ["--from0", "--files-from", folder.file("private/names"), mount.source + "/"], to: mount.target + "/")
+        ["--from0", "--files-from", folder.file("private/names"), mount.source + "/"], to: target + "/")
     }
     if isFirstTime, job.machines.count > 1 {
-      try await send(["--recursive", "--ignore-times", job.results + "/"], to: JobTask.workdir + "/")
+      try await send(["--recursive", "--ignore-times", job.results + "/"], to: JobTask.workdirPath + "/")
     }
     for (name, text) in ["setup": job.task.setup, "run": job.task.run, "main": try main()] {
       try PrivateFile.write(text + "\n", to: folder.file("private/sent/" + name))
@@ -89,7 +98,14 @@ struct JobShell: Sendable {
     _ = try await ssh([host, script], within: .seconds(60))
   }
 
-  /// It has the secrets, so it deletes itself.
+  /// The home of the machine's user: `/root`, or `/workspace` with an earlier worker.
+  private func home() async throws -> String {
+    let output = try await ssh([host, #"printf '\n%s' "$HOME""#], within: .seconds(60))
+    let path = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""
+    guard path.hasPrefix("/") else { throw JobError("the machine's HOME is not an absolute path") }
+    return String(path)
+  }
+
   private func main() throws -> String {
     let own = [
       "TASK_ID": job.id, "NUM_NODES": "1", "NUM_GPUS_PER_NODE": "\(resources.gpus)", "NODE_RANK": "0",
@@ -97,13 +113,7 @@ struct JobShell: Sendable {
       "SETUP_NODE_RANK": "0", "SETUP_NODE_IPS": "127.0.0.1", "SETUP_NUM_GPUS_PER_NODE": "\(resources.gpus)",
     ]
     let variables = try own.map { ["SKYPILOT_" + $0, $1] } + [["PYTHONUNBUFFERED", "1"]] + folder.secrets().variables
-    return """
-      rm main; mkdir -p ../\(JobTask.workdir); cd ../\(JobTask.workdir)
-      \(job.task.outputs == JobTask().outputs ? "mkdir -p outputs" : "")
-      \(variables.map { "export \($0[0])=\($0[1].shellWord)" }.joined(separator: "\n"))
-      "$SHELL" \(control)/setup && "$SHELL" \(control)/run
-      echo $? > \(control)/status
-      """
+    return TaskScript(job.task, control: control, workdir: JobTask.workdirPath, variables: variables).text
   }
 
   /// Brings the outputs here. The provider may be hostile, so only plain files and folders are taken, and they replace the
@@ -115,7 +125,7 @@ struct JobShell: Sendable {
     try await rsync(
       ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"]
         + rules.map { "--include=" + $0 }
-        + ["--exclude=*", "\(host):\(JobTask.workdir)/", job.results + "/"], showsProgress: showsProgress)
+        + ["--exclude=*", "\(host):\(JobTask.workdirPath)/", job.results + "/"], showsProgress: showsProgress)
   }
 
   /// Forwards the ports for as long as the connection lasts.
@@ -131,11 +141,10 @@ struct JobShell: Sendable {
 
   private func rsync(_ arguments: [String], showsProgress: Bool) async throws {
     defer { if showsProgress { unlink(folder.file("progress")) } }
-    // The worker brings an rsync for images that have none, or an old one.
     let options = [
       "--times", "--modify-window=-1", "--protect-args", "--timeout=120", "--info=progress2", "--no-inc-recursive",
       "--outbuf=N",
-      "--rsh", "ssh -F \"\(folder.file("ssh_config"))\"", "--rsync-path", "PATH=/run/p2pnode/tools/bin:$PATH rsync",
+      "--rsh", "ssh -F \"\(folder.file("ssh_config"))\"", "--rsync-path", "PATH=\(Self.tools):$PATH rsync",
     ]
     _ = try await run(
       ["sh", "-c", #"exec rsync "$@" > "$0""#, showsProgress ? folder.file("progress") : "/dev/null"] + options

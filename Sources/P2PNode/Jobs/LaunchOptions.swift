@@ -5,6 +5,8 @@ import Market
 import NodeAPI
 import WorkerProtocol
 
+extension LeaseTemplate: ExpressibleByArgument {}
+
 /// What can be said of a task beside its file, and wins over that.
 struct LaunchOptions: ParsableArguments {
   @Option(help: "How many GPUs (default: 1).") var gpus: Int64?
@@ -20,6 +22,10 @@ struct LaunchOptions: ParsableArguments {
   var patience: String?
   @Option(help: ArgumentHelp("Prefer machines in or near it, such as EU or FR.", valueName: "region")) var near: String?
   @Option(help: "The image (default: the provider's own).") var image: String?
+  @Option(help: "The image of a template. Offers that state a driver too old for it are left out.")
+  var template: LeaseTemplate?
+  @Option(help: ArgumentHelp("Only offers that state this driver or a later one, such as 570.", valueName: "version"))
+  var driver: String?
   @Option(help: ArgumentHelp("What to fetch, below the working directory (default: outputs).", valueName: "path"))
   var outputs: [String] = []
   @Option(
@@ -54,6 +60,7 @@ struct LaunchOptions: ParsableArguments {
     task.patienceMs = try Self.span(patience, "--patience") ?? task.patienceMs
     task.near = try (near ?? task.near).map(Region.named)
     task.resources = try task.resources.map { try resources($0, file) }
+    if let template { task.resources = try applying(template, to: task.resources, classes: file.classes) }
     task.outputs = try (outputs.isEmpty ? task.outputs : outputs).map { path in
       let parts = path.split(separator: "/").filter { $0 != "." }
       guard !parts.isEmpty, !parts.contains(".."), !"/~".contains(path.prefix(1)) else {
@@ -86,6 +93,12 @@ struct LaunchOptions: ParsableArguments {
     )
     guard (1...4096).contains(one.gpus) else { throw JobError("--gpus", is: "\(one.gpus)", allowed: "1 to 4096") }
     try LeaseSetupDocument(image: one.image).check()
+    if let driver {
+      guard let version = DriverVersion(driver) else {
+        throw JobError("--driver", is: driver, allowed: DriverVersion.allowed)
+      }
+      one.minimumDriver = version
+    }
     guard let classes, classes != OrderRequest.anyClass else { return one }
     one.gpuClasses = try classes.components(separatedBy: ",").flatMap { name in
       let found = file.gpuClasses(named: name)
@@ -95,6 +108,26 @@ struct LaunchOptions: ParsableArguments {
       return found
     }
     return one
+  }
+
+  /// The kinds of machines with a template's image, without the GPUs that it does not support.
+  private func applying(
+    _ template: LeaseTemplate, to resources: [JobTask.Resources], classes: [NetworkDocument.GPUClassDocument]
+  ) throws -> [JobTask.Resources] {
+    guard image == nil else { throw JobError("--template and --image both name an image; allowed: one of the two") }
+    let supported = classes.filter(template.supports).map(\.id)
+    let kinds = resources.map { stated in
+      var one = stated
+      one.image = template.image
+      one.template = template
+      one.gpuClasses = stated.gpuClasses.filter(supported.contains)
+      return one
+    }
+    guard kinds.contains(where: { !$0.gpuClasses.isEmpty }) else {
+      throw JobError(
+        "the template \(template.rawValue) does not support these GPUs; allowed: \(supported.joined(separator: ", "))")
+    }
+    return kinds
   }
 
   /// A file gets a variable of this shell only when the command line names it, since a stranger will see the value.

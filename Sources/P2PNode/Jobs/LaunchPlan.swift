@@ -50,8 +50,10 @@ struct LaunchPlan {
     guard let best = market.candidates.first(where: { market.expectedMicros($0) <= limit }), var piece = best.piece
     else {
       guard let least = market.candidates.map(market.expectedMicros).min() else {
+        let drivers = task.resources.flatMap { [$0.minimumDriver, $0.template?.minimumDriver] }.compactMap { $0 }
+        let driver = drivers.max().map { " with driver \($0) or later" } ?? ""
         throw JobError(
-          "no provider that runs a worker has such GPUs free within a day; `p2pnode book` shows what there is")
+          "no provider that runs a worker has such GPUs\(driver) free within a day; `p2pnode book` shows what there is")
       }
       let amount = "\(Market.Decimal.format(micros: limit)) \(network.currency)"
       throw JobError(
@@ -66,6 +68,7 @@ struct LaunchPlan {
     let ignored =
       file.ignored.isEmpty
       ? [] : ["Ignored, since it means nothing here: \(file.ignored.sorted().joined(separator: ", "))."]
+    let driverWarning = best.resources.template?.warning(aboutDriver: best.offer.attributes?.driver)
     document = Document(
       provider: piece.provider, gpuClass: piece.gpuClass, currency: network.currency, gpus: piece.gpus,
       priceMicros: piece.priceMicros,
@@ -73,7 +76,7 @@ struct LaunchPlan {
       startMs: piece.startMs,
       endMs: piece.startMs + market.placement.preparationMs(on: best.machine) + task.workMs, bytes: market.bytes,
       files: market.files,
-      warnings: ignored + [piece].deliveryWarnings + [piece].creditWarnings)
+      warnings: ignored + [driverWarning].compactMap { $0 } + [piece].deliveryWarnings + [piece].creditWarnings)
   }
 
   private static func check(_ task: JobTask, below folder: String) throws {

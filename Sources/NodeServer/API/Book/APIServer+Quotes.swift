@@ -22,7 +22,7 @@ extension APIServer {
     let resolver = await resolver(for: request.requirements)
     let bid: Bid
     do {
-      bid = try resolver.resolve(request)
+      bid = try await applyingDriver(of: request.requirements, to: resolver.resolve(request))
       try OrderRules.check(.bid(bid), placedAt: resolver.now, genesis: runtime.genesis)
     } catch {
       throw Problem.badOrder(error.description)

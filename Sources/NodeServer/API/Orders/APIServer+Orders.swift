@@ -147,7 +147,10 @@ extension APIServer {
   /// The command that places what a request asks for.
   private func placing(_ request: OrderRequest) async -> Result<OrderCommand, Problem> {
     let resolver = await resolver(for: request.requirements)
-    do { return .success(.place(try resolver.resolve(request), isApart: request.apart ?? false)) } catch {
+    do {
+      let body = try await applyingDriver(of: request.requirements, to: resolver.resolve(request))
+      return .success(.place(body, isApart: request.apart ?? false))
+    } catch {
       return .failure(.badOrder(error.description))
     }
   }
