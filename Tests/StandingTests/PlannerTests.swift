@@ -27,6 +27,17 @@ struct PlannerTests {
     #expect(seller.situation.troubles(at: seller.time).isEmpty == !book.isEmpty)
   }
 
+  @Test("no hours are offered during maintenance, and they come back when it is cancelled")
+  func maintenance() throws {
+    var seller = try Seller("all at 2")
+    seller.settle()
+    seller.supply.maintenance = [seller.sold(8, 10..<14).slots]
+    #expect(seller.book() == ["8 at 2.00 0-10", "8 at 2.00 14-168"])
+    #expect(seller.settle().isEmpty)
+    seller.supply.maintenance = []
+    #expect(Set(seller.book()) == ["8 at 2.00 0-168"])
+  }
+
   @Test("a sale changes nothing, and a week of passing time one offer once a day")
   func quiet() throws {
     var seller = try Seller("all at 2.10")

@@ -53,7 +53,7 @@ extension NodeCore {
     return (undecided + unpublished).map(\.terms).filter { $0.provider == own }
   }
 
-  private mutating func matchOffersAgain() {
+  mutating func matchOffersAgain() {
     for offer in exchange.book.ownOffers() { duties.matching.match(offer.id) }
   }
 }

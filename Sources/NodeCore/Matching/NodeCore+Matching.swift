@@ -52,7 +52,7 @@ extension NodeCore {
   private mutating func match(_ id: OrderID, joining joined: OrderID?, _ builder: inout EntryBuilder) {
     while builder.hasRoom {
       guard case .notSeveral = proposePurchase(id, &builder) else { return }
-      guard isOpen(id, at: builder.time),
+      guard isOpen(id, at: builder.time), machineAllowsTrading(id, at: builder.time),
         let match = exchange.match(id, context: matchContext(for: id, joining: joined, at: builder.time)),
         let terms = terms(for: match, at: builder.time)
       else {

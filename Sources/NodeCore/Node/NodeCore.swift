@@ -29,6 +29,10 @@ public struct NodeCore: Sendable {
   public var offerPolicy = OfferPolicy()
   /// The GPUs of this node's machine, and the sales that hold them.
   public var machine = MachineCapacity()
+  /// The offers that the node has withdrawn for the machine's sake. The server stores them, since no feed does.
+  var suspendedOffers: [SuspendedOffer] = []
+  /// The cancelled orders that stand for suspended hours.
+  var suspendedOrders: Set<OrderID> = []
 
   let identity: Identity
   let codec: OperationCodec

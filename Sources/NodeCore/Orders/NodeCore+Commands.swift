@@ -24,10 +24,13 @@ extension NodeCore {
     return refusal(of: completed(command), at: now)
   }
 
-  /// The command with what the owner's policy adds to an offer.
+  /// The command with what the owner's policy and the machine add to an offer.
   private func completed(_ command: OrderCommand) -> OrderCommand {
-    guard case .place(let body, let isApart) = command else { return command }
-    return .place(offerPolicy.completing(body), isApart: isApart)
+    guard case .place(let body, let isApart) = command, case .offer(var offer) = offerPolicy.completing(body) else {
+      return command
+    }
+    offer.attributes = machine.availability.addingDriver(to: offer.attributes)
+    return .place(.offer(offer), isApart: isApart)
   }
 
   private mutating func refusal(of command: OrderCommand, at time: Timestamp) -> CommandRefusal? {
@@ -37,9 +40,8 @@ extension NodeCore {
     switch command {
     case .place(let body, _):
       do { try OrderRules.check(body, placedAt: time, genesis: genesis) } catch { return .order(error) }
-      if let violation = violation(of: body, replacing: nil) ?? shortage(for: body, replacing: nil, at: time) {
-        return .policy(violation)
-      }
+      if let violation = violation(of: body, replacing: nil) { return .policy(violation) }
+      if let refusal = refusal(byMachineOf: body, replacing: nil, at: time) { return refusal }
       if let refusal = refusal(ofSize: body, replacing: nil, at: time) { return refusal }
       let position = nextPosition(at: time)
       return refusal(
@@ -49,6 +51,7 @@ extension NodeCore {
     case .cancel(let order):
       return refusal(ofTraded: order) ?? (exchange.isLive(order, of: own) ? nil : .noSuchOrder(order))
     case .amend(let id, let body, let isApart):
+      if suspendedOrders.contains(id) { return .suspended(id) }
       if let refusal = refusal(ofTraded: id, amendedTo: body) { return refusal }
       guard exchange.isLive(id, of: own), let old = exchange.ownOrders[id]?.order.body, old.expiry > time else {
         return .noSuchOrder(id)
@@ -58,8 +61,8 @@ extension NodeCore {
         try OrderRules.checkAmend(to: body, side: old.side, timeInForce: old.timeInForce)
       } catch { return .order(error) }
       if let violation = violation(of: body, replacing: old) { return .policy(violation) }
-      if body.isLarger(than: old), let shortage = shortage(for: body, replacing: id, at: time) {
-        return .policy(shortage)
+      if body.isLarger(than: old), let refusal = refusal(byMachineOf: body, replacing: id, at: time) {
+        return refusal
       }
       if leavesBoughtHours(id, body, isApart: isApart) { return .otherHours(id) }
       if let refusal = refusal(ofSize: body, replacing: id, at: time) { return refusal }

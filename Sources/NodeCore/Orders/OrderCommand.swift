@@ -26,6 +26,12 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
   case wouldTake(counterOrder: OrderID, price: Price)
   /// The owner's policy does not allow the offer.
   case policy(PolicyViolation)
+  /// The machine cannot sell now; the reason has the cause and the fix.
+  case machineUnavailable(reason: String)
+  /// The offer overlaps planned maintenance.
+  case maintenance(startsInMilliseconds: Int64, endsInMilliseconds: Int64)
+  /// The offer to amend is suspended.
+  case suspended(OrderID)
   /// The new key is the node's own, or has not signed the handover.
   case badHandover(successor: NodeID)
   /// The handover names another entry than the next one, or a checkpoint is under way.
@@ -61,6 +67,13 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
       "the order is post-only and would take at once: it crosses order \(id) at \(Decimal.format(micros: price.micros)); "
         + "allowed: a price that crosses no order, or an order that is not post-only"
     case .policy(let violation): "\(violation)"
+    case .machineUnavailable(let reason): "the machine cannot sell now: \(reason)"
+    case .maintenance(let start, let end):
+      "the offer overlaps planned maintenance, which "
+        + (start > 0 ? "starts in \(DurationText.brief(milliseconds: start))" : "has started")
+        + " and ends in \(DurationText.brief(milliseconds: end)); allowed: hours before or after it"
+    case .suspended(let id):
+      "offer \(id) is suspended until the machine can deliver it; allowed: cancelling it, and placing a new one"
     case .alreadyTraded(let id, let side, let trades):
       "order \(id) is \(Self.traded(side)) already, by \(Self.names(of: trades)); a trade cannot be taken back"
     case .fewerThanTraded(let gpus, let traded, let side, let trades):

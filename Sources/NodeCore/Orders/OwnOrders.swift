@@ -13,6 +13,8 @@ public enum OwnOrderState: String, Sendable {
   case filled
   /// Cancelled, as the rest of every immediate order is in the end.
   case cancelled
+  /// Withdrawn because the machine cannot deliver it. Its unsold hours come back as new offers.
+  case suspended
   /// Its time has passed.
   case expired
 }
@@ -79,6 +81,7 @@ extension NodeCore {
     let held = exchange.book.state(of: own.order.id)
     let isOver = own.isCancelled || held == nil || own.order.body.expiry <= now
     if !isOver, held?.isOpen == true { return .open }
+    if own.isCancelled, suspendedOrders.contains(own.order.id) { return .suspended }
     if traded(of: own.order).fills(own.order.body) { return .filled }
     if own.isCancelled { return .cancelled }
     if isOver { return .expired }

@@ -17,8 +17,12 @@ public struct MachineCapacity: Sendable {
   /// Sales that are over are not dropped while there are fewer than this many sales.
   private static let smallestPruningCount = 64
 
-  /// The GPUs of each class; nil unless a worker has reported them.
-  public var gpus: [GPUClassIndex: Int64]?
+  /// The GPUs of each class that can be sold; nil unless a worker has reported them.
+  public internal(set) var gpus: [GPUClassIndex: Int64]?
+  /// Whether and when the machine can sell.
+  public internal(set) var availability = MachineAvailability()
+  /// Whether the machine has changed, so that open offers may promise what it cannot deliver.
+  var needsReview = false
   /// The sales by trade. Only sums of them leave this type, so their order has no effect.
   private var bookings: [TradeID: Booking] = [:]
   private var nextPruningCount = Self.smallestPruningCount
@@ -60,21 +64,24 @@ public struct MachineCapacity: Sendable {
   ///   - first: the first slot that can still be sold. Earlier slots do not count.
   /// - Complexity: O((offers + sales) × their distinct start and end times).
   func promised(with offer: Offer, id: OrderID?, besides others: [OrderID: Offer], from first: Slot) -> Int64 {
-    guard first < offer.window.end else { return Int64(offer.gpus) }
-    var windows = others.filter { $0.value.gpuClass == offer.gpuClass }.mapValues(\.window)
-    var promised = StepCalendar()
-    for other in others.values where other.gpuClass == offer.gpuClass {
-      promised.add(Int64(other.gpus), other.window)
-    }
-    promised.add(Int64(offer.gpus), offer.window)
-    if let id { windows[id] = offer.window }
+    guard let remaining = offer.window.remainder(from: first) else { return Int64(offer.gpus) }
+    var offers = others
+    if let id { offers[id] = offer }
+    let promised = self.promised(offer.gpuClass, by: offers).mostUsed(in: remaining)
+    return id == nil ? promised + Int64(offer.gpus) : promised
+  }
 
-    for booking in bookings.values where booking.sold.gpuClass == offer.gpuClass {
+  /// The GPUs of a class that the sales and some open offers promise in each slot.
+  func promised(_ gpuClass: GPUClassIndex, by offers: [OrderID: Offer]) -> StepCalendar {
+    let offers = offers.filter { $0.value.gpuClass == gpuClass }
+    var promised = StepCalendar()
+    for offer in offers.values { promised.add(Int64(offer.gpus), offer.window) }
+    for booking in bookings.values where booking.sold.gpuClass == gpuClass {
       let sold = booking.sold
       promised.add(sold.gpus, SlotRange(start: sold.slots.start, end: booking.releasedFrom ?? sold.slots.end))
       // An open offer cannot sell again what it has sold. An amend may have moved its window away from the sale.
-      if let inside = windows[sold.offer]?.common(with: sold.slots) { promised.add(-sold.gpus, inside) }
+      if let inside = offers[sold.offer]?.window.common(with: sold.slots) { promised.add(-sold.gpus, inside) }
     }
-    return promised.mostUsed(in: SlotRange(start: max(first, offer.window.start), end: offer.window.end))
+    return promised
   }
 }

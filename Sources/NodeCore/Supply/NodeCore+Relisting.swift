@@ -5,7 +5,7 @@ import NodeCrypto
 public enum Relisting: Equatable, Sendable {
   /// Place this offer.
   case place(Offer)
-  /// Ask again later: the machine has no room for them now, or a power event covers them.
+  /// Ask again later: the machine cannot sell them now, or a power event covers them.
   case postponed
   /// Nothing, for good: the hours have passed, or the owner has taken the original offer off the market.
   case dropped
@@ -19,15 +19,19 @@ extension NodeCore {
     guard let released = machine.released(by: trade), let original = exchange.ownOrders[released.offer],
       case .offer(var offer) = original.order.body, offer.gpuClass == released.gpuClass
     else { return .dropped }
-    let isWithdrawn = original.isCancelled || offer.expiry <= now || offer.timeInForce.isImmediate
+    let isCancelledByOwner = original.isCancelled && !isWithdrawnByNode(released.offer)
+    let isWithdrawn = isCancelledByOwner || offer.expiry <= now || offer.timeInForce.isImmediate
     guard !isWithdrawn, let hours = released.slots.common(with: offer.window) else { return .dropped }
 
     let first = max(hours.start, genesis.slot(startingFrom: now))
     guard first < hours.end else { return .dropped }
     let start = max(first, offerPolicy.shedUntil ?? first)
-    guard start < hours.end else { return .postponed }
-    offer.window = SlotRange(start: start, end: hours.end)
-    offer.expiry = min(offer.expiry, genesis.start(of: hours.end))
+    let parts = hours.remainder(from: start).map(machine.availability.partsOutsideMaintenance) ?? []
+    guard machine.availability.state == .selling, let window = parts.max(by: { $0.count < $1.count }) else {
+      return .postponed
+    }
+    offer.window = window
+    offer.expiry = min(offer.expiry, genesis.start(of: window.end))
 
     offer.gpus = Int32(clamping: released.gpus)
     offer.gpus = deliverableGPUs(of: offer, now: now)

@@ -26,11 +26,7 @@ extension NodeCore {
       else { return nil }
       return (order.id, offer)
     }
-    let trades = recent.flatMap { exchange.ledger.trades(of: $0.id) }.compactMap { exchange.ledger[$0] }.filter {
-      // A stranger's proposal binds nothing until it is accepted.
-      $0.terms.provider == own && $0.terms.end > now
-        && ($0.state == .settled || $0.state == .held || $0.state == .proposed && $0.terms.taker == own)
-    }
+    let trades = recent.flatMap { committedSales(of: $0.id) }.filter { $0.terms.end > now }
     var supply = OwnSupply(offers: offers)
     for trade in trades {
       guard var sold = genesis.sold(by: trade.terms) else { continue }
@@ -41,5 +37,14 @@ extension NodeCore {
       if !sold.slots.isEmpty { supply.sales.append(sold) }
     }
     return supply
+  }
+
+  /// The trades that have taken hours of an own offer, or still may.
+  func committedSales(of offer: OrderID) -> [Trade] {
+    exchange.ledger.trades(of: offer).compactMap { exchange.ledger[$0] }.filter {
+      // A stranger's proposal binds nothing until it is accepted.
+      $0.terms.provider == own
+        && ($0.state == .settled || $0.state == .held || $0.state == .proposed && $0.terms.taker == own)
+    }
   }
 }

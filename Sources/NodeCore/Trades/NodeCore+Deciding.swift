@@ -45,6 +45,8 @@ extension NodeCore {
     case .accept where !creditLimits.allow(trade.terms, for: own):
       // Every release knows this reason, and it counts as nobody's failure.
       write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)
+    case .accept where !machineAllowsTrading(trade.terms.makerOrder, at: builder.time):
+      write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)
     case .accept where trade.terms.leg != nil && isStale(trade.terms.taker, now: builder.time):
       // A buyer whose feed is silent may never confirm.
       write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)

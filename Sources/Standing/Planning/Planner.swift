@@ -174,11 +174,12 @@ private struct Planner {
     let together = together[share.id.gpuClass, default: StepCalendar()]
     var own = StepCalendar()
     for sale in taken[id] ?? [] { own.add(sale.gpus, sale.slots) }
-    var edges: [SlotRange] = []
+    var edges = supply.maintenance
     for calendar in [ofMachine, ofShare, ofShares, together, own] { calendar.forEachRun { edges.append($1) } }
     let (limits, there) = (genesis.limits, situation.machine?[share.id.gpuClass] ?? .max)
     return run.slots.cut(by: edges).map { slots in
       let sold = own.mostUsed(in: slots)
+      if supply.maintenance.contains(where: { $0.contains(slots) }) { return (slots, 0, sold) }
       let free = min(
         run.gpus - ofShare.mostUsed(in: slots), together.mostUsed(in: slots) - ofShares.mostUsed(in: slots),
         there - ofMachine.mostUsed(in: slots))

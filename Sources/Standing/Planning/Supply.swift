@@ -9,6 +9,8 @@ package struct Supply: Sendable {
   package var sales: [SoldGPUs] = []
   /// The hours of leases that ended early. They are free, but the offers that sold them cannot sell them again.
   package private(set) var released: [SoldGPUs] = []
+  /// The slots in which the owner needs the machine, so that nothing is offered.
+  package var maintenance: [SlotRange] = []
   /// The offers that standing offers have placed, open or not, each with the number of its share.
   package var shareNumbers: [OrderID: Int] = [:]
   /// The changes of the last hour that have cost priority.
@@ -24,7 +26,7 @@ package struct Supply: Sendable {
     changes.count { $0.share == share && time - $0.time < .hour }
   }
 
-  /// Lets the owner's new policy take effect at once, however much has changed before.
+  /// Lets a new policy or a change of the machine take effect at once, however much has changed before.
   package mutating func forgetChanges() { changes = [] }
 
   /// Replaces the released hours. New ones go on sale at once, however much has changed before.

@@ -17,7 +17,7 @@ struct MachineCapacityTests {
         seed: 1), now: epoch)
     var effects: [NodeEffect] = []
     core.finishRestore(now: epoch, into: &effects)
-    core.machine.gpus = [TestMarket.h100: gpus]
+    core.updateMachine(gpus: [TestMarket.h100: gpus], availability: MachineAvailability())
     return core
   }
 
@@ -69,7 +69,7 @@ struct MachineCapacityTests {
       answers(&core, to: [.place(genesis.offer(1, at: 2)), .place(genesis.offer(1, at: 2))]).map { $0 == nil } == [
         true, false,
       ])
-    core.machine.gpus = [TestMarket.h100: 5]
+    core.updateMachine(gpus: [TestMarket.h100: 5], availability: MachineAvailability())
     book(&core, 1, offer.window, of: OrderID(word0: 1, word1: 2, word2: 3, word3: 4), trade: 2)
     #expect(answers(&core, to: [.place(genesis.offer(1, at: 2))]).map { $0 == nil } == [false])
   }
@@ -93,7 +93,7 @@ struct MachineCapacityTests {
         &core, to: [.place(genesis.offer(4, at: 2)), .place(genesis.offer(2, at: 3)), .place(genesis.offer(2, at: 4))])
         == [nil, nil, nil])
     #expect(core.overpromised(now: epoch).isEmpty)
-    core.machine.gpus = [TestMarket.h100: 5]
+    core.updateMachine(gpus: [TestMarket.h100: 5], availability: MachineAvailability())
     let prices = core.overpromised(now: epoch).map { "\($0.gpus) at \($0.offer.body.price.micros / 1_000_000)" }
     #expect(prices == ["1 at 3", "0 at 4"])
   }

@@ -1,0 +1,53 @@
+import Market
+import OrderBook
+
+/// The shape of one offer: the same number of GPUs in each slot of a window.
+struct OfferBlock: Equatable {
+  var gpus: Int64
+  var slots: SlotRange
+
+  /// GPUs times slots.
+  var size: Int64 { gpus * slots.count }
+
+  /// Covers what all calendars have in `slots` with blocks that are as long as possible, because a lease cannot span
+  /// two offers. What is smaller than the minimums is left out.
+  ///
+  /// - Complexity: O(steps²) in the steps of the calendars.
+  static func covering(
+    _ calendars: [StepCalendar], in slots: SlotRange, minimumGPUs: Int64, minimumSlots: Int64, lotGPUs: Int64
+  ) -> [OfferBlock] {
+    var steps = minimum(of: calendars, in: slots)
+    for index in steps.indices { steps[index].gpus -= steps[index].gpus % lotGPUs }
+    var blocks: [OfferBlock] = []
+    while true {
+      let stretches = steps.split { $0.gpus < minimumGPUs }
+      guard let stretch = stretches.first(where: { Self.block(under: $0).slots.count >= minimumSlots }) else {
+        return blocks
+      }
+      let block = Self.block(under: stretch)
+      blocks.append(block)
+      for index in stretch.indices { steps[index].gpus -= block.gpus }
+    }
+  }
+
+  /// The minimum of the calendars, as adjacent blocks.
+  private static func minimum(of calendars: [StepCalendar], in slots: SlotRange) -> [OfferBlock] {
+    var edges: Set = [slots.start, slots.end]
+    for calendar in calendars {
+      calendar.forEachRun { _, run in
+        if let inside = run.common(with: slots) { edges.formUnion([inside.start, inside.end]) }
+      }
+    }
+    let sorted = edges.sorted()
+    return zip(sorted, sorted.dropFirst()).map { start, end in
+      let step = SlotRange(start: start, end: end)
+      return OfferBlock(gpus: calendars.map { $0.mostUsed(in: step) }.min() ?? 0, slots: step)
+    }
+  }
+
+  /// The highest block that spans adjacent steps.
+  private static func block(under steps: ArraySlice<OfferBlock>) -> OfferBlock {
+    let slots = SlotRange(start: steps[steps.startIndex].slots.start, end: steps[steps.endIndex - 1].slots.end)
+    return OfferBlock(gpus: steps.map(\.gpus).min() ?? 0, slots: slots)
+  }
+}
