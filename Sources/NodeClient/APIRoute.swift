@@ -86,6 +86,11 @@ public struct APIRoute<Answer: Decodable & Sendable>: Sendable {
   /// `GET /v1/shed`.
   public static func shedReports() -> Self where Answer == [ShedReportDocument] { Self(target: "shed") }
 
+  /// `POST /v1/notify/test`.
+  public static func testNotice() -> Self where Answer == NoticeDocument {
+    Self(target: "notify/test", body: [String: String]())
+  }
+
   private static func part(_ text: String) -> String { NodeClient.percentEncoded(text) }
 }
 

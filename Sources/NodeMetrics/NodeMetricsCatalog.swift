@@ -2,7 +2,7 @@
 public enum NodeMetricsCatalog {
   /// All of them.
   public static let all: [MetricDefinition] =
-    feeds + settlement + connections + store + queues + api + market + process
+    feeds + settlement + connections + store + queues + api + market + notices + process
 
   /// The kinds of operations, in the order of the feed's protocol.
   public static let operations = [
@@ -111,11 +111,31 @@ public enum NodeMetricsCatalog {
       labels: [.init("state", ["recovering", "running", "stopping", "rotated", "frozen", "copied"])],
       "1 for what the node is doing, 0 for the other states"),
     MetricDefinition(
-      "p2pnode_trouble", .gauge, labels: [.init("kind", ["store", "clock", "configuration"])],
+      "p2pnode_trouble", .gauge,
+      labels: [.init("kind", ["store", "clock", "configuration"] + problemNotices + ["notify"])],
       "1 while something is wrong that status calls trouble"),
     MetricDefinition("p2pnode_ready", .gauge, "1 while /ready answers with 200"),
     MetricDefinition(
       "p2pnode_configuration_reloads_total", .counter, labels: [.init("result", ["done", "refused"])],
       "Times that SIGHUP made the node read its configuration again, by result"),
+  ]
+
+  // MARK: Notices
+
+  /// The kinds of notices about something that happened once.
+  public static let eventNotices = ["sale", "lease_failed", "test"]
+  /// The kinds of notices about a problem that lasts.
+  public static let problemNotices = [
+    "machine_down", "gpu_withheld", "gpu_without_class", "machine_warning", "maintenance_conflict", "leases_failing",
+    "lease_paused", "debt", "payment_waiting",
+  ]
+
+  static let notices = [
+    MetricDefinition(
+      "p2pnode_notices_total", .counter, labels: [.init("kind", eventNotices + problemNotices)],
+      "Notices for the owner, by kind"),
+    MetricDefinition(
+      "p2pnode_notify_results_total", .counter, labels: [.init("result", ["sent", "failed", "dropped"])],
+      "Runs of the notify command that succeeded or failed, and notices that were given up"),
   ]
 }

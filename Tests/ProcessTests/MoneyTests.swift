@@ -104,6 +104,25 @@ extension NodeProcessTests {
         try #require(latest.count == 2 && all.count > 2)
         #expect(try await latest + lines("?before=\(latest[1])") == all)
         #expect(try await provider.client.call(.earnings()).first?.agreedMicros == account.agreed.soldMicros)
+        #expect(provider.log.components(separatedBy: "Sold 1 x h100-sxm-80g").count == 2, "the sale is told once")
+      }
+    }
+
+    @Test("a lease that ends unpaid, and then its payment, are trouble until the owner confirms it")
+    func debt() async throws {
+      let settings = "credit: {stranger: 1, known: 1, pause_after: 1s, end_after: 1s}\npay: {other: cash}\n"
+      try await Rental.with(price: 900, settings: settings) { rental in
+        let provider = rental.provider
+        func waitForTrouble(_ text: String) async throws {
+          try await eventually(text) { try await provider.client.status().trouble?.contains(text) == true }
+        }
+        let _: OrderDocument = try await rental.renter.document("bid", "1 h100-sxm-80g at 900 for 30m within 2h")
+        try await waitForTrouble("ended unpaid")
+        let bill: BillDocument = try await rental.renter.document("pay", provider.id(), "20")
+        let payment = try await rental.renter.client.call(.note(bill.node, bill.payment))
+        try await waitForTrouble("says it has paid you 20.00 USD")
+        #expect(try await provider.command("confirm", payment.id).isSuccess)
+        try await eventually("the trouble is over") { try await provider.client.status().trouble == nil }
       }
     }
 
@@ -115,6 +134,9 @@ extension NodeProcessTests {
         try await renter.kill()
         let paused = try await rental.lease(at: provider, "paused") { $0.state == "paused" }
         #expect(paused.reading?.pauseReason == "unsigned" && paused.reading?.claimedMicros != 0)
+        try await eventually("the pause is trouble") {
+          try await provider.client.status().trouble?.contains("does not sign") == true
+        }
         try await provider.kill()
         try await renter.start()
         let before = try await renter.account("it is kept") { $0.agreed.boughtMicros > 0 }

@@ -197,6 +197,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var state: String
   /// What is wrong with the node now, such as a full disk; nil when nothing is.
   public var trouble: String?
+  /// The same, one problem an element.
+  public var troubles: [String]?
   /// What concerns all of its accounts together.
   public var ledger: LedgerStatusDocument?
   /// Why the node writes nothing to its feed, so that orders are refused: `feed-end` while it waits for a peer that knows

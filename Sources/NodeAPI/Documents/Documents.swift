@@ -196,8 +196,8 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var id: String
   /// `offer` or `bid`.
   public var side: String
-  /// `open`, `reserved` (all that is left is in trades that are proposed and not decided), `filled`, `cancelled` or
-  /// `expired`.
+  /// `open`, `reserved` (all that is left is in trades that are proposed and not decided), `filled`, `cancelled`,
+  /// `suspended` (withdrawn until the machine can deliver it) or `expired`.
   public var state: String
   /// The owner's node id.
   public var owner: String

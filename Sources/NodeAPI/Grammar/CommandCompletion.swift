@@ -29,7 +29,7 @@ public struct CommandCompletion: Sendable {
   /// Adds an own order while it is open, and removes it afterwards.
   public mutating func note(_ order: OrderDocument) {
     let id = String(order.id.prefix(Self.orderDigits))
-    guard order.state == "open" else { return ownOrders.removeAll { $0 == id } }
+    guard ["open", "suspended"].contains(order.state) else { return ownOrders.removeAll { $0 == id } }
     if !ownOrders.contains(id) { ownOrders.append(id) }
   }
 

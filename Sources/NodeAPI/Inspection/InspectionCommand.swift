@@ -12,13 +12,15 @@ public enum InspectionCommand: Hashable, Sendable {
   case status
   /// `classes`.
   case classes
+  /// `notify test`.
+  case testNotice
 }
 
 extension CommandTopic {
   /// Commands that explain and check things.
   package static let inspection = CommandTopic([
     WhyDeclaration(), RecordDeclaration(), VerifyDeclaration(), ProofsDeclaration(), PeersDeclaration(),
-    StatusDeclaration(), ClassesDeclaration(), DevicesDeclaration(),
+    StatusDeclaration(), ClassesDeclaration(), DevicesDeclaration(), NotifyDeclaration(),
   ])
 }
 
@@ -133,5 +135,25 @@ struct DevicesDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
     .devices
+  }
+}
+
+struct NotifyDeclaration: CommandDeclaration {
+  let name = "notify"
+  let usage = "notify test"
+  let summary = "Send a test notice to the command in the notify setting."
+  let details = """
+    The node runs the command once, as it does for a sale or a problem, and reports whether it succeeded.
+
+    Example: notify test
+    """
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    _ = try reader.expect("test")
+    return .inspection(.testNotice)
+  }
+
+  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
+    arguments.isEmpty ? ["test"] : []
   }
 }

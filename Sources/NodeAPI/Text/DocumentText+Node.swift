@@ -12,7 +12,8 @@ extension DocumentText {
     line("network", "\(status.networkName) (\(Self.short(status.network)))")
     let uptime = DurationText.brief(milliseconds: status.uptimeMs)
     line("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
-    if let trouble = status.trouble { line("trouble", trouble, .red) }
+    // An older node sends only the joined text.
+    for trouble in status.troubles ?? status.trouble.map({ [$0] }) ?? [] { line("trouble", trouble, .red) }
     line("listens on", status.listen ?? "nothing: peers cannot dial this node")
     line("peers", String(status.peers), status.peers == 0 ? .yellow : .plain)
     for peer in status.unreached ?? [] { line("", "\(peer.address) is not reached: \(peer.why)", .yellow) }

@@ -194,7 +194,7 @@ extension DocumentText {
     switch state {
     case "open", "running", "settled": .green
     case "filled": .cyan
-    case "proposed", "held", "reserved", "recovering", "stopping": .yellow
+    case "proposed", "held", "reserved", "suspended", "recovering", "stopping": .yellow
     case "rejected", "disputed": .red
     default: .dim
     }

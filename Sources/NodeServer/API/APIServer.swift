@@ -59,6 +59,7 @@ struct APIServer: Sendable {
     addKeyRoutes(api)
     addTokenRoutes(api)
     addNodeRoutes(api)
+    addNoticeRoutes(api)
     addVerificationRoutes(api)
     return router
   }

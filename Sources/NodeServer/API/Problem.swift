@@ -76,6 +76,11 @@ struct Problem: Error, HTTPResponseError {
       self.init(
         status: .unprocessableContent, kind: "policy", title: "This node's owner does not allow the offer",
         detail: refusal.description)
+    case .machineUnavailable, .maintenance:
+      self.init(
+        status: .unprocessableContent, kind: "policy", title: "The machine cannot deliver the offer",
+        detail: refusal.description)
+    case .suspended: self = .notNow("The offer is suspended", refusal.description)
     case .alreadyTraded, .fewerThanTraded, .otherHours:
       self.init(status: .conflict, kind: "traded", title: "It is traded already", detail: refusal.description)
     case .noSuchOrder: self = .notFound(refusal.description)

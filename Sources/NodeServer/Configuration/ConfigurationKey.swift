@@ -108,6 +108,9 @@ extension ConfigurationKey {
     name: "log_format", kind: .choice(["auto", "human", "json"]), standard: "auto", allowed: "auto, human, json",
     summary: "How log lines look; auto: human on a terminal, JSON lines otherwise")
 
+  static let notify = live(
+    "notify", allowed: "a command for /bin/sh", "The program that receives each notice, to pass it on to the owner")
+
   static let acceptOffers = policy(
     "accept", .flag, standard: "true", allowed: "true or false", "Whether new offers are accepted at all")
   static let minimumPrice = policy(
@@ -141,8 +144,7 @@ extension ConfigurationKey {
   static let all =
     [
       listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat,
-      acceptOffers,
-      minimumPrice, maximumOpenGPUs,
+      notify, acceptOffers, minimumPrice, maximumOpenGPUs,
     ] + Attribute.allCases.map(attribute) + MoneySettings.keys + StandingSettings.keys
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the

@@ -24,6 +24,8 @@ package struct NodeSettings: Equatable, Sendable {
   package var logLevel = Logger.Level.notice
   /// Nil chooses the format that suits standard error.
   package var logFormat: LogFormat?
+  /// The command that receives notices; nil without one.
+  var notifyCommand: String?
   var offers = OfferPolicy()
   var money = MoneySettings()
   var standing = StandingSettings()
@@ -41,6 +43,7 @@ package struct NodeSettings: Equatable, Sendable {
     logLevel = try layers.value(.logLevel) { Logger.Level(rawValue: $0) } ?? .notice
     logFormat = try layers.value(.logFormat) { ["auto", "human", "json"].contains($0) ? $0 : nil }
       .flatMap(LogFormat.init(rawValue:))
+    notifyCommand = try layers.value(.notify) { $0.allSatisfy(\.isWhitespace) ? nil : $0 }
     money = try MoneySettings(layers, genesis: genesis)
     money.policy.hasWorker = worker != nil
     standing = try StandingSettings(layers, genesis: genesis)

@@ -114,8 +114,10 @@ package struct NodeHost {
     socketPath: String, hangups: UnixSignalsSequence
   ) async throws {
     let stop = StopTrigger()
+    let notices = NoticeRuntime(
+      leases: leases, command: settings.notifyCommand, directory: options.directory, logger: logger)
     let operations = NodeOperations(
-      runtime: runtime, instruments: instruments, log: log, directory: options.directory.path,
+      runtime: runtime, instruments: instruments, notices: notices, log: log, directory: options.directory.path,
       isBootstrap: genesis.bootstrap.contains(listening.description))
     let status = StatusSource(
       networkName: genesis.name, listen: listening.description, startedAt: NodeRuntime.now, operations: operations)
@@ -151,6 +153,7 @@ package struct NodeHost {
             .init(service: try leases.streamSocket(of: options.directory), successTerminationBehavior: .ignore),
             .init(service: leases.ledger, successTerminationBehavior: .ignore),
             .init(service: standing, successTerminationBehavior: .ignore),
+            .init(service: notices, successTerminationBehavior: .ignore),
             .init(service: reloader, successTerminationBehavior: .ignore),
             .init(service: operations, successTerminationBehavior: .ignore),
           ],

@@ -166,7 +166,7 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   /// Why a lease is over, and whether both parties have signed it.
-  private static func reason(_ state: LeaseState, wasPaused: Bool) -> (String?, Bool?) {
+  static func reason(_ state: LeaseState, wasPaused: Bool) -> (String?, Bool?) {
     let text = { (end: End) in Self.text(end, wasPaused: wasPaused) }
     return switch state {
     case .scheduled, .preparing, .ready, .paused: (nil, nil)

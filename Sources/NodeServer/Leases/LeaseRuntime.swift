@@ -15,6 +15,9 @@ import WorkerProtocol
 
 /// Carries out what the ledger wants done with machines: it drives the worker, checks rented machines, and keeps logs.
 final class LeaseRuntime: @unchecked Sendable {
+  /// How long a new offer waits for the machine. It is shorter than a client's timeout.
+  private static let offerPatience = Duration.seconds(25)
+
   let node: NodeRuntime
   let ledger: LedgerRuntime
   let supply: SupplyRuntime
@@ -43,11 +46,13 @@ final class LeaseRuntime: @unchecked Sendable {
     self.logger = logger
     node = ledger.node
     supply = try SupplyRuntime(node: node, directory: directory, logger: logger)
-    machine = WorkerMachine(node.genesis)
+    machine = WorkerMachine(node.genesis, health: workerSocket.map { MachineHealth(socket: $0, now: NodeRuntime.now) })
     keys = LeaseKeys(directory)
     logs = LeaseLogs(directory)
     worker = workerSocket.map { WorkerLink(path: $0, logger: logger) }
     ledger.leases = self
+    // Before the node begins to trade, so that it accepts nothing until the worker has reported.
+    if worker != nil { supply.machineChanged(gpus: nil, availability: machine.availability) }
   }
 
   var own: NodeID { node.own }
@@ -70,6 +75,15 @@ final class LeaseRuntime: @unchecked Sendable {
   }
 
   func onQueue<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value { await ledger.onQueue(body) }
+
+  /// Waits a while for a worker that is starting or running its trial lease, since scripts offer right after a start.
+  func waitWhileMachineIsUndecided() async {
+    guard worker != nil else { return }
+    let deadline = ContinuousClock.now + Self.offerPatience
+    while await onQueue({ self.machine.health?.isUndecided == true }), ContinuousClock.now < deadline {
+      guard (try? await Task.sleep(for: .milliseconds(50))) != nil else { return }
+    }
+  }
 
   // MARK: On the queue
 
@@ -129,6 +143,14 @@ final class LeaseRuntime: @unchecked Sendable {
 
   // MARK: The worker
 
+  /// Changes what is known of the machine, and tells the core if that changes what can be sold.
+  private func changeMachine(_ change: (inout WorkerMachine) -> Void) {
+    let before = machine.sellable
+    change(&machine)
+    let after = machine.sellable
+    if after != before { supply.machineChanged(gpus: after.gpus, availability: after.availability) }
+  }
+
   private func metered(_ meters: [String: LeaseMeter], machine name: String) {
     let now = NodeRuntime.now
     for time in ledger.service.note(machine.idsByClass, machine: name, nowMs: now.milliseconds) {
@@ -146,8 +168,7 @@ final class LeaseRuntime: @unchecked Sendable {
       machine.uses = report.uses
       metered(report.meters, machine: report.machine)
     case .machine(let report):
-      machine.update(report.gpus)
-      supply.machineChanged(gpus: machine.ids(in: node.genesis).mapValues { Int64($0.count) })
+      changeMachine { $0.update(report, now: NodeRuntime.now) }
       guard isFirst else { return }
       let leases = report.running.compactMap { id, gpus in TradeID(hex: id).map { ($0, machine.leased(gpus)) } }
       handle(.workerConnected(running: Dictionary(leases) { $1 }))
@@ -173,10 +194,19 @@ extension WorkerReport {
 extension LeaseRuntime: Service {
   /// Keeps the connection to the worker until the node stops. Leases go on without the node.
   func run() async throws {
-    try? await cancelWhenGracefulShutdown {
-      guard let worker = self.worker else { return try await gracefulShutdown() }
-      await worker.run { report, isFirst in self.queue.async { self.workerSaid(report, isFirst: isFirst) } }
+    guard let worker else { return }
+    async let timing: Void = Periodic.run(every: .seconds(1)) {
+      await self.onQueue { self.changeMachine { $0.health?.advance(to: NodeRuntime.now) } }
     }
+    await cancelWhenGracefulShutdown {
+      await worker.run(
+        nodeIDs: { await self.node.read { core, _ in core.ownKeys.map(\.hex) } },
+        report: { report, isFirst in self.queue.async { self.workerSaid(report, isFirst: isFirst) } },
+        lost: { problem in
+          self.queue.async { self.changeMachine { $0.health?.disconnected(problem, now: NodeRuntime.now) } }
+        })
+    }
+    await timing
   }
 }
 

@@ -1,3 +1,4 @@
+import Glibc
 import Logging
 import NIOCore
 import NIOPosix
@@ -11,6 +12,8 @@ final class WorkerLink: Sendable {
   private static let maximumLineBytes = 16 << 20
   private static let pause = Duration.seconds(1)
   private static let answerSeconds: Int64 = 10
+  /// A worker reports its meters every second, so one that is silent for this long hangs.
+  private static let silence = TimeAmount.seconds(30)
 
   let path: String
   private let logger: Logger
@@ -32,12 +35,18 @@ final class WorkerLink: Sendable {
 
   /// Keeps the connection until the task is cancelled.
   ///
-  /// - Parameter report: takes the worker's reports; up to the first about the machine they are marked.
-  func run(_ report: @escaping @Sendable (WorkerMessage, _ isFirst: Bool) -> Void) async {
+  /// - Parameters:
+  ///   - nodeIDs: this node's id, followed by those of its former keys.
+  ///   - report: takes the worker's reports; up to the first about the machine they are marked.
+  ///   - lost: called when the connection ends, and after each attempt that fails.
+  func run(
+    nodeIDs: () async -> [String], report: @escaping @Sendable (WorkerMessage, _ isFirst: Bool) -> Void,
+    lost: (MachineHealth.Problem) -> Void
+  ) async {
     var wasConnected: Bool?
     while !Task.isCancelled {
       do {
-        let connection = try await connect(report)
+        let connection = try await connect(as: await nodeIDs(), report)
         logger.notice("the worker is connected", metadata: ["socket": "\(path)"])
         wasConnected = true
         channel.withLock { $0 = connection }
@@ -50,7 +59,9 @@ final class WorkerLink: Sendable {
           connection.close(promise: nil)
         }
         channel.withLock { $0 = nil }
+        lost(.unreachable(cause: "the connection has ended"))
       } catch {
+        lost(Self.problem(error))
         if wasConnected != false {
           logger.warning("the worker is not reached; trying again", metadata: ["socket": "\(path)", "why": "\(error)"])
         }
@@ -60,18 +71,27 @@ final class WorkerLink: Sendable {
     }
   }
 
+  private static func problem(_ error: any Error) -> MachineHealth.Problem {
+    switch error {
+    case StreamError.refused(let reason): .refused(reason: reason)
+    case let failure as IOError: .unreachable(cause: String(cString: strerror(failure.errnoCode)))
+    default: .unreachable(cause: "\(error)")
+    }
+  }
+
   private func connect(
-    _ report: @escaping @Sendable (WorkerMessage, Bool) -> Void
+    as nodeIDs: [String], _ report: @escaping @Sendable (WorkerMessage, Bool) -> Void
   ) async throws -> any Channel {
     let connection = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .channelOption(.autoRead, value: false)
       .connect(unixDomainSocketPath: path).get()
     do {
       let answer = try await connection.line(
-        WorkerAnswer.self, within: Self.answerSeconds, after: WorkerGreeting.control(nodeIDs: []))
+        WorkerAnswer.self, within: Self.answerSeconds, after: WorkerGreeting.control(nodeIDs: nodeIDs))
       if let reason = answer.error { throw StreamError.refused(reason) }
       try await connection.eventLoop.submit { [logger] in
-        try connection.pipeline.syncOperations.addHandler(
+        try connection.pipeline.syncOperations.addHandlers(
+          IdleStateHandler(readTimeout: Self.silence),
           LineReader(maximumBytes: Self.maximumLineBytes, logger: logger, take: report))
       }.get()
       return connection
@@ -120,6 +140,12 @@ private final class LineReader: ChannelInboundHandler {
     }
     held.discardReadBytes()
     if held.readableBytes > maximumBytes { context.close(promise: nil) }
+  }
+
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    guard event is IdleStateHandler.IdleStateEvent else { return context.fireUserInboundEventTriggered(event) }
+    logger.warning("the worker has stopped reporting; connecting again")
+    context.close(promise: nil)
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }

@@ -1,34 +1,87 @@
 import Leases
 import Market
 import NodeAPI
+import NodeCore
 import NodeCrypto
 import WorkerProtocol
 
-/// The GPUs of this machine, as its worker names them, with the class of each.
+/// This machine as its worker describes it: its GPUs with the class of each, and what it can sell.
 struct WorkerMachine: Sendable {
+  /// What the machine can sell.
+  struct Sellable: Equatable, Sendable {
+    /// The GPUs of each class that are not withheld; nil until the worker has reported them.
+    var gpus: [GPUClassIndex: Int64]?
+    var availability = MachineAvailability()
+  }
+
+  private let genesis: Genesis
   private let classes: [NetworkDocument.GPUClassDocument]
   /// All of them, free or not.
   private var gpus: [LeasedGPUDocument] = []
   private(set) var idsByClass: [String: [String]] = [:]
+  private(set) var gpusWithoutClass: [LeasedGPUDocument] = []
+  /// The last status; nil before the first report, and from an older worker.
+  private(set) var status: MachineStatus?
+  /// Nil without a worker.
+  var health: MachineHealth?
 
   /// Whether the worker has said what there is.
   private(set) var isKnown = false
   /// What each GPU did at the last report.
   var uses: [GPUUseDocument] = []
 
-  init(_ genesis: Genesis) { classes = genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init) }
+  init(_ genesis: Genesis, health: MachineHealth? = nil) {
+    self.genesis = genesis
+    self.health = health
+    classes = genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init)
+  }
 
   /// Takes what the worker says of the machine. A GPU counts for one class, or it could be sold once for each.
-  mutating func update(_ gpus: [LeasedGPUDocument]) {
-    self.gpus = gpus
+  mutating func update(_ report: MachineReport, now: Timestamp) {
+    gpus = report.gpus
+    status = report.status
+    health?.handle(report, now: now)
     isKnown = true
     idsByClass = [:]
+    gpusWithoutClass = []
     for gpu in gpus {
       guard let gpuClass = GPUClassMatching.gpuClass(name: gpu.name, memoryMiB: gpu.memoryMib, among: classes) else {
+        gpusWithoutClass.append(gpu)
         continue
       }
       idsByClass[gpuClass, default: []].append(gpu.id)
     }
+  }
+
+  var sellable: Sellable {
+    let counts = ids(in: genesis).mapValues { ids in Int64(ids.count { !isWithheld($0) }) }
+    return Sellable(gpus: isKnown ? counts : nil, availability: availability)
+  }
+
+  var availability: MachineAvailability {
+    var availability = MachineAvailability()
+    availability.state = health?.availability ?? .selling
+    availability.maintenance = (status?.maintenance ?? []).compactMap(slots)
+    availability.driver = status?.driver.flatMap(Self.driverAttribute)
+    return availability
+  }
+
+  func isWithheld(_ id: String) -> Bool { status?.withheld.contains { $0.id == id } ?? false }
+
+  /// The slots that a window touches; nil if it is empty.
+  private func slots(of window: MaintenanceWindow) -> SlotRange? {
+    // Far enough from the limit for the arithmetic of slots.
+    let startMs = max(0, window.startMs)
+    let endMs = min(window.endMs, Int64.max / 4)
+    guard startMs < endMs else { return nil }
+    return SlotRange(start: genesis.slot(containing: .zero + startMs), end: genesis.slot(startingFrom: .zero + endMs))
+  }
+
+  /// Nil for a version that an offer cannot state: it would make every offer invalid.
+  private static func driverAttribute(_ version: String) -> String? {
+    let text = version.lowercased()
+    let isValid = !text.isEmpty && (try? OrderRules.check(Attributes(driver: text))) != nil
+    return isValid ? text : nil
   }
 
   /// The ids of the GPUs that can deliver a class.

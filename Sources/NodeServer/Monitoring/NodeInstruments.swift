@@ -28,6 +28,8 @@ package final class NodeInstruments: Sendable {
   let ownEntry: Timer
   let ownEntryOperations: Recorder
   let reloads: CounterFamily
+  let notices: CounterFamily
+  let notifyResults: CounterFamily
 
   let dials: CounterFamily
   let handshakeFailures: CounterFamily
@@ -85,6 +87,8 @@ package final class NodeInstruments: Sendable {
     ownEntryOperations = Recorder(
       label: "p2pnode_own_entry_operations", dimensions: [], aggregate: true, factory: registry)
     reloads = family("p2pnode_configuration_reloads_total", "result")
+    notices = family("p2pnode_notices_total", "kind")
+    notifyResults = family("p2pnode_notify_results_total", "result")
     dials = family("p2pnode_dials_total", "result")
     handshakeFailures = family("p2pnode_handshake_failures_total", "reason")
     connectionsOpened = family("p2pnode_connections_opened_total", "direction")

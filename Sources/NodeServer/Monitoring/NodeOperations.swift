@@ -10,6 +10,7 @@ import Synchronization
 final class NodeOperations: Service {
   let instruments: NodeInstruments
   let configurationTrouble = TroubleNote()
+  let notices: NoticeRuntime
   let probe: WriterProbe
   private let runtime: NodeRuntime
   private let log: NodeLog
@@ -21,7 +22,11 @@ final class NodeOperations: Service {
   /// - Parameters:
   ///   - directory: the data directory.
   ///   - isBootstrap: whether the node listens on a bootstrap address of the network.
-  init(runtime: NodeRuntime, instruments: NodeInstruments, log: NodeLog, directory: String, isBootstrap: Bool) {
+  init(
+    runtime: NodeRuntime, instruments: NodeInstruments, notices: NoticeRuntime, log: NodeLog, directory: String,
+    isBootstrap: Bool
+  ) {
+    self.notices = notices
     self.runtime = runtime
     self.instruments = instruments
     self.log = log
@@ -114,6 +119,7 @@ final class NodeOperations: Service {
     samples += queueSamples(figures) + MetricSample.core(figures.core) + MetricSample.runtime(figures)
     let desk = runtime.leases
     samples += await desk?.ledger.samples ?? []
+    samples += await notices.samples()
     samples += MetricSample.leases(
       await desk?.leases(matching: "") ?? [], hasWorker: desk?.worker?.isConnected ?? false)
     samples.append(MetricSample("p2pnode_ready", isTrue: obstacles(figures.core).isEmpty))

@@ -55,7 +55,7 @@ extension StandingRuntime {
     var document = StandingDocument(
       offers: settings.offers.map(\.document), classes: situation.week(of: supply, devices: devices, at: now),
       today: journal.meter.today(leaseMicros: earned),
-      troubles: isWorkerAway ? ["The worker is not reached, so no new offer is placed."] : situation.troubles(at: now))
+      troubles: machineTroubles + (isWorkerAway ? [] : situation.troubles(at: now)))
     document.troubles += Set(devices.values.joined().compactMap(\.problem)).sorted().map {
       "Idle work \($0); the worker's log has its output."
     }

@@ -19,6 +19,7 @@ actor StandingRuntime {
   let directory: DataDirectory
   let calendar = LocalCalendar()
   let spotIndex = SpotIndexSource()
+  private let suspender: OfferSuspender
 
   var settings: StandingSettings
   private var policy: OfferPolicy
@@ -32,7 +33,7 @@ actor StandingRuntime {
   private(set) var trouble: String?
   private var saved: (journal: StandingJournal, time: Timestamp)
   private var planned = Timestamp.zero
-  private var lastStep: Task<Void, Never>?
+  private var lastTurn: Task<Void, any Error>?
 
   init(leases: LeaseRuntime, source: ConfigurationSource, settings: NodeSettings, directory: DataDirectory) throws {
     self.leases = leases
@@ -41,6 +42,7 @@ actor StandingRuntime {
     self.settings = settings.standing
     policy = settings.offers
     machine = WorkerMachine(source.genesis)
+    suspender = try OfferSuspender(node: leases.node, directory: directory, logger: leases.logger)
     let journal = try directory.standingJournal()
     self.journal = journal
     saved = (journal, NodeRuntime.now)
@@ -52,6 +54,13 @@ actor StandingRuntime {
   var isWorkerAway: Bool { leases.worker.map { !$0.isConnected || !machine.isKnown } ?? false }
   var devices: [GPUClassIndex: [GPUUseDocument]] { isWorkerAway ? [:] : machine.uses(in: genesis) }
 
+  /// What keeps the machine or some of its GPUs off the market, a sentence each.
+  var machineTroubles: [String] {
+    let problems = machine.problems.filter { $0.kind != .machineWarning }.map(\.message)
+    guard case .interrupted(let reason) = machine.availability.state else { return problems }
+    return ["No new offer is placed: \(reason)"] + problems
+  }
+
   /// Takes the owner's new settings, and returns when the offers follow them.
   func go(by new: StandingSettings, _ newPolicy: OfferPolicy? = nil) async {
     (curve, earnings) = await polled(for: new, isForced: true)
@@ -62,6 +71,20 @@ actor StandingRuntime {
 
   /// Whether a standing offer has placed an order.
   func keeps(_ order: OrderID) -> Bool { supply.shareNumbers[order] != nil }
+
+  /// Cancels an order for the owner, including a suspended offer.
+  func cancel(_ order: OrderID) async throws {
+    guard await mayHaveSuspendedOffers, await isOwnOffer(order) else {
+      _ = try await node.submit(.cancel(order)).get()
+      return
+    }
+    // Between two steps, so that an offer cannot be suspended, and later come back, while it is being cancelled.
+    try await inTurn { [suspender] in try await suspender.cancel(order) }
+  }
+
+  private func isOwnOffer(_ order: OrderID) async -> Bool {
+    await node.read { core, now in core.ownOrderState(order, now: now)?.order.side == .offer }
+  }
 
   /// The end of the power event that goes on.
   var shedUntil: Timestamp? { journal.meter.event.map { $0.untilMs.map { .zero + $0 } ?? .maximum } }
@@ -77,14 +100,15 @@ actor StandingRuntime {
     var situation = Situation(genesis: genesis, calendar: calendar)
     let gpus = machine.ids(in: genesis)
     situation.offers = settings.offers
-    situation.machine = leases.worker == nil ? nil : gpus.mapValues { Int64($0.count) }
+    situation.machine = leases.worker == nil ? nil : machine.sellable.gpus ?? [:]
     situation.tariff = settings.tariff
     situation.tariff?.curve = curve ?? PriceCurve()
     situation.watts = gpus.compactMapValues { journal.meter.watts(of: $0, isIdle: false) }
     situation.idleWatts = gpus.compactMapValues { journal.meter.watts(of: $0, isIdle: true) }
     situation.overheadWatts = settings.overheadWatts
     situation.idleEarnings = idleEarnings(settings, polled: earnings)
-    (situation.minimumPrices, situation.attributes) = (policy.minimumPrices, policy.attributes)
+    situation.minimumPrices = policy.minimumPrices
+    situation.attributes = machine.availability.addingDriver(to: policy.attributes)
     situation.followed = journal.followed
     if let shedUntil { situation.shedUntil = shedUntil }
     return situation
@@ -112,6 +136,7 @@ actor StandingRuntime {
     var current = supply
     current.offers = found.offers
     current.sales = found.sales
+    current.maintenance = machine.availability.maintenance
     current.update(released: found.released)
     return current
   }
@@ -123,14 +148,20 @@ actor StandingRuntime {
 
   // MARK: A step
 
-  /// Steps run one after the other: two at once would offer the same hours.
   func step(isUrgent: Bool = true) async {
-    let task = Task { [lastStep] in
-      await lastStep?.value
-      do { try await self.takeStep(isUrgent: isUrgent) } catch { self.complain("\(error)") }
+    try? await inTurn {
+      do { try await self.takeStep(isUrgent: isUrgent) } catch { await self.complain("\(error)") }
     }
-    lastStep = task
-    await task.value
+  }
+
+  /// Changes of offers run one after the other: two at once would offer the same hours.
+  private func inTurn(_ change: @escaping @Sendable () async throws -> Void) async throws {
+    let task = Task { [lastTurn] in
+      _ = await lastTurn?.result
+      try await change()
+    }
+    lastTurn = task
+    try await task.value
   }
 
   private func complain(_ reason: String) {
@@ -139,7 +170,10 @@ actor StandingRuntime {
   }
 
   private func takeStep(isUrgent: Bool) async throws {
+    let sellableBefore = machine.sellable
     machine = await leases.onQueue { [leases] in leases.machine }
+    let hasMachineChanged = machine.sellable != sellableBefore
+    if hasMachineChanged { supply.forgetChanges() }
     let (now, before) = (NodeRuntime.now, shedUntil)
     journal.idleEarnings = settings.earningsSource == nil ? nil : earnings.text ?? journal.idleEarnings
     if leases.worker != nil { journal.meter.note(devices, in: situation, at: now) }
@@ -147,12 +181,13 @@ actor StandingRuntime {
     let isInformed = curve.source == settings.curve && earnings.source == settings.earningsSource
     if isInformed || journal.meter.event != nil { allowIdleWork(now: now) }
     await imposePolicy()
-    await leases.supply.withdrawLostGPUs()
-    guard isUrgent || shedUntil != before || abs(now - planned) >= Self.planningMilliseconds else {
+    guard isUrgent || hasMachineChanged || shedUntil != before || abs(now - planned) >= Self.planningMilliseconds else {
       return
     }
     if let shedUntil { try await withdrawUnsold(until: shedUntil, now: now) }
-    guard isInformed, leases.supply.isReady, leases.worker == nil || machine.isKnown else { return }
+    guard leases.supply.isReady else { return }
+    try await followMachine()
+    guard isInformed, leases.worker == nil || machine.isKnown else { return }
     planned = now
     let hasStandingOffers = !settings.offers.isEmpty || !journal.offers.isEmpty || !journal.placing.isEmpty
     if hasStandingOffers || leases.supply.hasHoursToRelist { try await plan() }
@@ -164,12 +199,36 @@ actor StandingRuntime {
     trouble = nil
   }
 
+  /// A node whose worker was removed from the settings still brings back what it had suspended.
+  private var mayHaveSuspendedOffers: Bool {
+    get async { await suspender.isInUse || leases.worker != nil }
+  }
+
+  /// Comes before planning, so that offers placed by hand get their hours back before a standing offer takes them.
+  private func followMachine() async throws {
+    guard await mayHaveSuspendedOffers else { return }
+    try adoptPlacedOffers()
+    try await suspender.followMachine(standing: Set(journal.offers.keys.compactMap { OrderID(hex: $0) }))
+  }
+
+  /// Finds the offers that were under way when the node stopped or its store failed.
+  private func adoptPlacedOffers() throws {
+    for (key, number) in journal.placing {
+      if let placed = try Digest(hex: key).flatMap({ try node.store.orderKey($0) }) {
+        journal.offers[placed.order.hex] = number
+      }
+    }
+  }
+
   private func allowIdleWork(now: Timestamp) {
     guard machine.uses.contains(where: \.hasIdleWork) else { return }
-    let allowed = situation.idleGPUs(at: now)
+    let slot = genesis.slot(containing: now)
+    let isInMaintenance = machine.availability.maintenance.contains { $0.start <= slot && slot < $0.end }
+    let allowed = isInMaintenance ? [:] : situation.idleGPUs(at: now)
     let gpus = devices.flatMap { gpuClass, gpus in
       let count = Int(allowed[gpuClass] ?? 0) - gpus.count { $0.use == .lease }
-      return gpus.filter { $0.hasIdleWork && $0.use != .lease }.prefix(max(0, count)).map(\.id)
+      let candidates = gpus.filter { $0.hasIdleWork && $0.use != .lease && !machine.isWithheld($0.id) }
+      return candidates.prefix(max(0, count)).map(\.id)
     }
     leases.worker?.send(.allowIdleWork(gpus: gpus))
   }
@@ -206,12 +265,9 @@ actor StandingRuntime {
     let (now, index) = (NodeRuntime.now, await index(of: following.soldClasses, since: NodeRuntime.now))
     following.follow(at: now) { index($0, now) }
     journal.followed = following.followed
-    for (key, number) in journal.placing {
-      if let placed = try Digest(hex: key).flatMap({ try node.store.orderKey($0) }) {
-        journal.offers[placed.order.hex] = number
-      }
-    }
+    try adoptPlacedOffers()
     journal.placing = [:]
+    let isSelling = machine.availability.state == .selling
     while true {
       supply = await currentSupply()
       let known = Set(supply.offers.map(\.id) + (supply.sales + supply.released).map(\.offer))
@@ -219,8 +275,8 @@ actor StandingRuntime {
       journal.offers = supply.shareNumbers.reduce(into: [:]) { $0[$1.key.hex] = $1.value }
       // Hours that an offer placed by hand had sold go back on sale on its terms, before a standing offer takes them.
       let standing = Set(supply.shareNumbers.keys)
-      if !isWorkerAway, try await leases.supply.relist(except: standing) { continue }
-      let changes = situation.changes(to: supply, at: NodeRuntime.now).filter { $0.id != nil || !isWorkerAway }
+      if isSelling, try await leases.supply.relist(except: standing) { continue }
+      let changes = situation.changes(to: supply, at: NodeRuntime.now).filter { isSelling || $0.withdraws }
       var failure: (any Error)?
       for change in changes {
         do { try await make(change) } catch { failure = failure ?? error }
@@ -255,19 +311,10 @@ actor StandingRuntime {
 extension StandingRuntime: Service {
   func run() async throws {
     // Apart, so that a slow command of the owner's does not hold up a power event.
-    async let polling: Void = Self.everySecond { await self.poll() }
-    await Self.everySecond { await self.step(isUrgent: false) }
+    async let polling: Void = Periodic.run(every: .seconds(1)) { await self.poll() }
+    await Periodic.run(every: .seconds(1)) { await self.step(isUrgent: false) }
     await polling
     try? save()
-  }
-
-  /// Does not wait for the action when the node stops: it may be waiting for a command or for a failing disk.
-  private static func everySecond(_ action: @escaping @Sendable () async -> Void) async {
-    let task = Task {
-      while (try? await Task.sleep(for: .seconds(1))) != nil { await action() }
-    }
-    try? await gracefulShutdown()
-    task.cancel()
   }
 }
 

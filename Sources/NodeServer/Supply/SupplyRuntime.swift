@@ -5,8 +5,8 @@ import NodeCrypto
 import Settlement
 import Synchronization
 
-/// Keeps this node's offers in line with its machine: tells the core which GPUs exist and which are sold, withdraws
-/// offers for GPUs that are gone, and offers again the hours that a lease releases by ending early.
+/// Tells the core what the machine can sell and what is sold, and offers again the hours that a lease releases by
+/// ending early.
 ///
 /// The lease runtime reports changes. Each report costs O(1) and reaches the core in the order of the calls.
 /// ``StandingRuntime`` calls the methods that change offers, one at a time and before it plans, so that the two never
@@ -14,8 +14,6 @@ import Synchronization
 final class SupplyRuntime: Sendable {
   private struct State {
     var areLeasesRestored = false
-    /// Whether open offers may promise GPUs that the machine no longer has.
-    var needsCapacityCheck = false
     /// The sales whose released hours are still to be offered again.
     var awaitingRelisting: [TradeID: Terms] = [:]
     /// The sales among them for which a refusal has been logged.
@@ -36,12 +34,9 @@ final class SupplyRuntime: Sendable {
 
   // MARK: Reports, from any thread
 
-  /// The worker has reported how many GPUs of each class the machine has.
-  func machineChanged(gpus: [GPUClassIndex: Int64]) {
-    state.withLock { state in
-      state.needsCapacityCheck = true
-      updateMachine { $0.gpus = gpus }
-    }
+  /// What the machine can sell has changed.
+  func machineChanged(gpus: [GPUClassIndex: Int64]?, availability: MachineAvailability) {
+    node.queue.async { [node] in node.core.updateMachine(gpus: gpus, availability: availability) }
   }
 
   /// A trade has settled. Purchases and repeated reports are ignored.
@@ -80,32 +75,6 @@ final class SupplyRuntime: Sendable {
 
   /// Whether any released hours are still to be offered again.
   var hasHoursToRelist: Bool { state.withLock { !$0.awaitingRelisting.isEmpty } }
-
-  /// Takes GPUs that are gone out of the open offers, if the machine has changed.
-  func withdrawLostGPUs() async {
-    guard isReady, state.withLock({ exchange(&$0.needsCapacityCheck, with: false) }) else { return }
-    for (order, gpus) in await node.read({ core, now in core.overpromised(now: now) }) {
-      guard case .success = await reduce(order, to: gpus) else {
-        // Commands are refused while the node recovers or its disk is full. The next call tries again.
-        state.withLock { $0.needsCapacityCheck = true }
-        return
-      }
-      logger.warning(
-        "an open offer was reduced, because the machine has fewer GPUs",
-        metadata: ["offer": "\(order.id.short())", "gpus": "\(gpus)"])
-    }
-  }
-
-  private func reduce(_ order: Order, to gpus: Int32) async -> Result<OrderID, CommandRefusal> {
-    guard case .offer(var offer) = order.body, gpus >= offer.minimumGPUs, !offer.timeInForce.isImmediate else {
-      return await node.submit(.cancel(order.id))
-    }
-    offer.gpus = gpus
-    let result = await node.submit(.amend(order.id, .offer(offer)))
-    guard case .failure = result else { return result }
-    // An offer cannot shrink below what it has sold, for example. Cancelling it leaves its leases as they are.
-    return await node.submit(.cancel(order.id))
-  }
 
   /// Offers again what leases have released of offers that were placed by hand.
   ///

@@ -10,6 +10,7 @@ extension CommandInterpreter {
     case .proofs: show(try await client.proofs(), text.proofs)
     case .peers: try await peers(text)
     case .status: show(try await client.status(), text.status)
+    case .testNotice: show(try await client.call(.testNotice())) { _ in "The notify command accepted the test notice." }
     case .classes:
       show(try await network().gpuClasses) { DocumentText.classes($0, colours: colours, width: text.width) }
     }

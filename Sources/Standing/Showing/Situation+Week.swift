@@ -54,6 +54,8 @@ extension Situation {
       if let cheapest {
         let share = shares.first { $0.id == supply.share(of: cheapest.id, gpuClass) }
         why = share.map { explain($0, in: period, asked: cheapest.price) } ?? "offered by hand"
+      } else if supply.maintenance.contains(where: { $0.common(with: slots) != nil }) {
+        why = "planned maintenance"
       } else if let active {
         let isFar = genesis.start(of: slots.end) - time > active.offer.aheadMilliseconds / 7 * 6
         why =

@@ -24,19 +24,19 @@ struct TestAPI {
         seed: 1),
       store: store, directory: DataDirectory(path: directory.path), memory: try MachineMemory(of: identity.nodeID),
       logger: Logger(label: "routes"), instruments: instruments)
-    let operations = NodeOperations(
-      runtime: runtime, instruments: instruments,
-      log: NodeLog(level: .critical, format: .json, instruments: instruments), directory: directory.path,
-      isBootstrap: false)
-    let status = StatusSource(networkName: "", listen: nil, startedAt: NodeRuntime.now, operations: operations)
     let (data, logger) = (DataDirectory(path: directory.path), Logger(label: "routes"))
     let ledger = try LedgerRuntime(
       node: runtime, identity: identity, settings: MoneySettings(), origin: .latest, directory: data, logger: logger)
+    let leases = try LeaseRuntime(ledger: ledger, directory: data, workerSocket: nil, logger: logger)
+    let operations = NodeOperations(
+      runtime: runtime, instruments: instruments,
+      notices: NoticeRuntime(leases: leases, command: nil, directory: data, logger: logger),
+      log: NodeLog(level: .critical, format: .json, instruments: instruments), directory: directory.path,
+      isBootstrap: false)
+    let status = StatusSource(networkName: "", listen: nil, startedAt: NodeRuntime.now, operations: operations)
     let source = ConfigurationSource(
       flags: [:], environment: [:], path: data.path + "/config.yaml", genesis: directory.genesis)
-    let standing = try StandingRuntime(
-      leases: try LeaseRuntime(ledger: ledger, directory: data, workerSocket: nil, logger: logger), source: source,
-      settings: source.settings(), directory: data)
+    let standing = try StandingRuntime(leases: leases, source: source, settings: source.settings(), directory: data)
     server = APIServer(
       runtime: runtime, status: status, events: EventHub(runtime: runtime, status: status, leases: desk),
       keyedOrders: KeyedOrders(runtime: runtime), tokens: try TokenBook(runtime: runtime, directory: directory.path),

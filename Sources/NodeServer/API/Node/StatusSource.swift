@@ -15,11 +15,13 @@ struct StatusSource: Sendable {
     let rates = operations.rates
     let trouble = operations.configurationTrouble.text
     let ledger = await runtime.leases?.ledger.read { $0.statusDocument(now: NodeRuntime.now) }
+    let notices = await operations.notices.troubles()
     return await runtime.read { core, now in
       let own = core.own
+      let troubles = Self.troubles(of: core, now: now, configuration: trouble) + notices
       var document = StatusDocument(
         node: own.hex, network: core.genesis.networkID.hex, networkName: networkName, version: Version.current,
-        state: core.state.rawValue, trouble: Self.trouble(of: core, now: now, configuration: trouble),
+        state: core.state.rawValue, trouble: troubles.isEmpty ? nil : troubles.joined(separator: "; "),
         listen: listen, timeMs: now.milliseconds,
         uptimeMs: now - startedAt, bookDigest: core.bookDigest().hex, bookTimeMs: core.feeds.latestTime.milliseconds,
         orders: core.book.openCount(.offer) + core.book.openCount(.bid), feeds: core.feeds.count,
@@ -31,6 +33,7 @@ struct StatusSource: Sendable {
       let predecessors = core.ownKeys.dropFirst().map(\.hex)
       if core.peers.isEmpty { document.unreached = runtime.unreached.documents }
       document.predecessors = predecessors.isEmpty ? nil : predecessors
+      document.troubles = troubles.isEmpty ? nil : troubles
       document.waitsFor = core.obstacle(now: now)?.name
       document.ledger = ledger
       document.queues = figures.queues
@@ -41,11 +44,8 @@ struct StatusSource: Sendable {
     }
   }
 
-  /// The present problems, the worst first; nil without any.
-  private static func trouble(of core: NodeCore, now: Timestamp, configuration: String?) -> String? {
-    let troubles = [
-      core.storeTrouble, core.obstacle(now: now)?.description, NodeClock.trouble, configuration,
-    ].compactMap { $0 }
-    return troubles.isEmpty ? nil : troubles.joined(separator: "; ")
+  /// The node's own present problems, the worst first.
+  private static func troubles(of core: NodeCore, now: Timestamp, configuration: String?) -> [String] {
+    [core.storeTrouble, core.obstacle(now: now)?.description, NodeClock.trouble, configuration].compactMap { $0 }
   }
 }

@@ -27,13 +27,10 @@ extension APIServer {
     api.get("orders/:id") { _, context in try await json(document(of: identifier(context))) }
     api.delete("orders/:id") { _, context in
       let id = try await identifier(context)
-      switch await runtime.submit(.cancel(id)) {
-      case .success:
-        var answer = try await document(of: id)
-        if await standing.keeps(id) { answer.warnings = [Self.standingWarning] }
-        return try json(answer)
-      case .failure(let refusal): throw Problem(refusal)
-      }
+      do { try await standing.cancel(id) } catch let refusal as CommandRefusal { throw Problem(refusal) }
+      var answer = try await document(of: id)
+      if await standing.keeps(id) { answer.warnings = [Self.standingWarning] }
+      return try json(answer)
     }
     api.patch("orders/:id") { request, context in
       let id = try await identifier(context)
@@ -146,6 +143,7 @@ extension APIServer {
 
   /// The command that places what a request asks for.
   private func placing(_ request: OrderRequest) async -> Result<OrderCommand, Problem> {
+    if request.side == "offer" { await standing.leases.waitWhileMachineIsUndecided() }
     let resolver = await resolver(for: request.requirements)
     do {
       let body = try await applyingDriver(of: request.requirements, to: resolver.resolve(request))

@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeCore
 import NodeCrypto
 
 /// The key under which a client places an order, and what it asks for: hashes of both.
@@ -20,6 +21,12 @@ struct IdempotencyKey: Hashable, Sendable {
   /// The key of the offer that puts the remaining hours of an ended lease back on sale.
   init(relisting trade: TradeID) {
     digest = Blake2b.hash(Array("p2pnode/relisting-key/v1\0".utf8) + trade.bytes)
+    request = digest
+  }
+
+  /// The key of a suspended offer's next replacement.
+  init(resuming offer: SuspendedOffer) {
+    digest = Blake2b.hash(Array("p2pnode/resuming-key/v1\0\(offer.original.hex) \(offer.replacements.count)".utf8))
     request = digest
   }
 

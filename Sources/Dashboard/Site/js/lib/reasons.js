@@ -6,16 +6,19 @@ import { plural, shortID } from "./text.js";
 /** Whether something of an order can still be traded or proposed. */
 export const isOpen = (order) => order.state === "open" || order.state === "reserved";
 
+/** Whether an order is open, or will be again unless it is cancelled. */
+export const isCancellable = (order) => isOpen(order) || order.state === "suspended";
+
 /** What is wrong with the node now, and what its owner can do, a sentence each. */
 export const nodeTroubles = (status) => [
-  ...(status.trouble ? [status.trouble] : []),
+  ...(status.troubles ?? (status.trouble ? [status.trouble] : [])),
   ...(status.unreached ?? []).map((peer) => `${peer.address} is not reached: ${peer.why}`),
 ];
 
 /** What each state of an order means. */
 export const orderStates = {
   open: "in the book", reserved: "the rest is in trades that are not decided yet", filled: "completely traded",
-  cancelled: "cancelled", expired: "expired",
+  cancelled: "cancelled", suspended: "suspended until the machine can deliver it", expired: "expired",
 };
 
 /** Why a trade is in its state. */

@@ -5,7 +5,7 @@ import { mark } from "../core/frames.js";
 import { go } from "../core/router.js";
 import { now, state } from "../core/state.js";
 import { roundMicros } from "../lib/money.js";
-import { isOpen, orderStates, tradeReason } from "../lib/reasons.js";
+import { isCancellable, isOpen, orderStates, tradeReason } from "../lib/reasons.js";
 import { count, plural } from "../lib/text.js";
 import { clockWithSeconds, duration, moment, span, utc } from "../lib/time.js";
 import { remainder } from "../lib/worth.js";
@@ -24,7 +24,7 @@ function ordersPanel() {
   const columns = ["id", "", "", "number", "number", "", "", "number", "actions"];
   let filter = "open";
   const find = finder("orders", () => mark("orders"));
-  const cancelAll = h("button", { type: "button", class: "danger", onclick: () => confirmCancelAll(find.found.filter(isOpen)) });
+  const cancelAll = h("button", { type: "button", class: "danger", onclick: () => confirmCancelAll(find.found.filter(isCancellable)) });
   const choice = segments("Orders", [["open", "Open"], ["all", "All"]], filter, (value) => {
     filter = value;
     mark("orders");
@@ -81,7 +81,8 @@ function ordersPanel() {
       setAttribute(where, "data-state", order.state);
       setAttribute(where, "title", `placed ${utc(order.placed_ms)}`);
       setAmount(worth, worthOf(order));
-      for (const button of [why, amend, cancel]) setAttribute(button, "hidden", !canChange);
+      for (const button of [why, amend]) setAttribute(button, "hidden", !canChange);
+      setAttribute(cancel, "hidden", !isCancellable(order));
       setAttribute(amend, "disabled", order.time_in_force === "ioc" || order.time_in_force === "fok");
       setAttribute(why, "aria-expanded", String(opened.has(order.id)));
     };
@@ -90,19 +91,19 @@ function ordersPanel() {
 
   onView("orders", ["orders", "network"], () => {
     const all = [...state.orders.values()].sort((a, b) => b.placed_ms - a.placed_ms || (a.id < b.id ? -1 : 1));
-    const shown = find.page(filter === "open" ? all.filter(isOpen) : all);
+    const shown = find.page(filter === "open" ? all.filter(isCancellable) : all);
     const wanted = find.found;
     rows(shown.flatMap((order) => [
       { key: order.id, order },
         ...(opened.has(order.id) && isOpen(order) ? [{ key: `why ${order.id}`, why: order.id }] : []),
     ]));
-    const closed = all.length - all.filter(isOpen).length;
+    const closed = all.length - all.filter(isCancellable).length;
     empty.update(wanted.length === 0);
     if (wanted.length === 0 && closed > 0 && state.loaded.has("orders")) setText(empty,
       `No open orders; ${plural(closed, "is closed", "are closed")}.`);
     if (find.isSearching) setText(empty, "No order fits the search.");
     setText(cancelAll, find.isSearching ? "Cancel found" : "Cancel all");
-    setAttribute(cancelAll, "hidden", wanted.filter(isOpen).length < 2);
+    setAttribute(cancelAll, "hidden", wanted.filter(isCancellable).length < 2);
     setText(element.heading, `My orders${wanted.length ? ` (${count(wanted.length)})` : ""}`);
   });
   return element;

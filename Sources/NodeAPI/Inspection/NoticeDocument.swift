@@ -1,0 +1,41 @@
+/// Something that the node tells its owner: the standard input of the `notify` command, and the answer of
+/// `POST /v1/notify/test`.
+public struct NoticeDocument: Codable, Hashable, Sendable {
+  /// How a notice relates to a problem.
+  public enum State: String, Codable, Sendable {
+    /// Something happened once.
+    case event
+    /// A problem has begun, or still exists after a restart of the node.
+    case firing
+    /// A problem is over.
+    case resolved
+  }
+
+  /// What it is about, such as `sale` or `machine_down`. Kinds are added, but never renamed.
+  public var kind: String
+  /// How it relates to a problem.
+  public var state: State
+  /// One line for a person, without control characters. It may quote another node.
+  public var message: String
+  /// This node's id.
+  public var node: String
+  /// When this node noticed it.
+  public var timeMs: Int64
+  /// The id of the lease that it is about.
+  public var lease: String?
+  /// The id of the other node.
+  public var counterparty: String?
+  /// The price of a sale, a debt or a payment, in micro-units.
+  public var amountMicros: Int64?
+  /// How many earlier notices of this kind a rate limit has left out; nil for none.
+  public var skipped: Int?
+
+  /// A notice with the fields that are always there.
+  public init(kind: String, state: State, message: String, node: String, timeMs: Int64) {
+    self.kind = kind
+    self.state = state
+    self.message = message
+    self.node = node
+    self.timeMs = timeMs
+  }
+}

@@ -1,0 +1,50 @@
+import Accounts
+import Market
+import NodeCrypto
+
+/// The problems in accounts that the owner is told about.
+extension AccountCore {
+  /// A notice for each renter that still owes money and has a lease that ended unpaid.
+  func debtNotices(after leases: [SoldLease], now: Timestamp) -> [Notice] {
+    let unpaid = leases.filter { $0.hasEndedUnpaid(now: now) }
+    let byRenter = Dictionary(grouping: unpaid) { presentKey(of: $0.terms.buyer) }
+    return byRenter.sorted { $0.key < $1.key }.compactMap { renter, leases in
+      let owed = journal(of: renter).creditGiven
+      guard owed > 0, let latest = leases.max(by: { $0.end < $1.end }) else { return nil }
+      let message =
+        "The lease \(latest.trade.short()) ended unpaid, and \(renter.short()) owes you \(amount(owed)). "
+        + "See `p2pnode accounts \(renter.short())`."
+      var notice = Notice(.debt, subject: renter.hex, message)
+      notice.revision = latest.trade.hex
+      notice.lease = latest.trade
+      notice.counterparty = renter
+      notice.amountMicros = owed
+      return notice
+    }
+  }
+
+  /// A notice for each payment that another node says it has made, and that the owner has not answered.
+  ///
+  /// - Parameter latest: payments with a later date are left out; nil leaves out none.
+  func waitingPaymentNotices(datedUntil latest: Timestamp?) -> [Notice] {
+    counterparties.flatMap { payer -> [Notice] in
+      let journal = journal(of: payer)
+      guard journal.claimed.received > 0 else { return [] }
+      let waiting = journal.payments.values.filter { $0.state == .claimed }.map(\.payment).filter { payment in
+        journal.isIncoming(payment) && payment.kind != .correction && !ownKeys.contains(payment.author)
+          && payment.time <= latest ?? .maximum
+      }
+      return waiting.sorted { $0.id < $1.id }.map { payment in
+        let message =
+          "Node \(payer.short()) says it has paid you \(amount(payment.micros)). Check that the money has arrived, "
+          + "then confirm it; `p2pnode accounts \(payer.short())` shows how."
+        var notice = Notice(.paymentWaiting, subject: payment.id.hex, message)
+        notice.counterparty = payer
+        notice.amountMicros = payment.micros
+        return notice
+      }
+    }
+  }
+
+  private func amount(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
+}

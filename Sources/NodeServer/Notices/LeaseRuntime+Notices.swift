@@ -1,0 +1,57 @@
+import Accounts
+import Leases
+import Market
+import Records
+import Settlement
+
+extension LeaseRuntime {
+  /// What the machine and the ledger have to tell the owner.
+  struct Findings: Sendable {
+    var events: [(notice: Notice, time: Timestamp)] = []
+    var problems: [Notice] = []
+    var isMachineSelling = true
+  }
+
+  /// How long the program in `pay.confirm` gets to confirm a payment before the owner is asked.
+  private static let confirmationMilliseconds: Int64 = 3_600_000
+
+  /// The present problems, and the events that `board` has not announced. On the queue only.
+  ///
+  /// - Complexity: O(recent leases + accounts).
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) -> Findings {
+    let sold = sales.all.filter { $0.terms.provider == own }.map { soldLease($0, now: now) }
+    var findings = Findings(isMachineSelling: machine.availability.state == .selling)
+    for lease in sold {
+      let subject = lease.trade.hex
+      // A trade has no time of its own, but it settles just before its proposal's deadline.
+      if board.isNews(Notice.Key(kind: .sale, subject: subject), at: lease.terms.deadline, now: now) {
+        findings.events.append((lease.saleNotice, lease.terms.deadline))
+      }
+      let failureTime = max(lease.end, lease.terms.deadline + 1)
+      if lease.hasFailed, board.isNews(Notice.Key(kind: .leaseFailed, subject: subject), at: failureTime, now: now) {
+        findings.events.append((lease.failureNotice, failureTime))
+      }
+    }
+
+    let accounts = ledger.core.accounts
+    let maintenance = machine.status?.maintenance ?? []
+    let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
+    findings.problems = machine.problems
+    findings.problems += sold.compactMap { $0.conflictNotice(with: maintenance, now: now) }
+    if let streak = sold.failureStreakNotice(now: now) { findings.problems.append(streak) }
+    findings.problems += sold.compactMap(\.pauseNotice)
+    findings.problems += accounts.debtNotices(after: sold, now: now)
+    findings.problems += accounts.waitingPaymentNotices(datedUntil: latestPayment)
+    return findings
+  }
+
+  private func soldLease(_ sale: Sale, now: Timestamp) -> SoldLease {
+    var sold = SoldLease(trade: sale.trade, terms: sale.terms)
+    guard let lease = core.lease(sale.trade) else { return sold }
+    sold.state = lease.state(now: now)
+    sold.endTime = lease.endTime
+    sold.pause = lease.record.reading?.pause
+    if sold.isOver, lease.record.claimedReading != nil { sold.unsignedMicros = ledger.core.claim(for: lease) }
+    return sold
+  }
+}

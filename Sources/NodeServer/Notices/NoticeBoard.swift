@@ -1,0 +1,79 @@
+import Market
+
+/// Compares what is true now with what the owner has been told, and returns the difference.
+///
+/// Notices are derived from the node's state instead of being raised where something happens. So a problem clears by
+/// itself, and an event is not lost if the node stops before it is announced.
+struct NoticeBoard: Sendable {
+  /// What outlives a restart, in `notices.json`.
+  struct Memory: Codable, Equatable, Sendable {
+    var version = 1
+    /// When the node began to announce events. Those from before, as after an update or a restore, are history.
+    var sinceMs: Int64
+    /// When each announced event happened, by its kind and subject.
+    var events: [String: Int64] = [:]
+    /// The problems whose end is still to be announced.
+    var awaitingRecovery: Set<Notice.Key> = []
+  }
+
+  /// How long an event is worth announcing.
+  private static let eventLifeMilliseconds: Int64 = 7 * 86_400_000
+  /// How many problems of one kind `status` spells out. Strangers can cause some kinds in any number.
+  private static let maximumShownPerKind = 8
+
+  private(set) var memory: Memory
+  /// The present problems. A restart forgets them, so they are announced again.
+  private(set) var problems: [Notice] = []
+
+  init(memory: Memory) { self.memory = memory }
+
+  /// Whether an event that happened at `time` is still to be announced.
+  func isNews(_ key: Notice.Key, at time: Timestamp, now: Timestamp) -> Bool {
+    time.milliseconds >= memory.sinceMs && now - time < Self.eventLifeMilliseconds
+      && memory.events[Self.name(of: key)] == nil
+  }
+
+  /// Takes the present state, and returns what to announce.
+  ///
+  /// - Parameter isMachineSelling: without it no recovery is announced, since the machine's state may be unknown.
+  mutating func update(
+    events: [(notice: Notice, time: Timestamp)], problems present: [Notice], isMachineSelling: Bool, now: Timestamp
+  ) -> [Notice] {
+    var news: [Notice] = []
+    memory.events = memory.events.filter { now.milliseconds - $0.value < Self.eventLifeMilliseconds }
+    for (notice, time) in events.sorted(by: { $0.time < $1.time }) where isNews(notice.key, at: time, now: now) {
+      memory.events[Self.name(of: notice.key)] = time.milliseconds
+      news.append(notice)
+    }
+
+    let announced = Dictionary(problems.map { ($0.key, $0.revision) }) { first, _ in first }
+    var presentKeys: Set<Notice.Key> = []
+    problems = present.filter { presentKeys.insert($0.key).inserted }
+    news += problems.filter { announced[$0.key] != $0.revision }
+    memory.awaitingRecovery.formUnion(presentKeys.filter { $0.recoveryMessage != nil })
+
+    guard isMachineSelling else { return news }
+    let recovered = memory.awaitingRecovery.subtracting(presentKeys)
+    memory.awaitingRecovery.subtract(recovered)
+    return news + recovered.sorted { Self.name(of: $0) < Self.name(of: $1) }.compactMap(Self.recovery)
+  }
+
+  /// The present problems as lines for `status`.
+  var troubles: [String] {
+    Notice.Kind.allCases.flatMap { kind -> [String] in
+      let messages = problems.filter { $0.kind == kind }.map(\.message)
+      let hidden = messages.count - Self.maximumShownPerKind
+      guard hidden > 0 else { return messages }
+      return Array(messages.prefix(Self.maximumShownPerKind)) + ["\(hidden) more of the kind \(kind.rawValue)."]
+    }
+  }
+
+  private static func recovery(from key: Notice.Key) -> Notice? {
+    guard let message = key.recoveryMessage else { return nil }
+    var notice = Notice(key.kind, subject: key.subject, message)
+    notice.state = .resolved
+    return notice
+  }
+
+  private static func name(of key: Notice.Key) -> String { "\(key.kind.rawValue) \(key.subject)" }
+}

@@ -1,0 +1,103 @@
+import Glibc
+import Logging
+import Market
+import NodeAPI
+import NodeMetrics
+import ServiceLifecycle
+
+/// Looks at the machine and the ledger, and tells the owner what is new: in the log, in `status`, in the metrics and
+/// through the `notify` command.
+actor NoticeRuntime {
+  private static let pause = Duration.seconds(2)
+
+  let sender: NoticeSender
+  private let leases: LeaseRuntime
+  private let path: String
+  private let logger: Logger
+  private var board: NoticeBoard
+  private var logThrottle = NoticeThrottle(burst: 100, intervalMilliseconds: 10_000)
+  private var saved: NoticeBoard.Memory?
+  private var hasSaveFailed = false
+
+  init(leases: LeaseRuntime, command: String?, directory: DataDirectory, logger: Logger) {
+    self.leases = leases
+    self.logger = logger
+    sender = NoticeSender(
+      command: command, node: leases.own, directory: directory, instruments: leases.node.instruments, logger: logger)
+    let path = directory.resolve("notices.json")
+    self.path = path
+    let memory = Self.load(from: path, logger: logger)
+    saved = memory
+    board = NoticeBoard(memory: memory ?? NoticeBoard.Memory(sinceMs: NodeRuntime.now.milliseconds))
+  }
+
+  /// The present problems, a line each.
+  func troubles() async -> [String] {
+    let failure = await sender.trouble
+    return board.troubles + (failure.map { [$0] } ?? [])
+  }
+
+  /// The series of `p2pnode_trouble` that notices account for.
+  func samples() async -> [MetricSample] {
+    let hasSenderFailed = await sender.trouble != nil
+    let present = Set(board.problems.map(\.kind))
+    let problems = Notice.Kind.allCases.filter(\.isTrouble).map {
+      MetricSample("p2pnode_trouble", [$0.rawValue], isTrue: present.contains($0))
+    }
+    return problems + [MetricSample("p2pnode_trouble", ["notify"], isTrue: hasSenderFailed)]
+  }
+
+  private func observe() async {
+    guard leases.supply.isReady else { return }
+    let now = NodeRuntime.now
+    let found = await leases.onQueue { [leases, board] in leases.findings(unknownTo: board, now: now) }
+    let news = board.update(
+      events: found.events, problems: found.problems, isMachineSelling: found.isMachineSelling, now: now)
+    for notice in news { leases.node.instruments.notices[notice.kind.rawValue].increment() }
+    for release in logThrottle.admit(news, now: now) { log(release) }
+    await sender.enqueue(news, now: now)
+    save()
+  }
+
+  private func log(_ release: NoticeThrottle.Release) {
+    let notice = release.notice
+    let document = notice.document(node: leases.own, time: release.time, skipped: release.skipped)
+    let metadata: Logger.Metadata = ["notice": "\(document.kind)", "state": "\(document.state.rawValue)"]
+    logger.log(level: notice.logLevel, "\(document.message)", metadata: metadata)
+  }
+
+  /// A failed write is repeated at the next call, and logged once.
+  private func save() {
+    guard board.memory != saved else { return }
+    do {
+      try PrivateFile.write(NodeJSON.text(board.memory), to: path)
+      saved = board.memory
+      hasSaveFailed = false
+    } catch {
+      if !hasSaveFailed {
+        logger.warning("notices.json cannot be written; a restart may repeat notices", metadata: ["why": "\(error)"])
+      }
+      hasSaveFailed = true
+    }
+  }
+
+  private static func load(from path: String, logger: Logger) -> NoticeBoard.Memory? {
+    guard access(path, F_OK) == 0 else { return nil }
+    do {
+      return try NodeJSON.decode(NoticeBoard.Memory.self, from: InputFile.read(path, limit: 64 << 20))
+    } catch {
+      logger.warning(
+        "notices.json cannot be read; only events from now on are announced", metadata: ["why": "\(error)"])
+      return nil
+    }
+  }
+}
+
+extension NoticeRuntime: Service {
+  func run() async throws {
+    // Apart, so that a slow command does not delay the log or `status`.
+    async let sending: Void = Periodic.run(every: .seconds(1)) { [sender] in await sender.sendDue() }
+    await Periodic.run(every: Self.pause) { await self.observe() }
+    await sending
+  }
+}

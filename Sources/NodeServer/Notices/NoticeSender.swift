@@ -1,0 +1,102 @@
+import Dispatch
+import Logging
+import Market
+import NodeAPI
+import NodeCrypto
+
+/// Passes notices to the owner's `notify` command, one at a time.
+actor NoticeSender {
+  /// Shorter than a client's timeout, so that `notify test` gets an answer.
+  private static let deadline = Duration.seconds(20)
+
+  private let node: NodeID
+  private let directory: String
+  private let instruments: NodeInstruments
+  private let logger: Logger
+  private var command: String?
+  private var throttle = NoticeThrottle(burst: 10, intervalMilliseconds: 600_000)
+  private var outbox = NoticeOutbox()
+  /// Why the command failed the last time it ran; nil if it succeeded.
+  private(set) var trouble: String?
+
+  init(command: String?, node: NodeID, directory: DataDirectory, instruments: NodeInstruments, logger: Logger) {
+    self.command = command
+    self.node = node
+    self.directory = directory.path
+    self.instruments = instruments
+    self.logger = logger
+  }
+
+  /// Applies a reloaded setting.
+  func setCommand(_ new: String?) {
+    guard new != command else { return }
+    command = new
+    trouble = nil
+    outbox.retryNow()
+  }
+
+  /// Queues new notices, and those that the rate limit no longer holds back.
+  func enqueue(_ notices: [Notice], now: Timestamp) {
+    guard command != nil else { return }
+    for release in throttle.admit(notices, now: now) {
+      let document = release.notice.document(node: node, time: release.time, skipped: release.skipped)
+      if outbox.append(document) { instruments.notifyResults["dropped"].increment() }
+    }
+  }
+
+  /// Sends the notices that are due. Calls must not overlap.
+  func sendDue() async {
+    while !Task.isCancelled, let notice = outbox.next(now: NodeRuntime.now) {
+      guard let command else {
+        outbox = NoticeOutbox()
+        return
+      }
+      guard let failure = await run(command, with: notice) else {
+        outbox.sent()
+        continue
+      }
+      let isDropped = outbox.failed(now: NodeRuntime.now)
+      if isDropped { instruments.notifyResults["dropped"].increment() }
+      logger.warning(
+        "the notify command failed; \(isDropped ? "the notice is dropped" : "it will be retried")",
+        metadata: ["kind": "\(notice.kind)", "why": "\(failure)"])
+    }
+  }
+
+  /// Runs the command once with a test notice, bypassing the queue.
+  func sendTest() async throws(Problem) -> NoticeDocument {
+    guard let command else {
+      throw .notNow("No notify command", "set `notify` in config.yaml, and send the node SIGHUP")
+    }
+    let notice = Notice(.test, "This is a test notice from node \(node.short()).")
+    let document = notice.document(node: node, time: NodeRuntime.now)
+    instruments.notices[document.kind].increment()
+    if let failure = await run(command, with: document) { throw .notNow("The notify command failed", failure) }
+    outbox.retryNow()
+    return document
+  }
+
+  /// - Returns: why the command failed; nil if it succeeded.
+  private func run(_ command: String, with notice: NoticeDocument) async -> String? {
+    let environment = [
+      "NOTICE_KIND": notice.kind, "NOTICE_STATE": notice.state.rawValue, "NOTICE_MESSAGE": notice.message,
+    ]
+    let failure: String? = await withCheckedContinuation { [directory] continuation in
+      DispatchQueue.global().async {
+        do {
+          let input = try NodeJSON.text(notice) + "\n"
+          _ = try OwnersCommand.output(
+            of: command, in: directory, input: input, environment: environment, within: Self.deadline)
+          continuation.resume(returning: nil)
+        } catch {
+          continuation.resume(returning: TerminalText.clean("\(error)"))
+        }
+      }
+    }
+    instruments.notifyResults[failure == nil ? "sent" : "failed"].increment()
+    if command == self.command {
+      trouble = failure.map { "The notify command failed: \($0.asSentence) Repair it, then run `p2pnode notify test`." }
+    }
+    return failure
+  }
+}

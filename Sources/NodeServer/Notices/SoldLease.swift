@@ -1,0 +1,135 @@
+import Leases
+import Market
+import NodeAPI
+import NodeCrypto
+import Records
+import Settlement
+import WorkerProtocol
+
+/// A lease that this node has sold, with what decides whether its owner is told about it.
+struct SoldLease: Sendable {
+  /// How long a renter has to sign the last reading before the rest counts as unpaid.
+  private static let signingMilliseconds: Int64 = 900_000
+
+  let trade: TradeID
+  let terms: Terms
+  /// Nil when the owner delivers by hand.
+  var state: LeaseState?
+  /// When it was ended early; nil if it was not.
+  var endTime: Timestamp?
+  /// The pause that the last reading announces or has begun.
+  var pause: Pause?
+  /// What the renter has not signed for, in micro-units.
+  var unsignedMicros: Int64 = 0
+
+  var isOver: Bool { state?.isOver ?? false }
+  var end: Timestamp { endTime ?? terms.end }
+
+  /// The early ends that either party has signed.
+  private var ends: [End] {
+    switch state {
+    case .ended(let ending), .failed(let ending):
+      switch ending {
+      case .windowOver: []
+      case .agreed(let end), .claimed(let end, _): [end]
+      case .disputed(let provider, let renter): [provider, renter]
+      }
+    case .scheduled, .preparing, .ready, .paused, nil: []
+    }
+  }
+
+  /// Whether either party says that the machine was not delivered as sold.
+  var isMachineBlamed: Bool { ends.contains { $0.reason == .notPrepared || $0.reason == .notAsSold } }
+
+  /// Whether the renter could use the machine, and nobody blames it.
+  var isDelivered: Bool {
+    switch state {
+    case .ready, .paused: true
+    case .ended: !isMachineBlamed
+    case .scheduled, .preparing, .failed, nil: false
+    }
+  }
+
+  /// Whether it never started, or the machine failed later.
+  var hasFailed: Bool {
+    if case .failed = state { return true }
+    return isMachineBlamed
+  }
+
+  /// Whether it ended because, or while, the renter did not pay or sign.
+  func hasEndedUnpaid(now: Timestamp) -> Bool {
+    guard case .ended = state else { return false }
+    let isUnsigned = unsignedMicros > 0 && now - end >= Self.signingMilliseconds
+    return isUnsigned || pause?.hasBegun == true || ends.contains { $0.reason == .unpaid }
+  }
+
+  var saleNotice: Notice {
+    let duration = DurationText.format(milliseconds: terms.end - terms.start)
+    let message =
+      "Sold \(terms.gpus) x \(terms.gpuClass) to \(terms.buyer.short()) for \(duration) from \(terms.start.utcMinute), "
+      + "at \(Decimal.format(micros: terms.total.micros)) \(terms.currency) in total (lease \(trade.short()))."
+    var notice = self.notice(.sale, message)
+    notice.amountMicros = terms.total.micros
+    return notice
+  }
+
+  var failureNotice: Notice {
+    let reason = state.flatMap { LeaseRuntime.reason($0, wasPaused: pause?.hasBegun == true).0 } ?? "no reason is known"
+    return notice(.leaseFailed, "The lease \(trade.short()) to \(terms.buyer.short()) failed: \(reason.asSentence)")
+  }
+
+  var pauseNotice: Notice? {
+    guard state == .paused, let pause else { return nil }
+    let reason =
+      switch pause.reason {
+      case .unsigned: "does not sign the meter readings"
+      case .credit: "has used up its credit"
+      }
+    let message =
+      "The lease \(trade.short()) is paused, because its renter \(terms.buyer.short()) \(reason). "
+      + "Unless that changes, it ends at \(pause.deadline.utcMinute)."
+    return notice(.leasePaused, message)
+  }
+
+  /// Says that the lease overlaps planned maintenance; nil if it does not.
+  func conflictNotice(with maintenance: [MaintenanceWindow], now: Timestamp) -> Notice? {
+    let startMs = max(terms.start, now).milliseconds
+    let endMs = terms.end.milliseconds
+    guard !isOver, let window = maintenance.first(where: { max(startMs, $0.startMs) < min(endMs, $0.endMs) }) else {
+      return nil
+    }
+    let message =
+      "The lease \(trade.short()) runs from \(terms.start.utcMinute) to \(terms.end.utcMinute) and overlaps planned "
+      + "maintenance. Move the maintenance, or end the lease with `p2pnode end \(trade.short())`."
+    var notice = self.notice(.maintenanceConflict, message)
+    notice.revision = "\(window.startMs) \(window.endMs)"
+    return notice
+  }
+
+  private func notice(_ kind: Notice.Kind, _ message: String) -> Notice {
+    var notice = Notice(kind, subject: trade.hex, message)
+    notice.lease = trade
+    notice.counterparty = terms.buyer
+    return notice
+  }
+}
+
+extension [SoldLease] {
+  /// Says that the latest leases have all failed because of the machine. A trial lease cannot find every fault, and an
+  /// older worker runs none.
+  func failureStreakNotice(now: Timestamp) -> Notice? {
+    let lastDelivery = filter(\.isDelivered).map { Swift.min($0.terms.start, $0.end) }.max() ?? .zero
+    let since = Swift.max(lastDelivery, now - 86_400_000)
+    let failed = filter { $0.isMachineBlamed && $0.end > since }
+    guard failed.count >= 2 else { return nil }
+    let message =
+      "The last \(failed.count) leases have failed. `p2pnode leases` has the reasons, and `p2pnode worker --check` "
+      + "tests the machine."
+    return Notice(.leasesFailing, message)
+  }
+}
+
+extension Timestamp {
+  /// Such as `2026-11-24 14:00 UTC`.
+  fileprivate var utcMinute: String { UTCText.format(self).prefix(16).replacing("T", with: " ") + " UTC" }
+}

@@ -1,0 +1,45 @@
+import NodeAPI
+import WorkerProtocol
+
+extension WorkerMachine {
+  /// What is wrong with the machine, the worst first.
+  var problems: [Notice] { outageNotices + withheldNotices + classNotices + warningNotices }
+
+  private var outageNotices: [Notice] {
+    guard let health, let outage = health.outage else { return [] }
+    var notice = Notice(.machineDown, "Nothing is on sale: \(health.explanation(of: outage))")
+    // A cause may quote an id or a time that differs in each trial, whereas its fix stays the same.
+    notice.revision =
+      switch outage {
+      case .unreachable: "unreachable"
+      case .broken(_, let fix): fix
+      case .refused, .testing, .drained, .noGPUs: notice.message
+      }
+    return [notice]
+  }
+
+  private var withheldNotices: [Notice] {
+    (status?.withheld ?? []).map { gpu in
+      Notice(.gpuWithheld, subject: gpu.id, "GPU \(gpu.id) is not on sale: \(gpu.reason.asSentence)")
+    }
+  }
+
+  private var classNotices: [Notice] {
+    let byModel = Dictionary(grouping: gpusWithoutClass) { "\($0.name) with \($0.memoryMib) MiB" }
+    return byModel.sorted { $0.key < $1.key }.map { model, gpus in
+      let message = "\(gpus.count) x \(model) cannot be sold. \(advice(about: gpus[0]))"
+      return Notice(.gpuWithoutClass, subject: model, message)
+    }
+  }
+
+  private func advice(about gpu: LeasedGPUDocument) -> String {
+    "No GPU class of this market matches it. `p2pnode classes` lists them; to sell it, join a market that has its class."
+  }
+
+  private var warningNotices: [Notice] {
+    (status?.warnings ?? []).map { warning in
+      // A figure in the text, such as the free disk space, changes without making it a new warning.
+      Notice(.machineWarning, subject: warning.filter { !$0.isNumber }, "The worker warns: \(warning.asSentence)")
+    }
+  }
+}
