@@ -141,7 +141,7 @@ let package = Package(
     .target(
       name: "Worker",
       dependencies: [
-        "Programs", "CLinux", "Hardware", "Leases", "NodeAPI", "WorkerProtocol",
+        "Programs", "CLinux", "Hardware", "Leases", "Market", "WorkerProtocol",
         .product(name: "Yams", package: "Yams"),
       ]),
     .target(

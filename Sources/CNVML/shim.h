@@ -12,6 +12,17 @@ typedef struct {
   unsigned long long used;
 } p2pnvml_memory;
 
+/// What `nvmlDeviceGetPciInfo_v3` and `nvmlDeviceGetNvLinkRemotePciInfo_v2` fill.
+typedef struct {
+  char legacy_id[16];
+  unsigned int domain;
+  unsigned int bus;
+  unsigned int device;
+  unsigned int device_id;
+  unsigned int subsystem_id;
+  char id[32];
+} p2pnvml_pci;
+
 /// `nvmlInit_v2`, `nvmlShutdown`.
 typedef int (*p2pnvml_call)(void);
 /// `nvmlSystemGetDriverVersion`: a text of at most `length` bytes with its final zero.
@@ -24,7 +35,7 @@ typedef int (*p2pnvml_handle)(unsigned int index, p2pnvml_device *device);
 typedef int (*p2pnvml_device_text)(p2pnvml_device device, char *text, unsigned int length);
 /// `nvmlDeviceGetMemoryInfo`.
 typedef int (*p2pnvml_device_memory)(p2pnvml_device device, p2pnvml_memory *memory);
-/// `nvmlDeviceGetEnforcedPowerLimit`, in milliwatts.
+/// `nvmlDeviceGetEnforcedPowerLimit`, in milliwatts; `nvmlDeviceGetDisplayActive`, 0 or 1.
 typedef int (*p2pnvml_device_number)(p2pnvml_device device, unsigned int *number);
 /// `nvmlDeviceGetUtilizationRates`: two percentages, of the time in which kernels ran and in which memory was accessed.
 typedef int (*p2pnvml_device_load)(p2pnvml_device device, unsigned int *percentages);
@@ -32,6 +43,12 @@ typedef int (*p2pnvml_device_load)(p2pnvml_device device, unsigned int *percenta
 typedef int (*p2pnvml_device_mig)(p2pnvml_device device, unsigned int *current, unsigned int *pending);
 /// `nvmlDeviceGetNvLinkState`: 0 is inactive, 1 is active.
 typedef int (*p2pnvml_device_link)(p2pnvml_device device, unsigned int link, unsigned int *state);
+/// `nvmlDeviceGetPciInfo_v3`.
+typedef int (*p2pnvml_device_pci)(p2pnvml_device device, p2pnvml_pci *pci);
+/// `nvmlDeviceGetNvLinkRemotePciInfo_v2`.
+typedef int (*p2pnvml_link_pci)(p2pnvml_device device, unsigned int link, p2pnvml_pci *pci);
+/// `nvmlDeviceGetComputeRunningProcesses_v3`. Without room for the processes, it only counts them.
+typedef int (*p2pnvml_device_processes)(p2pnvml_device device, unsigned int *count, void *processes);
 
 /// The longest texts with their final zero.
 enum { p2pnvml_text_bytes = 96 };

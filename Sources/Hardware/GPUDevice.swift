@@ -1,5 +1,5 @@
 /// A GPU of this machine, as its driver describes it.
-public struct GPUDevice: Hashable, Sendable {
+public struct GPUDevice: Codable, Hashable, Sendable {
   /// The source that reported it.
   public var source: HardwareSource
   /// Its index among the source's GPUs, from 0.
@@ -26,6 +26,14 @@ public struct GPUDevice: Hashable, Sendable {
   public var interconnect: String?
   /// Whether it is cut into instances (MIG) or is a partition of a board, so that it cannot be sold as a whole.
   public var isPartitioned: Bool
+  /// Its address on the PCI bus, such as `0000:3b:00.0`; nil when the driver does not report it.
+  public var pciAddress: String?
+  /// The PCI addresses of the GPUs and switches at the other ends of its NVLinks.
+  public var linkedAddresses: [String] = []
+  /// How many programs compute on it; nil when the driver does not report it.
+  public var computeProcesses: Int?
+  /// Whether it drives a display.
+  public var drivesDisplay = false
 
   /// A GPU with what every source reports.
   public init(source: HardwareSource, index: Int, vendor: String, name: String, memoryMiB: Int64) {
@@ -39,7 +47,7 @@ public struct GPUDevice: Hashable, Sendable {
 }
 
 /// Where the list of GPUs comes from.
-public enum HardwareSource: String, Hashable, Sendable {
+public enum HardwareSource: String, Codable, Hashable, Sendable {
   /// NVIDIA's management library, `libnvidia-ml.so.1`.
   case nvml
   /// AMD's command `rocm-smi`.
@@ -49,9 +57,9 @@ public enum HardwareSource: String, Hashable, Sendable {
 }
 
 /// The result of asking one source.
-public struct SourceReport: Hashable, Sendable {
+public struct SourceReport: Codable, Hashable, Sendable {
   /// Whether the source answered.
-  public enum Outcome: Hashable, Sendable {
+  public enum Outcome: Codable, Hashable, Sendable {
     /// It answered; it may have no GPU.
     case read
     /// It is not installed, which is usual; says what was looked for.
@@ -76,7 +84,7 @@ public struct SourceReport: Hashable, Sendable {
 }
 
 /// The GPUs of this machine.
-public struct HardwareReport: Hashable, Sendable {
+public struct HardwareReport: Codable, Hashable, Sendable {
   /// The GPUs, source by source in each source's own order.
   public var devices: [GPUDevice]
   /// The result of each source.

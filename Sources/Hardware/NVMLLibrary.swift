@@ -21,6 +21,10 @@ struct NVMLLibrary {
   let load: p2pnvml_device_load?
   let migMode: p2pnvml_device_mig?
   let linkState: p2pnvml_device_link?
+  let linkRemote: p2pnvml_link_pci?
+  let pci: p2pnvml_device_pci?
+  let displayActive: p2pnvml_device_number?
+  let computeProcesses: p2pnvml_device_processes?
 
   /// Why the library cannot be used.
   enum LoadError: Error, Equatable {
@@ -58,6 +62,11 @@ struct NVMLLibrary {
     load = Self.function("nvmlDeviceGetUtilizationRates", of: library, as: p2pnvml_device_load.self)
     migMode = Self.function("nvmlDeviceGetMigMode", of: library, as: p2pnvml_device_mig.self)
     linkState = Self.function("nvmlDeviceGetNvLinkState", of: library, as: p2pnvml_device_link.self)
+    linkRemote = Self.function("nvmlDeviceGetNvLinkRemotePciInfo_v2", of: library, as: p2pnvml_link_pci.self)
+    pci = Self.function("nvmlDeviceGetPciInfo_v3", of: library, as: p2pnvml_device_pci.self)
+    displayActive = Self.function("nvmlDeviceGetDisplayActive", of: library, as: p2pnvml_device_number.self)
+    computeProcesses = Self.function(
+      "nvmlDeviceGetComputeRunningProcesses_v3", of: library, as: p2pnvml_device_processes.self)
   }
 
   private static func function<Function>(

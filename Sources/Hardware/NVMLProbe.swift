@@ -1,4 +1,5 @@
 import CNVML
+import Foundation
 
 /// Reads the NVIDIA GPUs of this machine.
 struct NVMLProbe {
@@ -86,7 +87,32 @@ struct NVMLProbe {
     if library.load?(handle, &percentages) == 0 { device.loadPercent = Int64(min(percentages[0], 100)) }
     device.isPartitioned = mode != 0
     device.interconnect = interconnect(handle, at: index)
+    readPlacement(of: handle, into: &device)
+    readOtherUse(of: handle, into: &device)
     return device
+  }
+
+  /// Reads where a GPU sits. This only improves the choice of GPUs and cores, so a failure is not a problem.
+  private func readPlacement(of handle: p2pnvml_device, into device: inout GPUDevice) {
+    func address(_ pci: p2pnvml_pci) -> String { String(format: "%04x:%02x:%02x.0", pci.domain, pci.bus, pci.device) }
+    var pci = p2pnvml_pci()
+    if library.pci?(handle, &pci) == 0 { device.pciAddress = address(pci) }
+    var linked: Set<String> = []
+    for link in 0..<UInt32(p2pnvml_links) {
+      var state: UInt32 = 0
+      guard library.linkState?(handle, link, &state) == 0, state == 1 else { continue }
+      if library.linkRemote?(handle, link, &pci) == 0 { linked.insert(address(pci)) }
+    }
+    device.linkedAddresses = linked.sorted()
+  }
+
+  private func readOtherUse(of handle: p2pnvml_device, into device: inout GPUDevice) {
+    var isActive: UInt32 = 0
+    if library.displayActive?(handle, &isActive) == 0 { device.drivesDisplay = isActive == 1 }
+    guard let countProcesses = library.computeProcesses else { return }
+    var count: UInt32 = 0
+    let status = NVMLStatus(rawValue: countProcesses(handle, &count, nil))
+    if status == .success || status == .insufficientSize { device.computeProcesses = Int(count) }
   }
 
   /// `nvlink` when a link is up, otherwise `pcie`.

@@ -31,6 +31,7 @@ extension TimedCommand: Codable {
     case prepare, stop, idle, prefetch, nowMs
   }
 
+  /// Tells the kind of message by the fields that it has.
   public init(from decoder: any Decoder) throws {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
     nowMs = try fields.decodeIfPresent(Int64.self, forKey: .nowMs)
@@ -47,6 +48,7 @@ extension TimedCommand: Codable {
     }
   }
 
+  /// Writes the fields of this kind of message.
   public func encode(to encoder: any Encoder) throws {
     var fields = encoder.container(keyedBy: CodingKeys.self)
     try fields.encodeIfPresent(nowMs, forKey: .nowMs)

@@ -25,6 +25,7 @@ extension WorkerGreeting: Codable {
     case version, stream, nodeIds, request
   }
 
+  /// Tells the kind of message by the fields that it has.
   public init(from decoder: any Decoder) throws {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
     let version = try fields.decode(Int.self, forKey: .version)
@@ -39,6 +40,7 @@ extension WorkerGreeting: Codable {
     }
   }
 
+  /// Writes the fields of this kind of message.
   public func encode(to encoder: any Encoder) throws {
     var fields = encoder.container(keyedBy: CodingKeys.self)
     switch self {

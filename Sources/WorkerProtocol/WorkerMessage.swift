@@ -65,6 +65,7 @@ extension WorkerMessage: Codable {
     case prepared, busy, failed, stopped
   }
 
+  /// Tells the kind of message by the fields that it has.
   public init(from decoder: any Decoder) throws {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
     if let meters = try fields.decodeIfPresent([String: LeaseMeter].self, forKey: .meters) {
@@ -94,6 +95,7 @@ extension WorkerMessage: Codable {
     }
   }
 
+  /// Writes the fields of this kind of message.
   public func encode(to encoder: any Encoder) throws {
     var fields = encoder.container(keyedBy: CodingKeys.self)
     switch self {

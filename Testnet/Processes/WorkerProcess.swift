@@ -31,8 +31,8 @@ public final class WorkerProcess: Sendable {
 
   /// Why no worker can run here; nil where one can.
   public static var obstacle: String? {
-    var settings = WorkerSettings(socket: "", storage: "/", program: "")
-    (settings.engine, settings.runtime) = (.podman, runtime)
+    var settings = WorkerSettings(socket: "", storage: "/", program: "", engine: .podman)
+    settings.runtime = runtime
     return MachineCheck.obstacle(settings)
   }
 

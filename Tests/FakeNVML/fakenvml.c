@@ -21,11 +21,20 @@ typedef struct {
   unsigned long long used;
 } nvmlMemory_t;
 
+typedef struct {
+  char busIdLegacy[16];
+  unsigned int domain, bus, device, pciDeviceId, pciSubSystemId;
+  char busId[32];
+} nvmlPciInfo_t;
+
 typedef struct gpu {
   unsigned long long mebibytes;
   long milliwatts;
   int mig;
   int links;
+  unsigned long long used_mebibytes;
+  unsigned processes;
+  unsigned display;
   char name[text_size];
 } *nvmlDevice_t;
 
@@ -54,12 +63,17 @@ static void read_line(char *line) {
   char word[64];
   int status = 0;
   int index = -1;
-  struct gpu gpu;
+  struct gpu gpu = {.used_mebibytes = 1};
   line[strcspn(line, "\n")] = 0;
   if (sscanf(line, "driver %95s", driver) == 1) return;
   if (sscanf(line, "gpu %llu %ld %d %d %95[^\n]", &gpu.mebibytes, &gpu.milliwatts, &gpu.mig, &gpu.links, gpu.name) == 5) {
     if (gpu_count == maximum_gpus) abort();
     gpus[gpu_count++] = gpu;
+  } else if (sscanf(line, "use %d %llu %u %u", &index, &gpu.used_mebibytes, &gpu.processes, &gpu.display) == 4) {
+    if (index < 0 || (unsigned)index >= gpu_count) abort();
+    gpus[index].used_mebibytes = gpu.used_mebibytes;
+    gpus[index].processes = gpu.processes;
+    gpus[index].display = gpu.display;
   } else if (sscanf(line, "fail %63s %d %d", word, &status, &index) >= 2) {
     add_rule(word, status, index, 0);
   } else if (sscanf(line, "hang %63s", word) == 1) {
@@ -146,7 +160,7 @@ nvmlReturn_t nvmlDeviceGetMemoryInfo(nvmlDevice_t device, nvmlMemory_t *memory) 
   nvmlReturn_t status = outcome("nvmlDeviceGetMemoryInfo", device);
   if (status != success) return status;
   memory->total = device->mebibytes << 20;
-  memory->used = 1 << 20;
+  memory->used = device->used_mebibytes << 20;
   memory->free = memory->total - memory->used;
   return success;
 }
@@ -186,4 +200,35 @@ nvmlReturn_t nvmlDeviceGetNvLinkState(nvmlDevice_t device, unsigned int link, un
   // The last links are up, so that a program that only checks the first one fails the test.
   *is_active = link >= link_count - (unsigned)device->links;
   return success;
+}
+
+static void locate(long index, nvmlPciInfo_t *pci) {
+  memset(pci, 0, sizeof *pci);
+  pci->bus = 0x1a + (unsigned)index;
+}
+
+nvmlReturn_t nvmlDeviceGetPciInfo_v3(nvmlDevice_t device, nvmlPciInfo_t *pci) {
+  locate(device - gpus, pci);
+  return outcome("nvmlDeviceGetPciInfo_v3", device);
+}
+
+// The GPUs are bridged in pairs.
+nvmlReturn_t nvmlDeviceGetNvLinkRemotePciInfo_v2(nvmlDevice_t device, unsigned int link, nvmlPciInfo_t *pci) {
+  if (link >= link_count) return invalid_argument;
+  locate((device - gpus) ^ 1, pci);
+  return outcome("nvmlDeviceGetNvLinkRemotePciInfo_v2", device);
+}
+
+nvmlReturn_t nvmlDeviceGetDisplayActive(nvmlDevice_t device, unsigned int *is_active) {
+  *is_active = device->display;
+  return outcome("nvmlDeviceGetDisplayActive", device);
+}
+
+nvmlReturn_t nvmlDeviceGetComputeRunningProcesses_v3(nvmlDevice_t device, unsigned int *count, void *infos) {
+  (void)infos;
+  nvmlReturn_t status = outcome("nvmlDeviceGetComputeRunningProcesses_v3", device);
+  if (status != success) return status;
+  unsigned room = *count;
+  *count = device->processes;
+  return room < device->processes ? insufficient_size : success;
 }

@@ -1,6 +1,5 @@
 import Foundation
 import Hardware
-import NodeAPI
 import Programs
 import Testing
 import WorkerProtocol
@@ -9,18 +8,6 @@ import WorkerProtocol
 
 @Suite("What a container gets")
 struct ContainerPlanTests {
-  @Test("a lease gets as much of the machine as of its GPUs, and the machine keeps some memory")
-  func share() {
-    let share = { (gpus: Int) in
-      ContainerPlan.Share(gpus: gpus, of: 8, cores: 64, memoryBytes: 512 << 30, processes: 32_768)
-    }
-    #expect(share(1).milliCPUs == 8000)
-    #expect(share(1).memoryBytes == 60 << 30)
-    #expect(share(1).processes == 4096)
-    #expect(share(3).memoryBytes == share(1).memoryBytes * 3)
-    #expect(share(8).memoryBytes == 480 << 30)
-  }
-
   @Test(
     "a renter's image comes from a public registry alone",
     arguments: [
@@ -30,15 +17,18 @@ struct ContainerPlanTests {
       ("nas.local/image", false), ("registry.internal/image", false),
     ])
   func registries(_ name: String, isPublic: Bool) {
-    #expect(ImageStore.isPublic(name) == isPublic)
+    #expect(ImageName.isPublic(name) == isPublic)
   }
 
-  @Test("a variable arrives as it is, whatever it contains")
+  @Test("a variable arrives as it is, whatever it contains, and one that a shell cannot set ends nothing")
   func environment() throws {
     let value = "it's $HOME `id` \"\\\n;"
-    let script = ContainerFiles.environment(image: ["A": "image", "B": "image"], setup: ["A": value])
-    let output = try Program.run("sh", ["-c", script + "printf '%s|%s|%s' \"$A\" \"$B\" \"$HOME\""])
-    #expect(output == value + "|image|/workspace")
+    let script = ContainerFiles.environment(
+      image: ["A": "image", "B": "image", "discovery.type": "x", "UID": "5"], setup: ["A": value], home: "/root")
+    for shell in [["sh"], ["bash", "--posix"]] {
+      let output = try Program.run("env", shell + ["-c", script + "printf '%s|%s|%s' \"$A\" \"$B\" \"$HOME\""])
+      #expect(output == value + "|image|/root")
+    }
   }
 
   @Test("without CDI a GPU comes by the engine's own option, and only the lease's own do")
@@ -53,12 +43,13 @@ struct ContainerPlanTests {
     let amd = AMDRenderDevice.all(root: root)
     #expect(amd.map(\.memoryMiB) == [196_592] && amd.map(\.loadPercent) == [40])
     func options(_ vendor: String, _ ids: String...) -> [String] {
-      let gpus = ids.compactMap { id in
-        var gpu = DeviceDocument(source: "test", index: 0, vendor: vendor, name: "GPU", vramMib: 1)
+      let finder = GPUAccessFinder(
+        described: CDIDevices(in: []), copies: CDICopies(storage: root, folder: root), amd: amd, hasDockerOption: true)
+      let gpus = ids.map { id in
+        var gpu = GPUDevice(
+          source: vendor == "AMD" ? .rocmSMI : .nvml, index: 0, vendor: vendor, name: "GPU", memoryMiB: 1)
         gpu.uuid = id
-        return MachineGPUs.access(to: gpu, CDIDevices(in: []), amd: amd, hasDockerOption: true).map {
-          MachineGPU(document: LeasedGPUDocument(id: id, name: "GPU", memoryMib: 1), access: $0)
-        }
+        return finder.gpu(for: gpu)
       }
       return ContainerPlan(
         lease: "aaaaaaaa", storage: "/s", root: "/r", tools: "/t", share: .forFetching, mounts: [], gpus: gpus,

@@ -43,7 +43,7 @@ struct LeaseLimitTests {
     _ = try await node.report()
     let id = "cccccccc"
     #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
-    let fill = "cat /dev/zero > full; head -c 1000000 /dev/zero > /root/more; echo $?; stat -c %s full"
+    let fill = "cat /dev/zero > full; head -c 1000000 /dev/zero > /var/more; echo $?; stat -c %s full"
     let words = try await worker.shell(id, "exec 2> /dev/null; \(fill)").split(separator: "\n")
     #expect(words.first == "1", "the container's root is on the same disk")
     let bytes = try #require(words.last.flatMap { Int64($0) })
@@ -76,9 +76,8 @@ struct LeaseLimitTests {
     let mounts = try await worker.shell(id, "grep -v -E ' (proc|sysfs|tmpfs|devpts|mqueue|cgroup2?) ' /proc/mounts")
     let writable = mounts.split(separator: "\n").map { $0.split(separator: " ") }.filter { $0[3].hasPrefix("rw") }
     #expect(
-      writable.filter { !$0[3].contains("upperdir=\(worker.storage)/leases/\(id)/disk/") }.map { $0[1] } == [
-        "/workspace"
-      ])
+      writable.filter { !$0[3].contains("upperdir=\(worker.storage)/leases/\(id)/disk/") }.isEmpty)
+    #expect(writable.contains { $0[1] == "/workspace" })
 
     let process = try await worker.engine(
       "inspect", "--type", "container", "--format", "{{.State.Pid}}", ContainerPlan.name(of: id))

@@ -1,4 +1,3 @@
-import NodeAPI
 import Testing
 import WorkerProtocol
 

@@ -27,17 +27,18 @@ struct LeaseTests {
     let prepared = try await node.send(.prepare(first))
     #expect(prepared == .lease(id, .prepared([worker.gpus[0]])))
     #expect(try await worker.check(id) == (GPUCheckDocument(gpus: [worker.gpus[0]]), true))
-    // What is in memory lives as long as the container, and what is in /root as long as the setup.
+    // What is in memory lives as long as the container, and what is in /var as long as the setup.
     #expect(
-      try await worker.shell(id, "pwd; echo \"$GREETING\"; touch /dev/shm/here /root/here kept")
+      try await worker.shell(id, "pwd; echo \"$GREETING\"; touch /dev/shm/here /var/here kept")
         == "/workspace\nit's on\n")
 
     #expect(try await worker.kill(following: id, after: "it's on"), "or the node would wait for more of this log")
     try await worker.start()
     node = try await worker.connect()
     // It says that the lease runs at once, or as soon as it has taken it up.
-    if try await node.report().running?[id] == nil { #expect(try await node.report().outcome == .prepared) }
-    #expect(try await worker.shell(id, "ls /dev/shm/here /root/here kept") == "/dev/shm/here\n/root/here\nkept\n")
+    let restarted = try await node.report { $0.machine != nil }
+    if restarted.running?[id] == nil { #expect(try await node.report().outcome == .prepared) }
+    #expect(try await worker.shell(id, "ls /dev/shm/here /var/here kept") == "/dev/shm/here\n/var/here\nkept\n")
 
     var shared = first
     shared.isPaused = true
@@ -55,7 +56,7 @@ struct LeaseTests {
     let second = try worker.lease(id, command: "echo second", image: "localhost/none")
     #expect(try await node.send(.prepare(second)).outcome == .prepared)
     #expect(try await worker.log(of: id, until: "second").contains("localhost/none does not run here"))
-    #expect(try await worker.shell(id, "ls /dev/shm /root | grep here; ls") == "kept\n")
+    #expect(try await worker.shell(id, "ls /dev/shm /var | grep here; ls; ls ~") == "kept\nkept\n")
 
     // It ends the renter's connection, too.
     _ = try? await worker.shell(id, "kill 1")
@@ -74,6 +75,7 @@ struct LeaseTests {
     try await worker.remove()
   }
 
+  /// With NVIDIA's own OpenCL loader, and a CDI file that is too new for Debian 12's podman.
   @Test("a GPU that the driver reports comes into its lease as the engine's device, and no other does")
   func device() async throws {
     let worker = try await TestWorker(gpus: 1, device: "/dev/nvidia0")
@@ -86,6 +88,14 @@ struct LeaseTests {
     #expect(check.found == GPUCheckDocument(gpus: worker.gpus))
     #expect(check.isRight, "it computes through OpenCL")
     #expect(try await worker.read(.load, of: lease.lease).contains("\"load_percent\":87"))
+
+    // The driver is updated, and the CDI file still names its old library.
+    try FileManager.default.removeItem(atPath: worker.folder + "/libcuda.so.550.54.15")
+    let stale = try await worker.command("--check")
+    #expect(!stale.isSuccess)
+    #expect(stale.output.contains("libcuda.so.550.54.15, which does not exist"))
+    #expect(stale.output.contains("fix: sudo nvidia-ctk cdi generate --output=/etc/cdi/"))
+    #expect(try await worker.shell(lease.lease, "echo still here") == "still here\n")
     try await worker.remove()
   }
 
@@ -97,9 +107,9 @@ struct LeaseTests {
     var lease = try worker.lease("abababab")
     lease.fetchMs = 3_600_000
     #expect(try await node.send(.prepare(lease)).outcome == .prepared)
-    _ = try await worker.shell(lease.lease, "echo result > file; touch /root/secret")
+    _ = try await worker.shell(lease.lease, "echo result > file; touch /var/secret")
     #expect(try await node.send(.stop(lease: lease.lease)).outcome == .stopped)
-    let look = "exec 2> /dev/null; cat file; rm file || ls /root/secret || nvidia-smi || ip route | wc -l"
+    let look = "exec 2> /dev/null; cat file; rm file || ls /var/secret || nvidia-smi || ip route | wc -l"
     #expect(try await worker.shell(lease.lease, look) == "result\n0\n")
 
     _ = try await node.send(.stop(lease: "00000000"), at: lease.endMs + 3_600_000)
@@ -124,7 +134,7 @@ struct LeaseTests {
   private static func expectNothing(of worker: TestWorker) async throws {
     #expect(
       try await worker.engine("ps", "--all", "--quiet", "--filter", "label=p2pnode.storage=\(worker.storage)") == "")
-    #expect(LeaseFolder.all(in: worker.storage).isEmpty)
+    #expect(try LeaseFolder.all(in: worker.storage).isEmpty)
     #expect(try !Program.run("findmnt", ["--raw"]).contains(worker.storage))
     #expect(try !Program.run("losetup", ["--list"]).contains(worker.storage))
   }

@@ -1,4 +1,3 @@
-import NodeAPI
 import Testing
 import WorkerProtocol
 
@@ -6,34 +5,8 @@ import WorkerProtocol
 
 @Suite("The worker's decisions")
 struct WorkerCoreTests {
-  private static let gpus = (1...4).map { LeasedGPUDocument(id: "GPU-\($0)", name: "H100", memoryMib: 81_920) }
-
-  /// A core whose effects a test looks at one event after the other.
-  private struct Machine {
-    var core = WorkerCore()
-    var now: Int64 = 1_000_000
-
-    mutating func callAsFunction(_ event: WorkerEvent, after milliseconds: Int64 = 0) -> [WorkerEffect] {
-      var effects: [WorkerEffect] = []
-      now += milliseconds
-      core.handle(event, now: now, into: &effects)
-      return effects
-    }
-
-    /// A machine with four GPUs and the given leases, which run.
-    static func running(_ leases: WorkerLease...) throws -> Machine {
-      var machine = Machine()
-      _ = machine(.gpus(WorkerCoreTests.gpus))
-      for lease in leases {
-        let effects = machine(.command(.prepare(lease)))
-        guard case .start(let held) = try #require(effects.last) else { throw Unexpected() }
-        _ = machine(.started(held))
-      }
-      return machine
-    }
-  }
-
-  private struct Unexpected: Error {}
+  private typealias Machine = TestMachine
+  private static let gpus = TestMachine.gpus
 
   private static func lease(
     _ id: String = "aaaaaaaa", gpus: Int64 = 1, among: [String] = gpus.map(\.id), image: String? = nil
@@ -141,7 +114,7 @@ struct WorkerCoreTests {
     var machine = try Self.closed()
     let held = Self.held(Self.lease("bbbbbbbb"), 1)
     _ = machine(.command(.prepare(held.lease)))
-    #expect(machine(.noRoom(held)) == [.wipe("aaaaaaaa")])
+    #expect(machine(.startFailed(held, .noRoom)) == [.wipe("aaaaaaaa")])
     #expect(machine(.timer, after: WorkerCore.firstWait) == [.start(held)])
   }
 
@@ -166,32 +139,89 @@ struct WorkerCoreTests {
     let held = Self.held(Self.lease(), 1)
     _ = machine(.command(.prepare(held.lease)))
     for _ in 0..<WorkerCore.firstTries {
-      #expect(machine(.startFailed(held, reason: "no engine")).isEmpty)
+      #expect(machine(.startFailed(held, .other("no runtime"))).isEmpty)
       #expect(machine(.timer, after: WorkerCore.longestWait) == [.start(held)])
     }
-    #expect(machine(.startFailed(held, reason: "no engine")) == [.wipe("aaaaaaaa")])
+    #expect(machine(.startFailed(held, .other("no runtime"))) == [.wipe("aaaaaaaa")])
+  }
+
+  @Test("the result of a start is not taken for that of a pause")
+  func pause() throws {
+    var machine = try Machine.running()
+    let held = Self.held(Self.lease(), 1)
+    var paused = held
+    paused.lease.isPaused = true
+    _ = machine(.command(.prepare(held.lease)))
+    #expect(machine(.command(.prepare(paused.lease))) == [.keep(paused), .start(paused)])
+    #expect(machine(.started(held)).isEmpty)
+    #expect(machine(.startFailed(held, .other("it was stopped"))).isEmpty)
+    #expect(machine(.timer, after: WorkerCore.longestWait).isEmpty, "no retry overtakes the start that is under way")
+    #expect(Self.outcomes(machine(.started(paused))) == [.prepared])
+  }
+
+  @Test("a lease that has run waits for an engine that does not answer, however long that takes")
+  func silentEngine() {
+    var machine = Machine()
+    let held = Self.held(Self.lease(), 1)
+    _ = machine(.kept([held]))
+    for _ in 0..<WorkerCore.laterTries * 3 {
+      #expect(machine(.startFailed(held, .engineUnavailable("no daemon"))).isEmpty)
+      #expect(machine(.timer, after: WorkerCore.longestWait) == [.start(held)])
+    }
+    #expect(Self.outcomes(machine(.started(held))) == [.prepared])
+  }
+
+  @Test("leases keep their GPUs while the drivers cannot be asked")
+  func silentDriver() {
+    var machine = Machine()
+    let held = Self.held(Self.lease(), 1)
+    _ = machine(.kept([held]))
+    _ = machine(.gpusUnknown)
+    _ = machine(.started(held))
+    #expect(machine(.timer, after: WorkerCore.patience * 2).isEmpty)
+    #expect(machine.report?.gpus == held.gpus)
+  }
+
+  @Test("the GPUs of an unreadable lease go to no other, but the node can ask for that lease again")
+  func unreadable() throws {
+    var machine = try Machine.running()
+    _ = machine(.unreadable([UnreadableLease(id: "aaaaaaaa", gpus: ["GPU-1"], problem: "lease.json is damaged")]))
+    #expect(machine.status?.withheld.map(\.id) == ["GPU-1"])
+    #expect(machine.status?.warnings.first?.contains("--discard aaaaaaaa") == true)
+    #expect(Self.outcomes(machine(.command(.prepare(Self.lease("bbbbbbbb", among: ["GPU-1"]))))) == [.busy])
+    let own = Self.held(Self.lease(among: ["GPU-1"]), 1)
+    #expect(machine(.command(.prepare(own.lease))) == [.keep(own), .start(own)])
+    #expect(machine.status == MachineStatus(.ready))
+  }
+
+  @Test("a GPU that another program uses is withheld, and a lease that meets one gets another")
+  func otherPrograms() throws {
+    var machine = try Machine.running(Self.lease())
+    var gpus = Self.gpus.map { ObservedGPU(document: $0) }
+    gpus[0].use = "the lease's own work"
+    gpus[1].use = "9000 of 81920 MiB"
+    _ = machine.observe(gpus)
+    #expect(machine.status?.withheld.map(\.id) == ["GPU-2"])
+
+    let second = Self.lease("bbbbbbbb")
+    #expect(machine(.command(.prepare(second))).last == .start(Self.held(second, 3)))
+    #expect(machine(.startFailed(Self.held(second, 3), .gpuInUse(id: "GPU-3", use: "a game"))) == [.wipe("bbbbbbbb")])
+    #expect(Self.outcomes(machine(.wiped("bbbbbbbb"))) == [.busy])
+    #expect(machine(.command(.prepare(second))).last == .start(Self.held(second, 4)))
+    _ = machine.observe()
+    #expect(machine.status?.withheld == [])
   }
 
   @Test("a GPU may be missing for a while, and then its lease fails")
   func missingGPU() throws {
     var machine = try Machine.running(Self.lease(), Self.lease("bbbbbbbb"))
-    _ = machine(.gpus(Array(Self.gpus.dropFirst())))
+    _ = machine.observe(Self.gpus.dropFirst().map { ObservedGPU(document: $0) })
     #expect(machine(.timer, after: WorkerCore.patience - 1).isEmpty)
-    _ = machine(.gpus(Self.gpus))
+    _ = machine.observe()
     #expect(machine(.timer, after: 1).isEmpty, "it is back")
-    _ = machine(.gpus(Array(Self.gpus.dropFirst())))
+    _ = machine.observe(Self.gpus.dropFirst().map { ObservedGPU(document: $0) })
     #expect(machine(.timer, after: WorkerCore.patience) == [.wipe("aaaaaaaa")])
     #expect(Self.outcomes(machine(.wiped("aaaaaaaa"))) == [.failed])
     #expect(machine.core.running == ["bbbbbbbb"])
-  }
-}
-
-extension WorkerCore {
-  /// The leases that a node is told to be running when it connects.
-  fileprivate var running: [String] {
-    var (core, effects) = (self, [WorkerEffect]())
-    core.handle(.nodeConnected, now: 0, into: &effects)
-    guard case .report(let report)? = effects.first else { return [] }
-    return (report.running ?? [:]).keys.sorted()
   }
 }

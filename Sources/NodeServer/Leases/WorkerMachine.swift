@@ -15,7 +15,7 @@ struct WorkerMachine: Sendable {
   }
 
   private let genesis: Genesis
-  private let classes: [NetworkDocument.GPUClassDocument]
+  let classes: [NetworkDocument.GPUClassDocument]
   /// All of them, free or not.
   private var gpus: [LeasedGPUDocument] = []
   private(set) var idsByClass: [String: [String]] = [:]

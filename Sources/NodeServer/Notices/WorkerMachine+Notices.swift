@@ -27,13 +27,10 @@ extension WorkerMachine {
   private var classNotices: [Notice] {
     let byModel = Dictionary(grouping: gpusWithoutClass) { "\($0.name) with \($0.memoryMib) MiB" }
     return byModel.sorted { $0.key < $1.key }.map { model, gpus in
-      let message = "\(gpus.count) x \(model) cannot be sold. \(advice(about: gpus[0]))"
+      let advice = GPUClassMatching.advice(name: gpus[0].name, memoryMiB: gpus[0].memoryMib, among: classes)
+      let message = "\(gpus.count) x \(model) cannot be sold. \(advice)"
       return Notice(.gpuWithoutClass, subject: model, message)
     }
-  }
-
-  private func advice(about gpu: LeasedGPUDocument) -> String {
-    "No GPU class of this market matches it. `p2pnode classes` lists them; to sell it, join a market that has its class."
   }
 
   private var warningNotices: [Notice] {

@@ -1,4 +1,3 @@
-import NodeAPI
 import WorkerProtocol
 
 /// What a driver says of a GPU at a moment.

@@ -1,8 +1,7 @@
-import NodeAPI
 import WorkerProtocol
 
 /// Why a worker does not take a lease.
-public enum LeaseProblem: Error, Equatable, CustomStringConvertible {
+enum LeaseProblem: Error, Equatable, CustomStringConvertible {
   /// The lease's id is not one.
   case id(String)
   /// It is of an impossible number of GPUs.
@@ -13,7 +12,7 @@ public enum LeaseProblem: Error, Equatable, CustomStringConvertible {
   case setup(LeaseSetupError)
 
   /// What was wrong, with what value, and what is allowed.
-  public var description: String {
+  var description: String {
     switch self {
     case .id(let id): "the lease's id is \"\(id.prefix(80))\"; allowed: 8 to 64 digits from 0-9 and a-f"
     case .gpus(let count): "the lease is of \(count) GPUs; allowed: 1 to \(WorkerLease.mostGPUs)"

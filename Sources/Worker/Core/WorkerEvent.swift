@@ -1,24 +1,29 @@
-import NodeAPI
 import WorkerProtocol
 
 /// What happens to a worker.
-public enum WorkerEvent: Sendable {
-  /// The leases that an earlier start of the worker has kept.
+enum WorkerEvent: Sendable {
+  /// The leases that an earlier run of the worker has kept.
   case kept([HeldLease])
-  /// The machine has these GPUs.
-  case gpus([LeasedGPUDocument])
-  /// The owner has drained the machine for this reason; with nil it is in service.
-  case drained(String?)
-  /// The node's control connection has begun.
-  case nodeConnected
+  /// The lease folders that the worker cannot read. Replaces the previous list.
+  case unreadable([UnreadableLease])
+  /// The drivers have reported the machine's GPUs.
+  case gpus(GPUObservation)
+  /// The drivers cannot be asked, but containers that run keep their GPUs.
+  case gpusUnknown
+  /// What the owner's files in the storage say.
+  case owner(OwnerWishes)
+  /// The owner wants a trial now.
+  case trialRequested
+  /// The check that ``WorkerEffect/check(_:)`` started has ended.
+  case checked(CheckResult)
+  /// The node's control connection has begun. An older node does not understand a ``MachineStatus``.
+  case nodeConnected(readsStatus: Bool)
   /// The node wants something.
   case command(WorkerCommand)
   /// The container with this lease's setup serves ssh.
   case started(HeldLease)
-  /// The lease cannot run, for a reason that people can read.
-  case startFailed(HeldLease, reason: String)
-  /// The machine has no room for the lease's disk.
-  case noRoom(HeldLease)
+  /// The lease's container has not started.
+  case startFailed(HeldLease, StartFailure)
   /// The lease's container has ended without being told to.
   case exited(String)
   /// Nothing of the lease is left on the machine, or after ``WorkerEffect/close(_:)`` only its `/workspace`.
@@ -27,17 +32,59 @@ public enum WorkerEvent: Sendable {
   case timer
 }
 
-/// What a worker wants done. What concerns one lease is done in the order of the effects.
-public enum WorkerEffect: Equatable, Sendable {
+/// Why a lease's container has not started.
+enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
+  /// The machine has no room for the lease's disk.
+  case noRoom
+  /// Another program uses one of the GPUs that were chosen for a new container.
+  case gpuInUse(id: String, use: String)
+  /// The engine does not say whether the container exists.
+  case engineUnavailable(String)
+  case other(String)
+
+  var description: String {
+    switch self {
+    case .noRoom: "the machine has no room for the lease's disk"
+    case .gpuInUse: "another program uses its GPU"
+    case .engineUnavailable(let reason), .other(let reason): reason
+    }
+  }
+}
+
+/// A lease's folder whose record the worker cannot read. The worker leaves its container and files alone.
+struct UnreadableLease: Equatable, Sendable {
+  /// The folder's name.
+  var id: String
+  /// The GPUs that its container may be using; nil if that could be any.
+  var gpus: [String]?
+  var problem: String
+}
+
+/// What the owner has decided about the machine.
+struct OwnerWishes: Equatable, Sendable {
+  /// What renters are told while the machine is drained; nil while it is in service.
+  var drainReason: String?
+  var maintenance: [MaintenanceWindow] = []
+  /// Why one of the owner's files cannot be read. It may forbid sales, so nothing is sold.
+  var problem: String?
+}
+
+/// What a worker wants done. The effects that concern one lease are carried out in order.
+enum WorkerEffect: Equatable, Sendable {
   /// Tell the node, if it is connected.
   case report(WorkerMessage)
-  /// Write down what is kept of a lease, where it survives a loss of power.
+  /// Write the lease's record, so that it survives a loss of power.
   case keep(HeldLease)
-  /// Let the lease's container run with its setup: do nothing if it does, start it, or make it anew around the same
-  /// `/workspace`. Comes back as ``WorkerEvent/started(_:)`` or ``WorkerEvent/startFailed(_:reason:)``.
+  /// Make the lease's container run with its setup: adopt it, start it again, or create it around the same
+  /// `/workspace`. Comes back as ``WorkerEvent/started(_:)`` or ``WorkerEvent/startFailed(_:_:)``, unless a later effect
+  /// for the lease overtakes it.
   case start(HeldLease)
   /// Kill everything of the lease and wipe it, also while it is being started. Comes back as ``WorkerEvent/wiped(_:)``.
   case wipe(String)
   /// The same, but `/workspace` stays.
   case close(String)
+  /// Check the machine. Comes back as ``WorkerEvent/checked(_:)``.
+  case check(CheckScope)
+  /// Give these findings to the owners who have asked for a trial.
+  case answerOwner([CheckFinding])
 }

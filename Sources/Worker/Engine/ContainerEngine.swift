@@ -1,12 +1,15 @@
 import Foundation
 import Programs
 
-/// The programs that can run containers, in the order in which they are looked for.
-public enum EngineKind: String, CaseIterable, Sendable {
+/// The programs that can run containers.
+public enum EngineKind: String, CaseIterable, Codable, Sendable {
   case podman, docker
 
-  /// The first one that is installed; podman when none is.
-  public static var installed: EngineKind { allCases.first { Program.find($0.rawValue) != nil } ?? .podman }
+  /// Podman, unless it is missing or too old and docker is installed.
+  public static var installed: EngineKind {
+    let hasUsablePodman = ProgramVersion(of: "podman").map { $0 >= Podman.minimumVersion } ?? false
+    return !hasUsablePodman && Program.find("docker") != nil ? .docker : .podman
+  }
 
   /// The engine for a worker's storage, with an OCI runtime or the engine's own choice.
   func engine(runtime: String?, storage: String) -> any ContainerEngine {
@@ -17,15 +20,36 @@ public enum EngineKind: String, CaseIterable, Sendable {
   }
 }
 
+/// What an engine says about a container.
+enum ContainerState: Equatable {
+  case running(pid_t, isPaused: Bool)
+  /// It does not exist, or has no process.
+  case gone
+  /// The engine did not answer. The container may well be running.
+  case unknown(String)
+}
+
+/// A command that downloads an image, and the folders in which its progress shows.
+struct PullCommand {
+  var words: [String]
+  /// Where the layers are while they arrive.
+  var stagingFolders: [String]
+  /// Where the engine keeps its images.
+  var imageFolder: String
+}
+
 /// An engine, driven by its command line. What both engines do alike is in the extension.
 protocol ContainerEngine: Sendable {
   /// The program, and the options before each of its commands.
   var command: (program: String, options: [String]) { get }
-  /// Whether it takes devices of the Container Device Interface.
-  var hasCDI: Bool { get }
 
-  /// Fetches an image from its registry, without the provider's passwords: they are not for renters.
-  func pull(_ image: String, _ cancellation: Program.Cancellation) throws
+  /// Which files of the Container Device Interface it reads.
+  func cdiSupport() throws -> CDISupport
+
+  /// The command that fetches an image from its registry without the provider's passwords, which are not for renters.
+  ///
+  /// - Parameter staging: an empty folder that is removed afterwards.
+  func pullCommand(for image: String, staging: String) throws -> PullCommand
 
   /// The folder with the files of the image that a container holds.
   func files(heldBy holder: String, _ cancellation: Program.Cancellation) throws -> String
@@ -53,54 +77,74 @@ extension ContainerEngine {
     ).trimmingCharacters(in: .whitespacesAndNewlines)
   }
 
-  /// Runs a command that writes an image into `folder`, as long as a twentieth of that disk stays free.
-  func fill(_ folder: String, by arguments: [String], _ cancellation: Program.Cancellation) throws {
-    try run(arguments, within: .seconds(3600), cancellation) {
-      var status = statvfs()
-      guard statvfs(folder, &status) == 0, status.f_bavail < status.f_blocks / 20 else { return nil }
-      return "the machine has no room for the image"
+  func state(of name: String) -> ContainerState {
+    do throws(Program.Failure) {
+      let answer = try run(["container", "inspect", "--format", "{{.State.Pid}} {{.State.Paused}}", name])
+      let words = answer.split(separator: " ")
+      guard words.count == 2, let process = pid_t(words[0]) else {
+        return .unknown("\(command.program) describes the container as \"\(answer.prefix(80))\"")
+      }
+      return process > 0 ? .running(process, isPaused: words[1] == "true") : .gone
+    } catch {
+      // `inspect` fails alike for a missing container and a broken engine. Only a list without the name proves it gone.
+      let names = try? containers(matching: ["name=\(name)"])
+      return names?.contains(name) == false ? .gone : .unknown(error.description)
     }
   }
 
-  /// The process id of a container's first process; nil when it has none.
-  func process(of name: String) -> pid_t? {
-    let text = try? run(["container", "inspect", "--format", "{{.State.Pid}}", name])
-    return text.flatMap { pid_t($0) }.flatMap { $0 > 0 ? $0 : nil }
+  /// The first process of a container that has just been started.
+  func process(of name: String) throws -> pid_t {
+    switch state(of: name) {
+    case .running(let process, _): return process
+    case .gone: throw StorageError("the container has ended at its start\(lastWords(of: name))")
+    case .unknown(let reason): throw StartFailure.engineUnavailable(reason)
+    }
   }
 
-  /// Whether a container's processes are frozen.
-  func isPaused(_ name: String) -> Bool {
-    (try? run(["container", "inspect", "--format", "{{.State.Paused}}", name])) == "true"
+  /// The names of all containers, running or not, that pass the filters.
+  func containers(matching filters: [String]) throws(Program.Failure) -> [String] {
+    let arguments = ["ps", "--all", "--format", "{{.Names}}"] + filters.flatMap { ["--filter", $0] }
+    return try run(arguments).split(separator: "\n").map(String.init)
   }
 
   /// The leases with containers that belong to a worker's storage.
   func leases(of storage: String) throws(Program.Failure) -> [String] {
-    let filter = "label=\(ContainerPlan.storageLabel)=\(storage)"
-    return try run(["ps", "--all", "--filter", filter, "--format", "{{.Names}}"]).split(separator: "\n")
-      .map { String($0.dropFirst(ContainerPlan.name(of: "").count)) }
+    let names = try containers(matching: ["label=\(ContainerPlan.storageLabel)=\(storage)"])
+    return names.map { String($0.dropFirst(ContainerPlan.name(of: "").count)) }
   }
 
-  /// Whether an image is on this machine.
-  func hasImage(_ image: String) -> Bool { (try? run(["image", "inspect", "--format", "{{.Id}}", image])) != nil }
+  /// An image of this machine; nil when the engine answers and does not have it.
+  func inspect(image: String) throws -> ImageDetails? {
+    let answer: String
+    do {
+      answer = try run(["image", "inspect", image])
+    } catch {
+      try run(["image", "ls", "--quiet"])
+      return nil
+    }
+    return try JSONDecoder().decode([ImageDetails].self, from: Data(answer.utf8)).first
+  }
 
-  /// Removes an image; false when a container has it.
+  /// Removes an image; false when that fails, as it does while a container has the image.
   func removeImage(_ image: String) -> Bool { (try? run(["image", "rm", image])) != nil }
-
-  /// The variables that an image sets.
-  func environment(of image: String) throws -> [String: String] {
-    let text = try run(["image", "inspect", "--format", "{{json .Config.Env}}", image])
-    let lines = try JSONDecoder().decode([String]?.self, from: Data(text.utf8)) ?? []
-    let pairs = lines.map { $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init) }
-    return Dictionary(pairs.filter { $0.count == 2 }.map { ($0[0], $0[1]) }) { $1 }
-  }
 
   /// Lets a container that never runs hold an image, so that nobody removes it.
   func hold(_ image: String, as name: String) throws(Program.Failure) {
     do { try run(["create", "--name", name, "--network", "none", "--pull", "never", image, "true"]) } catch {
-      guard (try? run(["container", "inspect", "--format", "{{.Name}}", name])) != nil else { throw error }
+      guard try containers(matching: ["name=\(name)"]).contains(name) else { throw error }
     }
   }
 
-  /// The last lines that a container's first process has written.
-  func lastWords(of name: String) -> String { (try? run(["logs", "--tail", "3", name])) ?? "" }
+  /// The image that a container holds. A tag may have moved to another image since.
+  func image(heldBy holder: String) throws -> ImageDetails {
+    let id = try run(["container", "inspect", "--format", "{{.Image}}", holder])
+    guard let image = try inspect(image: id) else { throw StorageError("the image \(id) is gone") }
+    return image
+  }
+
+  /// The last line that a container has written, as the end of an error message.
+  func lastWords(of name: String) -> String {
+    let log = (try? run(["logs", "--tail", "3", name])) ?? ""
+    return log.split(separator: "\n").last.map { ": \($0.prefix(300))" } ?? ""
+  }
 }

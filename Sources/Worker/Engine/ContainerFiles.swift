@@ -1,4 +1,4 @@
-import NodeAPI
+import Market
 
 /// The files that a lease's container reads at its start. They run inside of it, with the image's own shell.
 enum ContainerFiles {
@@ -10,6 +10,8 @@ enum ContainerFiles {
   static let standIns = "/run/p2pnode/gpus"
   /// The port of the ssh server, on the container's loopback address.
   static let port: UInt16 = 2222
+  /// The ssh server's receive window. Dropbear 2020.81, which Ubuntu 22.04 has, refuses to start with a larger one.
+  static let receiveWindow = 1 << 20
 
   /// The command line of one of the worker's programs.
   static func tool(_ name: String) -> [String] {
@@ -19,11 +21,19 @@ enum ContainerFiles {
   /// The commands that let the setup's keys in, and no others.
   static let letKeysIn = "rm -rf /workspace/.ssh/authorized_keys; cat \(folder)/keys > /workspace/.ssh/authorized_keys"
 
-  /// The first process of the container: it starts the start command, and becomes the ssh server, which also collects
+  /// The command that explains a kill for lack of memory in the lease's log and on all terminals.
+  static let announceOutOfMemory = """
+    for output in /proc/1/fd/2 /dev/pts/[0-9]*; do cat \(folder)/out-of-memory >> "$output"; done 2> /dev/null; true
+    """
+
+  /// The first process of the container. It runs the start command and becomes the ssh server, which also collects
   /// processes that lost their parent. Its output is the lease's log.
   ///
-  /// The server looks in `/etc/passwd` for root's home and shell, so root's line is written anew.
-  static let start = """
+  /// The server looks in `/etc/passwd` for root's home and shell, so root's line is replaced.
+  ///
+  /// - Parameter logsConnections: whether the log gets all of the server's messages, and not only those about its options.
+  static func start(logsConnections: Bool) -> String {
+    """
     #!/bin/sh
     exec 2>&1
     umask 022
@@ -45,19 +55,22 @@ enum ContainerFiles {
     if [ -f \(folder)/command ]; then
       (
         . \(folder)/environment
-        cd /workspace
-        "$SHELL" \(folder)/command
+        . \(folder)/directory
+        "$SHELL" -c '. \(folder)/profile; . \(folder)/command'
         echo "[the start command has ended with status $?]"
       ) < /dev/null &
     fi
-    exec \(tools)/ld.so --library-path \(tools)/lib \(tools)/dropbear \\
-      -F -E -m -s -W 4194304 -P \(folder)/none -r \(folder)/host-key -c \(folder)/shell -p 127.0.0.1:\(port) \\
-      < /dev/null > /dev/null 2>&1
+    exec \(tool("dropbear").joined(separator: " ")) \(logsConnections ? "-E" : "") \\
+      -F -m -s -W \(receiveWindow) -P \(folder)/none -r \(folder)/host-key -c \(folder)/shell -p 127.0.0.1:\(port) \\
+      < /dev/null > /dev/null
 
     """
+  }
 
   /// What the ssh server runs for each shell, command and copy. The environment is the same in all of them and in the
   /// start command, which no login shell guarantees.
+  ///
+  /// Copies start in `/workspace` and run none of the image's scripts, whose output would corrupt them.
   static let shell = """
     #!/bin/sh
     words=$SSH_ORIGINAL_COMMAND
@@ -65,24 +78,85 @@ enum ContainerFiles {
     . \(folder)/environment
     cd /workspace
     case $words in
-      */sftp-server) exec \(tools)/ld.so --library-path \(tools)/lib \(tools)/sftp-server ;;
-      '')
-        [ ! -f \(folder)/notice ] || cat \(folder)/notice
-        exec "$SHELL"
-        ;;
-      *) exec "$SHELL" -c "$words" ;;
+      */sftp-server) exec \(tool("sftp-server").joined(separator: " ")) ;;
+      'scp '*-[tf]' '* | *'rsync --server '*) exec /bin/sh -c "$words" ;;
     esac
+    . \(folder)/directory
+    if [ -z "$words" ]; then
+      [ ! -f \(folder)/notice ] || cat \(folder)/notice
+      [ -t 0 ] || exec "$SHELL" -c '. \(folder)/profile; exec "$SHELL"'
+      case $SHELL in */bash) exec "$SHELL" --rcfile \(folder)/interactive ;; esac
+      ENV=\(folder)/interactive exec "$SHELL"
+    fi
+    words=". \(folder)/profile; $words"
+    # The worker announces a lack of memory on terminals. Without one, the renter would only see "Killed".
+    [ ! -t 0 ] || exec "$SHELL" -c "$words"
+    count_kills() {
+      kills=0
+      for file in /sys/fs/cgroup/memory.events /sys/fs/cgroup/memory/memory.oom_control; do
+        [ -r $file ] || continue
+        while read -r key count; do [ "$key" != oom_kill ] || kills=$count; done < $file
+      done
+    }
+    count_kills
+    kills_before=$kills
+    "$SHELL" -c "$words"
+    status=$?
+    count_kills
+    [ "$kills" = "$kills_before" ] || cat \(folder)/out-of-memory >&2
+    exit $status
 
     """
 
+  /// Runs the image's profile scripts. `/etc/profile` itself is left out, since it would reset the image's `PATH`.
+  static func profile(setup: [String: String]) -> String {
+    """
+    for p2pnode_script in /etc/profile.d/*.sh; do
+      [ ! -r "$p2pnode_script" ] || . "$p2pnode_script" < /dev/null > /dev/null 2>&1
+    done
+    unset p2pnode_script
+    \(exports(setup.filter { $0.key != "PATH" }))
+    """
+  }
+
+  /// What an interactive shell reads. A login file usually reads `.bashrc` itself.
+  static let interactive = """
+    . \(folder)/profile
+    p2pnode_login=/dev/null
+    for p2pnode_file in .profile ${BASH_VERSION:+.bash_login .bash_profile}; do
+      [ ! -r "$HOME/$p2pnode_file" ] || p2pnode_login=$HOME/$p2pnode_file
+    done
+    . "$p2pnode_login"
+    if [ -n "$BASH_VERSION" ] && [ -r "$HOME/.bashrc" ] && ! grep -qs bashrc "$p2pnode_login"; then . "$HOME/.bashrc"; fi
+    unset p2pnode_login p2pnode_file
+
+    """
+
+  /// Changes to the image's working directory, or to `/workspace` if it has none.
+  static func directory(_ path: String?) -> String {
+    "cd -- \((path ?? "/workspace").shellWord) 2> /dev/null || cd /workspace\n"
+  }
+
+  static func outOfMemory(limitBytes: Int64) -> String {
+    "[a program was killed because the lease ran out of memory: it has \(limitBytes >> 20) MiB of RAM, including "
+      + "/dev/shm. Use smaller batches or fewer workers, or rent more GPUs, which come with more RAM]\n"
+  }
+
   /// A script that sets the variables of the image and then those of the setup.
-  static func environment(image: [String: String], setup: [String: String]) -> String {
+  static func environment(image: [String: String], setup: [String: String], home: String) -> String {
     var variables = image.merging(setup) { $1 }
-    variables["HOME"] = setup["HOME"] ?? "/workspace"
-    variables["PATH"] =
-      (variables["PATH"] ?? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin") + ":\(tools)/bin"
-    let lines = variables.sorted { $0.key < $1.key }.map { "export \($0.key)=\($0.value.shellWord)\n" }
+    variables["HOME"] = setup["HOME"] ?? home
+    let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+    variables["PATH"] = (variables["PATH"] ?? usualPath) + ":\(tools)/bin"
     let shell = "SHELL=/bin/sh\n[ ! -x /bin/bash ] || SHELL=/bin/bash\nexport SHELL\n"
-    return shell + lines.joined()
+    return shell + exports(variables)
+  }
+
+  /// A shell cannot set a name such as `discovery.type`, so those are left out. `command` keeps a read-only name such as
+  /// `UID` from ending the shell.
+  private static func exports(_ variables: [String: String]) -> String {
+    let valid = variables.filter { $0.key.wholeMatch(of: /[A-Za-z_][A-Za-z0-9_]*/) != nil }
+    let lines = valid.sorted { $0.key < $1.key }.map { "command export \($0.key)=\($0.value.shellWord) 2> /dev/null\n" }
+    return lines.joined()
   }
 }

@@ -1,29 +1,5 @@
-import NodeAPI
-
 /// Everything that the container engine is told of a lease's container.
 struct ContainerPlan: Equatable {
-  /// What a lease may take of the machine.
-  struct Share: Equatable {
-    /// Cores, in thousandths.
-    var milliCPUs: Int64
-    var memoryBytes: Int64
-    var processes: Int64
-
-    /// What is enough to copy files out.
-    static let forFetching = Share(gpus: 1, of: 1, cores: 1, memoryBytes: 512 << 20, processes: 256)
-
-    /// The share of `gpus` in a machine with `all` GPUs. A sixteenth of the memory, at least 256 MiB, is for the machine
-    /// itself.
-    init(gpus: Int, of all: Int, cores: Int, memoryBytes: Int64, processes: Int64) {
-      precondition(gpus > 0 && gpus <= all)
-      let (part, whole) = (Int64(gpus), Int64(all))
-      milliCPUs = max(Int64(cores) * 1000 * part / whole, 500)
-      let own = max(memoryBytes / 16, 256 << 20)
-      self.memoryBytes = max((memoryBytes - own) * part / whole, 64 << 20)
-      self.processes = min(max(processes * part / whole, 256), 65_536)
-    }
-  }
-
   /// A file or folder of the machine that the container sees.
   struct Mount: Equatable {
     var source: String
@@ -39,7 +15,7 @@ struct ContainerPlan: Equatable {
   var root: String
   /// The folder with the worker's programs.
   var tools: String
-  var share: Share
+  var share: ResourceShare
   var mounts: [Mount]
   var gpus: [MachineGPU]
   var network: String
@@ -60,6 +36,8 @@ struct ContainerPlan: Equatable {
     "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE", "SETGID", "SETUID",
   ]
 
+  static let noNewPrivileges = ["--security-opt", "no-new-privileges"]
+
   /// What the container runs.
   static let firstProcess = ["/bin/sh", "\(ContainerFiles.folder)/start"]
 
@@ -72,12 +50,12 @@ struct ContainerPlan: Equatable {
       [
         "--name", name, "--label", "\(Self.storageLabel)=\(storage)",
         "--cap-drop", "all",
-        "--security-opt", "no-new-privileges",
         "--cpus", "\(share.milliCPUs / 1000).\(String(share.milliCPUs % 1000 + 1000).dropFirst())",
         "--memory", "\(share.memoryBytes)", "--memory-swap", "\(share.memoryBytes)",
         "--shm-size", "\(share.memoryBytes / 2)", "--pids-limit", "\(share.processes)",
         "--ulimit", "core=0:0", "--log-opt", "max-size=64m",
       ] + processLimits
+    if let cpus = share.cpus { arguments += ["--cpuset-cpus", CPUList.text(of: cpus)] }
     arguments += Self.capabilities.flatMap { ["--cap-add", $0] }
     for mount in [Mount(source: tools, target: ContainerFiles.tools)] + mounts {
       arguments += ["--volume", "\(mount.source):\(mount.target)\(mount.isReadOnly ? ":ro" : "")"]
@@ -87,12 +65,13 @@ struct ContainerPlan: Equatable {
 
   /// The options that give a container these GPUs and no others.
   static func options(for gpus: [MachineGPU]) -> [String] {
-    var (devices, ids): (Set<String>, [String]) = ([], [])
+    var devices: Set<String> = []
+    var ids: [String] = []
     for gpu in gpus {
       switch gpu.access {
       case .devices(let names): devices.formUnion(names)
       case .dockerOption: ids.append(gpu.document.id)
-      case .standIn: break
+      case .standIn, .unavailable: break
       }
     }
     // NVIDIA's own runtime would add whatever GPUs the variable names. Docker reads its option as a line of CSV.

@@ -14,14 +14,25 @@ struct Docker: ContainerEngine {
 
   /// An empty folder for its settings keeps the provider's passwords and proxies from renters.
   var command: (program: String, options: [String]) { ("docker", ["--config", storage + "/no-settings"]) }
-  var hasCDI: Bool { (try? run(["info", "--format", "{{json .CDISpecDirs}}"]))?.contains("/") ?? false }
 
   /// Has a folder for each unpacked image, named by the image's id.
   private var unpacked: String { storage + "/images" }
   private static let emptyImage = "p2pnode-empty"
+  /// Where docker stages layers when it keeps its images in containerd, as new installations do.
+  private static let containerdStaging = "/var/lib/containerd/io.containerd.content.v1.content/ingest"
 
-  func pull(_ image: String, _ cancellation: Program.Cancellation) throws {
-    try fill(run(["info", "--format", "{{.DockerRootDir}}"]), by: ["pull", "--quiet", image], cancellation)
+  func cdiSupport() throws -> CDISupport {
+    // Versions without CDI lack the field, and a template that names it fails like a daemon that is down.
+    let info = try run(["info", "--format", "{{.ServerVersion}} {{json .}}"])
+    guard info.first?.isNumber == true else { throw StorageError("docker's daemon does not answer") }
+    return info.contains(#""CDISpecDirs":["/"#) ? .current : .none
+  }
+
+  func pullCommand(for image: String, staging: String) throws -> PullCommand {
+    let root = try run(["info", "--format", "{{.DockerRootDir}}"])
+    return PullCommand(
+      words: [command.program] + command.options + ["pull", "--quiet", image],
+      stagingFolders: [root + "/tmp", Self.containerdStaging], imageFolder: root)
   }
 
   func files(heldBy holder: String, _ cancellation: Program.Cancellation) throws -> String {
@@ -35,10 +46,15 @@ struct Docker: ContainerEngine {
       atPath: work + "/root", withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
     // The image may have devices and programs with root's rights: no user of the machine may get at them.
     chmod(unpacked, 0o700)
-    try fill(work, by: ["export", "--output", work + "/tar", holder], cancellation)
+    // Through a pipe, since an archive in between would be a third copy of the image.
+    let unpack = #"set -o pipefail; "$@" | tar --extract --numeric-owner --directory "$0""#
+    let export = [command.program] + command.options + ["export", holder]
     try Program.run(
-      "tar", ["--extract", "--numeric-owner", "--file", work + "/tar", "--directory", work + "/root"],
-      within: .seconds(3600), cancellation: cancellation)
+      "bash", ["-c", unpack, work + "/root"] + export, within: .seconds(6 * 3600), cancellation: cancellation
+    ) {
+      guard let space = try? DiskSpace(at: work), space.freeBytes < space.floorBytes else { return nil }
+      return ImagePull.noRoom
+    }
     try Program.run("sync", ["--file-system", work], within: .seconds(600))
     // Another lease with the same image may have been faster.
     guard rename(work + "/root", folder) == 0 || errno == ENOTEMPTY else { throw StorageError(errno: errno, folder) }
@@ -46,25 +62,26 @@ struct Docker: ContainerEngine {
   }
 
   func removeUnusedFiles() throws {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: unpacked)) ?? []
+    let names = try DurableFile.names(in: unpacked)
     let images = try run(["image", "ls", "--all", "--quiet", "--no-trunc"])
     for name in names where !images.contains(name.prefix { $0 != "." }) { try Program.remove("\(unpacked)/\(name)") }
   }
 
   func start(_ plan: ContainerPlan, secure: (pid_t) throws -> Void) throws {
     let holder = Self.networkHolder(of: plan.name)
-    if !hasImage(Self.emptyImage) { try makeImage(Self.emptyImage, of: [], in: plan.root) }
+    if try inspect(image: Self.emptyImage) == nil { try makeImage(Self.emptyImage, of: [], in: plan.root) }
     try run(
       ["run", "--detach", "--name", holder, "--hostname", plan.hostname, "--network", plan.network, "--read-only"]
         + ["--cap-drop", "all", "--volume", "\(plan.tools):\(ContainerFiles.tools):ro", Self.emptyImage]
         + ContainerFiles.tool("sleep") + ["infinity"])
-    guard let process = process(of: holder) else { throw StorageError("the container has no network") }
-    try secure(process)
+    try secure(try process(of: holder))
 
     let (folders, others) = try top(of: plan.root)
     try makeImage(plan.name, of: others, in: plan.root)
-    let own = ["--read-only", "--network", "container:\(holder)", "--log-driver", "json-file"]
-    let mounts = folders.flatMap { ["--volume", "\(plan.root)/\($0):/\($0)"] }
+    let own =
+      ["--read-only", "--network", "container:\(holder)", "--log-driver", "json-file"] + ContainerPlan.noNewPrivileges
+    let covered = Set(plan.mounts.map(\.target))
+    let mounts = folders.filter { !covered.contains("/" + $0) }.flatMap { ["--volume", "\(plan.root)/\($0):/\($0)"] }
     let runtime = runtime.map { ["--runtime", $0] } ?? []
     try run(["run", "--detach"] + own + runtime + mounts + plan.options + [plan.name] + ContainerPlan.firstProcess)
   }
@@ -79,7 +96,8 @@ struct Docker: ContainerEngine {
   /// The names at the top of a root. A link never counts as a folder, since the engine would follow it on the machine.
   private func top(of root: String) throws -> (folders: [String], others: [String]) {
     for name in ["etc", "root", "run", "tmp"] { mkdir("\(root)/\(name)", 0o755) }
-    var (folders, others): ([String], [String]) = ([], [])
+    var folders: [String] = []
+    var others: [String] = []
     for name in try FileManager.default.contentsOfDirectory(atPath: root).sorted() {
       var status = stat()
       guard !["dev", "proc", "sys", "workspace"].contains(name), !name.utf8.contains(UInt8(ascii: ":")),

@@ -3,19 +3,27 @@ import Programs
 
 /// Podman, which runs a container in any folder and can pause between making its network and starting it.
 struct Podman: ContainerEngine {
+  /// Older versions lack `rm --time` and read no CDI files in YAML.
+  static let minimumVersion = ProgramVersion(4, 3)
+
   var runtime: String?
   var storage: String
 
   var command: (program: String, options: [String]) { ("podman", runtime.map { ["--runtime", $0] } ?? []) }
-  var hasCDI: Bool { true }
 
-  func pull(_ image: String, _ cancellation: Program.Cancellation) throws {
-    let passwords = storage + "/no-passwords.json"
-    try "{}".write(toFile: passwords, atomically: true, encoding: .utf8)
+  func cdiSupport() throws -> CDISupport {
+    guard let version = ProgramVersion(in: try run(["--version"])) else { throw StorageError("podman has no version") }
+    return version >= ProgramVersion(5, 1) ? .current : .onlyVersion5
+  }
+
+  func pullCommand(for image: String, staging: String) throws -> PullCommand {
+    let passwords = staging + "/no-passwords.json"
+    try DurableFile.replace(passwords, with: Array("{}".utf8))
     // Other transports than a registry's would read the machine's files.
-    try fill(
-      run(["info", "--format", "{{.Store.GraphRoot}}"]),
-      by: ["pull", "--quiet", "--authfile", passwords, "docker://\(image)"], cancellation)
+    let pull = ["pull", "--quiet", "--authfile", passwords, "docker://\(image)"]
+    return PullCommand(
+      words: ["env", "TMPDIR=\(staging)", command.program] + command.options + pull, stagingFolders: [staging],
+      imageFolder: try run(["info", "--format", "{{.Store.GraphRoot}}"]))
   }
 
   func files(heldBy holder: String, _ cancellation: Program.Cancellation) throws -> String {
@@ -26,15 +34,18 @@ struct Podman: ContainerEngine {
   func removeUnusedFiles() {}
 
   func start(_ plan: ContainerPlan, secure: (pid_t) throws -> Void) throws {
-    let own = [
+    var own = [
       "--hostname", plan.hostname, "--network", plan.network, "--no-hosts", "--http-proxy=false",
       "--log-driver", "k8s-file",
     ]
-    let names = plan.network == "none" ? [] : ["--dns", "none"]
-    try run(["create"] + own + names + plan.options + ["--rootfs", plan.root] + ContainerPlan.firstProcess)
+    if plan.network != "none" { own += ["--dns", "none"] }
+    // Under AppArmor this option stacks the container's profile with the runtime's, which is reported to block networking
+    // and signals on Ubuntu 24.04. The root and /workspace are mounted nosuid in any case.
+    let hasAppArmor = DurableFile.kernelText("/sys/module/apparmor/parameters/enabled") == "Y"
+    if !hasAppArmor { own += ContainerPlan.noNewPrivileges }
+    try run(["create"] + own + plan.options + ["--rootfs", plan.root] + ContainerPlan.firstProcess)
     try run(["init", plan.name])
-    guard let process = process(of: plan.name) else { throw StorageError("the container has no process") }
-    try secure(process)
+    try secure(try process(of: plan.name))
     try run(["start", plan.name])
   }
 

@@ -1,38 +1,118 @@
 import Foundation
-import NodeAPI
-import Yams
 
-/// The devices of the Container Device Interface that this machine describes (https://github.com/cncf-tags/container-device-interface).
+/// NVIDIA's GPUs as the machine's CDI files describe them.
 struct CDIDevices {
-  /// The folders in which engines look; what stands in a later one counts.
+  /// The folders in which engines look. A later folder overrides an earlier one.
   static let folders = ["/etc/cdi", "/var/run/cdi"]
+  private static let kind = "nvidia.com/gpu"
 
-  /// A file's part that matters here.
-  private struct Specification: Decodable {
-    struct Device: Decodable { var name: String }
-    var kind: String
-    var devices: [Device]
+  /// One description of a GPU.
+  struct Description {
+    var file: String
+    var specification: CDISpecification
+    var device: CDISpecification.Device
   }
 
-  /// The devices' full names, such as `nvidia.com/gpu=0`.
-  private(set) var names: Set<String> = []
+  /// Why a container cannot get a GPU through CDI.
+  struct Problem: Error, Equatable {
+    var detail: String
+    var fix: String
+  }
 
-  /// Reads the files in `folders`, which are JSON or YAML; one that cannot be read has no devices, as for the engines.
+  private let folders: [String]
+  private var files: [(path: String, specification: CDISpecification)] = []
+  /// The files that cannot be read, which engines ignore too.
+  private var damaged: [String] = []
+
   init(in folders: [String] = folders) {
+    self.folders = folders
     for folder in folders {
-      for file in ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted() {
-        guard [".json", ".yaml", ".yml"].contains(where: file.hasSuffix),
-          let text = try? String(contentsOfFile: "\(folder)/\(file)", encoding: .utf8),
-          let specification = try? YAMLDecoder().decode(Specification.self, from: text)
-        else { continue }
-        for device in specification.devices { names.insert("\(specification.kind)=\(device.name)") }
+      let names = (try? DurableFile.names(in: folder)) ?? []
+      for name in names where name.hasSuffix(".json") || name.hasSuffix(".yaml") {
+        let path = "\(folder)/\(name)"
+        guard let bytes = try? DurableFile.read(path), let specification = try? CDISpecification.parse(bytes) else {
+          damaged.append(path)
+          continue
+        }
+        if specification.kind == Self.kind { files.append((path, specification)) }
       }
     }
   }
 
-  /// The device of a GPU, by its id or else by its number; nil when none is described.
-  func name(of gpu: DeviceDocument) -> String? {
-    let kind = gpu.vendor == "AMD" ? "amd.com/gpu" : "nvidia.com/gpu"
-    return [gpu.uuid, "\(gpu.index)"].compactMap { $0.map { "\(kind)=\($0)" } }.first(where: names.contains)
+  static func generateCommand(output: String = "/etc/cdi/nvidia.yaml") -> String {
+    "sudo nvidia-ctk cdi generate --output=\(output)"
+  }
+
+  /// The description that an engine would use for a GPU, found by its id or else by its number.
+  ///
+  /// - Returns: nil when no file has the GPU.
+  func description(ofGPU id: String, index: Int) throws(Problem) -> Description? {
+    for name in [id, "\(index)"] {
+      for folder in folders.reversed() {
+        let found = files.filter { $0.path.hasPrefix(folder + "/") }.compactMap { path, specification in
+          let device = specification.devices.first { $0.name == name }
+          return device.map { Description(file: path, specification: specification, device: $0) }
+        }
+        guard let description = found.first else { continue }
+        guard found.count == 1 else {
+          let paths = found.map(\.file).joined(separator: " and ")
+          throw Problem(detail: "\(paths) both describe it, so engines use neither", fix: "remove the older file")
+        }
+        try Self.checkFiles(of: description)
+        return description
+      }
+    }
+    if let path = damaged.last(where: { $0.contains("nvidia") }) {
+      throw Problem(detail: "\(path) is damaged", fix: Self.generateCommand(output: path))
+    }
+    return nil
+  }
+
+  private static func checkFiles(of description: Description) throws(Problem) {
+    let required = description.specification.requiredFiles(of: description.device)
+    guard let missing = required.first(where: { access($0, F_OK) != 0 }) else { return }
+    throw Problem(
+      detail: "\(description.file) names \(missing), which does not exist; this happens after a driver update",
+      fix: generateCommand(output: description.file))
+  }
+}
+
+/// Copies of newer CDI files in a version that an older engine reads.
+///
+/// NVIDIA's toolkit 1.19 and later writes version 0.7.0, and rewrites its file after each driver update. All that the copy
+/// lacks are the devices' groups, which root in a container does not need.
+struct CDICopies {
+  private let name: String
+  private let folder: String
+
+  /// - Parameter storage: that of the worker, since each worker has its own copies.
+  init(storage: String, folder: String = CDIDevices.folders[1]) {
+    name = "p2pnode-" + Fingerprint.of([storage])
+    self.folder = folder
+  }
+
+  /// Writes the copy of a description unless it is up to date.
+  ///
+  /// - Returns: the device's name for the engine.
+  func copy(_ description: CDIDevices.Description) throws -> String {
+    let suffix = Fingerprint.of([description.file])
+    var copy = description.specification
+    copy.cdiVersion = CDISpecification.version
+    copy.kind = "p2pnode.local/\(name)-\(suffix)"
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    let bytes = Array(try encoder.encode(copy))
+    let path = "\(folder)/\(name)-\(suffix).json"
+    if try DurableFile.read(path) != bytes {
+      if mkdir(folder, 0o755) != 0, errno != EEXIST { throw StorageError(errno: errno, folder) }
+      try DurableFile.replace(path, with: bytes, mode: 0o644)
+    }
+    return "\(copy.kind)=\(description.device.name)"
+  }
+
+  func removeAll() throws {
+    for file in try DurableFile.names(in: folder) where file.hasPrefix(name + "-") {
+      try DurableFile.remove("\(folder)/\(file)")
+    }
   }
 }

@@ -1,7 +1,6 @@
 import Foundation
 import Hardware
 import Leases
-import NodeAPI
 import WorkerProtocol
 
 /// The GPUs that a program in a lease's container has.
@@ -20,7 +19,18 @@ public enum InsideView {
         found.problem = "the GPUs do not compute: \(error)"
       }
     }
-    return products.reduce(Array(try NodeJSON.encode(found)) + [0x0A], +)
+    return products.reduce(try WorkerJSON.line(found), +)
+  }
+
+  /// What the drivers report, as the worker reads it.
+  public static func devices() async throws -> [UInt8] { try WorkerJSON.line(await HardwareProbe.read()) }
+
+  /// Looks a name up as a program in the container would.
+  public static func resolve(_ name: String) throws {
+    var addresses: UnsafeMutablePointer<addrinfo>?
+    let status = getaddrinfo(name, nil, nil, &addresses)
+    guard status == 0 else { throw StorageError("\(name): \(String(cString: gai_strerror(status)))") }
+    freeaddrinfo(addresses)
   }
 
   private static func realGPUs() async -> GPUCheckDocument {
@@ -41,8 +51,9 @@ public enum InsideView {
   }
 
   private static func compute(_ checks: [CapacityCheck]) throws -> [[UInt8]] {
-    // Only the makers' drivers: the image may have one that computes on the processor.
-    setenv("OCL_ICD_VENDORS", ContainerFiles.tools + "/vendors", 1)
+    // Only the makers' drivers: the image may have one that computes on the processor. NVIDIA's loader and older ones
+    // of ROCm append a file's name to this folder without a slash.
+    setenv("OCL_ICD_VENDORS", ContainerFiles.tools + "/vendors/", 1)
     let devices = try OpenCLDevice.all()
     guard devices.count == checks.count else { throw StorageError("OpenCL finds \(devices.count) of \(checks.count)") }
     return try zip(devices, checks).map { try $0.multiply($1.left, $1.right, size: CapacityCheck.size) }
@@ -51,7 +62,7 @@ public enum InsideView {
   private static func descriptions(in folder: String) -> [LeasedGPUDocument] {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
     return names.filter { $0.hasSuffix(".json") }.sorted().compactMap { name in
-      FileManager.default.contents(atPath: "\(folder)/\(name)").flatMap { try? NodeJSON.decode(from: $0) }
+      FileManager.default.contents(atPath: "\(folder)/\(name)").flatMap { try? WorkerJSON.decode(from: $0) }
     }
   }
 }

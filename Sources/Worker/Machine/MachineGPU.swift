@@ -1,9 +1,8 @@
 import Foundation
-import NodeAPI
 import WorkerProtocol
 
 /// A GPU of this machine, and how a container gets it.
-public struct MachineGPU: Hashable, Sendable {
+struct MachineGPU: Hashable, Sendable {
   /// How a container gets a GPU.
   enum Access: Hashable, Sendable {
     /// A device of the Container Device Interface, such as `nvidia.com/gpu=GPU-…`, or files in `/dev`.
@@ -12,39 +11,46 @@ public struct MachineGPU: Hashable, Sendable {
     case dockerOption
     /// There is no such GPU: the container gets a file that describes it.
     case standIn
+    /// A container cannot get it.
+    case unavailable(reason: String, fix: String)
   }
 
-  var document: LeasedGPUDocument
+  var observed: ObservedGPU
   var access: Access
-  /// What it did when it was found; nil of a stand-in.
+  /// Its number among its driver's GPUs.
+  var index = 0
+  var vendor: String?
+  /// Whether the owner has chosen it for rent.
+  var isChosen = true
+  /// The device files and the CDI file behind ``access``.
+  var files: [String] = []
+  /// What it did when it was found; nil for a stand-in.
   var sample: GPUSample?
+
+  var document: LeasedGPUDocument { observed.document }
+  var id: String { observed.id }
 }
 
 /// GPUs that only exist in a file, for a test network on machines without any.
 enum StandInGPUs {
   /// The GPUs in the file at `path`, a JSON array of ``LeasedGPUDocument``.
   static func read(_ path: String) throws -> [MachineGPU] {
-    guard let bytes = FileManager.default.contents(atPath: path) else { throw StorageError(errno: errno, path) }
-    let documents: [LeasedGPUDocument]
-    do { documents = try NodeJSON.decodeStrictly(from: bytes) } catch { throw StorageError("\(path): \(error)") }
-    for (index, document) in documents.enumerated() {
-      guard isName(document.id) else {
+    guard let bytes = try DurableFile.read(path) else { throw StorageError(errno: ENOENT, path) }
+    let objects = (try? JSONSerialization.jsonObject(with: Data(bytes))) as? [[String: Any]]
+    guard let documents = try? WorkerJSON.decode([LeasedGPUDocument].self, from: bytes),
+      objects?.allSatisfy({ $0.count == 3 }) == true
+    else { throw StorageError("\(path) is not a JSON list of objects with exactly the fields id, name and memory_mib") }
+
+    return try documents.enumerated().map { index, document in
+      // The id becomes part of a file's name.
+      guard document.id.wholeMatch(of: /[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}/) != nil else {
         throw StorageError(
           "\(path): the id is \"\(document.id)\"; allowed: 1 to 64 of A-Z, a-z, 0-9, \".\", \"_\" and \"-\"")
       }
       guard !documents[..<index].contains(where: { $0.id == document.id }) else {
         throw StorageError("\(path): the id \"\(document.id)\" is there twice")
       }
+      return MachineGPU(observed: ObservedGPU(document: document), access: .standIn, index: index)
     }
-    return documents.map { MachineGPU(document: $0, access: .standIn) }
-  }
-
-  /// Whether `id` can be a file's name.
-  private static func isName(_ id: String) -> Bool {
-    (1...64).contains(id.utf8.count) && !id.hasPrefix(".")
-      && id.utf8.allSatisfy { byte in
-        (0x30...0x39).contains(byte) || (0x41...0x5A).contains(byte) || (0x61...0x7A).contains(byte)
-          || "._-".utf8.contains(byte)
-      }
   }
 }

@@ -1,61 +1,95 @@
 import Foundation
 import Hardware
-import NodeAPI
 import Programs
 import Synchronization
 import WorkerProtocol
 
 /// The GPUs of this machine, as they were found last.
 final class MachineGPUs: Sendable {
-  private let found = Mutex<[MachineGPU]>([])
+  struct Inventory: Sendable {
+    /// In the drivers' order.
+    var gpus: [MachineGPU] = []
+    var driver: String?
+    /// What the drivers report about single GPUs, such as one that has fallen off the bus.
+    var problems: [String] = []
+    /// Why the last look failed. The GPUs are then those of an earlier look.
+    var failure: String?
+
+    /// Whether the driver's libraries were updated while its kernel module is still the old one. Running containers keep
+    /// the old libraries, and their GPUs.
+    var needsReboot: Bool { failure?.contains("VERSION_MISMATCH") ?? false }
+  }
+
+  private let found = Mutex(Inventory())
+  /// Looks take turns, so that an older result never replaces a newer one.
+  private let turn = Mutex(())
   private let settings: WorkerSettings
 
   init(_ settings: WorkerSettings) { self.settings = settings }
 
-  /// The GPUs in the drivers' order.
-  var gpus: [MachineGPU] { found.withLock { $0 } }
+  var inventory: Inventory { found.withLock { $0 } }
+  var gpus: [MachineGPU] { inventory.gpus }
 
-  /// Looks again.
-  ///
-  /// - Throws: when nobody can say which GPUs there are; the list then stays as it was.
-  func look() throws {
-    let gpus = try settings.standIns.map(StandInGPUs.read) ?? Self.real(settings)
-    found.withLock { $0 = gpus }
-  }
-
-  private static func real(_ settings: WorkerSettings) throws -> [MachineGPU] {
-    try ask(settings).compactMap { gpu, access in
-      guard let access, let id = gpu.uuid else { return nil }
-      return MachineGPU(
-        document: LeasedGPUDocument(id: id, name: gpu.name, memoryMib: gpu.vramMib), access: access,
-        sample: GPUSample(source: gpu.source, loadPercent: gpu.loadPercent, watts: gpu.drawWatts, usedMiB: gpu.usedMib))
+  /// Asks the drivers again.
+  @discardableResult
+  func look() -> Inventory {
+    turn.withLock { _ in
+      var inventory = inventory
+      do {
+        inventory = try settings.standIns.map { Inventory(gpus: try StandInGPUs.read($0)) } ?? askDrivers()
+        for index in inventory.gpus.indices { choose(&inventory.gpus[index]) }
+      } catch {
+        inventory.failure = "\(error)"
+      }
+      found.withLock { [inventory] in $0 = inventory }
+      return inventory
     }
   }
 
-  /// Asks the drivers in a process of its own, so that one that crashes or hangs takes no lease with it.
-  ///
-  /// - Returns: the GPUs, each with the way in which a container gets it; nil when it cannot be leased.
-  static func ask(_ settings: WorkerSettings) throws -> [(gpu: DeviceDocument, access: MachineGPU.Access?)] {
-    let text = try Program.run(
-      settings.program, ["devices", "--json", "--data", "/nonexistent"], within: HardwareProbe.deadline * 2)
-    let document = try NodeJSON.decode(DevicesDocument.self, from: text.utf8)
-    // One maker's driver may be installed and broken beside the GPUs of the other.
-    if document.devices.isEmpty, let failed = document.sources.first(where: { $0.state == "failed" }) {
-      throw StorageError("\(failed.source): \(failed.detail ?? "it failed")")
+  private func choose(_ gpu: inout MachineGPU) {
+    gpu.isChosen = settings.gpus.isEmpty || settings.gpus.contains(where: gpu.isNamed)
+    if case .unavailable = gpu.access {
+      gpu.observed.isForRent = false
+    } else {
+      gpu.observed.isForRent = gpu.isChosen
     }
-    let described = settings.containers.hasCDI ? CDIDevices() : CDIDevices(in: [])
-    let hasOption = settings.engine == .docker && Program.find("nvidia-container-runtime-hook") != nil
-    let amd = AMDRenderDevice.all()
-    return document.devices.map { ($0, access(to: $0, described, amd: amd, hasDockerOption: hasOption)) }
   }
 
-  /// CDI comes first: what an engine's own option adds can vanish from a running container when systemd reloads.
-  static func access(
-    to gpu: DeviceDocument, _ described: CDIDevices, amd: [AMDRenderDevice], hasDockerOption: Bool
-  ) -> MachineGPU.Access? {
-    guard !gpu.partitioned, let id = gpu.uuid else { return nil }
-    if let name = described.name(of: gpu) { return .devices([name]) }
-    if gpu.vendor == "AMD" { return amd.first { $0.id == id }.map { .devices(["/dev/kfd", $0.path]) } }
-    return hasDockerOption ? .dockerOption : nil
+  /// Asks in a process of its own, so that a driver that crashes or hangs takes no lease with it.
+  private func askDrivers() throws -> Inventory {
+    let bytes = try Program.output(of: settings.program, ["inside", "--devices"], within: HardwareProbe.deadline * 2)
+    let report = try WorkerJSON.decode(HardwareReport.self, from: bytes)
+    // One maker's driver may be installed and broken next to the GPUs of the other.
+    for source in report.sources where report.devices.isEmpty {
+      if case .failed(let reason) = source.outcome { throw StorageError("\(source.source.rawValue): \(reason)") }
+    }
+    var finder = GPUAccessFinder(settings)
+    // An engine that does not answer says nothing about the GPUs, and the check of the machine reports it.
+    finder.support = (try? settings.containers.cdiSupport()) ?? .current
+    let groups = Self.linkGroups(of: report.devices)
+    let gpus = report.devices.map { device in
+      var gpu = finder.gpu(for: device)
+      gpu.observed.linkGroup = device.pciAddress.flatMap { groups[$0] }
+      return gpu
+    }
+    let driver = report.devices.lazy.compactMap(\.driver).first
+    return Inventory(gpus: gpus, driver: driver, problems: report.sources.flatMap(\.problems))
   }
+
+  /// For each PCI address with an NVLink, the lowest address that the links lead to.
+  static func linkGroups(of devices: [GPUDevice]) -> [String: String] {
+    var groups: [Set<String>] = []
+    for device in devices where !device.linkedAddresses.isEmpty {
+      guard let address = device.pciAddress else { continue }
+      let linked = Set(device.linkedAddresses + [address])
+      let joined = groups.filter { !$0.isDisjoint(with: linked) }.reduce(linked) { $0.union($1) }
+      groups = groups.filter { $0.isDisjoint(with: linked) } + [joined]
+    }
+    return Dictionary(uniqueKeysWithValues: groups.flatMap { group in group.map { ($0, group.min() ?? $0) } })
+  }
+}
+
+extension MachineGPU {
+  /// Whether a value of `--gpu` means this GPU.
+  func isNamed(_ name: String) -> Bool { name == id || name == "\(index)" }
 }

@@ -55,18 +55,19 @@ final class IdleWork: Sendable {
   func clear() throws {
     guard access(lock, F_OK) == 0 else { return }
     try Program.run("flock", [lock, "true"])
-    try removeContainers([label])
+    // An engine that does not answer must not keep the worker from starting and saying so.
+    do { try removeContainers([label]) } catch { log("idle work of an earlier run may be left: \(error)") }
   }
 
   /// Starts the work on these GPUs, and tells it to leave all others.
   func keep(on gpus: [MachineGPU]) {
     state.withLock { state in
-      for case (let id, let pipe?) in state.running where !gpus.contains(where: { $0.document.id == id }) {
+      for case (let id, let pipe?) in state.running where !gpus.contains(where: { $0.id == id }) {
         try? pipe.fileHandleForWriting.close()
         state.running[id] = .some(nil)
       }
       for gpu in gpus {
-        let id = gpu.document.id
+        let id = gpu.id
         guard isMeant(for: id), !state.running.keys.contains(id),
           state.failures[id].map({ .now > $0.time + Self.pause }) ?? true
         else { continue }
@@ -78,7 +79,7 @@ final class IdleWork: Sendable {
   }
 
   private func run(on gpu: MachineGPU, until pipe: Pipe) {
-    let id = gpu.document.id
+    let id = gpu.id
     log("idle work starts on \(id)")
     let outcome: String
     let streams = [pipe.fileHandleForReading.fileDescriptor, STDERR_FILENO, STDERR_FILENO]
@@ -86,11 +87,10 @@ final class IdleWork: Sendable {
     case .failure(let error): outcome = "has not started: \(error.localizedDescription)"
     case .success(let child):
       // It is collected only after its group is killed, so that the id cannot be another's by then.
-      var (info, status) = (siginfo_t(), Int32(0))
+      var info = siginfo_t()
       while waitid(P_PID, id_t(child), &info, WEXITED | WNOWAIT) < 0, errno == EINTR {}
       kill(-child, SIGKILL)
-      waitpid(child, &status, 0)
-      outcome = "has ended with status \(status >> 8 & 0xFF)"
+      outcome = ProcessExit.reap(child).map { "has ended with \($0)" } ?? "has ended"
     }
     while settings.idleImage != nil, (try? removeContainers([label, "p2pnode.gpu=\(id)"])) == nil { poll(nil, 0, 1000) }
     let wasWanted = state.withLock { state in
@@ -102,7 +102,7 @@ final class IdleWork: Sendable {
   }
 
   private func arguments(for gpu: MachineGPU) -> [String] {
-    let id = gpu.document.id
+    let id = gpu.id
     let locked = ["P2PNODE_GPU=\(id)", "flock", "--shared", "--close", lock]
     let guarded = ["sh", "-c", Self.guardian, "idle-work", "sh", "-c"]
     guard let image = settings.idleImage else {
@@ -122,8 +122,7 @@ final class IdleWork: Sendable {
   }
 
   private func removeContainers(_ labels: [String]) throws {
-    let found = try settings.containers.run(
-      ["ps", "--all", "--format", "{{.Names}}"] + labels.flatMap { ["--filter", "label=\($0)"] })
-    for name in found.split(separator: "\n") { try settings.containers.remove(String(name)) }
+    let found = try settings.containers.containers(matching: labels.map { "label=\($0)" })
+    for name in found { try settings.containers.remove(name) }
   }
 }

@@ -1,55 +1,74 @@
 import Foundation
-import NodeAPI
 import Programs
-import Synchronization
 import WorkerProtocol
 
+/// Deciding whether a lease's container can be adopted, has to start again, or has to be created.
 extension LeaseRunner {
-  /// Lets the container run or stand still. A pause freezes its processes, which keep their memory.
+  /// Makes the container run or pause. A pause freezes its processes, which keep their memory.
   func run(_ held: HeldLease, _ cancellation: Program.Cancellation) throws {
-    let isPaused = held.lease.isPaused == true
-    if folder.made != nil, engine.isPaused(name) {
-      if isPaused { return note(runningContainer(), cancellation) }
-      try engine.run(["unpause", name])
+    let shouldPause = held.lease.isPaused == true
+    var live: Live?
+    switch engine.state(of: name) {
+    case .unknown(let reason): throw StartFailure.engineUnavailable(reason)
+    case .gone: break
+    case .running(let process, let isPaused):
+      live = Live(process)
+      if isPaused, shouldPause { return note(live, cancellation) }
+      if isPaused { try engine.run(["unpause", name]) }
     }
-    try bringUp(held, cancellation)
-    if isPaused { try engine.run(["pause", name]) }
+    try bringUp(held, running: live, cancellation)
+    if shouldPause { try engine.run(["pause", name]) }
   }
 
-  /// Lets the container run with the lease's setup: takes up the one that does, starts it again, or makes it anew.
-  private func bringUp(_ held: HeldLease, _ cancellation: Program.Cancellation) throws {
+  private func bringUp(_ held: HeldLease, running live: Live?, _ cancellation: Program.Cancellation) throws {
     let setup = held.lease.setup
-    var made = folder.made
+    let former = try madeContainer(for: setup)
     // Another key is no reason to stop what runs.
-    let hasNewKeys = made?.setup.keys != setup.keys
+    var made = former
     made?.setup.keys = setup.keys
-    if made?.setup != setup { made = nil }
-    if let made, let live = runningContainer(), answers(live.network) {
-      if hasNewKeys {
+    guard var made, made.setup == setup else { return try create(held, isFirst: former == nil, cancellation) }
+    if let live, answers(live.network) {
+      if former?.setup.keys != setup.keys {
         try writeKeys(setup)
         try engine.run(["exec", name, "/bin/sh", "-c", ContainerFiles.letKeysIn])
-        try folder.note(made)
+        try folder.madeWith.save(made)
       }
       return note(live, cancellation)
     }
     try engine.remove(name)
     let gpus = try waitForGPUs(held, cancellation)
-    if let made {
-      let again = MadeContainer(setup: setup, image: made.image, notice: made.notice)
-      return try launch(again, on: gpus, isNew: false, cancellation)
+    made.start = .random(in: .min ... .max)
+    try launch(made, for: .lease, on: gpus, isNew: false, cancellation)
+  }
+
+  /// What the container was made of. If that file is damaged, the container is assumed to have the present setup, since
+  /// creating it again would destroy the renter's work.
+  private func madeContainer(for setup: LeaseSetupDocument) throws -> MadeContainer? {
+    do { return try folder.madeWith.load() } catch {
+      _ = try folder.madeWith.loadOrSetAside(log: surroundings.log)
+      let assumed = MadeContainer(setup: setup, image: setup.image ?? surroundings.settings.images[0])
+      try folder.madeWith.save(assumed)
+      return assumed
     }
-    try folder.note(nil)
+  }
+
+  private func create(_ held: HeldLease, isFirst: Bool, _ cancellation: Program.Cancellation) throws {
+    let setup = held.lease.setup
+    try engine.remove(name)
+    try folder.madeWith.remove()
+    let gpus = try waitForGPUs(held, cancellation)
+    if isFirst { try requireUnused(gpus) }
     let own = surroundings.settings.images[0]
     do {
-      try launch(MadeContainer(setup: setup, image: setup.image ?? own), on: gpus, isNew: true, cancellation)
+      try launch(MadeContainer(setup: setup, image: setup.image ?? own), for: .lease, on: gpus, cancellation)
     } catch {
       // A renter who mistypes an image keeps the lease and its files.
-      guard let image = setup.image, image != own, !(error is LeaseDisk.NoRoom), !cancellation.isCancelled else {
+      guard let image = setup.image, image != own, !(error is StartFailure), !cancellation.isCancelled else {
         throw error
       }
       try engine.remove(name)
       let notice = "The image \(image) does not run here: \(error). This is \(own)."
-      try launch(MadeContainer(setup: setup, image: own, notice: notice), on: gpus, isNew: true, cancellation)
+      try launch(MadeContainer(setup: setup, image: own, notice: notice), for: .lease, on: gpus, cancellation)
     }
   }
 
@@ -59,21 +78,19 @@ extension LeaseRunner {
     let container = MadeContainer(
       setup: LeaseSetupDocument(keys: held.lease.setup.keys), image: surroundings.settings.images[0],
       notice: "The lease is over. /workspace is read-only: copy what you need.")
-    try launch(container, on: [], isNew: true, Program.Cancellation())
+    try launch(container, for: .fetching, on: [], Program.Cancellation())
   }
 
-  private func runningContainer() -> Live? {
-    engine.process(of: name).flatMap { process in
-      NetworkNamespace(of: process).map { Live(process: process, network: $0) }
-    }
-  }
-
-  /// The lease's GPUs, once idle work has left them. After a start of the machine its drivers may need a while.
+  /// The lease's GPUs, once idle work and trials have left them. After a start of the machine its drivers may need a while.
   private func waitForGPUs(_ held: HeldLease, _ cancellation: Program.Cancellation) throws -> [MachineGPU] {
     while !cancellation.isCancelled {
       let machine = surroundings.machine.gpus
-      let gpus = held.gpus.compactMap { gpu in machine.first { $0.document.id == gpu.id } }
-      if gpus.count == held.gpus.count, !held.gpus.contains(where: { surroundings.idle.runs(on: $0.id) }) {
+      let gpus = held.gpus.compactMap { gpu in machine.first { $0.id == gpu.id } }
+      let isBusy = gpus.contains { surroundings.idle.runs(on: $0.id) || surroundings.trialClaim.gpus.contains($0.id) }
+      guard gpus.count < held.gpus.count || isBusy else {
+        for gpu in gpus {
+          if case .unavailable(let reason, _) = gpu.access { throw StorageError("GPU \(gpu.index): \(reason)") }
+        }
         return gpus
       }
       poll(nil, 0, 200)
@@ -81,127 +98,27 @@ extension LeaseRunner {
     throw StorageError("it was stopped")
   }
 
-  /// - Parameter gpus: none for a container that is only for fetching.
-  private func launch(
-    _ container: MadeContainer, on gpus: [MachineGPU], isNew: Bool, _ cancellation: Program.Cancellation
-  ) throws {
-    let disk = LeaseDisk(folder: folder)
-    if isNew {
-      try disk.detachRoot()
-      try engine.remove(imageHolder)
-    }
-    let settings = surroundings.settings
-    let all = max(surroundings.machine.gpus.count, gpus.count, 1)
-    let image = try surroundings.images.fetch(container.image, isKnown: !isNew, cancellation) {
-      try engine.hold(container.image, as: imageHolder)
-      return try engine.files(heldBy: imageHolder, cancellation)
-    }
-    try disk.attach(bytes: settings.diskBytes(gpus: gpus.count, of: all))
-    if isNew { try Program.remove(folder.changes) }
-    if gpus.isEmpty { try disk.keepChangesInMemory() }
-    try disk.mountRoot(on: image)
-    try writeFiles(container, image: try engine.environment(of: container.image))
-
-    // What the start needs to write has a place, also when the renter has filled the disk.
-    disk.release()
-    defer { disk.reserve() }
-    let plan = try plan(gpus, of: all)
-    try engine.start(plan) { process in
-      guard plan.network != "none" else { return }
-      try NetworkNamespace.apply(settings.firewall, to: process, isSandbox: settings.isSandbox)
-    }
-    guard let live = runningContainer() else { throw StorageError("the container has ended at its start\(lastWords)") }
-    try waitForServer(live, cancellation)
-    if !gpus.isEmpty { try folder.note(container) }
-    note(live, cancellation)
-  }
-
-  /// Waits until the container's ssh server answers.
-  private func waitForServer(_ live: Live, _ cancellation: Program.Cancellation) throws {
-    let deadline = ContinuousClock.now + .seconds(20)
-    while !answers(live.network) {
-      guard live.network.has(live.process) else {
-        throw StorageError("the container has ended at its start\(lastWords)")
-      }
-      guard ContinuousClock.now < deadline else {
-        throw StorageError("the container's ssh server does not answer\(lastWords)")
-      }
-      guard !cancellation.isCancelled else { throw StorageError("it was stopped") }
-      poll(nil, 0, 10)
+  /// Asks the drivers now, since their last answer may be from before the owner started a program.
+  private func requireUnused(_ gpus: [MachineGPU]) throws(StartFailure) {
+    var attemptsLeft = 3
+    while true {
+      let trialsBefore = surroundings.trialClaim.changes
+      let inventory = surroundings.machine.look()
+      let mayBeTrial = trialsBefore != surroundings.trialClaim.changes || !surroundings.trialClaim.gpus.isEmpty
+      let inUse = inventory.gpus.first { gpu in gpu.observed.use != nil && gpus.contains { $0.id == gpu.id } }
+      guard inventory.failure == nil, let inUse, let use = inUse.observed.use else { return }
+      if !mayBeTrial { attemptsLeft -= 1 }
+      guard attemptsLeft > 0 else { throw .gpuInUse(id: inUse.id, use: use) }
+      // A driver takes a moment to free the memory of a program that was just killed.
+      poll(nil, 0, 1000)
     }
   }
+}
 
-  /// The last line that the container has written, for an error.
-  private var lastWords: String {
-    engine.lastWords(of: name).split(separator: "\n").last.map { ": \($0.prefix(300))" } ?? ""
-  }
-
-  private func answers(_ network: NetworkNamespace) -> Bool {
-    if surroundings.settings.isSandbox { return (try? engine.run(inside("--ssh"))) != nil }
-    let isAnswered = Mutex(false)
-    let done = DispatchSemaphore(value: 0)
-    // The thread moves into the container's network.
-    Thread.detachNewThread {
-      if let connection = network.connect(to: ContainerFiles.port) {
-        close(connection)
-        isAnswered.withLock { $0 = true }
-      }
-      done.signal()
-    }
-    done.wait()
-    return isAnswered.withLock { $0 }
-  }
-
-  /// The engine's arguments that run `p2pnode inside` in the container.
-  func inside(_ arguments: String...) -> [String] {
-    ["exec", "--interactive", name] + ContainerFiles.tool("p2pnode") + ["inside"] + arguments
-  }
-
-  private func writeFiles(_ container: MadeContainer, image: [String: String]) throws {
-    let (setup, settings) = (container.setup, surroundings.settings)
-    try folder.make(folder.files)
-    try folder.put(ContainerFiles.start, as: "start", mode: 0o755)
-    try folder.put(ContainerFiles.shell, as: "shell", mode: 0o755)
-    try folder.put(ContainerFiles.environment(image: image, setup: setup.environment ?? [:]), as: "environment")
-    let host = ContainerPlan.hostname(of: lease)
-    try folder.put("127.0.0.1 localhost \(host)\n::1 localhost \(host)\n", as: "hosts", mode: 0o644)
-    try folder.put(settings.nameServers.map { "nameserver \($0)\n" }.joined(), as: "resolv.conf", mode: 0o644)
-    try folder.put(host + "\n", as: "hostname", mode: 0o644)
-    try folder.put("", as: "containerenv", mode: 0o644)
-    try folder.put(container.notice.map { $0 + "\n" }, as: "notice")
-    try folder.put(setup.command.map { $0 + "\n" }, as: "command")
-    try writeKeys(setup)
-    let key = folder.files + "/host-key"
-    if access(key, F_OK) != 0 { try Program.run("dropbearkey", ["-t", "ed25519", "-f", key]) }
-  }
-
-  private func writeKeys(_ setup: LeaseSetupDocument) throws {
-    try folder.put(setup.keys.map { $0 + "\n" }.joined(), as: "keys")
-  }
-
-  private func plan(_ gpus: [MachineGPU], of all: Int) throws -> ContainerPlan {
-    let settings = surroundings.settings
-    var mounts = [
-      ContainerPlan.Mount(source: folder.files, target: ContainerFiles.folder),
-      ContainerPlan.Mount(source: folder.workspace, target: "/workspace", isReadOnly: gpus.isEmpty),
-    ]
-    // In the place of files that the engine would let the container write on the machine's disk, without a limit.
-    mounts += ["hostname", "hosts", "resolv.conf"].map { .init(source: "\(folder.files)/\($0)", target: "/etc/\($0)") }
-    mounts.append(.init(source: folder.files + "/containerenv", target: "/run/.containerenv"))
-    for gpu in gpus {
-      let file = "gpu-\(gpu.document.id).json"
-      try folder.put(try NodeJSON.text(gpu.document) + "\n", as: file, mode: 0o644)
-      guard gpu.access == .standIn else { continue }
-      mounts.append(.init(source: "\(folder.files)/\(file)", target: "\(ContainerFiles.standIns)/\(file)"))
-    }
-    return ContainerPlan(
-      lease: lease, storage: settings.storage, root: folder.root, tools: try surroundings.tools.path(),
-      share: gpus.isEmpty
-        ? .forFetching
-        : ContainerPlan.Share(
-          gpus: gpus.count, of: all, cores: ProcessInfo.processInfo.activeProcessorCount,
-          memoryBytes: Int64(clamping: ProcessInfo.processInfo.physicalMemory), processes: 32_768),
-      mounts: mounts, gpus: gpus, network: gpus.isEmpty ? "none" : settings.network,
-      processLimits: ProcessLimits.options)
+extension LeaseRunner.Live {
+  /// The container of a process; nil when the process has ended.
+  init?(_ process: pid_t) {
+    guard let network = NetworkNamespace(of: process) else { return nil }
+    self.init(process: process, network: network)
   }
 }

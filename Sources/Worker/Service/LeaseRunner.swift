@@ -1,19 +1,10 @@
 import Foundation
-import NodeAPI
 import Programs
 import Synchronization
+import WorkerProtocol
 
 /// Carries out what the core wants of one lease, one thing after the other.
 final class LeaseRunner: Sendable {
-  /// What all leases of a worker have in common.
-  struct Surroundings: Sendable {
-    var settings: WorkerSettings
-    var images: ImageStore
-    var tools: ContainerTools
-    var machine: MachineGPUs
-    var idle: IdleWork
-  }
-
   /// The container that runs.
   struct Live: Sendable {
     var process: pid_t
@@ -23,19 +14,22 @@ final class LeaseRunner: Sendable {
   private struct State {
     var live: Live?
     var cancellation = Program.Cancellation()
+    /// The image that a start waits for.
+    var awaitedImage: (name: String, since: ContinuousClock.Instant, bytes: Int64)?
+    var memory: ContainerMemory?
+    var isAnnouncing = false
   }
 
   let lease: String
   let surroundings: Surroundings
   let folder: LeaseFolder
-  private let queue: DispatchQueue
+  private let queue = DispatchQueue(label: "p2pnode.worker.lease")
   private let state = Mutex(State())
 
   init(_ lease: String, _ surroundings: Surroundings) {
     self.lease = lease
     self.surroundings = surroundings
     folder = LeaseFolder(of: lease, in: surroundings.settings.storage)
-    queue = DispatchQueue(label: "p2pnode.worker.lease")
   }
 
   var engine: any ContainerEngine { surroundings.settings.containers }
@@ -49,10 +43,37 @@ final class LeaseRunner: Sendable {
 
   /// Notes the container that runs, unless it is unwanted by now.
   func note(_ live: Live?, _ cancellation: Program.Cancellation) {
-    state.withLock { state in if !cancellation.isCancelled { state.live = live } }
+    let memory = live.flatMap { ContainerMemory(of: $0.process) }
+    state.withLock { state in
+      guard !cancellation.isCancelled else { return }
+      state.live = live
+      state.memory = memory
+    }
   }
 
-  /// Whether a container that ran does not run any more; says so once.
+  /// Notes the image that the start waits for, or that it no longer does.
+  func noteAwaited(image: String?) {
+    state.withLock { $0.awaitedImage = image.map { ($0, .now, 0) } }
+  }
+
+  var progress: LeaseProgress {
+    state.withLock { state in
+      var progress = LeaseProgress(
+        outOfMemoryKills: state.memory?.outOfMemoryKills ?? 0, memoryLimitBytes: state.memory?.limitBytes)
+      guard let awaited = state.awaitedImage else { return progress }
+      let seconds = (ContinuousClock.now - awaited.since).components.seconds
+      if let download = surroundings.images.download(of: awaited.name) {
+        state.awaitedImage?.bytes = download.receivedBytes
+        progress.download = download
+      } else if seconds >= 5 {
+        // With docker, the worker unpacks the image after the download.
+        progress.download = ImageDownload(image: awaited.name, receivedBytes: awaited.bytes, seconds: seconds)
+      }
+      return progress
+    }
+  }
+
+  /// Whether a container that ran no longer runs; says so once.
   func hasExited() -> Bool {
     state.withLock { state in
       guard let live = state.live, !live.network.has(live.process) else { return false }
@@ -61,59 +82,116 @@ final class LeaseRunner: Sendable {
     }
   }
 
-  /// Lets the container run with the lease's setup.
-  func start(_ held: HeldLease, done: @escaping @Sendable ((any Error)?) -> Void) {
+  /// Updates the memory figures that the container sees, and explains new kills for lack of memory to the renter.
+  func watchMemory() {
+    guard let live, let memory = ContainerMemory(of: live.process) else { return }
+    overwriteMemoryInfo(with: memory)
+    let shouldAnnounce = state.withLock { state in
+      let hasNewKills = memory.outOfMemoryKills > state.memory?.outOfMemoryKills ?? 0
+      state.memory = memory
+      guard hasNewKills, !state.isAnnouncing else { return false }
+      state.isAnnouncing = true
+      return true
+    }
+    guard shouldAnnounce else { return }
+    Thread.detachNewThread {
+      // The renter may have stopped a terminal or removed the shell. `lease` still shows the kills then.
+      let command = ["exec", self.name, "/bin/sh", "-c", ContainerFiles.announceOutOfMemory]
+      _ = try? self.engine.run(command, within: .seconds(20))
+      self.state.withLock { $0.isAnnouncing = false }
+    }
+  }
+
+  /// The file is mounted into the container, which would not see a replacement.
+  private func overwriteMemoryInfo(with memory: ContainerMemory) {
+    let file = open(folder.files + "/meminfo", O_WRONLY | O_CLOEXEC)
+    guard file >= 0 else { return }
+    defer { close(file) }
+    let text = memory.memoryInfo(basedOn: DurableFile.kernelText("/proc/meminfo") ?? "")
+    _ = pwrite(file, text, text.utf8.count, 0)
+  }
+
+  /// Makes the container run with the lease's setup.
+  ///
+  /// - Parameter done: called on `results`, unless a later start or wipe has overtaken this one.
+  func start(_ held: HeldLease, results: DispatchQueue, done: @escaping @Sendable (StartFailure?) -> Void) {
     let cancellation = Program.Cancellation()
     state.withLock { state in
-      // What is still being started has another setup.
       state.cancellation.cancel()
       state.cancellation = cancellation
       state.live = nil
     }
     queue.async {
-      do {
-        try self.run(held, cancellation)
-        done(nil)
-      } catch {
-        done(error)
+      guard !cancellation.isCancelled else { return }
+      var failure: StartFailure?
+      do { try self.run(held, cancellation) } catch { failure = self.failure(for: error) }
+      results.async { [failure] in
+        if !cancellation.isCancelled { done(failure) }
       }
     }
   }
 
-  /// The container from which the renter fetches the `/workspace` of a closed lease. It starts when somebody comes.
+  private func failure(for error: any Error) -> StartFailure {
+    if let failure = error as? StartFailure { return failure }
+    if case .unknown(let reason) = engine.state(of: name) { return .engineUnavailable(reason) }
+    return .other("\(error)")
+  }
+
+  /// The container from which the renter fetches the `/workspace` of a closed lease. It starts on demand.
   func openForFetching(_ held: HeldLease) throws -> Live? {
     try queue.sync {
       // The lease may have been wiped or started again meanwhile.
-      guard folder.held?.fetchEndMs != nil else { return nil }
+      guard try folder.record.load()?.fetchEndMs != nil else { return nil }
       if live == nil { try runForFetching(held) }
       return live
     }
   }
 
-  /// Kills everything and removes what there is of the lease; tries again until it is so.
-  func wipe(
-    keepsWorkspace: Bool = false, done: @escaping @Sendable () -> Void, failed: @escaping @Sendable (String) -> Void
-  ) {
+  /// Kills everything and removes what there is of the lease; tries again until that succeeds.
+  func wipe(keepsWorkspace: Bool, done: @escaping @Sendable () -> Void) {
     state.withLock { state in
       state.cancellation.cancel()
       state.live = nil
     }
     queue.async {
-      do {
-        try self.engine.remove(self.name)
-        try self.folder.note(nil)
-        let disk = LeaseDisk(folder: self.folder)
-        try disk.detachRoot()
-        try self.engine.remove(self.imageHolder)
-        try keepsWorkspace ? disk.shrink() : disk.wipe()
-        try self.surroundings.images.removeUnused()
-        done()
-      } catch {
-        failed("\(error)")
-        self.queue.asyncAfter(deadline: .now() + 1) {
-          self.wipe(keepsWorkspace: keepsWorkspace, done: done, failed: failed)
+      var lastProblem = ""
+      while true {
+        do {
+          try self.wipeNow(keepsWorkspace: keepsWorkspace)
+          break
+        } catch {
+          if "\(error)" != lastProblem {
+            self.surroundings.log("lease \(self.lease.prefix(8)) is not wiped yet: \(error)")
+          }
+          lastProblem = "\(error)"
+          poll(nil, 0, 1000)
         }
       }
+      done()
     }
+  }
+
+  /// One attempt to wipe the lease, on the calling thread.
+  func wipeNow(keepsWorkspace: Bool) throws {
+    try engine.remove(name)
+    try folder.madeWith.remove()
+    let disk = LeaseDisk(folder: folder)
+    try disk.detachRoot()
+    try engine.remove(imageHolder)
+    try keepsWorkspace ? disk.shrink() : disk.wipe()
+    try surroundings.images.trim()
+  }
+
+  /// The engine's arguments that run `p2pnode inside` in the container.
+  func inside(_ arguments: String...) -> [String] {
+    ["exec", "--interactive", name] + ContainerFiles.tool("p2pnode") + ["inside"] + arguments
+  }
+
+  /// Names the container's GPUs from inside and, with a seed, has them do the capacity check.
+  ///
+  /// - Returns: the answer of the service `check`.
+  func checkGPUs(seed: UInt64?) throws -> [UInt8] {
+    let arguments = seed.map { inside("--seed", "\($0)") } ?? inside()
+    return try Program.output(of: engine.command.program, engine.command.options + arguments, within: .seconds(60))
   }
 }

@@ -1,6 +1,5 @@
 import CLinux
 import Foundation
-import NodeAPI
 import Programs
 import WorkerProtocol
 
@@ -8,22 +7,29 @@ import WorkerProtocol
 struct LeaseServices {
   let runner: LeaseRunner
   let held: HeldLease
-  let live: LeaseRunner.Live
   let connection: NodeConnection
 
-  func serve(_ service: WorkerStream.Service) {
-    switch service {
-    case .ssh: serveShell()
-    case .check: serveCheck()
-    case .log: serveLog()
-    case .load: serveLoad()
-    case .progress:
+  /// Serves a stream if that is possible now.
+  ///
+  /// - Parameter live: the container; nil while none runs.
+  /// - Returns: false when the service has to wait for the container.
+  func serve(_ service: WorkerStream.Service, live: LeaseRunner.Live?) -> Bool {
+    switch (service, live) {
+    case (.progress, _):
       connection.put(WorkerAnswer())
-      connection.put(LeaseProgress())
+      connection.put(runner.progress)
+    // A renter's node signs readings only for a machine that answers, and unsigned readings pause a lease.
+    case (.load, nil) where runner.progress.download != nil: serveLoad()
+    case (_, nil): return false
+    case (.load, _?): serveLoad()
+    case (.ssh, let live?): serveShell(live)
+    case (.check, let live?): serveCheck(live)
+    case (.log, _?): serveLog()
     }
+    return true
   }
 
-  private func serveShell() {
+  private func serveShell(_ live: LeaseRunner.Live) {
     if runner.surroundings.settings.isSandbox {
       connection.put(WorkerAnswer())
       return join(runner.inside("--ssh"))
@@ -37,19 +43,18 @@ struct LeaseServices {
   }
 
   /// Runs this program inside of the container, where it sees what the renter sees.
-  private func serveCheck() {
+  private func serveCheck(_ live: LeaseRunner.Live) {
     connection.put(WorkerAnswer())
     var buffer: [UInt8] = []
     guard let line = connection.line(isLast: true, from: &buffer),
-      let request = try? NodeJSON.decode(GPUCheckRequest.self, from: line)
+      let request = try? WorkerJSON.decode(GPUCheckRequest.self, from: line)
     else { return }
     connection.waitForReader()
-    let (program, options) = runner.engine.command
-    let arguments = options + (request.seed.map { runner.inside("--seed", "\($0)") } ?? runner.inside())
-    func check() throws -> [UInt8] { try Program.output(of: program, arguments, within: .seconds(60)) }
+    func check() throws -> [UInt8] { try runner.checkGPUs(seed: request.seed) }
     // A problem ends the lease. An engine that was killed once, or a container that is starting anew, is no reason for that.
     do { connection.put(bytes: try (try? check()) ?? check()) } catch {
-      guard runner.live?.process == live.process, runner.engine.process(of: runner.name) == live.process,
+      guard runner.live?.process == live.process,
+        runner.engine.state(of: runner.name) == .running(live.process, isPaused: false),
         live.network.has(live.process)
       else { return }
       connection.put(GPUCheckDocument(gpus: [], problem: "\(error)"))
@@ -67,7 +72,7 @@ struct LeaseServices {
 
   private func serveLog() {
     connection.put(WorkerAnswer())
-    connection.put(runner.folder.made?.start ?? 0)
+    connection.put((try? runner.folder.madeWith.load())?.start ?? 0)
     join(["logs", "--follow", runner.name])
   }
 
@@ -87,8 +92,7 @@ struct LeaseServices {
     var waiting = [pollfd(fd: process, events: Int16(POLLIN), revents: 0), pollfd(fd: socket, events: 0, revents: 0)]
     while poll(&waiting, 2, -1) < 0, errno == EINTR {}
     kill(-child, SIGKILL)
-    var status: Int32 = 0
-    while waitpid(child, &status, 0) < 0, errno == EINTR {}
+    _ = ProcessExit.reap(child)
     close(process)
   }
 }

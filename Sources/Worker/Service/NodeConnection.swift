@@ -1,5 +1,5 @@
 import Foundation
-import NodeAPI
+import WorkerProtocol
 
 /// A connection from the node: lines of JSON, and for a stream bytes after them.
 final class NodeConnection: Sendable {
@@ -17,6 +17,15 @@ final class NodeConnection: Sendable {
   }
 
   deinit { close(descriptor) }
+
+  /// The process at the other end; nil if the kernel does not say, as for one in another namespace.
+  var peerProcess: pid_t? {
+    // struct ucred: the process, its user and its group.
+    var credentials: [pid_t] = [0, 0, 0]
+    var length = socklen_t(MemoryLayout<pid_t>.size * credentials.count)
+    guard getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &credentials, &length) == 0 else { return nil }
+    return credentials[0] > 0 ? credentials[0] : nil
+  }
 
   /// Lets a program that writes here wait for as long as the node does not read.
   func waitForReader() {
@@ -52,8 +61,8 @@ final class NodeConnection: Sendable {
 
   /// Sends a document before it returns.
   func put(_ document: some Encodable) {
-    guard let json = try? NodeJSON.encode(document) else { return }
-    put(bytes: Array(json) + [0x0A])
+    guard let line = try? WorkerJSON.line(document) else { return }
+    put(bytes: line)
   }
 
   /// Sends bytes before it returns.

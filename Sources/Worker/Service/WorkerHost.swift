@@ -1,82 +1,55 @@
 import Foundation
-import NodeAPI
 import Synchronization
 import WorkerProtocol
 
-/// A worker: its socket, the core that decides, and what carries out its effects.
+/// A worker: the core that decides, and what carries out its effects.
 ///
 /// The core is used on one serial queue. What takes time for a lease happens on the lease's own queue.
 public final class WorkerHost: Sendable {
-  private struct State {
-    var file: MeterFile
+  struct State {
+    var meters: MeterFile
     var core = WorkerCore()
     var runners: [String: LeaseRunner] = [:]
-    var node: NodeConnection?
+    var node: ConnectedNode?
     var clock = WorkerClock()
-    /// How often in a row the GPUs could not be read.
-    var failedLooks = 0
+    /// Those who wait for the result of a trial.
+    var owners: [@Sendable ([CheckFinding]) -> Void] = []
+    /// What the log has last said about the machine.
+    var loggedStatus = MachineStatus(.testing)
   }
 
-  private let surroundings: LeaseRunner.Surroundings
-  private let state: Mutex<State>
-  private let queue = DispatchQueue(label: "p2pnode.worker")
-  private let looking = DispatchQueue(label: "p2pnode.worker.gpus")
-  private let log: @Sendable (String) -> Void
-  private let lock: StorageLock
+  let surroundings: Surroundings
+  let state: Mutex<State>
+  let queue = DispatchQueue(label: "p2pnode.worker")
 
-  /// Prepares what containers need.
+  var settings: WorkerSettings { surroundings.settings }
+  var log: @Sendable (String) -> Void { surroundings.log }
+
+  /// Takes the storage. Anything else that the machine lacks is reported to the node, and stops sales.
   ///
   /// - Parameter log: takes a line for the provider.
-  /// - Throws: when another worker uses the storage, or something is missing.
+  /// - Throws: without root's rights, and when another worker uses the storage.
   public init(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws {
-    self.log = log
-    if let obstacle = MachineCheck.obstacle(settings) { throw StorageError(obstacle) }
-    lock = try StorageLock(settings.storage)
-    state = Mutex(State(file: MeterFile(in: settings.storage)))
-    surroundings = LeaseRunner.Surroundings(
-      settings: settings,
-      images: ImageStore(settings.containers, own: settings.images, list: settings.storage + "/fetched-images.json"),
-      tools: ContainerTools(in: settings.storage, program: settings.program), machine: MachineGPUs(settings),
-      idle: IdleWork(settings, log: log))
+    guard geteuid() == 0 else { throw StorageError("only root can run containers with GPUs; use sudo") }
+    surroundings = try Surroundings(settings, log: log)
+    state = Mutex(State(meters: try MeterFile(in: settings.storage, log: log)))
   }
 
   /// Listens, takes up the leases that were kept, and serves until the process ends.
+  ///
+  /// Returns after the first trial, so that a script can sell at once. A long download is not waited for.
   public func start() throws {
-    let settings = surroundings.settings
     let socket = try SocketFile(path: settings.socket, group: try settings.group.map(Self.group))
-    _ = try surroundings.tools.path()
     try surroundings.idle.clear()
-    if try takeUpLeases() == 0 { try surroundings.tools.removeFormer() }
-    lookForGPUs()
+    let hasTried = DispatchSemaphore(value: 0)
+    state.withLock { $0.owners.append { _ in hasTried.signal() } }
+    try queue.sync { try takeUpLeases() }
+    Thread.detachNewThread { self.watchGPUs() }
     Thread.detachNewThread {
       while let connection = socket.accept() { Thread.detachNewThread { self.serve(NodeConnection(connection)) } }
     }
-    every(1000) {
-      for (lease, runner) in self.state.withLock({ $0.runners }) where runner.hasExited() {
-        self.handle(.exited(lease))
-      }
-      self.handle(.drained(DrainNote(in: settings.storage).reason))
-      self.handle(.timer)
-    }
-
-  }
-
-  /// Kills and wipes all leases of a storage folder on which no worker runs.
-  public func clear() throws {
-    try surroundings.idle.clear()
-    let group = DispatchGroup()
-    for lease in try leases() {
-      group.enter()
-      LeaseRunner(lease, surroundings).wipe(done: { group.leave() }, failed: log)
-    }
-    group.wait()
-  }
-
-  /// All leases of which something is on this machine.
-  private func leases() throws -> [String] {
-    let storage = surroundings.settings.storage
-    return Set(LeaseFolder.all(in: storage).map(\.lease) + (try surroundings.settings.containers.leases(of: storage)))
-      .sorted()
+    queue.async { self.tick() }
+    _ = hasTried.wait(timeout: .now() + 30)
   }
 
   private static func group(_ name: String) throws -> gid_t {
@@ -84,134 +57,104 @@ public final class WorkerHost: Sendable {
     return group.pointee.gr_gid
   }
 
-  private func every(_ milliseconds: Int, _ action: @escaping @Sendable () -> Void) {
-    queue.async(execute: action)
-    queue.asyncAfter(deadline: .now() + .milliseconds(milliseconds)) { self.every(milliseconds, action) }
+  private func tick() {
+    for (lease, runner) in state.withLock({ $0.runners }) {
+      if runner.hasExited() { handle(.exited(lease)) }
+      runner.watchMemory()
+    }
+    readOwnerFiles()
+    handle(.timer)
+    queue.asyncAfter(deadline: .now() + 1) { self.tick() }
   }
 
-  /// - Returns: the number of leases of which something is on this machine.
-  private func takeUpLeases() throws -> Int {
-    var kept: [HeldLease] = []
-    let all = try leases()
-    for lease in all {
-      if let held = LeaseFolder(of: lease, in: surroundings.settings.storage).held {
-        kept.append(held)
-      } else {
-        wipe(lease) {}
-      }
-    }
-    let held = kept
-    let alive = held.filter { surroundings.settings.containers.process(of: ContainerPlan.name(of: $0.id)) != nil }
-    state.withLock { $0.file.meters.stop(except: Set(alive.map(\.lease.lease))) }
-    queue.async { self.handle(.kept(held)) }
-    return all.count
+  /// Applies what the owner has changed in the storage. On the queue only.
+  func readOwnerFiles() {
+    handle(.owner(OwnerFiles(storage: settings.storage).wishes))
+    rereadUnreadableLeases()
   }
 
-  /// Looks at the GPUs again and again.
-  private func lookForGPUs(after seconds: Int = 0) {
-    looking.asyncAfter(deadline: .now() + .seconds(seconds)) {
-      defer { self.lookForGPUs(after: self.surroundings.settings.standIns == nil ? 15 : 2) }
-      let machine = self.surroundings.machine
-      do {
-        try machine.look()
-        self.state.withLock { $0.failedLooks = 0 }
-        let gpus = machine.gpus.map(\.document)
-        self.queue.async { self.handle(.gpus(gpus)) }
-      } catch {
-        let count = self.state.withLock { state in
-          state.failedLooks += 1
-          return state.failedLooks
-        }
-        if count == 1 { self.log("the GPUs cannot be read: \(error)") }
-        // A GPU that falls off the bus often takes its driver with it.
-        if count == 3 { self.queue.async { self.handle(.gpus([])) } }
-      }
+  /// Looks at the GPUs for as long as the worker runs.
+  private func watchGPUs() {
+    var failures = 0
+    while true {
+      let startedMs = state.withLock { $0.clock.nowMs }
+      let ownBefore = gpusInOwnUse
+      let trialsBefore = surroundings.trialClaim.changes
+      let inventory = surroundings.machine.look()
+      let own = ownBefore.union(gpusInOwnUse)
+      let hasTrialRun = trialsBefore != surroundings.trialClaim.changes
+      var gpus = inventory.gpus.map(\.observed)
+      for index in gpus.indices where own.contains(gpus[index].id) || hasTrialRun { gpus[index].use = nil }
+
+      failures = inventory.failure == nil ? 0 : failures + 1
+      // A GPU that falls off the bus often takes its driver with it.
+      let areLost = failures >= 3 && !inventory.needsReboot
+      let observation = GPUObservation(gpus: areLost ? [] : gpus, driver: inventory.driver, startedMs: startedMs)
+      let event: WorkerEvent = failures == 0 || areLost ? .gpus(observation) : .gpusUnknown
+      queue.async { self.handle(event) }
+      poll(nil, 0, settings.standIns == nil ? 15_000 : 2000)
     }
+  }
+
+  private var gpusInOwnUse: Set<String> {
+    surroundings.trialClaim.gpus.union(surroundings.machine.gpus.map(\.id).filter(surroundings.idle.runs))
   }
 
   // MARK: The core
 
   /// Gives the core an event and carries out what it wants. On the queue only.
-  private func handle(_ event: WorkerEvent) {
+  func handle(_ event: WorkerEvent) {
     var effects: [WorkerEffect] = []
-    state.withLock { state in
-      state.core.handle(event, now: state.clock.nowMs, into: &effects)
+    let (core, now) = state.withLock { state in
+      let now = state.clock.nowMs
+      state.core.handle(event, now: now, into: &effects)
+      return (state.core, now)
     }
     // Before a lease starts, which then waits for the work to leave.
-    let idle = state.withLock { $0.core.idleGPUs(now: $0.clock.nowMs) }
-    surroundings.idle.keep(on: surroundings.machine.gpus.filter { idle.contains($0.document.id) })
+    let idle = core.idleGPUs(now: now).subtracting(surroundings.trialClaim.gpus)
+    surroundings.idle.keep(on: surroundings.machine.gpus.filter { idle.contains($0.id) })
+    surroundings.images.want(now: core.currentImages, later: core.prefetchImages)
     meter(after: event)
+    logChanges(of: core.status(now: now))
     for effect in effects { carryOut(effect) }
   }
 
-  /// Tells the node of the meters: of all when it connects, otherwise of those that run.
-  private func meter(after event: WorkerEvent) {
-    let samples = Dictionary(surroundings.machine.gpus.map { ($0.document.id, $0.sample) }) { $1 }.compactMapValues {
-      $0
-    }
-    let (node, meters) = state.withLock { state -> (NodeConnection?, [String: LeaseMeter]?) in
-      let now = state.clock.nowMs
-      let (changed, hasSwitched) = state.file.meters.advance(state.core.delivered, samples: samples, now: now)
-      if !changed.isEmpty { state.file.write(atOnce: hasSwitched, now: now) }
-      switch event {
-      case .nodeConnected: return (state.node, state.file.meters.meters)
-      case .timer: return (state.node, changed)
-      default: return (state.node, hasSwitched ? changed : nil)
-      }
-    }
-    if let meters {
-      node?.send(WorkerMessage.meters(MeterReport(meters: meters, machine: Self.machineName, uses: uses)))
-    }
-  }
-
-  private var uses: [GPUUseDocument] {
-    let (taken, idle) = (state.withLock { $0.core.taken }, surroundings.idle)
-    return surroundings.machine.gpus.map { gpu in
-      let id = gpu.document.id
-      var use = GPUUseDocument(
-        id: id, use: idle.runs(on: id) ? .idle : taken.contains(id) ? .lease : .off,
-        hasIdleWork: idle.isMeant(for: id))
-      (use.watts, use.loadPercent, use.source) = (gpu.sample?.watts, gpu.sample?.loadPercent, gpu.sample?.source)
-      use.problem = idle.problem(on: id)
-      return use
-    }
-  }
-
-  private static let machineName =
-    (try? String(contentsOfFile: "/proc/sys/kernel/hostname", encoding: .utf8))?.filter { !$0.isNewline } ?? ""
-
   private func carryOut(_ effect: WorkerEffect) {
     switch effect {
-    case .report(let report):
-      if case .lease(let lease, let outcome) = report {
-        log("lease \(lease.prefix(8)): \(outcome)")
-      }
-      state.withLock { $0.node }?.send(report)
+    case .report(let message):
+      if case .lease(let lease, let outcome) = message { log("lease \(lease.prefix(8)): \(outcome)") }
+      state.withLock { $0.node }?.connection.send(message)
     case .keep(let held):
-      do { try LeaseFolder(of: held.id, in: surroundings.settings.storage).keep(held) } catch {
-        // What runs goes on. A new lease finds no room for its disk either, and fails for that.
-        log("lease \(held.id.prefix(8)) is not written down: \(error)")
+      do { try LeaseFolder(of: held.id, in: settings.storage).keep(held, log: log) } catch {
+        // A running lease continues. A new one finds no room for its disk either, and fails for that.
+        log("the record of lease \(held.id.prefix(8)) cannot be saved: \(error)")
       }
     case .start(let held):
-      runner(held.id).start(held) { problem in
-        if let problem { self.log("lease \(held.id.prefix(8)) has not started: \(problem)") }
-        let failure: WorkerEvent? = problem.map {
-          $0 is LeaseDisk.NoRoom ? .noRoom(held) : .startFailed(held, reason: "\($0)")
-        }
-        self.queue.async { self.handle(failure ?? .started(held)) }
+      runner(held.id).start(held, results: queue) { failure in
+        if let failure { self.log("lease \(held.id.prefix(8)) has not started: \(failure)") }
+        self.handle(failure.map { .startFailed(held, $0) } ?? .started(held))
       }
-    case .close(let lease): wipe(lease, keepsWorkspace: true) { self.queue.async { self.handle(.wiped(lease)) } }
-    case .wipe(let lease): wipe(lease) { self.queue.async { self.handle(.wiped(lease)) } }
+    case .close(let lease): wipe(lease, keepsWorkspace: true)
+    case .wipe(let lease): wipe(lease, keepsWorkspace: false)
+    case .check(let scope):
+      Thread.detachNewThread {
+        let result = MachineCheck.run(scope, in: self.surroundings)
+        self.queue.async { self.handle(.checked(result)) }
+      }
+    case .answerOwner(let findings):
+      for answer in state.withLock({ exchange(&$0.owners, with: []) }) { answer(findings) }
     }
   }
 
-  private func wipe(_ lease: String, keepsWorkspace: Bool = false, done: @escaping @Sendable () -> Void) {
-    runner(lease).wipe(
-      keepsWorkspace: keepsWorkspace,
-      done: {
-        if !keepsWorkspace { self.state.withLock { $0.runners[lease] = nil } }
-        done()
-      }, failed: { self.log("lease \(lease.prefix(8)) is not wiped yet: \($0)") })
+  func wipe(_ lease: String, keepsWorkspace: Bool) {
+    runner(lease).wipe(keepsWorkspace: keepsWorkspace) {
+      self.queue.async {
+        // The node may have asked again for a lease whose leftovers were being wiped.
+        let isStartingAgain = self.state.withLock { $0.core.leases[lease]?.isStarting } == true
+        if !keepsWorkspace, !isStartingAgain { self.state.withLock { $0.runners[lease] = nil } }
+        self.handle(.wiped(lease))
+      }
+    }
   }
 
   private func runner(_ lease: String) -> LeaseRunner {
@@ -223,64 +166,58 @@ public final class WorkerHost: Sendable {
     }
   }
 
-  // MARK: Connections
-
-  private func serve(_ connection: NodeConnection) {
-    var buffer: [UInt8] = []
-    guard let line = connection.line(isLast: true, from: &buffer) else { return }
-    let greeting: WorkerGreeting
-    do { greeting = try NodeJSON.decode(from: line) } catch {
-      return connection.put(WorkerAnswer(error: "the first line is not a greeting: \(error)"))
-    }
-    if case .unsupported(let version) = greeting {
-      let versions = "version \(version); this worker speaks \(WorkerGreeting.currentVersion)"
-      return connection.put(WorkerAnswer(error: versions))
-    }
-    if case .stream(let stream) = greeting {
-      serve(stream, on: connection)
-      return connection.finish()
-    }
-    connection.put(WorkerAnswer())
-    queue.async {
-      self.state.withLock { state in
-        state.node?.end()
-        state.node = connection
-      }
-      self.handle(.nodeConnected)
-    }
-    while let line = connection.line(isLast: false, from: &buffer) {
-      do {
-        let command = try NodeJSON.decode(TimedCommand.self, from: line)
-        queue.async {
-          if let nowMs = command.nowMs { self.state.withLock { $0.clock = WorkerClock(nowMs: nowMs) } }
-          self.handle(.command(command.command))
-        }
-      } catch {
-        log("the node has sent an unreadable command: \(error)")
-        break
-      }
-    }
-    connection.end()
-    state.withLock { if $0.node === connection { $0.node = nil } }
+  private func logChanges(of status: MachineStatus) {
+    let former = state.withLock { exchange(&$0.loggedStatus, with: status) }
+    if status.condition != former.condition { log(status.condition.sentence) }
+    for warning in status.warnings where !former.warnings.contains(warning) { log("warning: \(warning)") }
+    for gpu in status.withheld where !former.withheld.contains(gpu) { log("\(gpu.id) is not offered: \(gpu.reason)") }
   }
 
-  private func serve(_ stream: WorkerStream, on connection: NodeConnection) {
-    // A container that is being started or closed is waited for, but not for as long as the node waits.
-    let deadline = ContinuousClock.now + .seconds(15)
-    while ContinuousClock.now < deadline, let entry = state.withLock({ $0.core.entry(of: stream.lease) }),
-      let runner = state.withLock({ $0.runners[entry.held.id] }), !entry.isOver || stream.service == .ssh
-    {
-      do {
-        if let live = try entry.phase == .closed ? runner.openForFetching(entry.held) : runner.live {
-          return LeaseServices(runner: runner, held: entry.held, live: live, connection: connection).serve(
-            stream.service)
-        }
-      } catch { return connection.put(WorkerAnswer(error: "/workspace cannot be opened: \(error)")) }
-      poll(nil, 0, 20)
+  // MARK: Meters
+
+  /// Tells the node of the meters: of all when it connects, otherwise of those that run.
+  private func meter(after event: WorkerEvent) {
+    var samples: [String: GPUSample] = [:]
+    for gpu in surroundings.machine.gpus { samples[gpu.id] = gpu.sample }
+    let meters: [String: LeaseMeter]? = state.withLock { state in
+      let now = state.clock.nowMs
+      let (changed, hasSwitched) = state.meters.meters.advance(state.core.delivered, samples: samples, now: now)
+      if !changed.isEmpty { state.meters.write(atOnce: hasSwitched, now: now) }
+      switch event {
+      case .nodeConnected: return state.meters.meters.meters
+      case .timer: return changed
+      default: return hasSwitched ? changed : nil
+      }
     }
-    let isStarting = state.withLock { $0.core.entry(of: stream.lease)?.isStarting } == true
-    let reason =
-      isStarting ? "the container is being started, which takes minutes with a new image" : "the lease does not run"
-    connection.put(WorkerAnswer(error: reason))
+    guard let meters, let node = state.withLock({ $0.node }) else { return }
+    node.connection.send(WorkerMessage.meters(MeterReport(meters: meters, machine: Self.machineName, uses: uses)))
+  }
+
+  private var uses: [GPUUseDocument] {
+    let taken = state.withLock { $0.core.taken }
+    let idle = surroundings.idle
+    return surroundings.machine.gpus.map { gpu in
+      let user: GPUUseDocument.Use = idle.runs(on: gpu.id) ? .idle : taken.contains(gpu.id) ? .lease : .off
+      var use = GPUUseDocument(id: gpu.id, use: user, hasIdleWork: idle.isMeant(for: gpu.id))
+      use.watts = gpu.sample?.watts
+      use.loadPercent = gpu.sample?.loadPercent
+      use.source = gpu.sample?.source
+      use.problem = idle.problem(on: gpu.id)
+      return use
+    }
+  }
+
+  private static let machineName = DurableFile.kernelText("/proc/sys/kernel/hostname") ?? ""
+}
+
+extension MachineStatus.Condition {
+  /// What the condition means, for the owner.
+  public var sentence: String {
+    switch self {
+    case .ready: "the machine has passed its trial lease and can sell"
+    case .testing: "nothing is on sale until a trial lease has passed"
+    case .broken(let cause, let fix): "nothing is on sale: \(cause). To fix it: \(fix)"
+    case .drained(let reason): "nothing is on sale: the machine is drained (\(reason))"
+    }
   }
 }

@@ -9,17 +9,25 @@ public struct WorkerSettings: Sendable {
   /// The folder with everything that leases leave on the machine.
   public var storage: String
   /// What runs the containers.
-  public var engine = EngineKind.installed
+  public var engine: EngineKind
   /// The OCI runtime; nil for the engine's own choice.
   public var runtime: String?
-  /// The images that renters get without a download, if they are on this machine; the first one is for those who name none.
-  public var images = [usualImage]
+  /// The images that are kept on this machine. The first one is for renters who name none.
+  public var images = [defaultImage]
   /// The engine's network for containers: `bridge`, `slirp4netns`, `none`, or one that the provider has made.
   public var network = "bridge"
-  /// Servers that containers ask for names.
-  public var nameServers = ["1.1.1.1", "9.9.9.9"]
+  /// The DNS servers of containers; empty for the machine's own.
+  public var nameServers: [String] = []
   /// The disk of a lease for each GPU in GB; nil for an equal share of what is free.
   public var diskGB: Int64?
+  /// The disk space that leases leave for images in GB; nil to derive it from what is free.
+  public var imageSpaceGB: Int64?
+  /// The ids or numbers of the GPUs that are for rent; empty for all.
+  public var gpus: [String] = []
+  /// The logical processors that no lease gets.
+  public var keptCPUs = 0
+  /// The memory that no lease gets in GiB; nil for a sixteenth.
+  public var keptMemoryGB: Int64?
   /// A file with GPUs that do not exist; nil for the machine's own.
   public var standIns: String?
   /// What runs on each GPU that nobody rents: a command of this machine, or with an image the image's arguments.
@@ -31,29 +39,24 @@ public struct WorkerSettings: Sendable {
   /// The path of this program.
   public var program: String
 
-  /// The image when the provider names none.
-  public static let usualImage = "docker.io/library/debian:stable-slim"
+  /// The image when the provider names none. It has Python, pip, git and a compiler.
+  public static let defaultImage = "docker.io/library/python:3.12-bookworm"
 
-  /// Settings with the usual values.
-  public init(socket: String, storage: String, program: String) {
+  /// Settings with the default values.
+  ///
+  /// - Parameter engine: nil for the engine that runs the storage's leases, or else the one that is installed.
+  public init(socket: String, storage: String, program: String, engine: EngineKind? = nil) {
     self.socket = socket
     // Containers have to find it from wherever their engine runs.
     self.storage = URL(fileURLWithPath: storage).standardizedFileURL.path
     self.program = program
+    self.engine = engine ?? Self.engineInUse(in: self.storage) ?? .installed
   }
 
-  /// The size of a new lease's disk. A quarter of what is free stays so, for images and for the machine.
-  func diskBytes(gpus: Int, of all: Int) -> Int64 {
-    if let diskGB { return diskGB * 1_000_000_000 * Int64(gpus) }
-    var status = statvfs()
-    statvfs(storage, &status)
-    let free = Int64(clamping: UInt64(status.f_bavail) * UInt64(status.f_frsize))
-    // The leases that run have reserved theirs already.
-    let reserved = LeaseFolder.all(in: storage).reduce(Int64(0)) { total, folder in
-      var status = stat()
-      return stat(folder.diskImage, &status) == 0 ? total + Int64(status.st_blocks) * 512 : total
-    }
-    return (free + reserved) / 4 * 3 * Int64(gpus) / Int64(all)
+  /// The engine that has containers of a storage's leases. Another engine would take them for gone.
+  static func engineInUse(in storage: String) -> EngineKind? {
+    let folders = (try? LeaseFolder.all(in: storage)) ?? []
+    return folders.lazy.compactMap { (try? $0.madeWith.load())?.engine }.first
   }
 
   var containers: any ContainerEngine { engine.engine(runtime: runtime, storage: storage) }
@@ -63,7 +66,6 @@ public struct WorkerSettings: Sendable {
     !["runc", "crun", "nvidia"].contains(URL(fileURLWithPath: runtime ?? "runc").lastPathComponent)
   }
 
-  var firewall: FirewallRules {
-    FirewallRules(nameServers: nameServers, machineNetworks: MachineNetworks.all())
-  }
+  /// The DNS servers for a container that starts now.
+  var currentNameServers: [String] { nameServers.isEmpty ? NameServers.ofMachine() : nameServers }
 }

@@ -25,7 +25,7 @@ final class ContainerTools: Sendable {
         "/usr/lib/ssh/sftp-server",
       ], package: "openssh-sftp-server"),
     Tool(name: "sleep", places: ["sleep"]),
-    Tool(name: "rsync", places: ["rsync"], isCommand: true),
+    Tool(name: "rsync", places: ["rsync"], package: "rsync", isCommand: true),
     Tool(name: "scp", places: ["scp"], isCommand: true),
   ]
 
@@ -57,11 +57,16 @@ final class ContainerTools: Sendable {
     }
   }
 
+  /// Makes the next container get the machine's programs as they are now.
+  func refresh() { collected.withLock { $0 = nil } }
+
   /// Removes the folders of former versions. No container may use them.
   func removeFormer() throws {
-    let current = try path()
-    for name in try FileManager.default.contentsOfDirectory(atPath: storage) where name.hasPrefix("tools-") {
-      if "\(storage)/\(name)" != current { try Program.remove("\(storage)/\(name)") }
+    try collected.withLock { current in
+      guard let current else { return }
+      for name in try DurableFile.names(in: storage) where name.hasPrefix("tools-") {
+        if "\(storage)/\(name)" != current { try Program.remove("\(storage)/\(name)") }
+      }
     }
   }
 
@@ -77,7 +82,8 @@ final class ContainerTools: Sendable {
       files["lib/" + URL(fileURLWithPath: library).lastPathComponent] = library
       files.merge(try Self.libraries(of: library)) { known, _ in known }
     }
-    let path = "\(storage)/tools-\(try Self.mark(of: files))"
+    let stamps = files.map { "\($0.key) \(Fingerprint.stamp(ofFile: $0.value))" }
+    let path = "\(storage)/tools-\(Fingerprint.of(stamps.sorted()))"
     guard !FileManager.default.fileExists(atPath: path) else { return path }
     let unfinished = path + ".new"
     try Program.remove(unfinished)
@@ -121,22 +127,12 @@ final class ContainerTools: Sendable {
     // `libdl.so.2 (libc6,x86-64) => /lib/x86_64-linux-gnu/libdl.so.2`, with those for 32 bits after it.
     let lines = ((try? Program.run("ldconfig", ["-p"])) ?? "").utf8.split(separator: 0x0A)
     let paths = lines.compactMap { $0.split(separator: 0x20).last.flatMap { String($0) } }
+    // The dynamic loader looks in these folders first.
+    let preferred = (ProcessInfo.processInfo.environment["LD_LIBRARY_PATH"] ?? "").split(separator: ":")
     return names.compactMap { name in
-      (paths.filter { $0.hasSuffix("/" + name) } + ["/opt/rocm/lib/" + name]).first { access($0, R_OK) == 0 }
+      let candidates = preferred.map { "\($0)/\(name)" } + paths.filter { $0.hasSuffix("/" + name) }
+      return (candidates + ["/opt/rocm/lib/" + name]).first { access($0, R_OK) == 0 }
     }
-  }
-
-  /// A number that changes with the files (FNV-1a).
-  private static func mark(of files: [String: String]) throws -> String {
-    var mark: UInt64 = 0xCBF2_9CE4_8422_2325
-    for (name, path) in files.sorted(by: { $0.key < $1.key }) {
-      var status = stat()
-      guard stat(path, &status) == 0 else { throw StorageError(errno: errno, path) }
-      for byte in "\(name) \(path) \(status.st_size) \(status.st_mtim.tv_sec) \(status.st_mtim.tv_nsec)".utf8 {
-        mark = (mark ^ UInt64(byte)) &* 0x100_0000_01B3
-      }
-    }
-    return String(mark, radix: 16)
   }
 
   /// What a program is linked to, by the name in the folder.

@@ -5,24 +5,19 @@ import Programs
 ///
 /// Its blocks are reserved when it is made, so that no lease takes another's.
 struct LeaseDisk: Sendable {
-  /// The machine has no room for the disk.
-  struct NoRoom: Error, CustomStringConvertible {
-    let description = "there is no room for its disk"
-  }
-
   let folder: LeaseFolder
 
   /// Makes the file system unless there is one, and mounts it unless it is mounted.
-  func attach(bytes: Int64) throws {
-    try folder.make(folder.disk)
-    if !FileManager.default.fileExists(atPath: folder.diskImage) { try format(bytes: bytes) }
+  func attach(bytes: @autoclosure () throws -> Int64) throws {
+    try DurableFile.makeFolder(folder.disk)
+    if !FileManager.default.fileExists(atPath: folder.diskImage) { try format(bytes: bytes()) }
     if !Self.isMounted(folder.disk) {
       // The kernel must not see the same file through two devices.
       let device = try Program.run("losetup", ["--find", "--show", "--nooverlap", folder.diskImage])
         .trimmingCharacters(in: .whitespacesAndNewlines)
       guard mount(device, folder.disk, "ext4", Self.flags, nil) == 0 else { throw StorageError(errno: errno, device) }
     }
-    try folder.make(folder.workspace)
+    try DurableFile.makeFolder(folder.workspaceChanges)
   }
 
   private static let flags = UInt(MS_NODEV | MS_NOSUID | MS_NOATIME)
@@ -35,7 +30,7 @@ struct LeaseDisk: Sendable {
     close(file)
     guard problem == 0 else {
       unlink(unfinished)
-      if problem == ENOSPC { throw NoRoom() }
+      if problem == ENOSPC { throw StartFailure.noRoom }
       throw StorageError("the lease's disk of \(bytes >> 20) MiB: \(String(cString: strerror(problem)))")
     }
     try Program.run(
@@ -62,6 +57,7 @@ struct LeaseDisk: Sendable {
 
   /// Takes the container's root away from its image, which can then be removed.
   func detachRoot() throws {
+    try Self.unmount(folder.workspace)
     try Self.unmount(folder.root)
     try Self.unmount(folder.changes)
   }
@@ -78,7 +74,7 @@ struct LeaseDisk: Sendable {
 
   /// Lets the container write a few megabytes of memory instead of the disk, whose blocks are no longer reserved.
   func keepChangesInMemory() throws {
-    try folder.make(folder.changes)
+    try DurableFile.makeFolder(folder.changes)
     guard mount("tmpfs", folder.changes, "tmpfs", Self.flags, "size=16m,nr_inodes=4k") == 0 else {
       throw StorageError(errno: errno, folder.changes)
     }
@@ -88,7 +84,7 @@ struct LeaseDisk: Sendable {
   func mountRoot(on image: String) throws {
     guard !Self.isMounted(folder.root) else { return }
 
-    for path in [folder.root, folder.changes + "/upper", folder.changes + "/work"] { try folder.make(path) }
+    for path in [folder.root, folder.changes + "/upper", folder.changes + "/work"] { try DurableFile.makeFolder(path) }
     chmod(folder.changes + "/upper", 0o755)
     let options = "lowerdir=\(image),upperdir=\(folder.changes)/upper,workdir=\(folder.changes)/work"
     guard mount("overlay", folder.root, "overlay", Self.flags, options) == 0 else {
@@ -96,15 +92,36 @@ struct LeaseDisk: Sendable {
     }
   }
 
+  /// Puts the renter's files on top of the image's own `/workspace` and home directory, unless they are there. The image's
+  /// files take no room, and the renter's files stay when the image changes.
+  ///
+  /// - Parameter layers: folders of the image, the topmost first.
+  func mountWorkspace(on layers: [String]) throws {
+    guard !Self.isMounted(folder.workspace) else { return }
+    let empty = folder.path + "/empty"
+    let work = folder.disk + "/workspace-work"
+    for path in [folder.workspace, empty, work] { try DurableFile.makeFolder(path) }
+    let lower = (layers + [empty]).joined(separator: ":")
+    // The kernel allows other lower layers at the next mount only without these features.
+    let features = "index=off,metacopy=off,redirect_dir=off,xino=off"
+    let options = "lowerdir=\(lower),upperdir=\(folder.workspaceChanges),workdir=\(work),\(features)"
+    guard mount("overlay", folder.workspace, "overlay", Self.flags, options) == 0 else {
+      throw StorageError(errno: errno, "the lease's /workspace")
+    }
+  }
+
   /// Unmounts and removes everything of the lease.
   func wipe() throws {
-    folder.giveUp()
+    // Freeing the disk matters more than the mark. Without it, a crash now only makes the worker ask its owner.
+    try? folder.markDiscarded()
     try detachRoot()
     try Self.unmount(folder.disk)
     let devices = try Program.run("losetup", ["--noheadings", "--output", "NAME", "--associated", folder.diskImage])
     for device in devices.split(whereSeparator: \.isWhitespace) {
       try Program.run("losetup", ["--detach", String(device)])
     }
+    // The disk goes before the mark does.
+    try DurableFile.remove(folder.diskImage)
     try Program.remove(folder.path)
   }
 
@@ -116,7 +133,8 @@ struct LeaseDisk: Sendable {
 
   /// Whether something is mounted at `path`.
   static func isMounted(_ path: String) -> Bool {
-    var (own, parent) = (stat(), stat())
+    var own = stat()
+    var parent = stat()
     return stat(path, &own) == 0 && stat(path + "/..", &parent) == 0 && own.st_dev != parent.st_dev
   }
 }

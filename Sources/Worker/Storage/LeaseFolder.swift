@@ -1,22 +1,35 @@
 import Foundation
-import NodeAPI
+import WorkerProtocol
 
-/// What a lease has on the machine's disk: one folder, from before its GPUs are used until everything else of it is gone.
+/// What a lease has on the machine's disk: one folder, from before its GPUs are used until all else of it is gone.
 struct LeaseFolder: Sendable {
-  /// The folder's path.
+  /// What a folder that the worker finds in its storage stands for.
+  enum Contents {
+    case lease(HeldLease)
+    /// Nothing that a renter could miss.
+    case leftover
+    case unreadable(String)
+  }
+
+  /// The folder's name, which is the id of the first lease that used it.
+  let id: String
   let path: String
 
   /// What the node asked for, and the GPUs.
-  private var record: String { path + "/lease.json" }
+  var record: VersionedFile<HeldLease> { VersionedFile(path: path + "/lease.json") }
   /// What the container was made of; missing while it is being made.
-  private var madeWith: String { path + "/made-with.json" }
+  var madeWith: VersionedFile<MadeContainer> { VersionedFile(path: path + "/made-with.json") }
+  /// Exists once the lease is to be wiped, so that a crash during the wipe is not mistaken for a lost record.
+  private var discardMark: String { path + "/discarded" }
   /// The file with the lease's own file system.
   var diskImage: String { path + "/disk.img" }
   /// Where that is mounted.
   var disk: String { path + "/disk" }
-  /// What the renter sees as `/workspace`.
-  var workspace: String { disk + "/workspace" }
-  /// What the container has changed of its image.
+  /// What the renter has written to `/workspace` and the home directory.
+  var workspaceChanges: String { disk + "/workspace" }
+  /// Those files on top of the image's own: what the renter sees as `/workspace`.
+  var workspace: String { path + "/workspace" }
+  /// What the container has changed of the rest of its image.
   var changes: String { disk + "/changes" }
   /// The image with the changes on top: the container's root.
   var root: String { path + "/root" }
@@ -24,95 +37,52 @@ struct LeaseFolder: Sendable {
   var files: String { path + "/files" }
 
   /// The folders of all leases in a worker's storage.
-  static func all(in storage: String) -> [LeaseFolder] {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: storage + "/leases")) ?? []
-    return names.sorted().map { LeaseFolder(of: $0, in: storage) }
+  static func all(in storage: String) throws(StorageError) -> [LeaseFolder] {
+    try DurableFile.names(in: storage + "/leases").map { LeaseFolder(of: $0, in: storage) }
   }
 
-  init(of lease: String, in storage: String) { path = "\(storage)/leases/\(lease)" }
-
-  /// The lease's id.
-  var lease: String { path.split(separator: "/").last.map(String.init) ?? "" }
-
-  /// What was kept; nil when the worker died before it had written it.
-  var held: HeldLease? { read(record) }
-  /// What the container was made of.
-  var made: MadeContainer? { read(madeWith) }
-
-  /// Writes down what is kept of the lease.
-  func keep(_ held: HeldLease) throws(StorageError) {
-    try make(path)
-    try write(held, to: record)
+  init(of id: String, in storage: String) {
+    self.id = id
+    path = "\(storage)/leases/\(id)"
   }
 
-  /// Forgets what was kept: from here on there is nothing to do for the lease but to wipe it, also after a crash.
-  func giveUp() {
-    unlink(record)
-    flush()
+  var exists: Bool { access(path, F_OK) == 0 }
+
+  var contents: Contents {
+    if id.hasPrefix(TrialLease.idPrefix) || access(discardMark, F_OK) == 0 { return .leftover }
+    do {
+      if let held = try record.load() { return .lease(held) }
+    } catch {
+      return .unreadable(error.description)
+    }
+    let hasNoDisk = access(diskImage, F_OK) != 0 && errno == ENOENT
+    return hasNoDisk ? .leftover : .unreadable("\(record.path) is missing")
   }
 
-  /// Notes of what the container is made, or that it is about to be made.
-  func note(_ container: MadeContainer?) throws(StorageError) {
-    if let container { try write(container, to: madeWith) } else { unlink(madeWith) }
+  /// The GPUs that the container was given, read from its own files; nil if these do not tell.
+  var containerGPUs: [String]? {
+    let names = (try? DurableFile.names(in: files)) ?? []
+    let ids = names.compactMap { $0.wholeMatch(of: /gpu-(.+)\.json/).map { String($0.1) } }
+    return ids.isEmpty ? nil : ids
   }
 
-  /// Writes a file that the container reads at its start.
+  /// Writes the lease's record.
+  func keep(_ held: HeldLease, log: (String) -> Void) throws(StorageError) {
+    try DurableFile.makeFolder(path)
+    _ = try record.loadOrSetAside(log: log)
+    try record.save(held)
+  }
+
+  /// From here on, the only thing to do for the lease is to wipe it, also after a crash.
+  func markDiscarded() throws(StorageError) {
+    // An empty file fits on a full disk, where wiping matters most.
+    if exists { try DurableFile.replace(discardMark, with: []) }
+  }
+
+  /// Writes a file that the container reads, or with nil removes it.
   func put(_ text: String?, as name: String, mode: mode_t = 0o600) throws(StorageError) {
     let path = "\(files)/\(name)"
-    unlink(path)
-    guard let text else { return }
-    try Self.write(Array(text.utf8), to: path, mode: mode)
+    guard let text else { return try DurableFile.remove(path) }
+    try DurableFile.replace(path, with: Array(text.utf8), mode: mode)
   }
-
-  /// Makes a folder that only root can look into, unless it is there.
-  func make(_ path: String) throws(StorageError) {
-    do {
-      try FileManager.default.createDirectory(
-        atPath: path, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
-    } catch { throw StorageError("\(path): \(error.localizedDescription)") }
-  }
-
-  private func read<Document: Decodable>(_ path: String) -> Document? {
-    FileManager.default.contents(atPath: path).flatMap { try? NodeJSON.decode(Document.self, from: $0) }
-  }
-
-  /// Replaces a file by one that is complete on the disk.
-  private func write(_ document: some Encodable, to path: String) throws(StorageError) {
-    let bytes: Data
-    do { bytes = try NodeJSON.encode(document) } catch { throw StorageError("\(path): \(error)") }
-    try Self.write(Array(bytes), to: path + ".new", mode: 0o600)
-    guard rename(path + ".new", path) == 0 else { throw StorageError(errno: errno, path) }
-    flush()
-  }
-
-  /// Brings the folder's list of files to the disk.
-  private func flush() {
-    let folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard folder >= 0 else { return }
-    fsync(folder)
-    close(folder)
-  }
-
-  private static func write(_ bytes: [UInt8], to path: String, mode: mode_t) throws(StorageError) {
-    let file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, mode)
-    guard file >= 0 else { throw StorageError(errno: errno, path) }
-    defer { close(file) }
-    var rest = bytes[...]
-    while !rest.isEmpty {
-      let count = rest.withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
-      guard count > 0 else { throw StorageError(errno: errno, path) }
-      rest = rest.dropFirst(count)
-    }
-    // Not narrowed by the process's mask.
-    fchmod(file, mode)
-    guard fsync(file) == 0 else { throw StorageError(errno: errno, path) }
-  }
-}
-
-/// Why something of a lease could not be written, mounted or removed.
-struct StorageError: Error, CustomStringConvertible {
-  var description: String
-
-  init(_ description: String) { self.description = description }
-  init(errno: Int32, _ what: String) { description = "\(what): \(String(cString: strerror(errno)))" }
 }

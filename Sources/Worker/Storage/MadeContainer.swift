@@ -1,14 +1,18 @@
-import NodeAPI
 import WorkerProtocol
 
-/// What a lease's container was made of, by which a worker that was started anew knows it.
+/// What a lease's container was made of, so that a restarted worker can adopt it or start it again.
 struct MadeContainer: Codable, Equatable {
   /// The setup that it was made for.
   var setup: LeaseSetupDocument
   /// The image that it has.
   var image: String
-  /// What the renter should know of it: that it has another image than the setup, for example.
+  /// What the renter should know about it: that it has another image than the setup, for example.
   var notice: String?
-  /// Tells this start, and so its log, from the others of the lease.
+  /// The engine that runs it; nil in older files.
+  var engine: EngineKind?
+  /// The image's home directory, which shows the same files as `/workspace`. Nil when the image has none, and in older
+  /// files, whose containers keep what they have written there.
+  var home: String?
+  /// Tells this start, and so its log, from the other starts of the lease.
   var start = UInt32.random(in: .min ... .max)
 }

@@ -5,19 +5,28 @@ struct MeterFile {
   /// How often running meters are written, in milliseconds.
   private static let interval: Int64 = 60_000
 
-  private let url: URL
+  private let file: VersionedFile<LeaseMeters>
+  private let log: @Sendable (String) -> Void
   private var writtenMs: Int64 = 0
+  private var isFailing = false
   var meters: LeaseMeters
 
-  init(in storage: String) {
-    url = URL(fileURLWithPath: storage + "/meters.json")
-    meters = (try? JSONDecoder().decode(LeaseMeters.self, from: Data(contentsOf: url))) ?? LeaseMeters()
+  init(in storage: String, log: @escaping @Sendable (String) -> Void) throws(StorageError) {
+    self.log = log
+    file = VersionedFile(path: storage + "/meters.json", keyEncoding: .useDefaultKeys)
+    meters = try file.loadOrSetAside(log: log) ?? LeaseMeters()
   }
 
-  /// Writes the meters when that is due. On a full disk they run on in memory.
+  /// Writes the meters when that is due. If that fails, they keep running in memory.
   mutating func write(atOnce: Bool, now: Int64) {
     guard atOnce || now - writtenMs >= Self.interval else { return }
     writtenMs = now
-    try? JSONEncoder().encode(meters).write(to: url, options: .atomic)
+    do {
+      try file.save(meters)
+      isFailing = false
+    } catch {
+      if !isFailing { log("the meters cannot be saved, so a crash would lose time that is not billed yet: \(error)") }
+      isFailing = true
+    }
   }
 }

@@ -6,6 +6,7 @@
 //
 //   driver VERSION
 //   gpu MIB MILLIWATTS MIG LINKS NAME…    MIG is 0, 1 or -1 for a GPU without it; LINKS that are up, or -1
+//   use INDEX MIB PROCESSES DISPLAY       what other programs use of a GPU above; DISPLAY is 0 or 1
 //   fail FUNCTION STATUS [INDEX]          the function gives the status, of the GPU at INDEX only when it is given
 //   hang FUNCTION                         the function never returns
 //

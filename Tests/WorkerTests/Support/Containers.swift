@@ -24,6 +24,17 @@ enum Containers {
     .path
   /// The program that joins `ssh` to a lease.
   static let stream = root + "/Tests/WorkerTests/Client/stream"
+  /// A registry that holds back the end of its image.
+  static let registry = root + "/Tests/WorkerTests/Client/registry"
+  static let fixtures = root + "/Tests/Fixtures/worker"
+
+  /// The OpenCL loader of NVIDIA's CUDA toolkit, which scripts/setup installs where NVIDIA offers it.
+  static let nvidiaLoader: String? = {
+    let libraries = root + "/.build-python/lib"
+    let versions = (try? FileManager.default.contentsOfDirectory(atPath: libraries)) ?? []
+    return versions.map { "\(libraries)/\($0)/site-packages/nvidia/cuda_opencl/lib/libOpenCL.so.1" }
+      .first { FileManager.default.fileExists(atPath: $0) }
+  }()
 }
 
 /// Runs what blocks on a thread of its own, so that other tests go on.

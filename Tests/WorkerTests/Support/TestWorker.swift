@@ -18,16 +18,17 @@ final class TestWorker: Sendable {
 
   let gpus: [LeasedGPUDocument]
   let folder: String
-  private let image: String
+  let image: String
   private let kind: EngineKind
   private let runtime: String
   private let network: String
   private let environment: [String: String]
+  private let options: [String]
   private let process = Mutex<ChildProcess?>(nil)
   private let cleaner: ChildProcess
 
   /// In a folder that the worker has to make.
-  private var socket: String { folder + "/sockets/worker.sock" }
+  var socket: String { folder + "/sockets/worker.sock" }
   var storage: String { folder + "/storage" }
   private var key: String { folder + "/key" }
 
@@ -48,7 +49,7 @@ final class TestWorker: Sendable {
       sleep 1
     done
     [ -z "$!" ] || { kill $!; wait; }
-    rm -rf "$1" "/etc/cdi/$(basename "$1").json"
+    rm -rf "$1" "/etc/cdi/$(basename "$1").yaml"
     """
 
   /// Starts a worker on a machine with so many GPUs.
@@ -56,7 +57,10 @@ final class TestWorker: Sendable {
   /// - Parameter device: the file that stands for a GPU in its container. The GPUs then come from a driver, which is none,
   ///   and into the container as the engine's devices; without it, files stand in for them.
   /// - Parameter isSandbox: whether gVisor runs the containers.
-  init(gpus count: Int, engine: EngineKind = .podman, isSandbox: Bool = false, device: String? = nil) async throws {
+  init(
+    gpus count: Int, engine: EngineKind = .podman, isSandbox: Bool = false, device: String? = nil,
+    options: [String] = []
+  ) async throws {
     let prefix = device == nil ? "GPU-test-" : "GPU-00000000-0000-4000-8000-00000000000"
     gpus = (0..<count).map { LeasedGPUDocument(id: "\(prefix)\($0)", name: "NVIDIA H100 80GB HBM3", memoryMib: 81_559) }
     folder = FileManager.default.temporaryDirectory.path + "/p2pnode-worker-\(UInt32.random(in: 0...(.max)))"
@@ -64,8 +68,14 @@ final class TestWorker: Sendable {
     var environment = ProcessInfo.processInfo.environment
     if device != nil { environment.merge(["LD_LIBRARY_PATH": folder, "FAKE_NVML": folder + "/machine"]) { $1 } }
     environment["DOCKER_HOST"] = "unix://\(folder)/docker.sock"
+    environment["CONTAINERS_REGISTRIES_CONF"] = folder + "/registries.conf"
+    try "".write(toFile: folder + "/registries.conf", atomically: true, encoding: .utf8)
     self.environment = environment
-    (kind, runtime, network) = isSandbox ? (engine, folder + "/gvisor", "none") : (engine, Containers.runtime, "bridge")
+    self.options = options
+    kind = engine
+    network = isSandbox ? "none" : "bridge"
+    runtime = isSandbox ? folder + "/gvisor" : engine == .podman ? folder + "/runc" : Containers.runtime
+    try Self.writeRuntime(in: folder)
     // Debian's gVisor cannot take over a network on recent kernels. It has a loopback address of its own all the same.
     try "#!/bin/sh\nexec /usr/bin/runsc --network=none \"$@\"\n".write(
       toFile: folder + "/gvisor", atomically: true, encoding: .utf8)
@@ -103,23 +113,26 @@ final class TestWorker: Sendable {
         (libraries + "/pocl", "/usr/lib/pocl"), ("/usr/share/pocl", "/share/pocl"),
         (folder + "/machine", "/etc/fake-nvml"),
       ]
-    let mounts = places.map { #"{"hostPath": "\#($0)", "containerPath": "\#($1)", "options": ["ro", "bind"]}"# }
-    let driver = #""mounts": [\#(mounts.joined(separator: ", "))]"#
-    let devices = gpus.map { gpu in
-      let node = #"{"path": "\#(device)", "type": "c", "major": 1, "minor": 3}"#
-      return #"{"name": "\#(gpu.id)", "containerEdits": {"deviceNodes": [\#(node)], \#(driver)}}"#
+    // The worker looks for the driver on the machine too. NVIDIA's loader comes first there once CUDA is installed.
+    try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-opencl.so.1", withDestinationPath: pocl)
+    if let loader = Containers.nvidiaLoader {
+      try FileManager.default.createSymbolicLink(atPath: folder + "/libOpenCL.so.1", withDestinationPath: loader)
     }
-    let text = #"{"cdiVersion": "0.3.0", "kind": "nvidia.com/gpu", "devices": [\#(devices.joined(separator: ", "))]}"#
+    let driver = folder + "/libcuda.so.550.54.15"
+    try "".write(toFile: driver, atomically: true, encoding: .utf8)
+    let text = ToolkitFile.text(
+      version: .v1_20, gpus: gpus.map(\.id), node: (device, "/dev/null"), hook: "/bin/true",
+      mounts: places + [(driver, "/usr/lib/libcuda.so.550.54.15")])
     try FileManager.default.createDirectory(atPath: "/etc/cdi", withIntermediateDirectories: true)
     let name = URL(fileURLWithPath: folder).lastPathComponent
-    try text.write(toFile: "/etc/cdi/\(name).json", atomically: true, encoding: .utf8)
+    try text.write(toFile: "/etc/cdi/\(name).yaml", atomically: true, encoding: .utf8)
   }
 
   /// Starts the process, and returns when it serves.
   func start() async throws {
     let log = ProcessLog(path: folder + "/log")
     let standIns = folder + "/gpus.json"
-    let options = FileManager.default.fileExists(atPath: standIns) ? ["--stand-in", standIns] : []
+    let options = self.options + (FileManager.default.fileExists(atPath: standIns) ? ["--stand-in", standIns] : [])
     let child = try ChildProcess(
       executable: Self.program,
       arguments: [
@@ -140,10 +153,31 @@ final class TestWorker: Sendable {
   }
 
   /// Kills the process, as a loss of power would.
-  private func kill() async throws {
+  func kill() async throws {
     let child = process.withLock { $0 }
     child?.send(SIGKILL)
     guard await child?.waitForExit(atMost: .seconds(20)) != nil else { throw Failure(description: "it does not end") }
+  }
+
+  /// A runtime that is the real one, except that it creates no container while the file `broken` exists.
+  private static func writeRuntime(in folder: String) throws {
+    let script = """
+      #!/bin/sh
+      for word; do
+        [ "$word" = create ] && [ -e \(folder)/broken ] && echo 'libnvidia-ml.so.1 is missing' >&2 && exit 1
+      done
+      exec \(Program.find(Containers.runtime) ?? "") "$@"
+      """
+    try script.write(toFile: folder + "/runc", atomically: true, encoding: .utf8)
+    chmod(folder + "/runc", 0o755)
+  }
+
+  /// Runs one of the owner's commands, which finds the worker by its socket unless the arguments name a place.
+  func command(_ arguments: String...) async throws -> (isSuccess: Bool, output: String) {
+    let place = arguments.contains("--storage") || arguments.contains("--socket") ? [] : ["--socket", socket]
+    let words = ["-c", #""$@" 2>&1; echo $?"#, "sh", Self.program, "worker"] + place + arguments
+    let output = try await blocking { try Program.run("sh", words, within: .seconds(180)) }
+    return (output.hasSuffix("\n0\n"), output)
   }
 
   /// Runs a command of its engine.
@@ -174,11 +208,13 @@ final class TestWorker: Sendable {
   }
 
   /// Connects as the node.
-  func connect() async throws -> ControlConnection {
+  ///
+  /// - Parameter nodeIDs: none connects as a node that reads no status.
+  func connect(as nodeIDs: [String] = []) async throws -> ControlConnection {
     let socket = socket
     return try await blocking {
       guard let descriptor = try SocketFile.connection(to: socket) else { throw Failure(description: "nobody listens") }
-      return try ControlConnection(descriptor)
+      return try ControlConnection(descriptor, nodeIDs: nodeIDs)
     }
   }
 
@@ -245,44 +281,5 @@ final class TestWorker: Sendable {
   func read(_ service: WorkerStream.Service, of lease: String) async throws -> String {
     let arguments = [socket, lease, service.rawValue]
     return try await blocking { try Program.run(Containers.stream, arguments, within: .seconds(60)) }
-  }
-}
-
-/// The node's control connection.
-final class ControlConnection: Sendable {
-  private let connection: NodeConnection
-  private let buffer = Mutex<[UInt8]>([])
-
-  fileprivate init(_ descriptor: Int32) throws {
-    connection = NodeConnection(descriptor)
-    var limit = timeval(tv_sec: 60, tv_usec: 0)
-    setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
-    connection.put(WorkerGreeting.control(nodeIDs: []))
-    let answer: WorkerAnswer = try next()
-    if let error = answer.error { throw TestWorker.Failure(description: error) }
-  }
-
-  deinit { connection.end() }
-
-  private func next<Document: Decodable>() throws -> Document {
-    guard let line = buffer.withLock({ connection.line(isLast: false, from: &$0) }) else {
-      throw TestWorker.Failure(description: "the worker says nothing")
-    }
-    return try NodeJSON.decode(from: line)
-  }
-
-  /// Waits for the next report that is not about the meters.
-  func report() async throws -> WorkerMessage {
-    while true {
-      let report: WorkerMessage = try await blocking { try self.next() }
-      if case .meters = report { continue }
-      return report
-    }
-  }
-
-  /// Sends a command and waits for the next report.
-  func send(_ command: WorkerCommand, at nowMs: Int64? = nil) async throws -> WorkerMessage {
-    connection.put(TimedCommand(command, nowMs: nowMs))
-    return try await report()
   }
 }

@@ -1,0 +1,145 @@
+import ArgumentParser
+import Foundation
+import NodeAPI
+import Worker
+import WorkerProtocol
+
+/// The flags with which `p2pnode worker` does one thing and exits.
+struct WorkerActions: ParsableArguments {
+  enum Action {
+    case check, status, resume, cancelMaintenance, forgetNode, clear
+    case drain(reason: String)
+    case maintenance(start: String, duration: String?)
+    case discard(lease: String)
+  }
+
+  @Flag(help: "Check the machine with a trial lease, and say how to fix what fails.")
+  var check = false
+
+  @Flag(help: "Show whether the machine can sell, and its planned maintenance.")
+  var status = false
+
+  @Option(
+    help: ArgumentHelp("Withdraw the machine's offers, and end its leases with this reason.", valueName: "reason"))
+  var drain: String?
+
+  @Flag(help: "Put a drained machine back into service.")
+  var resume = false
+
+  @Option(help: ArgumentHelp("Sell nothing on this date, or from this local date and time.", valueName: "date"))
+  var maintenance: String?
+
+  @Option(
+    name: .customLong("for"), help: ArgumentHelp("How long the maintenance lasts, such as 4h.", valueName: "span"))
+  var duration: String?
+
+  @Flag(help: "Cancel all planned maintenance.")
+  var cancelMaintenance = false
+
+  @Flag(help: "Serve the next node that connects, instead of the one that came first.")
+  var forgetNode = false
+
+  @Option(help: ArgumentHelp("Wipe a lease whose record the worker cannot read.", valueName: "id"))
+  var discard: String?
+
+  @Flag(help: "Stop and wipe all leases of a worker that is not running.")
+  var clear = false
+
+  var chosen: [Action] {
+    let flags: [(Bool, Action)] = [
+      (check, .check), (status, .status), (resume, .resume), (cancelMaintenance, .cancelMaintenance),
+      (forgetNode, .forgetNode), (clear, .clear),
+    ]
+    let options: [Action?] = [
+      drain.map { .drain(reason: $0) }, maintenance.map { .maintenance(start: $0, duration: duration) },
+      discard.map { .discard(lease: $0) },
+    ]
+    return flags.filter(\.0).map(\.1) + options.compactMap { $0 }
+  }
+
+  func validate() throws {
+    guard chosen.count <= 1 else { throw ValidationError("several of the owner's commands are given; allowed: one") }
+    guard duration == nil || maintenance != nil else { throw ValidationError("--for needs --maintenance") }
+  }
+}
+
+extension WorkerCommand {
+  /// - Parameter hasOwnOptions: whether the owner has typed options that a running worker may not have.
+  func perform(_ action: WorkerActions.Action, hasOwnOptions: Bool) throws {
+    switch action {
+    case .check: try check(hasOwnOptions: hasOwnOptions)
+    case .status: try show(try control().status())
+    case .drain(let reason):
+      try confirm("The machine is drained; --resume puts it back into service.") { try $0.setDrainReason(reason) }
+    case .resume: try confirm("The machine is in service.") { try $0.setDrainReason(nil) }
+    case .maintenance(let start, let duration):
+      let nowMs = Int64(Date().timeIntervalSince1970 * 1000)
+      let window = try MaintenanceText.window(start: start, duration: duration, in: .current, nowMs: nowMs)
+      let result = "The maintenance is planned. Leases that are already sold stay; p2pnode status names them."
+      try confirm(result) { try $0.planMaintenance(window, nowMs: nowMs) }
+    case .cancelMaintenance: try confirm("No maintenance is planned.") { try $0.cancelMaintenance() }
+    case .forgetNode: try confirm("The worker serves the next node that connects.") { try $0.forgetNode() }
+    case .discard(let lease): try confirm("The lease is being wiped.") { try $0.discard(lease) }
+    case .clear:
+      let storage = try control().storage
+      let count = try WorkerControl.clear(options.settings(socket: socket, storage: storage), log: Self.log)
+      try say("Wiped \(count) \(count == 1 ? "lease" : "leases") in \(storage).")
+    }
+  }
+
+  /// With no location named, the default storage is meant only if no worker answers at the default socket.
+  private func control() throws -> WorkerControl {
+    do {
+      return try WorkerControl(storage: location.storage, socket: socket, isSocketNamed: location.socket != nil)
+    } catch  where location.storage == nil && location.socket == nil {
+      return try WorkerControl(storage: WorkerLocation.defaultStorage, socket: socket, isSocketNamed: false)
+    }
+  }
+
+  private func confirm(_ result: String, _ change: (WorkerControl) throws -> WorkerControl.Delivery) throws {
+    let control = try control()
+    switch try change(control) {
+    case .applied(let status):
+      try say(result)
+      try show(status)
+    case .unconfirmed: try say("Saved in \(control.storage). The older worker that runs there reads it within seconds.")
+    case .saved:
+      try say("Saved in \(control.storage), but no worker runs there. Nothing changes until one starts.")
+      // Without a name, the owner may have meant a worker that runs elsewhere.
+      if location.storage == nil { throw ExitCode.failure }
+    }
+  }
+
+  private func check(hasOwnOptions: Bool) throws {
+    let running = try? control()
+    let findings: [CheckFinding]
+    if let running, running.isReachable, !hasOwnOptions {
+      try say("The worker on \(running.storage) is running a trial lease.")
+      findings = try running.check() + running.status().withheld.map { .inUse(gpu: $0.id, reason: $0.reason) }
+    } else {
+      let storage = running?.storage ?? location.storage ?? WorkerLocation.defaultStorage
+      findings = try MachineCheck.run(options.settings(socket: "", storage: storage), log: Self.log)
+    }
+    let width = findings.map(\.name.count).max() ?? 0
+    func padded(_ text: String, to width: Int) -> String { text.padding(toLength: width, withPad: " ", startingAt: 0) }
+    for finding in findings {
+      try say("\(padded(finding.verdict.label, to: 7))  \(padded(finding.name, to: width))  \(finding.detail)")
+      if let fix = finding.fix { try say("\(padded("", to: width + 9))  fix: \(fix)") }
+    }
+    if findings.contains(where: { $0.verdict == .failed }) { throw ExitCode.failure }
+  }
+
+  private func show(_ status: MachineStatus) throws {
+    try say("state        \(status.condition.sentence)")
+    for window in status.maintenance { try say("maintenance  \(MaintenanceText.describe(window, in: .current))") }
+    for gpu in status.withheld { try say("not offered  \(gpu.id): \(gpu.reason)") }
+    for warning in status.warnings { try say("warning      \(warning)") }
+  }
+
+  private func say(_ line: String) throws { try Terminal.put(TerminalText.clean(line), to: .output) }
+}
+
+extension CheckFinding.Verdict {
+  /// Scripts look for `missing` at the start of a line.
+  fileprivate var label: String { self == .failed ? "missing" : rawValue }
+}

@@ -1,0 +1,119 @@
+import ArgumentParser
+import Foundation
+import Worker
+
+/// Where a worker is.
+struct WorkerLocation: ParsableArguments {
+  static let defaultSocket = "/run/p2pnode/worker.sock"
+  static let defaultStorage = "/var/lib/p2pnode-worker"
+
+  @Option(
+    help: ArgumentHelp("The Unix socket for the node (default: \(defaultSocket)).", valueName: "path"),
+    completion: .file())
+  var socket: String?
+
+  @Option(
+    help: ArgumentHelp("The folder for the leases' disks (default: \(defaultStorage)).", valueName: "dir"),
+    completion: .directory)
+  var storage: String?
+}
+
+/// How a worker runs its machine.
+struct WorkerOptions: ParsableArguments {
+  @Option(help: ArgumentHelp("The group whose members may use the socket (default: root alone).", valueName: "name"))
+  var group: String?
+
+  @Option(
+    help: ArgumentHelp("What runs the containers (default: podman 4.3 or later, else docker).", valueName: "name"))
+  var engine: EngineKind?
+
+  @Option(help: ArgumentHelp("The OCI runtime: runc, runsc (gVisor), kata (default: the engine's).", valueName: "name"))
+  var runtime: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "An image to keep ready; the first is for renters who name none (default: \(WorkerSettings.defaultImage)).",
+      valueName: "name"))
+  var image: [String] = []
+
+  @Option(
+    help: ArgumentHelp("The engine's network for containers, such as bridge (default) or none.", valueName: "name"))
+  var network: String?
+
+  @Option(help: ArgumentHelp("A DNS server for containers (default: the machine's own).", valueName: "address"))
+  var dns: [String] = []
+
+  @Option(help: ArgumentHelp("A GPU to rent out, by its id or number (default: all).", valueName: "id"))
+  var gpu: [String] = []
+
+  @Option(help: ArgumentHelp("The logical processors that no lease gets (default: 0).", valueName: "count"))
+  var keepCpus: Int?
+
+  @Option(help: ArgumentHelp("The memory that no lease gets, in GiB (default: a sixteenth).", valueName: "gib"))
+  var keepMemory: Int64?
+
+  @Option(
+    help: ArgumentHelp("A lease's disk for each GPU in GB (default: an equal share of what is free).", valueName: "gb"))
+  var disk: Int64?
+
+  @Option(help: ArgumentHelp("The disk space that leases leave for images, in GB.", valueName: "gb"))
+  var imageSpace: Int64?
+
+  @Option(
+    help: ArgumentHelp("Lease the GPUs in this file, which do not exist: for a test network.", valueName: "file"),
+    completion: .file())
+  var standIn: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Idle work: a command for each GPU that nobody rents, or the arguments of --idle-image.", valueName: "command"))
+  var idle: String?
+
+  @Option(help: ArgumentHelp("Idle work: an image for each GPU that nobody rents.", valueName: "name"))
+  var idleImage: String?
+
+  @Option(help: ArgumentHelp("A GPU that does idle work (default: all that are for rent).", valueName: "id"))
+  var idleGpu: [String] = []
+
+  /// Whether any option is given that changes the result of a check.
+  var affectsCheck: Bool {
+    let single: [Any?] = [engine, runtime, network, keepCpus, keepMemory, disk, imageSpace, standIn]
+    return single.contains { $0 != nil } || !(image + dns + gpu).isEmpty
+  }
+
+  func validate() throws {
+    for (name, size) in [("--disk", disk), ("--image-space", imageSpace), ("--keep-memory", keepMemory)] {
+      guard let size, !(1...1_000_000).contains(size) else { continue }
+      throw ValidationError("\(name) is \(size); allowed: 1 to 1000000")
+    }
+    if let keepCpus, keepCpus < 0 { throw ValidationError("--keep-cpus is \(keepCpus); allowed: 0 or more") }
+    if let server = dns.first(where: { !NameServers.isUsable($0) }) {
+      throw ValidationError("--dns is \"\(server)\"; allowed: an IP address that is not on loopback")
+    }
+  }
+
+  func settings(socket: String, storage: String) -> WorkerSettings {
+    let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
+    // The owner's commands find the socket from any directory.
+    let socket = URL(fileURLWithPath: socket).path
+    var settings = WorkerSettings(socket: socket, storage: storage, program: program, engine: engine)
+    settings.group = group
+    settings.runtime = runtime
+    if !image.isEmpty { settings.images = image }
+    if let network { settings.network = network }
+    settings.nameServers = dns
+    settings.gpus = gpu
+    settings.keptCPUs = keepCpus ?? 0
+    settings.keptMemoryGB = keepMemory
+    settings.diskGB = disk
+    settings.imageSpaceGB = imageSpace
+    settings.standIns = standIn
+    settings.idleCommand = idle
+    settings.idleImage = idleImage
+    settings.idleGPUs = idleGpu
+    return settings
+  }
+}
+
+extension EngineKind: ExpressibleByArgument {}

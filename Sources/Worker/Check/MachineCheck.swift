@@ -1,0 +1,75 @@
+import Foundation
+import Programs
+import WorkerProtocol
+
+/// Checks whether a machine can run leases: first its prerequisites, then with a trial lease.
+public enum MachineCheck {
+  /// Checks a machine with the given settings, next to any worker that runs on it.
+  ///
+  /// - Parameter log: takes a line about a download.
+  public static func run(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws -> [CheckFinding]
+  {
+    guard geteuid() == 0 else { return Prerequisites(settings).rightsAndPrograms }
+    let own = scratchSettings(settings)
+    let surroundings = try Surroundings(own, log: log)
+    let inventory = surroundings.machine.look()
+    let findings = Prerequisites(settings).all(inventory)
+    if findings.contains(where: { $0.verdict == .failed }) {
+      try CDICopies(storage: own.storage).removeAll()
+      return findings
+    }
+
+    let held = try LeaseFolder.all(in: settings.storage).flatMap { (try? $0.record.load())?.gpus.map(\.id) ?? [] }
+    let free = inventory.gpus.filter { $0.observed.isForRent && $0.observed.use == nil && !held.contains($0.id) }
+    let trial = TrialLease(surroundings).run(on: free.map(\.id))
+    try surroundings.clear()
+    try Program.remove(own.storage)
+    return findings + inUse(inventory.gpus.filter { !held.contains($0.id) }) + trial
+  }
+
+  /// The warnings about GPUs that a program uses. A running worker reports these in its status instead.
+  private static func inUse(_ gpus: [MachineGPU]) -> [CheckFinding] {
+    gpus.filter(\.observed.isForRent).compactMap { gpu in
+      gpu.observed.use.map { CheckFinding.inUse(gpu: "GPU \(gpu.index)", reason: "a program uses it (\($0))") }
+    }
+  }
+
+  /// A storage of its own inside the worker's, so that a check touches no lease.
+  static func scratchSettings(_ settings: WorkerSettings) -> WorkerSettings {
+    var own = settings
+    own.storage += "/check"
+    own.idleCommand = nil
+    own.idleImage = nil
+    return own
+  }
+
+  /// The check of a running worker.
+  static func run(_ scope: CheckScope, in surroundings: Surroundings) -> CheckResult {
+    let prerequisites = Prerequisites(surroundings.settings)
+    let inventory = scope == .prerequisites ? surroundings.machine.inventory : surroundings.machine.look()
+    var result = CheckResult(findings: prerequisites.all(inventory), fingerprint: prerequisites.fingerprint(inventory))
+    guard case .trial(let gpus) = scope, !result.findings.contains(where: { $0.verdict == .failed }) else {
+      return result
+    }
+    surroundings.tools.refresh()
+    var findings = TrialLease(surroundings).run(on: gpus)
+    // One killed process or one restart of the engine is no reason to stop selling.
+    if findings.contains(where: { $0.verdict == .failed }) { findings = TrialLease(surroundings).run(on: gpus) }
+    result.findings += findings
+    result.triedGPUs = gpus
+    return result
+  }
+
+  /// What keeps this machine from running any container; nil when nothing does.
+  public static func obstacle(_ settings: WorkerSettings) -> String? {
+    let missing = Prerequisites(settings).rightsAndPrograms.filter { $0.verdict == .failed }
+    return missing.isEmpty ? nil : missing.map(\.sentence).joined(separator: "; ")
+  }
+}
+
+extension CheckFinding {
+  /// The warning about a GPU that is not offered for now.
+  public static func inUse(gpu: String, reason: String) -> CheckFinding {
+    CheckFinding(gpu, .warning, reason, fix: "end that program, or leave the GPU out with --gpu")
+  }
+}

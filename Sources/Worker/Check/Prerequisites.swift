@@ -1,0 +1,193 @@
+import Foundation
+import Hardware
+import Programs
+import WorkerProtocol
+
+/// What a worker needs of its machine, as far as that can be seen without starting a container.
+struct Prerequisites {
+  /// A program and the Debian package that has it.
+  private struct Need {
+    var name: String
+    var package: String
+    var places: [String] = []
+
+    var path: String? { ([name] + places).lazy.compactMap(Program.find).first }
+  }
+
+  /// The smallest disk that is worth a lease.
+  private static let minimumDiskBytes = 5 * DiskBudget.gigabyte
+
+  private let settings: WorkerSettings
+
+  init(_ settings: WorkerSettings) { self.settings = settings }
+
+  func all(_ inventory: MachineGPUs.Inventory) -> [CheckFinding] {
+    let forRent = inventory.gpus.count(where: \.observed.isForRent)
+    return rightsAndPrograms + [engine, disk(gpus: max(forRent, 1)), share(gpus: max(forRent, 1))] + gpus(inventory)
+  }
+
+  /// Changes when something is replaced that a trial has relied on.
+  func fingerprint(_ inventory: MachineGPUs.Inventory) -> String {
+    let files = needs.compactMap(\.path) + inventory.gpus.flatMap(\.files).filter { !$0.hasPrefix("/dev/") }
+    return Fingerprint.of(files.map(Fingerprint.stamp) + [inventory.driver ?? ""])
+  }
+
+  // MARK: Programs
+
+  var rightsAndPrograms: [CheckFinding] {
+    let rights =
+      geteuid() == 0
+      ? CheckFinding("rights", .ok, "root")
+      : CheckFinding("rights", .failed, "only root can run containers with GPUs", fix: "use sudo")
+    let programs = needs.map { need in
+      guard let path = need.path else {
+        return CheckFinding(need.name, .failed, "it is not installed", fix: "sudo apt install \(need.package)")
+      }
+      return CheckFinding(need.name, .ok, path)
+    }
+    return [rights] + programs
+  }
+
+  private var needs: [Need] {
+    var needs = [
+      Need(name: settings.engine.rawValue, package: settings.engine == .docker ? "docker.io" : "podman"),
+      Need(name: "nft", package: "nftables"),
+      Need(name: "nsenter", package: "util-linux"),
+      Need(name: "setpriv", package: "util-linux"),
+      Need(name: "losetup", package: "mount"),
+      Need(name: "mkfs.ext4", package: "e2fsprogs"),
+      Need(name: "dropbearkey", package: "dropbear-bin"),
+      Need(name: "ssh", package: "openssh-client"),
+    ]
+    needs += ContainerTools.needs.map { Need(name: $0.name, package: $0.package, places: $0.places) }
+    // Docker brings its runtime and its network. Advice on those is of no use for a podman that is too old anyway.
+    guard settings.engine == .podman, outdatedPodman == nil else { return needs }
+    let runtime = settings.runtime ?? "runc"
+    let package = URL(fileURLWithPath: runtime).lastPathComponent
+    needs.append(Need(name: runtime, package: package, places: settings.runtime == nil ? ["crun"] : []))
+    return settings.network == "bridge" ? needs + bridgeNeeds : needs
+  }
+
+  /// What podman needs for its own network. Before version 1.10 its helper makes the rules with `iptables`.
+  private var bridgeNeeds: [Need] {
+    let places = ["/usr/lib/podman/netavark", "/usr/libexec/podman/netavark"]
+    let helper = Need(name: "netavark", package: "netavark", places: places)
+    let version = helper.path.flatMap(ProgramVersion.init(of:))
+    let needsIPTables = version.map { $0 < ProgramVersion(1, 10) } ?? true
+    return [helper] + (needsIPTables ? [Need(name: "iptables", package: "iptables")] : [])
+  }
+
+  private var outdatedPodman: ProgramVersion? {
+    guard settings.engine == .podman, let version = ProgramVersion(of: "podman") else { return nil }
+    return version < Podman.minimumVersion ? version : nil
+  }
+
+  private var engine: CheckFinding {
+    if let version = outdatedPodman {
+      return CheckFinding(
+        "engine", .failed, "podman \(version) is too old; the worker needs \(Podman.minimumVersion) or later",
+        fix: "sudo apt install docker.io, and restart the worker without --engine podman")
+    }
+    do { _ = try settings.containers.leases(of: settings.storage) } catch {
+      let fix = settings.engine == .docker ? "sudo systemctl restart docker" : "make sudo podman ps work"
+      return CheckFinding("engine", .failed, "\(error)", fix: fix)
+    }
+    return CheckFinding("engine", .ok, "\(settings.engine) answers")
+  }
+
+  // MARK: Disk, processors and memory
+
+  private func disk(gpus: Int) -> CheckFinding {
+    let fix = "free some space in \(settings.storage), or choose another disk with --storage"
+    let budget: DiskBudget
+    do { budget = try DiskBudget(settings) } catch { return CheckFinding("disk", .failed, "\(error)", fix: fix) }
+    let perGPU = budget.leaseBytes(gpus: 1, of: gpus)
+    let free = "\(budget.capacity / DiskBudget.gigabyte) GB are available"
+    let shares =
+      "\(perGPU / DiskBudget.gigabyte) GB for each GPU, \(budget.imageBytes / DiskBudget.gigabyte) GB for images"
+    guard settings.diskGB != nil || perGPU >= Self.minimumDiskBytes else {
+      let minimum = Self.minimumDiskBytes / DiskBudget.gigabyte
+      return CheckFinding("disk", .failed, "\(free): \(shares); a lease needs at least \(minimum) GB", fix: fix)
+    }
+    // A test network has far more stand-ins than it ever leases at once.
+    let leased = settings.standIns == nil ? gpus : 1
+    guard budget.leaseBytes(gpus: leased, of: gpus) <= budget.capacity else {
+      return CheckFinding("disk", .failed, "\(free), which is less than --disk for \(leased) GPUs", fix: fix)
+    }
+    return CheckFinding("disk", .ok, "\(free): \(shares)")
+  }
+
+  private func share(gpus: Int) -> CheckFinding {
+    let machine = MachineResources.read()
+    guard settings.keptCPUs < machine.cpus.count else {
+      let detail = "the machine has \(machine.cpus.count) processors, and none is left for leases"
+      return CheckFinding("share", .failed, detail, fix: "lower --keep-cpus")
+    }
+    if let kept = settings.keptMemoryGB, (kept + 1) << 30 > machine.memoryBytes {
+      let detail = "the machine has \(machine.memoryBytes >> 30) GiB of memory, and none is left for leases"
+      return CheckFinding("share", .failed, detail, fix: "lower --keep-memory")
+    }
+    let nodes = [Int?](repeating: nil, count: gpus)
+    let share = ResourceShare(gpus: [0], memoryNodes: nodes, of: machine, settings: settings)
+    let processors = String(format: "%.1f", Double(share.milliCPUs) / 1000)
+    return CheckFinding("share", .ok, "\(processors) processors and \(share.memoryBytes >> 20) MiB for each GPU")
+  }
+
+  // MARK: GPUs
+
+  private func gpus(_ inventory: MachineGPUs.Inventory) -> [CheckFinding] {
+    if let failure = inventory.failure {
+      let fix =
+        settings.standIns.map { "repair \($0)" } ?? "make nvidia-smi or rocm-smi work; p2pnode devices says more"
+      return [CheckFinding("GPUs", .failed, failure, fix: inventory.needsReboot ? "sudo reboot" : fix)]
+    }
+    let listed = inventory.gpus.map { "\($0.index) (\($0.id))" }.joined(separator: ", ")
+    guard !inventory.gpus.isEmpty else {
+      let fix = "install the GPUs' driver; p2pnode devices shows what each driver answers"
+      return [CheckFinding("GPUs", .failed, "no driver reports one", fix: fix)]
+    }
+    // A fault of some GPUs leaves the others on sale.
+    let fault: CheckFinding.Verdict = inventory.gpus.contains(where: \.observed.isForRent) ? .warning : .failed
+    var findings = settings.gpus.filter { name in !inventory.gpus.contains { $0.isNamed(name) } }.map {
+      CheckFinding("GPUs", fault, "--gpu \($0) names no GPU of this machine", fix: "choose among \(listed)")
+    }
+    findings += inventory.problems.map {
+      CheckFinding("GPUs", .warning, $0, fix: "look for Xid errors in sudo dmesg; a reboot may bring the GPU back")
+    }
+    guard settings.standIns == nil else {
+      return findings + [CheckFinding("GPUs", .ok, "\(inventory.gpus.count(where: \.isChosen)) stand-ins")]
+    }
+    let vendors = Set(inventory.gpus.filter(\.isChosen).compactMap(\.vendor))
+    return findings + openCL(for: vendors) + inventory.gpus.map { finding(for: $0, fault: fault) }
+  }
+
+  private func finding(for gpu: MachineGPU, fault: CheckFinding.Verdict) -> CheckFinding {
+    let name = "GPU \(gpu.index)"
+    let board = gpu.document.name
+    guard gpu.isChosen else { return CheckFinding(name, .ok, "\(board): not for rent") }
+    if case .unavailable(let reason, let fix) = gpu.access {
+      return CheckFinding(name, fault, "\(board): \(reason)", fix: fix)
+    }
+    if gpu.observed.drivesDisplay, settings.gpus.isEmpty {
+      let fix = "name the GPUs for rent with --gpu, with or without this one"
+      return CheckFinding(name, .warning, "\(board): it drives a display, which a renter can slow down", fix: fix)
+    }
+    return CheckFinding(name, .ok, board)
+  }
+
+  /// What a renter's capacity check needs. Without it every lease fails.
+  private func openCL(for vendors: Set<String>) -> [CheckFinding] {
+    var libraries = [(name: OpenCLDevice.libraryName, fix: "sudo apt install ocl-icd-libopencl1")]
+    if vendors.contains("AMD") { libraries.append((ContainerTools.amdOpenCL, "sudo apt install rocm-opencl-runtime")) }
+    if vendors.contains("NVIDIA") {
+      let fix = "sudo apt install nvidia-opencl-icd (Debian), or the driver's libnvidia-compute package (Ubuntu)"
+      libraries.append((ContainerTools.nvidiaOpenCL, fix))
+    }
+    return libraries.map { library in
+      guard let path = ContainerTools.installed([library.name]).first else {
+        return CheckFinding("OpenCL", .failed, "\(library.name) is not installed", fix: library.fix)
+      }
+      return CheckFinding("OpenCL", .ok, path)
+    }
+  }
+}

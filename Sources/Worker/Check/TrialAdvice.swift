@@ -1,0 +1,55 @@
+/// Turns the error of a trial's step into what the owner should do.
+enum TrialAdvice {
+  static func fix(for cause: String, at step: TrialLease.Step, settings: WorkerSettings) -> String {
+    let text = cause.lowercased()
+    let known = knownCauses(settings).first { $0.words.contains(where: text.contains) }
+    return known?.fix ?? generalFix(for: step, settings: settings)
+  }
+
+  /// Words of error messages, in lowercase, with what repairs their cause. The first match counts.
+  private static func knownCauses(_ settings: WorkerSettings) -> [(words: [String], fix: String)] {
+    let generate = CDIDevices.generateCommand()
+    return [
+      (
+        ["no space left", "no room", "disk quota"], "free some space in \(settings.storage) and for \(settings.engine)"
+      ),
+      (["read-only file system"], "repair the disk of \(settings.storage); sudo dmesg says what happened to it"),
+      (["version_mismatch", "version mismatch"], "sudo reboot"),
+      (
+        ["unresolvable cdi"],
+        "\(generate), with --feature-flag no-additional-gids-for-device-nodes for toolkit 1.19 or later"
+      ),
+      (["nvidia-cdi-hook", "nvidia-ctk", "libnvidia", "libcuda"], generate),
+      (
+        ["could not select device driver"], "install NVIDIA's container toolkit, then run sudo systemctl restart docker"
+      ),
+      (["losetup"], "sudo modprobe loop"),
+      (["cgroups in hybrid mode"], "sudo apt install runc, and start the worker with --runtime runc"),
+      (["netavark", "iptables"], "sudo apt install --reinstall netavark iptables; after a kernel update, sudo reboot"),
+      (["nsenter", "nft"], "sudo modprobe nf_tables; after a kernel update, sudo reboot"),
+      (["dropbear"], "sudo apt install --reinstall dropbear-bin"),
+      (
+        ["toomanyrequests", "too many requests"],
+        "wait for the registry's limit, or run \(pull(settings)) after a login"
+      ),
+      (["wrong results"], "find the faulty GPU, and leave it out with --gpu"),
+    ]
+  }
+
+  private static func pull(_ settings: WorkerSettings) -> String {
+    "sudo \(settings.engine) pull \(settings.images[0])"
+  }
+
+  private static func generalFix(for step: TrialLease.Step, settings: WorkerSettings) -> String {
+    switch step {
+    case .image: "\(pull(settings)), or choose another image with --image"
+    case .container, .cleanup:
+      "make sudo \(settings.engine) run --rm \(settings.images[0]) true work, for example with sudo apt install "
+        + "--reinstall \(settings.engine == .docker ? "docker.io" : "podman") runc"
+    case .gpus:
+      "\(CDIDevices.generateCommand()) for NVIDIA, or sudo apt install --reinstall rocm-opencl-runtime for AMD"
+    case .ssh: "sudo apt install --reinstall dropbear-bin openssh-client"
+    case .rsync: "sudo apt install --reinstall rsync"
+    }
+  }
+}

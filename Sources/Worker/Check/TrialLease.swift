@@ -1,0 +1,175 @@
+import Foundation
+import Leases
+import Market
+import Programs
+import WorkerProtocol
+
+/// A lease that the worker gives itself. It is started by the same code as a renter's, and used as a renter would.
+struct TrialLease {
+  /// The parts of a trial, in their order.
+  enum Step: String {
+    case image, container, gpus = "GPUs", ssh, rsync
+    case cleanup
+
+    var name: String { CheckFinding.trialPrefix + rawValue }
+  }
+
+  /// What the ids of trials begin with. No renter's lease has such an id.
+  static let idPrefix = "trial-"
+
+  private let surroundings: Surroundings
+  private let runner: LeaseRunner
+  private let cancellation = Program.Cancellation()
+
+  init(_ surroundings: Surroundings) {
+    self.surroundings = surroundings
+    runner = LeaseRunner(Self.idPrefix + String(UInt32.random(in: .min ... .max), radix: 16), surroundings)
+  }
+
+  private var settings: WorkerSettings { surroundings.settings }
+  /// The renter's side of the trial: its key, ssh configuration and files.
+  private var client: String { runner.folder.path + "/client" }
+
+  /// Runs the steps up to the first that fails, and wipes the lease.
+  func run(on ids: [String]) -> [CheckFinding] {
+    let gpus = surroundings.machine.gpus.filter { $0.observed.isForRent && ids.contains($0.id) }
+    let steps: [(Step, () throws -> String)] = [
+      (.image, fetchImage), (.container, { try start(on: gpus) }), (.gpus, { try check(gpus) }), (.ssh, logIn),
+      (.rsync, copyFiles),
+    ]
+    var findings: [CheckFinding] = []
+    for (step, action) in steps where findings.last?.verdict != .failed {
+      do { findings.append(CheckFinding(step.name, .ok, try action())) } catch { findings.append(failure(step, error)) }
+    }
+    if findings.last?.verdict != .failed, settings.standIns == nil { findings += warnings(tried: gpus) }
+    do { try wipeTrials() } catch { findings.append(failure(.cleanup, error)) }
+    surroundings.trialClaim.set([])
+    return findings
+  }
+
+  private func failure(_ step: Step, _ error: any Error) -> CheckFinding {
+    let cause = "\(error)"
+    return CheckFinding(step.name, .failed, cause, fix: TrialAdvice.fix(for: cause, at: step, settings: settings))
+  }
+
+  /// Also removes earlier trials, which a crash or a broken engine may have left.
+  private func wipeTrials() throws {
+    let folders = try LeaseFolder.all(in: settings.storage).map(\.id).filter { $0.hasPrefix(Self.idPrefix) }
+    for id in folders { try LeaseRunner(id, surroundings).wipeNow(keepsWorkspace: false) }
+    if try LeaseFolder.all(in: settings.storage).isEmpty { try surroundings.tools.removeFormer() }
+  }
+
+  // MARK: Steps
+
+  private func fetchImage() throws -> String {
+    try surroundings.images.fetch(settings.images[0], isKnown: false, cancellation) { $0 }
+  }
+
+  private func start(on gpus: [MachineGPU]) throws -> String {
+    try DurableFile.makeFolder(client)
+    try Program.run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", client + "/key"])
+    let key = try String(contentsOfFile: client + "/key.pub", encoding: .utf8).trimmingCharacters(in: .newlines)
+    surroundings.trialClaim.set(Set(gpus.map(\.id)))
+    let deadline = ContinuousClock.now + .seconds(60)
+    while let busy = gpus.first(where: { surroundings.idle.runs(on: $0.id) }) {
+      guard ContinuousClock.now < deadline else { throw StorageError("idle work does not leave \(busy.id)") }
+      poll(nil, 0, 100)
+    }
+    let container = MadeContainer(setup: LeaseSetupDocument(keys: [key]), image: settings.images[0])
+    try runner.launch(container, for: .trial, on: gpus, cancellation)
+    return "it runs, with its disk, limits and firewall"
+  }
+
+  private func check(_ gpus: [MachineGPU]) throws -> String {
+    guard !gpus.isEmpty else { return "not tried, since no GPU is free" }
+    let seed = UInt64.random(in: 0..<1 << 53)
+    let answer = try runner.checkGPUs(seed: seed)
+    let line = answer.prefix { $0 != UInt8(ascii: "\n") }
+    let found = try WorkerJSON.decode(GPUCheckDocument.self, from: line)
+    if let problem = found.problem { throw StorageError(problem) }
+    guard Set(found.gpus.map(\.id)) == Set(gpus.map(\.id)) else {
+      let seen = found.gpus.isEmpty ? "no GPU" : found.gpus.map(\.id).joined(separator: ", ")
+      throw StorageError("the container sees \(seen) instead of \(gpus.map(\.id).joined(separator: ", "))")
+    }
+    let products = answer.dropFirst(line.count + 1)
+    let length = CapacityCheck.productBytes
+    let wrong = gpus.indices.count { index in
+      let product = products.dropFirst(index * length).prefix(length)
+      return !CapacityCheck(seed: seed, gpu: index).accepts(product, secret: .random(in: .min ... .max))
+    }
+    guard wrong == 0 else { throw StorageError("wrong results from \(wrong) of \(gpus.count) GPUs") }
+    return "the container sees \(gpus.count), and each passes the capacity check"
+  }
+
+  private func logIn() throws -> String {
+    guard let live = runner.live else { throw StorageError("the container has ended") }
+    let engine = runner.engine.command
+    let relay =
+      settings.isSandbox
+      ? [engine.program] + engine.options + runner.inside("--ssh")
+      : ["nsenter", "--net=/proc/\(live.process)/ns/net", settings.program, "inside", "--ssh"]
+    let configuration = """
+      User root
+      IdentityFile "\(client)/key"
+      IdentitiesOnly yes
+      IdentityAgent none
+      BatchMode yes
+      LogLevel ERROR
+      StrictHostKeyChecking no
+      UserKnownHostsFile /dev/null
+      ProxyCommand \(relay.map(\.shellWord).joined(separator: " "))
+
+      """
+    try DurableFile.replace(client + "/config", with: Array(configuration.replacing("%", with: "%%").utf8))
+    let answer = try shell("echo $((6 * 7))")
+    guard answer.hasSuffix("42\n") else { throw StorageError("a command has answered \"\(answer.prefix(80))\"") }
+    return "a command runs"
+  }
+
+  private func shell(_ command: String) throws -> String {
+    try Program.run("ssh", ["-F", client + "/config", "trial", command])
+  }
+
+  /// Copies a file in and out, with the options that jobs depend on.
+  private func copyFiles() throws -> String {
+    let bytes = (0..<65_536).map { _ in UInt8.random(in: .min ... .max) }
+    try DurableFile.replace(client + "/sent", with: bytes)
+    let options = [
+      "--mkpath", "--protect-args", "--rsh", "ssh -F \"\(client)/config\"",
+      "--rsync-path", "PATH=\(ContainerFiles.tools)/bin:$PATH rsync",
+    ]
+    try Program.run("rsync", options + [client + "/sent", "trial:trial/file"])
+    try Program.run("rsync", options + ["trial:/workspace/trial/file", client + "/received"])
+    guard try DurableFile.read(client + "/received") == bytes else {
+      throw StorageError("the file has changed on its way")
+    }
+    return "a file goes in and comes back"
+  }
+
+  // MARK: What does not stop sales
+
+  private func warnings(tried gpus: [MachineGPU]) -> [CheckFinding] {
+    var warnings: [CheckFinding] = []
+    let image = settings.images[0]
+    let lookUp = "for name in python3 pip git; do command -v $name > /dev/null || echo $name; done"
+    if let missing = try? shell(lookUp).split(separator: "\n"), !missing.isEmpty {
+      let detail = "\(image) lacks \(missing.joined(separator: ", ")), which jobs without an image of their own expect"
+      let fix = "put --image \(WorkerSettings.defaultImage) first"
+      warnings.append(CheckFinding(Step.image.name, .warning, detail, fix: fix))
+    }
+    // The registry's name is one that this machine looks up anyway.
+    if settings.network != "none", ImageName.isPublic(image) {
+      do { try runner.engine.run(runner.inside("--resolve", ImageName.registryHost(of: image))) } catch {
+        let detail = "containers cannot look up names with \(settings.currentNameServers.joined(separator: ", "))"
+        let fix = "name a DNS server that answers with --dns, or let the machine's firewall forward for containers"
+        warnings.append(CheckFinding(CheckFinding.trialPrefix + "DNS", .warning, detail, fix: fix))
+      }
+    }
+    if gpus.contains(where: { $0.access == .dockerOption }) {
+      let detail = "with docker's --gpus, a reload of systemd can take the GPUs away from running leases"
+      let fix = "use docker 28.2 or later, and run " + CDIDevices.generateCommand()
+      warnings.append(CheckFinding(Step.gpus.name, .warning, detail, fix: fix))
+    }
+    return warnings
+  }
+}

@@ -1,0 +1,134 @@
+import WorkerProtocol
+
+/// How thoroughly the machine is checked.
+enum CheckScope: Equatable, Sendable {
+  /// Only what can be seen without starting a container.
+  case prerequisites
+  /// The prerequisites, then a trial lease on the GPUs with these ids.
+  case trial(gpus: [String])
+}
+
+/// What a check has found.
+struct CheckResult: Equatable, Sendable {
+  var findings: [CheckFinding]
+  /// Changes when a program, driver or device file that leases depend on is replaced.
+  var fingerprint: String
+  /// The GPUs that were given to a trial's container; nil if the check started no container.
+  var triedGPUs: [String]?
+}
+
+/// Whether the machine has proved that it can run a lease, and when it is checked next.
+///
+/// | from | event | to |
+/// |---|---|---|
+/// | testing, broken | a trial passes | ready |
+/// | any | a check fails | broken |
+/// | ready | a new lease fails to start | testing |
+struct MachineHealth: Sendable {
+  /// How often the prerequisites of a working machine are checked, in milliseconds.
+  static let prerequisitesInterval: Int64 = 30_000
+  /// How often a working machine runs a trial although nothing has changed.
+  static let trialInterval: Int64 = 6 * 3_600_000
+  /// How long a broken machine waits for its next trial. The wait doubles with each failure.
+  static let firstRetry: Int64 = 5000
+  static let longestRetry: Int64 = 60_000
+
+  private(set) var condition = MachineStatus.Condition.testing
+  private(set) var warnings: [String] = []
+  private var trialWarnings: [String] = []
+  private var running: CheckScope?
+  /// Whether something happened that the check under way may have missed.
+  private var isStale = false
+  private var nextPrerequisites: Int64 = 0
+  private var nextTrial: Int64 = 0
+  private var retry = Self.firstRetry
+  private var fingerprint: String?
+  /// The GPUs that a trial has passed on.
+  private var proven: Set<String> = []
+  /// Whether the failure was seen with GPUs in the container, so that a trial without any cannot clear it.
+  private var failedWithGPUs = false
+
+  /// The check to start now, if one is due.
+  ///
+  /// - Parameter available: the GPUs that a trial can use.
+  mutating func dueCheck(available: [String], now: Int64) -> CheckScope? {
+    guard running == nil else { return nil }
+    let hasUnprovenGPU = condition == .ready && !proven.isSuperset(of: available)
+    if now >= nextTrial || hasUnprovenGPU {
+      running = .trial(gpus: available)
+    } else if condition == .ready, now >= nextPrerequisites {
+      running = .prerequisites
+    }
+    isStale = false
+    return running
+  }
+
+  /// Asks for a trial as soon as possible. Sales continue meanwhile.
+  mutating func requestTrial() {
+    nextTrial = 0
+    isStale = true
+  }
+
+  /// Stops sales until the next trial passes.
+  mutating func suspect() {
+    if condition == .ready { condition = .testing }
+    requestTrial()
+  }
+
+  /// A lease has started on its GPUs, which shows that containers can get GPUs.
+  mutating func leaseStarted() { failedWithGPUs = false }
+
+  /// Takes the result of the check under way.
+  ///
+  /// - Returns: whether it was a trial that reflects everything known.
+  mutating func finish(_ result: CheckResult, now: Int64) -> Bool {
+    let isTrial = running != .prerequisites
+    running = nil
+    nextPrerequisites = now + Self.prerequisitesInterval
+    noteWarnings(in: result, isTrial: isTrial)
+    if let failure = result.findings.first(where: { $0.verdict == .failed }) {
+      condition = .broken(cause: "\(failure.name): \(failure.detail)", fix: failure.fix ?? "p2pnode worker --check")
+      if result.triedGPUs?.isEmpty == false { failedWithGPUs = true }
+      scheduleRetry(now: now)
+    } else if isTrial {
+      pass(on: result.triedGPUs ?? [], now: now)
+    } else if result.fingerprint != fingerprint {
+      requestTrial()
+    }
+    if isTrial { fingerprint = result.fingerprint }
+    return isTrial && !isStale
+  }
+
+  private mutating func pass(on gpus: [String], now: Int64) {
+    guard !isStale else { return }
+    if gpus.isEmpty, failedWithGPUs { return scheduleRetry(now: now) }
+    if condition != .ready { proven = [] }
+    condition = .ready
+    proven.formUnion(gpus)
+    failedWithGPUs = false
+    retry = Self.firstRetry
+    nextTrial = now + Self.trialInterval
+  }
+
+  private mutating func scheduleRetry(now: Int64) {
+    guard !isStale else { return }
+    nextTrial = now + retry
+    retry = min(retry * 2, Self.longestRetry)
+  }
+
+  private mutating func noteWarnings(in result: CheckResult, isTrial: Bool) {
+    let found = result.findings.filter { $0.verdict == .warning }
+    if isTrial { trialWarnings = found.filter(\.isOfTrial).map(\.sentence) }
+    warnings = found.filter { !$0.isOfTrial }.map(\.sentence) + trialWarnings
+  }
+}
+
+extension CheckFinding {
+  /// What the names of a trial's findings begin with.
+  static let trialPrefix = "trial "
+
+  fileprivate var isOfTrial: Bool { name.hasPrefix(Self.trialPrefix) }
+
+  /// The finding with its fix, for a log or a status.
+  var sentence: String { "\(name): \(detail)" + (fix.map { ". To fix it: \($0)" } ?? "") }
+}

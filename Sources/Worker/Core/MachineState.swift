@@ -1,0 +1,82 @@
+import WorkerProtocol
+
+/// What the worker knows of its machine apart from the leases: the GPUs, their health, and the owner's wishes.
+struct MachineState: Sendable {
+  /// Nil until the drivers have been asked.
+  private(set) var gpus: [ObservedGPU]?
+  private var driver: String?
+  var health = MachineHealth()
+  var wishes = OwnerWishes()
+  var unreadable: [UnreadableLease] = []
+  /// When a lease last held each GPU.
+  private var lastHeldMs: [String: Int64] = [:]
+  /// How other programs use GPUs, by id. The text stays the same while the use lasts, so that reports do not flap.
+  private var otherUses: [String: String] = [:]
+
+  /// Notes the GPUs that leases hold now.
+  mutating func noteHeld(_ ids: Set<String>, now: Int64) {
+    for id in ids { lastHeldMs[id] = now }
+  }
+
+  mutating func observe(_ observation: GPUObservation) {
+    gpus = observation.gpus
+    driver = observation.driver
+    var uses: [String: String] = [:]
+    for gpu in observation.gpus {
+      guard let use = gpu.use else { continue }
+      let mayBeLease = lastHeldMs[gpu.id].map { $0 >= observation.startedMs } ?? false
+      uses[gpu.id] = otherUses[gpu.id] ?? (mayBeLease ? nil : use)
+    }
+    otherUses = uses
+  }
+
+  mutating func noteOtherUse(_ use: String, of id: String) { otherUses[id] = otherUses[id] ?? use }
+
+  /// The drivers cannot be asked. The GPUs that leases hold count as present.
+  mutating func assumePresent(_ held: [LeasedGPUDocument]) {
+    let known = gpus ?? []
+    let others = held.filter { gpu in !known.contains { $0.id == gpu.id } }
+    gpus = known + others.map { ObservedGPU(document: $0) }
+  }
+
+  func has(_ id: String) -> Bool { gpus?.contains { $0.id == id } ?? false }
+
+  /// Why a GPU cannot go to a new lease; nil when it can.
+  ///
+  /// - Parameter folder: the lease's folder. A lease may take back the GPUs of its own unreadable record.
+  func obstacle(to gpu: ObservedGPU, for folder: String? = nil) -> String? {
+    let holders = unreadable.filter { $0.gpus?.contains(gpu.id) ?? true }
+    if holders.contains(where: { $0.id == folder }) { return nil }
+    if let holder = holders.first { return "lease \(holder.id.prefix(8)), whose record is unreadable, may be using it" }
+    guard gpu.isForRent else { return "it is no longer for rent" }
+    return otherUses[gpu.id].map { "another program uses it (\($0)); it is offered again when that program ends" }
+  }
+
+  /// The GPUs that can be leased, whether or not a lease holds them.
+  var usable: [ObservedGPU] { (gpus ?? []).filter { obstacle(to: $0) == nil } }
+
+  /// The GPUs that the node is told of.
+  func listed(held: Set<String>) -> [ObservedGPU] { (gpus ?? []).filter { $0.isForRent || held.contains($0.id) } }
+
+  var condition: MachineStatus.Condition {
+    if let reason = wishes.drainReason { return .drained(reason: reason) }
+    if let problem = wishes.problem { return .broken(cause: problem, fix: "repair or remove that file") }
+    return health.condition
+  }
+
+  func status(held: Set<String>, now: Int64) -> MachineStatus {
+    var status = MachineStatus(condition)
+    status.withheld = listed(held: held).compactMap { gpu in
+      obstacle(to: gpu).map { WithheldGPU(id: gpu.id, reason: $0) }
+    }
+    status.maintenance = wishes.maintenance.filter { $0.endMs > now }
+    status.driver = driver
+    status.warnings = health.warnings
+    for lease in unreadable {
+      status.warnings.append(
+        "lease \(lease.id.prefix(8)) is left untouched: \(lease.problem). To fix it: restore the file, or wipe the "
+          + "lease with sudo p2pnode worker --discard \(lease.id)")
+    }
+    return status
+  }
+}

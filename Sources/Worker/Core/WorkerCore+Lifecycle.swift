@@ -1,0 +1,134 @@
+import WorkerProtocol
+
+/// What happens to a lease after the node has asked for it: starts, restarts, and its end.
+extension WorkerCore {
+  // MARK: Starts
+
+  /// The entry that waits for the result of this start; nil if the lease has changed since.
+  private func entry(awaiting held: HeldLease) -> Entry? {
+    guard let entry = leases[held.id], entry.isStarting, entry.held.runsLike(held) else { return nil }
+    return entry
+  }
+
+  mutating func started(_ held: HeldLease, now: Int64, into effects: inout [WorkerEffect]) {
+    guard var entry = entry(awaiting: held) else { return }
+    if !entry.hasRun { machine.health.leaseStarted() }
+    entry.phase = .running
+    entry.runsSince = now
+    entry.hasRun = true
+    entry.failedStarts = 0
+    leases[held.id] = entry
+    effects.append(.report(.lease(entry.lease, .prepared(entry.held.gpus))))
+  }
+
+  mutating func startFailed(_ held: HeldLease, _ failure: StartFailure, now: Int64, into effects: inout [WorkerEffect])
+  {
+    guard let entry = entry(awaiting: held) else { return }
+    switch failure {
+    case .gpuInUse(let id, let use):
+      machine.noteOtherUse(use, of: id)
+      if entry.hasRun { return startLater(held.id, exits: entry.exits, now: now) }
+      // The node asks again, and the lease gets other GPUs.
+      return end(held.id, as: .busy(reason: failure.description), now: now, into: &effects)
+    case .noRoom:
+      if makeRoom(into: &effects) { return startLater(held.id, exits: 0, now: now) }
+    case .engineUnavailable where entry.hasRun:
+      // The container may still run, so the lease waits for the engine for as long as it lasts.
+      machine.health.requestTrial()
+      return startLater(held.id, exits: entry.exits, now: now)
+    case .engineUnavailable, .other: break
+    }
+    // A renter can break its own container, which must not take the machine off the market.
+    if entry.hasRun { machine.health.requestTrial() } else { machine.health.suspect() }
+    guard entry.failedStarts < (entry.hasRun ? Self.laterTries : Self.firstTries) else {
+      return end(held.id, as: .failed(reason: failure.description), now: now, into: &effects)
+    }
+    leases[held.id]?.failedStarts += 1
+    startLater(held.id, exits: entry.exits, now: now)
+  }
+
+  /// A new lease's disk takes priority over files kept from ended leases. The oldest files go first.
+  ///
+  /// - Returns: whether more room is being made.
+  private mutating func makeRoom(into effects: inout [WorkerEffect]) -> Bool {
+    let over = sortedLeases.filter(\.isOver)
+    guard let oldest = over.min(by: { ($0.held.fetchEndMs ?? 0) < ($1.held.fetchEndMs ?? 0) }) else { return false }
+    if over.allSatisfy({ $0.phase == .closed }) { discard(oldest.held.id, into: &effects) }
+    return true
+  }
+
+  /// A renter can end the container from inside, and the kernel does when its memory is used up. It starts again.
+  mutating func exited(_ id: String, now: Int64) {
+    guard let entry = leases[id], entry.phase == .running else { return }
+    let hasRunLong = now - entry.runsSince > Self.longestWait
+    startLater(id, exits: hasRunLong ? 0 : entry.exits, now: now)
+  }
+
+  private mutating func startLater(_ id: String, exits: Int, now: Int64) {
+    let wait = min(Self.firstWait << Int64(min(exits, 16)), Self.longestWait)
+    leases[id]?.exits = exits + 1
+    leases[id]?.phase = .starting(notBefore: now + wait)
+  }
+
+  mutating func startWaiting(now: Int64, into effects: inout [WorkerEffect]) {
+    for entry in sortedLeases {
+      guard case .starting(let time?) = entry.phase, time <= now else { continue }
+      leases[entry.held.id]?.phase = .starting(notBefore: nil)
+      effects.append(.start(entry.held))
+    }
+  }
+
+  // MARK: The end
+
+  mutating func stopOverdue(now: Int64, into effects: inout [WorkerEffect]) {
+    for entry in sortedLeases {
+      let id = entry.held.id
+      let fetchEnd = entry.held.fetchEndMs ?? 0
+      if entry.phase == .closed, fetchEnd <= now { discard(id, into: &effects) }
+      guard entry.held.lease.endMs <= now, !entry.isOver else { continue }
+      if let next = entry.held.next, next.endMs > now {
+        handOver(id, into: &effects)
+      } else {
+        end(id, as: .stopped(reason: "its time is over"), now: now, into: &effects)
+      }
+    }
+  }
+
+  mutating func stopIncomplete(now: Int64, into effects: inout [WorkerEffect]) {
+    for entry in sortedLeases {
+      guard let since = entry.incompleteSince, now - since >= Self.patience, !entry.isOver else { continue }
+      let reason = "the machine has lost \(missingGPUs(of: entry).joined(separator: " and "))"
+      end(entry.held.id, as: .failed(reason: reason), now: now, into: &effects)
+    }
+  }
+
+  mutating func end(_ id: String, as outcome: LeaseOutcome, now: Int64, into effects: inout [WorkerEffect]) {
+    leases[id]?.phase = .wiping(outcome)
+    guard var held = leases[id]?.held, let span = held.lease.fetchMs else { return effects.append(.wipe(id)) }
+    held.fetchEndMs = min(now, held.lease.endMs) + min(span, .max / 2)
+    leases[id]?.held = held
+    effects += [.keep(held), .close(id)]
+  }
+
+  private mutating func discard(_ id: String, into effects: inout [WorkerEffect]) {
+    leases[id]?.held.fetchEndMs = nil
+    leases[id]?.phase = .wiping(.stopped(reason: "its /workspace is wiped"))
+    effects.append(.wipe(id))
+  }
+
+  mutating func wiped(_ id: String, into effects: inout [WorkerEffect]) {
+    guard var entry = leases[id], case .wiping(let outcome) = entry.phase else { return }
+    effects.append(.report(.lease(entry.lease, outcome)))
+    // The node asks for the successor again, which then gets GPUs of its own.
+    if let next = entry.held.next { effects.append(.report(.lease(next.lease, .stopped(reason: nil)))) }
+    guard entry.held.fetchEndMs != nil else {
+      leases[id] = nil
+      return
+    }
+    entry.phase = .closed
+    entry.held.gpus = []
+    entry.held.next = nil
+    leases[id] = entry
+    effects.append(.keep(entry.held))
+  }
+}

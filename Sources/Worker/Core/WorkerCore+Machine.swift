@@ -1,0 +1,64 @@
+import WorkerProtocol
+
+/// What the machine can sell, when it is checked, and what the node is told about it.
+extension WorkerCore {
+  /// The GPUs that leases hold.
+  var taken: Set<String> { Set(leases.values.flatMap { $0.held.gpus.map(\.id) }) }
+
+  /// The GPUs on which idle work is to run.
+  func idleGPUs(now: Int64) -> Set<String> {
+    guard machine.wishes.drainReason == nil, now < idleUntilMs else { return [] }
+    return idleAllowed.intersection(machine.usable.map(\.id)).subtracting(taken)
+  }
+
+  /// The images that leases run or wait for.
+  var currentImages: [String] { sortedLeases.filter { !$0.isOver }.compactMap(\.held.lease.setup.image) }
+
+  func status(now: Int64) -> MachineStatus { machine.status(held: taken, now: now) }
+
+  mutating func observe(_ observation: GPUObservation, now: Int64) {
+    machine.observe(observation)
+    for (id, entry) in leases {
+      let isComplete = missingGPUs(of: entry).isEmpty
+      leases[id]?.incompleteSince = isComplete ? nil : entry.incompleteSince ?? now
+    }
+  }
+
+  func missingGPUs(of entry: Entry) -> [String] { entry.held.gpus.map(\.id).filter { !machine.has($0) } }
+
+  mutating func startDueCheck(now: Int64, into effects: inout [WorkerEffect]) {
+    guard machine.gpus != nil else { return }
+    // A lease that is failing to start must not keep the trial from finding out why.
+    let inUse = Set(leases.values.filter { !$0.isStarting || $0.hasRun }.flatMap { $0.held.gpus.map(\.id) })
+    let available = machine.usable.map(\.id).filter { !inUse.contains($0) }
+    if let scope = machine.health.dueCheck(available: available, now: now) { effects.append(.check(scope)) }
+  }
+
+  /// Tells the node about the machine, if that has changed since the last report.
+  mutating func reportChanges(now: Int64, into effects: inout [WorkerEffect]) {
+    guard machine.gpus != nil, let report = machineReport(now: now) else { return }
+    guard report.gpus != lastReport?.gpus || report.status != lastReport?.status else { return }
+    lastReport = report
+    effects.append(.report(.machine(report)))
+  }
+
+  private func machineReport(now: Int64) -> MachineReport? {
+    let taken = taken
+    let runningLeases = leases.values.filter { $0.phase == .running }
+    let running = Dictionary(runningLeases.map { ($0.lease, $0.held.gpus.map(\.id)) }) { $1 }
+    let listed = machine.listed(held: taken)
+    if nodeReadsStatus {
+      return MachineReport(gpus: listed.map(\.document), running: running, status: status(now: now))
+    }
+
+    // An older node sells all GPUs that it is told of, and stops leases on all others.
+    let shown: [ObservedGPU]
+    switch machine.condition {
+    case .testing: return nil
+    case .drained: shown = []
+    case .broken: shown = listed.filter { taken.contains($0.id) }
+    case .ready: shown = listed.filter { taken.contains($0.id) || machine.obstacle(to: $0) == nil }
+    }
+    return MachineReport(gpus: shown.map(\.document), running: running)
+  }
+}

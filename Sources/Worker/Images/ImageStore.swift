@@ -1,0 +1,200 @@
+import Foundation
+import Programs
+import Synchronization
+import WorkerProtocol
+
+/// The images of leases. A download belongs to the store and not to a start of a lease, so it continues through pauses
+/// and restarts of the container for as long as anybody wants the image.
+final class ImageStore: Sendable {
+  private struct State {
+    /// The images of present and later leases.
+    var wanted: [String] = []
+    /// How many starts are about to give each image to a container.
+    var claims: [String: Int] = [:]
+    var pulls: [String: ImagePull] = [:]
+    /// When the registry last confirmed a renter's image.
+    var confirmed: [String: ContinuousClock.Instant] = [:]
+    /// When the background download last looked at each image.
+    var prefetched: [String: ContinuousClock.Instant] = [:]
+    var isPrefetching = false
+  }
+
+  /// For so long a confirmed tag is not looked up again, which also spares the registry's rate limit.
+  private static let freshness = Duration.seconds(60)
+  /// How often the background download looks at an image: a download may have failed, or a tag moved.
+  private static let prefetchInterval = Duration.seconds(1800)
+
+  private let settings: WorkerSettings
+  private let engine: any ContainerEngine
+  /// The images that the provider has named, which are never removed.
+  private let own: [String]
+  private let file: VersionedFile<ImageCache>
+  private let cache: Mutex<ImageCache>
+  private let state = Mutex(State())
+  private let log: @Sendable (String) -> Void
+
+  init(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws {
+    self.settings = settings
+    self.log = log
+    engine = settings.containers
+    own = settings.images.map(ImageName.canonical)
+    file = VersionedFile(path: settings.storage + "/fetched-images.json")
+    cache = Mutex(try file.loadOrSetAside(log: log) ?? ImageCache())
+    try Program.remove(settings.storage + "/downloads")
+  }
+
+  /// The download of an image; nil when none runs.
+  func download(of image: String) -> ImageDownload? {
+    state.withLock { $0.pulls[ImageName.canonical(image)] }?.progress
+  }
+
+  /// Sets the images that leases need. Other downloads stop.
+  ///
+  /// - Parameter later: these and the provider's own are downloaded in the background, one at a time.
+  func want(now: [String], later: [String]) {
+    let later = later.map(ImageName.canonical)
+    let next: String? = state.withLock { state in
+      state.wanted = now.map(ImageName.canonical) + later
+      let needed = needed(state)
+      for (image, pull) in state.pulls where !needed.contains(image) { pull.cancellation.cancel() }
+      state.prefetched = state.prefetched.filter { needed.contains($0.key) && .now < $0.value + Self.prefetchInterval }
+      // Leases that wait get the whole line.
+      guard !state.isPrefetching, state.claims.isEmpty,
+        let next = (later + own).first(where: { state.prefetched[$0] == nil })
+      else { return nil }
+      state.prefetched[next] = .now
+      state.isPrefetching = true
+      return next
+    }
+    guard let next else { return }
+    Thread.detachNewThread {
+      do {
+        try self.ensure(next, isKnown: true, Program.Cancellation())
+      } catch {
+        self.log("the image \(next) cannot be downloaded in advance: \(error)")
+      }
+      self.state.withLock { $0.isPrefetching = false }
+    }
+  }
+
+  private func needed(_ state: State) -> Set<String> { Set(own + state.wanted + state.claims.keys) }
+
+  /// Keeps an image on this machine until `use` has given it to a container.
+  ///
+  /// - Parameters:
+  ///   - isKnown: whether the lease has had the image before.
+  ///   - use: gets the name under which the engine has the image.
+  func fetch<Value>(
+    _ name: String, isKnown: Bool, _ cancellation: Program.Cancellation, _ use: (String) throws -> Value
+  ) throws -> Value {
+    let image = ImageName.canonical(name)
+    state.withLock { state in
+      state.claims[image, default: 0] += 1
+      state.prefetched[image] = .now
+    }
+    defer {
+      state.withLock { state in
+        state.claims[image]? -= 1
+        if state.claims[image] == 0 { state.claims[image] = nil }
+      }
+    }
+    try ensure(image, isKnown: isKnown, cancellation)
+    return try use(image)
+  }
+
+  /// The registry is asked about a renter's image even if the machine has it, so that no renter gets an image that only
+  /// the provider may see.
+  private func ensure(_ image: String, isKnown: Bool, _ cancellation: Program.Cancellation) throws {
+    let isOwn = own.contains(image)
+    // The lock waits for a removal that began before the image was claimed.
+    let isProvenPublic = cache.withLock { $0[image]?.bytes != nil }
+    let isHere = try engine.inspect(image: image) != nil
+    if isHere, isOwn || isKnown { return }
+    guard isOwn || ImageName.isPublic(image) else { throw StorageError("its registry is not public") }
+    let isFresh = state.withLock { $0.confirmed[image] }.map { .now < $0 + Self.freshness } ?? false
+    if isHere, isFresh { return }
+    if !isOwn, !isHere || isProvenPublic { try changeCache { $0.use(image) } }
+
+    let pull = runningPull(of: image, mayFallBack: isHere && isProvenPublic)
+    while true {
+      if let result = pull.result { return try result.get() }
+      guard !cancellation.isCancelled else { throw StorageError("it was stopped") }
+      poll(nil, 0, 100)
+    }
+  }
+
+  /// - Parameter mayFallBack: whether the copy on this machine will do if the registry fails.
+  private func runningPull(of image: String, mayFallBack: Bool) -> ImagePull {
+    state.withLock { state in
+      if let pull = state.pulls[image], !pull.cancellation.isCancelled { return pull }
+      let pull = ImagePull(image)
+      state.pulls[image] = pull
+      Thread.detachNewThread {
+        var result = Result<Void, StorageError>.success(())
+        do {
+          try self.download(pull, retries: !mayFallBack)
+        } catch {
+          if mayFallBack { self.log("the image \(image) is used as it is on this machine: \(error)") }
+          if !mayFallBack { result = .failure(StorageError("\(error)")) }
+        }
+        self.state.withLock { if $0.pulls[image] === pull { $0.pulls[image] = nil } }
+        pull.finish(result)
+      }
+      return pull
+    }
+  }
+
+  private func download(_ pull: ImagePull, retries: Bool) throws {
+    let image = pull.image
+    let former = try engine.inspect(image: image)
+    if former == nil { log("downloading the image \(image)") }
+    let staging = "\(settings.storage)/downloads/\(UUID().uuidString)"
+    try pull.run(with: engine, staging: staging, retries: retries) { self.remove(beyond: 0) > 0 }
+    guard let details = try engine.inspect(image: image) else { throw StorageError("the engine has lost it") }
+    if former == nil { log("the image \(image) is here: \(details.bytes / 1_000_000) MB") }
+    state.withLock { state in
+      state.confirmed = state.confirmed.filter { .now < $0.value + Self.freshness }
+      state.confirmed[image] = .now
+    }
+    guard cache.withLock({ $0[image] != nil }) else { return }
+    try changeCache { $0.use(image, bytes: details.bytes) }
+    // A tag that has moved leaves its former image without a name. It is removed once no lease holds it.
+    guard let former, former.id != details.id, let left = try engine.inspect(image: former.id) else { return }
+    if left.tags?.isEmpty ?? true { try changeCache { $0.use(former.id) } }
+  }
+
+  /// Removes renters' images that no lease has, as far as they exceed their room.
+  ///
+  /// - Parameter keepsCache: false removes all of them.
+  func trim(keepsCache: Bool = true) throws {
+    remove(beyond: keepsCache ? try DiskBudget(settings).imageCacheBytes : 0)
+    try engine.removeUnusedFiles()
+  }
+
+  /// - Returns: how many images were removed.
+  @discardableResult
+  private func remove(beyond limit: Int64) -> Int {
+    var count = 0
+    do {
+      try changeCache { cache in
+        for image in cache.surplus(limit: limit, wanted: state.withLock { needed($0) }) {
+          let isRemoved = engine.removeImage(image)
+          if isRemoved { count += 1 }
+          // The engine refuses to remove an image that a container has.
+          if try isRemoved || engine.inspect(image: image) == nil { cache.remove(image) }
+        }
+      }
+    } catch {
+      log("unused images cannot be removed: \(error)")
+    }
+    return count
+  }
+
+  private func changeCache(_ change: (inout ImageCache) throws -> Void) throws {
+    try cache.withLock { cache in
+      let former = cache
+      try change(&cache)
+      if cache != former { try file.save(cache) }
+    }
+  }
+}

@@ -1,0 +1,162 @@
+import Foundation
+import Programs
+import WorkerProtocol
+
+/// The owner's commands for one worker. None of them succeeds unless it is certain which worker is meant.
+public struct WorkerControl {
+  /// How a change has reached the worker.
+  public enum Delivery {
+    /// The worker has applied it, and the machine now has this status.
+    case applied(MachineStatus)
+    /// No worker runs on the storage. The change applies when one starts.
+    case saved
+    /// An older worker runs on the storage, which cannot confirm anything.
+    case unconfirmed
+  }
+
+  /// The worker's storage.
+  public let storage: String
+  private let holder: StorageLock.Holder
+
+  private var files: OwnerFiles { OwnerFiles(storage: storage) }
+
+  /// Finds the worker.
+  ///
+  /// - Parameters:
+  ///   - storage: the storage that the owner has named; nil to ask the worker at `socket` for its own.
+  ///   - isSocketNamed: whether the owner has named the socket, so that a worker there must match `storage`.
+  public init(storage named: String?, socket: String, isSocketNamed: Bool) throws {
+    guard geteuid() == 0 else { throw StorageError("only root can change a worker; use sudo") }
+    let named = named.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
+    // An older worker refuses the question, and is then found by its storage alone.
+    let listening = try? Self.ask(.status, at: socket, for: WorkerSummary.self).storage
+    if let named, let listening, isSocketNamed, Self.realPath(named) != Self.realPath(listening) {
+      throw StorageError("the worker at \(socket) uses \(listening), not \(named); nothing was changed")
+    }
+    guard let storage = named ?? listening else {
+      throw StorageError("no worker answers at \(socket); name its --socket, or its --storage if it is stopped")
+    }
+    self.storage = storage
+    holder = try StorageLock.holder(of: storage)
+    guard holder != .neverUsed else {
+      throw StorageError("no worker has used \(storage); name the worker's --storage or --socket")
+    }
+  }
+
+  private static func realPath(_ path: String) -> String { URL(fileURLWithPath: path).resolvingSymlinksInPath().path }
+
+  /// Whether a worker runs that answers its owner.
+  public var isReachable: Bool {
+    if case .worker(_?) = holder { true } else { false }
+  }
+
+  /// Drains the machine for a reason that renters will read, or with nil puts it back into service.
+  public func setDrainReason(_ reason: String?) throws -> Delivery {
+    try files.setDrainReason(reason)
+    return try deliver()
+  }
+
+  /// Adds a maintenance window, and forgets those that are over.
+  public func planMaintenance(_ window: MaintenanceWindow, nowMs: Int64) throws -> Delivery {
+    try requireCurrentWorker()
+    let others = try files.maintenance().filter { $0.endMs > nowMs && $0 != window }
+    try files.setMaintenance(others + [window])
+    return try deliver()
+  }
+
+  /// Cancels all planned maintenance.
+  public func cancelMaintenance() throws -> Delivery {
+    try files.setMaintenance([])
+    return try deliver()
+  }
+
+  /// Lets the worker serve the next node that connects.
+  public func forgetNode() throws -> Delivery {
+    try files.bind(to: nil)
+    return try deliver()
+  }
+
+  /// Wipes a lease whose record the worker cannot read.
+  public func discard(_ id: String) throws -> Delivery {
+    try requireCurrentWorker()
+    let unreadable = try LeaseFolder.all(in: storage).filter {
+      if case .unreadable = $0.contents { true } else { false }
+    }
+    guard let folder = unreadable.first(where: { $0.id == id }) else {
+      let allowed = unreadable.isEmpty ? "there is none" : "allowed: " + unreadable.map(\.id).joined(separator: ", ")
+      throw StorageError("\(id) is not a lease with an unreadable record; \(allowed)")
+    }
+    try folder.markDiscarded()
+    return try deliver()
+  }
+
+  /// What the running worker says about the machine.
+  public func status() throws -> MachineStatus {
+    try Self.ask(.status, at: try socket(), for: WorkerSummary.self).status
+  }
+
+  /// Has the running worker check the machine now.
+  public func check() throws -> [CheckFinding] { try Self.ask(.check, at: try socket(), for: [CheckFinding].self) }
+
+  /// Kills and wipes all leases of a storage on which no worker runs.
+  ///
+  /// - Returns: the number of leases.
+  public static func clear(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws -> Int {
+    var own = settings
+    own.socket = ""
+    let surroundings = try Surroundings(own, log: log)
+    let scratch = MachineCheck.scratchSettings(own)
+    if access(scratch.storage, F_OK) == 0 {
+      try Surroundings(scratch, log: log).clear()
+      try Program.remove(scratch.storage)
+    }
+    let count = try surroundings.clear()
+    try OwnerFiles(storage: own.storage).bind(to: nil)
+    return count
+  }
+
+  private func requireCurrentWorker() throws {
+    if holder == .worker(socket: nil) { _ = try socket() }
+  }
+
+  private func socket() throws -> String {
+    switch holder {
+    case .worker(let socket?): return socket
+    case .worker(nil): throw StorageError("an older version of the worker runs on \(storage); restart it first")
+    case .nobody, .neverUsed: throw StorageError("no worker runs on \(storage)")
+    }
+  }
+
+  private func deliver() throws -> Delivery {
+    switch holder {
+    case .nobody, .neverUsed: return .saved
+    case .worker(nil): return .unconfirmed
+    case .worker:
+      do { return .applied(try status()) } catch {
+        throw StorageError("the change is saved, but the worker has not confirmed it: \(error)")
+      }
+    }
+  }
+
+  private static func ask<Reply: Decodable>(_ request: OwnerRequest, at socket: String, for: Reply.Type) throws -> Reply
+  {
+    guard let descriptor = try SocketFile.connection(to: socket) else {
+      throw StorageError("nobody listens at \(socket)")
+    }
+    let connection = NodeConnection(descriptor)
+    var buffer: [UInt8] = []
+    func next<Message: Decodable>(withinSeconds seconds: Int) throws -> Message {
+      var limit = timeval(tv_sec: seconds, tv_usec: 0)
+      setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
+      guard let line = connection.line(isLast: false, from: &buffer) else {
+        throw StorageError("the worker at \(socket) does not answer")
+      }
+      return try WorkerJSON.decode(from: line)
+    }
+    connection.put(WorkerGreeting.owner(request))
+    let answer: WorkerAnswer = try next(withinSeconds: 30)
+    if let error = answer.error { throw StorageError("the worker at \(socket) refuses: \(error)") }
+    // A trial may have to download its image first. Zero means no limit.
+    return try next(withinSeconds: request == .check ? 0 : 30)
+  }
+}

@@ -1,0 +1,198 @@
+import Foundation
+import Programs
+import Synchronization
+import WorkerProtocol
+
+/// Building a container from an image, a disk and a share of the machine, and starting it.
+extension LeaseRunner {
+  enum Purpose {
+    case lease
+    /// Like a lease, but with a small disk and a verbose ssh server.
+    case trial
+    /// Reading the `/workspace` of a lease that is over.
+    case fetching
+  }
+
+  private static let trialDiskBytes: Int64 = 256 << 20
+
+  /// - Parameter isNew: false keeps what the container has changed of its image.
+  func launch(
+    _ wanted: MadeContainer, for purpose: Purpose, on gpus: [MachineGPU], isNew: Bool = true,
+    _ cancellation: Program.Cancellation
+  ) throws {
+    let settings = surroundings.settings
+    let disk = LeaseDisk(folder: folder)
+    if isNew {
+      try disk.detachRoot()
+      try engine.remove(imageHolder)
+    }
+    let imageFiles = try holdImage(wanted.image, isKnown: !isNew, cancellation)
+    let image = try engine.image(heldBy: imageHolder)
+    var container = wanted
+    container.engine = settings.engine
+    if isNew { container.home = image.home(in: imageFiles) }
+
+    let forRent = gpusForRent(including: gpus)
+    try disk.attach(
+      bytes: purpose == .trial
+        ? Self.trialDiskBytes : DiskBudget(settings).leaseBytes(gpus: gpus.count, of: forRent.count))
+    // What the start needs to write has a place, also when the renter has filled the disk.
+    disk.release()
+    defer { disk.reserve() }
+    if isNew { try Program.remove(folder.changes) }
+    if purpose == .fetching { try disk.keepChangesInMemory() }
+    try disk.mountRoot(on: imageFiles)
+    let layers = ["/workspace", container.home].compactMap { $0 }
+    try disk.mountWorkspace(
+      on: layers.filter { ImageDetails.isPlainFolder($0, in: imageFiles) }.map { imageFiles + $0 })
+
+    let share = share(for: gpus, among: forRent)
+    let nameServers = settings.currentNameServers
+    try writeScripts(for: container, image: image, share: share, logsConnections: purpose == .trial)
+    let plan = ContainerPlan(
+      lease: lease, storage: settings.storage, root: folder.root, tools: try surroundings.tools.path(), share: share,
+      mounts: try workspaceMounts(home: container.home, isReadOnly: purpose == .fetching)
+        + systemFiles(share: share, nameServers: nameServers) + descriptions(of: gpus),
+      gpus: gpus, network: purpose == .fetching ? "none" : settings.network, processLimits: ProcessLimits.options)
+    try DeviceLinks.ensure(for: gpus.flatMap(\.files))
+    try engine.start(plan) { process in
+      guard plan.network != "none" else { return }
+      let firewall = FirewallRules(nameServers: nameServers, machineNetworks: MachineNetworks.all())
+      try NetworkNamespace.apply(firewall, to: process, isSandbox: settings.isSandbox)
+    }
+    let live = try waitForServer(cancellation)
+    if purpose == .lease { try folder.madeWith.save(container) }
+    note(live, cancellation)
+  }
+
+  /// - Returns: the folder with the image's files.
+  private func holdImage(_ image: String, isKnown: Bool, _ cancellation: Program.Cancellation) throws -> String {
+    noteAwaited(image: image)
+    defer { noteAwaited(image: nil) }
+    return try surroundings.images.fetch(image, isKnown: isKnown, cancellation) { name in
+      try engine.hold(name, as: imageHolder)
+      return try engine.files(heldBy: imageHolder, cancellation)
+    }
+  }
+
+  /// The GPUs among which the machine is shared. A lease may hold one that the owner no longer rents out.
+  private func gpusForRent(including own: [MachineGPU]) -> [MachineGPU] {
+    let forRent = surroundings.machine.gpus.filter(\.observed.isForRent)
+    return forRent + own.filter { gpu in !forRent.contains { $0.id == gpu.id } }
+  }
+
+  private func share(for gpus: [MachineGPU], among forRent: [MachineGPU]) -> ResourceShare {
+    guard !gpus.isEmpty else { return .forFetching }
+    let indexes = forRent.indices.filter { index in gpus.contains { $0.id == forRent[index].id } }
+    return ResourceShare(
+      gpus: indexes, memoryNodes: forRent.map(\.observed.memoryNode), of: .read(), settings: surroundings.settings)
+  }
+
+  // MARK: The ssh server
+
+  private func waitForServer(_ cancellation: Program.Cancellation) throws -> Live {
+    var hasEnded: StorageError { StorageError("the container has ended at its start\(engine.lastWords(of: name))") }
+    guard let live = Live(try engine.process(of: name)) else { throw hasEnded }
+    let deadline = ContinuousClock.now + .seconds(20)
+    while !answers(live.network) {
+      guard live.network.has(live.process) else { throw hasEnded }
+      guard ContinuousClock.now < deadline else {
+        throw StorageError("the container's ssh server does not answer\(engine.lastWords(of: name))")
+      }
+      guard !cancellation.isCancelled else { throw StorageError("it was stopped") }
+      poll(nil, 0, 10)
+    }
+    return live
+  }
+
+  func answers(_ network: NetworkNamespace) -> Bool {
+    if surroundings.settings.isSandbox { return (try? engine.run(inside("--ssh"))) != nil }
+    let isAnswered = Mutex(false)
+    let done = DispatchSemaphore(value: 0)
+    // The thread moves into the container's network.
+    Thread.detachNewThread {
+      if let connection = network.connect(to: ContainerFiles.port) {
+        close(connection)
+        isAnswered.withLock { $0 = true }
+      }
+      done.signal()
+    }
+    done.wait()
+    return isAnswered.withLock { $0 }
+  }
+
+  // MARK: Files
+
+  private func writeScripts(
+    for container: MadeContainer, image: ImageDetails, share: ResourceShare, logsConnections: Bool
+  ) throws {
+    let setup = container.setup
+    let variables = setup.environment ?? [:]
+    var imageVariables = image.environment
+    // NCCL before 2.26.5 needs a system call for this feature that docker's filter refuses.
+    if surroundings.settings.engine == .docker {
+      imageVariables.merge(["NCCL_CUMEM_HOST_ENABLE": "0"]) { own, _ in own }
+    }
+    let environment = ContainerFiles.environment(
+      image: imageVariables, setup: variables, home: container.home ?? "/workspace")
+
+    try DurableFile.makeFolder(folder.files)
+    try folder.put(ContainerFiles.start(logsConnections: logsConnections), as: "start", mode: 0o755)
+    try folder.put(ContainerFiles.shell, as: "shell", mode: 0o755)
+    try folder.put(environment, as: "environment")
+    try folder.put(ContainerFiles.profile(setup: variables), as: "profile")
+    try folder.put(ContainerFiles.interactive, as: "interactive")
+    try folder.put(ContainerFiles.directory(image.workingDirectory), as: "directory")
+    try folder.put(ContainerFiles.outOfMemory(limitBytes: share.memoryBytes), as: "out-of-memory")
+    try folder.put(container.notice.map { $0 + "\n" }, as: "notice")
+    try folder.put(setup.command.map { $0 + "\n" }, as: "command")
+    try writeKeys(setup)
+    let key = folder.files + "/host-key"
+    if access(key, F_OK) != 0 { try Program.run("dropbearkey", ["-t", "ed25519", "-f", key]) }
+  }
+
+  func writeKeys(_ setup: LeaseSetupDocument) throws {
+    try folder.put(setup.keys.map { $0 + "\n" }.joined(), as: "keys")
+  }
+
+  /// The home directory shows the same files as `/workspace`, so it lasts as long, and `~/data` and `data` are one file.
+  private func workspaceMounts(home: String?, isReadOnly: Bool) -> [ContainerPlan.Mount] {
+    let own = ContainerPlan.Mount(source: folder.files, target: ContainerFiles.folder)
+    let targets = ["/workspace", home].compactMap { $0 }
+    return [own] + targets.map { ContainerPlan.Mount(source: folder.workspace, target: $0, isReadOnly: isReadOnly) }
+  }
+
+  private func systemFiles(share: ResourceShare, nameServers: [String]) throws -> [ContainerPlan.Mount] {
+    let host = ContainerPlan.hostname(of: lease)
+    // The engine would let the container write these on the machine's disk, without a limit.
+    var files: [(name: String, target: String, text: String)] = [
+      ("hostname", "/etc/hostname", host + "\n"),
+      ("hosts", "/etc/hosts", "127.0.0.1 localhost \(host)\n::1 localhost \(host)\n"),
+      ("resolv.conf", "/etc/resolv.conf", nameServers.map { "nameserver \($0)\n" }.joined()),
+      ("containerenv", "/run/.containerenv", ""),
+    ]
+    // Programs size their pools and caches by these. A sandbox has its own.
+    if !surroundings.settings.isSandbox {
+      let memory = ContainerMemory(limitBytes: share.memoryBytes, usedBytes: 0, cachedBytes: 0, outOfMemoryKills: 0)
+      files.append(
+        ("meminfo", "/proc/meminfo", memory.memoryInfo(basedOn: DurableFile.kernelText("/proc/meminfo") ?? "")))
+      if let cpus = share.cpus {
+        files.append(("cpus", "/sys/devices/system/cpu/online", CPUList.text(of: cpus) + "\n"))
+      }
+    }
+    return try files.map { file in
+      try folder.put(file.text, as: file.name, mode: 0o644)
+      return ContainerPlan.Mount(source: "\(folder.files)/\(file.name)", target: file.target)
+    }
+  }
+
+  /// Describes each GPU in a file, and mounts those of stand-ins.
+  private func descriptions(of gpus: [MachineGPU]) throws -> [ContainerPlan.Mount] {
+    try gpus.compactMap { gpu in
+      let file = "gpu-\(gpu.id).json"
+      try folder.put(String(decoding: try WorkerJSON.line(gpu.document), as: UTF8.self), as: file, mode: 0o644)
+      guard gpu.access == .standIn else { return nil }
+      return ContainerPlan.Mount(source: "\(folder.files)/\(file)", target: "\(ContainerFiles.standIns)/\(file)")
+    }
+  }
+}

@@ -1,0 +1,119 @@
+import Foundation
+import Programs
+import Testing
+import WorkerProtocol
+
+@testable import Worker
+
+@Suite("The worker's files and messages")
+struct WorkerFileTests {
+  private let scratch: Scratch
+  private var folder: LeaseFolder { LeaseFolder(of: "0123456789abcdef", in: scratch.path) }
+
+  /// Starts from a storage that the release 9f8c41f has written.
+  init() throws {
+    scratch = try Scratch()
+    try Program.run("cp", ["-r", Containers.fixtures + "/.", scratch.path])
+  }
+
+  private var kind: String {
+    switch folder.contents {
+    case .lease: "lease"
+    case .leftover: "leftover"
+    case .unreadable(let problem): problem.replacing(folder.path + "/", with: "")
+    }
+  }
+
+  @Test("the files of the release load, and are saved with a version")
+  func released() throws {
+    let held = try #require(try folder.record.load())
+    #expect(held.gpus.map(\.id) == ["gpu-0"] && held.lease.setup.environment == ["MY_NAME": "value"])
+    #expect(try folder.madeWith.load()?.image == "localhost/p2pnode-testnet")
+    #expect(try MeterFile(in: scratch.path) { Issue.record("\($0)") }.meters.meters.keys.first == folder.id)
+    let cache = VersionedFile<ImageCache>(path: scratch.path + "/fetched-images.json")
+    #expect(try cache.load()?.images.map(\.name) == ["registry.example.com/image"])
+
+    try folder.record.save(held)
+    #expect(try String(contentsOfFile: folder.record.path, encoding: .utf8).contains(#""version":1"#))
+    #expect(try folder.record.load() == held)
+  }
+
+  @Test("a record that is damaged, newer or missing is not a lease that is gone")
+  func unreadable() throws {
+    let text = try String(contentsOfFile: folder.record.path, encoding: .utf8)
+    try scratch.write("", to: "leases/\(folder.id)/disk.img")
+    #expect(kind == "lease")
+    try scratch.write(String(text.dropLast(9)), to: "leases/\(folder.id)/lease.json")
+    #expect(kind == "lease.json is damaged")
+    try scratch.write(#"{"version":2,"# + text.dropFirst(), to: "leases/\(folder.id)/lease.json")
+    #expect(kind == "lease.json has version 2, and this worker reads up to 1")
+    try folder.record.remove()
+    #expect(kind == "lease.json is missing")
+    try folder.markDiscarded()
+    #expect(kind == "leftover")
+  }
+
+  @Test("unreadable meters are kept and reported")
+  func meters() throws {
+    try scratch.write("{", to: "meters.json")
+    let file = VersionedFile<LeaseMeters>(path: scratch.path + "/meters.json")
+    var lines: [String] = []
+    #expect(try file.loadOrSetAside { lines.append($0) } == nil)
+    let kept = try #require(lines.first?.split(separator: " ").last)
+    #expect(try DurableFile.read(String(kept)) == Array("{".utf8))
+  }
+
+  @Test(
+    "messages have the bytes of the release",
+    arguments: [
+      (WorkerMessage.lease("ab", .busy(reason: "later")), #"{"lease":"ab","outcome":"busy","reason":"later"}"#),
+      (.lease("ab", .stopped(reason: nil)), #"{"lease":"ab","outcome":"stopped"}"#),
+      (.machine(MachineReport(gpus: [], running: ["ab": ["g"]])), #"{"gpus":[],"running":{"ab":["g"]}}"#),
+      (.meters(MeterReport(meters: [:], machine: "m", uses: [])), #"{"machine":"m","meters":{},"uses":[]}"#),
+    ])
+  func messages(message: WorkerMessage, text: String) throws {
+    #expect(try WorkerJSON.line(message) == Array((text + "\n").utf8))
+    #expect(try WorkerJSON.decode(WorkerMessage.self, from: text.utf8) == message)
+  }
+
+  @Test("greetings and commands of the release are understood, and those of the future skipped")
+  func otherVersions() throws {
+    #expect(try WorkerJSON.decode(WorkerGreeting.self, from: #"{"version":1}"#.utf8) == .control(nodeIDs: []))
+    let stop = try WorkerJSON.decode(TimedCommand.self, from: #"{"now_ms":5,"stop":"ab"}"#.utf8)
+    #expect(stop == TimedCommand(.stop(lease: "ab"), nowMs: 5))
+    #expect(try WorkerJSON.decode(TimedCommand.self, from: #"{"migrate":"ab"}"#.utf8).command == .unknown)
+    #expect(try WorkerJSON.decode(WorkerMessage.self, from: #"{"lease":"ab","outcome":"moved"}"#.utf8) == .unknown)
+  }
+
+  @Test(
+    "the service's options are read as systemd reads them",
+    arguments: [
+      ("#P2PNODE_WORKER_OPTIONS=--disk 1\n", []),
+      ("P2PNODE_WORKER_OPTIONS=--gpu 1\r\n", ["--gpu", "1"]),
+      ("P2PNODE_WORKER_OPTIONS=\"--idle 'run it' \\\n--gpu 1\"\n", ["--idle", "run it", "--gpu", "1"]),
+      ("P2PNODE_WORKER_OPTIONS=\"--gpu 1\n", nil),
+    ] as [(String, [String]?)])
+  func serviceOptions(text: String, options: [String]?) {
+    #expect(ServiceOptions.options(in: text) == options)
+  }
+
+  @Test("maintenance is planned in local time, and never guessed")
+  func maintenance() throws {
+    let berlin = try #require(TimeZone(identifier: "Europe/Berlin"))
+    func window(_ start: String, _ duration: String? = nil) throws -> MaintenanceWindow {
+      try MaintenanceText.window(start: start, duration: duration, in: berlin, nowMs: 1_798_000_000_000)
+    }
+    #expect(
+      try window("2027-01-05 08:00", "4h") == MaintenanceWindow(startMs: 1_799_132_400_000, endMs: 1_799_146_800_000))
+    let shortDay = try window("2027-03-28")
+    #expect(shortDay.endMs - shortDay.startMs == 23 * 3_600_000)
+    #expect(MaintenanceText.describe(shortDay, in: berlin) == "2027-03-28 00:00 to 2027-03-29 00:00 (Europe/Berlin)")
+    for (start, duration) in [
+      ("05/01/2027", nil), ("2027-02-30", nil), ("2027-01-05 08:00", nil), ("2027-03-28 02:30", "1h"),
+      ("2020-01-01", nil),
+      ("2027-01-05", "soon"),
+    ] as [(String, String?)] {
+      #expect(throws: StorageError.self, "\(start)") { try window(start, duration) }
+    }
+  }
+}
