@@ -20,7 +20,7 @@ public final class WorkerProcess: Sendable {
 
   /// The other runtime that podman may choose refuses some machines' control groups.
   private static let runtime = "runc"
-  /// How long a worker may take until it listens, and until all its leases are wiped.
+  /// How long a worker may take until it is ready, and until all its leases are wiped.
   private static let patience = Duration.seconds(120)
 
   /// Waits for the end of its input, which is a pipe from this process, and then until the worker has let go.
@@ -88,16 +88,18 @@ public final class WorkerProcess: Sendable {
   /// The last lines of its log.
   public var logTail: String { log.tail() }
 
-  /// Starts the worker with some more variables, and waits until it listens.
+  /// Starts the worker with some more variables, and waits until it has run its trial lease.
   public func start(environment: [String: String] = [:]) async throws {
-    // What a killed worker has left would look like one that listens.
-    unlink(socket)
+    // The worker's only line on standard output says that it is ready.
+    let output = ProcessLog(path: log.path + ".ready")
+    unlink(output.path)
     let child = try ChildProcess(
       executable: executable, arguments: arguments,
-      environment: ProcessInfo.processInfo.environment.merging(environment) { $1 }, output: try log.open())
+      environment: ProcessInfo.processInfo.environment.merging(environment) { $1 }, output: try output.open(),
+      error: try log.open())
     process.withLock { $0 = child }
     let deadline = ContinuousClock.now + Self.patience
-    while access(socket, F_OK) != 0 {
+    while output.tail().isEmpty {
       guard child.exit == nil, .now < deadline else {
         throw ProcessError.failed("the worker", exit: child.exit, tail: logTail)
       }

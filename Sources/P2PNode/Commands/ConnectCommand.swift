@@ -22,7 +22,7 @@ struct ConnectCommand: AsyncParsableCommand {
       while true {
         do throws(NodeClientError) { return try connect(directory) } catch {
           guard case .noStream = error else { throw error }
-          // A lease that has just become ready may go on to download its image.
+          // A lease that has just become ready may still have to download its image.
           if hasWaited, (try? await client.lease(LeaseDocument.digits(of: lease)))?.download == nil { throw error }
         }
         // It may not be ready yet, which the node's API explains.

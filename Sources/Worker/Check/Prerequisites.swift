@@ -105,14 +105,18 @@ struct Prerequisites {
     let free = "\(budget.capacity / DiskBudget.gigabyte) GB are available"
     let shares =
       "\(perGPU / DiskBudget.gigabyte) GB for each GPU, \(budget.imageBytes / DiskBudget.gigabyte) GB for images"
-    guard settings.diskGB != nil || perGPU >= Self.minimumDiskBytes else {
+    let isChosen = settings.diskGB != nil
+    guard isChosen || budget.leaseBytes(gpus: gpus, of: gpus) >= Self.minimumDiskBytes else {
       let minimum = Self.minimumDiskBytes / DiskBudget.gigabyte
-      return CheckFinding("disk", .failed, "\(free): \(shares); a lease needs at least \(minimum) GB", fix: fix)
+      return CheckFinding("disk", .failed, "\(free): \(shares); leases need at least \(minimum) GB", fix: fix)
     }
     // A test network has far more stand-ins than it ever leases at once.
     let leased = settings.standIns == nil ? gpus : 1
     guard budget.leaseBytes(gpus: leased, of: gpus) <= budget.capacity else {
       return CheckFinding("disk", .failed, "\(free), which is less than --disk for \(leased) GPUs", fix: fix)
+    }
+    guard isChosen || settings.standIns != nil || perGPU >= Self.minimumDiskBytes else {
+      return CheckFinding("disk", .warning, "\(free): only \(shares)", fix: fix)
     }
     return CheckFinding("disk", .ok, "\(free): \(shares)")
   }

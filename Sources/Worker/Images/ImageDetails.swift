@@ -1,6 +1,6 @@
 import Foundation
 
-/// What an engine says about an image. All of it was written by whoever made the image.
+/// What an engine says about an image. A renter can choose all of it.
 struct ImageDetails: Decodable, Equatable {
   struct Configuration: Decodable, Equatable {
     var variables: [String]?
