@@ -74,6 +74,17 @@ struct MachineHealthTests {
     _ = machine(.timer, after: MachineHealth.trialInterval)
     #expect(machine.check == .trial(gpus: Self.all))
     #expect(machine.status?.condition == .ready)
+    try machine.finishCheck([Self.failure])
+    #expect(machine.status?.warnings == ["trial DNS: no names"], "and only one that passes")
+  }
+
+  @Test("a GPU that can no longer be leased is explained at once")
+  func lostGPU() throws {
+    var machine = try TestMachine.running()
+    _ = machine.observe()
+    #expect(machine.check == nil)
+    _ = machine.observe(TestMachine.gpus.map { ObservedGPU(document: $0, isForRent: false) })
+    #expect(machine.check == .prerequisites)
   }
 
   @Test("GPUs that were leased during the first trial are tried once they are free")

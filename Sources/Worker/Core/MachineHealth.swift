@@ -69,6 +69,9 @@ struct MachineHealth: Sendable {
     isStale = true
   }
 
+  /// Checks the prerequisites now, so that the owner learns the cause of a change together with its effect.
+  mutating func requestPrerequisites() { nextPrerequisites = 0 }
+
   /// Stops sales until the next trial passes.
   mutating func suspect() {
     if condition == .ready { condition = .testing }
@@ -118,7 +121,9 @@ struct MachineHealth: Sendable {
 
   private mutating func noteWarnings(in result: CheckResult, isTrial: Bool) {
     let found = result.findings.filter { $0.verdict == .warning }
-    if isTrial { trialWarnings = found.filter(\.isOfTrial).map(\.sentence) }
+    // A trial that failed has not come as far as its warnings.
+    let isComplete = isTrial && !result.findings.contains { $0.verdict == .failed }
+    if isComplete { trialWarnings = found.filter(\.isOfTrial).map(\.sentence) }
     warnings = found.filter { !$0.isOfTrial }.map(\.sentence) + trialWarnings
   }
 }

@@ -19,6 +19,8 @@ struct MachineState: Sendable {
   }
 
   mutating func observe(_ observation: GPUObservation) {
+    let forRent = observation.gpus.filter(\.isForRent).map(\.id)
+    if forRent != gpus?.filter(\.isForRent).map(\.id) { health.requestPrerequisites() }
     gpus = observation.gpus
     driver = observation.driver
     var uses: [String: String] = [:]
@@ -34,6 +36,7 @@ struct MachineState: Sendable {
 
   /// The drivers cannot be asked. The GPUs that leases hold count as present.
   mutating func assumePresent(_ held: [LeasedGPUDocument]) {
+    health.requestPrerequisites()
     let known = gpus ?? []
     let others = held.filter { gpu in !known.contains { $0.id == gpu.id } }
     gpus = known + others.map { ObservedGPU(document: $0) }
