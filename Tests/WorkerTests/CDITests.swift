@@ -62,6 +62,16 @@ struct CDITests {
     #expect(access(.current) == .devices(["nvidia.com/gpu=GPU-a"]))
   }
 
+  @Test("a device that is missing after a reboot is created, not left out of a new file")
+  func missingDevice() throws {
+    let text = ToolkitFile.text(
+      version: .v1_17, gpus: ["GPU-a"], node: ("/dev/nvidia-uvm", "/dev/no-such-device"), hook: "/bin/true",
+      mounts: [("/bin/sh", "/usr/lib/libcuda.so.1")])
+    try scratch.write(text, to: "etc/nvidia.yaml")
+    guard case .unavailable(_, let fix) = access(.current) else { throw StorageError("it is available") }
+    #expect(fix.hasPrefix("sudo nvidia-modprobe"))
+  }
+
   @Test("missing, damaged and duplicate files are told apart")
   func unusable() throws {
     func reason() -> String {

@@ -71,9 +71,13 @@ struct CDIDevices {
   private static func checkFiles(of description: Description) throws(Problem) {
     let required = description.specification.requiredFiles(of: description.device)
     guard let missing = required.first(where: { access($0, F_OK) != 0 }) else { return }
-    throw Problem(
-      detail: "\(description.file) names \(missing), which does not exist; this happens after a driver update",
-      fix: generateCommand(output: description.file))
+    let detail = "\(description.file) names \(missing), which does not exist"
+    let generate = generateCommand(output: description.file)
+    // A file that is generated while a device is missing leaves it out, and CUDA then fails in containers.
+    guard !missing.hasPrefix("/dev/") else {
+      throw Problem(detail: detail, fix: "sudo nvidia-modprobe -u -c=0; sudo nvidia-modprobe -m; \(generate)")
+    }
+    throw Problem(detail: detail + "; this happens after a driver update", fix: generate)
   }
 }
 

@@ -63,6 +63,7 @@ final class MachineGPUs: Sendable {
     for source in report.sources where report.devices.isEmpty {
       if case .failed(let reason) = source.outcome { throw StorageError("\(source.source.rawValue): \(reason)") }
     }
+    if report.devices.contains(where: { $0.source == .nvml }) { Self.createUnifiedMemoryDevice() }
     var finder = GPUAccessFinder(settings)
     // An engine that does not answer says nothing about the GPUs, and the check of the machine reports it.
     finder.support = (try? settings.containers.cdiSupport()) ?? .current
@@ -74,6 +75,13 @@ final class MachineGPUs: Sendable {
     }
     let driver = report.devices.lazy.compactMap(\.driver).first
     return Inventory(gpus: gpus, driver: driver, problems: report.sources.flatMap(\.problems))
+  }
+
+  /// After a reboot, NVIDIA's driver creates this device only for the first CUDA program on the machine itself. A
+  /// container cannot create it. If this fails, the check of the CDI file or the trial says so.
+  private static func createUnifiedMemoryDevice() {
+    guard access("/dev/nvidia-uvm", F_OK) != 0 else { return }
+    _ = try? Program.run("nvidia-modprobe", ["-u", "-c=0"])
   }
 
   /// For each PCI address with an NVLink, the lowest address that the links lead to.
