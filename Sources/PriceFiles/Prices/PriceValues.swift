@@ -69,7 +69,9 @@ struct PriceValues {
     if let setting {
       // "Price (EUR)" names the currency, and leaves open whether the numbers are cents.
       let statedMoney = stated.energy == nil && stated.money == .whole ? nil : stated.money
-      guard stated.energy ?? setting.energy == setting.energy, statedMoney ?? setting.money == setting.money else {
+      let agreesOnEnergy = stated.energy == nil || stated.energy == setting.energy
+      let agreesOnMoney = statedMoney == nil || statedMoney == setting.money
+      guard agreesOnEnergy, agreesOnMoney else {
         let unit = PriceUnit(money: statedMoney ?? setting.money, energy: stated.energy ?? setting.energy)
         throw PriceFileError(
           "\(evidence.subject) is in \(unit), but power.unit says \(setting): correct or remove the setting",

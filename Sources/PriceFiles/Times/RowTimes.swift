@@ -100,7 +100,7 @@ struct RowTimes {
   {
     let stated = entries.contains { $0.end != nil } ? .start : heading
     if let setting {
-      guard stated ?? setting == setting else {
+      guard stated == nil || stated == setting else {
         throw PriceFileError(
           "the file's times are not the \(setting.rawValue)s of their intervals: correct or remove power.time_marks",
           settings: [.timeMarks])

@@ -9,7 +9,7 @@ enum GPUPlacement {
     var candidates = withoutDisplay.count >= count ? withoutDisplay : free
     candidates = narrow(candidates, toFit: count) { $0.linkGroup ?? $0.id }
     candidates = narrow(candidates, toFit: count) { $0.memoryNode }
-    // No group may be large enough. Whole groups then still give the most links.
+    // If no group is large enough, whole groups still give the most links.
     let linked = groups(of: candidates) { $0.linkGroup ?? $0.id }
     let largestFirst = linked.sorted { $0.count > $1.count }
     return Array(largestFirst.joined().prefix(count))

@@ -121,7 +121,7 @@ struct MachineHealth: Sendable {
 
   private mutating func noteWarnings(in result: CheckResult, isTrial: Bool) {
     let found = result.findings.filter { $0.verdict == .warning }
-    // A trial that failed has not come as far as its warnings.
+    // A trial that failed did not look for warnings.
     let isComplete = isTrial && !result.findings.contains { $0.verdict == .failed }
     if isComplete { trialWarnings = found.filter(\.isOfTrial).map(\.sentence) }
     warnings = found.filter { !$0.isOfTrial }.map(\.sentence) + trialWarnings

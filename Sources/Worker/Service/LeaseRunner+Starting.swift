@@ -102,11 +102,11 @@ extension LeaseRunner {
   private func requireUnused(_ gpus: [MachineGPU]) throws(StartFailure) {
     var attemptsLeft = 3
     while true {
-      let trialsBefore = surroundings.trialClaim.changes
+      let start = ContinuousClock.now
       let inventory = surroundings.machine.look()
-      let mayBeTrial = trialsBefore != surroundings.trialClaim.changes || !surroundings.trialClaim.gpus.isEmpty
       let inUse = inventory.gpus.first { gpu in gpu.observed.use != nil && gpus.contains { $0.id == gpu.id } }
       guard inventory.failure == nil, let inUse, let use = inUse.observed.use else { return }
+      let mayBeTrial = surroundings.trialClaim.gpus(since: start).contains(inUse.id)
       if !mayBeTrial { attemptsLeft -= 1 }
       guard attemptsLeft > 0 else { throw .gpuInUse(id: inUse.id, use: use) }
       // A driver takes a moment to free the memory of a program that was just killed.

@@ -51,7 +51,7 @@ struct LeaseServices {
     else { return }
     connection.waitForReader()
     func check() throws -> [UInt8] { try runner.checkGPUs(seed: request.seed) }
-    // A problem ends the lease. An engine that was killed once, or a container that is starting anew, is no reason for that.
+    // A problem ends the lease. An engine that was killed once, or a container that is restarting, is no reason for that.
     do { connection.put(bytes: try (try? check()) ?? check()) } catch {
       guard runner.live?.process == live.process,
         runner.engine.state(of: runner.name) == .running(live.process, isPaused: false),

@@ -88,6 +88,6 @@ final class NodeConnection: Sendable {
     }
   }
 
-  /// Ends the connection; whoever reads from it sees its end.
+  /// Ends the connection; a thread that reads from it returns.
   func end() { shutdown(descriptor, Int32(SHUT_RDWR)) }
 }

@@ -30,7 +30,7 @@ struct SocketFile {
     }
   }
 
-  /// A connection to whoever listens at `path`; nil when nobody does.
+  /// A connection to the socket at `path`; nil when nothing listens there.
   static func connection(to path: String) throws -> Int32? {
     let socket = new()
     if try call(connect, socket, path) == 0 { return socket }

@@ -78,13 +78,12 @@ public final class WorkerHost: Sendable {
     var failures = 0
     while true {
       let startedMs = state.withLock { $0.clock.nowMs }
-      let ownBefore = gpusInOwnUse
-      let trialsBefore = surroundings.trialClaim.changes
+      let start = ContinuousClock.now
+      let idleBefore = gpusWithIdleWork
       let inventory = surroundings.machine.look()
-      let own = ownBefore.union(gpusInOwnUse)
-      let hasTrialRun = trialsBefore != surroundings.trialClaim.changes
+      let own = surroundings.trialClaim.gpus(since: start).union(idleBefore + gpusWithIdleWork)
       var gpus = inventory.gpus.map(\.observed)
-      for index in gpus.indices where own.contains(gpus[index].id) || hasTrialRun { gpus[index].use = nil }
+      for index in gpus.indices where own.contains(gpus[index].id) { gpus[index].use = nil }
 
       failures = inventory.failure == nil ? 0 : failures + 1
       // A GPU that falls off the bus often takes its driver with it.
@@ -96,9 +95,7 @@ public final class WorkerHost: Sendable {
     }
   }
 
-  private var gpusInOwnUse: Set<String> {
-    surroundings.trialClaim.gpus.union(surroundings.machine.gpus.map(\.id).filter(surroundings.idle.runs))
-  }
+  private var gpusWithIdleWork: [String] { surroundings.machine.gpus.map(\.id).filter(surroundings.idle.runs) }
 
   // MARK: The core
 

@@ -94,7 +94,7 @@ final class ContainerTools: Sendable {
     for (name, file) in files {
       try Program.run("cp", ["--dereference", "--reflink=auto", file, "\(unfinished)/\(name)"])
       // The loader alone can be executed. The ssh server would execute itself again for each connection, with the image's
-      // loader; it goes on without when it cannot.
+      // loader; it skips that when it cannot.
       chmod("\(unfinished)/\(name)", name == "ld.so" ? 0o755 : 0o644)
     }
     for driver in [Self.nvidiaOpenCL, Self.amdOpenCL] {
