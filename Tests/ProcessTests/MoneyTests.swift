@@ -110,13 +110,19 @@ extension NodeProcessTests {
 
     @Test("a lease that ends unpaid, and then its payment, are trouble until the owner confirms it")
     func debt() async throws {
-      let settings = "credit: {stranger: 1, known: 1, pause_after: 1s, end_after: 1s}\npay: {other: cash}\n"
-      try await Rental.with(price: 900, settings: settings) { rental in
+      func settings(credit: String) -> String {
+        "credit: {stranger: \(credit), known: \(credit), pause_after: 1s, end_after: 1s}\npay: {other: cash}\n"
+      }
+      try await Rental.with(price: 36, settings: settings(credit: "20")) { rental in
         let provider = rental.provider
         func waitForTrouble(_ text: String) async throws {
           try await eventually(text) { try await provider.client.status().trouble?.contains(text) == true }
         }
-        let _: OrderDocument = try await rental.renter.document("bid", "1 h100-sxm-80g at 900 for 30m within 2h")
+        // The credit runs out only after something is owed, however long the container takes to start.
+        _ = try await rental.buy(for: "30m")
+        try await provider.account("a reading is agreed") { $0.agreed.soldMicros > 0 }
+        try provider.configure(settings(credit: "0.001"))
+        provider.send(SIGHUP)
         try await waitForTrouble("ended unpaid")
         let bill: BillDocument = try await rental.renter.document("pay", provider.id(), "20")
         let payment = try await rental.renter.client.call(.note(bill.node, bill.payment))
