@@ -75,9 +75,11 @@ let package = Package(
     .target(name: "Invoicing", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
     .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
     .target(
+      name: "Profiles", dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases"]),
+    .target(
       name: "NodeCore",
       dependencies: [
-        "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "Settlement",
+        "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "Settlement", "Profiles",
         .product(name: "DequeModule", package: "swift-collections"),
         .product(name: "HeapModule", package: "swift-collections"),
       ]),
@@ -90,7 +92,8 @@ let package = Package(
     .target(
       name: "Simulator",
       dependencies: [
-        "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "Settlement", "NodeCore",
+        "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "Settlement", "Records", "Leases", "Profiles",
+        "NodeCore",
         .product(name: "DequeModule", package: "swift-collections"),
       ]),
     .target(
@@ -150,7 +153,7 @@ let package = Package(
         "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
         "Gossip", "MarketData", "Settlement", "Records", "Leases", "NodeCore", "Store", "Transport", "NodeAPI",
         "WorkerProtocol",
-        "NodeMetrics", "Invoicing", "PriceFiles",
+        "NodeMetrics", "Invoicing", "PriceFiles", "Profiles",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
         .product(name: "Hummingbird", package: "hummingbird"),
@@ -235,7 +238,8 @@ let package = Package(
     .target(
       name: "FuzzTargets",
       dependencies: [
-        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Invoicing", "NodeCore", "Records", "Leases",
+        "Profiles", "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Invoicing", "NodeCore", "Records",
+        "Leases",
         "Accounts", "Transport", "NodeAPI",
         .product(name: "NIOCore", package: "swift-nio"),
       ],

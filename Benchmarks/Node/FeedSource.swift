@@ -102,6 +102,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     case .dial(let address): dial(address)
     case .disconnect(let connection, let cause): connections[connection]?.close(cause.description)
     case .verify, .verifyProof, .deliver, .jump, .collect, .freeze, .greeted, .heard: break
+    case .verifyBulletin, .keepBulletin, .dropBulletin: break
     }
   }
 

@@ -38,6 +38,8 @@ public enum SigningDomain: CaseIterable, Sendable {
   case waiver
   /// The report of a power event, signed by the node that has shed load.
   case shed
+  /// What a node publishes about its machines, terms and addresses, signed by that node.
+  case profile
   /// A Noise static public key, signed by the identity that owns it.
   case transport
 
@@ -61,6 +63,7 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .salesInvoice: "p2pnode/sales-invoice/v1"
     case .waiver: "p2pnode/waiver/v1"
     case .shed: "p2pnode/shed/v1"
+    case .profile: "p2pnode/profile/v1"
     case .transport: "p2pnode/transport/v1"
     }
   }

@@ -47,6 +47,7 @@ extension GossipCore {
     case .neighbour, .neighbourAnswer, .join, .forwardJoin, .shuffleRequest, .shuffleAnswer, .disconnect, .whois,
       .whoisAnswer:
       receivedMembership(kind, from: peer, now: now, into: &effects)
+    case .bulletins(let message): receivedBulletins(message, from: peer, now: now, into: &effects)
     case .lease(let bytes): effects.append(.heard(.lease([UInt8](bytes)), from: peer.node))
     case .account(let bytes): effects.append(.heard(.account([UInt8](bytes)), from: peer.node))
     case .streamRequest(let ticket): effects.append(.heard(.streamRequest([UInt8](ticket)), from: peer.node))

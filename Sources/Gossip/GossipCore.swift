@@ -29,11 +29,14 @@ public struct GossipCore: Sendable {
   public var delivery = Delivery.unknown
   /// The highest version of lease and account messages that this node reads, as its hello says.
   public var ledgerVersion: UInt32 = 0
+  /// The optional parts of the protocol that this node speaks, as its hello says.
+  public var features: PeerFeatures = []
 
   var membership: Membership
   var broadcast: Broadcast
   var antiEntropy: AntiEntropy
   var intake = Intake()
+  var bulletins: BulletinExchange
   var peers: [UInt64: Peer] = [:]
   var connectionByNode: [NodeID: UInt64] = [:]
   var proofs: [NodeID: FraudProof] = [:]
@@ -77,6 +80,7 @@ public struct GossipCore: Sendable {
     feeds = Feeds(network: network, limits: limits)
     clocks = PeerClocks(limits: limits)
     antiEntropy = AntiEntropy(own: own)
+    bulletins = BulletinExchange(now: now)
     broadcast = Broadcast(parameters: parameters.broadcast)
     membership = Membership(own: own, parameters: parameters, seed: generator.next(), now: now)
     self.generator = generator
@@ -188,6 +192,7 @@ public struct GossipCore: Sendable {
     hello.advertise = advertisedHost ?? ""
     hello.delivery = delivery.wire
     hello.ledgerVersion = ledgerVersion
+    hello.features = features.rawValue
     if let node = peers[connection]?.node {
       let head = feeds.head(of: node)
       hello.yourSequence = head.sequence
@@ -212,6 +217,7 @@ public struct GossipCore: Sendable {
     connectionByNode[peer.node] = nil
     suspected[connection] = nil
     proofExchanges[connection] = nil
+    endBulletins(on: connection)
     broadcast.disconnected(connection)
     comparisonQueue.removeAll { $0 == connection }
     antiEntropy.disconnected(peer.node)
@@ -252,6 +258,7 @@ public struct GossipCore: Sendable {
     beginOwedComparisons(now: now, into: &effects)
     beginComparison(now: now, into: &effects)
     broadcastTimer(now: now, into: &effects)
+    bulletinTimer(now: now, into: &effects)
     admitWaiting(now: now, into: &effects)
     let silent = antiEntropy.expire(now: now) { [feeds, intake] in intake.horizon(of: $0, feeds: feeds) }
     for connection in silent.compactMap({ connectionByNode[$0] }) {
@@ -268,7 +275,7 @@ public struct GossipCore: Sendable {
 
   /// The next moment at which ``timer(now:into:)`` has something to do.
   public var nextWake: Timestamp {
-    var next = min(nextAntiEntropy, membership.nextPlan)
+    var next = min(nextAntiEntropy, membership.nextPlan, bulletins.nextDue)
     for peer in peers.values {
       next = min(next, peer.nextPing, peer.lastHeard + parameters.keepalive.silenceMilliseconds)
       if let due = peer.comparisonDue { next = min(next, due) }

@@ -132,6 +132,8 @@ public struct Peer: Sendable {
   public internal(set) var listens: PeerAddress?
   /// How the peer delivers what it sells, as told in its hello.
   public internal(set) var delivery = Delivery.unknown
+  /// The optional parts of the protocol that the peer speaks, as told in its hello.
+  public internal(set) var features: PeerFeatures = []
   /// The peer's latest summary.
   public internal(set) var summary: Summary?
   /// The kind of link; nil while the connection is not a link.
@@ -210,6 +212,12 @@ public enum GossipEffect: Sendable {
   case greeted(NodeID, Delivery, ledgerVersion: UInt32)
   /// A peer has sent a message about a lease.
   case heard(CounterpartyMessage, from: NodeID)
+  /// Read and verify a bulletin; the result comes back as ``GossipCore/bulletinVerified(_:connection:now:into:)``.
+  case verifyBulletin([UInt8], connection: UInt64)
+  /// A bulletin is on the board: store it.
+  case keepBulletin(Bulletin)
+  /// A bulletin has left the board: delete it.
+  case dropBulletin(Bulletin)
   /// Open a connection.
   case dial(PeerAddress)
   /// End a connection.

@@ -13,3 +13,8 @@ extension UInt8 {
   /// Whether this is one of the characters a to z in ASCII.
   package var isLowercaseLetter: Bool { (0x61...0x7A).contains(self) }
 }
+
+extension Character {
+  /// Whether it is an ASCII letter or digit.
+  package var isLetterOrDigit: Bool { isASCII && (isLetter || isNumber) }
+}

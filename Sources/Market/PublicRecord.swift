@@ -108,6 +108,8 @@ public struct PublicRecord: Hashable, Sendable {
   public var holdsLapsed = 0
   /// Proofs of fraud against it.
   public var proofs = 0
+  /// Leases that both parties signed as its failure. Their proofs travel outside of the feeds, so nodes may differ in this.
+  public var brokenLeases = 0
 
   /// An empty record.
   public init() {}
@@ -124,6 +126,7 @@ public struct PublicRecord: Hashable, Sendable {
     expiries += earlier.expiries
     holdsLapsed += earlier.holdsLapsed
     proofs += earlier.proofs
+    brokenLeases += earlier.brokenLeases
   }
 
   /// Trades that settled, on either side of the market.
@@ -132,11 +135,15 @@ public struct PublicRecord: Hashable, Sendable {
   /// Proposals to it that it declined although the terms were right, or did not answer.
   public var failed: Int { own.rejects.failures + expiries }
 
-  /// Whether at most `percent` percent of its settled and failed trades failed; true for an empty record.
-  public func failsAtMost(percent: UInt32) -> Bool { failurePercent ?? 0 <= Int(percent) }
+  /// Whether at most `percent` percent of its trades failed or ended as broken leases; true for an empty record.
+  public func failsAtMost(percent: UInt32) -> Bool {
+    Self.percentUp(failed + brokenLeases, of: max(settled, brokenLeases) + failed) ?? 0 <= Int(percent)
+  }
 
-  /// The share of failed trades among those that settled or failed, in percent, rounded up: the lowest limit that this
-  /// record meets. Nil when there are none.
+  /// The share of broken leases among its settled trades, in percent, rounded up; nil when there are none of either.
+  public var brokenPercent: Int? { Self.percentUp(brokenLeases, of: max(settled, brokenLeases)) }
+
+  /// The share of failed trades among those that settled or failed, in percent, rounded up; nil when there are none.
   public var failurePercent: Int? { Self.percentUp(failed, of: settled + failed) }
 
   /// The share of accepts among the proposals to it that it answered or let expire, in percent, rounded down; nil when

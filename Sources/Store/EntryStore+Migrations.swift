@@ -85,6 +85,9 @@ extension EntryStore {
           DROP TABLE account;
           """)
     }
+    migrator.registerMigration("11 bulletins") { database in
+      try database.execute(sql: "CREATE TABLE bulletin (name INTEGER PRIMARY KEY, bytes BLOB NOT NULL)")
+    }
     return migrator
   }
 }

@@ -2,12 +2,14 @@ import Foundation
 import GRDB
 import NodeCrypto
 
-/// Something that is kept for ever and that no feed has. It takes the place of what was kept of the same thing before.
+/// Something that no feed has. It takes the place of what was kept of the same thing before.
 public enum StoredRecord: Hashable, Sendable {
   /// Rows of the ledger.
   case ledger([LedgerRow])
   /// A time in which a GPU could be leased.
   case service(GPUService)
+  /// A profile or the proof of a broken lease.
+  case bulletin(StoredBulletin)
 }
 
 /// A row of the ledger of leases and accounts. The store does not read it, so a new kind needs no new table.
@@ -55,6 +57,7 @@ extension EntryStore {
     switch record {
     case .ledger(let rows):
       for row in rows { try insert(row, into: database) }
+    case .bulletin(let bulletin): try insert(bulletin, into: database)
     case .service(let time):
       try database.execute(
         sql: "INSERT OR REPLACE INTO gpu_service VALUES (?, ?, ?, ?, ?)",

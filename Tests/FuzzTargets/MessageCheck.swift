@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
 import Wire
 
 /// An input is what a connected peer sends, each message behind its length in two bytes. A whole node receives it and
@@ -178,7 +179,11 @@ private struct FuzzedNode {
     case .disconnect(_, let cause):
       isPeerConnected = false
       if case .misbehaved = cause { isPeerRefused = true }
-    case .serve, .places, .lieApart, .greeted, .heard, .reply, .rotated: break
+    case .verifyBulletin(let bytes, let connection):
+      let result = Bulletin.verifying(bytes, network: core.genesis.networkID)
+      core.handle(.bulletinVerified(result, connection: connection), now: now, into: &effects)
+    case .serve, .places, .lieApart, .greeted, .heard, .reply, .rotated, .keepBulletin, .dropBulletin, .profileRefused:
+      break
     }
   }
 

@@ -244,6 +244,7 @@ extension WirePeerMessage.OneOf_Message {
     case .hello: "hello"
     case .lease: "lease"
     case .streamRequest, .account: "request for a stream"
+    case .bulletins: "bulletins"
     case .push: "push"
     case .compare: "compare"
     case .tree: "tree"

@@ -21,6 +21,7 @@ enum StyleRules {
     "Invoicing": [],
     "Records": [],
     "Leases": [],
+    "Profiles": [],
     "Accounts": [],
     "Jobs": [],
     "Standing": [],

@@ -1,3 +1,4 @@
+import Market
 import Records
 import Wire
 
@@ -132,8 +133,4 @@ public struct Rate: Hashable, Sendable {
     self.micros = micros
     self.source = source
   }
-}
-
-extension Character {
-  var isLetterOrDigit: Bool { isASCII && (isLetter || isNumber) }
 }

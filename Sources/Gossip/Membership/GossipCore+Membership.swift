@@ -111,6 +111,7 @@ extension GossipCore {
     guard let connection = connectionByNode[node], let peer = peers[connection] else { return }
     peers[connection]?.link = kind
     broadcast.connected(connection, takesAll: kind != .direct, now: now)
+    startBulletins(with: peer, now: now, into: &effects)
     // Only the side that dialled begins a comparison: it shows to both what they lack.
     if peer.link == nil, peer.direction == .outbound { compare(with: connection, now: now, into: &effects) }
   }
@@ -146,6 +147,7 @@ extension GossipCore {
     peers[peer.connection]?.agent = String(hello.agent.unicodeScalars.filter { (0x20...0x7E).contains($0.value) })
     let delivery = Delivery(wire: hello.delivery)
     peers[peer.connection]?.delivery = delivery
+    peers[peer.connection]?.features = PeerFeatures(rawValue: hello.features)
     effects.append(.greeted(peer.node, delivery, ledgerVersion: hello.ledgerVersion))
     guard peer.direction == .inbound, hello.listenPort > 0 else { return }
     let host = hello.advertise.isEmpty ? peer.address.host : hello.advertise

@@ -20,9 +20,17 @@ public enum LinkKind: Int, Sendable, Hashable {
 }
 
 /// A node and where it can be dialled.
-struct NodeAddress: Hashable, Sendable {
-  var node: NodeID
-  var address: PeerAddress
+public struct NodeAddress: Hashable, Sendable {
+  /// The node.
+  public var node: NodeID
+  /// Where it can be dialled.
+  public var address: PeerAddress
+
+  /// A node at an address.
+  public init(node: NodeID, address: PeerAddress) {
+    self.node = node
+    self.address = address
+  }
 }
 
 /// The messages of the membership. Every list is bounded by ``GossipParameters/Walks/maximumAddresses``.

@@ -25,6 +25,10 @@ public struct RecordDocument: Codable, Hashable, Sendable {
   public var failed: Int
   /// `failed` of a hundred that settled or failed, rounded up; nil without any.
   public var failurePercent: Int?
+  /// Leases that both parties signed as its failure; nil from a node that is too old to count them.
+  public var brokenLeases: Int?
+  /// `brokenLeases` of a hundred that settled, rounded up; nil without any.
+  public var brokenPercent: Int?
   /// Proposals to it that it accepted.
   public var accepts = 0
   /// Proposals to it that it declined.

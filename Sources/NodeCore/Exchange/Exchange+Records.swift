@@ -42,6 +42,11 @@ extension Exchange {
     }
   }
 
+  /// Sets how many leases a key is proven to have broken. This is the only part of a record that is in no feed.
+  mutating func count(brokenLeases: Int, of node: NodeID, into changes: inout [Change]) {
+    change(node, into: &changes) { $0.brokenLeases = brokenLeases }
+  }
+
   private mutating func change(
     _ node: NodeID, into changes: inout [Change], _ body: (inout PublicRecord) -> Void
   ) {

@@ -37,11 +37,12 @@ struct Duties: Sendable {
     received.forget(id)
   }
 
-  /// The nodes with which trades are undecided, ascending; nil if they are the same as the last time.
-  mutating func takeCounterparties() -> [NodeID]? {
-    guard sent.hasOtherMakers || received.hasOtherTakers else { return nil }
-    (sent.hasOtherMakers, received.hasOtherTakers) = (false, false)
-    return counterparties
+  /// Whether ``counterparties`` has changed since the last call.
+  mutating func takeCounterpartyChange() -> Bool {
+    let hasChanged = sent.hasOtherMakers || received.hasOtherTakers
+    sent.hasOtherMakers = false
+    received.hasOtherTakers = false
+    return hasChanged
   }
 
   /// The nodes with which trades are undecided, ascending.

@@ -4,6 +4,9 @@ import NodeCrypto
 
 /// The settings with which a node starts.
 public struct NodeConfiguration: Sendable {
+  /// The optional parts of the protocol that this version speaks.
+  public static let allFeatures: PeerFeatures = [.bulletins]
+
   /// The market.
   public var genesis: Genesis
   /// The node's key.
@@ -24,6 +27,8 @@ public struct NodeConfiguration: Sendable {
   public var keepsHistory: Bool
   /// What is known of the store from which the node is restored.
   public var store: StoreOrigin
+  /// The optional parts of the protocol that the node speaks.
+  public var features = allFeatures
 
   /// A configuration with the given parts.
   public init(

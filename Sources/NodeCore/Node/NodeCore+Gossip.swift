@@ -23,11 +23,11 @@ extension NodeCore {
       effects.append(.send(connection: connection, message: message, priority: .urgent))
     case .verify(let entry): effects.append(.verify(entry))
     case .verifyProof(let proof, let peer): effects.append(.verifyProof(proof, from: peer))
-    case .deliver(let entry): deliver(entry, into: &effects)
+    case .deliver(let entry): deliver(entry, now: now, into: &effects)
     case .jump(let entry):
       effects.append(.prune(entry.author, below: entry.sequence))
       exchange.jump(entry.author)
-      deliver(entry, into: &effects)
+      deliver(entry, now: now, into: &effects)
     case .collect(let found): effects.append(.collect(found))
     case .freeze(let proof):
       effects.append(.persistProof(proof))
@@ -52,6 +52,13 @@ extension NodeCore {
       effects.append(.serve(connection: connection, request: request, ranges: ranges))
     case .greeted(let node, let delivery, let version): effects.append(.greeted(node, delivery, ledgerVersion: version))
     case .heard(let message, let node): effects.append(.heard(message, from: node))
+    case .verifyBulletin(let bytes, let connection): effects.append(.verifyBulletin(bytes, connection: connection))
+    case .keepBulletin(let bulletin):
+      effects.append(.keepBulletin(bulletin))
+      bulletinChanged(bulletin)
+    case .dropBulletin(let bulletin):
+      effects.append(.dropBulletin(bulletin))
+      bulletinChanged(bulletin)
     case .dial(let address): if state != .copied { effects.append(.dial(address)) }
     case .disconnect(let connection, let cause):
       effects.append(.disconnect(connection: connection, cause: cause))
@@ -78,7 +85,7 @@ extension NodeCore {
   }
 
   /// Applies the next entry of a feed, and works out what it means for this node.
-  private mutating func deliver(_ entry: SignedEntry, into effects: inout [NodeEffect]) {
+  private mutating func deliver(_ entry: SignedEntry, now: Timestamp, into effects: inout [NodeEffect]) {
     guard let operations = checkedOperations.take(of: entry.id) ?? (try? codec.operations(of: entry)) else {
       preconditionFailure("a verified entry whose operations do not decode")
     }
@@ -87,6 +94,7 @@ extension NodeCore {
     apply(entry, operations: operations, into: &changes)
     consider(changes)
     afterEntry(of: entry.author)
+    gossip.admitBulletins(about: entry.author, now: now, into: &gossipEffects)
     if entry.author == own { receivedOwn(entry, into: &effects) }
   }
 

@@ -12,8 +12,8 @@ extension NodeCore {
     exchange.freeze(proof.author, into: &changes)
   }
 
-  /// Forgets all entries and what they add up to, so that they can be restored. Peers, proofs and the entry under way
-  /// stay.
+  /// Forgets all entries and what they add up to, so that they can be restored. Peers, proofs, bulletins and the entry
+  /// under way stay.
   public mutating func beginRestore() {
     gossip.resetFeeds()
     var log = exchange.log
@@ -22,6 +22,7 @@ extension NodeCore {
     exchange.log = log
     var changes: [Change] = []
     for proof in gossip.fraudProofs { exchange.freeze(proof.author, into: &changes) }
+    for node in gossip.board.sortedSubjects { countBrokenLeases(of: node, into: &changes) }
     frauds = FraudWatch()
     checkpoints = CheckpointWork()
     duties = Duties()

@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCrypto
 import OrderBook
+import Profiles
 import Settlement
 
 /// The whole node except its I/O, as a value.
@@ -64,7 +65,11 @@ public struct NodeCore: Sendable {
   /// Whether the end of the own feed is known. Before that nothing is written.
   var writeGuard: WriteGuard
   /// The other parties of open leases.
-  private var leaseParties: [NodeID] = []
+  private(set) var leaseParties: [NodeID] = []
+  /// The nodes that are dialled for their profiles.
+  var linkedForProfiles: [NodeID] = []
+  /// What the own profile should say, and when it is signed.
+  var profileSchedule = ProfileSchedule()
   /// What the ledger last allowed, less the sales since then.
   public internal(set) var creditLimits = CreditLimits()
   /// What waits for the next own entry, and the one on its way to the disk.
@@ -90,6 +95,7 @@ public struct NodeCore: Sendable {
     exchange = Exchange(
       genesis: configuration.genesis, own: configuration.identity.nodeID, seed: generator.next())
     writeGuard = WriteGuard(origin: configuration.store, limits: configuration.genesis.limits, now: now)
+    gossip.features = configuration.features
     gossip.withholdsOwnFeed = configuration.store == .copied
   }
 
@@ -145,9 +151,17 @@ public struct NodeCore: Sendable {
     case .rotate(let id, let signed): take(signed, id: id, into: &effects)
     case .leasesOpen(let nodes):
       leaseParties = nodes
-      gossip.wants(directly: duties.counterparties + leaseParties, now: now, into: &gossipEffects)
+      keepDirectLinks(now: now)
     case .creditLimits(let limits): apply(limits)
     case .tell(let node, let message): gossip.send(message, to: node, into: &gossipEffects)
+    case .bulletinVerified(let result, let connection):
+      gossip.bulletinVerified(result, connection: connection, now: now, into: &gossipEffects)
+    case .changeProfile(let change):
+      var profile = ownProfile
+      change(&profile)
+      profileSchedule.want(profile)
+    case .fetchProfile(let node): gossip.seekProfile(of: node, now: now, into: &gossipEffects)
+    case .leaseBroken(let proof): gossip.publish(proof.bulletin, now: now, into: &gossipEffects)
     case .timer: gossip.timer(now: now, into: &gossipEffects)
     case .stop: stop(into: &effects)
     }
@@ -159,6 +173,7 @@ public struct NodeCore: Sendable {
     var next = gossip.nextWake
     if state == .recovering, let end = feedEndKnownAt { next = min(next, end) }
     if let write = nextWrite { next = min(next, write) }
+    if let due = nextProfile { next = min(next, due) }
     if let due = duties.nextDue { next = min(next, due) }
     return next
   }
@@ -183,9 +198,8 @@ public struct NodeCore: Sendable {
     expireDuties(now: now)
     checkFrees(now: now)
     writeEntry(now: now, into: &effects)
-    if let counterparties = duties.takeCounterparties() {
-      gossip.wants(directly: counterparties + leaseParties, now: now, into: &gossipEffects)
-    }
+    publishProfile(now: now, into: &effects)
+    if duties.takeCounterpartyChange() || linkedForProfiles != gossip.soughtProfiles { keepDirectLinks(now: now) }
     drainGossip(now: now, into: &effects)
     pruneFeeds(into: &effects)
   }

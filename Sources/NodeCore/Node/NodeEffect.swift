@@ -36,6 +36,14 @@ public enum NodeEffect: Sendable {
   case greeted(NodeID, Delivery, ledgerVersion: UInt32)
   /// A peer has sent a message about a lease.
   case heard(CounterpartyMessage, from: NodeID)
+  /// Check a bulletin with `Bulletin.verifying`; comes back as ``NodeEvent/bulletinVerified(_:connection:)``.
+  case verifyBulletin([UInt8], connection: UInt64)
+  /// Store a bulletin.
+  case keepBulletin(Bulletin)
+  /// Delete a stored bulletin.
+  case dropBulletin(Bulletin)
+  /// Tell the owner that the own profile is invalid and was not published.
+  case profileRefused(reason: String)
   /// Open a connection.
   case dial(PeerAddress)
   /// End a connection.

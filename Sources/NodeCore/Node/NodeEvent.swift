@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import NodeCrypto
+import Profiles
 import Settlement
 
 /// What the node is doing.
@@ -57,6 +58,14 @@ public enum NodeEvent: Sendable {
   case creditLimits(CreditLimits)
   /// Send a message about a lease to its other party. It may be lost.
   case tell(NodeID, CounterpartyMessage)
+  /// A bulletin that came over a connection has been checked.
+  case bulletinVerified(Result<Bulletin, BulletinFault>, connection: UInt64)
+  /// Change a part of what the own profile says.
+  case changeProfile(@Sendable (inout Profile) -> Void)
+  /// Ask for a node's profile, and dial the node if the peers lack it.
+  case fetchProfile(NodeID)
+  /// Publish that a lease of this node ended as the provider's failure.
+  case leaseBroken(BrokenLease)
   /// The moment of ``NodeCore/nextWake`` has come.
   case timer
   /// Finish what is open and begin nothing new.

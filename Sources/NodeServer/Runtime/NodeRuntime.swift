@@ -126,7 +126,10 @@ final class NodeRuntime: @unchecked Sendable {
 
   /// Restores the core from the store. Nothing is sent or written yet.
   func restore() async throws {
-    try await onQueue { try self.store.restore(into: &self.core, logger: self.logger) }
+    try await onQueue {
+      try self.restoreBulletins()
+      try self.store.restore(into: &self.core, logger: self.logger)
+    }
   }
 
   /// Begins to trade over `transport`. Peers may have connected before; what they sent is handled from here on.
@@ -329,6 +332,11 @@ final class NodeRuntime: @unchecked Sendable {
     case .greeted(let node, let delivery, let version):
       leases?.ledger.post(.greeted(node, delivery, LedgerVersion(announced: version)))
     case .heard(let message, let node): leases?.heard(message, from: node)
+    case .verifyBulletin(let bytes, let connection):
+      pool.check(bulletin: bytes) { [weak self] in self?.post(.bulletinVerified($0, connection: connection)) }
+    case .keepBulletin(let bulletin): save(bulletin)
+    case .dropBulletin(let bulletin): deleteBulletin(named: bulletin.name)
+    case .profileRefused(let reason): logger.error("the profile was not published", metadata: ["why": "\(reason)"])
     case .dial(let address): dial(address)
     case .disconnect(let connection, let cause):
       instruments.disconnects[cause.metricLabel].increment()

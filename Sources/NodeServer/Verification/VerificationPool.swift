@@ -3,6 +3,7 @@ import Market
 import NIOPosix
 import NodeCore
 import NodeCrypto
+import Profiles
 import Synchronization
 import Transport
 
@@ -154,6 +155,11 @@ final class VerificationPool: Sendable {
       self.instruments.proofsVerified[isValid ? "valid" : "invalid"].increment()
       completion(isValid)
     }
+  }
+
+  /// Reads a bulletin and verifies its signatures.
+  func check(bulletin bytes: [UInt8], completion: @escaping @Sendable (Result<Bulletin, BulletinFault>) -> Void) {
+    run { completion(Bulletin.verifying(bytes, network: self.network)) }
   }
 
   private func result(of entry: SignedEntry) -> Result<[Operation], EntryFault> {

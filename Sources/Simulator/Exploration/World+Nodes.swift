@@ -62,7 +62,7 @@ extension World {
         fail(.accused, "\(node) accuses \(context.index(of: proof.author) ?? -1)")
       }
     case .disconnect, .verifyProof, .places, .lieApart, .rebuild, .serve, .dial, .reply, .rotated, .prune,
-      .greeted, .heard:
+      .greeted, .heard, .verifyBulletin, .keepBulletin, .dropBulletin, .profileRefused:
       break
     }
   }

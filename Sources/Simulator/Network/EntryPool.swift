@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
 import Settlement
 
 /// The number of an entry in its run's ``EntryPool``.
@@ -24,6 +25,7 @@ public final class EntryPool {
   private var validChecks: Set<SignatureCheck> = []
   /// All nodes hold the same receipts.
   private var validReceipts: Set<Receipt> = []
+  private var bulletins: [[UInt8]: Result<Bulletin, BulletinFault>] = [:]
   private var entries: ContiguousArray<SignedEntry> = []
   private var results: ContiguousArray<Result<[Operation], EntryFault>?> = []
 
@@ -60,6 +62,14 @@ public final class EntryPool {
   /// Whether a proof of fraud is valid, as a node's verification decides it.
   public func isValid(_ proof: FraudProof) -> Bool {
     OperationCodec.signatureChecks(of: proof).allSatisfy(isValid) && codec.shows(proof)
+  }
+
+  /// A bulletin, or the reason why it is invalid.
+  func result(ofBulletin bytes: [UInt8]) -> Result<Bulletin, BulletinFault> {
+    if let known = bulletins[bytes] { return known }
+    let result = Bulletin.verifying(bytes, network: network)
+    bulletins[bytes] = result
+    return result
   }
 
   func verify(_ receipt: Receipt) throws(ReceiptError) {

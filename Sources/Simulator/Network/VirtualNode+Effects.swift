@@ -60,6 +60,12 @@ extension VirtualNode {
         network.observer?.disconnects(cause, from: peer, at: self)
       }
       network.close(link, from: index)
+    case .verifyBulletin(let bytes, let link):
+      later(
+        network.conditions.verification, .bulletinVerified(network.pool.result(ofBulletin: bytes), connection: link))
+    case .keepBulletin(let bulletin): store.bulletins[bulletin.name] = bulletin.bytes
+    case .dropBulletin(let bulletin): store.bulletins[bulletin.name] = nil
+    case .profileRefused(let reason): preconditionFailure("a simulated node has an invalid profile: \(reason)")
     case .places, .greeted, .heard: break
     case .lieApart(let bid, let isApart): store.keep(bid, isApart: isApart)
     case .reply(let id, let result):

@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
 import Settlement
 
 /// A real node core with a virtual disk. It carries out the core's effects in the virtual network.
@@ -62,6 +63,8 @@ public final class VirtualNode: Participant {
   public var keepsSent = false
   /// Whether ``replies``, ``written`` and similar lists are filled. Switched off in long runs of many nodes.
   public var keepsHistory = true
+  /// The optional parts of the protocol that it speaks from its next start on. A released node speaks none.
+  public var features = NodeConfiguration.allFeatures
   /// Whether all writes to the disk fail.
   public var isStoreFailing = false
   var hasReportedFailure = false
@@ -118,14 +121,16 @@ public final class VirtualNode: Participant {
     wakeAt = nil
     hasReportedFailure = false
     takeOver()
-    let configuration = NodeConfiguration(
+    var configuration = NodeConfiguration(
       genesis: coreGenesis, identity: identity, agent: "virtual", listenPort: 47100, advertisedHost: nil,
       bootstrap: bootstrap, seed: UInt64(index) << 32 | UInt64(life), gossip: network.gossip,
       store: storeOrigin)
+    configuration.features = features
     process = Process(core: NodeCore(configuration, now: time))
     network.note(.start, index, UInt64(life))
     network.tell("\(index) starts, as \(nodeID.short(6))")
     for address in addresses { process?.core.learn(address, now: time) }
+    restoreBulletins()
     restore()
     process?.core.finishRestore(now: time, into: &effects)
     isDraining = true
@@ -167,6 +172,13 @@ public final class VirtualNode: Participant {
     network.observer?.died(self)
     store.crash(surviving: survivingWrites, own: nodeID)
     network.dropLinks(of: index, isSilent: isSilent)
+  }
+
+  private func restoreBulletins() {
+    for name in store.bulletins.keys.sorted() {
+      guard let bytes = store.bulletins[name], let content = try? BulletinContent(decoding: bytes) else { continue }
+      if let obsolete = process?.core.restore(content) { store.bulletins[obsolete.name] = nil }
+    }
   }
 
   func restore() {

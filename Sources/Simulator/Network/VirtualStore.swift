@@ -29,6 +29,8 @@ public struct VirtualStore {
   private var proofs: [NodeID: [UInt64: FraudProof]] = [:]
   /// The node's bids whose pieces may lie apart.
   private(set) var apart: Set<OrderID> = []
+  /// The bulletins by name. Nothing depends on when they are durable, so they are written at once.
+  var bulletins: [Bulletin.Name: [UInt8]] = [:]
   /// Writes in the commit in progress.
   private var committing: [Write] = []
   /// Writes waiting for the next commit.

@@ -374,6 +374,15 @@ public nonisolated struct WirePeerMessage: Sendable {
     set {message = .account(newValue)}
   }
 
+  /// only to peers that announce the feature
+  public var bulletins: WireBulletins {
+    get {
+      if case .bulletins(let v)? = message {return v}
+      return WireBulletins()
+    }
+    set {message = .bulletins(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Message: Equatable, Sendable {
@@ -403,6 +412,8 @@ public nonisolated struct WirePeerMessage: Sendable {
     case streamRequest(Data)
     /// an encoded Account, between its two parties
     case account(Data)
+    /// only to peers that announce the feature
+    case bulletins(WireBulletins)
 
   }
 
@@ -438,6 +449,9 @@ public nonisolated struct WireHello: Sendable {
 
   /// the highest version of lease and account messages that the sender reads
   public var ledgerVersion: UInt32 = 0
+
+  /// bits from the lowest: bulletins
+  public var features: UInt32 = 0
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -633,6 +647,114 @@ public nonisolated struct WireFraudRequest: Sendable {
 
   /// 32 bytes each
   public var authors: Data = Data()
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+}
+
+/// About profiles and proofs of broken leases. A bulletin's name is the first eight bytes of its hash, big-endian.
+public nonisolated struct WireBulletins: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var message: WireBulletins.OneOf_Message? = nil
+
+  /// names that the sender holds
+  public var announcement: WireWords {
+    get {
+      if case .announcement(let v)? = message {return v}
+      return WireWords()
+    }
+    set {message = .announcement(newValue)}
+  }
+
+  /// names that the sender wants
+  public var request: WireWords {
+    get {
+      if case .request(let v)? = message {return v}
+      return WireWords()
+    }
+    set {message = .request(newValue)}
+  }
+
+  /// to a request, even if it is empty
+  public var answer: WireBulletinAnswer {
+    get {
+      if case .answer(let v)? = message {return v}
+      return WireBulletinAnswer()
+    }
+    set {message = .answer(newValue)}
+  }
+
+  /// the sum of all names that the sender holds
+  public var digest: UInt64 {
+    get {
+      if case .digest(let v)? = message {return v}
+      return 0
+    }
+    set {message = .digest(newValue)}
+  }
+
+  /// the same for each of 64 buckets
+  public var sums: WireWords {
+    get {
+      if case .sums(let v)? = message {return v}
+      return WireWords()
+    }
+    set {message = .sums(newValue)}
+  }
+
+  /// 32 bytes: a node whose bulletins are to be announced
+  public var search: Data {
+    get {
+      if case .search(let v)? = message {return v}
+      return Data()
+    }
+    set {message = .search(newValue)}
+  }
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public nonisolated enum OneOf_Message: Equatable, Sendable {
+    /// names that the sender holds
+    case announcement(WireWords)
+    /// names that the sender wants
+    case request(WireWords)
+    /// to a request, even if it is empty
+    case answer(WireBulletinAnswer)
+    /// the sum of all names that the sender holds
+    case digest(UInt64)
+    /// the same for each of 64 buckets
+    case sums(WireWords)
+    /// 32 bytes: a node whose bulletins are to be announced
+    case search(Data)
+
+  }
+
+  public init() {}
+}
+
+public nonisolated struct WireWords: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var values: [UInt64] = []
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+}
+
+public nonisolated struct WireBulletinAnswer: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// each an encoded Bulletin
+  public var bulletins: [Data] = []
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -899,7 +1021,7 @@ nonisolated extension WireLinkKind: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".PeerMessage"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}push\0\u{1}compare\0\u{1}fetch\0\u{3}fetch_answer\0\u{3}fraud_proof_part\0\u{2}\u{2}ping\0\u{1}pong\0\u{1}tree\0\u{2}\u{a}neighbour\0\u{3}neighbour_answer\0\u{1}join\0\u{3}forward_join\0\u{3}shuffle_request\0\u{3}shuffle_answer\0\u{1}disconnect\0\u{1}whois\0\u{3}whois_answer\0\u{3}fraud_notice\0\u{3}fraud_request\0\u{1}lease\0\u{3}stream_request\0\u{1}account\0\u{c}\u{7}\u{1}")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}push\0\u{1}compare\0\u{1}fetch\0\u{3}fetch_answer\0\u{3}fraud_proof_part\0\u{2}\u{2}ping\0\u{1}pong\0\u{1}tree\0\u{2}\u{a}neighbour\0\u{3}neighbour_answer\0\u{1}join\0\u{3}forward_join\0\u{3}shuffle_request\0\u{3}shuffle_answer\0\u{1}disconnect\0\u{1}whois\0\u{3}whois_answer\0\u{3}fraud_notice\0\u{3}fraud_request\0\u{1}lease\0\u{3}stream_request\0\u{1}account\0\u{1}bulletins\0\u{c}\u{7}\u{1}")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1191,6 +1313,19 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
           self.message = .account(v)
         }
       }()
+      case 34: try {
+        var v: WireBulletins?
+        var hadOneofValue = false
+        if let current = self.message {
+          hadOneofValue = true
+          if case .bulletins(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.message = .bulletins(v)
+        }
+      }()
       default: break
       }
     }
@@ -1294,6 +1429,10 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
       guard case .account(let v)? = self.message else { preconditionFailure() }
       try visitor.visitSingularBytesField(value: v, fieldNumber: 33)
     }()
+    case .bulletins?: try {
+      guard case .bulletins(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 34)
+    }()
     case nil: break
     }
     try unknownFields.traverse(visitor: &visitor)
@@ -1308,7 +1447,7 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Hello"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}protocol\0\u{1}agent\0\u{3}listen_port\0\u{1}advertise\0\u{3}your_sequence\0\u{3}your_entry\0\u{1}delivery\0\u{3}ledger_version\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}protocol\0\u{1}agent\0\u{3}listen_port\0\u{1}advertise\0\u{3}your_sequence\0\u{3}your_entry\0\u{1}delivery\0\u{3}ledger_version\0\u{1}features\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1324,6 +1463,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 6: try { try decoder.decodeSingularBytesField(value: &self.yourEntry) }()
       case 7: try { try decoder.decodeSingularEnumField(value: &self.delivery) }()
       case 8: try { try decoder.decodeSingularUInt32Field(value: &self.ledgerVersion) }()
+      case 9: try { try decoder.decodeSingularUInt32Field(value: &self.features) }()
       default: break
       }
     }
@@ -1354,6 +1494,9 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if self.ledgerVersion != 0 {
       try visitor.visitSingularUInt32Field(value: self.ledgerVersion, fieldNumber: 8)
     }
+    if self.features != 0 {
+      try visitor.visitSingularUInt32Field(value: self.features, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1366,6 +1509,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.yourEntry != rhs.yourEntry {return false}
     if lhs.delivery != rhs.delivery {return false}
     if lhs.ledgerVersion != rhs.ledgerVersion {return false}
+    if lhs.features != rhs.features {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1791,6 +1935,191 @@ nonisolated extension WireFraudRequest: SwiftProtobuf.Message, SwiftProtobuf._Me
 
   public static func ==(lhs: WireFraudRequest, rhs: WireFraudRequest) -> Bool {
     if lhs.authors != rhs.authors {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireBulletins: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".Bulletins"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}announcement\0\u{1}request\0\u{1}answer\0\u{1}digest\0\u{1}sums\0\u{1}search\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: WireWords?
+        var hadOneofValue = false
+        if let current = self.message {
+          hadOneofValue = true
+          if case .announcement(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.message = .announcement(v)
+        }
+      }()
+      case 2: try {
+        var v: WireWords?
+        var hadOneofValue = false
+        if let current = self.message {
+          hadOneofValue = true
+          if case .request(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.message = .request(v)
+        }
+      }()
+      case 3: try {
+        var v: WireBulletinAnswer?
+        var hadOneofValue = false
+        if let current = self.message {
+          hadOneofValue = true
+          if case .answer(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.message = .answer(v)
+        }
+      }()
+      case 4: try {
+        var v: UInt64?
+        try decoder.decodeSingularFixed64Field(value: &v)
+        if let v = v {
+          if self.message != nil {try decoder.handleConflictingOneOf()}
+          self.message = .digest(v)
+        }
+      }()
+      case 5: try {
+        var v: WireWords?
+        var hadOneofValue = false
+        if let current = self.message {
+          hadOneofValue = true
+          if case .sums(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.message = .sums(v)
+        }
+      }()
+      case 6: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.message != nil {try decoder.handleConflictingOneOf()}
+          self.message = .search(v)
+        }
+      }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.message {
+    case .announcement?: try {
+      guard case .announcement(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    }()
+    case .request?: try {
+      guard case .request(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case .answer?: try {
+      guard case .answer(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
+    case .digest?: try {
+      guard case .digest(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularFixed64Field(value: v, fieldNumber: 4)
+    }()
+    case .sums?: try {
+      guard case .sums(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    }()
+    case .search?: try {
+      guard case .search(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 6)
+    }()
+    case nil: break
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireBulletins, rhs: WireBulletins) -> Bool {
+    if lhs.message != rhs.message {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireWords: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".Words"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}values\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedFixed64Field(value: &self.values) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.values.isEmpty {
+      try visitor.visitPackedFixed64Field(value: self.values, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireWords, rhs: WireWords) -> Bool {
+    if lhs.values != rhs.values {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireBulletinAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".BulletinAnswer"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}bulletins\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedBytesField(value: &self.bulletins) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.bulletins.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.bulletins, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireBulletinAnswer, rhs: WireBulletinAnswer) -> Bool {
+    if lhs.bulletins != rhs.bulletins {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -12,6 +12,8 @@ extension DocumentBuilder {
     var document = RecordDocument(settled: record.settled, failed: record.failed)
     document.sinceMs = own.since?.milliseconds
     document.failurePercent = record.failurePercent
+    document.brokenLeases = record.brokenLeases
+    document.brokenPercent = record.brokenPercent
     document.accepts = own.accepts
     document.rejects.orderClosed = own.rejects.orderClosed
     document.rejects.noCapacity = own.rejects.noCapacity

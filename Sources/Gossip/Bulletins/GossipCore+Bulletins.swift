@@ -1,0 +1,107 @@
+import Market
+import NodeCrypto
+import Wire
+
+/// Keeping and publishing bulletins.
+extension GossipCore {
+  /// The bulletins that this node keeps.
+  public var board: BulletinBoard { bulletins.board }
+
+  /// The nodes whose profiles are being looked for, ascending.
+  public var soughtProfiles: [NodeID] { bulletins.searches.keys.sorted() }
+
+  /// Adds a bulletin from the store. Returns the one that is obsolete as a result, if any.
+  public mutating func restore(_ bulletin: Bulletin) -> Bulletin? {
+    switch bulletins.board.admit(bulletin, isExempt: true, now: bulletin.time) {
+    case .kept(let displaced): displaced
+    case .outdated, .overLimit: bulletins.board[bulletin.name] == nil ? bulletin : nil
+    }
+  }
+
+  /// Keeps and announces a bulletin that this node has made.
+  public mutating func publish(_ bulletin: Bulletin, now: Timestamp, into effects: inout [GossipEffect]) {
+    keep(bulletin, isExempt: true, holders: [], now: now, into: &effects)
+  }
+
+  /// Asks the peers, and those that connect in the next half minute, for the bulletins about a node.
+  public mutating func seekProfile(of node: NodeID, now: Timestamp, into effects: inout [GossipEffect]) {
+    guard node != own, bulletins.searches[node] == nil else { return }
+    guard bulletins.searches.count < GossipParameters.Bulletins.maximumSearches else { return }
+    bulletins.searches[node] = now + GossipParameters.Bulletins.searchMilliseconds
+    for connection in bulletins.links.keys.sorted() { send(.search(node), to: connection, into: &effects) }
+  }
+
+  /// Takes the result of ``GossipEffect/verifyBulletin(_:connection:)``.
+  public mutating func bulletinVerified(
+    _ result: Result<Bulletin, BulletinFault>, connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]
+  ) {
+    switch result {
+    case .failure(let fault):
+      bulletins.holders[fault.name] = nil
+      punish(connection, "an invalid bulletin: \(fault.reason)", now: now, into: &effects)
+    case .success(let bulletin):
+      let holders = (bulletins.holders.removeValue(forKey: bulletin.name) ?? []) + [connection]
+      // A profile from the future could not be replaced until then.
+      let isEarly = bulletin.slot == .profile && bulletin.time > now + feeds.limits.skewMilliseconds
+      guard !isEarly, !bulletin.hasExpired(now: now) else { return }
+      guard feeds.head(of: bulletin.subject).sequence > 0 else { return bulletins.parked.park(bulletin) }
+      let isSought = bulletin.slot == .profile && bulletins.searches[bulletin.subject] != nil
+      keep(bulletin, isExempt: isSought, holders: holders, now: now, into: &effects)
+    }
+  }
+
+  /// Keeps the bulletins that have waited for an entry of this author.
+  public mutating func admitBulletins(about author: NodeID, now: Timestamp, into effects: inout [GossipEffect]) {
+    for bulletin in bulletins.parked.take(about: author) {
+      keep(bulletin, isExempt: false, holders: [], now: now, into: &effects)
+    }
+  }
+
+  private mutating func keep(
+    _ bulletin: Bulletin, isExempt: Bool, holders: [UInt64], now: Timestamp, into effects: inout [GossipEffect]
+  ) {
+    guard case .kept(let displaced) = bulletins.board.admit(bulletin, isExempt: isExempt, now: now) else { return }
+    if bulletin.slot == .profile { bulletins.searches[bulletin.subject] = nil }
+    if let displaced { effects.append(.dropBulletin(displaced)) }
+    effects.append(.keepBulletin(bulletin))
+    bulletins.announce(bulletin.name, except: holders, now: now)
+  }
+
+  /// Does what is due at `now`.
+  mutating func bulletinTimer(now: Timestamp, into effects: inout [GossipEffect]) {
+    guard bulletins.nextDue <= now else { return }
+    bulletins.searches = bulletins.searches.filter { $0.value > now }
+    let connections = bulletins.links.keys.sorted()
+    for connection in connections where bulletins.links[connection]?.deadline ?? .maximum <= now {
+      bulletins.endRequest(to: connection)
+    }
+    requestBulletins(now: now, into: &effects)
+    if let due = bulletins.nextAnnouncement, due <= now {
+      bulletins.nextAnnouncement = nil
+      for connection in connections {
+        let names = bulletins.links[connection]?.unannounced.filter { bulletins.board[$0] != nil } ?? []
+        bulletins.links[connection]?.unannounced = []
+        announce(names.sorted(), to: connection, into: &effects)
+      }
+    }
+    guard bulletins.nextComparison <= now else { return }
+    bulletins.nextComparison = now + GossipParameters.Bulletins.compareMilliseconds
+    effects += bulletins.board.removeExpired(now: now).map(GossipEffect.dropBulletin)
+    if bulletins.board.byteCount > 0, let connection = connections.randomElement(using: &generator) {
+      send(.digest(bulletins.board.digest), to: connection, into: &effects)
+    }
+  }
+}
+
+/// Why the bytes of a bulletin are invalid.
+public struct BulletinFault: Error, Equatable, Sendable {
+  let name: Bulletin.Name
+  /// What is wrong with them.
+  public let reason: String
+
+  /// A fault of these bytes.
+  public init(of bytes: [UInt8], reason: String) {
+    name = Bulletin.name(of: bytes)
+    self.reason = reason
+  }
+}

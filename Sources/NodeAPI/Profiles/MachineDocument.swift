@@ -1,0 +1,59 @@
+/// What comes with some GPUs of a provider, according to its profile. A figure is nil when the profile does not state it.
+public struct MachineDocument: Codable, Hashable, Sendable {
+  /// A figure that the provider's worker may have measured.
+  public enum Figure: String, Codable, CaseIterable, Sendable {
+    case cores, memory, disk, bandwidth, driver, cuda
+  }
+
+  /// The number of GPUs that the cores, the memory and the disk come with.
+  public var gpus: Int64
+  /// The most GPUs of this class in one machine.
+  public var largestMachineGpus: Int64?
+  /// Thousandths of a processor core.
+  public var millicores: Int64?
+  /// Main memory.
+  public var memoryMib: Int64?
+  /// Disk space.
+  public var diskMib: Int64?
+  /// The download bandwidth of the provider's site in Mbit/s.
+  public var downloadMbps: Int64?
+  /// The upload bandwidth of the provider's site in Mbit/s.
+  public var uploadMbps: Int64?
+  /// The version of the GPU driver.
+  public var driver: String?
+  /// The highest CUDA version that the driver supports.
+  public var cuda: String?
+  /// Images that start without a download.
+  public var images: [String] = []
+  /// The figures that the provider's worker has measured. The others are declared by its owner.
+  public var measured: [Figure] = []
+
+  /// A document without figures.
+  public init(gpus: Int64) { self.gpus = gpus }
+}
+
+/// How a provider sells to a node that it does not know, according to its profile.
+public struct ProviderTermsDocument: Codable, Hashable, Sendable {
+  /// What ending a lease early costs.
+  public enum EarlyEnd: String, Codable, Sendable {
+    case wholeWindow = "whole_window"
+    case timeUsed = "time_used"
+  }
+
+  /// Whether credit and advance payments must cover the whole lease.
+  public var requiresCover: Bool
+  /// How much a stranger may owe, in micro-units.
+  public var creditMicros: Int64
+  /// What ending a lease early costs; nil for a term that this version does not know.
+  public var earlyEnd: EarlyEnd?
+  /// The kinds of payment that the provider accepts, as `pay` names them.
+  public var payments: [String]
+
+  /// A provider's terms.
+  public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEnd?, payments: [String]) {
+    self.requiresCover = requiresCover
+    self.creditMicros = creditMicros
+    self.earlyEnd = earlyEnd
+    self.payments = payments
+  }
+}

@@ -1,0 +1,90 @@
+import Gossip
+import Market
+import NodeCrypto
+import Profiles
+import Settlement
+
+/// Profiles and proofs of broken leases: publishing the own ones, and reading those of others.
+extension NodeCore {
+  /// The bulletins that this node keeps.
+  public var board: BulletinBoard { gossip.board }
+
+  /// What this node's profile says, or will say once it may be published.
+  public var ownProfile: Profile { profileSchedule.wanted }
+
+  /// The latest profile of a node; nil if none has arrived.
+  public func profile(of node: NodeID) -> SignedProfile? {
+    guard let bulletin = gossip.board.profile(of: node),
+      case .profile(let profile)? = try? BulletinContent(decoding: bulletin.bytes)
+    else { return nil }
+    return profile
+  }
+
+  /// The proofs that a node, or a key that it took over from, broke leases; the latest first.
+  public func brokenLeases(of node: NodeID) -> [BrokenLease] {
+    let bulletins = exchange.predecessors.names(of: node).flatMap { gossip.board.brokenLeases(of: $0) }
+    return bulletins.compactMap { bulletin in
+      guard case .brokenLease(let proof)? = try? BulletinContent(decoding: bulletin.bytes) else { return nil }
+      return proof
+    }
+  }
+
+  /// Adds a bulletin from the store, before ``beginRestore()``. Returns one that the store no longer needs, if any.
+  public mutating func restore(_ content: BulletinContent) -> Bulletin? {
+    let obsolete = gossip.restore(content.bulletin)
+    if case .profile(let signed) = content, signed.signer == own, let latest = profile(of: own)?.profile {
+      profileSchedule.notePublished(latest)
+      // Each part stays as it was until its source has spoken, so that a restart does not blank the profile.
+      profileSchedule.want(latest)
+    }
+    return obsolete
+  }
+
+  /// When the own profile is to be signed next; nil while the node has no feed or may not sign.
+  var nextProfile: Timestamp? {
+    guard let due = profileSchedule.nextDue, state == .running, writeGuard.clockDifference == nil else { return nil }
+    return gossip.publishedOwnSequence > 0 ? due : nil
+  }
+
+  mutating func publishProfile(now: Timestamp, into effects: inout [NodeEffect]) {
+    guard nextProfile != nil, let profile = profileSchedule.takeDue(now: now) else { return }
+    let bulletin = profile.signed(by: identity, network: genesis.networkID).bulletin
+    // Peers would disconnect a node that sent an invalid profile.
+    switch Bulletin.verifying(bulletin.bytes, network: genesis.networkID) {
+    case .success: gossip.publish(bulletin, now: now, into: &gossipEffects)
+    case .failure(let fault): effects.append(.profileRefused(reason: fault.reason))
+    }
+  }
+
+  /// Follows a change of the board.
+  mutating func bulletinChanged(_ bulletin: Bulletin) {
+    switch bulletin.slot {
+    case .profile:
+      if bulletin.subject == own, let latest = profile(of: own) { profileSchedule.notePublished(latest.profile) }
+      exchange.noteOrders(of: bulletin.subject)
+    case .brokenLease:
+      var changes: [Change] = []
+      countBrokenLeases(of: bulletin.subject, into: &changes)
+      consider(changes)
+      exchange.noteOrders(of: bulletin.subject)
+    }
+  }
+
+  mutating func countBrokenLeases(of node: NodeID, into changes: inout [Change]) {
+    exchange.count(brokenLeases: gossip.board.brokenLeases(of: node).count, of: node, into: &changes)
+  }
+
+  /// Keeps direct links to counterparties, and to nodes whose profiles the peers may lack.
+  mutating func keepDirectLinks(now: Timestamp) {
+    linkedForProfiles = gossip.soughtProfiles
+    gossip.wants(directly: duties.counterparties + leaseParties + linkedForProfiles, now: now, into: &gossipEffects)
+  }
+}
+
+extension Exchange {
+  /// Tells listeners that the documents of a node's orders have changed, since these show its profile and record.
+  fileprivate mutating func noteOrders(of node: NodeID) {
+    guard log != nil else { return }
+    for state in book.orders(ownedBy: node) { log?.note(order: state.order.id) }
+  }
+}

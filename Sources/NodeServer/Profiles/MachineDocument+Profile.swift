@@ -1,0 +1,36 @@
+import Leases
+import NodeAPI
+import Profiles
+
+extension MachineDocument {
+  /// What comes with this many GPUs of a machine.
+  init(_ machine: MachineProfile, gpus: Int32) {
+    let gpus = Int64(gpus)
+    self.init(gpus: gpus)
+    largestMachineGpus = machine.largestMachineGPUs.map { Int64($0) }
+    millicores = machine.millicoresPerGPU.map { Int64($0) * gpus }
+    memoryMib = machine.memoryMiBPerGPU.map { Int64($0) * gpus }
+    diskMib = machine.diskMiBPerGPU.map { Int64($0) * gpus }
+    downloadMbps = machine.downloadMbps.map { Int64($0) }
+    uploadMbps = machine.uploadMbps.map { Int64($0) }
+    driver = machine.driver
+    cuda = machine.cuda
+    images = machine.images
+    let measuredNames = machine.measured.map(\.rawValue)
+    measured = Figure.allCases.filter { measuredNames.contains($0.rawValue) }
+  }
+}
+
+extension ProviderTermsDocument {
+  init(_ terms: ProfileTerms) {
+    let earlyEnd: EarlyEnd? =
+      switch terms.earlyEnd {
+      case .wholeWindow: .wholeWindow
+      case .timeUsed: .timeUsed
+      case nil: nil
+      }
+    let payments = ProfileTerms.PaymentKind.allCases.filter(terms.paymentKinds.contains).map(\.rawValue)
+    self.init(
+      requiresCover: terms.requiresCover, creditMicros: terms.creditMicros, earlyEnd: earlyEnd, payments: payments)
+  }
+}

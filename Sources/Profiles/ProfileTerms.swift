@@ -1,0 +1,47 @@
+import Leases
+import Records
+import Wire
+
+/// How a provider sells to a node that it does not know. Its conditions for one renter may differ.
+public struct ProfileTerms: Hashable, Sendable {
+  /// A way to pay. The order of the cases gives the bits on the wire.
+  public enum PaymentKind: String, CaseIterable, Sendable {
+    case bitcoin, lightning, token, bank, other
+  }
+
+  /// The allowed credit in micro-units: what every JSON reader takes exactly.
+  public static let credits: ClosedRange<Int64> = 0...(1 << 53)
+
+  /// Whether credit and advance payments must cover the whole lease.
+  public var requiresCover: Bool
+  /// How much a stranger may owe, in micro-units.
+  public var creditMicros: Int64
+  /// What ending a lease early costs; nil for a term that this version does not know.
+  public var earlyEnd: EarlyEndTerm?
+  /// The ways in which the provider takes money.
+  public var paymentKinds: Set<PaymentKind>
+
+  /// Terms. The credit is clamped to ``credits``.
+  public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEndTerm?, paymentKinds: Set<PaymentKind>) {
+    self.requiresCover = requiresCover
+    self.creditMicros = min(max(creditMicros, Self.credits.lowerBound), Self.credits.upperBound)
+    self.earlyEnd = earlyEnd
+    self.paymentKinds = paymentKinds
+  }
+
+  init(wire: WireProfileTerms) throws(DocumentError) {
+    requiresCover = wire.requiresCover
+    creditMicros = try Field.number(wire.creditMicros, "credit_micros", Self.credits)
+    earlyEnd = UInt8(exactly: wire.earlyEnd).flatMap(EarlyEndTerm.init)
+    paymentKinds = Set(bits: wire.paymentKinds)
+  }
+
+  var wire: WireProfileTerms {
+    var wire = WireProfileTerms()
+    wire.requiresCover = requiresCover
+    wire.creditMicros = UInt64(clamping: creditMicros)
+    wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
+    wire.paymentKinds = paymentKinds.bits
+    return wire
+  }
+}
