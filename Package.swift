@@ -86,7 +86,8 @@ let package = Package(
     .target(
       name: "Accounts",
       dependencies: [
-        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Invoicing", "Leases", "NodeCore",
+        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Invoicing", "Leases", "Profiles",
+        "NodeCore",
       ]),
 
     .target(
@@ -105,7 +106,8 @@ let package = Package(
     .executableTarget(
       name: "Simulate",
       dependencies: [
-        "Gossip", "Simulator", "LedgerSimulator", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+        "Gossip", "Profiles", "Simulator", "LedgerSimulator",
+        .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ]),
 
     .target(
@@ -247,7 +249,8 @@ let package = Package(
     .testTarget(
       name: "FuzzTests",
       dependencies: [
-        "FuzzTargets", "Records", "Leases", "Accounts", "Invoicing", "NodeCrypto", "Market", "NodeAPI", "Settlement",
+        "FuzzTargets", "Gossip", "Profiles", "Records", "Leases", "Accounts", "Invoicing", "NodeCrypto", "Market",
+        "NodeAPI", "Settlement",
         "Wire",
       ]),
     .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Wire", "TestLength"]),
@@ -265,7 +268,8 @@ let package = Package(
     .testTarget(
       name: "NodeCoreTests",
       dependencies: [
-        "Simulator", "NodeCore", "Gossip", "Settlement", "OrderBook", "Market", "NodeCrypto", "Wire", "TestLength",
+        "Simulator", "NodeCore", "Gossip", "Leases", "Profiles", "Records", "Settlement", "OrderBook", "Market",
+        "NodeCrypto", "Wire", "TestLength",
       ]),
     .testTarget(
       name: "SimulatorTests",
@@ -345,7 +349,7 @@ let package = Package(
       dependencies: [
         "NodeServer", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement",
         "Store", "Transport",
-        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Records", "Leases", "TestLength",
+        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Records", "Leases", "Profiles", "TestLength",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),

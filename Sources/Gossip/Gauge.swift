@@ -28,7 +28,17 @@ extension GossipCore {
         "fetches_ending", endedFetches.count,
         limit: GossipParameters.Fetching.maximumEnding * parameters.views.maximumConnections),
     ] + intake.gauges + broadcast.gauges(entryBytes: feeds.limits.entryBytes) + antiEntropy.gauges(peers: peers.count)
-      + membership.gauges
+      + membership.gauges + bulletins.gauges
+  }
+}
+
+extension BulletinExchange {
+  fileprivate var gauges: [Gauge] {
+    [
+      Gauge("bulletins_bytes", board.byteCount, limit: Limits.maximumBoardBytes),
+      Gauge("bulletins_parked", parked.count, limit: Limits.maximumParked),
+      Gauge("bulletins_wanted_of_one_peer", links.values.map(\.wanted.count).max() ?? 0, limit: Limits.maximumWanted),
+    ]
   }
 }
 

@@ -100,7 +100,7 @@ extension LedgerSimulation {
       case .needsSetup(let trade):
         after(0, on: owner) { [self] in post(.lease(.setUp(Setup(trade: trade, revision: 1))), to: owner) }
       case .limits(let limits): owner.limits = limits
-      case .sold: break
+      case .sold, .publish: break
       }
     }
     setTimer(of: owner)

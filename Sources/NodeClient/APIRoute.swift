@@ -37,6 +37,11 @@ public struct APIRoute<Answer: Decodable & Sendable>: Sendable {
     Self(target: "leases/\(part(lease))/sign", body: request)
   }
 
+  /// `GET /v1/records/{node}/broken-leases`.
+  public static func brokenLeases(of node: String) -> Self where Answer == [BrokenLeaseDocument] {
+    Self(target: "records/\(part(node))/broken-leases")
+  }
+
   /// `GET /v1/earnings`.
   public static func earnings() -> Self where Answer == [EarningsDocument] { Self(target: "earnings") }
 

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Profiles
 import Simulator
 
 /// `simulate report`: measures everything that has a target and writes the tables into the document.
@@ -20,7 +21,7 @@ struct Report: ParsableCommand {
 
   /// The parts that can be measured separately.
   enum Part: String, CaseIterable, ExpressibleByArgument {
-    case broadcast, faults, reconciliation, healing, speed
+    case broadcast, profiles, faults, reconciliation, healing, speed
   }
 
   /// The marks in the document between which the tables are written.
@@ -50,6 +51,7 @@ struct Report: ParsableCommand {
   private func table(of part: Part) -> String {
     switch part {
     case .broadcast: broadcast()
+    case .profiles: profiles()
     case .faults: faults()
     case .reconciliation: reconciliation()
     case .healing: healing()
@@ -84,6 +86,19 @@ struct Report: ParsableCommand {
         "\($0.name) \(round(Double($0.bytes) / needed))"
       }
       lines.append("| \(figures.options.nodes) | \(kinds.joined(separator: ", ")) |")
+    }
+    return lines.joined(separator: "\n")
+  }
+
+  private func profiles() -> String {
+    tell("profiles")
+    let count = min(1000, nodes.max() ?? 100)
+    var lines = [
+      "| each of \(count) nodes changes its profile | profiles add | nodes behind 5 s later |", "|---|---|---|",
+    ]
+    for minutes: Int64 in [60, ProfileSchedule.intervalMilliseconds / 60_000] {
+      let figures = ProfileFigures(nodes: count, changeSeconds: minutes * 60)
+      lines.append("| every \(minutes) minutes | \(round(figures.addedPercent)) % | \(figures.nodesBehind) |")
     }
     return lines.joined(separator: "\n")
   }

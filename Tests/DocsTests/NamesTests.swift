@@ -23,12 +23,8 @@ struct NamesTests {
   func messages() throws {
     let blocks = Markdown(try Repository.text("docs/PROTOCOL.md")).blocks("proto")
     let shown = Self.declarations(in: blocks.map(\.text).joined())
-    let files = try [
-      "proto/account.proto", "proto/feed.proto", "proto/invoice.proto", "proto/lease.proto", "proto/peer.proto",
-      "proto/signed.proto",
-    ].map {
-      try Repository.text($0)
-    }
+    let names = try FileManager.default.contentsOfDirectory(atPath: Repository.url("proto").path)
+    let files = try names.filter { $0.hasSuffix(".proto") }.map { try Repository.text("proto/\($0)") }
     let declared = Self.declarations(in: files.joined(separator: "\n"))
     #expect(declared.count > 20)
     #expect(shown.keys.sorted() == declared.keys.sorted())

@@ -16,6 +16,8 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
   case ledger
   /// An invoice or credit note from a seller.
   case invoice
+  /// A profile, or the proof of a broken lease.
+  case bulletin
   /// A genesis file.
   case genesis
   /// The JSON body of a request to the node's API, up to the order that is signed.
@@ -43,6 +45,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     case .receipt: try ReceiptCheck.run(input)
     case .ledger: try LedgerCheck.run(input)
     case .invoice: try InvoiceCheck.run(input)
+    case .bulletin: try BulletinCheck.run(input)
     case .genesis: try GenesisCheck.run(input)
     case .apiBody: try APIBodyCheck.run(input)
     case .console: try ConsoleCheck.run(input)

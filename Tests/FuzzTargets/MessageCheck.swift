@@ -92,6 +92,7 @@ private struct FuzzedNode {
     var hello = WirePeerMessage()
     hello.hello.protocol = GossipCore.protocolVersion
     hello.hello.agent = "fuzz"
+    hello.hello.features = NodeConfiguration.allFeatures.rawValue
     try receive(hello.encoded())
     var link = WirePeerMessage()
     link.neighbour.kind = .random

@@ -28,6 +28,7 @@ struct GoldenInputs {
     case .receipt: try receipts()
     case .ledger: try ledgerMessages()
     case .invoice: try Self.invoices()
+    case .bulletin: Self.bulletins()
     case .genesis: ["vectors": Array(FuzzMarket.genesisFile.utf8)]
     case .apiBody: Self.bodies.mapValues { Array($0.utf8) }
     case .console: Self.lines.mapValues { Array($0.utf8) }
@@ -195,6 +196,7 @@ struct GoldenInputs {
         message { ($0.whoisAnswer.id, $0.whoisAnswer.address) = (1, address) },
         message { ($0.neighbourAnswer.accepted, $0.neighbourAnswer.addresses) = (true, [address]) },
       ],
+      "bulletins": [message { $0.push.entries = entries }] + Self.bulletinMessages(),
       "compare": [
         message {
           // A list of one feed by its tag, then where a feed ends.

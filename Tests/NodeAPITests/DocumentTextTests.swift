@@ -64,7 +64,8 @@ struct DocumentTextTests {
         orderDocument {
           $0.priceMicros = 12_462_500
           $0.stale = true
-          $0.ownerRecord = RecordDocument(settled: 12, failed: 1)
+          $0.ownerRecord = RecordDocument(settled: 12, failed: 5)
+          $0.ownerRecord.brokenLeases = 1
         },
       ],
       bids: [
@@ -76,7 +77,7 @@ struct DocumentTextTests {
     #expect(
       text().book(book) == """
                  PRICE  GPUS  FOR  FROM          TO            OWNER             TRADES        ORDER       DETAILS
-        offer  12.4625     8  12h  Mon 12:00:00  Tue 00:00:00  aabbccddee stale  12, 1 failed  3f2a9c81ab
+        offer  12.4625     8  12h  Mon 12:00:00  Tue 00:00:00  aabbccddee stale  12, 1 broken  3f2a9c81ab
         offer   2.10       8  12h  Mon 12:00:00  Tue 00:00:00  own               none          3f2a9c81ab
         -- spread 0.10 USD per GPU-hour --
         bid     2.00       8   3h  Mon 12:00:00  Tue 00:00:00  aabbccddee        7             3f2a9c81ab  split
@@ -124,6 +125,8 @@ struct DocumentTextTests {
     var record = RecordDocument(settled: 12, failed: 3)
     record.sinceMs = noon.milliseconds
     record.failurePercent = 20
+    record.brokenLeases = 1
+    record.brokenPercent = 9
     record.accepts = 7
     record.acceptPercent = 70
     record.rejects.noCapacity = 2
@@ -135,7 +138,9 @@ struct DocumentTextTests {
     let shown = text().record(NodeRecordDocument(node: "3f2a", own: true, record: record, newcomer: newcomer))
     for line in [
       "node          3f2a (own)", "since         Mon 12:00:00", "trades        12 settled",
-      "failed        3, 20% of those that settled or failed", "GPU-hours     1.50 sold, 0.00 bought",
+      "broken        1 lease, 9% of its trades; see: proofs 3f2a",
+      "not traded    3 proposals declined or unanswered, 20% of these and its trades",
+      "GPU-hours     1.50 sold, 0.00 bought",
       "accepts       7, 70% of the proposals to it", "rejects       2 no capacity, 1 wrong terms",
       "expiries      1 proposals to it that it did not answer", "releases      0\n", "fraud         proven, 1 proof",
       "This node is a newcomer with 2 settled trades: of at most 4096 GPUs in open orders 8 are; from 10 trades on",

@@ -106,7 +106,7 @@ struct OrderTextTests {
   func records() {
     let order = orderDocument { $0.ownerRecord = RecordDocument(settled: 3, failed: 1) }
     let all = text().orders([order], scope: .all)
-    #expect(all.contains("TRADES") && all.contains("3, 1 failed"))
+    #expect(all.contains("TRADES") && !all.contains("failed"), "a lost race is no failure")
     #expect(!text().orders([order], scope: .mine).contains("TRADES"))
   }
 

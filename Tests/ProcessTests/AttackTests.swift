@@ -60,6 +60,10 @@ extension MeasuredNodeTests {
       try await expectEndurance { .entries(on: $0) }
     }
 
+    @Test("a flood of profiles from keys without feeds") func profiles() async throws {
+      try await expectEndurance { .profiles(on: $0) }
+    }
+
     @Test("peers that ask and do not read") func deafness() async throws {
       let author = try #require(NodeID(hex: try await node.client.status().node))
       let last = try await node.client.status().ownSequence

@@ -1,6 +1,7 @@
 import Leases
 import Market
 import NodeCrypto
+import Profiles
 import Records
 import Settlement
 import Wire
@@ -41,6 +42,9 @@ public final class Charge: Sendable {
   public var agreedMicros: Int64 { sale.micros(for: reading) }
   /// What the provider has billed, whether or not the renter has signed it.
   public var billedMicros: Int64 { sale.micros(for: record.reading) }
+
+  /// The public proof against the provider; nil unless both parties have signed that it failed.
+  var brokenLease: BrokenLease? { BrokenLease(sale: sale, record: record) }
 
   /// The moment under which it is booked: the last one of its window, so that no late reading moves it to another month.
   public var time: Timestamp { sale.terms.end - 1 }

@@ -16,6 +16,9 @@ extension LedgerCore {
     startingTrades = []
     for (sale, receipt) in trades { takeUp(sale, receipt, now: now, into: &effects) }
     expireSales(now: now)
+    // A crash may have come between signing and publishing.
+    let entries = accounts.accounts.sorted { $0.key < $1.key }.flatMap(\.value.record.entries)
+    effects += entries.compactMap { $0.charge?.brokenLease }.map(LedgerEffect.publish)
   }
 
   /// Shows a trade, and gives it to the leases' core if a worker delivers it.

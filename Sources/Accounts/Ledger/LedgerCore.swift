@@ -133,6 +133,7 @@ public struct LedgerCore: Sendable {
     switch token.subject {
     case .lease(let trade, let charge):
       if let charge { post(.charged(charge), now: now, into: &effects) }
+      if let proof = charge?.brokenLease { effects.append(.publish(proof)) }
       post(.kept(trade, revision: token.revision), now: now, into: &effects)
     case .account(let node):
       post(.written(node, revision: token.revision), now: now, into: &effects)

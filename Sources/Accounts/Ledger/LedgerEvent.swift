@@ -3,6 +3,7 @@ import Leases
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
 import Records
 import Settlement
 
@@ -52,6 +53,8 @@ public enum LedgerEffect: Sendable {
   case needsSetup(TradeID)
   /// A sale of this node's present key has become known.
   case sold(Sale)
+  /// Publish that both parties have signed a lease as the provider's failure. After a restart it is repeated.
+  case publish(BrokenLease)
   /// Trade within these limits.
   case limits(CreditLimits)
 }

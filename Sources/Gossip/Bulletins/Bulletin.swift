@@ -86,8 +86,8 @@ extension GossipParameters {
     static let announceMilliseconds: Int64 = 100
     /// How long an answer may take before other holders are asked, in milliseconds.
     static let answerMilliseconds: Int64 = 5000
-    /// How often the bulletins are compared with those of a random neighbour, in milliseconds.
-    static let compareMilliseconds: Int64 = 60_000
+    /// How often the bulletins are compared with those of each neighbour, in milliseconds.
+    public static let compareMilliseconds: Int64 = 60_000
     /// How long a node keeps looking for a profile that its owner has asked for, in milliseconds.
     static let searchMilliseconds: Int64 = 30_000
     /// The profiles that are looked for at a time.

@@ -87,9 +87,8 @@ extension GossipCore {
     guard bulletins.nextComparison <= now else { return }
     bulletins.nextComparison = now + GossipParameters.Bulletins.compareMilliseconds
     effects += bulletins.board.removeExpired(now: now).map(GossipEffect.dropBulletin)
-    if bulletins.board.byteCount > 0, let connection = connections.randomElement(using: &generator) {
-      send(.digest(bulletins.board.digest), to: connection, into: &effects)
-    }
+    guard bulletins.board.byteCount > 0 else { return }
+    for connection in connections { send(.digest(bulletins.board.digest), to: connection, into: &effects) }
   }
 }
 

@@ -6,6 +6,8 @@ public enum InspectionCommand: Hashable, Sendable {
   case record(node: String?)
   /// `proofs`.
   case proofs
+  /// `proofs NODE`.
+  case brokenLeases(node: String)
   /// `peers`.
   case peers
   /// `status`.
@@ -49,8 +51,8 @@ struct RecordDeclaration: CommandDeclaration {
   let usage = "record [NODE]"
   let summary = "Show a node's public record: how it has dealt with its trades; your own without NODE."
   let details = """
-    NODE is a node's id or its first digits, at least 4. Each count is a sum of what single feeds say, so every node \
-    shows the same.
+    NODE is a node's id or its first digits, at least 4. Broken leases are those that both parties signed as this \
+    provider's failure; `proofs NODE` lists them. Settled trades prove little, since anyone can trade with a second key.
 
     Example: record 9be1
     """
@@ -80,17 +82,19 @@ struct VerifyDeclaration: CommandDeclaration {
 
 struct ProofsDeclaration: CommandDeclaration {
   let name = "proofs"
-  let summary = "List the authors that are proven to be frauds."
+  let usage = "proofs [NODE]"
+  let summary = "List the nodes that are proven to be frauds, or the leases that NODE has broken."
   let details = """
-    Each proof is of the author's own signatures, and freezes the author on every node. `p2pnode proofs --json > \
-    FILE` keeps them; verify checks them offline.
+    A proof of fraud consists of the author's own signatures, and freezes the author on every node. A broken lease \
+    is one that both parties signed as the provider's failure. `p2pnode proofs --json > FILE` saves the proofs, and \
+    verify checks them offline.
 
     Example: proofs
     """
   let isWatchable = true
 
-  func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
-    .inspection(.proofs)
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    .inspection(reader.isAtEnd ? .proofs : .brokenLeases(node: try parser.nodeID(&reader)))
   }
 }
 

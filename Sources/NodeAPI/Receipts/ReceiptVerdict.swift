@@ -16,6 +16,8 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
   public var decoded: ReceiptDocument.Decoded?
   /// What is proven, when the document is a proof of fraud instead of a receipt.
   public var fraud: FraudProofDocument.Decoded?
+  /// What is proven, when the document is the proof of a broken lease.
+  public var brokenLease: BrokenLeaseDocument.Decoded?
   /// Its sums, when the document is an invoice instead of a receipt.
   public var invoice: InvoiceSumDocument?
   /// The report, when the document is one of a power event.
@@ -151,6 +153,8 @@ public struct ReceiptSum: Hashable, Sendable {
   public private(set) var valid = 0, invalid = 0
   /// How many proofs of fraud are valid.
   public private(set) var frauds = 0
+  /// How many proofs of broken leases are valid.
+  public private(set) var brokenLeases = 0
   /// How many valid receipts repeat a trade. The sums below count each trade once.
   public private(set) var repeated = 0
   /// The total of all trades in micro-units, by the currency's code.
@@ -164,6 +168,10 @@ public struct ReceiptSum: Hashable, Sendable {
     for verdict in verdicts where verdict.invoice == nil {
       guard verdict.fraud == nil else {
         frauds += 1
+        continue
+      }
+      guard verdict.brokenLease == nil else {
+        brokenLeases += 1
         continue
       }
       guard verdict.valid, let lease = verdict.decoded else {

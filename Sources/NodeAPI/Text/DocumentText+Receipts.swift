@@ -51,8 +51,8 @@ extension DocumentText {
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)signed by \(short(report.node))\n"
         + shed(report, time: time)
     }
-    if let fraud = verdict.fraud {
-      let text = Self.verdict(fraud, verdict.receipt, time: time)
+    let fraud = verdict.fraud.map { Self.verdict($0, verdict.receipt, time: time) }
+    if let text = fraud ?? verdict.brokenLease.map({ Self.verdict($0, time: time) }) {
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"
     }
     guard let lease = verdict.decoded, verdict.valid else {
@@ -73,6 +73,9 @@ extension DocumentText {
 
   /// The line under the receipts: `3 receipts: 2 valid, 1 invalid; 25.20 USD for 12.00 GPU-hours`.
   public static func sum(_ sum: ReceiptSum) -> String {
+    if sum.brokenLeases > 0, sum.valid + sum.invalid == 0 {
+      return "\(sum.frauds + sum.brokenLeases) proofs, all valid"
+    }
     if sum.frauds > 0, sum.valid + sum.invalid == 0 { return "\(sum.frauds) proofs of fraud, all valid" }
     let repeated = sum.repeated > 0 ? ", \(sum.repeated) of trades that are there already" : ""
     let counts = "\(sum.valid + sum.invalid) receipts: \(sum.valid) valid\(repeated), \(sum.invalid) invalid"

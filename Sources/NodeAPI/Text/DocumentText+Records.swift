@@ -2,10 +2,11 @@ import Market
 
 /// Public records.
 extension DocumentText {
-  /// A node's public record in a table.
+  /// A node's public record in a table. Declined proposals are left out: most of them lost a race for the offer.
   func record(_ record: RecordDocument) -> TextTable.Cell {
     if record.proofs > 0 { return .init("\(record.settled), fraud", .red) }
-    if record.failed > 0 { return .init("\(record.settled), \(record.failed) failed", .yellow) }
+    if let broken = record.brokenLeases, broken > 0 { return .init("\(record.settled), \(broken) broken", .red) }
+    if record.expiries > 0 { return .init("\(record.settled), \(record.expiries) unanswered", .yellow) }
     return record.settled > 0 ? .init(record.settled) : .init("none", .dim)
   }
 
@@ -24,7 +25,13 @@ extension DocumentText {
     }
     line("since", record.sinceMs.map { time.short(milliseconds: $0) } ?? "nothing is known of its feed")
     line("trades", "\(record.settled) settled", record.settled > 0 ? .green : .plain)
-    line("failed", "\(record.failed)\(share(record.failurePercent, "of those that settled or failed"))")
+    if let broken = record.brokenLeases {
+      let listing = broken > 0 ? "; see: proofs \(Self.short(document.node))" : ""
+      let text = "\(Self.count(broken, "lease"))\(share(record.brokenPercent, "of its trades"))\(listing)"
+      line("broken", text, broken > 0 ? .red : .plain)
+    }
+    let notTraded = "\(Self.count(record.failed, "proposal")) declined or unanswered"
+    line("not traded", notTraded + share(record.failurePercent, "of these and its trades"))
     line("GPU-hours", "\(gpuHours(record.soldGpuSeconds)) sold, \(gpuHours(record.boughtGpuSeconds)) bought")
     line("accepts", "\(record.accepts)\(share(record.acceptPercent, "of the proposals to it"))")
     line("rejects", rejects(record.rejects))

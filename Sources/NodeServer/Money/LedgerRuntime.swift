@@ -160,6 +160,7 @@ final class LedgerRuntime: @unchecked Sendable {
       limits = new
       if hasStarted { node.post(.creditLimits(new)) }
     case .lease(let effect): leases?.perform(effect)
+    case .publish(let proof): node.post(.leaseBroken(proof))
     case .needsSetup(let trade): leases?.setUpByDefault(trade)
     case .sold(let sale): leases?.supply.sold(sale.trade, terms: sale.terms)
     }

@@ -8,6 +8,7 @@ extension CommandInterpreter {
     case .why(let id): show(try await client.why(id), text.why)
     case .record(let node): show(try await client.record(node), text.record)
     case .proofs: show(try await client.proofs(), text.proofs)
+    case .brokenLeases(let node): show(try await client.call(.brokenLeases(of: node)), text.brokenLeases)
     case .peers: try await peers(text)
     case .status: show(try await client.status(), text.status)
     case .testNotice: show(try await client.call(.testNotice())) { _ in "The notify command accepted the test notice." }

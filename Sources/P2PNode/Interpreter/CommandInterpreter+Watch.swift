@@ -58,7 +58,9 @@ extension Command {
     case .inspection(.peers): [.peers]
     case .inspection(.status): [.status]
     case .lease: [.leases]
-    case .market(.trades), .market(.index), .market(.candles), .inspection(.record), .inspection(.proofs): [.trades]
+    case .market(.trades), .market(.index), .market(.candles), .inspection(.record), .inspection(.brokenLeases),
+      .inspection(.proofs):
+      [.trades]
     case .market(.orders(.mine)): [.orders, .trades]
     default: [.book, .trades, .owners]
     }

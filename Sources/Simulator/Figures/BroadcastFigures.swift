@@ -117,7 +117,7 @@ public struct BroadcastFigures: Sendable {
   }
 
   /// The network of the model, started.
-  private static func network(_ options: Options) -> VirtualNetwork {
+  static func network(_ options: Options) -> VirtualNetwork {
     let network = VirtualNetwork(
       genesis: SimulatedMarket.figures, seed: options.seed, conditions: Conditions.figures)
     network.gossip = options.gossip

@@ -36,7 +36,9 @@ public struct MessageProbe: Sendable {
   /// Counts a message.
   public mutating func count(_ message: [UInt8]) {
     guard let first = message.first else { return }
-    let kind = Int(first >> 3) & 63
+    // From field 16 on, the tag takes two bytes.
+    let tag = first < 0x80 || message.count < 2 ? Int(first) : Int(first & 0x7F) | Int(message[1]) << 7
+    let kind = (tag >> 3) & 63
     if counts[kind].messages == 0 { counts[kind].name = Self.name(of: message) }
     counts[kind].messages += 1
     counts[kind].bytes += Int64(message.count + frameOverheadBytes)

@@ -19,14 +19,13 @@ struct Publisher {
 
   mutating func run(for milliseconds: Int64) {
     for _ in 0..<milliseconds * perSecond / 1000 {
-      publish()
+      if let node = alive.randomElement(using: &chance) { publish(at: node) }
       network.run(for: 1000 / perSecond)
     }
   }
 
   /// Publishes an offer that nobody takes and that expires after two seconds; about 300 bytes on the wire.
-  private mutating func publish() {
-    guard let node = alive.randomElement(using: &chance) else { return }
+  mutating func publish(at node: VirtualNode) {
     let genesis = network.genesis
     let slot = genesis.slot(containing: network.time)
     var offer = Offer(

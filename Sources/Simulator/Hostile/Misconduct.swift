@@ -2,6 +2,8 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
+import Settlement
 
 /// Alters the effects of a hostile node's core according to its ``Behaviour``, and adds actions of its own.
 ///
@@ -89,8 +91,12 @@ public final class Misconduct {
     case .garbler: send(garbage(), over: link, at: node)
     case .replayer: if let message = memory.randomElement(using: &chance) { send(message, over: link, at: node) }
     case .amplifier: for _ in 0..<8 { send(fetchOfEverything(of: node), over: link, at: node) }
-    case .poisoner: send(deadAddresses(), over: link, at: node)
-    case .flooder: for _ in 0..<4 { flood(node) }
+    case .poisoner:
+      send(deadAddresses(), over: link, at: node)
+      send(announcement(of: (0..<1000).map { _ in chance.next() }), over: link, at: node)
+    case .flooder:
+      for _ in 0..<4 { flood(node) }
+      pushProfile(by: percent(50) ? node.identity : VirtualNetwork.identity(40_000), over: link, at: node)
     default: break
     }
   }
@@ -122,6 +128,21 @@ public final class Misconduct {
         3, Proto.field(1, node) + Proto.field(2, Array(host.utf8)) + Proto.number(3, 1 + chance.next() % 65_000))
     }
     return Proto.field(24, Proto.number(1, chance.next()) + Proto.number(2, 1) + list)
+  }
+
+  /// `Bulletins { announcement { values } }`.
+  private func announcement(of names: [Bulletin.Name]) -> [UInt8] {
+    let packed = names.flatMap { name in (0..<8).map { UInt8(truncatingIfNeeded: name >> (8 * $0)) } }
+    return Proto.field(34, Proto.field(1, Proto.field(1, packed)))
+  }
+
+  /// Announces a new profile, whatever the rate allows, and answers the request for it in advance.
+  private func pushProfile(by author: Identity, over link: UInt64, at node: VirtualNode) {
+    var profile = Profile.sample(version: 0)
+    profile.time = node.time
+    let bulletin = profile.signed(by: author, network: node.network.genesis.networkID).bulletin
+    send(announcement(of: [bulletin.name]), over: link, at: node)
+    send(Proto.field(34, Proto.field(3, Proto.field(1, bulletin.bytes))), over: link, at: node)
   }
 
   private func flood(_ node: VirtualNode) {

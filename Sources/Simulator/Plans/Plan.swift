@@ -120,13 +120,13 @@ public enum Behaviour: String, CaseIterable, Sendable {
   case garbler
   /// Repeats received messages to everybody.
   case replayer
-  /// Floods the network with valid entries.
+  /// Floods the network with valid entries and profiles.
   case flooder
   /// Requests the same history again and again.
   case amplifier
   /// Opens idle connections under many identities.
   case sybil
-  /// Spreads addresses at which there is no node.
+  /// Spreads addresses at which there is no node, and names of bulletins that do not exist.
   case poisoner
   /// Has a clock that is wrong by up to an hour.
   case timeTraveller

@@ -260,6 +260,9 @@ public final class SimulationRun {
   private func place(_ body: OrderBody, on node: VirtualNode) {
     guard node.isListening else { return }
     network.tell("\(node.index) is to place \(body.text)")
+    // Few enough changes that no peer refuses one for its rate.
+    let version = placed.count { $0.node === node }
+    if version < 8 { node.describe(version: UInt32(version)) }
     placed.append((node, node.command(.place(body, isApart: Self.mayLieApart(body)))))
   }
 

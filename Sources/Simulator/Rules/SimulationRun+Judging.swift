@@ -28,7 +28,17 @@ extension SimulationRun {
   }
 
   /// Whether all honest nodes are up to date, all commands are answered, and no two matching orders are left.
-  var isQuiet: Bool { isSettled && running.allSatisfy { !owesAnswers($0) && crossing(at: $0).isEmpty } }
+  var isQuiet: Bool {
+    isSettled && running.allSatisfy { !owesAnswers($0) && crossing(at: $0).isEmpty } && missingProfiles.isEmpty
+  }
+
+  /// The honest nodes that lack the latest profile of another honest node.
+  private var missingProfiles: [(reader: Int, author: Int)] {
+    running.flatMap { author in
+      let name = { (node: VirtualNode) in node.process?.ask { $0.board.profile(of: author.nodeID)?.name } }
+      return running.filter { name($0) != name(author) }.map { ($0.index, author.index) }
+    }
+  }
 
   private func owesAnswers(_ node: VirtualNode) -> Bool { !node.unanswered.isEmpty && mayWrite(node) }
 
@@ -60,6 +70,7 @@ extension SimulationRun {
       inspector.report(.notConverged, "undecided: \(undecided.map { $0.short(6) }); \(network.disquiet)")
       return
     }
+    for (reader, author) in missingProfiles { inspector.report(.profileMissing, "of node \(author) at node \(reader)") }
     for node in running {
       for order in crossing(at: node) {
         inspector.report(.crossedBook, "\(order.side) \(order.id.short(6)) of node \(node.index)")

@@ -36,6 +36,8 @@ public struct Violation: Sendable, Equatable, CustomStringConvertible {
     case unanswered = "a command is not answered"
     /// A fraud that signatures prove is not known to every node.
     case unprovenFraud = "a fraud is not proven everywhere"
+    /// An honest node's latest profile does not reach the other honest nodes.
+    case profileMissing = "a profile does not arrive"
     /// A limit is exceeded.
     case bound = "a bound is exceeded"
     /// A node repeatedly asks to be woken at a time that has passed.

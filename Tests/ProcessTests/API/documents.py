@@ -81,6 +81,7 @@ def main():
     for scope in ("mine", "all"):
         for trade in node.ask(f"/v1/trades?scope={scope}"):
             node.ask(f"/v1/records/{trade['buyer']}")
+            node.ask(f"/v1/records/{trade['provider']}/broken-leases")
             assert node.ask(f"/v1/trades/{trade['id'][:12]}")["id"] == trade["id"]
             if trade["state"] == "settled":
                 assert node.ask(f"/v1/receipts/{trade['id']}")["decoded"]["trade"] == trade["id"]

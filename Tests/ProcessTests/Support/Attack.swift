@@ -2,6 +2,9 @@ import Gossip
 import Market
 import NIOCore
 import NodeCrypto
+import Profiles
+import Settlement
+import Wire
 
 /// An attack on a node. Its messages are made in advance, so that it keeps the node busy and not itself.
 struct Attack: Sendable {
@@ -107,6 +110,35 @@ struct Attack: Sendable {
             try await eventually("the node takes it") { peer.queuedByteCount < 1 << 20 || attacker.isStopped }
           }
           try await eventually("the attack ends") { attacker.isStopped }
+        }
+      }
+    }
+  }
+
+  /// More valid profiles of made-up nodes than may wait for their feeds, and names of bulletins that do not exist.
+  static func profiles(on network: NetworkID) -> Attack {
+    var profile = Profile()
+    profile.time = .machine
+    profile.machines = (0..<4).map { number in
+      var machine = MachineProfile(gpuClass: "class-\(number)")
+      machine.images = Array(repeating: String(repeating: "i", count: 128), count: 4)
+      return machine
+    }
+    let rounds = (0..<200).map { _ in
+      let bulletins = (0..<24).map { _ in profile.signed(by: .generate(), network: network).bulletin }
+      return [
+        HandMadePeer.encoded(.bulletins(.with { $0.announcement.values = bulletins.map(\.name) })),
+        HandMadePeer.encoded(.bulletins(.with { $0.answer.bulletins = bulletins.map { .init($0.bytes) } })),
+      ]
+    }
+    let phantoms = HandMadePeer.encoded(.bulletins(.with { $0.announcement.values = Array(1...4096) }))
+    return Attack { attacker in
+      await attacker.flood(20, workers: 2) { attempt in
+        try await attacker.withPeer { peer in
+          for message in rounds[(10 * attempt - 10)..<(10 * attempt)].joined() { peer.send(message) }
+          for _ in 0..<8 { peer.send(phantoms) }
+          peer.ping()
+          try await eventually("the node answers") { !peer.isWaiting || attacker.isStopped }
         }
       }
     }

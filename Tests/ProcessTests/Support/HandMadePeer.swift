@@ -50,6 +50,7 @@ final class HandMadePeer: TransportDelegate {
     var hello = WireHello()
     hello.protocol = GossipCore.protocolVersion
     hello.agent = "by hand"
+    hello.features = PeerFeatures.bulletins.rawValue
     return .hello(hello)
   }
 

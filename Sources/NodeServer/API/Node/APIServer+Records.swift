@@ -17,6 +17,11 @@ extension APIServer {
       record.account = await ledger?.read { $0.counterparties.contains(node) ? $0.document(of: node) : nil }
       return try json(record)
     }
+    api.get("records/:node/broken-leases") { _, context in
+      let node = try await node(context)
+      let proofs = await runtime.read { core, _ in core.brokenLeases(of: node) }
+      return try json(proofs.map { BrokenLeaseDocument($0, network: runtime.genesis.networkID) })
+    }
   }
 
   /// The node in the path: an id, or the first digits of one whose feed is known.

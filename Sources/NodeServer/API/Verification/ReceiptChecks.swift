@@ -37,13 +37,23 @@ package enum ReceiptChecks {
     return true
   }
 
-  /// A document that is not a valid receipt may be an invoice, the report of a power event or a proof of fraud.
+  /// A document that is not a valid receipt may be an invoice, the report of a power event or a proof.
   @Sendable
   private static func checkProof(_ verdict: inout ReceiptVerdict, _ bytes: ArraySlice<UInt8>) {
     if checkInvoice(&verdict, Array(bytes)) { return }
     if let report = try? NodeJSON.decodeStrictly(ShedReportDocument.self, from: Array(bytes)) {
       verdict.valid = report.isSigned
       (verdict.shed, verdict.error) = verdict.valid ? (report, nil) : (nil, "the node has not signed this report")
+      return
+    }
+    if let document = try? NodeJSON.decode(BrokenLeaseDocument.self, from: bytes) {
+      do {
+        verdict.brokenLease = try document.verify()
+        verdict.valid = true
+        verdict.error = nil
+      } catch {
+        verdict.error = error.description
+      }
       return
     }
     guard let document = try? NodeJSON.decode(FraudProofDocument.self, from: bytes) else { return }

@@ -1,0 +1,75 @@
+/// The proof of a broken lease as a file that anyone can check offline: an element of
+/// `GET /v1/records/{node}/broken-leases`.
+public struct BrokenLeaseDocument: Codable, Hashable, Sendable {
+  /// The file's format.
+  public static let format = "p2pnode-broken-lease-v1"
+
+  /// What the proof says, for reading. `verify` recomputes it and refuses a difference.
+  public struct Decoded: Codable, Hashable, Sendable {
+    /// The trade's id.
+    public var trade: String
+    /// The node that failed to deliver.
+    public var provider: String
+    /// The node that had rented the GPUs.
+    public var renter: String
+    /// The id of the GPUs' class.
+    public var gpuClass: String
+    /// The number of GPUs.
+    public var gpus: Int64
+    /// When the lease was ended.
+    public var endedMs: Int64
+    /// Why, for people. It includes the note of the party that ended the lease.
+    public var reason: String
+
+    /// What a proof says.
+    public init(
+      trade: String, provider: String, renter: String, gpuClass: String, gpus: Int64, endedMs: Int64, reason: String
+    ) {
+      self.trade = trade
+      self.provider = provider
+      self.renter = renter
+      self.gpuClass = gpuClass
+      self.gpus = gpus
+      self.endedMs = endedMs
+      self.reason = reason
+    }
+  }
+
+  /// `p2pnode-broken-lease-v1`.
+  public var format: String
+  /// The network id in hexadecimal.
+  public var network: String
+  /// The encoded bulletin in base64.
+  public var proof: String
+  /// What it says.
+  public var decoded: Decoded
+
+  /// A proof's file; nothing is checked.
+  public init(network: String, proof: String, decoded: Decoded) {
+    format = Self.format
+    self.network = network
+    self.proof = proof
+    self.decoded = decoded
+  }
+}
+
+extension DocumentText {
+  /// The list that `proofs NODE` shows.
+  public func brokenLeases(_ proofs: [BrokenLeaseDocument]) -> String {
+    guard !proofs.isEmpty else { return "No broken lease of this node is known." }
+    var table = TextTable([.init("LEASE"), .init("ENDED"), .init("GPUS"), .init("RENTER"), .init("REASON")])
+    for lease in proofs.map(\.decoded) {
+      table.append([
+        .init(Self.short(lease.trade), .cyan), .init(time.short(milliseconds: lease.endedMs)),
+        .init("\(lease.gpus) x \(lease.gpuClass)"), .init(Self.short(lease.renter)), .init(lease.reason),
+      ])
+    }
+    return table.render(colours: colours, width: width)
+  }
+
+  /// The line for the proof of a broken lease in a file that `verify` checks.
+  static func verdict(_ lease: BrokenLeaseDocument.Decoded, time: TimeText) -> String {
+    "lease \(short(lease.trade)): provider \(short(lease.provider)) and renter \(short(lease.renter)) both signed "
+      + "that the provider failed, \(time.short(milliseconds: lease.endedMs)): \(lease.reason)"
+  }
+}
