@@ -172,7 +172,8 @@ let package = Package(
     .executableTarget(
       name: "P2PNode",
       dependencies: [
-        "CLibedit", "NodeCrypto", "Market", "Settlement", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeServer",
+        "CLibedit", "NodeCrypto", "Market", "Gossip", "Settlement", "NodeAPI", "WorkerProtocol", "NodeClient",
+        "NodeServer",
         "Hardware", "Worker",
         "Jobs", "Programs", "Store",
         .product(name: "Yams", package: "Yams"),

@@ -4,6 +4,6 @@ services:
     build: {context: ., dockerfile: Packaging/container/Dockerfile}
     ports: ["127.0.0.1:8080:8080"]
     volumes: ["home:/root", ".:/project"]
-    environment: [P2PNODE_PEERS]
+    environment: [P2PNODE_INVITATION, P2PNODE_PEERS]
 volumes:
   home:

@@ -41,7 +41,7 @@ struct ReplayWeek {
   /// The busiest `days` days of `data`, with each job `load` times.
   init(data: MarketData, genesis: Genesis, days: Int64, load: Int, seed: UInt64) {
     var generator = SplitMix64(seed: seed)
-    classVRAMMiB = genesis.gpuClasses.map { UInt32(clamping: $0.vramMiB) }
+    classVRAMMiB = genesis.classVRAMMiB
     let slots = SlotRange(start: Self.firstSlot, end: Self.firstSlot + days * 96)
     self.slots = slots
     let sale = SlotRange(start: slots.start, end: slots.end + Self.tailSlots)

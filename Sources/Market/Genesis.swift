@@ -1,4 +1,3 @@
-import FoundationEssentials
 import NodeCrypto
 
 /// A standard grade of GPU. Orders name a class, not a machine.
@@ -69,9 +68,22 @@ public struct GenesisLimits: Hashable, Sendable {
   public var staleMilliseconds: Int64 { 3 * tickMilliseconds }
 }
 
+/// The formats of a genesis file.
+public enum GenesisFormat: String, CaseIterable, Sendable {
+  /// The id is the hash of the file's bytes, and the file lists all GPU classes.
+  case v1 = "p2pnode-network-v1"
+  /// The id is the hash of the rules in canonical form, and GPU classes come from the ``GPUCatalogue``.
+  case v2 = "p2pnode-network-v2"
+}
+
 /// A market as its genesis file defines it. Whether an entry is valid depends on this and the feeds alone.
 public struct Genesis: Sendable {
-  /// The BLAKE2b-256 of the file's exact bytes.
+  /// The largest genesis file in bytes.
+  public static let maximumFileBytes = 1 << 20
+
+  /// The file's format.
+  public let format: GenesisFormat
+  /// The BLAKE2b-256 of the file's exact bytes or, in the second format, of the canonical form of its rules.
   public let networkID: NetworkID
   /// The file's exact bytes.
   public let file: [UInt8]
@@ -81,74 +93,72 @@ public struct Genesis: Sendable {
   public let currency: String
   /// The length of a slot in milliseconds.
   public let slotMilliseconds: Int64
-  /// The standard grades, in the order that gives them their ``GPUClassIndex``.
-  public let gpuClasses: [GPUClass]
   /// The limits.
   public let limits: GenesisLimits
   /// Addresses (`host:port`) of nodes that a newcomer dials first.
   public let bootstrap: [String]
 
-  private let indexByID: [String: GPUClassIndex]
+  let classTable: GPUClassTable
 
-  /// Reads a genesis file.
+  /// Reads a genesis file of either format.
   ///
-  /// - Parameter file: the file's exact bytes; their hash is the network's id.
+  /// - Parameters:
+  ///   - file: the file's exact bytes.
+  ///   - catalogueSize: how many classes of the ``GPUCatalogue`` to know. Fewer than all is what an older version knows.
   /// - Throws: ``GenesisError`` naming the field, its value and what is allowed.
-  public init(file: [UInt8]) throws(GenesisError) {
+  public init(file: [UInt8], catalogueSize: Int = .max) throws(GenesisError) {
     guard file.count <= Self.maximumFileBytes else {
       throw .field("file", value: "\(file.count) bytes", allowed: "at most \(Self.maximumFileBytes) bytes")
     }
+    format = try GenesisDocument.format(of: file)
     let document: GenesisDocument
-    do {
-      document = try JSONDecoder().decode(GenesisDocument.self, from: Data(file))
-    } catch {
-      throw .malformed(GenesisError.describe(error))
+    switch format {
+    case .v1:
+      document = try GenesisDocument.decode(GenesisDocument.self, from: file)
+      try document.check(classCounts: 1...1024)
+      networkID = Blake2b.hash(file)
+      classTable = GPUClassTable(catalogue: [], listed: document.classes, firstListed: 0)
+    case .v2:
+      let rules = try GenesisRules(file: file)
+      document = rules.document
+      networkID = Blake2b.hash(rules.canonicalForm)
+      let catalogue = Array(GPUCatalogue.classes.prefix(catalogueSize))
+      classTable = GPUClassTable(catalogue: catalogue, listed: document.classes, firstListed: GPUCatalogue.capacity)
     }
-    try document.check()
-    networkID = Blake2b.hash(file)
     self.file = file
     name = document.name
     currency = document.currency
     slotMilliseconds = document.slot_seconds * 1000
-    gpuClasses = document.gpu_classes.map {
-      GPUClass(
-        id: $0.id, vendor: $0.vendor, model: $0.model, interface: $0.interface, vramMiB: $0.vram_mib,
-        boardPowerWatts: $0.board_power_watts)
-    }
     limits = document.limits.limits
     bootstrap = document.bootstrap
-    var index: [String: GPUClassIndex] = [:]
-    for (position, gpuClass) in gpuClasses.enumerated() {
-      index[gpuClass.id] = GPUClassIndex(UInt16(position))
-    }
-    indexByID = index
   }
 
-  /// The word that stands for all classes in a bid.
-  public static let anyClass = "any"
-
-  /// Refuses a class that has the name ``anyClass``: a bid for it would be one for all classes. The markets that exist
-  /// stay as they are, so only a new node checks this.
+  /// A new market in the second format, with the default limits.
   ///
-  /// - Throws: ``GenesisError`` naming the class.
-  public func checkClassNames() throws(GenesisError) {
-    guard gpuClass(named: Self.anyClass) == nil else {
-      throw .field(
-        "gpu_classes.id", value: "\"\(Self.anyClass)\"", allowed: "another word, since this one means all classes")
-    }
+  /// - Parameters:
+  ///   - nonce: 16 random bytes, which distinguish it from other markets with the same name.
+  ///   - currency: nil for the default.
+  ///   - slotSeconds: nil for the default.
+  ///   - bootstrap: the address of its first node.
+  /// - Throws: ``GenesisError`` naming the field, its value and what is allowed.
+  public init(
+    name: String, nonce: [UInt8], currency: String?, slotSeconds: Int64?, bootstrap: String
+  ) throws(GenesisError) {
+    try GenesisRules.checkText(name, "name")
+    try GenesisRules.checkText(currency ?? "", "currency")
+    let text = """
+      {
+        "format": "\(GenesisFormat.v2.rawValue)",
+        "name": \(GenesisRules.quoted(name)),
+        "nonce": "\(Hex.encode(nonce))",
+        "currency": \(GenesisRules.quoted(currency ?? GenesisRules.defaultCurrency)),
+        "slot_seconds": \(slotSeconds ?? GenesisRules.defaultSlotSeconds),
+        "bootstrap": [\(GenesisRules.quoted(bootstrap))]
+      }
+
+      """
+    try self.init(file: Array(text.utf8))
   }
-
-  /// The largest genesis file in bytes.
-  public static let maximumFileBytes = 1 << 20
-
-  /// The index of the class named `id`, or nil.
-  public func gpuClass(named id: String) -> GPUClassIndex? { indexByID[id] }
-
-  /// The class at `index`, which must be one of this genesis.
-  public func gpuClass(at index: GPUClassIndex) -> GPUClass { gpuClasses[Int(index.position)] }
-
-  /// Whether `index` names a class of this genesis.
-  public func hasClass(at index: GPUClassIndex) -> Bool { Int(index.position) < gpuClasses.count }
 
   /// The slot in which `time` lies.
   public func slot(containing time: Timestamp) -> Slot { Slot(time.milliseconds / slotMilliseconds) }

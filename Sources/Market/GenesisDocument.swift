@@ -1,4 +1,6 @@
-/// The genesis file's JSON, field for field, and the checks on it.
+import FoundationEssentials
+
+/// The JSON of a genesis file in the first format, field for field, and the checks that both formats share.
 struct GenesisDocument: Decodable {
   // The JSON's own names: they are what a person sees in the file and in an error.
   // swift-format-ignore: AlwaysUseLowerCamelCase
@@ -32,7 +34,6 @@ struct GenesisDocument: Decodable {
     var newcomer_gpus: Int64?
   }
 
-  var format: String
   var name: String
   var currency: String
   // swift-format-ignore: AlwaysUseLowerCamelCase
@@ -42,17 +43,49 @@ struct GenesisDocument: Decodable {
   var limits: LimitsDocument
   var bootstrap: [String]
 
-  static let format = "p2pnode-network-v1"
-
   /// The longest text that describes a class, in bytes. Every table of the classes is as wide as the longest one.
   static let maximumTextBytes = 128
   /// The longest address in bytes: the longest host name, a colon and a port.
   static let maximumAddressBytes = 260
 
-  func check() throws(GenesisError) {
-    guard format == Self.format else {
-      throw .field("format", value: "\"\(format.excerpt)\"", allowed: "\"\(Self.format)\"")
+  /// The classes that the file lists.
+  var classes: [GPUClass] {
+    gpu_classes.map {
+      GPUClass(
+        id: $0.id, vendor: $0.vendor, model: $0.model, interface: $0.interface, vramMiB: $0.vram_mib,
+        boardPowerWatts: $0.board_power_watts)
     }
+  }
+
+  static func decode<Value: Decodable>(_ type: Value.Type, from file: [UInt8]) throws(GenesisError) -> Value {
+    do {
+      return try JSONDecoder().decode(type, from: Data(file))
+    } catch let error as GenesisError {
+      throw error
+    } catch {
+      throw .malformed(GenesisError.describe(error))
+    }
+  }
+
+  /// The format that a file declares.
+  static func format(of file: [UInt8]) throws(GenesisError) -> GenesisFormat {
+    struct Header: Decodable {
+      var format: String
+    }
+    let declared = try decode(Header.self, from: file).format
+    guard let format = GenesisFormat(rawValue: declared) else {
+      let known = GenesisFormat.allCases.map { "\"\($0.rawValue)\"" }
+      throw .field("format", value: "\"\(declared.excerpt)\"", allowed: known.joined(separator: " or "))
+    }
+    return format
+  }
+
+  static func isClassID(_ text: String) -> Bool {
+    (1...32).contains(text.utf8.count) && text.utf8.allSatisfy { $0.isDigit || $0.isLowercaseLetter || $0 == 0x2D }
+  }
+
+  /// - Parameter classCounts: how many classes the file may list.
+  func check(classCounts: ClosedRange<Int>) throws(GenesisError) {
     guard (1...64).contains(name.utf8.count) else {
       throw .field("name", value: "\"\(name.excerpt)\"", allowed: "1 to 64 bytes of text")
     }
@@ -60,7 +93,7 @@ struct GenesisDocument: Decodable {
       throw .field("currency", value: "\"\(currency.excerpt)\"", allowed: "three capital letters, such as USD")
     }
     try Self.check("slot_seconds", slot_seconds, 1...86_400)
-    try checkClasses()
+    try checkClasses(counts: classCounts)
     try limits.check(slotMilliseconds: slot_seconds * 1000)
     guard bootstrap.count <= 64 else {
       throw .field("bootstrap", value: "\(bootstrap.count) addresses", allowed: "at most 64")
@@ -68,14 +101,14 @@ struct GenesisDocument: Decodable {
     for address in bootstrap { try Self.check("bootstrap", address, maximumBytes: Self.maximumAddressBytes) }
   }
 
-  private func checkClasses() throws(GenesisError) {
-    guard (1...1024).contains(gpu_classes.count) else {
-      throw .field("gpu_classes", value: "\(gpu_classes.count) classes", allowed: "1 to 1024")
+  private func checkClasses(counts: ClosedRange<Int>) throws(GenesisError) {
+    guard counts.contains(gpu_classes.count) else {
+      throw .field(
+        "gpu_classes", value: "\(gpu_classes.count) classes", allowed: "\(counts.lowerBound) to \(counts.upperBound)")
     }
     var seen: Set<String> = []
     for gpuClass in gpu_classes {
-      let isName = gpuClass.id.utf8.allSatisfy { $0.isDigit || $0.isLowercaseLetter || $0 == 0x2D }
-      guard (1...32).contains(gpuClass.id.utf8.count), isName else {
+      guard Self.isClassID(gpuClass.id) else {
         throw .field(
           "gpu_classes.id", value: "\"\(gpuClass.id.excerpt)\"",
           allowed: "1 to 32 lowercase letters, digits and hyphens")

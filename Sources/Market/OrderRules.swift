@@ -14,8 +14,6 @@ public enum OrderError: Error, Equatable, CustomStringConvertible {
 /// The rules for a single order, whatever else is in the book. Orders that a person types and orders that come from a
 /// peer pass the same checks.
 public enum OrderRules {
-  /// The most GPU classes that a bid may name.
-  public static let maximumClasses = 64
   /// The most regions that a bid may name.
   public static let maximumRegions = 32
   /// The most providers that a bid may allow, or exclude.
@@ -156,8 +154,8 @@ public enum OrderRules {
   }
 
   private static func check(_ bid: Bid, _ genesis: Genesis) throws(OrderError) {
-    guard (1...maximumClasses).contains(bid.gpuClasses.count) else {
-      throw .field("GPU classes", value: "\(bid.gpuClasses.count)", allowed: "1 to \(maximumClasses)")
+    guard (1...genesis.maximumClassesPerBid).contains(bid.gpuClasses.count) else {
+      throw .field("GPU classes", value: "\(bid.gpuClasses.count)", allowed: "1 to \(genesis.maximumClassesPerBid)")
     }
     guard zip(bid.gpuClasses, bid.gpuClasses.dropFirst()).allSatisfy({ $0 < $1 }) else {
       throw .field("GPU classes", value: "not ascending and distinct", allowed: "each class once, in genesis order")

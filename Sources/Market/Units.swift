@@ -131,13 +131,13 @@ public enum Side: UInt8, Hashable, Sendable {
   @inlinable public var opposite: Side { self == .offer ? .bid : .offer }
 }
 
-/// A GPU class as its index in the genesis file's list, from 0.
+/// A GPU class as its number in the market.
 @frozen
 public struct GPUClassIndex: Hashable, Comparable, Sendable {
-  /// The index in ``Genesis/gpuClasses``.
+  /// The number. It is not an index into ``Genesis/gpuClasses``: see ``Genesis/gpuClassIndices``.
   public let position: UInt16
 
-  /// The class at index `position` of the genesis file's list.
+  /// The class with the number `position`.
   @inlinable public init(_ position: UInt16) { self.position = position }
 
   /// By value.

@@ -9,6 +9,11 @@ public struct APIRoute<Answer: Decodable & Sendable>: Sendable {
   /// What is posted; nil for a `GET`.
   var body: (any Encodable & Sendable)?
 
+  /// `POST /v1/peers/reload`.
+  public static func reloadPeers() -> Self where Answer == [String] {
+    Self(target: "peers/reload", body: [String: String]())
+  }
+
   /// `GET /v1/accounts`.
   public static func accounts() -> Self where Answer == [AccountDocument] { Self(target: "accounts") }
 

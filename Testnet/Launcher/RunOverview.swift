@@ -22,7 +22,7 @@ struct RunOverview {
       "  \(executable) dashboard --open --data \(example.shellWord)",
       "Providers sell by standing offers. In their consoles, try: standing, shed now",
       "Join with a node of your own:",
-      "  \(executable) init --network \(run.installation.networkFile.shellWord) --data my-node",
+      "  \(executable) join \(run.installation.networkFile.shellWord) --data my-node",
       "  \(executable) run --data my-node\(peer)",
     ]
     if run.fleet.isDelivered, let example = run.plan.example, let renter = run.fleet.renters.first {

@@ -46,7 +46,9 @@ struct TestnetCommand: AsyncParsableCommand {
 
   @Option(
     name: .customLong("network"),
-    help: ArgumentHelp("The genesis file (default: Testnet/network.json of the project).", valueName: "file"),
+    help: ArgumentHelp(
+      "The genesis file (default: Testnet/network.json of the project; network-v2.json has the second format).",
+      valueName: "file"),
     completion: .file(extensions: ["json"]))
   var networkFile: String?
 

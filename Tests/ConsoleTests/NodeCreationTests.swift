@@ -34,8 +34,9 @@ struct NodeCreationTests {
   private func create(in directory: DataDirectory, network: String? = nil) throws(NodeCreationError)
     -> NodeCreation.Created
   {
-    try NodeCreation.create(
-      networkFile: network ?? networkFile, directory: directory,
+    let path = network ?? networkFile
+    return try NodeCreation.create(
+      try NodeCreation.genesis(inFile: path), from: path, directory: directory,
       passphrase: { () throws(PassphraseError) in SecretBytes(copying: Array("secret".utf8)) }, cost: .minimal)
   }
 
@@ -107,7 +108,7 @@ struct NodeCreationTests {
     let directory = DataDirectory(path: temporary.file("node"))
     #expect(throws: NodeCreationError.passphrase(.cancelled)) {
       try NodeCreation.create(
-        networkFile: networkFile, directory: directory,
+        try NodeCreation.genesis(inFile: networkFile), from: networkFile, directory: directory,
         passphrase: { () throws(PassphraseError) in throw .cancelled }, cost: .minimal)
     }
     #expect(!FileManager.default.fileExists(atPath: directory.path))
@@ -115,10 +116,12 @@ struct NodeCreationTests {
 
   @Test("an identity that cannot be written leaves nothing behind")
   func identityFails() throws {
+    var addresses = MarketAddresses()
+    addresses.own = try Invitation.address("gpu.example.org")
     let directory = DataDirectory(path: temporary.file("node"))
     #expect(throws: NodeCreationError.self) {
       try NodeCreation.create(
-        networkFile: networkFile, directory: directory,
+        try NodeCreation.genesis(inFile: networkFile), from: networkFile, addresses: addresses, directory: directory,
         passphrase: { () throws(PassphraseError) in SecretBytes(copying: [UInt8]()) }, cost: .minimal)
     }
     #expect(!FileManager.default.fileExists(atPath: directory.path))

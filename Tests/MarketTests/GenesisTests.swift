@@ -14,7 +14,7 @@ struct GenesisTests {
     #expect(genesis.gpuClass(named: "a100-sxm-80g") == GPUClassIndex(1))
     #expect(genesis.gpuClass(named: "a100") == nil)
     #expect(genesis.gpuClass(at: GPUClassIndex(0)).boardPowerWatts == 700)
-    #expect(genesis.hasClass(at: GPUClassIndex(1)) && !genesis.hasClass(at: GPUClassIndex(2)))
+    #expect(genesis.allowsClass(at: GPUClassIndex(1)) && !genesis.allowsClass(at: GPUClassIndex(2)))
     #expect(genesis.limits.staleMilliseconds == 15_000)
     let other = try Genesis(file: genesisFile() + [0x0A])
     #expect(other.networkID != genesis.networkID)
@@ -33,7 +33,7 @@ struct GenesisTests {
   @Test(
     "a value that is not allowed is refused with the field, the value and what is allowed",
     arguments: [
-      ("p2pnode-network-v1", "v2", "format is \"v2\"; allowed: \"p2pnode-network-v1\""),
+      ("p2pnode-network-v1", "v2", "format is \"v2\"; allowed: \"p2pnode-network-v1\" or \"p2pnode-network-v2\""),
       ("market tests", "", "name is \"\"; allowed: 1 to 64 bytes of text"),
       ("\"USD\"", "\"usd\"", "currency is \"usd\"; allowed: three capital letters, such as USD"),
       ("\"slot_seconds\": 10", "\"slot_seconds\": 0", "slot_seconds is 0; allowed: 1 to 86400"),

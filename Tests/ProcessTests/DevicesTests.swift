@@ -137,7 +137,8 @@ extension NodeProcessTests {
       let smallA100 = "gpu 40960 400000 0 0 NVIDIA A100-SXM4-40GB\n"
       let advice =
         "NVIDIA A100-SXM4-40GB with 40960 MiB has no class in this market. The nearest class, a100-sxm-80g, has 81920 "
-        + "MiB. To sell it, join or start a market whose network file has a class for it."
+        + "MiB. To sell it, join or start a market whose network file has a class for it. "
+        + "In a market that uses the GPU catalogue, a software update may add one."
       let refused = try await run(line, on: FakeGPUs(nvml: "driver 1\n" + smallA100))
       #expect(refused == .failure("error: no GPU of this machine can be offered. \(advice)"))
 

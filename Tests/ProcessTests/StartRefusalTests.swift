@@ -25,7 +25,7 @@ extension NodeProcessTests {
           ("{}", "network file: the document lacks the field format"),
           (
             text.replacing("network-v1", with: "network-v9"),
-            "network file: format is \"p2pnode-network-v9\"; allowed: \"p2pnode-network-v1\""
+            "network file: format is \"p2pnode-network-v9\"; allowed: \"p2pnode-network-v1\" or \"p2pnode-network-v2\""
           ),
           (
             text.replacing("\"slot_seconds\": 10", with: "\"slot_seconds\": 0"),
@@ -98,7 +98,7 @@ extension NodeProcessTests {
         #expect(
           try await run(empty)
             == .failure(
-              "error: \(empty.directory) holds no node; make one with: p2pnode init --network NETWORK.json --data "
+              "error: \(empty.directory) holds no node; make one with: p2pnode join INVITATION --data "
                 + empty.directory))
         let status = try await empty.command("status")
         #expect(

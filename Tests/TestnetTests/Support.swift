@@ -6,7 +6,7 @@ import NodeAPI
 @testable import Testnet
 
 /// The project's own `Testnet` directory.
-private let testnetDirectory = URL(fileURLWithPath: #filePath)
+let testnetDirectory = URL(fileURLWithPath: #filePath)
   .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
   .appendingPathComponent("Testnet")
 

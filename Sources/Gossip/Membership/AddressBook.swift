@@ -144,6 +144,16 @@ struct AddressBook: Sendable {
       address: address, node: nil, standing: .heard, nextDial: now, isBootstrap: true, bucket: 0)
   }
 
+  /// Makes an address one to start from while the node runs, and ends any wait before its next dial.
+  mutating func renewBootstrap(_ address: PeerAddress, now: Timestamp) {
+    guard records[address] != nil else { return addBootstrap(address, now: now) }
+    // A known address stays in its bucket.
+    if !bootstrap.contains(address) { bootstrap.append(address) }
+    records[address]?.isBootstrap = true
+    records[address]?.failures = 0
+    records[address]?.nextDial = now
+  }
+
   /// Notes an address that somebody in the group `source` named; one that is known keeps its state.
   ///
   /// - Returns: whether it was not known and is now.

@@ -66,6 +66,13 @@ extension GossipCore {
     membership.learn(address, isBootstrap: false, now: now)
   }
 
+  /// Adds a bootstrap address while the node runs, and dials it at once.
+  public mutating func join(through address: PeerAddress, now: Timestamp, into effects: inout [GossipEffect]) {
+    update(now: now, into: &effects) { membership, actions in
+      membership.join(through: address, now: now, into: &actions)
+    }
+  }
+
   // MARK: Connections
 
   func isFull(for direction: Direction) -> Bool {

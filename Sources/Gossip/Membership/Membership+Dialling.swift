@@ -30,6 +30,13 @@ extension Membership {
     actions.append(.dial(address))
   }
 
+  /// Takes a bootstrap address from the node's owner, and dials it at once unless its node is connected.
+  mutating func join(through address: PeerAddress, now: Timestamp, into actions: inout [MembershipAction]) {
+    book.renewBootstrap(address, now: now)
+    if isDialable(address, now: now) { dial(address, .random, now: now, into: &actions) }
+    plan(now: now, into: &actions)
+  }
+
   /// Dials for missing links; returns when to look again.
   mutating func planDials(now: Timestamp, into actions: inout [MembershipAction]) -> Timestamp {
     for test in book.tests where isDialable(test.incumbent, now: now) {

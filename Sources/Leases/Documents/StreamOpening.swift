@@ -17,6 +17,8 @@ public enum StreamOpening: Hashable, Sendable, WireCoded {
   case lease(TradeID, service: String)
   /// The stream that the receiver has asked for.
   case ticket(StreamTicket)
+  /// The market's network file, for a node that is joining.
+  case networkFile
 
   /// The longest encoding in bytes.
   public static let maximumBytes = 64
@@ -31,13 +33,18 @@ public enum StreamOpening: Hashable, Sendable, WireCoded {
       wire.service = service
     case .ticket(let ticket):
       wire.ticket = .init(ticket.bytes)
+    case .networkFile:
+      wire.networkFile = true
     }
     return wire
   }
 
   /// Reads an opening.
   public init(wire: WireStreamOpening) throws(DocumentError) {
-    if wire.trade.isEmpty, wire.service.isEmpty {
+    if wire.networkFile {
+      self = .networkFile
+      guard wire == self.wire else { throw .field("network_file", value: "with other fields", allowed: "alone") }
+    } else if wire.trade.isEmpty, wire.service.isEmpty {
       self = .ticket(try Field.identifier(wire.ticket, "ticket"))
     } else {
       guard wire.ticket.isEmpty else { throw .field("ticket", value: "given", allowed: "none beside a lease") }

@@ -239,6 +239,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var predecessors: [String]?
   /// Of a node without peers, those of the nodes to start from that it does not reach; nil otherwise.
   public var unreached: [UnreachedPeerDocument]?
+  /// How many GPU classes have open orders that only a newer version can show; nil if there are none.
+  public var unknownClasses: Int?
   /// What waits in the node, by queue.
   public var queues: [QueueDocument]?
   /// How much the node does in a second.

@@ -47,6 +47,8 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   public var priceTickMicros: Int64
   /// The GPUs of an order, and its smallest piece, are multiples of it.
   public var lotGpus: Int64
+  /// True if the market takes its classes from the catalogue, so that updates add more; nil otherwise.
+  public var hasCatalogue: Bool?
 
   /// A network with the given facts.
   public init(

@@ -1,3 +1,5 @@
+import Market
+
 /// The one rule that gives a GPU its class, for `devices`, the provider's node and the renter's check.
 ///
 /// A GPU is in a class only if model, interface and memory all agree. A similar product gets no class.
@@ -16,7 +18,9 @@ public enum GPUClassMatching {
       .filter { isSameSize(memoryMiB, as: $0) }
       .map { Comparison(gpu, memoryMiB: memoryMiB, with: $0) }
       .filter { $0.mismatch == nil }
-    let candidates = Array(matches)
+    // A market's custom class keeps its GPUs when the catalogue later gains the same model.
+    let custom = Array(matches.filter { $0.gpuClass.id.hasPrefix(GPUCatalogue.customPrefix) })
+    let candidates = custom.isEmpty ? Array(matches) : custom
     // The name does not say which interface the board has, and the market distinguishes them.
     guard Set(candidates.map(\.className.interfaces)).count == 1 else { return nil }
     return candidates.min { $0.memoryDistance < $1.memoryDistance }?.gpuClass.id
@@ -44,7 +48,8 @@ public enum GPUClassMatching {
   private static func remedy(for gpu: GPUName) -> String {
     if gpu.isMIGInstance { return "To sell the whole GPU, turn MIG off with `nvidia-smi -mig 0`." }
     if gpu.isVirtualGPU { return "To sell the whole GPU, pass it through to this machine instead of using vGPU." }
-    return "To sell it, join or start a market whose network file has a class for it."
+    return "To sell it, join or start a market whose network file has a class for it. "
+      + "In a market that uses the GPU catalogue, a software update may add one."
   }
 
   /// Allows a tenth more or less, because error correction takes about a sixteenth of some boards' memory.

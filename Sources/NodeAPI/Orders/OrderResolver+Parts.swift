@@ -75,7 +75,7 @@ extension OrderResolver {
       guard ids.count == 1 else {
         throw .field("gpu_classes", value: "\"\(any)\" and others", allowed: "\"\(any)\" alone, or class ids")
       }
-      return GPUClassList(genesis.gpuClasses.indices.map { GPUClassIndex(UInt16($0)) })
+      return GPUClassList(genesis.gpuClassIndices)
     }
     var classes: [GPUClassIndex] = []
     for id in ids { classes.append(try gpuClass(id)) }

@@ -19,6 +19,7 @@ extension DocumentText {
     for peer in status.unreached ?? [] { line("", "\(peer.address) is not reached: \(peer.why)", .yellow) }
     line("book", status.bookDigest)
     line("", "\(Self.count(status.orders, "open order")) as of \(time.short(milliseconds: status.bookTimeMs))")
+    if let count = status.unknownClasses { line("", Self.updateAdvice(unknownClasses: count), .yellow) }
     let frozen = status.frozenFeeds == 0 ? "" : ", \(Self.count(status.frozenFeeds, "feed")) frozen for fraud"
     let pruned = status.prunedEntries == 0 ? "" : " (\(status.prunedEntries) of them pruned)"
     line(

@@ -42,9 +42,12 @@ public struct DocumentText: Sendable {
 
   func price(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency) per GPU-hour" }
 
-  /// `a or b`; `any class` for all of the network's.
+  /// `a or b`; `any class` for all of the network's. A long list is cut short: a bid for any class from a node with
+  /// another catalogue names dozens.
   func classes(_ ids: [String], separator: String = " or ") -> String {
-    ids.count > 1 && ids.count == classCount ? "any class" : ids.joined(separator: separator)
+    if ids.count > 1, ids.count == classCount { return "any class" }
+    let shown = ids.count > 12 ? ids.prefix(2) + ["\(ids.count - 2) others"] : ids[...]
+    return shown.joined(separator: separator)
   }
 
   /// The length of a span, such as `3h`.

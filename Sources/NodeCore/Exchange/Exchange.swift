@@ -49,7 +49,7 @@ struct Exchange: Sendable {
     self.ledger = ledger
     self.seed = seed
     book = OrderBook(
-      classVRAMMiB: genesis.gpuClasses.map { UInt32(clamping: $0.vramMiB) }, own: own,
+      classVRAMMiB: genesis.classVRAMMiB, own: own,
       slotsPerHour: 3_600_000 / genesis.slotMilliseconds, seed: seed)
   }
 

@@ -190,9 +190,11 @@ extension NodeCore {
     exchange.book.order(id).map { $0.body.expiry > time } ?? false
   }
 
-  /// The terms that follow from a match; nil if the total is too large, which the genesis's limits rule out.
+  /// The terms that follow from a match; nil if the total is too large, which the genesis's limits rule out, or if the
+  /// own order was placed by a version that knows more GPU classes than this one.
   mutating func terms(for match: Match, at time: Timestamp) -> Terms? {
-    guard let offer = exchange.book.order(match.offer), let bid = exchange.book.order(match.bid),
+    guard genesis.knowsClass(at: match.gpuClass),
+      let offer = exchange.book.order(match.offer), let bid = exchange.book.order(match.bid),
       let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
     else { return nil }
     let maker = match.maker == match.offer ? offer.owner : bid.owner

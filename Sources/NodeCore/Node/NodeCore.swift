@@ -139,6 +139,7 @@ public struct NodeCore: Sendable {
       gossip.received(message, on: connection, now: now, into: &gossipEffects)
     case .dialed(let address, let node): gossip.dialed(address, node: node, now: now)
     case .dialFailed(let address, let isOwn): gossip.dialFailed(address, isOwn: isOwn, now: now, into: &gossipEffects)
+    case .join(let address): gossip.join(through: address, now: now, into: &gossipEffects)
     case .verified(let entry, let result): verified(entry, result, now: now, into: &effects)
     case .unchecked(let entry): gossip.unchecked(entry, now: now, into: &gossipEffects)
     case .proofVerified(let proof, let peer, let isValid):

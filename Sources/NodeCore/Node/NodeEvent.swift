@@ -34,6 +34,8 @@ public enum NodeEvent: Sendable {
   case dialed(PeerAddress, node: NodeID)
   /// An attempt to connect has failed; `isOwn` if the address is this node's own.
   case dialFailed(PeerAddress, isOwn: Bool)
+  /// The node's owner has added a bootstrap address.
+  case join(through: PeerAddress)
   /// An entry has been checked: its operations, or why it is invalid.
   case verified(SignedEntry, Result<[Operation], EntryFault>)
   /// An entry was dropped without a check, because the peer that sent it had sent an invalid one.

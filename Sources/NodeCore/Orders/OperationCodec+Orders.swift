@@ -31,10 +31,10 @@ extension OperationCodec {
   func bid(
     _ wire: BidFields, _ gpuClasses: [UInt32], _ requirements: Requirements, index: Int, at time: Timestamp
   ) throws(OperationError) -> Bid {
-    guard gpuClasses.count <= genesis.gpuClasses.count else {
+    guard gpuClasses.count <= genesis.classNumberCount else {
       throw .field(
         index: index, name: "gpu_classes", value: "\(gpuClasses.count) classes",
-        allowed: "at most \(genesis.gpuClasses.count)")
+        allowed: "at most \(genesis.classNumberCount)")
     }
     var classes: [GPUClassIndex] = []
     for position in gpuClasses { classes.append(try gpuClass(position, index)) }
@@ -198,9 +198,9 @@ extension OperationCodec {
   }
 
   private func gpuClass(_ position: UInt32, _ index: Int) throws(OperationError) -> GPUClassIndex {
-    guard let narrow = UInt16(exactly: position), genesis.hasClass(at: GPUClassIndex(narrow)) else {
+    guard let narrow = UInt16(exactly: position), genesis.allowsClass(at: GPUClassIndex(narrow)) else {
       throw .field(
-        index: index, name: "gpu_class", value: "\(position)", allowed: "0 to \(genesis.gpuClasses.count - 1)")
+        index: index, name: "gpu_class", value: "\(position)", allowed: "0 to \(genesis.classNumberCount - 1)")
     }
     return GPUClassIndex(narrow)
   }

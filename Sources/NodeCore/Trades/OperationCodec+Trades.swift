@@ -64,7 +64,7 @@ extension OperationCodec {
     }
     let terms: Terms
     do { terms = try Terms(decoding: bytes) } catch { throw .trade(index: index, error) }
-    guard genesis.gpuClass(named: terms.gpuClass) != nil else {
+    guard genesis.allowsClass(named: terms.gpuClass) else {
       throw .field(
         index: index, name: "gpu_class", value: "\"\(terms.gpuClass)\"", allowed: "a class of the network")
     }

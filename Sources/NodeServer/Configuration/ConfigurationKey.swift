@@ -78,7 +78,7 @@ package struct ConfigurationKey: Hashable, Sendable {
 extension ConfigurationKey {
   package static let listen = ConfigurationKey(
     name: "listen", kind: .address, standard: nil, allowed: "HOST:PORT, such as 127.0.0.1:47100 or [::1]:47100",
-    summary: "The address to accept peers on; without it a loopback address")
+    summary: "The address to accept peers on; without it the node chooses one that suits the market")
   package static let advertise = ConfigurationKey(
     name: "advertise", kind: .host, standard: nil, allowed: "a host name or an address without a port",
     summary: "The host under which others reach this node, when it is behind NAT")
@@ -149,7 +149,7 @@ extension ConfigurationKey {
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.
-  static let otherVariables = ["P2PNODE_DATA", "P2PNODE_PASSPHRASE", "P2PNODE_TOKEN"]
+  static let otherVariables = ["P2PNODE_CATALOGUE_SIZE", "P2PNODE_DATA", "P2PNODE_PASSPHRASE", "P2PNODE_TOKEN"]
 
   /// All settings of a market with these GPU classes.
   static func all(classes: [String]) -> [ConfigurationKey] {

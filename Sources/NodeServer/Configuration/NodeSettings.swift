@@ -62,10 +62,10 @@ package struct NodeSettings: Equatable, Sendable {
         offers.attributes.numbers[number] = UInt32(clamping: try layers.number(key) ?? 0)
       }
     }
-    for (index, gpuClass) in genesis.gpuClasses.enumerated() {
+    for (index, gpuClass) in zip(genesis.gpuClassIndices, genesis.gpuClasses) {
       let key = ConfigurationKey.minimumPrice.forClass(gpuClass.id)
       guard let price = try layers.price(key, genesis: genesis) else { continue }
-      offers.minimumPrices[GPUClassIndex(UInt16(index))] = price
+      offers.minimumPrices[index] = price
     }
   }
 }

@@ -42,8 +42,7 @@ struct EventCollector: Sendable {
     core.notesChanges = true
     _ = core.takeChanges()
     self = EventCollector()
-    for index in core.genesis.gpuClasses.indices {
-      let gpuClass = GPUClassIndex(UInt16(index))
+    for gpuClass in core.genesis.gpuClassIndices {
       for side in [Side.offer, .bid] {
         for id in core.book.restingOrders(gpuClass: gpuClass, side: side) { shown[id, default: []].append(gpuClass) }
       }
@@ -147,7 +146,7 @@ struct EventCollector: Sendable {
     if let state = builder.core.book.state(of: id), state.isOpen, !state.order.body.timeInForce.isImmediate,
       state.order.body.expiry > builder.now
     {
-      now = Array(state.order.body.gpuClasses)
+      now = state.order.body.gpuClasses.filter(genesis.knowsClass)
       let document = builder.order(state.order, state: nil)
       for gpuClass in now {
         news.append(.book(BookEventDocument(gpuClass: genesis.gpuClass(at: gpuClass).id, order: document)))

@@ -11,6 +11,8 @@ package struct DataDirectory: Hashable, Sendable {
 
   /// The copy of the network's genesis file.
   package var networkFile: String { file("network.json") }
+  /// The addresses from `join` and `network create`, an optional file.
+  package var addressesFile: String { file("addresses.json") }
   /// The encrypted identity.
   package var identityFile: String { IdentityFile.path(inDirectory: path) }
   /// The settings, an optional file.
@@ -40,11 +42,18 @@ package struct DataDirectory: Hashable, Sendable {
     }
   }
 
-  /// The market whose genesis file `init` copied here.
+  /// The market whose genesis file is here.
   package func genesis() throws -> Genesis {
     guard let bytes = try? InputFile.read(networkFile, limit: Genesis.maximumFileBytes) else {
       throw NodeStartError.noNode(path)
     }
-    return try Genesis(file: bytes)
+    return try Genesis(file: bytes, catalogueSize: try Self.catalogueSize())
+  }
+
+  /// `P2PNODE_CATALOGUE_SIZE`, with which a node knows only the first classes of the catalogue, like an older version.
+  private static func catalogueSize() throws(NodeStartError) -> Int {
+    guard let text = ProcessInfo.processInfo.environment["P2PNODE_CATALOGUE_SIZE"], !text.isEmpty else { return .max }
+    guard let size = Int(text), size >= 1 else { throw .catalogueSize(text) }
+    return size
   }
 }

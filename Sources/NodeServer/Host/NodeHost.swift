@@ -74,13 +74,15 @@ package struct NodeHost {
     let lock = try DirectoryLock(directory: directory.path)
     defer { withExtendedLifetime(lock) {} }
     let socketPath = try NodeSocket.path(inDataDirectory: directory.path)
+    let addresses = try MarketAddresses(in: directory)
     let passphrase = try options.passphrase()
     let store = try KeyRotation.openStore(of: directory, genesis: genesis)
     let identity = try IdentityFile.load(fromDirectory: directory.path, passphrase: passphrase)
     let memory = try MachineMemory(of: identity.nodeID)
     let origin = try StoreOrigin(of: store, node: identity.nodeID, in: directory, memory: memory)
     let runtime = NodeRuntime(
-      configuration: configuration(genesis: genesis, identity: identity, store: origin), store: store,
+      configuration: configuration(genesis: genesis, addresses: addresses, identity: identity, store: origin),
+      store: store,
       directory: directory, memory: memory, logger: logger, instruments: instruments)
 
     for warning in settings.warnings {
@@ -95,7 +97,10 @@ package struct NodeHost {
     let transport = Transport(
       identity: identity, network: genesis.networkID, eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
       logger: logger, delegate: runtime)
-    let endpoint = try await listen(on: transport, genesis: genesis)
+    let plan = ListenPlan(
+      listen: settings.listen, own: addresses.own, bootstrap: addresses.bootstrap(of: genesis),
+      isThisMachine: { $0 == settings.advertise || LocalHost.contains($0) })
+    let endpoint = try await listen(on: transport, at: plan.candidates)
     let listening = HostPort(host: endpoint.host, port: endpoint.port)
     let known = try store.addresses().compactMap { PeerAddress($0) }
     let leases = try await leases(of: runtime, identity: identity, origin: origin, over: transport)
@@ -104,13 +109,13 @@ package struct NodeHost {
     unlink(directory.accessFile)
     try await serve(
       runtime, leases, transport: transport, genesis: genesis, listening: listening, known: known,
-      socketPath: socketPath,
+      isBootstrap: addresses.own != nil || genesis.bootstrap.contains(listening.description), socketPath: socketPath,
       hangups: hangups)
   }
 
   private func serve(
     _ runtime: NodeRuntime, _ leases: LeaseRuntime, transport: Transport, genesis: Genesis, listening: HostPort,
-    known: [PeerAddress],
+    known: [PeerAddress], isBootstrap: Bool,
     socketPath: String, hangups: UnixSignalsSequence
   ) async throws {
     let stop = StopTrigger()
@@ -118,7 +123,7 @@ package struct NodeHost {
       leases: leases, command: settings.notifyCommand, directory: options.directory, logger: logger)
     let operations = NodeOperations(
       runtime: runtime, instruments: instruments, notices: notices, log: log, directory: options.directory.path,
-      isBootstrap: genesis.bootstrap.contains(listening.description))
+      isBootstrap: isBootstrap)
     let status = StatusSource(
       networkName: genesis.name, listen: listening.description, startedAt: NodeRuntime.now, operations: operations)
     let standing = try StandingRuntime(
@@ -237,28 +242,27 @@ package struct NodeHost {
     ]
   }
 
-  private func configuration(genesis: Genesis, identity: Identity, store: StoreOrigin) -> NodeConfiguration {
+  private func configuration(genesis: Genesis, addresses: MarketAddresses, identity: Identity, store: StoreOrigin)
+    -> NodeConfiguration
+  {
     let bootstrap =
       settings.peers.isEmpty
-      ? genesis.bootstrap.compactMap { PeerAddress($0) }
+      ? addresses.bootstrap(of: genesis)
       : settings.peers.compactMap { PeerAddress($0.description) }
     return NodeConfiguration(
       genesis: genesis, identity: identity, agent: "p2pnode \(Version.current)", listenPort: 0,
-      advertisedHost: settings.advertise, bootstrap: bootstrap,
+      advertisedHost: settings.advertise ?? addresses.own?.host, bootstrap: bootstrap,
       seed: Sodium.randomBytes(count: 8).reduce(0) { $0 << 8 | UInt64($1) }, keepsHistory: settings.keepsHistory,
       store: store)
   }
 
-  private func listen(on transport: Transport, genesis: Genesis) async throws -> Endpoint {
-    if let listen = settings.listen { return try await transport.listen(host: listen.host, port: listen.port) }
-    // On a market of one machine, the first node listens where the others look for peers.
-    let bootstrap = genesis.bootstrap.compactMap { HostPort($0) }.first
-    if let bootstrap, bootstrap.isLoopback,
-      let endpoint = try? await transport.listen(host: bootstrap.host, port: bootstrap.port)
-    {
-      return endpoint
+  /// Listens on the first of the addresses that is free.
+  private func listen(on transport: Transport, at candidates: [HostPort]) async throws -> Endpoint {
+    for address in candidates.dropLast() {
+      if let endpoint = try? await transport.listen(host: address.host, port: address.port) { return endpoint }
     }
-    return try await transport.listen(host: "127.0.0.1", port: 0)
+    guard let last = candidates.last else { preconditionFailure("a plan has an address") }
+    return try await transport.listen(host: last.host, port: last.port)
   }
 
   /// Removes the socket that a killed process may have left. The directory's lock shows that nobody uses it.

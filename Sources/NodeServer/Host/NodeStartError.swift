@@ -14,11 +14,13 @@ package enum NodeStartError: Error, CustomStringConvertible {
   case remoteHTTP(String)
   /// A file that nobody else may read cannot be written.
   case privateFile(path: String, why: String)
+  /// The variable that limits the GPU catalogue is not a number.
+  case catalogueSize(String)
 
   package var description: String {
     switch self {
     case .noNode(let path):
-      "\(path) holds no node; make one with: p2pnode init --network NETWORK.json --data \(path.shellWord)"
+      "\(path) holds no node; make one with: p2pnode join INVITATION --data \(path.shellWord)"
     case .keyInUse(let path):
       "a node with this key runs already, on \(path): this directory is a copy. Two nodes with one key are taken for a "
         + "fraud. Use that one, or make another node with: p2pnode init"
@@ -27,6 +29,7 @@ package enum NodeStartError: Error, CustomStringConvertible {
     case .remoteHTTP(let address):
       "--http is \(address), which other machines reach, and the API is not encrypted; allowed: an address of this machine "
         + "alone, such as 127.0.0.1:8080, or --http-allow-remote as well, behind something that encrypts"
+    case .catalogueSize(let text): "P2PNODE_CATALOGUE_SIZE is \"\(text)\"; allowed: a whole number from 1"
     case .privateFile(let path, let why): "writing \(path): \(why)"
     }
   }

@@ -23,7 +23,9 @@ extension LeaseRuntime {
       return true
     }
     opener = StreamOpener(transport: transport, routes: self, tickets: tickets)
-    server = StreamServer(gate: self, workerSocket: worker?.path, tickets: tickets, logger: logger)
+    server = StreamServer(
+      gate: self, workerSocket: worker?.path, tickets: tickets, networkFile: NetworkFileServer(file: node.genesis.file),
+      logger: logger)
     followProgress()
   }
 

@@ -12,6 +12,7 @@ final class NodeOperations: Service {
   let configurationTrouble = TroubleNote()
   let notices: NoticeRuntime
   let probe: WriterProbe
+  let directory: String
   private let runtime: NodeRuntime
   private let log: NodeLog
   private let machine: MachineFigures
@@ -27,6 +28,7 @@ final class NodeOperations: Service {
     isBootstrap: Bool
   ) {
     self.notices = notices
+    self.directory = directory
     self.runtime = runtime
     self.instruments = instruments
     self.log = log

@@ -9,7 +9,7 @@ import Transport
 /// addresses are hearsay, and many of them are dead.
 final class DialFailures: Sendable {
   private let network: NetworkID
-  private let addresses: [PeerAddress]
+  private let addresses: Mutex<[PeerAddress]>
   private let reasons = Mutex<[PeerAddress: String]>([:])
 
   /// - Parameters:
@@ -17,13 +17,18 @@ final class DialFailures: Sendable {
   ///   - addresses: the nodes to start from.
   init(network: NetworkID, addresses: [PeerAddress]) {
     self.network = network
-    self.addresses = addresses
+    self.addresses = Mutex(addresses)
+  }
+
+  /// Adds a node to start from, ahead of the others.
+  func add(_ address: PeerAddress) {
+    addresses.withLock { if !$0.contains(address) { $0.insert(address, at: 0) } }
   }
 
   /// The addresses that the last dial did not reach, in their order; nil without any.
   var documents: [UnreachedPeerDocument]? {
     let reasons = reasons.withLock { $0 }
-    let unreached = addresses.compactMap { address in
+    let unreached = addresses.withLock { $0 }.compactMap { address in
       reasons[address].map { UnreachedPeerDocument(address: address.description, why: $0) }
     }
     return unreached.isEmpty ? nil : unreached
@@ -36,15 +41,19 @@ final class DialFailures: Sendable {
   ///
   /// - Returns: whether this is news.
   func failed(_ address: PeerAddress, _ error: TransportError) -> Bool {
-    guard addresses.contains(address) else { return false }
+    guard addresses.withLock({ $0.contains(address) }) else { return false }
     let why = reason(error)
     return reasons.withLock { $0.updateValue(why, forKey: address) != why }
   }
 
   private func reason(_ error: TransportError) -> String {
+    guard case .handshakeFailed(_, .handshakeRefused(.authenticationFailed)) = error else { return Self.reason(error) }
+    return "it is in another network than this node, whose network's id is \(network)"
+  }
+
+  /// Why a dial failed, without the address.
+  static func reason(_ error: TransportError) -> String {
     switch error {
-    case .handshakeFailed(_, .handshakeRefused(.authenticationFailed)):
-      "it is in another network than this node, whose network's id is \(network)"
     case .handshakeFailed(_, .closedByPeer), .handshakeFailed(_, .connectionReset):
       "it refuses the connection: perhaps it has as many as it takes"
     case .handshakeFailed(_, let reason): reason.description

@@ -237,7 +237,7 @@ actor StandingRuntime {
   func imposePolicy() async {
     let earnings = idleEarnings(settings, polled: earnings.value)
     var policy = policy
-    for gpuClass in genesis.gpuClasses.indices.map({ GPUClassIndex(UInt16($0)) }) {
+    for gpuClass in genesis.gpuClassIndices {
       policy.idlePrices[gpuClass] = earnings[gpuClass].map(Price.init)
     }
     policy.shedUntil = shedUntil.map { genesis.slot(startingFrom: $0) }

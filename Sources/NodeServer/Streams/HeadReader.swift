@@ -164,7 +164,8 @@ extension Channel {
     try await close(mode: .output)
   }
 
-  private func head<Head: Sendable>(
+  /// Waits until `parse` finds what it needs in the bytes so far.
+  func head<Head: Sendable>(
     within seconds: Int64, after question: ByteBuffer? = nil,
     parse: @escaping @Sendable (inout ByteBuffer) throws -> Head?
   ) async throws -> Head {

@@ -21,12 +21,18 @@ struct StreamServer: Sendable {
   private let gate: any LeaseGate
   private let workerSocket: String?
   private let tickets: StreamTickets
+  private let networkFile: NetworkFileServer?
   private let logger: Logger
 
   /// - Parameters:
   ///   - workerSocket: the path of the worker's socket; nil when this machine has no worker.
   ///   - tickets: the streams that this node has asked others to open.
-  init(gate: any LeaseGate, workerSocket: String?, tickets: StreamTickets, logger: Logger) {
+  ///   - networkFile: answers nodes that are joining; nil refuses them.
+  init(
+    gate: any LeaseGate, workerSocket: String?, tickets: StreamTickets, networkFile: NetworkFileServer? = nil,
+    logger: Logger
+  ) {
+    self.networkFile = networkFile
     self.gate = gate
     self.workerSocket = workerSocket
     self.tickets = tickets
@@ -40,6 +46,9 @@ struct StreamServer: Sendable {
         switch try await Self.opening(on: stream) {
         case .lease(let trade, let service): await serve(service, of: trade, on: stream, to: node)
         case .ticket(let ticket): tickets.arrived(stream, from: node, with: ticket)
+        case .networkFile:
+          guard let networkFile else { throw StreamError.refused("this node does not serve its network file") }
+          try await networkFile.serve(on: stream)
         }
       } catch {
         await refuse(stream, to: node, error)

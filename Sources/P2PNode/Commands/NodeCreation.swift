@@ -15,26 +15,39 @@ enum NodeCreation {
     /// What tells the network file from the same text as plain UTF-8; nil when nothing does.
     let peculiarity: String?
     /// Whether the identity is that of a file that was there: a node that is restored or moved from its key alone.
-    var isRestored = false
+    let isRestored: Bool
+
+    init(node: NodeID, genesis: Genesis, isRestored: Bool) {
+      self.node = node
+      self.isRestored = isRestored
+      network = genesis.networkID
+      networkName = genesis.name
+      // Only in the first format does the id depend on the exact bytes.
+      peculiarity = genesis.format == .v1 ? PlainText.peculiarity(of: genesis.file) : nil
+    }
+  }
+
+  /// Reads a network file for a new node.
+  static func genesis(inFile path: String) throws(NodeCreationError) -> Genesis {
+    let bytes: [UInt8]
+    do { bytes = try InputFile.read(path, limit: Genesis.maximumFileBytes) } catch { throw .file(error) }
+    do { return try Genesis(file: bytes) } catch { throw .network(path: path, error) }
   }
 
   /// Creates a node in `directory`, which must be new or empty, or hold an identity without a network file.
   ///
   /// - Parameters:
+  ///   - source: where the network file came from, for errors.
   ///   - passphrase: asks for the passphrase of a new identity; called after all other checks.
   ///   - cost: the computing effort for one guess at the passphrase.
   static func create(
-    networkFile: String, directory: DataDirectory, passphrase: () throws(PassphraseError) -> SecretBytes,
-    cost: IdentityFile.Cost = .standard
+    _ genesis: Genesis, from source: String, addresses: MarketAddresses = MarketAddresses(), directory: DataDirectory,
+    passphrase: () throws(PassphraseError) -> SecretBytes, cost: IdentityFile.Cost = .standard
   ) throws(NodeCreationError) -> Created {
-    let bytes: [UInt8]
-    do { bytes = try InputFile.read(networkFile, limit: Genesis.maximumFileBytes) } catch { throw .file(error) }
-    let genesis: Genesis
-    do { genesis = try Genesis(file: bytes) } catch { throw .network(path: networkFile, error) }
     if access(directory.identityFile, F_OK) == 0, access(directory.networkFile, F_OK) != 0 {
-      return try restore(directory, bytes, genesis)
+      return try restore(directory, genesis, addresses)
     }
-    do { try genesis.checkClassNames() } catch { throw .network(path: networkFile, error) }
+    do { try genesis.checkClassNames() } catch { throw .network(path: source, error) }
     let isNew = try check(directory)
     let secret: SecretBytes
     do { secret = try passphrase() } catch { throw .passphrase(error) }
@@ -45,7 +58,8 @@ enum NodeCreation {
       guard chmod(directory.path, 0o700) == 0 else {
         throw .system("chmod", path: directory.path, errno: errno)
       }
-      try write(bytes, to: directory.networkFile)
+      try write(genesis.file, to: directory.networkFile)
+      try save(addresses, in: directory)
       do {
         try IdentityFile.create(identity, inDirectory: directory.path, passphrase: secret, cost: cost)
       } catch {
@@ -53,28 +67,32 @@ enum NodeCreation {
       }
     } catch {
       unlink(directory.networkFile)
+      unlink(directory.addressesFile)
       if isNew { rmdir(directory.path) }
       throw error
     }
-    return Created(
-      node: identity.nodeID, network: genesis.networkID, networkName: genesis.name,
-      peculiarity: PlainText.peculiarity(of: bytes))
+    return Created(node: identity.nodeID, genesis: genesis, isRestored: false)
   }
 
   /// Makes a node of the identity in `directory`, with whatever else is there.
   private static func restore(
-    _ directory: DataDirectory, _ network: [UInt8], _ genesis: Genesis
+    _ directory: DataDirectory, _ genesis: Genesis, _ addresses: MarketAddresses
   ) throws(NodeCreationError) -> Created {
     let node: NodeID
     do { node = try IdentityFile.nodeID(inDirectory: directory.path) } catch { throw .identity(error) }
-    do { try write(network, to: directory.networkFile) } catch {
+    do throws(NodeCreationError) {
+      try write(genesis.file, to: directory.networkFile)
+      try save(addresses, in: directory)
+    } catch {
       unlink(directory.networkFile)
       throw error
     }
-    return Created(
-      node: node, network: genesis.networkID, networkName: genesis.name,
-      peculiarity: PlainText.peculiarity(of: network),
-      isRestored: true)
+    return Created(node: node, genesis: genesis, isRestored: true)
+  }
+
+  private static func save(_ addresses: MarketAddresses, in directory: DataDirectory) throws(NodeCreationError) {
+    guard addresses != MarketAddresses() else { return }
+    do { try addresses.save(in: directory) } catch { throw .addresses("\(error)") }
   }
 
   /// Whether the directory has to be created; an existing one must be empty.
@@ -118,6 +136,8 @@ enum NodeCreationError: Error, Equatable, CustomStringConvertible {
   case passphrase(PassphraseError)
   /// The identity was not written.
   case identity(IdentityFileError)
+  /// The addresses were not written.
+  case addresses(String)
   /// A system call failed.
   case system(String, path: String, errno: Int32)
 
@@ -132,6 +152,7 @@ enum NodeCreationError: Error, Equatable, CustomStringConvertible {
     case .notDirectory(let path): "\(path) is not a directory; allowed: a new or empty directory"
     case .passphrase(let error): error.description
     case .identity(let error): error.description
+    case .addresses(let why): why
     case .system(let call, let path, let number): "\(call) failed on \(path): \(String(cString: strerror(number)))"
     }
   }

@@ -9,7 +9,7 @@ struct P2PNode: AsyncParsableCommand {
     commandName: "p2pnode",
     abstract: "A node of a peer-to-peer exchange for GPU time.",
     discussion: """
-      A first trade: init creates a node, run runs it, and from another terminal console trades on it. The other \
+      A first trade: join creates a node, run runs it, and from another terminal console trades on it. The other \
       commands do one thing each and leave; they take the same words as the console, such as
         p2pnode offer 8 h100-sxm-80g at 2.10 for 12h
       """,
@@ -20,7 +20,8 @@ struct P2PNode: AsyncParsableCommand {
     HelpSection(
       "Node",
       [
-        .command(InitCommand.self), .command(RunCommand.self), .command(ConfigCommand.self), .declared("stop"),
+        .command(JoinCommand.self), .command(NetworkCommand.self), .command(InitCommand.self),
+        .command(RunCommand.self), .command(ConfigCommand.self), .declared("stop"),
         .command(DashboardCommand.self), .command(KeyCommand.self), .command(WorkerCommand.self),
       ]),
     HelpSection(

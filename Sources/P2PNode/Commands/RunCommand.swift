@@ -10,9 +10,9 @@ struct RunCommand: AsyncParsableCommand {
     commandName: "run",
     abstract: "Run the node until it is stopped by ^C, by SIGTERM or by the stop command.",
     discussion: """
-      Without --listen the node listens on this machine only: on the network's first bootstrap address when that is a \
-      loopback address and free, otherwise on a port that the system chooses. To be reached by others, listen on an \
-      address that they can dial, such as --listen 0.0.0.0:47100.
+      Without --listen the node accepts peers on all interfaces, on the port given with --at when it was created, or \
+      else on port 47100 or the next free one. In a market whose bootstrap addresses are all loopback addresses, it \
+      listens on this machine only.
       """)
 
   @OptionGroup var data: DataOption

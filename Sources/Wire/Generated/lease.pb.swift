@@ -553,6 +553,9 @@ public nonisolated struct WireStreamOpening: Sendable {
   /// 32 bytes, and nothing else: the receiver has asked for this stream
   public var ticket: Data = Data()
 
+  /// alone: asks for the network file
+  public var networkFile: Bool = false
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -1315,7 +1318,7 @@ nonisolated extension WireEnd: SwiftProtobuf.Message, SwiftProtobuf._MessageImpl
 
 nonisolated extension WireStreamOpening: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".StreamOpening"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}service\0\u{1}ticket\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}service\0\u{1}ticket\0\u{3}network_file\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1326,6 +1329,7 @@ nonisolated extension WireStreamOpening: SwiftProtobuf.Message, SwiftProtobuf._M
       case 1: try { try decoder.decodeSingularBytesField(value: &self.trade) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.service) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.ticket) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.networkFile) }()
       default: break
       }
     }
@@ -1341,6 +1345,9 @@ nonisolated extension WireStreamOpening: SwiftProtobuf.Message, SwiftProtobuf._M
     if !self.ticket.isEmpty {
       try visitor.visitSingularBytesField(value: self.ticket, fieldNumber: 3)
     }
+    if self.networkFile != false {
+      try visitor.visitSingularBoolField(value: self.networkFile, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1348,6 +1355,7 @@ nonisolated extension WireStreamOpening: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs.trade != rhs.trade {return false}
     if lhs.service != rhs.service {return false}
     if lhs.ticket != rhs.ticket {return false}
+    if lhs.networkFile != rhs.networkFile {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

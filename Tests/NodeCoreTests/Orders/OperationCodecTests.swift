@@ -168,15 +168,19 @@ struct OperationCodecTests {
     }
   }
 
-  @Test("the largest legal operation fits the room that an entry keeps for one")
-  func largest() throws {
+  @Test("the largest legal operation fits the room that an entry keeps for one", arguments: GenesisFormat.allCases)
+  func largest(format: GenesisFormat) throws {
     let classes = (0..<1024).map {
       "{\"id\": \"c\($0)\", \"vendor\": \"v\", \"model\": \"m\", \"interface\": \"i\", \"vram_mib\": 1, "
         + "\"board_power_watts\": 1}"
     }
+    let ownFields =
+      switch format {
+      case .v1: "\"gpu_classes\": [\(classes.joined(separator: ","))]"
+      case .v2: "\"nonce\": \"00112233445566778899aabbccddeeff\""
+      }
     let file = """
-      {"format": "p2pnode-network-v1", "name": "largest", "currency": "USD", "slot_seconds": 1,
-       "gpu_classes": [\(classes.joined(separator: ","))],
+      {"format": "\(format.rawValue)", "name": "largest", "currency": "USD", "slot_seconds": 1, \(ownFields),
        "limits": {"skew_ms": 2000, "tick_ms": 5000, "proposal_ms": 6000, "retry_ms": 5000,
          "operations_per_entry": 256, "entry_bytes": 4096, "entries_per_second": 1000, "entry_burst": 5000,
          "open_orders_per_author": 100, "gpus_per_order": 1000000, "lot_gpus": 1, "price_micros": 1000000000,
@@ -200,7 +204,7 @@ struct OperationCodecTests {
     let time = Timestamp(milliseconds: Timestamp.maximum.milliseconds - 40_000_000_000)
     let first = large.slot(containing: time)
     let bid = Bid(
-      gpuClasses: GPUClassList((0..<OrderRules.maximumClasses).map { GPUClassIndex(UInt16(1023 - 63 + $0)) }),
+      gpuClasses: GPUClassList((0..<large.maximumClassesPerBid).map { GPUClassIndex(UInt16(512 + $0)) }),
       gpus: 1_000_000, durationSlots: 31_622_000, window: SlotRange(start: first, end: first + 31_622_000),
       price: Price(micros: 1_000_000_000), minimumGPUs: 1_000_000, requirements: Requirements(demands),
       expiry: time + 31_000_000_001, isPostOnly: true)

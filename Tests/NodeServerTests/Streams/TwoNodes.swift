@@ -42,11 +42,11 @@ struct StreamNode {
   let address: PeerAddress
   private let delegate = Delegate()
 
-  init(seed: UInt8) async throws {
+  init(seed: UInt8, network: NetworkID = NetworkID(word0: 1, word1: 0, word2: 0, word3: 0)) async throws {
     let identity = Identity(seed: [UInt8](repeating: seed, count: Identity.seedByteCount))
     id = identity.nodeID
     transport = Transport(
-      identity: identity, network: NetworkID(word0: 1, word1: 0, word2: 0, word3: 0),
+      identity: identity, network: network,
       eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: quietLogger, delegate: delegate)
     let port = try await transport.listen(host: "127.0.0.1", port: 0).port
     address = PeerAddress(host: "127.0.0.1", port: UInt16(port))
@@ -99,7 +99,7 @@ struct TwoNodes {
     ).listen()
   }
 
-  private struct Gate: LeaseGate {
+  struct Gate: LeaseGate {
     let renter: NodeID
     let refusal: String?
 

@@ -58,10 +58,9 @@ extension APIServer {
   /// The orders in the ladders of all classes.
   static func restingOrders(_ core: borrowing NodeCore, expiringAfter time: Timestamp) -> [OrderID] {
     var orders: [OrderID] = []
-    for index in core.genesis.gpuClasses.indices {
+    for gpuClass in core.genesis.gpuClassIndices {
       for side in [Side.offer, .bid] {
-        orders += core.book.restingOrders(
-          gpuClass: GPUClassIndex(UInt16(index)), side: side, expiringAfter: time)
+        orders += core.book.restingOrders(gpuClass: gpuClass, side: side, expiringAfter: time)
       }
     }
     return orders

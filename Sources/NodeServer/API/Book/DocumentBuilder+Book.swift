@@ -25,7 +25,7 @@ extension DocumentBuilder {
   /// Every class at a glance.
   func bookSummaries() -> [BookSummaryDocument] {
     let stale = core.ownersNotTaken(now: now)
-    return genesis.gpuClasses.indices.map { bookSummary(GPUClassIndex(UInt16($0)), stale: stale) }
+    return genesis.gpuClassIndices.map { bookSummary($0, stale: stale) }
   }
 
   private func bookSummary(_ gpuClass: GPUClassIndex, stale: Set<NodeID>) -> BookSummaryDocument {

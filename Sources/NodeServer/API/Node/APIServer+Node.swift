@@ -14,6 +14,7 @@ extension APIServer {
           return DocumentBuilder(core: core, now: now).peers(bookDigest: digest)
         })
     }
+    addJoiningRoutes(api)
     api.post("stop") { _, _ in
       requestStop()
       return try json(await status.document(runtime))

@@ -3,14 +3,27 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import OrderBook
 
 /// The network and the peers.
 extension DocumentBuilder {
   func network() -> NetworkDocument {
-    NetworkDocument(
+    var document = NetworkDocument(
       id: genesis.networkID.hex, name: genesis.name, currency: genesis.currency, slotMs: genesis.slotMilliseconds,
       gpuClasses: genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init),
       priceTickMicros: genesis.limits.priceTickMicros, lotGpus: Int64(genesis.limits.lotGPUs))
+    document.hasCatalogue = genesis.format == .v2 ? true : nil
+    return document
+  }
+
+  /// How many GPU classes have open orders although this version does not know them; nil if there are none.
+  func unknownClasses() -> Int? {
+    let count = genesis.unknownClassIndices.count { gpuClass in
+      [Side.offer, .bid].contains { side in
+        !core.book.restingOrders(gpuClass: gpuClass, side: side, expiringAfter: now, limit: 1).isEmpty
+      }
+    }
+    return count == 0 ? nil : count
   }
 
   func peers(bookDigest: Digest) -> [PeerDocument] {

@@ -35,6 +35,7 @@ struct StatusSource: Sendable {
       document.predecessors = predecessors.isEmpty ? nil : predecessors
       document.troubles = troubles.isEmpty ? nil : troubles
       document.waitsFor = core.obstacle(now: now)?.name
+      document.unknownClasses = DocumentBuilder(core: core, now: now).unknownClasses()
       document.ledger = ledger
       document.queues = figures.queues
       document.rates = rates

@@ -6,14 +6,24 @@ import { plural } from "../lib/text.js";
 import { link } from "../core/router.js";
 import { average, emptyLine, onView, panel, price } from "./ui.js";
 
+const isQuiet = (summary) =>
+  summary.offers + summary.bids === 0 && state.index.get(summary.gpu_class)?.value_micros === undefined;
+
+/** Classes with offers come first. Bids count less, since one bid for any class is in all of them. */
+const rank = (summary) => (summary.offers > 0 ? 0 : isQuiet(summary) ? 2 : 1);
+
 export function classesPanel() {
   const list = h("div", { class: "class-list" });
   const search = h("input", { type: "search", placeholder: "Class", "aria-label": "Find a class", class: "search" });
   const empty = emptyLine("summaries", "No such class.");
+  const update = h("p", {
+    class: "problem", role: "status", hidden: true,
+    text: "There are orders for GPU classes that this version does not know. Update p2pnode to see them.",
+  });
   const element = panel("Classes", { className: "classes", tools: [search] },
     h("div", { class: "class-head", "aria-hidden": "true" },
       ["Class", "Index", "Bid", "Ask"].map((text) => h("span", { text }))),
-    list, empty);
+    update, list, empty);
   const rows = keyedRows(list, (summary) => summary.gpu_class, () => {
     const cells = ["name", "index", "bid", "ask"].map((name) => h("span", { class: name }));
     const [name, index, bid, ask] = cells;
@@ -27,7 +37,7 @@ export function classesPanel() {
       setText(index, average(value?.value_micros));
       setText(bid, price(summary.best_bid_micros));
       setText(ask, price(summary.best_offer_micros));
-      setAttribute(row, "data-quiet", summary.offers + summary.bids === 0 && value?.value_micros === undefined);
+      setAttribute(row, "data-quiet", isQuiet(summary));
       const stale = (summary.stale_offers ?? 0) + (summary.stale_bids ?? 0);
       const silent = stale > 0 ? `; ${plural(stale, "order")} of silent owners left out` : "";
       const traded = value?.receipts ? `; ${plural(value.receipts, "receipt")} of ${plural(value.identities, "node")}` : "";
@@ -39,10 +49,12 @@ export function classesPanel() {
   const draw = () => {
     const wanted = search.value.trim().toLowerCase();
     const shown = state.summaries.filter((summary) => summary.gpu_class.includes(wanted));
-    rows(shown);
+    // Most of the catalogue is not traded in any one market.
+    rows(state.network?.has_catalogue ? shown.toSorted((a, b) => rank(a) - rank(b)) : shown);
+    setAttribute(update, "hidden", !state.status?.unknown_classes);
     empty.update(shown.length === 0);
   };
   search.addEventListener("input", draw);
-  onView("market", ["summaries", "index", "class", "network"], draw);
+  onView("market", ["summaries", "index", "class", "network", "status"], draw);
   return element;
 }

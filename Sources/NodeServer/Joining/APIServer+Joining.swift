@@ -1,0 +1,24 @@
+import Gossip
+import Hummingbird
+import NodeCore
+
+/// Telling a running node of addresses that `join` has added.
+extension APIServer {
+  /// The request carries no address, so a client of the API cannot make the node dial a host of its choice.
+  func addJoiningRoutes(_ api: RouterGroup<BasicRequestContext>) {
+    api.post("peers/reload") { _, _ in
+      let addresses: MarketAddresses
+      do throws(JoinError) {
+        addresses = try MarketAddresses(in: DataDirectory(path: status.operations.directory))
+      } catch {
+        throw Problem.notNow("The addresses cannot be read", error.description)
+      }
+      let others = addresses.joined.filter { $0 != addresses.own }
+      for address in others {
+        runtime.unreached.add(address)
+        runtime.post(.join(through: address))
+      }
+      return try json(others.map(\.description))
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import Gossip
+import Market
+import NodeAPI
+import NodeCrypto
+
+/// Why a market was not joined.
+package enum JoinError: Error, Equatable, CustomStringConvertible {
+  case notInvitation(String)
+  case badID(String)
+  case badAddress(String)
+  case unreachable(PeerAddress, why: String)
+  /// The node at the address is not in the invitation's market.
+  case otherMarket(PeerAddress)
+  case noFile(PeerAddress, why: String)
+  /// The file that the node sent is not that of the invitation's market.
+  case wrongFile(PeerAddress, why: String)
+  /// The data directory belongs to another market.
+  case directoryInUse(path: String, networkName: String)
+  /// The data directory's list of addresses cannot be read.
+  case badAddressFile(path: String, why: String)
+  /// The data directory has no address to put into an invitation.
+  case noAddress(NetworkID)
+
+  package var description: String {
+    switch self {
+    case .notInvitation(let text):
+      "\"\(text.excerpt)\" is not an invitation; allowed: HOST/ID or HOST:PORT/ID as `p2pnode network invite` prints it, "
+        + "or a network file"
+    case .badID(let text):
+      "the invitation's id is \"\(text.excerpt)\"; allowed: 64 hexadecimal digits. Check that you copied all of it"
+    case .badAddress(let text):
+      "\"\(text.excerpt)\" is not an address that others can dial; allowed: HOST or HOST:PORT, such as gpu.example.org"
+    case .unreachable(let address, let why):
+      "cannot reach \(address): \(why). Check that the node there is running and that TCP port \(address.port) is open"
+    case .otherMarket(let address):
+      "the node at \(address) is not in the market that the invitation names. Ask for the invitation again"
+    case .noFile(let address, let why):
+      "the node at \(address) did not send the network file: \(why). It may be busy or run an older version. "
+        + "You can also join with a copy of any member's network.json"
+    case .wrongFile(let address, let why):
+      "the node at \(address) sent a network file that does not match the invitation: \(why)"
+    case .directoryInUse(let path, let name):
+      "\(path) holds a node of another market, \"\(name)\". To join this one too, choose a new directory with --data"
+    case .badAddressFile(let path, let why): "\(path) is damaged: \(why). Remove it and run p2pnode join again"
+    case .noAddress(let network):
+      "no address of this market is known. Its invitation is HOST:PORT/\(network.hex), with the address of any member"
+    }
+  }
+}

@@ -1,0 +1,76 @@
+import ArgumentParser
+import Gossip
+import Market
+import NodeCrypto
+import NodeServer
+
+/// `p2pnode network`: starting a market, and inviting others to it.
+struct NetworkCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "network", abstract: "Create a market, or print the invitation to yours.",
+    subcommands: [Create.self, Invite.self])
+
+  /// `p2pnode network create`.
+  struct Create: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "create", abstract: "Create a market and its first node, and print the invitation.",
+      discussion: """
+        Run this on a machine that others can reach. Its node introduces members to each other and has no special \
+        rights. The market's name, currency and slot length cannot be changed later; its address can.
+        """)
+
+    @Argument(help: "The market's name.")
+    var name: String
+
+    @Option(
+      name: .customLong("at"),
+      help: ArgumentHelp(
+        "The address at which others reach this machine (default port: 47100).", valueName: "host[:port]"))
+    var address: String
+
+    @Option(help: ArgumentHelp("The currency of all prices (default: USD).", valueName: "code"))
+    var currency: String?
+
+    @Option(help: ArgumentHelp("The unit of delivery time (default: 60).", valueName: "seconds"))
+    var slotSeconds: Int64?
+
+    @OptionGroup var setup: NodeSetup
+
+    func run() async throws {
+      try await setup.reportingFailure(title: "The market was not created") {
+        let own = try Invitation.address(address)
+        let genesis = try Genesis(
+          name: name, nonce: Sodium.randomBytes(count: 16), currency: currency, slotSeconds: slotSeconds,
+          bootstrap: own.description)
+        var addresses = MarketAddresses()
+        addresses.own = own
+        try setup.createNode(in: genesis, from: name, addresses: addresses)
+      }
+    }
+  }
+
+  /// `p2pnode network invite`.
+  struct Invite: ReportingCommand {
+    private struct Document: Encodable {
+      let invitation: String
+      let network: String
+    }
+
+    static let configuration = CommandConfiguration(
+      commandName: "invite", abstract: "Print the invitation that others pass to p2pnode join.",
+      discussion: """
+        It names this node if it was given an address with --at, and otherwise the member that it last joined through.
+        """)
+
+    @OptionGroup var data: DataOption
+
+    @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
+    var isJSON = false
+
+    func perform() async throws {
+      let invitation = try MarketAddresses(in: data.directory).invitation(to: try data.directory.genesis())
+      let document = Document(invitation: invitation.description, network: invitation.network.hex)
+      try show(document, asJSON: isJSON, invitation.description)
+    }
+  }
+}
