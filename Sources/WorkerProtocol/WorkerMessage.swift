@@ -50,15 +50,17 @@ public enum LeaseOutcome: Hashable, Sendable {
   case prepared([LeasedGPUDocument])
   /// It cannot start yet. The node asks again.
   case busy(reason: String)
-  /// It cannot run.
+  /// The machine cannot run it.
   case failed(reason: String)
+  /// It cannot run, and the renter may have caused that. An older node reads it as ``failed(reason:)``.
+  case unrunnable(reason: String)
   /// It no longer runs, and its GPUs are free.
   case stopped(reason: String?)
 }
 
 extension WorkerMessage: Codable {
   private enum CodingKeys: CodingKey {
-    case lease, outcome, reason, gpus, running, status, meters, machine, uses
+    case lease, outcome, reason, gpus, running, status, meters, machine, uses, mayBeRenter
   }
 
   private enum OutcomeName: String, Codable {
@@ -89,7 +91,9 @@ extension WorkerMessage: Codable {
     switch name.flatMap(OutcomeName.init) {
     case .prepared: return .prepared(try fields.decode([LeasedGPUDocument].self, forKey: .gpus))
     case .busy: return .busy(reason: reason ?? "")
-    case .failed: return .failed(reason: reason ?? "")
+    case .failed:
+      let mayBeRenter = try fields.decodeIfPresent(Bool.self, forKey: .mayBeRenter) ?? false
+      return mayBeRenter ? .unrunnable(reason: reason ?? "") : .failed(reason: reason ?? "")
     case .stopped: return .stopped(reason: reason)
     case nil: return nil
     }
@@ -125,6 +129,9 @@ extension WorkerMessage: Codable {
     case .failed(let reason):
       try fields.encode(OutcomeName.failed, forKey: .outcome)
       try fields.encode(reason, forKey: .reason)
+    case .unrunnable(let reason):
+      try encode(.failed(reason: reason), into: &fields)
+      try fields.encode(true, forKey: .mayBeRenter)
     case .stopped(let reason):
       try fields.encode(OutcomeName.stopped, forKey: .outcome)
       try fields.encodeIfPresent(reason, forKey: .reason)
@@ -138,7 +145,7 @@ extension LeaseOutcome: CustomStringConvertible {
     switch self {
     case .prepared: "prepared"
     case .busy(let reason): "busy, \(reason)"
-    case .failed(let reason): "failed, \(reason)"
+    case .failed(let reason), .unrunnable(let reason): "failed, \(reason)"
     case .stopped(let reason?): "stopped, \(reason)"
     case .stopped(nil): "stopped"
     }

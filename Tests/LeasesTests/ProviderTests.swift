@@ -135,6 +135,13 @@ struct ProviderTests {
     }
   }
 
+  @Test("a provider does not sign its own fault for a container that the renter may have broken")
+  func unrunnable() {
+    var desk = desk(at: 0)
+    let end = desk.post(.sold(sale), .worker(sale.trade, .unrunnable("a bad key"))).sent?.providerClaim?.end
+    #expect(end?.fault == .renter && end?.note == "the renter's container does not start: a bad key")
+  }
+
   @Test("after a restart what runs is left running, and what does not is prepared on the same GPUs")
   func restart() {
     let kept = LeaseRecord(sale.countersigned())

@@ -1,3 +1,4 @@
+import Foundation
 import Testing
 import WorkerProtocol
 
@@ -39,9 +40,10 @@ struct WorkerCoreTests {
     var machine = try Machine.running(Self.lease("aaaaaaaa", gpus: 3))
     #expect(Self.outcomes(machine(.command(.prepare(Self.lease("bbbbbbbb", gpus: 2))))) == [.busy])
     #expect(Self.outcomes(machine(.command(.prepare(Self.lease("bbbbbbbb", gpus: 5))))) == [.failed])
-    for lease in [Self.lease("../../etc"), Self.lease(gpus: 0), Self.lease("cccccccc", image: "--privileged")] {
+    for lease in [Self.lease("../../etc"), Self.lease(gpus: 0)] {
       #expect(Self.outcomes(machine(.command(.prepare(lease)))) == [.failed])
     }
+    #expect(Self.outcomes(machine(.command(.prepare(Self.lease("cccccccc", image: "--privileged"))))) == [.unrunnable])
     #expect(machine.core.running == ["aaaaaaaa"])
   }
 
@@ -143,6 +145,22 @@ struct WorkerCoreTests {
       #expect(machine(.timer, after: WorkerCore.longestWait) == [.start(held)])
     }
     #expect(machine(.startFailed(held, .other("no runtime"))) == [.wipe("aaaaaaaa")])
+    #expect(Self.outcomes(machine(.wiped("aaaaaaaa"))) == [.failed])
+  }
+
+  @Test("a container that its renter has used and that no longer starts is not reported as the machine's failure")
+  func brokenByRenter() throws {
+    var machine = Machine()
+    let held = Self.held(Self.lease(), 1)
+    _ = machine(.kept([held]))
+    for _ in 0...WorkerCore.laterTries {
+      _ = machine(.startFailed(held, .other("/bin/sh is missing")))
+      _ = machine(.timer, after: WorkerCore.longestWait)
+    }
+    let report = try #require(machine(.wiped("aaaaaaaa")).first)
+    #expect(Self.outcomes([report]) == [.unrunnable])
+    let message = WorkerMessage.lease("aaaaaaaa", .unrunnable(reason: "why"))
+    #expect(try JSONDecoder().decode(WorkerMessage.self, from: JSONEncoder().encode(message)) == message)
   }
 
   @Test("the result of a start is not taken for that of a pause")

@@ -76,6 +76,10 @@ extension Lease {
     case .failed(let reason):
       work = .nothing
       end(.notPrepared, fault: .provider, note: reason, signer, now: now)
+    case .unrunnable(let reason):
+      work = .nothing
+      // This stays a claim and costs the renter nothing more. Signing its own fault would let renters smear a provider.
+      end(.givenUp, fault: .renter, note: "the renter's container does not start: \(reason)", signer, now: now)
     }
   }
 

@@ -51,8 +51,10 @@ public enum WorkerReport: Sendable {
   case prepared([LeasedGPU])
   /// The GPUs are not free yet.
   case busy
-  /// It cannot run, for this reason.
+  /// The machine cannot run it, for this reason.
   case failed(String)
+  /// It cannot run, for a reason that the renter may have caused.
+  case unrunnable(String)
   /// It does not run any more, whether the node or something else has stopped it.
   case stopped
 }

@@ -173,6 +173,9 @@ extension LeaseRuntime: LeaseDesk {
     case .ended(.windowOver): (nil, nil)
     case .failed(.windowOver): ("the machine could not be used before the lease's end", nil)
     case .ended(.agreed(let end)), .failed(.agreed(let end)): (text(end), true)
+    case .ended(.claimed(let end, .provider)) where end.reason == .givenUp && end.fault == .renter,
+      .failed(.claimed(let end, .provider)) where end.reason == .givenUp && end.fault == .renter:
+      ("the provider has ended it: \(end.note)", false)
     case .ended(.claimed(let end, let party)), .failed(.claimed(let end, let party)):
       (party == end.fault ? text(end) : "the \(party) says: \(text(end))", false)
     case .ended(.disputed(let provider, let renter)), .failed(.disputed(let provider, let renter)):

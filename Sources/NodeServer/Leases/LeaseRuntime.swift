@@ -186,6 +186,7 @@ extension WorkerReport {
     case .prepared(let gpus): self = .prepared(gpus.map(LeasedGPU.init))
     case .busy: self = .busy
     case .failed(let reason): self = .failed(reason)
+    case .unrunnable(let reason): self = .unrunnable(reason)
     case .stopped: self = .stopped
     }
   }

@@ -41,10 +41,21 @@ extension WorkerCore {
     // A renter can break its own container, which must not take the machine off the market.
     if entry.hasRun { machine.health.requestTrial() } else { machine.health.suspect() }
     guard entry.failedStarts < (entry.hasRun ? Self.laterTries : Self.firstTries) else {
-      return end(held.id, as: .failed(reason: failure.description), now: now, into: &effects)
+      return end(held.id, as: outcome(of: entry, after: failure), now: now, into: &effects)
     }
     leases[held.id]?.failedStarts += 1
     startLater(held.id, exits: entry.exits, now: now)
+  }
+
+  /// Whose failure it is that a lease does not start. The provider's goes into its public record, so a renter must not be
+  /// able to cause one.
+  private func outcome(of entry: Entry, after failure: StartFailure) -> LeaseOutcome {
+    let setup = entry.held.lease.setup
+    // An image that does not run has been replaced with the provider's own by now.
+    let hasRenterInterfered = entry.hasRun || setup.command != nil || setup.environment?.isEmpty == false
+    guard case .other = failure, hasRenterInterfered else { return .failed(reason: failure.description) }
+    if case .broken = machine.health.condition { return .failed(reason: failure.description) }
+    return .unrunnable(reason: failure.description)
   }
 
   /// A new lease's disk takes priority over files kept from ended leases. The oldest files go first.

@@ -137,7 +137,12 @@ struct WorkerCore: Sendable {
 
   /// - Returns: why the lease does not start; nil when it is accepted.
   private mutating func prepare(_ lease: WorkerLease, now: Int64, into effects: inout [WorkerEffect]) -> LeaseOutcome? {
-    do throws(LeaseProblem) { try lease.check(now: now) } catch { return .failed(reason: error.description) }
+    do throws(LeaseProblem) {
+      try lease.check(now: now)
+    } catch {
+      if case .setup = error { return .unrunnable(reason: error.description) }
+      return .failed(reason: error.description)
+    }
     if let drainRefusal { return drainRefusal }
     let known = entry(of: lease.lease) ?? lease.after.flatMap(entry)
     guard let known, known.phase != .closed else {
@@ -206,7 +211,7 @@ struct WorkerCore: Sendable {
     let id = entry.held.id
     switch entry.phase {
     // The node no longer counts it as a failure. It hears of the end when nothing is left.
-    case .wiping(.failed(let reason)), .wiping(.busy(let reason)):
+    case .wiping(.failed(let reason)), .wiping(.unrunnable(let reason)), .wiping(.busy(let reason)):
       leases[id]?.phase = .wiping(.stopped(reason: reason))
     case .wiping: break
     case .closed: effects.append(.report(.lease(lease, .stopped(reason: nil))))

@@ -3,7 +3,7 @@ import WorkerProtocol
 /// The parts of a message that tests look at, whatever its kind.
 extension WorkerMessage {
   enum OutcomeKind {
-    case prepared, busy, failed, stopped
+    case prepared, busy, failed, unrunnable, stopped
   }
 
   var outcome: OutcomeKind? {
@@ -11,6 +11,7 @@ extension WorkerMessage {
     case .lease(_, .prepared): .prepared
     case .lease(_, .busy): .busy
     case .lease(_, .failed): .failed
+    case .lease(_, .unrunnable): .unrunnable
     case .lease(_, .stopped): .stopped
     case .machine, .meters, .unknown: nil
     }
