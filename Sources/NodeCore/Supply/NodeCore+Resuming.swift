@@ -80,6 +80,28 @@ extension NodeCore {
     return .place(replacement)
   }
 
+  /// The offers that the node has placed by itself and that have to be suspended for a new offer of the owner's to fit the
+  /// machine; none if it fits as it is, or would not fit without them either.
+  ///
+  /// - Parameter relisted: the offers for the hours of leases that ended early.
+  public func offersGivingWay(to offer: Offer, relisted: Set<OrderID>, now: Timestamp) -> [OrderID] {
+    guard let installed = installedGPUs(of: offer.gpuClass), machine.availability.obstacle == nil,
+      promisedGPUs(with: offer, replacing: nil, at: now) > installed
+    else { return [] }
+    var yielding: [OrderID] = []
+    var staying: [OrderID: Offer] = [:]
+    for (id, other) in openOwnOffers(now: now) {
+      let competes = other.gpuClass == offer.gpuClass && other.window.common(with: offer.window) != nil
+      if competes, relisted.contains(id) || suspendedOfferIndex(of: id) != nil {
+        yielding.append(id)
+      } else {
+        staying[id] = other
+      }
+    }
+    let promised = machine.promised(with: offer, id: nil, besides: staying, from: genesis.slot(startingFrom: now))
+    return promised <= installed ? yielding : []
+  }
+
   /// Whether an own order is in the book, with something left or reserved.
   public func canStillSell(_ id: OrderID, now: Timestamp) -> Bool {
     let state = ownOrderState(id, now: now)?.state

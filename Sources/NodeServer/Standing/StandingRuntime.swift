@@ -82,6 +82,21 @@ actor StandingRuntime {
     try await inTurn { [suspender] in try await suspender.cancel(order) }
   }
 
+  /// The offers that the node has placed by itself, and that a new order of the owner's would displace.
+  func offersGivingWay(to command: OrderCommand) async throws -> [OrderID] {
+    guard case .place(.offer(let offer), _) = command, leases.worker != nil else { return [] }
+    let relisted = try leases.supply.relistedOffers()
+    return await node.read { core, now in core.offersGivingWay(to: offer, relisted: relisted, now: now) }
+  }
+
+  /// Suspends those offers, and returns them. An owner who offers the machine again after a drain must not be refused
+  /// because the node has done so first.
+  func makeRoom(for command: OrderCommand) async throws -> [OrderID] {
+    let offers = try await offersGivingWay(to: command)
+    if !offers.isEmpty { try await inTurn { [suspender] in try await suspender.makeRoom(bySuspending: offers) } }
+    return offers
+  }
+
   private func isOwnOffer(_ order: OrderID) async -> Bool {
     await node.read { core, now in core.ownOrderState(order, now: now)?.order.side == .offer }
   }

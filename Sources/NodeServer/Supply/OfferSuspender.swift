@@ -10,11 +10,15 @@ import NodeCrypto
 ///
 /// ``StandingRuntime`` makes one call at a time, so that the two never offer the same hours.
 actor OfferSuspender {
+  /// How long hours that were freed for an offer of the owner's are kept for it, in milliseconds.
+  private static let roomMilliseconds: Int64 = 5000
+
   private let node: NodeRuntime
   private let logger: Logger
   private var journal: SuspensionJournal
   /// The original offers for which a refusal has been logged.
   private var refused: Set<OrderID> = []
+  private var roomKeptUntil = Timestamp.zero
 
   /// - Throws: when the journal in the data directory cannot be read.
   init(node: NodeRuntime, directory: DataDirectory, logger: Logger) throws {
@@ -41,7 +45,9 @@ actor OfferSuspender {
         try await suspend(order.id)
       }
     }
-    for original in journal.offers.map(\.original) { try await resume(original, standing: standing) }
+    if NodeRuntime.now >= roomKeptUntil {
+      for original in journal.offers.map(\.original) { try await resume(original, standing: standing) }
+    }
     // Once the review finds nothing, proposals are no longer checked one by one.
     _ = await node.read { core, now in core.reviewOffers(now: now, yielding: standing).isEmpty }
   }
@@ -59,6 +65,14 @@ actor OfferSuspender {
     let offer = journal.offers[index]
     for order in offer.withdrawn + offer.currentReplacements.map(\.id) { try await cancelIfOpen(order) }
     try await change { $0.remove(at: index) }
+  }
+
+  /// Suspends offers so that the owner can place one for their hours. What still fits afterwards comes back.
+  func makeRoom(bySuspending offers: [OrderID]) async throws {
+    guard await canWrite() else { return }
+    try await recordUnrecordedReplacements()
+    for id in offers { try await suspend(id) }
+    roomKeptUntil = NodeRuntime.now + Self.roomMilliseconds
   }
 
   // MARK: Withdrawing

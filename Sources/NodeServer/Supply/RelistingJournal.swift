@@ -22,6 +22,8 @@ struct RelistingJournal: Sendable {
     }
   }
 
+  var trades: [TradeID] { leaseEnds.keys.compactMap { TradeID(hex: $0) } }
+
   func contains(_ trade: TradeID) -> Bool { leaseEnds[trade.hex] != nil }
 
   /// Adds a lease, forgets those whose windows are over, and writes the file.

@@ -76,6 +76,12 @@ final class SupplyRuntime: Sendable {
   /// Whether any released hours are still to be offered again.
   var hasHoursToRelist: Bool { state.withLock { !$0.awaitingRelisting.isEmpty } }
 
+  /// The offers that ``relist(except:)`` has placed, as far as the store still has their keys.
+  func relistedOffers() throws -> Set<OrderID> {
+    let keys = state.withLock { $0.journal.trades }.map { IdempotencyKey(relisting: $0).digest }
+    return Set(try keys.compactMap { try node.store.orderKey($0)?.order })
+  }
+
   /// Offers again what leases have released of offers that were placed by hand.
   ///
   /// - Parameter standingOffers: the orders that standing offers have placed. The planner sells those hours by itself.

@@ -80,6 +80,23 @@ struct SuspensionTests {
     try network.place(genesis.offer(gpus, at: 2, from: 600, until: 1200, minimumGPUs: minimumGPUs), on: provider)
   }
 
+  @Test("offers that came back by themselves give way to the owner's new one, and an offer placed by hand does not")
+  func givingWay() throws {
+    func givingWay(to gpus: Int32) throws -> [OrderID] {
+      guard case .offer(let new) = genesis.offer(gpus, at: 3, from: 600, until: 900) else { return [] }
+      return try provider.running().offersGivingWay(to: new, relisted: [], now: provider.time)
+    }
+    try offer(6)
+    #expect(try givingWay(to: 8).isEmpty)
+    try report(.down(reason: "drained"))
+    try follow()
+    try report()
+    #expect(try follow() == ["6 600-1200"])
+    #expect(try givingWay(to: 8) == openOffers().map(\.id))
+    #expect(try givingWay(to: 2).isEmpty, "it fits")
+    #expect(try givingWay(to: 9).isEmpty, "it would not fit anyway")
+  }
+
   private func buy(_ gpus: Int32, from start: Int64, until end: Int64) throws {
     try network.place(genesis.bid(gpus, at: 2, for: end - start, from: start, until: end), on: buyer)
     network.run(for: 5000)

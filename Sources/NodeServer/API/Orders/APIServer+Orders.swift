@@ -65,7 +65,9 @@ extension APIServer {
       do throws(Problem) {
         let command = try await placing(asked).get()
         if let token { try await tokens.reserve(command, ticket: ticket, for: token) }
+        let displaced = try await makeRoom(for: command)
         found = await doubts(about: command)
+        found.warnings += Self.warnings(displacing: displaced)
         return .success(command)
       } catch { return .failure(error) }
     }
@@ -86,6 +88,20 @@ extension APIServer {
         "another order was placed under this Idempotency-Key; allowed: the same request again, or a new key")
     case .unreadable(let why): throw Problem(.storeFailing(why))
     }
+  }
+
+  private func makeRoom(for command: OrderCommand) async throws(Problem) -> [OrderID] {
+    do {
+      return try await standing.makeRoom(for: command)
+    } catch {
+      throw Problem.notNow("The offer was not placed", "\(error)")
+    }
+  }
+
+  private static func warnings(displacing offers: [OrderID]) -> [String] {
+    guard !offers.isEmpty else { return [] }
+    let ids = offers.map { $0.short(10) }.joined(separator: ", ")
+    return ["this takes the hours of offers that the node had put back on sale by itself, which are suspended: \(ids)"]
   }
 
   /// The lease that a bid extends; nil for none.
@@ -117,10 +133,11 @@ extension APIServer {
   /// `POST /v1/check`: refuses what would be refused, and places nothing.
   private func check(_ request: OrderRequest) async throws -> Response {
     let command = try await placing(request).get()
-    if let refusal = await runtime.read({ core, now in core.refusal(ofTrying: command, now: now) }) {
+    let displaced = try await standing.offersGivingWay(to: command)
+    if displaced.isEmpty, let refusal = await runtime.read({ core, now in core.refusal(ofTrying: command, now: now) }) {
       throw Problem(refusal)
     }
-    var warnings = await doubts(about: command).warnings
+    var warnings = await doubts(about: command).warnings + Self.warnings(displacing: displaced)
     if case .place(.bid(let bid), let isApart) = command {
       let pieces = await quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces
       warnings += pieces.deliveryWarnings + pieces.creditWarnings
