@@ -1,6 +1,7 @@
 """Runs tasks on rented GPUs through a p2pnode on this machine, within the budget of a token.
 
-It calls the tools of `p2pnode mcp`, and takes their arguments: task, gpus, gpu_class, duration, at_most, image, near, outputs.
+It calls the tools of `p2pnode mcp`, and takes their arguments: task, gpus, gpu_class, duration, at_most, image,
+template, near, outputs, and what the machine must have: cores, ram, disk, bandwidth, driver, cuda, probed.
 """
 
 import json
@@ -21,7 +22,10 @@ class Node:
         self._variables = {"P2PNODE_TOKEN": token} if token else {}
 
     def quote(self, command=None, **arguments):
-        """What a task would cost, from whom, and when. Buys nothing."""
+        """What a task would cost, from whom, and when. Buys nothing.
+
+        `machine` and `terms` are from the provider's profile, and are missing when they are unknown.
+        """
         return json.loads(self._call("quote", command=command, **arguments))
 
     def launch(self, command=None, **arguments):

@@ -15,6 +15,8 @@ package struct Job: Codable, Hashable, Sendable {
     package let stepMs: Int64
     package var leases: [LeaseDocument] = []
     package var hasRun = false
+    /// Whether the provider's profile stated a disk that is large enough. The ready check holds it to that.
+    package var hasStatedDisk: Bool?
     /// How much of its log was fetched.
     package var logBytes = 0
     /// When it was left.

@@ -10,8 +10,14 @@ package struct JobTask: Codable, Hashable, Sendable {
     package var image: String?
     /// The template that the image is from. Offers that state a driver too old for it are left out.
     package var template: LeaseTemplate?
-    /// Only offers that state this driver or a later one are taken.
+    /// What the options of `launch` require. A machine must be known to have it.
+    package var required: MachineDemand?
+    /// Where jobs of earlier versions have stored their required driver.
     package var minimumDriver: DriverVersion?
+    /// The sizes in the task's file. A machine that does not state them is taken as a last resort, so that such a file
+    /// still runs where no provider has a profile.
+    package var millicores: Int64?
+    package var memoryBytes: Int64?
     package var diskBytes: Int64 = 0
     /// The most that all its GPUs may cost an hour.
     package var hourlyMicros: Int64?
@@ -23,12 +29,6 @@ package struct JobTask: Codable, Hashable, Sendable {
     package var rank = 0
 
     package init() {}
-
-    /// Whether an offer that states this driver will do. A template also accepts one that states none.
-    package func accepts(driver stated: String?) -> Bool {
-      guard let version = stated.flatMap({ DriverVersion($0) }) else { return minimumDriver == nil }
-      return [minimumDriver, template?.minimumDriver].compactMap { $0 }.allSatisfy { version >= $0 }
-    }
   }
 
   /// A local file or folder, and where it is on the machine.

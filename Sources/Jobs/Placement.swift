@@ -1,6 +1,6 @@
 /// Which machine gets a piece of work done for the least, when time and risk count as well as the price.
 ///
-/// Offers say nothing of bandwidth or of the images that a machine has, so the figures below are assumptions.
+/// The speed between a renter and a machine is not known in advance, so the figures below are assumptions.
 package struct Placement {
   /// How far a machine is from where the renter wants it.
   package enum Distance: Int, Sendable {

@@ -65,6 +65,11 @@ public struct APIRoute<Answer: Decodable & Sendable>: Sendable {
     Self(target: "invoices/\(month)" + (node.map { "?node=\(part($0))" } ?? ""))
   }
 
+  /// `GET /v1/profiles/{node}`, or for nil `GET /v1/profiles`: this node's.
+  public static func profile(_ node: String?) -> Self where Answer == ProfileDocument {
+    Self(target: node.map { "profiles/\(part($0))" } ?? "profiles")
+  }
+
   /// `GET /v1/tokens`.
   public static func tokens() -> Self where Answer == [TokenDocument] { Self(target: "tokens") }
 

@@ -80,7 +80,9 @@ struct TaskScriptTests {
     func resources(_ words: String...) throws -> JobTask.Resources {
       try LaunchOptions.parse(words).task(from: file, environment: [:]).0.resources[0]
     }
-    let offered = ["550.54", "570.86", nil]
+    let offered = ["550.54", "570.86", nil].map {
+      MachineDocument(gpus: 1, perGPU: nil, offeredDriver: $0, isProbed: false)
+    }
     #expect(try offered.map(resources("--driver", "570").accepts) == [false, true, false])
     #expect(try offered.map(resources("--template", "vllm").accepts) == [false, true, true])
     #expect(try offered.map(resources().accepts) == [true, true, true])

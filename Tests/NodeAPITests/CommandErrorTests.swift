@@ -14,8 +14,8 @@ struct CommandErrorTests {
     "for, from, until, in, pieces, all-or-none, lease, interconnect, vram, driver, watts, co2, gtc, ioc, fok, "
     + "post-only, expires"
   static let bidParts =
-    "for, from, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, driver, watts, co2, probed, "
-    + "providers, not-providers, trades, failures, gtc, ioc, fok, post-only, expires"
+    "for, from, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, driver, watts, co2, "
+    + "cores, ram, disk, bandwidth, cuda, probed, providers, not-providers, trades, failures, gtc, ioc, fok, post-only, expires"
 
   static let cases: [(String, String)] = [
     ("ofer 8", "\"ofer\" is not a command; did you mean offer? help lists the commands"),

@@ -81,6 +81,8 @@ struct DocumentTextTests {
         offer   2.10       8  12h  Mon 12:00:00  Tue 00:00:00  own               none          3f2a9c81ab
         -- spread 0.10 USD per GPU-hour --
         bid     2.00       8   3h  Mon 12:00:00  Tue 00:00:00  aabbccddee        7             3f2a9c81ab  split
+
+        Machine unknown, since no profile states it: own, aabbccddee.
         """)
   }
 

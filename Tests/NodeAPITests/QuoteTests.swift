@@ -45,6 +45,7 @@ struct QuoteTests {
                   GPUS  CLASS         PRICE  TOTAL  FROM          TO            PROVIDER    TRADES  OFFER
         cheapest     4  h100-sxm-80g   2.10  25.20  Mon 17:00:00  Mon 20:00:00  aabbccddee  2       3f2a9c81ab
         soonest      4  h100-sxm-80g   2.40  28.80  Mon 13:00:00  Mon 16:00:00  aabbccddee  2       3f2a9c81ab
+        Machine unknown, since no profile states it: aabbccddee.
         The cheapest costs 25.20 USD from Mon 17:00:00, the soonest 28.80 USD from Mon 13:00:00. Waiting 4h saves 3.60 USD.
         """)
   }

@@ -64,6 +64,29 @@ struct TextTableTests {
     }
   }
 
+  @Test(
+    "a cell cannot pass for several columns, move its neighbours or draw lines",
+    arguments: [
+      "x    0.01", "  x\u{A0}\u{A0}0.01  ", "x\u{3000}\u{2003}0.01", "x\u{2800}\u{2800}0.01", "x\u{3164}\u{115F}0.01",
+      "x \u{301} \u{301} 0.01", "x │ 0.01", "\u{5D0}\u{627} 0.01", "x\u{2067}0.01", "x\t0.01",
+      String(repeating: "\u{1100}", count: 200), "x" + String(repeating: "\u{93E}", count: 200),
+    ])
+  func imitation(text: String) {
+    var table = TextTable([.init("NAME"), .init("PRICE")])
+    table.append([.init(text), "9.99"])
+    let row = String(table.render(colours: false, width: 24).split(separator: "\n")[1])
+    #expect(row.split(separator: /\ {2,}/).count == 2 && row.hasSuffix("  9.99"), "\(row.debugDescription)")
+    #expect(row.unicodeScalars.allSatisfy { $0.isASCII || $0 == "\u{FFFD}" }, "\(row.debugDescription)")
+  }
+
+  @Test("ordinary names are kept, and emoji and syllables take the columns that a terminal gives them")
+  func ordinaryNames() {
+    for name in ["Müller & Söhne", "東京 GPU", "e\u{301}cole", "Ελλάδα", "हिन्दी"] {
+      #expect(TerminalText.field(name) == name)
+    }
+    #expect(["⚡", "🪐", "🇫🇷", "\u{1112}\u{1161}\u{11AB}"].map(TerminalText.width) == [2, 2, 2, 2])
+  }
+
   @Test("a line can span all columns")
   func rule() {
     var table = TextTable([.init(""), .init("")])

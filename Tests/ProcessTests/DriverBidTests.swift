@@ -17,7 +17,7 @@ extension NodeProcessTests {
         try await agreement(of: [old, recent, renter])
 
         let words = "1 h100-sxm-80g at 2 for 1h driver"
-        #expect(try await renter.command("bid", "\(words) 580").error.contains("no provider that fits the bid"))
+        #expect(try await renter.command("bid", "\(words) 580").error.contains("the best on offer is driver 570.86"))
         #expect(try await !renter.command("bid", "\(words) 570 not-providers \(offer.owner)").isSuccess)
         let quote: QuoteDocument = try await renter.document("quote", "\(words) 570")
         #expect(quote.cheapest.pieces.map(\.provider) == [offer.owner])

@@ -13,7 +13,7 @@ import Transport
 @Suite("Peers that connect before the node has begun")
 struct EarlyPeerTests {
   /// A node in this process, without an API.
-  private final class Node: Sendable {
+  final class Node: Sendable {
     let runtime: NodeRuntime
     let transport: Transport
     let address: PeerAddress

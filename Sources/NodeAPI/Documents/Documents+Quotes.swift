@@ -45,6 +45,10 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var provider: String
     /// The provider's public record.
     public var providerRecord: RecordDocument
+    /// What comes with the GPUs of this piece, according to the provider's profile; nil if that is unknown.
+    public var machine: MachineDocument?
+    /// The terms in the provider's profile; nil if they are unknown.
+    public var terms: ProviderTermsDocument?
     /// How the buyer would get at the machine.
     public var delivery: DeliveryOutlook?
     /// What is open with the provider, and the credit that it gives.

@@ -99,9 +99,19 @@ public struct RequirementsDocument: Codable, Hashable, Sendable {
   public var maximumGco2PerKwh: Int64?
   /// The least video memory of one GPU in MiB.
   public var minimumVramMib: Int64?
-  /// The oldest acceptable driver. Only in a new bid or a quote, where it becomes `providers`: see ``DriverDemand``.
+  /// The fewest processor cores in a lease. This field and the next five become `providers`: see ``MachineDemand``.
+  public var minimumCores: Int64?
+  /// The least main memory in a lease.
+  public var minimumMemoryMib: Int64?
+  /// The least disk space in a lease.
+  public var minimumDiskMib: Int64?
+  /// The least download bandwidth of the provider's site in Mbit/s.
+  public var minimumDownloadMbps: Int64?
+  /// The oldest acceptable driver.
   public var minimumDriver: String?
-  /// Whether each demanded attribute must be one that the provider's node read from the machine.
+  /// The CUDA version that the driver must support.
+  public var minimumCuda: String?
+  /// Whether each demanded attribute and figure must be one that the provider's node read from the machine.
   public var probedOnly: Bool?
   /// The only acceptable providers: node ids, or in a request their first digits, at least 4.
   public var providers: [String]?
@@ -231,8 +241,12 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var minimumGpus: Int64
   /// The shortest lease an offer sells; nil for a bid.
   public var minimumMs: Int64?
-  /// An offer's machine; nil for a bid.
+  /// What an offer itself states about its GPUs and their site; nil for a bid.
   public var attributes: AttributesDocument?
+  /// What comes with one GPU of an offer, according to its owner's profile; nil if that is unknown, and for a bid.
+  public var machine: MachineDocument?
+  /// The terms in the profile of an offer's owner; nil if they are unknown, and for a bid.
+  public var terms: ProviderTermsDocument?
   /// A bid's demands; nil for an offer.
   public var requirements: RequirementsDocument?
   /// When the entry that gave the order its place in time was signed: the one that placed it, or an amend that did more

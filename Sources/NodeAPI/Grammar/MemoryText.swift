@@ -8,8 +8,8 @@ public enum MemoryText {
 
   private static let bytesPerMebibyte: Int64 = 1 << 20
   private static let units: [(name: String, bytes: Int64)] = [
-    ("gib", 1 << 30), ("mib", 1 << 20), ("gb", 1_000_000_000), ("mb", 1_000_000), ("g", 1_000_000_000),
-    ("m", 1_000_000),
+    ("tib", 1 << 40), ("gib", 1 << 30), ("mib", 1 << 20), ("tb", 1_000_000_000_000), ("gb", 1_000_000_000),
+    ("mb", 1_000_000), ("t", 1_000_000_000_000), ("g", 1_000_000_000), ("m", 1_000_000),
   ]
 
   /// The MiB that `text` means, rounded up; nil unless it is a positive whole number with a unit.
@@ -21,8 +21,12 @@ public enum MemoryText {
       digits.isDigits, let count = Int64(digits), count > 0
     else { return nil }
     let (bytes, overflow) = count.multipliedReportingOverflow(by: unit.bytes)
-    guard !overflow else { return nil }
-    return bytes / bytesPerMebibyte + (bytes % bytesPerMebibyte == 0 ? 0 : 1)
+    return overflow ? nil : mebibytes(bytes: bytes)
+  }
+
+  /// The MiB that hold this many bytes.
+  public static func mebibytes(bytes: Int64) -> Int64 {
+    bytes / bytesPerMebibyte + (bytes % bytesPerMebibyte == 0 ? 0 : 1)
   }
 
   /// `80 GB (76294 MiB)`: decimal units, rounded down to a tenth, and the exact amount.

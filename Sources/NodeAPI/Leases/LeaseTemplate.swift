@@ -30,7 +30,15 @@ public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
   }
 
   /// The oldest NVIDIA driver that fully supports the image's CUDA, which is 12.8 in all of them.
-  public var minimumDriver: DriverVersion { DriverVersion(branch: 570) }
+  public var minimumDriver: DriverVersion { DriverVersion(numbers: [570]) }
+
+  /// What the image needs of a machine.
+  public var demand: MachineDemand {
+    var demand = MachineDemand()
+    demand.driver = minimumDriver
+    demand.cuda = DriverVersion(numbers: [12, 8])
+    return demand
+  }
 
   /// The models of NVIDIA's data center GPUs on which the image's programs do not run.
   private var unsupportedModels: [String] {
@@ -50,7 +58,7 @@ public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
 
   /// A sentence about a driver that is too old or unknown; nil when it is sufficient.
   ///
-  /// - Parameter driver: what the provider's offer states.
+  /// - Parameter driver: what the provider's profile or offer states.
   public func warning(aboutDriver driver: String?) -> String? {
     let need = "The template \(rawValue) needs NVIDIA driver \(minimumDriver) or later"
     guard let version = driver.flatMap({ DriverVersion($0) }) else {

@@ -8,6 +8,8 @@ public enum MarketCommand: Hashable, Sendable {
   case summary
   /// `book CLASS`, with at most `limit` orders on each side.
   case book(gpuClass: String, limit: Int)
+  /// `profile`: one node's, or without a name this node's.
+  case profile(node: String?)
   /// `depth CLASS` for the next `spanMs` milliseconds, with the cost of `gpus` GPUs.
   case depth(gpuClass: String, spanMs: Int64?, gpus: Int64?)
   /// `index`.
@@ -25,7 +27,8 @@ public enum MarketCommand: Hashable, Sendable {
 extension CommandTopic {
   /// Commands that show prices, orders and trades.
   package static let market = CommandTopic([
-    QuoteDeclaration(), BookDeclaration(), DepthDeclaration(), IndexDeclaration(), CandlesDeclaration(),
+    QuoteDeclaration(), BookDeclaration(), ProfileDeclaration(), DepthDeclaration(), IndexDeclaration(),
+    CandlesDeclaration(),
     OrdersDeclaration(), TradesDeclaration(), ReceiptsDeclaration(),
   ])
 }
@@ -69,8 +72,10 @@ struct BookDeclaration: CommandDeclaration {
   let summary = "Show the market at a glance, or the orders of one class."
   let details = """
     Own orders are marked own; an order whose owner is silent is marked stale and not taken. TRADES is the owner's
-    public record: trades settled, and trades failed by its fault. COUNT is how many orders of each side are shown, the
-    best first; 20 when left out.
+    public record. COUNT is how many orders of each side are shown, the best first; 20 when left out.
+
+    Below the orders is what comes with each provider's GPUs, and its terms. MBIT/S is download and upload, and MAX GPUS
+    the size of its largest machine.
 
     Example: book
     Example: book h100-sxm-80g top 5
@@ -95,6 +100,22 @@ struct BookDeclaration: CommandDeclaration {
     case 1: ["top"]
     default: []
     }
+  }
+}
+
+struct ProfileDeclaration: CommandDeclaration {
+  let name = "profile"
+  let usage = "profile [NODE]"
+  let summary = "Show a provider's machines and terms; your own without NODE."
+  let details = """
+    NODE is a node's id or its first digits, at least 4. The node signs its profile itself. Figures are measured by its
+    worker, or declared by its owner. A profile that has not arrived yet is fetched.
+
+    Example: profile 9be1
+    """
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    .market(.profile(node: reader.isAtEnd ? nil : try parser.nodeID(&reader)))
   }
 }
 

@@ -61,7 +61,9 @@ public struct AmendDraft: Hashable, Sendable {
         at: clauses.positions[.attribute(.region)])
     }
     for removal in Self.removable where clauses.removed.contains(removal.word) {
-      guard !removal.clause.isAmendable(on: side) else { continue }
+      // A bid can require a driver, but keeps only the providers that had it.
+      let isDriverOfBid = side == .bid && removal.clause == .attribute(.driver)
+      guard isDriverOfBid || !removal.clause.isAmendable(on: side) else { continue }
       throw failure(
         .misplaced("without \(removal.word)", in: "the amend of \(order), which never says it"),
         at: clauses.positions[.without])

@@ -42,6 +42,7 @@ extension CommandParser {
       clauses.interconnect = try named(try reader.next("a name such as nvlink"), .interconnect, reader)
     case .attribute(.driver): clauses.driver = try reader.next("a version such as 550.54")
     case .attribute(.number(let number)): clauses.numbers[number] = try value(of: number, &reader)
+    case .figure(let figure): clauses.machine = clauses.machine.combined(with: try demand(for: figure, &reader))
     case .providers: clauses.providers = try nodes(&reader)
     case .notProviders: clauses.excludedProviders = try nodes(&reader)
     case .trades: clauses.settledTrades = try reader.number("number of trades", in: 1...Int64(UInt32.max))
@@ -112,6 +113,16 @@ extension CommandParser {
       throw reader.failure(.notAllowed(name: quantity, value: word, allowed: MemoryText.allowed))
     }
     return mebibytes
+  }
+
+  private func demand(for figure: MachineDemand.Figure, _ reader: inout WordReader) throws(CommandError)
+    -> MachineDemand
+  {
+    let word = try reader.next(figure.allowed)
+    guard let demand = MachineDemand(figure, atLeast: word) else {
+      throw reader.failure(.notAllowed(name: figure.word, value: word, allowed: figure.allowed))
+    }
+    return demand
   }
 
   /// Reads node ids or their first digits.

@@ -1,6 +1,6 @@
 import Market
 
-/// The version of a GPU driver, such as `570` or `570.86.15`. Versions are compared number by number.
+/// The version of a GPU driver or of CUDA, such as `570.86.15` or `12.8`. Versions are compared number by number.
 public struct DriverVersion: Comparable, Hashable, Codable, Sendable, CustomStringConvertible {
   /// The forms that are allowed, for an error.
   public static let allowed = "a version such as 570 or 570.86"
@@ -17,8 +17,8 @@ public struct DriverVersion: Comparable, Hashable, Codable, Sendable, CustomStri
     self.numbers = numbers
   }
 
-  /// The first version of a release branch.
-  init(branch: UInt32) { numbers = [branch] }
+  /// A version from its numbers, of which the last is not zero.
+  init(numbers: [UInt32]) { self.numbers = numbers }
 
   /// The version with dots between its numbers.
   public var description: String { numbers.map { String($0) }.joined(separator: ".") }

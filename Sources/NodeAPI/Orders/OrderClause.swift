@@ -23,6 +23,8 @@ enum OrderClause: Hashable {
   case gpus, `class`, at, `for`, from, until, within, by, pieces, split, apart, coLocated, allOrNone, lease
   /// What an offer states of its machine, or what a bid demands of it.
   case attribute(Attribute)
+  /// What a bid requires of a provider's profile. The driver is an attribute, since an offer can state it too.
+  case figure(MachineDemand.Figure)
   case probed, providers, notProviders, trades, failures, gtc, ioc, fok, postOnly, expires, without
 
   /// All parts with the words that begin them, in the order in which errors and completion list them.
@@ -31,12 +33,15 @@ enum OrderClause: Hashable {
       (.gpus, "gpus"), (.class, "class"), (.at, "at"), (.for, "for"), (.from, "from"), (.until, "until"),
       (.within, "within"), (.by, "by"), (.attribute(.region), "in"), (.pieces, "pieces"), (.split, "split"),
       (.apart, "apart"), (.coLocated, "co-located"), (.allOrNone, "all-or-none"), (.lease, "lease"),
-    ] + Attribute.inLineOrder.filter { $0 != .region }.map { (.attribute($0), $0.name) }
+    ] + Attribute.inLineOrder.filter { $0 != .region }.map { (.attribute($0), $0.name) } + figureWords
     + [
       (.probed, "probed"), (.providers, "providers"), (.notProviders, "not-providers"), (.trades, "trades"),
       (.failures, "failures"), (.gtc, "gtc"), (.ioc, "ioc"), (.fok, "fok"), (.postOnly, "post-only"),
       (.expires, "expires"), (.without, "without"),
     ]
+
+  private static let figureWords: [(clause: OrderClause, word: String)] =
+    MachineDemand.Figure.allCases.filter { $0 != .driver }.map { (.figure($0), $0.word) }
 
   /// The part that `word` begins; nil when it begins none.
   init?(word: String) {
@@ -57,7 +62,7 @@ enum OrderClause: Hashable {
     switch self {
     case .gpus, .class, .without: form == .amend
     case .until, .lease: form == .offer || form == .amend
-    case .within, .by, .split, .apart, .coLocated, .probed, .providers, .notProviders, .trades, .failures:
+    case .within, .by, .split, .apart, .coLocated, .figure, .probed, .providers, .notProviders, .trades, .failures:
       form != .offer
     case .gtc, .postOnly, .expires: form != .quote
     case .ioc, .fok: form == .offer || form == .bid
@@ -70,7 +75,6 @@ enum OrderClause: Hashable {
     switch self {
     case .gpus, .at, .without: true
     case .class: side == .bid
-    case .attribute(.driver): side == .offer
     default: isAllowed(in: OrderForm(side))
     }
   }
@@ -85,6 +89,7 @@ enum OrderClause: Hashable {
     switch (form, self) {
     case (.quote, .gtc), (.quote, .ioc), (.quote, .fok), (.quote, .postOnly), (.quote, .expires):
       "a quote, which places nothing; leave it out"
+    case (.offer, .figure): "an offer: it is part of this node's profile, which the profile command shows"
     case (.amend, .ioc), (.amend, .fok):
       "an amend: an order in the book does not become immediate; allowed: gtc or expires, or cancel it and place another"
     default: nil
@@ -95,7 +100,7 @@ enum OrderClause: Hashable {
   var continuation: [String] {
     switch self {
     case .pieces: ["of"]
-    case .lease, .attribute(.number), .trades, .failures: ["at"]
+    case .lease, .attribute(.number), .figure, .trades, .failures: ["at"]
     case .expires: ["in", "at"]
     case .without: AmendDraft.removable.map(\.word)
     case .gpus, .class, .at, .for, .from, .until, .within, .by, .split, .apart, .coLocated, .allOrNone, .attribute,
@@ -118,7 +123,7 @@ enum OrderClause: Hashable {
   /// Whether `at least` stands before its value, or `at most`; nil when neither does.
   var bound: String? {
     switch self {
-    case .lease, .trades, .attribute(.driver): "least"
+    case .lease, .trades, .attribute(.driver), .figure: "least"
     case .failures: "most"
     case .attribute(.number(let number)): number.definition.bound.rawValue
     default: nil
@@ -198,6 +203,7 @@ struct OrderClauses: Hashable, Sendable {
   var interconnect: String?
   var driver: String?
   var numbers: [NumericAttribute: Int64] = [:]
+  var machine = MachineDemand()
   var providers: [String]?
   var excludedProviders: [String]?
   var settledTrades: Int64?
@@ -254,7 +260,7 @@ struct OrderClauses: Hashable, Sendable {
 
   /// What a bid demands; nil when it demands nothing.
   var requirements: RequirementsDocument? {
-    var requirements = RequirementsDocument()
+    var requirements = machine.added(to: nil) ?? RequirementsDocument()
     requirements.regions = regions.isEmpty ? nil : regions
     requirements.interconnect = interconnect
     requirements.minimumDriver = driver

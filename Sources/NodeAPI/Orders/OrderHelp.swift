@@ -33,9 +33,15 @@ enum OrderHelp {
 
   static let demands = """
     \(Attribute.inLineOrder.compactMap(line(demanding:)).joined(separator: "\n"))
-      driver VERSION         only from the providers whose offers state this driver or a later one now:
-                             the \(OrderRules.maximumProviders) cheapest at most, and none that appears while the bid waits
-      probed                 each of these must be read from the machine, not declared by its owner
+      cores at least NUMBER  processor cores of the lease; with split, of its smallest piece
+      ram at least SIZE      main memory, likewise
+      disk at least SIZE     disk space, likewise
+      bandwidth at least N   Mbit/s that the provider's site downloads; or 10gbit
+      driver VERSION         this driver or a later one
+      cuda at least VERSION  a driver that supports this CUDA version
+                             These six limit the bid to the \(OrderRules.maximumProviders) cheapest providers that qualify now. The list is fixed
+                             while the bid waits; to renew it, amend the bid without providers and require them again.
+      probed                 each of these must be measured on the machine, not declared by its owner
       providers ID[,ID]      only from these nodes: their ids or first digits; or:
       not-providers ID[,ID]  from all but these nodes
       trades at least NUMBER settled trades in the provider's public record
@@ -75,6 +81,6 @@ enum OrderHelp {
   static let words = """
     PRICE is per GPU-hour, with at most 6 decimals. A DURATION or SPAN is 90s, 30m, 3h, 2d or 1h30m.
     A TIME is now, +2h (from now), 14:00 (the next such local time) or 2026-11-24T14:00Z.
-    A SIZE is 80g or 80000m, as GPUs are sold, or 80gib or 81920mib.
+    A SIZE is 80g, 80000m or 2t, as GPUs and disks are sold, or 80gib or 81920mib.
     """
 }

@@ -88,11 +88,6 @@ extension OrderResolver {
       throw .field(
         "attributes, minimum_ms", value: "given", allowed: "these can be amended of an offer, not of a bid")
     }
-    if let driver = request.requirements?.minimumDriver {
-      throw .field(
-        "minimum_driver", value: "\"\(driver.excerpt)\"",
-        allowed: "only in a new bid; cancel this one and place another")
-    }
     var new = old
     if let ids = request.gpuClasses { new.gpuClasses = try gpuClasses(ids) }
     if let gpus = request.gpus { new.gpus = try count(gpus, "gpus") }

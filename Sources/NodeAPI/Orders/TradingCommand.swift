@@ -81,6 +81,7 @@ struct BidDeclaration: CommandDeclaration {
 
     Example: bid 4 h100-sxm-80g,h200-sxm-141g at 2.40 for 3h within 24h in EU,NA
     Example: bid 2 any at 1.50 for 1h vram at least 80g trades at least 5 failures at most 2% ioc
+    Example: bid 2 h100-sxm-80g at 2.40 for 3h ram at least 256g disk at least 1t cuda at least 12.8
     """
   let needsNetwork = true
   let splitsShellArguments = true

@@ -42,7 +42,9 @@ extension DocumentText {
     for order in book.offers.reversed() { table.append(rung(order)) }
     table.appendRule(spread(book))
     for order in book.bids { table.append(rung(order)) }
-    return table.render(colours: colours, width: width)
+    let offers = book.offers.map { OfferFacts(provider: ownerName($0), machine: $0.machine, terms: $0.terms) }
+    let facts = offers.isEmpty ? [] : [""] + offerFacts(offers, scope: "per GPU")
+    return ([table.render(colours: colours, width: width)] + facts).joined(separator: "\n")
   }
 
   private func rung(_ order: OrderDocument) -> [TextTable.Cell] {
@@ -83,7 +85,7 @@ extension DocumentText {
         .init("TRADE"), .init("STATE"), .init("YOU"), .init("CLASS"), .init("GPUS", .right), .init("PRICE", .decimal),
         .init("TOTAL", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right), .init("PROVIDER"), .init("BUYER"),
         .init("PURCHASE"),
-      ], spare: ["TO", "BUYER", "PROVIDER", "PURCHASE", "PRICE", "FOR"])
+      ], spare: ["TO", "BUYER", "PROVIDER", "PURCHASE", "FOR", "TOTAL"])
     for trade in trades.reversed() {
       table.append([
         .init(Self.short(trade.id), .cyan), .init(trade.state, state(trade.state)),

@@ -4,7 +4,24 @@ extension DocumentText {
   /// An order as the node understood it, in one sentence.
   public func order(_ order: OrderDocument) -> String {
     let name = "\(order.side) \(style(Self.short(order.id), .cyan)) \(style(order.state, state(order.state)))"
-    return "\(name): \(order.side == "offer" ? offer(order) : bid(order))" + progress(order)
+    return "\(name): \(order.side == "offer" ? offer(order) : bid(order))" + progress(order) + fixedProviders(order)
+  }
+
+  /// A line for a waiting bid whose required figures have just become its list of providers; otherwise empty.
+  private func fixedProviders(_ order: OrderDocument) -> String {
+    guard order.state == "open", !requiredFigures(order.requirements).isEmpty else { return "" }
+    return "\nIts list of providers is fixed: one that qualifies later is not added."
+  }
+
+  private func requiredFigures(_ requirements: RequirementsDocument?) -> [String] {
+    (try? MachineDemand(requirements))?.phrases ?? []
+  }
+
+  /// What an offer itself states. Its driver is left out where the owner's profile states one, which takes precedence.
+  private func attributeWords(_ order: OrderDocument) -> [String] {
+    var attributes = order.attributes
+    if order.machine?.driver != nil { attributes?.driver = nil }
+    return attributes.map(words) ?? []
   }
 
   /// What became of an own order so far; empty where that is all or nothing.
@@ -64,7 +81,7 @@ extension DocumentText {
       [
         "sell \(order.gpus) x \(style(classes(order.gpuClasses), .bold)) at \(price(order.priceMicros))",
         "\(window(order)) (\(length))",
-      ] + pieces(order) + (order.attributes.map(words) ?? []) + working(order)
+      ] + pieces(order) + attributeWords(order) + working(order)
     let worth = total(order, milliseconds: order.endMs - order.startMs).map { "; worth \($0) if all is sold" } ?? ""
     return parts.joined(separator: ", ") + worth
   }
@@ -170,7 +187,7 @@ extension DocumentText {
       requirements.minimumSettledTrades.map { "providers with \(Self.count($0, "settled trade")) or more" },
       requirements.maximumFailurePercent.map { "providers that failed in at most \($0)%" },
     ]
-    return (ofMachine + ofProvider).compactMap { $0 }
+    return ofMachine.compactMap { $0 } + requiredFigures(requirements) + ofProvider.compactMap { $0 }
   }
 
   /// The notes about an order in a table.
@@ -185,7 +202,7 @@ extension DocumentText {
       parts.append(order.apart == true ? "split apart" : "split")
     }
     if order.allOrNone, order.side == "offer" || order.minimumGpus < order.gpus { parts.append("all or none") }
-    parts += order.attributes.map(words) ?? []
+    parts += attributeWords(order)
     parts += order.requirements.map(words) ?? []
     return parts.joined(separator: ", ")
   }
@@ -235,8 +252,10 @@ extension DocumentText {
 
   func side(_ side: String) -> TextStyle { side == "offer" ? .red : .green }
 
+  func ownerName(_ order: OrderDocument) -> String { order.own ? "own" : Self.short(order.owner) }
+
   func owner(_ order: OrderDocument) -> TextTable.Cell {
-    let name = order.own ? "own" : Self.short(order.owner)
+    let name = ownerName(order)
     return .init(order.stale ? name + " stale" : name, order.stale ? .yellow : order.own ? .bold : .plain)
   }
 
@@ -245,6 +264,7 @@ extension DocumentText {
     let order = document.order
     let counter = order.side == "offer" ? "bid" : "offer"
     var lines = [self.order(order)]
+    if order.side == "offer", !order.own { lines += offerFacts(of: order) }
     if let purchase = document.purchase { lines.append(purchaseText(purchase)) }
     if let newcomer = document.newcomer { lines.append(newcomerText(newcomer)) }
     lines += awaited(document)

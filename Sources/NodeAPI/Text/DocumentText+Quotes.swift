@@ -26,10 +26,15 @@ extension DocumentText {
       [
         .init(""), .init("GPUS", .right), .init("CLASS"), .init("PRICE", .decimal), .init("TOTAL", .decimal),
         .init("FROM"), .init("TO"), .init("PROVIDER"), .init("TRADES"), .init("OFFER"),
-      ], spare: ["OFFER", "TO", "TRADES", "PRICE", "CLASS"])
+      ], spare: ["OFFER", "TO", "TRADES", "CLASS"])
     append(quote.cheapest, isOnePlan ? "cheapest and soonest" : "cheapest", to: &table)
     if !isOnePlan { append(quote.soonest, "soonest", to: &table) }
-    lines += [table.render(colours: colours, width: width), saving(quote, isOnePlan: isOnePlan)]
+    lines.append(table.render(colours: colours, width: width))
+    let offers = (quote.cheapest.pieces + quote.soonest.pieces).map {
+      OfferFacts(provider: Self.short($0.provider), machine: $0.machine, terms: $0.terms)
+    }
+    lines += offerFacts(offers, scope: "per lease")
+    lines.append(saving(quote, isOnePlan: isOnePlan))
     lines += providers(quote.cheapest.pieces + quote.soonest.pieces)
     lines += quote.cheapest.pieces.creditWarnings.map { style($0, .yellow) }
     lines += (quote.cheapest.pieces + quote.soonest.pieces).deliveryWarnings.map { style($0, .yellow) }

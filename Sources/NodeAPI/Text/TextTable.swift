@@ -29,14 +29,14 @@ public struct TextTable: Sendable {
 
   /// One field of a row.
   public struct Cell: Sendable, ExpressibleByStringLiteral {
-    /// Its text, without control characters.
+    /// Its text, as ``TerminalText/field(_:)`` leaves it.
     public let text: String
     /// How it looks.
     public let style: TextStyle
 
-    /// A cell with `text`, which may come from a peer: control characters are replaced.
+    /// A cell with `text`, which may come from a peer.
     public init(_ text: String, _ style: TextStyle = .plain) {
-      self.text = TerminalText.clean(text)
+      self.text = TerminalText.field(text)
       self.style = style
     }
 
@@ -181,8 +181,10 @@ public struct TextTable: Sendable {
     while true {
       var used = 0
       let fitting = rest.prefix {
+        // The first character always goes into the line, so that the loop ends.
+        let isFirst = used == 0
         used += TerminalText.width(String($0))
-        return used <= width
+        return isFirst || used <= width
       }
       guard fitting.endIndex < rest.endIndex else { return lines + [String(rest)] }
       let end = rest[...fitting.endIndex].lastIndex(of: " ") ?? fitting.endIndex

@@ -47,6 +47,7 @@ struct APIServer: Sendable {
     addStandingRoutes(api)
     addEventRoutes(api)
     addBookRoutes(api)
+    addProfileRoutes(api)
     addTradeRoutes(api)
     if let leases { addLeaseRoutes(api, leases) }
     if let ledger {

@@ -5,6 +5,7 @@ import NodeCore
 struct DocumentBuilder {
   let core: NodeCore
   let now: Timestamp
+  let profiles = DecodedProfiles()
 
   var genesis: Genesis { core.genesis }
 

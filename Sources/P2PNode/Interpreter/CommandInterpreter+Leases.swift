@@ -52,8 +52,10 @@ extension CommandInterpreter {
     if let gpuClass = classes.first(where: { $0.id == lease.gpuClass }), !template.supports(gpuClass) {
       return ["The template \(template.rawValue) does not support the \(gpuClass.vendor) \(gpuClass.model)."]
     }
-    var driver: String?
-    if let trade = try await client.trades(.mine).first(where: { $0.id == lease.id }) {
+    // A node of an earlier version has no profiles.
+    let profile = try? await client.call(.profile(lease.counterparty))
+    var driver = profile?.machines.first { $0.gpuClass == lease.gpuClass }?.machine.driver
+    if driver == nil, let trade = try await client.trades(.mine).first(where: { $0.id == lease.id }) {
       // The offer may have left the book.
       driver = try? await client.order(trade.offer).attributes?.driver
     }

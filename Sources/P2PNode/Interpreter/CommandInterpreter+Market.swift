@@ -8,6 +8,7 @@ extension CommandInterpreter {
     case .quote(let request): show(try await client.quote(request), text.quote)
     case .summary: try await summary(text)
     case .book(let id, let limit): show(try await client.book(gpuClass: id, limit: limit), text.book)
+    case .profile(let node): show(try await client.call(.profile(node)), text.profile)
     case .depth(let id, let span, let gpus):
       show(try await client.depth(gpuClass: id, spanMs: span, gpus: gpus), text.depth)
     case .index: show(try await client.index(), text.index)

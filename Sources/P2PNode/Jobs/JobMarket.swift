@@ -7,6 +7,7 @@ struct JobMarket {
   /// The node dials each provider that it is asked about, so only the best few are compared in full.
   private static let finalists = 3
   private static let mostQuestions = 16
+  private static let mostFetchedProfiles = 8
 
   let network: NetworkDocument
   let placement: Placement
@@ -16,6 +17,8 @@ struct JobMarket {
   let token: TokenDocument?
   /// The best first, each with its quote.
   private(set) var candidates: [Candidate] = []
+  /// Why the machines on offer are too small for the task; nil if that is not the obstacle.
+  private(set) var shortfall: String?
 
   init(for job: Job, _ client: NodeClient) async throws {
     let data = try job.task.mounts.map { try LocalFiles($0.source, without: client.dataDirectory) }
@@ -31,11 +34,13 @@ struct JobMarket {
       }
     }
     let (leases, now, slot) = try await (client.leases(), client.status().timeMs, network.slotMs)
-    var all: [Candidate] = []
-    for gpuClass in classes.sorted() {
-      for offer in try await client.book(gpuClass: gpuClass, limit: 1000).offers {
-        all += job.task.resources.compactMap { Candidate(offer, $0, for: job, leases: leases, slotMs: slot, now: now) }
-      }
+    var offers = try await Self.offers(of: classes, client)
+    if await Self.fetchProfiles(for: job.task, of: offers, client) {
+      offers = try await Self.offers(of: classes, client)
+    }
+    shortfall = job.task.shortfall(among: offers)
+    let all = offers.flatMap { offer in
+      job.task.resources.compactMap { Candidate(offer, $0, for: job, leases: leases, slotMs: slot, now: now) }
     }
     var asked: Set<[String]> = []
     for one in placement.sorted(all) where candidates.count < Self.finalists && asked.count < Self.mostQuestions {
@@ -43,6 +48,28 @@ struct JobMarket {
       if let quoted = one.quoted(try await client.quote(one.question), now: now) { candidates.append(quoted) }
     }
     candidates = placement.sorted(candidates)
+  }
+
+  private static func offers(of classes: Set<String>, _ client: NodeClient) async throws -> [OrderDocument] {
+    var offers: [OrderDocument] = []
+    for gpuClass in classes.sorted() { offers += try await client.book(gpuClass: gpuClass, limit: 1000).offers }
+    return offers
+  }
+
+  /// Has the node fetch the missing profiles of the cheapest offers, if the task depends on them.
+  ///
+  /// - Returns: whether any of them states a machine.
+  private static func fetchProfiles(for task: JobTask, of offers: [OrderDocument], _ client: NodeClient) async -> Bool {
+    let demanding = task.resources.filter { !$0.demand.isEmpty }
+    let unknown = offers.filter { offer in offer.machine == nil && demanding.contains { $0.hasGPUs(offer) } }
+    let cheapest = unknown.sorted { $0.priceMicros < $1.priceMicros }.prefix(mostFetchedProfiles)
+    return await withTaskGroup(of: Bool.self) { group in
+      for provider in Set(cheapest.map(\.owner)) {
+        // A node of an earlier version has no such route. The offer's machine then stays unknown.
+        group.addTask { (try? await client.call(.profile(provider)))?.machines.isEmpty == false }
+      }
+      return await group.reduce(false) { $0 || $1 }
+    }
   }
 
   /// What the rest of the work should cost there.

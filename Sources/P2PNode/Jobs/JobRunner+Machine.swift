@@ -184,7 +184,8 @@ extension JobRunner {
             "neither the image nor the provider has rsync, which sends your files; choose an image that has it",
             isProblem: false)
         case (.new(let disk), _):
-          guard disk >= machine.resources.diskBytes else {
+          // A file system keeps a part of the stated size for itself, so only an unstated disk is judged by what df says.
+          guard machine.hasStatedDisk == true || disk >= machine.resources.diskBytes else {
             return .left("its disk has \(disk / 1_000_000_000) GB", isProblem: false)
           }
           try await start()

@@ -93,17 +93,21 @@ actor JobRunner {
       let shown = market.candidates.filter { job.bids == 0 && $0.offer.owner == job.firstProvider }
       var isTooDear = !market.candidates.isEmpty
       for candidate in shown + market.candidates {
-        let machine = Job.Machine(resources: candidate.resources, stepMs: candidate.machine.stepMs)
+        var machine = Job.Machine(resources: candidate.resources, stepMs: candidate.machine.stepMs)
+        machine.hasStatedDisk = candidate.figures.diskMib != nil
         guard let bid = candidate.piece.flatMap({ job.bid(for: $0, on: machine, slotMs: market.network.slotMs) }),
           bid.durationMs ?? 0 >= candidate.offer.minimumMs ?? 0
         else { continue }
         isTooDear = false
         job.machines.append(machine)
-        if try await place(bid) { return }
+        guard try await place(bid) else { continue }
+        for warning in candidate.warnings { try tell(warning) }
+        return
       }
       guard !isTooDear else { throw JobError("the budget is used up; the outputs so far are in \(job.results)") }
       guard SuspendingClock.now < deadline else { throw JobError("no machine was for sale for an hour") }
-      try tell("waiting for a machine to come on sale", .buying)
+      let reason = market.shortfall.map { " (\($0))" } ?? ""
+      try tell("waiting for a machine to come on sale\(reason)", .buying)
       try await Task.sleep(for: .seconds(10))
     }
     try tell("stopped", .stopped)

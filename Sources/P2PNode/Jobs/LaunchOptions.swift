@@ -22,10 +22,21 @@ struct LaunchOptions: ParsableArguments {
   var patience: String?
   @Option(help: ArgumentHelp("Prefer machines in or near it, such as EU or FR.", valueName: "region")) var near: String?
   @Option(help: "The image (default: the provider's own).") var image: String?
-  @Option(help: "The image of a template. Offers that state a driver too old for it are left out.")
+  @Option(help: "The image of a template. Machines with a driver too old for it are left out.")
   var template: LeaseTemplate?
-  @Option(help: ArgumentHelp("Only offers that state this driver or a later one, such as 570.", valueName: "version"))
+  @Option(help: ArgumentHelp("Only machines with this driver or a later one, such as 570.", valueName: "version"))
   var driver: String?
+  @Option(help: ArgumentHelp("Only machines whose driver supports this CUDA, such as 12.8.", valueName: "version"))
+  var cuda: String?
+  @Option(help: ArgumentHelp("The fewest processor cores, for all GPUs together.", valueName: "count")) var cores:
+    String?
+  @Option(help: ArgumentHelp("The least main memory for all GPUs together, such as 64g.", valueName: "size"))
+  var ram: String?
+  @Option(help: ArgumentHelp("The least disk space for all GPUs together, such as 256g.", valueName: "size"))
+  var disk: String?
+  @Option(help: ArgumentHelp("The least download bandwidth of the provider, in Mbit/s.", valueName: "speed"))
+  var bandwidth: String?
+  @Flag(help: "Accept only measured figures, not those that a provider declares.") var probed = false
   @Option(help: ArgumentHelp("What to fetch, below the working directory (default: outputs).", valueName: "path"))
   var outputs: [String] = []
   @Option(
@@ -93,12 +104,10 @@ struct LaunchOptions: ParsableArguments {
     )
     guard (1...4096).contains(one.gpus) else { throw JobError("--gpus", is: "\(one.gpus)", allowed: "1 to 4096") }
     try LeaseSetupDocument(image: one.image).check()
-    if let driver {
-      guard let version = DriverVersion(driver) else {
-        throw JobError("--driver", is: driver, allowed: DriverVersion.allowed)
-      }
-      one.minimumDriver = version
-    }
+    one.required = try demand()
+    if cores != nil { one.millicores = nil }
+    if ram != nil { one.memoryBytes = nil }
+    if disk != nil { one.diskBytes = 0 }
     guard let classes, classes != OrderRequest.anyClass else { return one }
     one.gpuClasses = try classes.components(separatedBy: ",").flatMap { name in
       let found = file.gpuClasses(named: name)
@@ -108,6 +117,22 @@ struct LaunchOptions: ParsableArguments {
       return found
     }
     return one
+  }
+
+  /// What the options require of a machine.
+  private func demand() throws -> MachineDemand {
+    let values: KeyValuePairs<MachineDemand.Figure, String?> = [
+      .cores: cores, .memory: ram, .disk: disk, .bandwidth: bandwidth, .driver: driver, .cuda: cuda,
+    ]
+    var all = MachineDemand()
+    all.isMeasuredOnly = probed
+    for case (let figure, let text?) in values {
+      guard let one = MachineDemand(figure, atLeast: text) else {
+        throw JobError("--\(figure.word)", is: text, allowed: figure.allowed)
+      }
+      all = all.combined(with: one)
+    }
+    return all
   }
 
   /// The kinds of machines with a template's image, without the GPUs that it does not support.

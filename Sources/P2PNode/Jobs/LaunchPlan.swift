@@ -14,6 +14,9 @@ struct LaunchPlan {
     let provider, gpuClass, currency: String
     let gpus, priceMicros, expectedMicros, budgetMicros, stepMs, startMs, endMs, bytes: Int64
     let files: Int
+    /// What comes with the GPUs; nil if the provider's profile does not state it.
+    let machine: MachineDocument?
+    let terms: ProviderTermsDocument?
     let warnings: [String]
   }
 
@@ -50,10 +53,9 @@ struct LaunchPlan {
     guard let best = market.candidates.first(where: { market.expectedMicros($0) <= limit }), var piece = best.piece
     else {
       guard let least = market.candidates.map(market.expectedMicros).min() else {
-        let drivers = task.resources.flatMap { [$0.minimumDriver, $0.template?.minimumDriver] }.compactMap { $0 }
-        let driver = drivers.max().map { " with driver \($0) or later" } ?? ""
         throw JobError(
-          "no provider that runs a worker has such GPUs\(driver) free within a day; `p2pnode book` shows what there is")
+          (market.shortfall ?? "no provider that runs a worker has such GPUs free within a day")
+            + "; `p2pnode book` shows what there is")
       }
       let amount = "\(Market.Decimal.format(micros: limit)) \(network.currency)"
       throw JobError(
@@ -68,15 +70,14 @@ struct LaunchPlan {
     let ignored =
       file.ignored.isEmpty
       ? [] : ["Ignored, since it means nothing here: \(file.ignored.sorted().joined(separator: ", "))."]
-    let driverWarning = best.resources.template?.warning(aboutDriver: best.offer.attributes?.driver)
     document = Document(
       provider: piece.provider, gpuClass: piece.gpuClass, currency: network.currency, gpus: piece.gpus,
       priceMicros: piece.priceMicros,
       expectedMicros: piece.totalMicros, budgetMicros: job.budgetMicros, stepMs: best.machine.stepMs,
       startMs: piece.startMs,
       endMs: piece.startMs + market.placement.preparationMs(on: best.machine) + task.workMs, bytes: market.bytes,
-      files: market.files,
-      warnings: ignored + [driverWarning].compactMap { $0 } + [piece].deliveryWarnings + [piece].creditWarnings)
+      files: market.files, machine: piece.machine, terms: piece.terms,
+      warnings: ignored + best.warnings + [piece].deliveryWarnings + [piece].creditWarnings)
   }
 
   private static func check(_ task: JobTask, below folder: String) throws {
@@ -115,6 +116,8 @@ struct LaunchPlan {
     let step = Job.micros(hourly: plan.priceMicros * plan.gpus, for: plan.stepMs)
     let lines = [
       "buys     \(plan.gpus) x \(plan.gpuClass) from \(DocumentText.short(plan.provider)) at \(words.money(plan.priceMicros)) per GPU-hour",
+      "machine  \(plan.machine.map { words.machine($0) } ?? "unknown")",
+      "terms    \(plan.terms.map { words.terms($0) } ?? "unknown")",
       "starts   by \(words.time.short(milliseconds: plan.startMs)), and should end \(words.time.short(milliseconds: plan.endMs))",
       "costs    about \(words.money(plan.expectedMicros)), at most \(words.money(plan.budgetMicros))",
       "steps    of \(DurationText.format(milliseconds: plan.stepMs)) for \(words.money(step)); a step that is bought is owed in full",

@@ -7,11 +7,12 @@ import Yams
 /// The section `resources` of a task.
 extension TaskFile {
   private static let resourceFields = [
-    "accelerators", "any_of", "ordered", "disk_size", "image_id", "ports", "max_hourly_cost", "autostop",
+    "accelerators", "any_of", "ordered", "cpus", "memory", "disk_size", "image_id", "ports", "max_hourly_cost",
+    "autostop",
   ]
-  /// What chooses among clouds, and what a lease gets in proportion to its GPUs.
+  /// What chooses among clouds.
   private static let needlessResources = [
-    "infra", "cloud", "region", "zone", "instance_type", "cpus", "memory", "use_spot", "disk_tier", "network_tier",
+    "infra", "cloud", "region", "zone", "instance_type", "use_spot", "disk_tier", "network_tier",
     "labels",
     "job_recovery", "spot_recovery", "accelerator_args", "local_disk", "priority",
   ]
@@ -26,6 +27,9 @@ extension TaskFile {
       switch key {
       case "accelerators", "gpus": accelerators = field
       case "any_of", "ordered": choices = (list(field), key == "ordered")
+      case "cpus": one.millicores = try value(field, key, allowed: "a number, such as 8 or 8+", Self.millicores)
+      case "memory" where field.scalar?.string.hasSuffix("x") == true: ignored.insert("memory per CPU")
+      case "memory": one.memoryBytes = try value(field, key, allowed: "gigabytes, such as 64 or 64+", Self.memoryBytes)
       case "disk_size": one.diskBytes = try value(field, key, allowed: "gigabytes, such as 256 or 1TB", Self.bytes)
       case "image_id":
         one.image = try value(field, key, allowed: "docker:IMAGE") {
@@ -101,6 +105,22 @@ extension TaskFile {
       return nil
     }
     return count * (["m": 1_000_000, "t": 1_000_000_000_000][match.2] ?? 1_000_000_000)
+  }
+
+  /// More is always acceptable here, with or without a `+`.
+  private static func millicores(_ text: String) -> Int64? {
+    guard let match = text.wholeMatch(of: /([0-9]{1,6}(?:\.[0-9]+)?)\+?/), let count = Double(match.1) else {
+      return nil
+    }
+    return Int64((count * 1000).rounded())
+  }
+
+  private static func memoryBytes(_ text: String) -> Int64? {
+    guard let match = text.lowercased().wholeMatch(of: /([0-9]{1,9}(?:\.[0-9]+)?) ?([kmgt]?)b?\+?/),
+      let count = Double(match.1)
+    else { return nil }
+    let units: [Substring: Double] = ["k": 1e3, "m": 1e6, "t": 1e12]
+    return Int64(exactly: (count * (units[match.2] ?? 1e9)).rounded())
   }
 
   private static func ports(_ text: String) -> [Int]? {

@@ -14,7 +14,8 @@ enum MCPTool: String, CaseIterable {
 
   private var summary: String {
     switch self {
-    case .quote: "Says what a task would cost, from whom, and when it would start and end. Buys nothing."
+    case .quote:
+      "Says what a task would cost, from whom, on what machine, and when it would start and end. Buys nothing."
     case .launch:
       "Buys GPUs and starts a task; returns its job at once. If a machine fails, the task starts again on another with its outputs so far."
     case .status: "The state of a job. Without one: all jobs, and what is left of the budget."
@@ -35,6 +36,14 @@ enum MCPTool: String, CaseIterable {
         ("duration", "string", "How long it should take, such as 20m; 1h by default."),
         ("at_most", "number", "The most that it may cost; twice the expected cost by default."),
         ("image", "string", "A container image."), ("near", "string", "A region to prefer, such as EU."),
+        ("template", "string", "Instead of an image: pytorch, cuda, vllm or jupyter. Too old drivers are left out."),
+        ("cores", "integer", "The fewest processor cores, for all GPUs together."),
+        ("ram", "string", "The least main memory for all GPUs together, such as 64g."),
+        ("disk", "string", "The least disk space for all GPUs together, such as 256g."),
+        ("bandwidth", "integer", "The least download bandwidth of the provider, in Mbit/s."),
+        ("driver", "string", "The oldest driver, such as 570."),
+        ("cuda", "string", "The CUDA version that the driver must support, such as 12.8."),
+        ("probed", "boolean", "Whether these figures must be measured, not declared by the provider."),
         ("outputs", "string", "The file or folder to bring back; outputs by default."),
       ]
     case .status: [job, ("wait_seconds", "integer", "Waits so long for the job's end, at most 50.")]
@@ -70,6 +79,7 @@ enum MCPTool: String, CaseIterable {
       case .string(let text): words[name] = text
       case .integer(let number): words[name] = String(number)
       case .number(let number): words[name] = String(number)
+      case .boolean(let isSet) where name == "probed": words[name] = String(isSet)
       case .boolean, .array, .object: throw JobError("the argument \"\(name.excerpt)\" must be a string or a number")
       }
     }
@@ -83,8 +93,11 @@ enum MCPTool: String, CaseIterable {
     }
     if self == .quote || self == .launch {
       let (yaml, command) = (arguments.removeValue(forKey: "task"), arguments.removeValue(forKey: "command"))
-      let options = try LaunchOptions.parse(
+      let probed = arguments.removeValue(forKey: "probed") ?? "false"
+      guard let isProbed = Bool(probed) else { throw JobError("probed", is: probed, allowed: "true or false") }
+      var options = try LaunchOptions.parse(
         arguments.map { "--\(["gpu_class": "class", "duration": "for", "at_most": "at-most"][$0] ?? $0)=\($1)" })
+      options.probed = isProbed
       let plan = try await LaunchPlan(
         yaml: yaml.map { Array($0.utf8) }, command: command, options, client, isConfined: true)
       // The client would never learn of a job that is launched after it has cancelled the call.

@@ -82,7 +82,10 @@ test("an event changes a lease in the page, and text from others stays text", as
     const preparing = lease("52c1", { state: "preparing", start_ms: start, end_ms: end });
     takeEvent({ type: "leases", data: JSON.stringify(preparing) });
     holds(!(await drawn()).includes("ssh lease-52c1"), "the line is shown before the machine is ready");
-    takeEvent({ type: "leases", data: JSON.stringify({ ...preparing, state: "ready" }) });
+    holds((await drawn()).includes("Machine: unknown"), "a lease without a profile is not shown as unknown");
+    const machine = { gpus: 4, millicores: 32_000, images: [], measured: ["cores"] };
+    takeEvent({ type: "leases", data: JSON.stringify({ ...preparing, state: "ready", machine }) });
+    holds((await drawn()).includes("32 cores (measured)"), "the machine is missing");
     holds((await drawn()).includes("ssh lease-52c1"), "the line is missing");
     const reason = "<img src=x onerror=alert(1)>";
     takeEvent({ type: "leases", data: JSON.stringify({ ...preparing, state: "failed", reason, is_agreed: false }) });

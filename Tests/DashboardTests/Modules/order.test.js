@@ -94,8 +94,8 @@ test("every term of a bid is listed", () => {
     Limit: "2.40 USD per GPU-hour or less", Pieces: "from several providers, all for the same hours, 1 GPU or more from each",
     Open: "until 13:00, unless it is filled or cancelled before (gtt)",
     "Post only": "it waits to be taken, and is refused if it would trade at once", Region: "EU", Interconnect: "NVLink",
-    Memory: "80 GiB per GPU or more", Power: "700 W per GPU or less", Carbon: "50 g of CO2 per kWh or less",
-    Provider: "settled 5 trades or more, failed 0 % of its trades or fewer",
+    VRAM: "80 GiB per GPU or more", Power: "700 W per GPU or less", Carbon: "50 g of CO2 per kWh or less",
+    Provider: "settled 5 trades or more, declined, missed or broke 0 % of its trades or fewer",
   });
 });
 

@@ -72,7 +72,7 @@ def main():
     with open(sys.argv[1], encoding="utf-8") as file:
         node = Node(json.load(file), sys.argv[2], sys.argv[3])
     network = node.ask("/v1/network")
-    for path in ("status", "peers", "records", "book", "proofs", "key"):
+    for path in ("status", "peers", "records", "profiles", "book", "proofs", "key"):
         node.ask(f"/v1/{path}")
     for gpu_class in network["gpu_classes"]:
         name = urllib.parse.quote(gpu_class["id"])
@@ -106,7 +106,8 @@ def main():
     other = node.ask("/v1/peers")[0]["node"]
     bill = node.ask(f"/v1/accounts/{other}/bill", "POST", {"amount_micros": 1})
     node.ask(f"/v1/accounts/{other}/payments", "POST", bill["payment"])
-    for path in ("accounts", f"accounts/{other}", f"records/{other}", "earnings", "invoices/2026-12", "sales-invoices"):
+    for path in ("accounts", f"accounts/{other}", f"records/{other}", f"profiles/{other}", "earnings",
+                 "invoices/2026-12", "sales-invoices"):
         node.ask(f"/v1/{path}")
     print(json.dumps(sorted(node.checked)))
 

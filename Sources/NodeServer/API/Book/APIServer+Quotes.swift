@@ -20,14 +20,18 @@ extension APIServer {
 
   private func quote(_ request: QuoteRequest) async throws -> QuoteDocument {
     let resolver = await resolver(for: request.requirements)
+    let demand: MachineDemand
     let bid: Bid
     do {
-      bid = try await applyingDriver(of: request.requirements, to: resolver.resolve(request))
+      demand = try MachineDemand(request.requirements)
+      bid = try await applying(demand, to: resolver.resolve(request))
       try OrderRules.check(.bid(bid), placedAt: resolver.now, genesis: runtime.genesis)
     } catch {
       throw Problem.badOrder(error.description)
     }
-    return await quote(bid, isApart: request.apart ?? false, hasLimit: request.priceMicros != nil)
+    var answer = await quote(bid, isApart: request.apart ?? false, hasLimit: request.priceMicros != nil)
+    answer.requirements = demand.added(to: answer.requirements)
+    return answer
   }
 
   /// What a bid would buy now, and how its providers deliver.
@@ -37,6 +41,7 @@ extension APIServer {
       return DocumentBuilder(core: core, now: now).quote(bid, quote, hasLimit: hasLimit)
     }
     let providers = (quote.cheapest.pieces + quote.soonest.pieces).compactMap { NodeID(hex: $0.provider) }
+    await runtime.fetchProfiles(of: providers)
     let outlooks = await leases?.outlooks(of: Set(providers)) ?? [:]
     await ledger?.ask(Set(outlooks.filter { $1 == .worker }.keys), opens: false)
     let accounts = await ledger?.read { core in Dictionary(providers.map { ($0, core.document(of: $0)) }) { $1 } }

@@ -25,11 +25,14 @@ extension DocumentBuilder {
       guard let provider = core.book.order(match.offer)?.owner,
         let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
       else { return nil }
-      return QuoteDocument.Piece(
+      var piece = QuoteDocument.Piece(
         offer: match.offer.hex, provider: provider.hex, providerRecord: record(of: provider),
         gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: Int64(match.gpus),
         startMs: milliseconds(match.slots.start), endMs: milliseconds(match.slots.end),
         priceMicros: match.price.micros, totalMicros: total.micros)
+      piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
+      piece.terms = terms(of: provider)
+      return piece
     }
     return QuoteDocument.Plan(pieces: pieces)
   }

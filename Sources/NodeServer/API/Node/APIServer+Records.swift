@@ -25,7 +25,7 @@ extension APIServer {
   }
 
   /// The node in the path: an id, or the first digits of one whose feed is known.
-  private func node(_ context: BasicRequestContext) async throws -> NodeID {
+  func node(_ context: BasicRequestContext) async throws -> NodeID {
     let text = try context.parameters.require("node").lowercased()
     if let id = NodeID(hex: text) { return id }
     return try await only("node", named: text, hint: "; only nodes whose feed is known can be named so") {

@@ -77,10 +77,11 @@ extension APIServer {
     if let token { tokens.conclude(ticket, of: token, outcome) }
     switch outcome {
     case .placed(let id):
-      var response = try await json(document(of: id, found), status: .created)
+      let answer = try await document(of: id, found).repeatingFigures(of: asked.requirements)
+      var response = try json(answer, status: .created)
       response.headers[.location] = "/v1/orders/\(id.hex)"
       return response
-    case .known(let id): return try await json(document(of: id))
+    case .known(let id): return try await json(document(of: id).repeatingFigures(of: asked.requirements))
     case .refused(let refusal): throw Problem(refusal)
     case .invalid(let problem): throw problem
     case .otherRequest:
@@ -147,12 +148,9 @@ extension APIServer {
 
   /// `POST /v1/orders/{id}/check`: the same for a change to an own order.
   private func check(_ id: OrderID, by request: AmendRequest) async throws -> Response {
-    let (before, body) = try await amended(id, by: request)
-    let (refusal, warnings) = await runtime.read { core, now in
-      (
-        core.refusal(ofTrying: .amend(id, body, isApart: request.apart), now: now),
-        DocumentBuilder(core: core, now: now).doubts(about: body, amending: before.body)
-      )
+    let (_, body, warnings) = try await amended(id, by: request)
+    let refusal = await runtime.read { core, now in
+      core.refusal(ofTrying: .amend(id, body, isApart: request.apart), now: now)
     }
     if let refusal { throw Problem(refusal) }
     return try await json(OrderCheckDocument(warnings: warnings + (standing.keeps(id) ? [Self.standingWarning] : [])))
@@ -163,33 +161,49 @@ extension APIServer {
     if request.side == "offer" { await standing.leases.waitWhileMachineIsUndecided() }
     let resolver = await resolver(for: request.requirements)
     do {
-      let body = try await applyingDriver(of: request.requirements, to: resolver.resolve(request))
+      let body = try await applying(MachineDemand(request.requirements), to: resolver.resolve(request))
       return .success(.place(body, isApart: request.apart ?? false))
     } catch {
       return .failure(.badOrder(error.description))
     }
   }
 
-  /// An own order as it is, and what a change makes of it.
-  private func amended(_ id: OrderID, by request: AmendRequest) async throws -> (before: Order, body: OrderBody) {
+  /// An own order as it is, what a change makes of it, and what looks like a mistake in the change.
+  private func amended(_ id: OrderID, by request: AmendRequest) async throws -> (
+    before: Order, body: OrderBody, warnings: [String]
+  ) {
     let before = await runtime.read { core, now in core.ownOrderState(id, now: now)?.order }
     guard let before else { throw Problem(CommandRefusal.noSuchOrder(id)) }
     let resolver = await resolver(for: request.requirements)
-    do { return (before, try resolver.resolve(request, of: before.body)) } catch {
+    let demand: MachineDemand
+    let body: OrderBody
+    do {
+      demand = try MachineDemand(request.requirements)
+      let changed = try resolver.resolve(request, of: before.body)
+      // A change to its providers would cost a reduced bid its priority.
+      let isOnlyReduced = demand.isEmpty && changed.isReduction(of: before.body)
+      body = isOnlyReduced ? changed : try await applying(demand, to: changed)
+    } catch {
       throw Problem.badOrder(error.description)
     }
+    var warnings = await runtime.read { core, now in
+      DocumentBuilder(core: core, now: now).doubts(about: body, amending: before.body)
+    }
+    if case .bid(let old) = before.body, case .bid(let new) = body,
+      let doubt = demand.warning(aboutAmending: old, to: new)
+    {
+      warnings.append(doubt)
+    }
+    return (before, body, warnings)
   }
 
   /// Amends an own order; the answer says whether it kept its priority.
   private func amend(_ id: OrderID, by request: AmendRequest) async throws -> OrderDocument {
-    let (before, body) = try await amended(id, by: request)
-    let warnings = await runtime.read { core, now in
-      DocumentBuilder(core: core, now: now).doubts(about: body, amending: before.body)
-    }
+    let (before, body, warnings) = try await amended(id, by: request)
     if case .failure(let refusal) = await runtime.submit(.amend(id, body, isApart: request.apart)) {
       throw Problem(refusal)
     }
-    var answer = try await document(of: id)
+    var answer = try await document(of: id).repeatingFigures(of: request.requirements)
     let priority = await runtime.read { core, _ in core.book.order(id)?.priority }
     answer.keptPriority = priority.map { $0 == before.priority } ?? body.isReduction(of: before.body)
     answer.warnings = warnings.isEmpty ? nil : warnings
@@ -216,5 +230,14 @@ extension APIServer {
     return try await only("order", named: text, hint: "; `orders` lists yours, `book` the rest") { core, now in
       core.ownOrders(now: now).map(\.order.id) + Self.restingOrders(core, expiringAfter: .zero)
     }
+  }
+}
+
+extension OrderDocument {
+  /// The order with the figures that its request required, of which the signed bid keeps only the providers.
+  fileprivate func repeatingFigures(of asked: RequirementsDocument?) throws(OrderError) -> OrderDocument {
+    var order = self
+    order.requirements = try MachineDemand(asked).added(to: requirements)
+    return order
   }
 }

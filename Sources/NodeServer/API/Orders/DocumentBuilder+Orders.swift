@@ -37,6 +37,8 @@ extension DocumentBuilder {
       document.minimumGpus = Int64(offer.minimumGPUs)
       document.minimumMs = offer.minimumSlots * genesis.slotMilliseconds
       document.attributes = attributes(offer.attributes)
+      document.machine = machine(of: order.owner, gpuClass: offer.gpuClass, gpus: 1)
+      document.terms = terms(of: order.owner)
       document.calendar = held?.calendar.map(runs)
       document.gpusLeftThroughout = min(document.gpusLeft, Int64(held.map(leftThroughout) ?? 0))
     case .bid(let bid):

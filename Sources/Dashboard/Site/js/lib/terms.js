@@ -1,6 +1,7 @@
 // The terms of an order in words: each one that it has, and what it does.
 
 import { decimalsOf, formatMicros } from "./money.js";
+import { sizeText } from "./profiles.js";
 import { plural } from "./text.js";
 import { duration, moment, span } from "./time.js";
 
@@ -69,7 +70,7 @@ function attributes(stated) {
     ["Region", value("region", stated.region)],
     ["Interconnect", value("interconnect", LINKS[stated.interconnect] ?? stated.interconnect)],
     ["Driver", value("driver", stated.driver)],
-    ["Memory", value("vram", stated.vram_mib && memory(stated.vram_mib))],
+    ["VRAM", value("vram", stated.vram_mib && memory(stated.vram_mib))],
     ["Power", value("watts", stated.watts_per_gpu && `${stated.watts_per_gpu} W per GPU`)],
     ["Carbon", value("co2", stated.gco2_per_kwh && `${stated.gco2_per_kwh} g of CO2 per kWh`)],
   ];
@@ -80,17 +81,33 @@ function demands(demanded) {
   return [
     ["Region", demanded.regions?.join(" or ")],
     ["Interconnect", LINKS[demanded.interconnect] ?? demanded.interconnect],
-    ["Memory", demanded.minimum_vram_mib && `${memory(demanded.minimum_vram_mib)} per GPU or more`],
+    ["VRAM", demanded.minimum_vram_mib && `${memory(demanded.minimum_vram_mib)} per GPU or more`],
+    ["Machine", figures(demanded)],
     ["Power", demanded.maximum_watts_per_gpu && `${demanded.maximum_watts_per_gpu} W per GPU or less`],
     ["Carbon", demanded.maximum_gco2_per_kwh && `${demanded.maximum_gco2_per_kwh} g of CO2 per kWh or less`],
-    ["Probed", demanded.probed_only && "what is demanded of the machine must be probed, not declared"],
+    ["Probed", demanded.probed_only && "what is demanded of the machine must be measured, not declared"],
     ["Only from", nodes(demanded.providers)],
     ["Not from", nodes(demanded.excluded_providers)],
     ["Provider", [
       demanded.minimum_settled_trades && `settled ${plural(demanded.minimum_settled_trades, "trade")} or more`,
-      demanded.maximum_failure_percent !== undefined && `failed ${demanded.maximum_failure_percent} % of its trades or fewer`,
+      demanded.maximum_failure_percent !== undefined && `declined, missed or broke ${demanded.maximum_failure_percent} % of its trades or fewer`,
     ].filter(Boolean).join(", ")],
   ];
+}
+
+/** What a bid requires of a provider's profile; "" for nothing. */
+function figures(demanded) {
+  const required = [
+    demanded.minimum_cores && plural(demanded.minimum_cores, "core"),
+    demanded.minimum_memory_mib && `${sizeText(demanded.minimum_memory_mib)} RAM`,
+    demanded.minimum_disk_mib && `${sizeText(demanded.minimum_disk_mib)} disk`,
+    demanded.minimum_download_mbps && `${demanded.minimum_download_mbps} Mbit/s down`,
+    demanded.minimum_driver && `driver ${demanded.minimum_driver}`,
+    demanded.minimum_cuda && `CUDA ${demanded.minimum_cuda}`,
+  ].filter(Boolean);
+  if (required.length === 0) return "";
+  return `at least ${required.join(", ")} in each lease. Only providers that qualify now can fill the bid: `
+    + "the list is fixed while it waits";
 }
 
 const memory = (mib) => (mib % 1024 === 0 ? `${mib / 1024} GiB` : `${(mib / 1024).toFixed(1)} GiB`);

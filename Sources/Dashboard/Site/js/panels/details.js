@@ -7,6 +7,7 @@ import { currency, now, state } from "../core/state.js";
 import { balanceText } from "../lib/accounts.js";
 import { leaseState } from "../lib/leases.js";
 import { formatMicros } from "../lib/money.js";
+import { RECORD_CAUTION, machineText, offerFacts, providerTermsText, recordText } from "../lib/profiles.js";
 import { gpuHours, shortID, words } from "../lib/text.js";
 import { duration, moment, span } from "../lib/time.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
@@ -14,7 +15,6 @@ import { copyLine } from "./copy.js";
 import { finder } from "./finder.js";
 import { button, download, idButton, price, table } from "./ui.js";
 
-const recordText = ({ settled = 0, failed = 0, proofs = 0 } = {}) => `${settled} settled, ${failed} failed${proofs ? ", a proven fraud" : ""}`;
 const hoursText = (item) => `${item.duration_ms ? `${duration(item.duration_ms)} in ` : ""}${span(item.start_ms, item.end_ms, now())}`;
 
 /** A row with links to the latest trades in which an order or a node takes part. */
@@ -31,7 +31,9 @@ const kinds = {
       ["What", `${order.side} of ${order.gpus} × ${order.gpu_classes.join(", ")}, ${order.state}`, "strong"],
       ["Price", `${price(order.price_micros)} ${currency()} per GPU-hour`], ["Hours", hoursText(order)],
       [order.side === "offer" ? "Provider" : "Buyer", idButton("node", order.owner)], ["Record", recordText(order.owner_record)],
-      ...Object.entries(order.attributes ?? order.requirements ?? {}).map(([name, value]) => [words(name), `${value}`]),
+      ...Object.entries(order.attributes ?? order.requirements ?? {})
+        .filter(([name]) => !(name === "driver" && order.machine?.driver)).map(([name, value]) => [words(name), `${value}`]),
+      ...(order.side === "offer" ? offerFacts(order, currency()) : []),
       tradesOf(id),
     ];
   },
@@ -44,14 +46,18 @@ const kinds = {
       ["Provider", idButton("node", trade.provider)], ["Offer", idButton("order", trade.offer)],
       ["Buyer", idButton("node", trade.buyer)], ["Bid", idButton("order", trade.bid)],
       lease && ["Lease", h("a", { href: link("leases"), text: `${lease.host}: ${leaseState(lease)}` })],
+      lease && ["Machine", machineText(lease.machine)], lease && ["Terms", providerTermsText(lease.terms, currency())],
       receipt && ["Receipt", button("Download", null, () => download(`receipt-${shortID(id, 12)}.json`, receipt))],
     ];
   },
   async node(id) {
-    const { record, account, own } = await get(`records/${id}`);
+    const [{ record, account, own }, profile] = await Promise.all([get(`records/${id}`), get(`profiles/${id}`)]);
+    const machines = profile.machines.map(({ gpu_class: name, machine }) => [`Per ${name}`, machineText(machine)]);
     return [
-      [own ? "Your record" : "Record", recordText(record), "strong"], record.since_ms && ["Known since", moment(record.since_ms, now())],
+      [own ? "Your record" : "Record", recordText(record), "strong"], ["", h("small", { text: RECORD_CAUTION })],
+      record.since_ms && ["Known since", moment(record.since_ms, now())],
       ["GPU-hours", `${gpuHours(record.sold_gpu_seconds)} sold, ${gpuHours(record.bought_gpu_seconds)} bought`],
+      ...(machines.length > 0 ? machines : [["Machines", "unknown"]]), ["Terms", providerTermsText(profile.terms, currency())],
       account && ["Account", h("a", { href: link("money"), text: balanceText(account) })], tradesOf(id),
     ];
   },
@@ -73,18 +79,20 @@ export function listenForDetails() {
 export function showBookOrders() {
   const orders = [...state.book.orders.values()]
     .sort((a, b) => b.side.localeCompare(a.side) || (a.side === "bid" ? -1 : 1) * (Number(a.price_micros) - Number(b.price_micros)));
-  const headings = ["Order", "Side", "Price", "GPUs left", "Hours", "Region", "Owner", "Record"];
+  const headings = ["Order", "Side", "Price", "GPUs left", "Hours", "Region", "Per GPU", "Owner", "Record"];
   const list = table("Orders in the book", headings.map((text) => [text]));
   const draw = () => setChildren(list.body, find.page(orders).map((order) => {
-    const row = list.row(headings.map(() => ""));
+    const row = list.row(headings.map((heading) => (["Per GPU", "Record"].includes(heading) ? "prose" : "")));
     [
       idButton("order", order.id), order.side, price(order.price_micros), order.gpus_left, hoursText(order),
-      order.attributes?.region ?? order.requirements?.regions?.join(", ") ?? "", idButton("node", order.owner),
+      order.attributes?.region ?? order.requirements?.regions?.join(", ") ?? "",
+      order.side === "offer" ? machineText(order.machine) : "", idButton("node", order.owner),
       recordText(order.owner_record),
     ].forEach((content, index) => row.cells[index].append(content));
     return row;
   }));
   const find = finder("the book", draw, { usual: "Best first" });
   draw();
-  ask({ title: `Orders for ${state.gpuClass}`, body: [h("div", { class: "tools" }, find.tools), h("div", { class: "scroll broad" }, list), find.more] });
+  ask({ title: `Orders for ${state.gpuClass}`, body: [h("div", { class: "tools" }, find.tools), h("div", { class: "scroll broad" }, list), find.more,
+    h("p", { class: "note", text: RECORD_CAUTION })] });
 }

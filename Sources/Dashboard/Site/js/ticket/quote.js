@@ -6,6 +6,7 @@ import { currency, now, state } from "../core/state.js";
 import { creditNotes } from "../lib/accounts.js";
 import { deliveryWarnings } from "../lib/leases.js";
 import { decimalsOf, formatMicros, roundMicros } from "../lib/money.js";
+import { machineText, providerTermsText, recordText } from "../lib/profiles.js";
 import { plural, shortID } from "../lib/text.js";
 import { duration, span, utc } from "../lib/time.js";
 import { atOnce } from "../lib/worth.js";
@@ -37,6 +38,22 @@ export function waitingSentence(quote) {
   return `That starts ${duration(quote.waiting_ms)} later than the soonest and saves ${saved}.`;
 }
 
+/** What comes with the GPUs of a quote that has one piece, or "". */
+export function machineSentence(quote) {
+  const all = quote.cheapest?.pieces ?? [];
+  return all.length === 1 ? `Machine: ${machineText(all[0].machine)}.` : "";
+}
+
+/** How many pieces of a quote are shown. */
+const SHOWN_PIECES = 12;
+
+/** What a piece gets, on which terms, and from whom. */
+const pieceFacts = (piece, currencyCode) => facts([
+  [`${plural(piece.gpus, "GPU")} from ${shortID(piece.provider)}`, `Machine: ${machineText(piece.machine)}`],
+  ["", `Terms for new renters: ${providerTermsText(piece.terms, currencyCode)}`],
+  ["", `Record: ${recordText(piece.provider_record)}`],
+]);
+
 /** A quote in full: the sentence, the totals and the pieces. */
 export function quoteDetails(quote) {
   const { cheapest, soonest } = quote;
@@ -51,6 +68,7 @@ export function quoteDetails(quote) {
         `${formatMicros(soonest.total_micros)} ${quote.currency}, ${span(soonest.start_ms, soonest.end_ms, now())}`],
     ]),
     pieces(cheapest),
+    ...cheapest.pieces.slice(0, SHOWN_PIECES).map((piece) => pieceFacts(piece, quote.currency)),
     ...creditNotes(cheapest.pieces).map((text) => h("p", { class: "note", text })),
     ...deliveryWarnings(cheapest.pieces).map((text) => h("p", { class: "doubts", text })),
   ];
@@ -61,7 +79,7 @@ const utcSpan = ({ start_ms: start, end_ms: end }) => h("small",
 
 function pieces(plan) {
   const price = (value) => formatMicros(value, decimalsOf(state.network?.price_tick_micros ?? 10_000));
-  const rows = plan.pieces.slice(0, 12).map((piece) => h("tr", {},
+  const rows = plan.pieces.slice(0, SHOWN_PIECES).map((piece) => h("tr", {},
     h("td", { class: "id", title: piece.provider, text: shortID(piece.provider) }),
     h("td", { class: "number", text: piece.gpus }),
     h("td", { text: span(piece.start_ms, piece.end_ms, now()),

@@ -11,7 +11,7 @@ import { explainQuestion } from "./dialog.js";
 import { blank, toRequest } from "./draft.js";
 import { segments, setTime, timeOf } from "./fields.js";
 import { confirmPlace, worthOf } from "./place.js";
-import { fetchQuote, quoteSentence, waitingSentence } from "./quote.js";
+import { fetchQuote, machineSentence, quoteSentence, waitingSentence } from "./quote.js";
 
 /** The pause in typing after which the node is asked for the cost. */
 const REST_MS = 250;
@@ -60,7 +60,7 @@ class Ticket {
       h("div", { class: "form-grid" }, basics),
       h("div", { class: "checks" }, checks.split, checks.allOrNone),
       h("details", { class: "more" }, h("summary", { text: "Machine, provider, lifetime" }),
-        h("div", { class: "form-grid" }, more), h("div", { class: "checks" }, checks.postOnly)),
+        h("div", { class: "form-grid" }, more), h("div", { class: "checks" }, checks.measuredOnly, checks.postOnly)),
       h("div", { class: "ticket-outlook" }, this.outlook, this.waiting), this.submit);
   }
 
@@ -114,7 +114,7 @@ class Ticket {
     let [outlook, waiting] = ["", ""];
     try {
       const quote = await fetchQuote(request);
-      [outlook, waiting] = [quoteSentence(quote), [waitingSentence(quote), most].join(" ").trim()];
+      [outlook, waiting] = [quoteSentence(quote), [machineSentence(quote), waitingSentence(quote), most].filter(Boolean).join(" ")];
     } catch (error) {
       waiting = explainQuestion(error);
     }
@@ -134,7 +134,8 @@ class Ticket {
     this.label("price", `${isBid ? "Limit" : "Price"}, ${currency()}/GPU-h`);
     this.label("watts", isBid ? "Watts at most" : "Watts of a GPU");
     this.label("carbon", isBid ? "Grams of CO2 per kWh at most" : "Grams of CO2 per kWh");
-    for (const row of [rows.end, rows.accepts, rows.vramGiB, rows.trades, rows.failures, checks.split]) {
+    const figures = [rows.cores, rows.ramGB, rows.diskGB, rows.bandwidth, rows.driver, rows.cuda, checks.measuredOnly];
+    for (const row of [rows.end, rows.accepts, rows.vramGiB, ...figures, rows.trades, rows.failures, checks.split]) {
       setAttribute(row, "hidden", !isBid);
     }
     setAttribute(rows.minimumLength, "hidden", isBid);

@@ -9,6 +9,7 @@ import {
   deviceNames, inOrder, isCurrent, isOver, leaseNote, leaseState, loadText, summary, timeLeft, whatEnds,
 } from "../lib/leases.js";
 import { formatMicros } from "../lib/money.js";
+import { machineText, providerTermsText } from "../lib/profiles.js";
 import { count, plural } from "../lib/text.js";
 import { span, utc } from "../lib/time.js";
 import { copyLine } from "../panels/copy.js";
@@ -79,7 +80,8 @@ function leaseRow(list, headings, isRenter) {
   time.append(rest, window_);
   const [stage, note, load] = [h("span"), h("small"), h("small")];
   where.append(stage, note);
-  gpus.append(amount, devices, load);
+  const [machine, terms] = [h("small", { class: "prose" }), h("small", { class: "prose" })];
+  gpus.append(amount, devices, machine, terms, load);
   const showLoad = loadWatcher(load);
   let current = null;
   let command = "";
@@ -101,6 +103,8 @@ function leaseRow(list, headings, isRenter) {
     setAttribute(time, "title", `${utc(lease.start_ms)} – ${utc(lease.end_ms)}`);
     setText(amount, `${count(lease.gpus)} × ${lease.gpu_class}`);
     setText(devices, deviceNames(lease.devices));
+    setText(machine, `Machine: ${machineText(lease.machine)}`);
+    setText(terms, lease.terms ? `Terms: ${providerTermsText(lease.terms, lease.currency)}` : "");
     setAttribute(gpus, "title", lease.devices?.map(({ id }) => id).join("\n") || null);
     setAmount(sum, lease.total_micros, lease.currency);
     setID(other, lease.counterparty);

@@ -2,6 +2,7 @@
 
 import { h, keyedRows, setAttribute, setText } from "../core/dom.js";
 import { now, state } from "../core/state.js";
+import { RECORD_CAUTION } from "../lib/profiles.js";
 import { count, plural, shortID, words } from "../lib/text.js";
 import { duration, moment, utc } from "../lib/time.js";
 import { download, emptyLine, onView, panel, setID, setMoment, table } from "../panels/ui.js";
@@ -34,11 +35,12 @@ export function networkView() {
 function peersPanel() {
   const list = table("Peers", [
     ["Node", "id"], ["Book"], ["Book digest", "digest"], ["Lag"], ["Entries", "number"], ["Round trip", "number"],
-    ["Address"], ["Direction"], ["Connected"], ["Trades settled", "number"], ["Failed", "number"],
+    ["Address"], ["Direction"], ["Connected"], ["Trades settled", "number"], ["Failed to deliver", "number"],
   ]);
   const verdict = h("p", { class: "agreement", role: "status" });
   const empty = emptyLine("peers", "No peers: this node hears of no market but its own.");
-  const element = panel("Peers", {}, verdict, h("div", { class: "scroll" }, list), empty);
+  const element = panel("Peers", {}, verdict, h("div", { class: "scroll" }, list), empty,
+    h("p", { class: "note lead-note", text: RECORD_CAUTION }));
   const rows = keyedRows(list.body, (peer) => peer.node, () => {
     const line = list.row(["id", "agreement", "digest", "", "number", "number", "", "", "", "number", "number"]);
     const [id, book, digest, behind, entries, trip, address, direction, since, settled, failed] = line.cells;
@@ -59,7 +61,7 @@ function peersPanel() {
       setText(direction, peer.direction ?? "");
       setText(since, peer.connected_ms === undefined ? "" : duration(peer.connected_ms));
       setText(settled, peer.record ? count(peer.record.settled) : "");
-      setText(failed, peer.record?.failure_percent === undefined ? "" : `${peer.record.failure_percent} %`);
+      setText(failed, peer.record ? count(peer.record.broken_leases ?? 0) : "");
     };
     return line;
   });

@@ -1,0 +1,37 @@
+/// What a node has published about itself: `GET /v1/profiles/{node}`.
+public struct ProfileDocument: Codable, Hashable, Sendable {
+  /// What comes with the GPUs of one class.
+  public struct ClassMachine: Codable, Hashable, Sendable {
+    /// The id of the class.
+    public var gpuClass: String
+    /// What comes with one GPU.
+    public var machine: MachineDocument
+
+    /// The machine of a class.
+    public init(gpuClass: String, machine: MachineDocument) {
+      self.gpuClass = gpuClass
+      self.machine = machine
+    }
+  }
+
+  /// The node's id.
+  public var node: String
+  /// Whether it is this node.
+  public var own: Bool
+  /// When the node signed the profile; nil if no profile is known, and then the lists are empty.
+  public var signedMs: Int64?
+  /// What comes with the GPUs of each class that it sells.
+  public var machines: [ClassMachine] = []
+  /// How it sells to a node that it does not know; nil if it does not say.
+  public var terms: ProviderTermsDocument?
+  /// Where it can be dialled.
+  public var addresses: [String] = []
+  /// The ids of the nodes that relay connections to it.
+  public var relays: [String] = []
+
+  /// The document of a node whose profile is not known.
+  public init(node: String, own: Bool) {
+    self.node = node
+    self.own = own
+  }
+}

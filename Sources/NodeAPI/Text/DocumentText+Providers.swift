@@ -1,0 +1,115 @@
+import Market
+
+/// What providers' profiles say about the offers in a book or a quote.
+extension DocumentText {
+  /// What is known about one offer.
+  struct OfferFacts {
+    let provider: String
+    let machine: MachineDocument?
+    let terms: ProviderTermsDocument?
+  }
+
+  private static let declaredMark = "*"
+  private static let unknownMark = "?"
+
+  /// A table of the offers' machines, the providers whose machines are unknown, and the providers' terms.
+  ///
+  /// - Parameter scope: what the cores, the RAM and the disk come with, such as `per GPU`.
+  func offerFacts(_ offers: [OfferFacts], scope: String) -> [String] {
+    let known = offers.compactMap { offer in offer.machine.map { MachineRow(name: offer.provider, machine: $0) } }
+    var lines = known.isEmpty ? [] : [machineTable(Self.distinct(known), heading: "PROVIDER", scope: scope)]
+    let unknown = Self.distinct(offers.filter { $0.machine == nil }.map(\.provider))
+    if !unknown.isEmpty {
+      lines.append(style("Machine unknown, since no profile states it: \(unknown.joined(separator: ", ")).", .dim))
+    }
+    for stated in Self.distinct(offers.compactMap(\.terms)) {
+      let providers = Self.distinct(offers.filter { $0.terms == stated }.map(\.provider))
+      lines.append(
+        TerminalText.clean("Terms for new renters at \(providers.joined(separator: ", ")): \(terms(stated))."))
+    }
+    return lines
+  }
+
+  /// The machine and the terms of another node's offer, a line each.
+  func offerFacts(of offer: OrderDocument) -> [String] {
+    let figures = offer.machine.map { "Per GPU: \(machine($0))." } ?? "Its machine is unknown: no profile states it."
+    let conditions = offer.terms.map { ["Terms for new renters: \(terms($0))."] } ?? []
+    return ([figures] + conditions).map(TerminalText.clean)
+  }
+
+  /// A node's profile in full.
+  public func profile(_ profile: ProfileDocument) -> String {
+    guard let signed = profile.signedMs else {
+      return profile.own
+        ? "This node has not published a profile yet. It does so once it has placed an order."
+        : "The machines and terms of \(Self.short(profile.node)) are unknown. It runs a version without profiles, or its "
+          + "profile has not arrived."
+    }
+    var table = TextTable([.init(""), .init("")])
+    func row(_ name: String, _ text: String) { table.append([.init(name, .dim), .init(text)]) }
+    row("node", profile.node + (profile.own ? " (own)" : ""))
+    row("signed", time.short(milliseconds: signed))
+    row("terms", profile.terms.map(terms) ?? "not stated")
+    for address in profile.addresses { row("address", address) }
+    for relay in profile.relays { row("relay", Self.short(relay)) }
+    for entry in profile.machines {
+      for image in entry.machine.images { row("image ready", "\(image) on \(entry.gpuClass)") }
+    }
+    let rows = profile.machines.map { MachineRow(name: $0.gpuClass, machine: $0.machine) }
+    let machines = rows.isEmpty ? "It states no machines." : machineTable(rows, heading: "CLASS", scope: "per GPU")
+    return table.render(colours: colours, width: width) + "\n\n" + machines
+  }
+
+  private struct MachineRow: Hashable {
+    let name: String
+    let machine: MachineDocument
+  }
+
+  private func machineTable(_ rows: [MachineRow], heading: String, scope: String) -> String {
+    let hasSeveralGPUs = rows.contains { $0.machine.gpus > 1 }
+    var table = TextTable(
+      [
+        .init(heading), .init("GPUS", .right), .init("CORES", .right), .init("RAM", .right), .init("DISK", .right),
+        .init("MBIT/S", .right), .init("DRIVER"), .init("CUDA"), .init("MAX GPUS", .right),
+      ], spare: ["MAX GPUS", "DRIVER", "MBIT/S", "CUDA"])
+    var marks: Set<String> = []
+    for row in rows {
+      let figures = MachineDocument.Figure.allCases.map { figure -> TextTable.Cell in
+        guard let value = Self.value(of: figure, in: row.machine) else {
+          marks.insert(Self.unknownMark)
+          return .init(Self.unknownMark, .dim)
+        }
+        if row.machine.measured.contains(figure) { return .init(value) }
+        marks.insert(Self.declaredMark)
+        return .init(value + Self.declaredMark, .yellow)
+      }
+      let names: [TextTable.Cell] = [.init(row.name), hasSeveralGPUs ? .init(row.machine.gpus) : ""]
+      let largest = TextTable.Cell(row.machine.largestMachineGpus.map { String($0) } ?? "")
+      table.append(names + figures + [largest])
+    }
+    var legend = "Cores, RAM and disk \(scope). "
+    legend += marks.contains(Self.declaredMark) ? "Measured, except \(Self.declaredMark) declared." : "All measured."
+    if marks.contains(Self.unknownMark) { legend += " \(Self.unknownMark) unknown." }
+    return table.render(colours: colours, width: width) + "\n" + style(legend, .dim)
+  }
+
+  /// A figure without its name; the bandwidth as download and upload.
+  private static func value(of figure: MachineDocument.Figure, in machine: MachineDocument) -> String? {
+    switch figure {
+    case .cores: return machine.text(of: .cores).map { String($0.prefix { $0 != " " }) }
+    case .memory: return machine.memoryMib.map { MachineDocument.size(mebibytes: $0) }
+    case .disk: return machine.diskMib.map { MachineDocument.size(mebibytes: $0) }
+    case .driver: return machine.driver
+    case .cuda: return machine.cuda
+    case .bandwidth:
+      let directions = [machine.downloadMbps, machine.uploadMbps]
+      if directions.allSatisfy({ $0 == nil }) { return nil }
+      return directions.map { speed in speed.map { String($0) } ?? unknownMark }.joined(separator: "/")
+    }
+  }
+
+  private static func distinct<Item: Hashable>(_ items: [Item]) -> [Item] {
+    var seen: Set<Item> = []
+    return items.filter { seen.insert($0).inserted }
+  }
+}

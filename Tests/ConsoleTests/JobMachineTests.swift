@@ -1,0 +1,90 @@
+import Jobs
+import NodeAPI
+import Testing
+
+@testable import P2PNode
+
+@Suite("Which machines a job takes")
+struct JobMachineTests {
+  private let hour: Int64 = 3_600_000
+
+  private func task(_ resources: String, _ options: String...) throws -> JobTask {
+    var file = TaskFile(classes: FakeNode.network.gpuClasses)
+    try file.read(Array("resources: {\(resources)}\nrun: date".utf8))
+    return try LaunchOptions.parse(options).task(from: file, environment: [:]).0
+  }
+
+  /// An offer with 4 cores, 32 GB of RAM and this much disk for each GPU; nil for a provider without a profile.
+  private func offer(_ owner: String, at price: Int64, disk: String?, change: (inout OrderDocument) -> Void = { _ in })
+    -> OrderDocument
+  {
+    var offer = OrderDocument(
+      id: owner, side: "offer", state: "open", owner: owner, own: false, stale: false, gpuClasses: ["h100-sxm-80g"],
+      gpus: 8, gpusLeft: 8, startMs: 0, endMs: 12 * hour, durationMs: nil, priceMicros: price, minimumGpus: 1,
+      minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: 12 * hour, calendar: nil)
+    if let disk {
+      offer.machine = MachineDocument(gpus: 1)
+      offer.machine?.millicores = 4000
+      offer.machine?.memoryMib = MemoryText.parse("32g")
+      offer.machine?.diskMib = MemoryText.parse(disk)
+    }
+    change(&offer)
+    return offer
+  }
+
+  private func candidates(_ task: JobTask, _ offers: [OrderDocument]) -> [Candidate] {
+    let job = Job(id: "", task: task, createdMs: 0, results: "")
+    let all = offers.compactMap { Candidate($0, task.resources[0], for: job, leases: [], slotMs: 10_000, now: 0) }
+    return Placement(workMs: hour, dataBytes: 0).sorted(all)
+  }
+
+  private func owners(_ task: JobTask, _ offers: [OrderDocument]) -> [String] {
+    candidates(task, offers).map(\.offer.owner)
+  }
+
+  private var offers: [OrderDocument] {
+    [offer("unknown", at: 100, disk: nil), offer("small", at: 200, disk: "128g"), offer("large", at: 300, disk: "1t")]
+  }
+
+  @Test("a file's sizes rule out small machines and put unknown ones last; options rule out both")
+  func sizes() throws {
+    #expect(try owners(task(""), offers) == ["unknown", "small", "large"])
+    #expect(try owners(task("disk_size: 256"), offers) == ["large", "unknown"])
+    #expect(try owners(task("disk_size: 256", "--gpus", "2"), offers) == ["small", "large", "unknown"])
+    #expect(try owners(task("disk_size: 2TB", "--disk", "256g"), offers) == ["large"])
+    #expect(try owners(task("cpus: 4+, memory: 32GB+"), offers) == ["small", "large", "unknown"])
+    #expect(try owners(task("cpus: 4.5"), offers) == ["unknown"])
+    #expect(try owners(task("memory: 33"), offers) == ["unknown"])
+    #expect(try owners(task("memory: 4x"), offers) == ["unknown", "small", "large"])
+    #expect(try owners(task("cpus: 1", "--probed"), offers) == [])
+    #expect(try candidates(task("disk_size: 256"), offers).map(\.warnings.count) == [0, 2])
+  }
+
+  @Test("a task that no machine is large enough for is told why")
+  func shortfall() throws {
+    let known = Array(offers.dropFirst())
+    let reason = try #require(try task("disk_size: 2TB").shortfall(among: known))
+    #expect(reason.hasSuffix("1 GPU in one machine, at least 2000 GB disk, but the best on offer is 1000 GB disk"))
+    #expect(try task("disk_size: 1TB").shortfall(among: known) == nil)
+    #expect(try task("disk_size: 2TB").shortfall(among: []) == nil)
+    #expect(throws: JobError.self) { try task("", "--ram", "64") }
+  }
+
+  @Test("a template's CUDA version and the size of the provider's machines apply by themselves")
+  func implied() throws {
+    let old = offer("old", at: 100, disk: "1t") { $0.machine?.cuda = "12.4" }
+    let narrow = offer("narrow", at: 200, disk: "1t") { $0.machine?.largestMachineGpus = 2 }
+    #expect(try owners(task("", "--template", "pytorch"), [old, narrow]) == ["narrow"])
+    #expect(try owners(task("", "--gpus", "4"), [old, narrow]) == ["old"])
+  }
+
+  @Test("broken leases and unanswered proposals count against a provider, and lost races do not")
+  func reliability() throws {
+    let flaws: [(inout RecordDocument) -> Void] = [{ $0.failed = 50 }, { $0.brokenLeases = 1 }, { $0.expiries = 10 }]
+    let winners = try flaws.map { flaw in
+      let cheap = offer("cheap", at: 1_900_000, disk: nil) { flaw(&$0.ownerRecord) }
+      return try owners(task(""), [offer("usual", at: 2_000_000, disk: nil), cheap]).first
+    }
+    #expect(winners == ["cheap", "usual", "usual"])
+  }
+}
