@@ -264,7 +264,7 @@ let package = Package(
       name: "LeasesTests",
       dependencies: [
         "LedgerSimulator", "Accounts", "Gossip", "NodeCore", "Leases", "Records", "Settlement", "Market", "NodeCrypto",
-        "Wire", "Invoicing", "TestLength",
+        "Wire", "Invoicing", "Profiles", "TestLength",
       ]),
     .testTarget(
       name: "NodeCoreTests",
@@ -313,7 +313,7 @@ let package = Package(
       dependencies: [
         "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCore", "NodeCrypto",
         "Gossip",
-        "Settlement", "Records", "Invoicing", "Leases", "Market", "Store", "Transport",
+        "Settlement", "Records", "Invoicing", "Leases", "Market", "Store", "Transport", "Profiles",
         .product(name: "Logging", package: "swift-log"),
         .product(name: "Metrics", package: "swift-metrics"),
         .product(name: "NIOCore", package: "swift-nio"),

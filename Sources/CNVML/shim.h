@@ -27,6 +27,8 @@ typedef struct {
 typedef int (*p2pnvml_call)(void);
 /// `nvmlSystemGetDriverVersion`: a text of at most `length` bytes with its final zero.
 typedef int (*p2pnvml_system_text)(char *text, unsigned int length);
+/// `nvmlSystemGetCudaDriverVersion`.
+typedef int (*p2pnvml_system_number)(int *number);
 /// `nvmlDeviceGetCount_v2`.
 typedef int (*p2pnvml_count)(unsigned int *count);
 /// `nvmlDeviceGetHandleByIndex_v2`.

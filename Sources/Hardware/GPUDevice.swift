@@ -14,6 +14,8 @@ public struct GPUDevice: Codable, Hashable, Sendable {
   public var memoryMiB: Int64
   /// The driver's version; nil when the driver does not report it.
   public var driver: String?
+  /// The newest CUDA version that the driver supports, such as `12.8`; nil when the driver does not report it.
+  public var cuda: String?
   /// Its power limit in watts, rounded up; nil when the driver does not report it.
   public var powerCapWatts: Int64?
   /// How busy it is, 0 to 100; nil when the driver does not report it.

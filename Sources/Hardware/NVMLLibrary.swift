@@ -15,6 +15,7 @@ struct NVMLLibrary {
   let memory: p2pnvml_device_memory
   // Some drivers lack the following functions.
   let driverVersion: p2pnvml_system_text?
+  let cudaVersion: p2pnvml_system_number?
   let uuid: p2pnvml_device_text?
   let powerLimit: p2pnvml_device_number?
   let power: p2pnvml_device_number?
@@ -56,6 +57,7 @@ struct NVMLLibrary {
     name = try required("nvmlDeviceGetName", as: p2pnvml_device_text.self)
     memory = try required("nvmlDeviceGetMemoryInfo", as: p2pnvml_device_memory.self)
     driverVersion = Self.function("nvmlSystemGetDriverVersion", of: library, as: p2pnvml_system_text.self)
+    cudaVersion = Self.function("nvmlSystemGetCudaDriverVersion", of: library, as: p2pnvml_system_number.self)
     uuid = Self.function("nvmlDeviceGetUUID", of: library, as: p2pnvml_device_text.self)
     powerLimit = Self.function("nvmlDeviceGetEnforcedPowerLimit", of: library, as: p2pnvml_device_number.self)
     power = Self.function("nvmlDeviceGetPowerUsage", of: library, as: p2pnvml_device_number.self)

@@ -35,11 +35,13 @@ struct NVMLProbe {
     let status = NVMLStatus(rawValue: library.count(&count))
     guard status == .success else { return Self.failure(.failed("nvmlDeviceGetCount_v2: \(status)")) }
     let driver = driver()
+    let cuda = cudaVersion()
     var devices: [GPUDevice] = []
     // Protects against a driver that reports nonsense: no machine has thousands of GPUs.
     for index in 0..<min(count, 1024) {
       guard var device = device(at: index) else { continue }
       device.driver = driver
+      device.cuda = cuda
       devices.append(device)
     }
     var report = SourceReport(.nvml, .read)
@@ -50,6 +52,13 @@ struct NVMLProbe {
   private mutating func driver() -> String? {
     guard let function = library.driverVersion else { return nil }
     return text("nvmlSystemGetDriverVersion", of: nil, mayBeAbsent: true) { function($0, $1) }
+  }
+
+  /// NVML reports CUDA 12.8 as 12080.
+  private func cudaVersion() -> String? {
+    var number: Int32 = 0
+    guard library.cudaVersion?(&number) == 0, number > 0 else { return nil }
+    return "\(number / 1000).\(number % 1000 / 10)"
   }
 
   /// The GPU at `index`; nil, with a problem noted, when its name or memory cannot be read.

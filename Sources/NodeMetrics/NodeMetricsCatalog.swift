@@ -126,8 +126,8 @@ public enum NodeMetricsCatalog {
   public static let eventNotices = ["sale", "lease_failed", "test"]
   /// The kinds of notices about a problem that lasts.
   public static let problemNotices = [
-    "machine_down", "gpu_withheld", "gpu_without_class", "machine_warning", "maintenance_conflict", "leases_failing",
-    "lease_paused", "debt", "payment_waiting",
+    "machine_down", "gpu_withheld", "gpu_without_class", "machine_warning", "maintenance_conflict", "machine_shrank",
+    "leases_failing", "lease_paused", "debt", "payment_waiting",
   ]
 
   static let notices = [

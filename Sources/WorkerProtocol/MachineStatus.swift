@@ -22,6 +22,8 @@ public struct MachineStatus: Codable, Hashable, Sendable {
   public var driver: String?
   /// What needs the owner's attention but does not stop sales, each as a sentence.
   public var warnings: [String] = []
+  /// What leases get; nil until the worker has checked the machine, and from an older worker.
+  public var specification: MachineSpecification?
 
   /// A status with no restriction but its condition.
   public init(_ condition: Condition) { self.condition = condition }

@@ -80,6 +80,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   public var fetchMs: Int64?
   /// `true` while its processes are to be frozen.
   public var isPaused: Bool?
+  /// The disk that the renter was promised. A new disk has at least this size, even if the lease's share is now smaller.
+  public var minimumDiskBytes: Int64?
 
   /// A lease on `gpus` of the GPUs with the ids `among`.
   public init(

@@ -42,6 +42,8 @@ public struct GPUCheckDocument: Codable, Hashable, Sendable {
 
   /// What did not work; nil when everything did.
   public var problem: String?
+  /// What else the container has; nil from an older worker.
+  public var resources: ResourcesDocument?
 
   /// The result of a check.
   public init(gpus: [LeasedGPUDocument], problem: String? = nil) {
@@ -58,6 +60,9 @@ public struct LeaseProgress: Codable, Hashable, Sendable {
   public var outOfMemoryKills: Int64
   /// The container's memory limit; nil while no container runs.
   public var memoryLimitBytes: Int64?
+  /// What the worker gave the container. Unlike the result of a check, nothing in the container can influence it. Nil
+  /// while no container runs, for an extension, and for a container that an older worker started.
+  public var allocation: ResourcesDocument?
 
   /// The progress of a lease.
   public init(download: ImageDownload? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil) {

@@ -41,6 +41,7 @@ typedef struct gpu {
 static struct gpu gpus[maximum_gpus];
 static unsigned gpu_count;
 static char driver[text_size];
+static int cuda;
 static int is_initialized;
 static struct rule {
   char function[64];
@@ -66,6 +67,7 @@ static void read_line(char *line) {
   struct gpu gpu = {.used_mebibytes = 1};
   line[strcspn(line, "\n")] = 0;
   if (sscanf(line, "driver %95s", driver) == 1) return;
+  if (sscanf(line, "cuda %d", &cuda) == 1) return;
   if (sscanf(line, "gpu %llu %ld %d %d %95[^\n]", &gpu.mebibytes, &gpu.milliwatts, &gpu.mig, &gpu.links, gpu.name) == 5) {
     if (gpu_count == maximum_gpus) abort();
     gpus[gpu_count++] = gpu;
@@ -128,6 +130,13 @@ nvmlReturn_t nvmlShutdown(void) {
 nvmlReturn_t nvmlSystemGetDriverVersion(char *version, unsigned int length) {
   nvmlReturn_t status = outcome("nvmlSystemGetDriverVersion", NULL);
   return status != success ? status : copy(driver, version, length);
+}
+
+nvmlReturn_t nvmlSystemGetCudaDriverVersion(int *version) {
+  nvmlReturn_t status = outcome("nvmlSystemGetCudaDriverVersion", NULL);
+  if (status != success) return status;
+  *version = cuda;
+  return cuda > 0 ? success : not_supported;
 }
 
 nvmlReturn_t nvmlDeviceGetCount_v2(unsigned int *count) {

@@ -74,6 +74,31 @@ extension NodeProcessTests {
       }
     }
 
+    @Test("a lease keeps the profile of its trade, and less memory than that is a failure that both parties sign")
+    func profile() async throws {
+      try await Rental.with(settings: "profile: {download_mbps: 900}") { rental in
+        let (provider, renter) = (rental.provider, rental.renter)
+        _ = try await rental.buy()
+        let lease = try await rental.lease(at: renter, "shown with its profile") { $0.machine != nil }
+        #expect(lease.machine?.measured == [.cores, .memory, .disk] && lease.machine?.downloadMbps == 900)
+        #expect(lease.machine?.largestMachineGpus == 2 && lease.terms?.creditMicros == 20_000_000)
+        #expect(try await renter.command("lease", lease.name).output.contains("1 GB disk (measured)"))
+
+        // With twice the GPUs, a new container gets half the memory.
+        try NodeJSON.encode(WorkerProcess.standIns(4)).write(
+          to: URL(fileURLWithPath: provider.file("stand-ins.json")), options: .atomic)
+        try await eventually("the machine has more GPUs") {
+          try await provider.command("offer", "2 h100-sxm-80g at 9 for 1h").isSuccess
+        }
+        #expect(try await renter.command("lease", lease.name, "command", "touch restarted").isSuccess)
+        _ = try await rental.shell(lease, "ls restarted")
+        #expect(try await renter.command("lease", lease.name, "check").output.contains("memory: promised"))
+        #expect(try await renter.command("end", lease.name).isSuccess)
+        let ended = try await rental.lease(at: renter, "ended by both") { $0.isAgreed == true }
+        #expect(ended.reason?.hasPrefix("the machine is not what was sold: ") == true && ended.machine == lease.machine)
+      }
+    }
+
     @Test("in an extension the same container goes on, under the same name")
     func extending() async throws {
       try await Rental.with { rental in

@@ -26,7 +26,9 @@ struct LeaseTests {
       id, command: "echo \"$GREETING\" from $(nvidia-smi -L)", environment: ["GREETING": "it's on"])
     let prepared = try await node.send(.prepare(first))
     #expect(prepared == .lease(id, .prepared([worker.gpus[0]])))
-    #expect(try await worker.check(id) == (GPUCheckDocument(gpus: [worker.gpus[0]]), true))
+    let check = try await worker.check(id)
+    #expect(check.found.gpus == [worker.gpus[0]] && check.found.problem == nil && check.isRight)
+    try await Self.expectAllocation(of: id, on: worker, matches: check.found)
     // What is in memory lives as long as the container, and what is in /var as long as the setup.
     #expect(
       try await worker.shell(id, "pwd; echo \"$GREETING\"; touch /dev/shm/here /var/here kept")
@@ -85,7 +87,8 @@ struct LeaseTests {
     #expect(try await node.send(.prepare(lease)).gpus == worker.gpus)
     #expect(try await worker.shell(lease.lease, "ls /dev | grep nvidia") == "nvidia0\n")
     let check = try await worker.check(lease.lease)
-    #expect(check.found == GPUCheckDocument(gpus: worker.gpus))
+    #expect(check.found.gpus == worker.gpus && check.found.problem == nil)
+    #expect(check.found.resources?.driver == "550.54.15" && check.found.resources?.cuda == "12.4")
     #expect(check.isRight, "it computes through OpenCL")
     #expect(try await worker.read(.load, of: lease.lease).contains("\"load_percent\":87"))
 
@@ -126,8 +129,24 @@ struct LeaseTests {
     let report = try await node.send(.prepare(try worker.lease("cdcdcdcd")))
     try #require(report.outcome == .prepared, "\(report)")
     #expect(try await worker.shell("cdcdcdcd", "dmesg").contains("gVisor"))
-    #expect(try await worker.check("cdcdcdcd").isRight)
+    let check = try await worker.check("cdcdcdcd")
+    #expect(check.isRight)
+    try await Self.expectAllocation(of: "cdcdcdcd", on: worker, matches: check.found)
     try await worker.remove()
+  }
+
+  /// The container sees what the worker gave it, within the tolerances of a renter's check.
+  private static func expectAllocation(of lease: String, on worker: TestWorker, matches found: GPUCheckDocument)
+    async throws
+  {
+    let progress = try WorkerJSON.decode(LeaseProgress.self, from: await worker.read(.progress, of: lease).utf8)
+    let given = try #require(progress.allocation)
+    let seen = try #require(found.resources)
+    #expect(seen.milliCpus == given.milliCpus && seen.milliCpus != nil)
+    let memoryBytes = try #require(given.memoryBytes)
+    #expect((memoryBytes - 1 << 20...memoryBytes).contains(try #require(seen.memoryBytes)))
+    #expect(given.diskBytes == 1_000_000_000)
+    #expect((900_000_000...1_000_000_000).contains(try #require(seen.diskBytes)))
   }
 
   /// No container, mount, device or file of a lease.

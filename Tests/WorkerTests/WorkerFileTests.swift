@@ -53,6 +53,18 @@ struct WorkerFileTests {
     #expect(kind == "leftover")
   }
 
+  @Test("a separate check leaves alone the GPUs of a lease whose record is unreadable")
+  func heldGPUs() throws {
+    let all = ["gpu-0", "gpu-1", "gpu-2"]
+    #expect(try MachineCheck.heldGPUs(in: scratch.path, among: all) == ["gpu-0"])
+    try scratch.write("{", to: "leases/\(folder.id)/lease.json")
+    try Program.remove(folder.files)
+    #expect(try MachineCheck.heldGPUs(in: scratch.path, among: all) == Set(all))
+    try DurableFile.makeFolder(folder.files)
+    try folder.put("{}", as: "gpu-gpu-1.json")
+    #expect(try MachineCheck.heldGPUs(in: scratch.path, among: all) == ["gpu-1"])
+  }
+
   @Test("unreadable meters are kept and reported")
   func meters() throws {
     try scratch.write("{", to: "meters.json")

@@ -15,7 +15,8 @@ extension LedgerCore {
     }
     startingTrades = []
     for (sale, receipt) in trades { takeUp(sale, receipt, now: now, into: &effects) }
-    expireSales(now: now)
+    expireSales(now: now, into: &effects)
+    forgetProfilesWithoutSale(into: &effects)
     // A crash may have come between signing and publishing.
     let entries = accounts.accounts.sorted { $0.key < $1.key }.flatMap(\.value.record.entries)
     effects += entries.compactMap { $0.charge?.brokenLease }.map(LedgerEffect.publish)
@@ -31,6 +32,7 @@ extension LedgerCore {
     guard receipts.updateValue(receipt, forKey: sale.trade) == nil else { return }
     receiptExpiries.set(sale.trade, to: terms.end + rules.memoryMilliseconds)
     sales.add(sale)
+    profiles.expect(sale)
     let isProvider = terms.provider == own
     if isProvider { effects.append(.sold(sale)) }
     // A known buyer whose node knows no leases gets its machine by hand. A stranger could say so to escape every limit.
@@ -87,6 +89,7 @@ extension LedgerCore {
     let promised = notes.memoryMiB > 0 ? Sale(sale.terms, memoryMiB: notes.memoryMiB) : sale
     let record = saved?.record ?? LeaseRecord()
     post(.settled(promised, kept: record, notes: notes, origin: origin, cover: nil), now: now, into: &effects)
+    statePromise(for: sale, now: now, into: &effects)
     guard !isProvider, record.setup == nil, now < sale.terms.end else { return }
     if let setup = continuedSetup(for: sale) {
       post(.setUp(setup), now: now, into: &effects)
@@ -107,10 +110,13 @@ extension LedgerCore {
       keys: setup.keys, continues: former.sale.trade)
   }
 
-  mutating func expireSales(now: Timestamp) {
+  mutating func expireSales(now: Timestamp, into effects: inout [LedgerEffect]) {
+    var rows: [StoredRow] = []
     for sale in sales.expire(memory: rules.memoryMilliseconds, now: now) {
       undelivered.set(sale.trade, under: sale.terms.provider, isMember: false)
+      rows += profiles.forget(sale.trade, of: sale.terms.provider)
     }
+    if !rows.isEmpty { effects.append(.write(rows, nil)) }
     for trade in receiptExpiries.takeDue(now: now) { receipts[trade] = nil }
     ungreeted = ungreeted.filter { now < $0.value }
   }

@@ -35,6 +35,7 @@ public struct LedgerCore: Sendable {
   var undelivered = Multimap<NodeID, TradeID>()
   /// The providers of open purchases that have not greeted yet, and when the last of those purchases ends.
   var ungreeted: [NodeID: Timestamp] = [:]
+  var profiles: TradeProfiles
   var extensions: [OrderID: BidExtension]
   private var extensionExpiries = Schedule<OrderID>()
 
@@ -52,6 +53,7 @@ public struct LedgerCore: Sendable {
       identity: identity, formerKeys: formerKeys, network: network, currency: currency, policy: policy)
     storeFaults = stored.faults
     savedLeases = stored.leases
+    profiles = TradeProfiles(stored: stored.profiles)
     extensions = stored.extensions
     for (bid, purpose) in extensions { extensionExpiries.set(bid, to: purpose.expiry) }
 
@@ -85,6 +87,10 @@ public struct LedgerCore: Sendable {
       let charge = Charge(sale, receipt: receipt, record: savedLeases[sale.trade]?.record)
       post(.charged(charge), now: now, into: &effects)
       takeUp(sale, receipt, now: now, into: &effects)
+    case .proposedUnder(let signed, let trade):
+      if let sale = sales[trade] { keep(signed, for: sale, now: now, into: &effects) }
+    case .profile(let signed):
+      saw(signed, now: now, into: &effects)
     case .lease(let event):
       post(event, now: now, into: &effects)
     case .written(let token):
@@ -156,7 +162,7 @@ public struct LedgerCore: Sendable {
   }
 
   private mutating func tidy(connected: Set<NodeID>, now: Timestamp, into effects: inout [LedgerEffect]) {
-    expireSales(now: now)
+    expireSales(now: now, into: &effects)
     let expired = extensionExpiries.takeDue(now: now)
     for bid in expired { extensions[bid] = nil }
     if !expired.isEmpty {

@@ -15,6 +15,10 @@ public enum LedgerEvent: Sendable {
   case policy(MoneyPolicy)
   /// A trade of this node, under any of its keys, has settled.
   case traded(Sale, Receipt)
+  /// This was the provider's profile when this node proposed a trade that has now settled.
+  case proposedUnder(SignedProfile, TradeID)
+  /// This is a node's latest profile.
+  case profile(SignedProfile)
   /// Something has happened to a lease: the worker reports, a check has ended, or the owner acts.
   case lease(LeaseEvent)
   /// The rows of ``LedgerEffect/write(_:_:)`` are on disk, where they survive a loss of power.

@@ -1,6 +1,8 @@
+import Gossip
 import Leases
 import Market
 import NodeCrypto
+import Profiles
 import Records
 import Wire
 
@@ -18,6 +20,8 @@ public struct StoredRow: Hashable, Sendable {
     case recovery
     /// A note of the lease that a bid extends, by the bid.
     case extendingBid
+    /// A signed profile of a trade's provider, by the trade and an index. The profile at the trade has the index 0.
+    case profile
   }
 
   /// What it holds.
@@ -47,6 +51,11 @@ public struct StoredRow: Hashable, Sendable {
     self.init(.recovery, key: node.bytes + [stage.rawValue], bytes: note.encoded())
   }
 
+  /// - Parameter signed: nil deletes the row.
+  init(profileOf trade: TradeID, index: Int, _ signed: SignedProfile?) {
+    self.init(.profile, key: trade.bytes + [UInt8(index)], bytes: signed?.bulletin.bytes)
+  }
+
   init(_ bid: OrderID, purpose: BidExtension) {
     var note = WireLedgerNote()
     note.timeMs = purpose.expiry.wire
@@ -70,6 +79,7 @@ struct StoredLedger {
   private(set) var restore: Restore?
   private(set) var recoveries: [(node: NodeID, stage: Recovery.Stage, restoreTime: Timestamp)] = []
   private(set) var extensions: [OrderID: BidExtension] = [:]
+  private var indexedProfiles: [TradeID: [(index: UInt8, signed: SignedProfile)]] = [:]
   /// Why rows could not be read.
   private(set) var faults: [DocumentError] = []
 
@@ -81,6 +91,11 @@ struct StoredLedger {
         faults.append(error)
       }
     }
+  }
+
+  /// The profiles of each trade, in the order of their indexes.
+  var profiles: [TradeID: [SignedProfile]] {
+    indexedProfiles.mapValues { $0.sorted { $0.index < $1.index }.map(\.signed) }
   }
 
   private mutating func read(_ row: StoredRow) throws(DocumentError) {
@@ -98,6 +113,12 @@ struct StoredLedger {
       let note = try WireLedgerNote(canonical: bytes)
       let node: NodeID = try Field.identifier(row.key.dropLast(), "node")
       recoveries.append((node, try Field.choice(row.key.last ?? 0, "stage"), try Field.time(note.timeMs)))
+    case .profile:
+      guard case .profile(let signed) = try BulletinContent(decoding: bytes) else {
+        throw .field("content", value: "a broken lease", allowed: "a profile")
+      }
+      let trade: TradeID = try Field.identifier(row.key.dropLast(), "trade")
+      indexedProfiles[trade, default: []].append((row.key.last ?? 0, signed))
     case .extendingBid:
       let note = try WireLedgerNote(canonical: bytes)
       let lease: TradeID? = note.lease.isEmpty ? nil : try Field.identifier(note.lease, "lease")

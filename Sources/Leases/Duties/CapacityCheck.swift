@@ -7,6 +7,8 @@ public struct CapacityCheck: Sendable {
   public static let size = 512
   /// The length of an encoded product: row by row, each number in four bytes, little-endian.
   public static let productBytes = size * size * 4
+  /// The seeds to draw from. Every JSON reader keeps 53 bits of a number.
+  public static let seeds: Range<UInt64> = 0..<1 << 53
   /// An error in the highest bit alone escapes half of all vectors, so a wrong product passes with 2^-32 at most.
   private static let rounds = 32
 
@@ -46,6 +48,18 @@ public struct CapacityCheck: Sendable {
     return (0..<Self.rounds).allSatisfy { _ in
       let vector = Self.draw(Self.size, using: &generator)
       return Self.multiply(left, Self.multiply(right, vector)) == Self.multiply(product, vector)
+    }
+  }
+
+  /// How many of a lease's GPUs have answered with a wrong or incomplete product.
+  ///
+  /// - Parameters:
+  ///   - products: the encoded products, in the order of the GPUs.
+  ///   - secret: as for ``accepts(_:secret:)``.
+  public static func wrongProducts(in products: ArraySlice<UInt8>, gpus: Int, seed: UInt64, secret: UInt64) -> Int {
+    (0..<gpus).count { gpu in
+      let product = products.dropFirst(gpu * productBytes).prefix(productBytes)
+      return !CapacityCheck(seed: seed, gpu: gpu).accepts(product, secret: secret &+ UInt64(gpu))
     }
   }
 

@@ -20,7 +20,8 @@ extension Lease {
   }
 
   mutating func checked(
-    _ ready: Ready, _ result: CheckResult, _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp
+    _ ready: Ready, _ result: CheckResult, against promise: Promise, _ signer: LeaseSigner, _ rules: LeaseRules,
+    now: Timestamp
   ) {
     isChecking = false
     guard let known = record.ready, known.countersignature == nil, known.ready == ready, !record.hasEnd,
@@ -29,8 +30,8 @@ extension Lease {
     switch result {
     case .unreachable: nextTry = now + rules.retryMilliseconds
     case .broken(let what): end(.notAsSold, fault: .provider, note: what, signer, now: now)
-    case .found(let gpus, let milliseconds):
-      if let fault = sale.fault(of: gpus, against: ready) {
+    case .found(let gpus, let milliseconds, let resources):
+      if let fault = sale.fault(of: gpus, against: ready) ?? promise.shortfall(of: resources) {
         end(.notAsSold, fault: .provider, note: fault, signer, now: now)
       } else {
         let check = Check(of: ready, time: now, found: gpus, milliseconds: milliseconds)

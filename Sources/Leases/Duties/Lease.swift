@@ -31,6 +31,8 @@ struct Lease: Hashable, Sendable {
   private var sentCoverDeadline: Timestamp?
   private var told = Told.nothing
 
+  /// What the provider's profile said at the trade; empty without one.
+  var promise = Promise()
   /// Whether the machine is being checked.
   var isChecking = false
   /// When the worker or the machine is tried again.

@@ -94,12 +94,20 @@ public struct LeaseCore: Sendable {
     case .received(let message, let node):
       return receive(message, from: node, now: now, into: &effects) ? [message.trade] : []
     case .checked(let ready, let result):
-      if held[ready.trade]?.own == .provider {
-        held[ready.trade]?.reviewed(ready, result, rules, now: now)
-      } else {
-        held[ready.trade]?.checked(ready, result, signer, rules, now: now)
+      guard let lease = held[ready.trade] else { return [] }
+      let promise = bindingPromise(of: lease)
+      switch lease.own {
+      case .provider: held[ready.trade]?.reviewed(ready, result, against: promise, rules, now: now)
+      case .renter: held[ready.trade]?.checked(ready, result, against: promise, signer, rules, now: now)
       }
       return [ready.trade]
+    case .promised(let trade, let promise):
+      held[trade]?.promise = promise
+      return []
+    case .allocated(let trade, let resources):
+      guard let promise = held[trade].map(bindingPromise) else { return [] }
+      held[trade]?.reviewed(allocation: resources, against: promise, signer)
+      return [trade]
     case .setUp(let setup):
       unlinkFormer(of: setup.trade)
       held[setup.trade]?.setUp(setup, signer, now: now)
@@ -190,6 +198,14 @@ public struct LeaseCore: Sendable {
     return former.sale.canGoOn(in: lease.sale) && !former.record.hasEnd ? former : nil
   }
 
+  /// What a lease's machine is held to. An extension keeps the container and the disk that the renter has already accepted,
+  /// so it is not held to a profile that has grown since.
+  private func bindingPromise(of lease: Lease) -> Promise {
+    guard lease.record.setup?.setup.continues != nil else { return lease.promise }
+    let isAccepted = lease.record.isCountersigned || former(of: lease)?.record.isCountersigned == true
+    return isAccepted ? Promise() : lease.promise
+  }
+
   /// Whether an unbroken chain of extensions leads back to a lease that has started or is about to.
   private func extendsRunningLease(_ lease: Lease, now: Timestamp) -> Bool {
     guard lease.own == .provider, lease.cover?.extent != .full else { return false }
@@ -228,7 +244,9 @@ extension LeaseCore {
   public var nextWake: Timestamp? { index.wakes.next }
 
   /// What is known of a lease; nil if that is nothing.
-  public func lease(_ trade: TradeID) -> LeaseView? { held[trade].map { LeaseView($0, rules) } }
+  public func lease(_ trade: TradeID) -> LeaseView? {
+    held[trade].map { LeaseView($0, promise: bindingPromise(of: $0), rules) }
+  }
 
   /// What is known of all leases, in the order of their starts.
   public var leases: [LeaseView] { inOrder(held.keys).compactMap(lease) }

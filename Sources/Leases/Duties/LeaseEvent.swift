@@ -23,6 +23,10 @@ public enum LeaseEvent: Sendable {
   case met(NodeID)
   /// The check of the machine that this ready describes has ended.
   case checked(Ready, CheckResult)
+  /// The provider's profile promised this for a lease. The ledger keeps the profile, and repeats this after a restart.
+  case promised(TradeID, Promise)
+  /// This node's own worker says what it has given a lease that the renter has reported.
+  case allocated(TradeID, LeaseResources)
   /// The owner of this node, who rents the machine, wants to run this there. Its revision does not matter.
   case setUp(Setup)
   /// The owner of this node ends the lease; the note says why.
@@ -61,8 +65,8 @@ public enum WorkerReport: Sendable {
 
 /// What a renter's node has found on the machine.
 public enum CheckResult: Sendable {
-  /// These GPUs, all of which work, and how long the capacity check took.
-  case found([LeasedGPU], milliseconds: UInt32 = 0)
+  /// These GPUs, all of which work, how long the capacity check took, and what else the container has.
+  case found([LeasedGPU], milliseconds: UInt32 = 0, resources: LeaseResources = LeaseResources())
   /// Something that was bought does not work.
   case broken(String)
   /// Nothing: the machine could not be reached.

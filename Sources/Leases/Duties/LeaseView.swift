@@ -24,9 +24,12 @@ public struct LeaseView: Sendable {
   public let isUnderReview: Bool
   /// Of a renter: what the provider's worker last reported; nil when it reports nothing.
   public let progress: ContainerProgress?
+  /// What the machine is held to besides its GPUs.
+  public let promise: Promise
   private let lease: Lease
 
-  init(_ lease: Lease, _ rules: LeaseRules) {
+  init(_ lease: Lease, promise: Promise, _ rules: LeaseRules) {
+    self.promise = promise
     sale = lease.sale
     own = lease.own
     record = lease.record

@@ -79,8 +79,8 @@ extension Lease {
     return work.isRunning && !wasDown && !record.isPaused && now < sale.terms.end ? .underReview : .failure
   }
 
-  /// Signs an end for which the other party takes the blame, if its time is believable. Nobody signs its own blame: what
-  /// the other party says of this one stays a claim.
+  /// Signs an end for which the other party takes the blame, if its time is believable. What the other party says of
+  /// this one stays a claim.
   mutating func agreeToEnd(_ signer: LeaseSigner, _ rules: LeaseRules) {
     guard let claim = record.claim(of: own.other), claim.end.fault == own.other else { return }
     if let stop = notes.stop, own == .provider, abs(claim.end.time - stop.time) > rules.skewMilliseconds { return }
@@ -101,12 +101,29 @@ extension Lease {
     effects.append(.check(ready, at: sale.terms.provider))
   }
 
-  mutating func reviewed(_ ready: Ready, _ result: CheckResult, _ rules: LeaseRules, now: Timestamp) {
+  /// Admits the failure if the worker gave a reported machine less than the profile at the trade promised.
+  ///
+  /// An end that both have signed is public proof against the provider. So this does not rest on the check, which runs in
+  /// the container, where the renter is root. And the provider signs its own words, not the renter's; the renter's node
+  /// countersigns them, as it does every end for which the provider takes the blame.
+  mutating func reviewed(allocation: LeaseResources, against promise: Promise, _ signer: LeaseSigner) {
+    guard isUnderReview, let stop = notes.stop, let shortfall = allocation.shortfall(from: promise.resources) else {
+      return
+    }
+    notes.stop?.cause = .failure
+    let end = End(trade: sale.trade, time: stop.time, reason: .notAsSold, fault: .provider, note: shortfall)
+    add(SignedEnd(end, by: signer.identity, as: .provider, network: signer.network))
+  }
+
+  mutating func reviewed(
+    _ ready: Ready, _ result: CheckResult, against promise: Promise, _ rules: LeaseRules, now: Timestamp
+  ) {
     isChecking = false
     guard isUnderReview else { return }
     switch result {
-    case .found(let gpus, _):
-      notes.stop?.cause = sale.fault(of: gpus, against: ready) == nil ? .renterLeft : .failure
+    case .found(let gpus, _, let resources):
+      let fault = sale.fault(of: gpus, against: ready) ?? promise.shortfall(of: resources)
+      notes.stop?.cause = fault == nil ? .renterLeft : .failure
     case .broken:
       notes.stop?.cause = .failure
     case .unreachable:

@@ -44,6 +44,10 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var extendedBy: String?
   /// The GPUs as their driver names them; empty until the provider has said so.
   public var devices: [LeasedGPUDocument]
+  /// What comes with the GPUs, by the provider's profile at the time of the trade; nil when it stated nothing.
+  public var machine: MachineDocument?
+  /// The provider's terms for strangers, by the same profile; nil when it stated none.
+  public var terms: ProviderTermsDocument?
   /// What runs, or will run; nil when this node does not know it.
   public var setup: LeaseSetupDocument?
   /// Micro-units per GPU-hour.

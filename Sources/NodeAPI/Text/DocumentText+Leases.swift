@@ -41,6 +41,8 @@ extension DocumentText {
     ]
     if let next = lease.extendedBy { rows.append(("then", "lease \(Self.short(next))")) }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
+    if let promised = lease.machine { rows.append(("machine", machine(promised))) }
+    if let stated = lease.terms { rows.append(("terms", terms(stated))) }
     if let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
     if let reading = lease.reading { rows += meter(reading) }

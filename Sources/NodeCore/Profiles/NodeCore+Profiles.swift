@@ -13,12 +13,7 @@ extension NodeCore {
   public var ownProfile: Profile { profileSchedule.wanted }
 
   /// The latest profile of a node; nil if none has arrived.
-  public func profile(of node: NodeID) -> SignedProfile? {
-    guard let bulletin = gossip.board.profile(of: node),
-      case .profile(let profile)? = try? BulletinContent(decoding: bulletin.bytes)
-    else { return nil }
-    return profile
-  }
+  public func profile(of node: NodeID) -> SignedProfile? { gossip.board.profile(of: node)?.signedProfile }
 
   /// The proofs that a node, or a key that it took over from, broke leases; the latest first.
   public func brokenLeases(of node: NodeID) -> [BrokenLease] {

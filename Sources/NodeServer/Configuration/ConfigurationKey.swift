@@ -145,7 +145,7 @@ extension ConfigurationKey {
     [
       listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat,
       notify, acceptOffers, minimumPrice, maximumOpenGPUs,
-    ] + Attribute.allCases.map(attribute) + MoneySettings.keys + StandingSettings.keys
+    ] + Attribute.allCases.map(attribute) + ProfileSettings.keys + MoneySettings.keys + StandingSettings.keys
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.

@@ -28,6 +28,7 @@ package struct NodeSettings: Equatable, Sendable {
   var notifyCommand: String?
   var offers = OfferPolicy()
   var money = MoneySettings()
+  var profile = ProfileSettings()
   var standing = StandingSettings()
 
   /// Reads the settings from the layers, and checks them by the market's rules.
@@ -46,6 +47,7 @@ package struct NodeSettings: Equatable, Sendable {
     notifyCommand = try layers.value(.notify) { $0.allSatisfy(\.isWhitespace) ? nil : $0 }
     money = try MoneySettings(layers, genesis: genesis)
     money.policy.hasWorker = worker != nil
+    profile = try ProfileSettings(layers, genesis: genesis, hasWorker: worker != nil)
     standing = try StandingSettings(layers, genesis: genesis)
     offers.acceptsOffers = try layers.flag(.acceptOffers) ?? true
     offers.maximumOpenGPUs = try layers.number(.maximumOpenGPUs)

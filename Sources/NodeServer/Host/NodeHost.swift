@@ -181,7 +181,8 @@ package struct NodeHost {
       node: runtime, identity: identity, settings: settings.money, origin: origin, directory: options.directory,
       logger: logger)
     let leases = try LeaseRuntime(
-      ledger: ledger, directory: options.directory, workerSocket: settings.worker, logger: logger)
+      ledger: ledger, directory: options.directory, workerSocket: settings.worker, declared: settings.profile,
+      logger: logger)
     leases.connect(over: transport)
 
     let delivery: Delivery = settings.worker == nil ? .byHand : .worker

@@ -16,6 +16,10 @@ extension LeaseRuntime {
     // So may those of a renter that reports a machine which it has used.
     let computes = lease.isUnderReview ? !lease.record.isCountersigned : !isTried
     Task {
+      // First, since the result of the check ends the review.
+      if lease.isUnderReview, let allocation = try? await workerProgress(of: lease.sale).allocation {
+        queue.async { self.handle(.allocated(ready.trade, LeaseResources(allocation))) }
+      }
       let result: CheckResult
       do { result = try await inspect(lease.sale, ready, computes: computes) } catch {
         logger.info(
@@ -30,14 +34,18 @@ extension LeaseRuntime {
   func check(_ trade: TradeID) async throws(LeaseRefusal) -> LeaseCheckDocument {
     let (lease, ready) = try await usable(trade)
     guard lease.own == .renter else { throw .rentersOnly(trade) }
+    let problem: String
     switch try? await inspect(lease.sale, ready, computes: true) {
-    case .found(let gpus, let milliseconds):
-      return LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init), checkMs: Int64(milliseconds))
-    case .broken(let problem):
-      _ = try await report(trade, note: "a check failed: \(problem)")
-      return LeaseCheckDocument(problem: problem)
+    case .found(let gpus, let milliseconds, let resources):
+      guard let shortfall = lease.promise.shortfall(of: resources) else {
+        return LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init), checkMs: Int64(milliseconds))
+      }
+      problem = shortfall
+    case .broken(let what): problem = what
     case .unreachable, nil: throw .notNow("the machine of lease \(trade.short()) does not answer; try again")
     }
+    _ = try await report(trade, note: "a check failed: \(problem)")
+    return LeaseCheckDocument(problem: problem)
   }
 
   func load(of trade: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] {

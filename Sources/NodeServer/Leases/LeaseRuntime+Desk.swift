@@ -3,6 +3,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import Profiles
 import Records
 import Settlement
 import WorkerProtocol
@@ -110,6 +111,9 @@ extension LeaseRuntime: LeaseDesk {
       endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
     document.bid = terms.bid.hex
+    let profile = ledger.core.profile(of: sale.trade)?.profile
+    document.machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
+    document.terms = profile?.terms.map(ProviderTermsDocument.init)
     guard let lease, let state else {
       let delivery = isProvider ? .byHand : ledger.core.deliveries[terms.provider]
       if delivery != nil {

@@ -51,10 +51,15 @@ extension LeaseRuntime {
     await onQueue { self.handle(.progressed(sale.trade, progress)) }
   }
 
-  private func progress(of sale: Sale) async throws -> ContainerProgress {
+  /// What the lease's worker reports now.
+  func workerProgress(of sale: Sale) async throws -> LeaseProgress {
     let stream = try await open(.progress, of: sale)
     defer { stream.close(promise: nil) }
-    let report = try await stream.line(LeaseProgress.self, within: StreamServer.workerSeconds)
+    return try await stream.line(LeaseProgress.self, within: StreamServer.workerSeconds)
+  }
+
+  private func progress(of sale: Sale) async throws -> ContainerProgress {
+    let report = try await workerProgress(of: sale)
     let download = report.download.map {
       ContainerProgress.Download(image: $0.image, receivedBytes: $0.receivedBytes, seconds: $0.seconds)
     }

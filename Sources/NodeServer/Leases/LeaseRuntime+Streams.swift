@@ -81,7 +81,7 @@ extension LeaseRuntime: LeaseGate {
       guard let known = self.core.lease(lease), known.own == .provider, known.sale.terms.buyer == renter else {
         return "no lease \(lease.short()) of this node is known here"
       }
-      if known.isUnderReview, service == .check { return nil }
+      if known.isUnderReview, service == .check || service == .progress { return nil }
       if service == .progress, !known.state(now: NodeRuntime.now).isOver { return nil }
       switch self.core.access(to: lease, now: NodeRuntime.now) {
       case .shell: return nil

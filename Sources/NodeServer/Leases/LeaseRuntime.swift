@@ -7,6 +7,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Profiles
 import Records
 import ServiceLifecycle
 import Settlement
@@ -37,11 +38,16 @@ final class LeaseRuntime: @unchecked Sendable {
   var sales: RecentSales { ledger.core.sales }
   /// The GPUs of this machine, as its worker knows them.
   private(set) var machine: WorkerMachine
+  /// This node's part of its profile as a provider.
+  private var listing: ProviderListing
   /// The providers that a buyer has asked about, and when first.
   private var interests: [NodeID: Timestamp] = [:]
 
   /// - Parameter workerSocket: the path of the worker's socket; nil without a worker.
-  init(ledger: LedgerRuntime, directory: DataDirectory, workerSocket: String?, logger: Logger) throws {
+  init(
+    ledger: LedgerRuntime, directory: DataDirectory, workerSocket: String?, declared: ProfileSettings, logger: Logger
+  ) throws {
+    listing = ProviderListing(declared: declared)
     self.ledger = ledger
     self.logger = logger
     node = ledger.node
@@ -72,6 +78,22 @@ final class LeaseRuntime: @unchecked Sendable {
   func extend(_ lease: TradeID?, by bid: OrderID) {
     // No bid is open for longer than the horizon.
     ledger.post(.extends(bid, lease: lease, expiry: NodeRuntime.now + node.genesis.limits.horizonMilliseconds))
+  }
+
+  /// Takes the owner's new settings.
+  func declare(_ settings: ProfileSettings) {
+    queue.async {
+      self.listing.declared = settings
+      self.publishListing()
+    }
+  }
+
+  /// This node has an offer, so its profile should state its terms.
+  func noteOffer() {
+    queue.async {
+      self.listing.hasOffered = true
+      self.publishListing()
+    }
   }
 
   func onQueue<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value { await ledger.onQueue(body) }
@@ -106,6 +128,14 @@ final class LeaseRuntime: @unchecked Sendable {
     return interests.keys.sorted()
   }
 
+  /// Updates the machines and terms in this node's profile, if they have changed.
+  func publishListing() {
+    guard let strangers = ledger.strangerAllowance,
+      let change = listing.takeChange(machine: machine, policy: ledger.settings.policy, strangers: strangers)
+    else { return }
+    node.updateProfile { change.apply(to: &$0) }
+  }
+
   /// Lets a rented lease run the provider's own image, until its renter says something else.
   func setUpByDefault(_ trade: TradeID) { handle(.setUp(Setup(trade: trade, revision: 1, keys: keys.authorized()))) }
 
@@ -118,6 +148,7 @@ final class LeaseRuntime: @unchecked Sendable {
         setup: LeaseSetupDocument(setup), after: former?.hex)
       lease.fetchMs = core.rules.fetchMilliseconds
       lease.isPaused = isPaused ? true : nil
+      lease.minimumDiskBytes = core.lease(sale.trade)?.promise.diskBytes
       worker?.send(.prepare(lease))
     case .stop(let trade): worker?.send(.stop(lease: trade.hex))
     case .prefetch(let images): worker?.send(.prefetch(images: images))
@@ -147,6 +178,8 @@ final class LeaseRuntime: @unchecked Sendable {
   private func changeMachine(_ change: (inout WorkerMachine) -> Void) {
     let before = machine.sellable
     change(&machine)
+    // Before offers go back on sale, so that they are not bought by an outdated profile.
+    publishListing()
     let after = machine.sellable
     if after != before { supply.machineChanged(gpus: after.gpus, availability: after.availability) }
   }

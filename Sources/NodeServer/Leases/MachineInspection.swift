@@ -17,8 +17,7 @@ struct MachineInspection {
   ///
   /// - Throws: when the stream breaks, which says nothing about the machine.
   func run(on stream: any Channel, computes: Bool) async throws -> CheckResult {
-    // Every reader of JSON keeps 53 bits of a number.
-    let seed = computes ? UInt64.random(in: 0..<1 << 53) : nil
+    let seed = computes ? UInt64.random(in: CapacityCheck.seeds) : nil
     let start = ContinuousClock.now
     let found = try await stream.line(GPUCheckDocument.self, within: Self.seconds, after: GPUCheckRequest(seed: seed))
     let gpus = found.gpus.map(LeasedGPU.init)
@@ -30,16 +29,15 @@ struct MachineInspection {
     if let gpu = wrongGPU.map(LeasedGPU.init) {
       return .broken("\(gpu.name) with \(gpu.memoryMiB) MiB; bought: \(sale.terms.gpuClass)")
     }
-    guard let seed else { return .found(gpus) }
+    let resources = found.resources.map(LeaseResources.init) ?? LeaseResources()
+    guard let seed else { return .found(gpus, resources: resources) }
     // As many as were bought: the provider does not get to choose how much this node holds in memory.
-    let (count, length) = (Int(sale.terms.gpus), CapacityCheck.productBytes)
-    let products = try await stream.bytes(count * length, within: Self.seconds)
+    let count = Int(sale.terms.gpus)
+    let products = try await stream.bytes(count * CapacityCheck.productBytes, within: Self.seconds)
     let milliseconds = UInt32(((.now - start) / .milliseconds(1)).rounded(.up))
-    let wrong = (0..<count).count { gpu in
-      !CapacityCheck(seed: seed, gpu: gpu).accepts(
-        products[gpu * length..<(gpu + 1) * length], secret: .random(in: .min ... .max))
-    }
-    return wrong == 0
-      ? .found(gpus, milliseconds: milliseconds) : .broken("wrong results from \(wrong) of \(count) GPUs")
+    let wrong = CapacityCheck.wrongProducts(
+      in: products[...], gpus: count, seed: seed, secret: .random(in: .min ... .max))
+    guard wrong == 0 else { return .broken("wrong results from \(wrong) of \(count) GPUs") }
+    return .found(gpus, milliseconds: milliseconds, resources: resources)
   }
 }

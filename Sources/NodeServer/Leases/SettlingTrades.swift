@@ -1,15 +1,64 @@
+import Accounts
+import Gossip
 import Leases
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
 import Settlement
 
 /// A settled trade of this node, as the ledger takes it.
 typealias OwnTrade = (sale: Sale, receipt: Receipt)
 
+/// A trade that has just settled, with its provider's profile.
+struct SettledTrade: Sendable {
+  let sale: Sale
+  let receipt: Receipt
+  /// The profile when this node proposed the trade, which is the one that it decided by.
+  let proposalProfile: SignedProfile?
+  let latestProfile: SignedProfile?
+
+  /// What the ledger is told, in this order.
+  var events: [LedgerEvent] {
+    var events = [LedgerEvent.traded(sale, receipt)]
+    if let proposalProfile { events.append(.proposedUnder(proposalProfile, sale.trade)) }
+    if let latestProfile { events.append(.profile(latestProfile)) }
+    return events
+  }
+}
+
 /// The trades that an entry may have settled, until it is known.
 struct SettlingTrades {
+  /// At least this many proposals are remembered. Failed ones are not removed one by one.
+  private static let rememberedProposals = 4096
+
   private var candidates: [TradeID] = []
+  /// The provider's profile at each own proposal. A provider could lower it before it accepts.
+  private var proposalProfiles: [Terms: Bulletin] = [:]
+  private var olderProposalProfiles: [Terms: Bulletin] = [:]
+
+  /// Notes the providers' profiles for the proposals in an own entry.
+  mutating func noteProposals(in operations: [Operation], board: BulletinBoard) {
+    for operation in operations {
+      switch operation {
+      case .propose(let terms): noteProposal(terms.statement, board: board)
+      case .purchase(let legs): for leg in legs { noteProposal(leg.statement, board: board) }
+      default: break
+      }
+    }
+  }
+
+  private mutating func noteProposal(_ terms: Terms, board: BulletinBoard) {
+    if proposalProfiles.count >= Self.rememberedProposals {
+      olderProposalProfiles = exchange(&proposalProfiles, with: [:])
+    }
+    proposalProfiles[terms] = board.profile(of: terms.provider)
+  }
+
+  private mutating func takeProfile(atProposalOf terms: Terms) -> SignedProfile? {
+    let bulletin = proposalProfiles.removeValue(forKey: terms) ?? olderProposalProfiles.removeValue(forKey: terms)
+    return bulletin?.signedProfile
+  }
 
   /// Notes the trades that the operations of an entry can settle.
   mutating func note(_ operations: [Operation]) {
@@ -25,21 +74,31 @@ struct SettlingTrades {
   }
 
   /// The trades of this node among them that can be relied on. Those whose own entry is not on disk yet stay.
-  mutating func take(from core: NodeCore) -> [OwnTrade] {
+  mutating func take(from core: NodeCore) -> [SettledTrade] {
     guard !candidates.isEmpty else { return [] }
     let keys = core.ownKeys
-    var found: [OwnTrade] = []
+    var found: [SettledTrade] = []
     var waiting: [TradeID] = []
     for id in candidates {
       guard let trade = core.ledger[id], trade.isSettled(withOneOf: keys) else { continue }
       if !core.isPublished(trade) {
         waiting.append(id)
       } else if let own = core.ownTrade(trade) {
-        found.append(own)
+        let terms = own.sale.terms
+        found.append(
+          SettledTrade(
+            sale: own.sale, receipt: own.receipt, proposalProfile: takeProfile(atProposalOf: terms),
+            latestProfile: core.profile(of: terms.provider)))
       }
     }
     candidates = waiting
     return found
+  }
+}
+
+extension Operation {
+  var placesOffer: Bool {
+    if case .place(.offer) = self { true } else { false }
   }
 }
 

@@ -2,7 +2,6 @@ import Glibc
 import Logging
 import NIOCore
 import NIOPosix
-import NodeAPI
 import Synchronization
 import WorkerProtocol
 
@@ -102,8 +101,8 @@ final class WorkerLink: Sendable {
   }
 
   private static func line(_ command: TimedCommand) -> ByteBuffer {
-    guard let json = try? NodeJSON.encode(command) else { preconditionFailure("a command does not encode") }
-    return ByteBuffer(bytes: json + [UInt8(ascii: "\n")])
+    guard let line = try? WorkerJSON.line(command) else { preconditionFailure("a command does not encode") }
+    return ByteBuffer(bytes: line)
   }
 }
 
@@ -130,7 +129,7 @@ private final class LineReader: ChannelInboundHandler {
       let line = held.readBytes(length: end - held.readerIndex) ?? []
       held.moveReaderIndex(forwardBy: 1)
       do {
-        let report = try NodeJSON.decode(WorkerMessage.self, from: line)
+        let report = try WorkerJSON.decode(WorkerMessage.self, from: line)
         take(report, isFirst)
         if case .machine = report { isFirst = false }
       } catch {

@@ -22,6 +22,10 @@ struct WorkerMachine: Sendable {
   private(set) var gpusWithoutClass: [LeasedGPUDocument] = []
   /// The last status; nil before the first report, and from an older worker.
   private(set) var status: MachineStatus?
+  /// What leases get. It outlasts a restart of the worker, which reports it only after its first check.
+  private(set) var specification: MachineSpecification?
+  /// Whether the worker is too old to report a specification.
+  private(set) var isUnmeasured = false
   /// Nil without a worker.
   var health: MachineHealth?
 
@@ -40,6 +44,8 @@ struct WorkerMachine: Sendable {
   mutating func update(_ report: MachineReport, now: Timestamp) {
     gpus = report.gpus
     status = report.status
+    isUnmeasured = status.map { $0.condition == .ready && $0.specification == nil } ?? true
+    specification = isUnmeasured ? nil : status?.specification ?? specification
     health?.handle(report, now: now)
     isKnown = true
     idsByClass = [:]
@@ -133,6 +139,15 @@ extension Setup {
       trade: trade, revision: 1, image: document.image ?? "", command: document.command ?? "",
       environment: (document.environment ?? [:]).map { Variable(name: $0.key, value: $0.value) }, keys: document.keys,
       problem: problem)
+  }
+}
+
+extension LeaseResources {
+  /// What a worker reports.
+  init(_ document: ResourcesDocument) {
+    self.init(
+      milliCores: document.milliCpus, memoryBytes: document.memoryBytes, diskBytes: document.diskBytes,
+      driver: document.driver, cuda: document.cuda)
   }
 }
 

@@ -6,6 +6,7 @@ import Logging
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
 import Records
 import ServiceLifecycle
 import Settlement
@@ -77,19 +78,31 @@ final class LedgerRuntime: @unchecked Sendable {
       handle(.start)
       leases?.supply.leasesRestored()
       hasStarted = true
+      takeUpProfiles(of: nodeCore)
       return limits
     }
+  }
+
+  /// Catches up with the profiles that the node has restored, and brings its own up to date.
+  private func takeUpProfiles(of nodeCore: NodeCore) {
+    for provider in Set(core.providersWithoutProfile + [node.own]).sorted() {
+      if let profile = nodeCore.profile(of: provider) { handle(.profile(profile)) }
+    }
+    if nodeCore.book.orders(ownedBy: node.own).contains(where: { $0.order.side == .offer }) { leases?.noteOffer() }
+    leases?.publishListing()
   }
 
   /// Gives the core an event.
   func post(_ event: LedgerEvent) { queue.async { self.handle(event) } }
 
   /// Trades of this node have settled.
-  func settled(_ trades: [OwnTrade]) {
+  func settled(_ trades: [SettledTrade]) {
     queue.async {
       self.change { core, effects in
-        for trade in trades { core.handle(.traded(trade.sale, trade.receipt), now: NodeRuntime.now, into: &effects) }
+        for event in trades.flatMap(\.events) { core.handle(event, now: NodeRuntime.now, into: &effects) }
       }
+      let unknown = trades.filter { $0.latestProfile == nil && $0.sale.terms.buyer == self.node.own }
+      for provider in Set(unknown.map(\.sale.terms.provider)) { self.node.post(.fetchProfile(provider)) }
     }
   }
 
@@ -104,6 +117,7 @@ final class LedgerRuntime: @unchecked Sendable {
       self.settings = settings
       self.settings.policy.hasWorker = hasWorker
       self.refreshPolicy()
+      self.leases?.publishListing()
     }
   }
 
@@ -121,6 +135,9 @@ final class LedgerRuntime: @unchecked Sendable {
   var snapshot: AccountCore { get async { await read { $0 } } }
 
   // MARK: On the queue
+
+  /// What a node may buy that this one has never dealt with; nil until the ledger has started.
+  var strangerAllowance: CreditLimits.Allowance? { hasStarted ? limits.otherBuyers : nil }
 
   func handle(_ event: LedgerEvent) { change { $0.handle(event, now: NodeRuntime.now, into: &$1) } }
 
@@ -159,6 +176,7 @@ final class LedgerRuntime: @unchecked Sendable {
       }
       limits = new
       if hasStarted { node.post(.creditLimits(new)) }
+      leases?.publishListing()
     case .lease(let effect): leases?.perform(effect)
     case .publish(let proof): node.post(.leaseBroken(proof))
     case .needsSetup(let trade): leases?.setUpByDefault(trade)

@@ -38,6 +38,9 @@ extension LeaseRuntime {
     let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
     findings.problems = machine.problems
     findings.problems += sold.compactMap { $0.conflictNotice(with: maintenance, now: now) }
+    if let specification = machine.specification {
+      findings.problems += sold.compactMap { $0.shortfallNotice(on: specification) }
+    }
     if let streak = sold.failureStreakNotice(now: now) { findings.problems.append(streak) }
     findings.problems += sold.compactMap(\.pauseNotice)
     findings.problems += accounts.debtNotices(after: sold, now: now)
@@ -50,6 +53,7 @@ extension LeaseRuntime {
     guard let lease = core.lease(sale.trade) else { return sold }
     sold.state = lease.state(now: now)
     sold.endTime = lease.endTime
+    sold.promised = lease.promise.resources
     sold.pause = lease.record.reading?.pause
     if sold.isOver, lease.record.claimedReading != nil { sold.unsignedMicros = ledger.core.claim(for: lease) }
     return sold

@@ -15,6 +15,7 @@ struct Notice: Equatable, Sendable {
     case gpuWithoutClass = "gpu_without_class"
     case machineWarning = "machine_warning"
     case maintenanceConflict = "maintenance_conflict"
+    case machineShrank = "machine_shrank"
     case leasesFailing = "leases_failing"
     case leasePaused = "lease_paused"
     case debt

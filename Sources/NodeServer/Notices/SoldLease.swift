@@ -21,6 +21,8 @@ struct SoldLease: Sendable {
   var pause: Pause?
   /// What the renter has not signed for, in micro-units.
   var unsignedMicros: Int64 = 0
+  /// What the profile promised at the trade.
+  var promised = LeaseResources()
 
   var isOver: Bool { state?.isOver ?? false }
   var end: Timestamp { endTime ?? terms.end }
@@ -104,6 +106,20 @@ struct SoldLease: Sendable {
     var notice = self.notice(.maintenanceConflict, message)
     notice.revision = "\(window.startMs) \(window.endMs)"
     return notice
+  }
+
+  /// Says that the machine no longer has what a booking was promised; nil if it has, or the lease has begun.
+  func shortfallNotice(on specification: MachineSpecification) -> Notice? {
+    var perGPU = LeaseResources(specification.perGpu)
+    perGPU.diskBytes = specification.maximumDiskBytes
+    let available = perGPU.multiplied(byGPUs: terms.gpus)
+    guard state == .scheduled || state == .preparing, let shortfall = available.shortfall(from: promised) else {
+      return nil
+    }
+    let message =
+      "The machine no longer has what the lease \(trade.short()) was sold with (\(shortfall)). Restore it before "
+      + "\(terms.start.utcMinute), or the lease will fail and count against your public record."
+    return notice(.machineShrank, message)
   }
 
   private func notice(_ kind: Notice.Kind, _ message: String) -> Notice {

@@ -313,6 +313,10 @@ final class NodeRuntime: @unchecked Sendable {
     case .persist(let entry, let operations):
       note(entry, operations)
       settling.note(operations)
+      if entry.author == own {
+        settling.noteProposals(in: operations, board: core.board)
+        if operations.contains(where: \.placesOffer) { leases?.noteOffer() }
+      }
       if entry.author == own, core.state == .recovering { leases?.ledger.foundOwnEntry() }
       toWrite.append(entry, isOwn: entry.author == own)
     case .prune(let author, let first):
@@ -334,7 +338,9 @@ final class NodeRuntime: @unchecked Sendable {
     case .heard(let message, let node): leases?.heard(message, from: node)
     case .verifyBulletin(let bytes, let connection):
       pool.check(bulletin: bytes) { [weak self] in self?.post(.bulletinVerified($0, connection: connection)) }
-    case .keepBulletin(let bulletin): save(bulletin)
+    case .keepBulletin(let bulletin):
+      save(bulletin)
+      if let profile = bulletin.signedProfile { leases?.ledger.post(.profile(profile)) }
     case .dropBulletin(let bulletin): deleteBulletin(named: bulletin.name)
     case .profileRefused(let reason): logger.error("the profile was not published", metadata: ["why": "\(reason)"])
     case .dial(let address): dial(address)

@@ -19,12 +19,24 @@ public enum MachineCheck {
       return findings
     }
 
-    let held = try LeaseFolder.all(in: settings.storage).flatMap { (try? $0.record.load())?.gpus.map(\.id) ?? [] }
+    let held = try heldGPUs(in: settings.storage, among: inventory.gpus.map(\.id))
     let free = inventory.gpus.filter { $0.observed.isForRent && $0.observed.use == nil && !held.contains($0.id) }
     let trial = TrialLease(surroundings).run(on: free.map(\.id))
     try surroundings.clear()
     try Program.remove(own.storage)
     return findings + inUse(inventory.gpus.filter { !held.contains($0.id) }) + trial
+  }
+
+  /// The GPUs that the leases in a storage may be using. A lease of which nothing can be read may be using any.
+  static func heldGPUs(in storage: String, among all: [String]) throws(StorageError) -> Set<String> {
+    let ids = try LeaseFolder.all(in: storage).flatMap { folder -> [String] in
+      switch folder.contents {
+      case .lease(let held): held.gpus.map(\.id)
+      case .unreadable: folder.containerGPUs ?? all
+      case .leftover: []
+      }
+    }
+    return Set(ids)
   }
 
   /// The warnings about GPUs that a program uses. A running worker reports these in its status instead.
@@ -48,16 +60,21 @@ public enum MachineCheck {
     let prerequisites = Prerequisites(surroundings.settings)
     let inventory = scope == .prerequisites ? surroundings.machine.inventory : surroundings.machine.look()
     var result = CheckResult(findings: prerequisites.all(inventory), fingerprint: prerequisites.fingerprint(inventory))
-    guard case .trial(let gpus) = scope, !result.findings.contains(where: { $0.verdict == .failed }) else {
-      return result
+    guard !result.findings.contains(where: { $0.verdict == .failed }) else { return result }
+    if case .trial(let gpus) = scope {
+      result.findings += trial(on: gpus, in: surroundings)
+      result.triedGPUs = gpus
     }
-    surroundings.tools.refresh()
-    var findings = TrialLease(surroundings).run(on: gpus)
-    // One killed process or one restart of the engine is no reason to stop selling.
-    if findings.contains(where: { $0.verdict == .failed }) { findings = TrialLease(surroundings).run(on: gpus) }
-    result.findings += findings
-    result.triedGPUs = gpus
+    // After the trial, which may have downloaded the default image.
+    result.specification = MachineSpecification(inventory, in: surroundings)
     return result
+  }
+
+  private static func trial(on gpus: [String], in surroundings: Surroundings) -> [CheckFinding] {
+    surroundings.tools.refresh()
+    let findings = TrialLease(surroundings).run(on: gpus)
+    // One killed process or one restart of the engine is no reason to stop selling.
+    return findings.contains { $0.verdict == .failed } ? TrialLease(surroundings).run(on: gpus) : findings
   }
 
   /// What keeps this machine from running any container; nil when nothing does.

@@ -18,8 +18,17 @@ struct Prerequisites {
   private static let minimumDiskBytes = 5 * DiskBudget.gigabyte
 
   private let settings: WorkerSettings
+  /// The version of podman, if that is the engine and it is too old.
+  private let outdatedPodman: ProgramVersion?
+  private let needs: [Need]
 
-  init(_ settings: WorkerSettings) { self.settings = settings }
+  /// Asks the installed programs for their versions, once.
+  init(_ settings: WorkerSettings) {
+    self.settings = settings
+    let podman = settings.engine == .podman ? ProgramVersion(of: "podman") : nil
+    outdatedPodman = podman.flatMap { $0 < Podman.minimumVersion ? $0 : nil }
+    needs = Self.needs(for: settings, isPodmanOutdated: outdatedPodman != nil)
+  }
 
   func all(_ inventory: MachineGPUs.Inventory) -> [CheckFinding] {
     let forRent = inventory.gpus.count(where: \.observed.isForRent)
@@ -48,7 +57,7 @@ struct Prerequisites {
     return [rights] + programs
   }
 
-  private var needs: [Need] {
+  private static func needs(for settings: WorkerSettings, isPodmanOutdated: Bool) -> [Need] {
     var needs = [
       Need(name: settings.engine.rawValue, package: settings.engine == .docker ? "docker.io" : "podman"),
       Need(name: "nft", package: "nftables"),
@@ -61,7 +70,7 @@ struct Prerequisites {
     ]
     needs += ContainerTools.needs.map { Need(name: $0.name, package: $0.package, places: $0.places) }
     // Docker brings its runtime and its network. Advice on those is of no use for a podman that is too old anyway.
-    guard settings.engine == .podman, outdatedPodman == nil else { return needs }
+    guard settings.engine == .podman, !isPodmanOutdated else { return needs }
     let runtime = settings.runtime ?? "runc"
     let package = URL(fileURLWithPath: runtime).lastPathComponent
     needs.append(Need(name: runtime, package: package, places: settings.runtime == nil ? ["crun"] : []))
@@ -69,17 +78,12 @@ struct Prerequisites {
   }
 
   /// What podman needs for its own network. Before version 1.10 its helper makes the rules with `iptables`.
-  private var bridgeNeeds: [Need] {
+  private static var bridgeNeeds: [Need] {
     let places = ["/usr/lib/podman/netavark", "/usr/libexec/podman/netavark"]
     let helper = Need(name: "netavark", package: "netavark", places: places)
     let version = helper.path.flatMap(ProgramVersion.init(of:))
     let needsIPTables = version.map { $0 < ProgramVersion(1, 10) } ?? true
     return [helper] + (needsIPTables ? [Need(name: "iptables", package: "iptables")] : [])
-  }
-
-  private var outdatedPodman: ProgramVersion? {
-    guard settings.engine == .podman, let version = ProgramVersion(of: "podman") else { return nil }
-    return version < Podman.minimumVersion ? version : nil
   }
 
   private var engine: CheckFinding {

@@ -82,7 +82,7 @@ struct TrialLease {
 
   private func check(_ gpus: [MachineGPU]) throws -> String {
     guard !gpus.isEmpty else { return "not tried, since no GPU is free" }
-    let seed = UInt64.random(in: 0..<1 << 53)
+    let seed = UInt64.random(in: CapacityCheck.seeds)
     let answer = try runner.checkGPUs(seed: seed)
     let line = answer.prefix { $0 != UInt8(ascii: "\n") }
     let found = try WorkerJSON.decode(GPUCheckDocument.self, from: line)
@@ -92,11 +92,8 @@ struct TrialLease {
       throw StorageError("the container sees \(seen) instead of \(gpus.map(\.id).joined(separator: ", "))")
     }
     let products = answer.dropFirst(line.count + 1)
-    let length = CapacityCheck.productBytes
-    let wrong = gpus.indices.count { index in
-      let product = products.dropFirst(index * length).prefix(length)
-      return !CapacityCheck(seed: seed, gpu: index).accepts(product, secret: .random(in: .min ... .max))
-    }
+    let wrong = CapacityCheck.wrongProducts(
+      in: products, gpus: gpus.count, seed: seed, secret: .random(in: .min ... .max))
     guard wrong == 0 else { throw StorageError("wrong results from \(wrong) of \(gpus.count) GPUs") }
     return "the container sees \(gpus.count), and each passes the capacity check"
   }

@@ -15,6 +15,8 @@ struct CheckResult: Equatable, Sendable {
   var fingerprint: String
   /// The GPUs that were given to a trial's container; nil if the check started no container.
   var triedGPUs: [String]?
+  /// What leases get; nil when the prerequisites have failed.
+  var specification: MachineSpecification?
 }
 
 /// Whether the machine has proved that it can run a lease, and when it is checked next.

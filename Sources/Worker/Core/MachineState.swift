@@ -5,6 +5,7 @@ struct MachineState: Sendable {
   /// Nil until the drivers have been asked.
   private(set) var gpus: [ObservedGPU]?
   private var driver: String?
+  private var specification: MachineSpecification?
   var health = MachineHealth()
   var wishes = OwnerWishes()
   var unreadable: [UnreadableLease] = []
@@ -30,6 +31,11 @@ struct MachineState: Sendable {
       uses[gpu.id] = otherUses[gpu.id] ?? (mayBeLease ? nil : use)
     }
     otherUses = uses
+  }
+
+  /// A check that could not measure the machine leaves the last specification in place.
+  mutating func noteMeasured(_ measured: MachineSpecification?) {
+    if let measured { specification = measured.steadied(after: specification) }
   }
 
   mutating func noteOtherUse(_ use: String, of id: String) { otherUses[id] = otherUses[id] ?? use }
@@ -74,6 +80,7 @@ struct MachineState: Sendable {
     }
     status.maintenance = wishes.maintenance.filter { $0.endMs > now }
     status.driver = driver
+    status.specification = specification
     status.warnings = health.warnings
     for lease in unreadable {
       status.warnings.append(

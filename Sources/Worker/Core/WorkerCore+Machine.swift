@@ -14,8 +14,6 @@ extension WorkerCore {
   /// The images that leases run or wait for.
   var currentImages: [String] { sortedLeases.filter { !$0.isOver }.compactMap(\.held.lease.setup.image) }
 
-  func status(now: Int64) -> MachineStatus { machine.status(held: taken, now: now) }
-
   mutating func observe(_ observation: GPUObservation, now: Int64) {
     machine.observe(observation)
     for (id, entry) in leases {
@@ -35,20 +33,20 @@ extension WorkerCore {
   }
 
   /// Tells the node about the machine, if that has changed since the last report.
-  mutating func reportChanges(now: Int64, into effects: inout [WorkerEffect]) {
-    guard machine.gpus != nil, let report = machineReport(now: now) else { return }
+  mutating func reportChanges(into effects: inout [WorkerEffect]) {
+    guard machine.gpus != nil, let report = machineReport() else { return }
     guard report.gpus != lastReport?.gpus || report.status != lastReport?.status else { return }
     lastReport = report
     effects.append(.report(.machine(report)))
   }
 
-  private func machineReport(now: Int64) -> MachineReport? {
+  private func machineReport() -> MachineReport? {
     let taken = taken
     let runningLeases = leases.values.filter { $0.phase == .running }
     let running = Dictionary(runningLeases.map { ($0.lease, $0.held.gpus.map(\.id)) }) { $1 }
     let listed = machine.listed(held: taken)
     if nodeReadsStatus {
-      return MachineReport(gpus: listed.map(\.document), running: running, status: status(now: now))
+      return MachineReport(gpus: listed.map(\.document), running: running, status: status)
     }
 
     // An older node sells all GPUs that it is told of, and stops leases on all others.

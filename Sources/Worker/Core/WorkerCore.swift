@@ -58,6 +58,8 @@ struct WorkerCore: Sendable {
   private(set) var idleUntilMs: Int64 = 0
   private(set) var prefetchImages: [String] = []
   private(set) var nodeReadsStatus = true
+  /// What the machine can sell, as of the last event.
+  private(set) var status = MachineStatus(.testing)
   var lastReport: MachineReport?
 
   /// Handles one event and appends the effects.
@@ -71,6 +73,7 @@ struct WorkerCore: Sendable {
     case .owner(let wishes): follow(wishes, now: now, into: &effects)
     case .trialRequested: machine.health.requestTrial()
     case .checked(let result):
+      machine.noteMeasured(result.specification)
       if machine.health.finish(result, now: now) { effects.append(.answerOwner(result.findings)) }
     case .nodeConnected(let readsStatus):
       nodeReadsStatus = readsStatus
@@ -86,7 +89,8 @@ struct WorkerCore: Sendable {
       startWaiting(now: now, into: &effects)
     }
     startDueCheck(now: now, into: &effects)
-    reportChanges(now: now, into: &effects)
+    status = machine.status(held: taken, now: now)
+    reportChanges(into: &effects)
   }
 
   /// The leases that are not over and have all their GPUs, in any order.

@@ -17,11 +17,13 @@ final class ImageStore: Sendable {
     /// When the background download last looked at each image.
     var prefetched: [String: ContinuousClock.Instant] = [:]
     var isPrefetching = false
+    /// The provider's own images that have been seen on the machine. The worker never removes them.
+    var ready: Set<String> = []
   }
 
   /// For so long a confirmed tag is not looked up again, which also spares the registry's rate limit.
   private static let freshness = Duration.seconds(60)
-  /// How often the background download looks at an image: a download may have failed, or a tag moved.
+  /// How often the background download retries an image that is still missing. It does not notice a moved tag.
   private static let prefetchInterval = Duration.seconds(1800)
 
   private let settings: WorkerSettings
@@ -46,6 +48,15 @@ final class ImageStore: Sendable {
   /// The download of an image; nil when none runs.
   func download(of image: String) -> ImageDownload? {
     state.withLock { $0.pulls[ImageName.canonical(image)] }?.progress
+  }
+
+  /// The images that the provider keeps ready and that may be published: never a renter's, and none whose name would
+  /// reveal a private registry.
+  func readyImages() -> [String] {
+    let known = state.withLock { $0.ready }
+    let ready = own.filter(ImageName.isPublic).filter { known.contains($0) || (try? engine.inspect(image: $0)) != nil }
+    state.withLock { $0.ready.formUnion(ready) }
+    return ready
   }
 
   /// Sets the images that leases need. Other downloads stop.

@@ -3,15 +3,17 @@ import Hardware
 import Leases
 import WorkerProtocol
 
-/// The GPUs that a program in a lease's container has.
+/// The GPUs and other resources that a program in a lease's container has.
 public enum InsideView {
-  /// Names the GPUs, and lets each do the capacity check.
+  /// Names the GPUs and the container's limits, and lets each GPU do the capacity check.
   ///
   /// - Parameter seed: that of the capacity check; nil to leave it out.
   /// - Returns: the answer of the service `check`.
   public static func check(seed: UInt64?) async throws -> [UInt8] {
     let standIns = descriptions(in: ContainerFiles.standIns)
-    var found = standIns.isEmpty ? await realGPUs() : GPUCheckDocument(gpus: standIns)
+    var resources = InsideLimits.read()
+    var found = standIns.isEmpty ? await realGPUs(notingDriverIn: &resources) : GPUCheckDocument(gpus: standIns)
+    found.resources = resources
     var products: [[UInt8]] = []
     if let seed, found.problem == nil {
       let checks = found.gpus.indices.map { CapacityCheck(seed: seed, gpu: $0) }
@@ -33,7 +35,7 @@ public enum InsideView {
     freeaddrinfo(addresses)
   }
 
-  private static func realGPUs() async -> GPUCheckDocument {
+  private static func realGPUs(notingDriverIn resources: inout ResourcesDocument) async -> GPUCheckDocument {
     // The kernel knows no names of boards, so they come from the worker.
     let named = descriptions(in: ContainerFiles.folder)
     let amd = AMDRenderDevice.all().map { gpu in
@@ -41,6 +43,8 @@ public enum InsideView {
     }
     guard amd.isEmpty else { return GPUCheckDocument(gpus: amd) }
     let report = await HardwareProbe.read()
+    resources.driver = report.devices.first?.driver
+    resources.cuda = report.devices.first?.cuda
     let gpus = report.devices.compactMap { gpu in
       gpu.uuid.map { LeasedGPUDocument(id: $0, name: gpu.name, memoryMib: gpu.memoryMiB) }
     }

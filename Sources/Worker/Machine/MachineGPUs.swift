@@ -10,6 +10,10 @@ final class MachineGPUs: Sendable {
     /// In the drivers' order.
     var gpus: [MachineGPU] = []
     var driver: String?
+    var cuda: String?
+    /// The most GPUs that were for rent at a time since the worker started. A lost GPU may come back, so its share of
+    /// the machine is not promised to the others.
+    var mostForRent = 0
     /// What the drivers report about single GPUs, such as one that has fallen off the bus.
     var problems: [String] = []
     /// Why the last look failed. The GPUs are then those of an earlier look.
@@ -35,9 +39,11 @@ final class MachineGPUs: Sendable {
   func look() -> Inventory {
     turn.withLock { _ in
       var inventory = inventory
+      let mostForRent = inventory.mostForRent
       do {
         inventory = try settings.standIns.map { Inventory(gpus: try StandInGPUs.read($0)) } ?? askDrivers()
         for index in inventory.gpus.indices { choose(&inventory.gpus[index]) }
+        inventory.mostForRent = max(mostForRent, inventory.gpus.count(where: \.observed.isForRent))
       } catch {
         inventory.failure = "\(error)"
       }
@@ -74,7 +80,8 @@ final class MachineGPUs: Sendable {
       return gpu
     }
     let driver = report.devices.lazy.compactMap(\.driver).first
-    return Inventory(gpus: gpus, driver: driver, problems: report.sources.flatMap(\.problems))
+    let cuda = report.devices.lazy.compactMap(\.cuda).first
+    return Inventory(gpus: gpus, driver: driver, cuda: cuda, problems: report.sources.flatMap(\.problems))
   }
 
   /// After a reboot, NVIDIA's driver creates this device only for the first CUDA program on the machine itself. A

@@ -13,6 +13,17 @@ struct MachineResources: Equatable {
   var canPinCPUs = true
   var memoryBytes: Int64
   var processes: Int64
+
+  /// The threads of a core stay together, and the host keeps the first cores.
+  func cpusForRent(_ settings: WorkerSettings) -> [CPU] {
+    let ordered = cpus.sorted { ($0.memoryNode, $0.core, $0.number) < ($1.memoryNode, $1.core, $1.number) }
+    return Array(ordered.dropFirst(min(settings.keptCPUs, ordered.count - 1)))
+  }
+
+  /// In bytes; negative when the owner keeps more than there is.
+  func memoryForRent(_ settings: WorkerSettings) -> Int64 {
+    memoryBytes - (settings.keptMemoryGB.map { $0 << 30 } ?? max(memoryBytes / 16, 256 << 20))
+  }
 }
 
 /// What a lease may take of the machine.
@@ -38,15 +49,12 @@ extension ResourceShare {
     precondition(!gpus.isEmpty && gpus.allSatisfy(memoryNodes.indices.contains))
     let part = Int64(gpus.count)
     let whole = Int64(memoryNodes.count)
-    // The threads of a core stay together, and the host keeps the first cores.
-    let ordered = machine.cpus.sorted { ($0.memoryNode, $0.core, $0.number) < ($1.memoryNode, $1.core, $1.number) }
-    let forRent = Array(ordered.dropFirst(min(settings.keptCPUs, ordered.count - 1)))
+    let forRent = machine.cpusForRent(settings)
     let slices = Self.slices(of: forRent, for: memoryNodes)
     cpus = machine.canPinCPUs ? Set(gpus.flatMap { slices[$0] }).sorted() : nil
     milliCPUs = max(Int64(forRent.count) * 1000 * part / whole, 500)
 
-    let keptBytes = settings.keptMemoryGB.map { $0 << 30 } ?? max(machine.memoryBytes / 16, 256 << 20)
-    memoryBytes = max((machine.memoryBytes - keptBytes) * part / whole, 64 << 20)
+    memoryBytes = max(machine.memoryForRent(settings) * part / whole, 64 << 20)
     // The host keeps a quarter of the process ids. A lease has at most one for each MiB, so that a fork bomb meets this
     // limit before it uses up the memory.
     processes = max(min(machine.processes * 3 / 4 * part / whole, memoryBytes >> 20), 256)

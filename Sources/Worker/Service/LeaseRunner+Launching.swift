@@ -15,10 +15,12 @@ extension LeaseRunner {
 
   private static let trialDiskBytes: Int64 = 256 << 20
 
-  /// - Parameter isNew: false keeps what the container has changed of its image.
+  /// - Parameters:
+  ///   - isNew: false keeps what the container has changed of its image.
+  ///   - minimumDiskBytes: the least size of the disk, if the lease has none yet.
   func launch(
     _ wanted: MadeContainer, for purpose: Purpose, on gpus: [MachineGPU], isNew: Bool = true,
-    _ cancellation: Program.Cancellation
+    minimumDiskBytes: Int64? = nil, _ cancellation: Program.Cancellation
   ) throws {
     let settings = surroundings.settings
     let disk = LeaseDisk(folder: folder)
@@ -35,7 +37,8 @@ extension LeaseRunner {
     let forRent = gpusForRent(including: gpus)
     try disk.attach(
       bytes: purpose == .trial
-        ? Self.trialDiskBytes : DiskBudget(settings).leaseBytes(gpus: gpus.count, of: forRent.count))
+        ? Self.trialDiskBytes
+        : DiskBudget(settings).leaseBytes(gpus: gpus.count, of: forRent.count, promisedBytes: minimumDiskBytes))
     // What the start needs to write has a place, also when the renter has filled the disk.
     disk.release()
     defer { disk.reserve() }
@@ -47,6 +50,7 @@ extension LeaseRunner {
       on: layers.filter { ImageDetails.isPlainFolder($0, in: imageFiles) }.map { imageFiles + $0 })
 
     let share = share(for: gpus, among: forRent)
+    container.allocation = allocation(of: share, disk: disk)
     let nameServers = settings.currentNameServers
     try writeScripts(for: container, image: image, share: share, logsConnections: purpose == .trial)
     let plan = ContainerPlan(
@@ -86,6 +90,14 @@ extension LeaseRunner {
     let indexes = forRent.indices.filter { index in gpus.contains { $0.id == forRent[index].id } }
     return ResourceShare(
       gpus: indexes, memoryNodes: forRent.map(\.observed.memoryNode), of: .read(), settings: surroundings.settings)
+  }
+
+  private func allocation(of share: ResourceShare, disk: LeaseDisk) -> ResourcesDocument {
+    let inventory = surroundings.machine.inventory
+    let pinnedMilliCPUs = share.cpus.map { Int64($0.count) * 1000 }
+    return ResourcesDocument(
+      milliCpus: min(share.milliCPUs, pinnedMilliCPUs ?? .max), memoryBytes: share.memoryBytes, diskBytes: disk.bytes,
+      driver: inventory.driver, cuda: inventory.cuda)
   }
 
   // MARK: The ssh server

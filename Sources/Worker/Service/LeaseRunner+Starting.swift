@@ -38,7 +38,7 @@ extension LeaseRunner {
     try engine.remove(name)
     let gpus = try waitForGPUs(held, cancellation)
     made.start = .random(in: .min ... .max)
-    try launch(made, for: .lease, on: gpus, isNew: false, cancellation)
+    try launch(made, for: .lease, on: gpus, isNew: false, minimumDiskBytes: held.lease.minimumDiskBytes, cancellation)
   }
 
   /// What the container was made of. If that file is damaged, the container is assumed to have the present setup, since
@@ -59,8 +59,11 @@ extension LeaseRunner {
     let gpus = try waitForGPUs(held, cancellation)
     if isFirst { try requireUnused(gpus) }
     let own = surroundings.settings.images[0]
+    func start(_ container: MadeContainer) throws {
+      try launch(container, for: .lease, on: gpus, minimumDiskBytes: held.lease.minimumDiskBytes, cancellation)
+    }
     do {
-      try launch(MadeContainer(setup: setup, image: setup.image ?? own), for: .lease, on: gpus, cancellation)
+      try start(MadeContainer(setup: setup, image: setup.image ?? own))
     } catch {
       // A renter who mistypes an image keeps the lease and its files.
       guard let image = setup.image, image != own, !(error is StartFailure), !cancellation.isCancelled else {
@@ -68,7 +71,7 @@ extension LeaseRunner {
       }
       try engine.remove(name)
       let notice = "The image \(image) does not run here: \(error). This is \(own)."
-      try launch(MadeContainer(setup: setup, image: own, notice: notice), for: .lease, on: gpus, cancellation)
+      try start(MadeContainer(setup: setup, image: own, notice: notice))
     }
   }
 

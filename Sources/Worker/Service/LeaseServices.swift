@@ -17,7 +17,11 @@ struct LeaseServices {
     switch (service, live) {
     case (.progress, _):
       connection.put(WorkerAnswer())
-      connection.put(runner.progress)
+      var progress = runner.progress
+      // An extension has the container that an earlier lease was sold, which proves nothing about its own profile.
+      let hasOwnContainer = live != nil && held.id == held.lease.lease
+      if hasOwnContainer { progress.allocation = (try? runner.folder.madeWith.load())?.allocation }
+      connection.put(progress)
     // A renter's node signs readings only for a machine that answers, and unsigned readings pause a lease.
     case (.load, nil) where runner.progress.download != nil: serveLoad()
     case (_, nil): return false

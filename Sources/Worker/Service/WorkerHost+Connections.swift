@@ -116,7 +116,7 @@ extension WorkerHost {
       switch request {
       case .status:
         self.readOwnerFiles()
-        let status = self.state.withLock { $0.core.status(now: $0.clock.nowMs) }
+        let status = self.state.withLock { $0.core.status }
         connection.send(WorkerSummary(storage: self.settings.storage, status: status))
       case .check:
         self.state.withLock { $0.owners.append { connection.send($0) } }

@@ -112,7 +112,7 @@ public final class WorkerHost: Sendable {
     surroundings.idle.keep(on: surroundings.machine.gpus.filter { idle.contains($0.id) })
     surroundings.images.want(now: core.currentImages, later: core.prefetchImages)
     meter(after: event)
-    logChanges(of: core.status(now: now))
+    logChanges(of: core.status)
     for effect in effects { carryOut(effect) }
   }
 

@@ -49,9 +49,12 @@ struct DiskBudget: Equatable {
   }
 
   /// The size of the disk for a lease with `gpus` of the machine's `all` GPUs.
-  func leaseBytes(gpus: Int, of all: Int) -> Int64 {
+  ///
+  /// - Parameter promisedBytes: what the renter was promised. The share shrinks as images fill the space that is set
+  ///   aside for them, and that must not shrink a disk that is already sold.
+  func leaseBytes(gpus: Int, of all: Int, promisedBytes: Int64? = nil) -> Int64 {
     let perGPU = bytesPerGPU ?? leasesBytes / Int64(max(all, 1))
-    return min(perGPU * Int64(gpus), Self.maximumLeaseBytes)
+    return min(max(perGPU * Int64(gpus), promisedBytes ?? 0), Self.maximumLeaseBytes)
   }
 
   /// How much renters' images may take while no lease uses them. The other half is for the next download.

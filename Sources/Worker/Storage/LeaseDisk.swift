@@ -20,6 +20,12 @@ struct LeaseDisk: Sendable {
     try DurableFile.makeFolder(folder.workspaceChanges)
   }
 
+  /// The size of the file that holds the file system; nil when there is none.
+  var bytes: Int64? {
+    var status = stat()
+    return stat(folder.diskImage, &status) == 0 ? Int64(status.st_size) : nil
+  }
+
   private static let flags = UInt(MS_NODEV | MS_NOSUID | MS_NOATIME)
 
   private func format(bytes: Int64) throws {

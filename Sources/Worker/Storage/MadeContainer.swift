@@ -13,6 +13,8 @@ struct MadeContainer: Codable, Equatable {
   /// The image's home directory, which shows the same files as `/workspace`. Nil when the image has none, and in older
   /// files, whose containers keep what they have written there.
   var home: String?
+  /// What it was given at its last start; nil in older files.
+  var allocation: ResourcesDocument?
   /// Tells this start, and so its log, from the other starts of the lease.
   var start = UInt32.random(in: .min ... .max)
 }

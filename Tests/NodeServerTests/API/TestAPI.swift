@@ -27,7 +27,8 @@ struct TestAPI {
     let (data, logger) = (DataDirectory(path: directory.path), Logger(label: "routes"))
     let ledger = try LedgerRuntime(
       node: runtime, identity: identity, settings: MoneySettings(), origin: .latest, directory: data, logger: logger)
-    let leases = try LeaseRuntime(ledger: ledger, directory: data, workerSocket: nil, logger: logger)
+    let leases = try LeaseRuntime(
+      ledger: ledger, directory: data, workerSocket: nil, declared: ProfileSettings(), logger: logger)
     let operations = NodeOperations(
       runtime: runtime, instruments: instruments,
       notices: NoticeRuntime(leases: leases, command: nil, directory: data, logger: logger),

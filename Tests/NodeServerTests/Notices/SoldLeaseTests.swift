@@ -36,6 +36,20 @@ struct SoldLeaseTests {
     #expect(!lease(.ended(ending(.givenUp, fault: .renter))).hasFailed)
   }
 
+  @Test("a booking that the machine can no longer keep is trouble until it begins; a disk that still fits is none")
+  func shrank() {
+    var booking = lease(.scheduled)
+    booking.promised = LeaseResources(memoryBytes: 64_000_000_000, diskBytes: 500_000_000_000)
+    var machine = MachineSpecification(
+      perGpu: ResourcesDocument(memoryBytes: 64_000_000_000, diskBytes: 400_000_000_000),
+      maximumDiskBytes: 520_000_000_000)
+    #expect(booking.shortfallNotice(on: machine) == nil)
+    machine.perGpu.memoryBytes = 32_000_000_000
+    #expect(booking.shortfallNotice(on: machine)?.message.contains("(memory: promised 64 GB, found 32 GB)") == true)
+    booking.state = .ready
+    #expect(booking.shortfallNotice(on: machine) == nil)
+  }
+
   @Test("failures in a row are trouble until a lease is delivered or a day has passed; absent renters are none")
   func streak() {
     let now = Self.start + 5 * Self.hour

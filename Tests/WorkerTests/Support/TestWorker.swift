@@ -102,7 +102,8 @@ final class TestWorker: Sendable {
   private func describe(_ device: String) throws {
     let library = URL(fileURLWithPath: Self.program).deletingLastPathComponent().path + "/libfakenvml.so"
     try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-ml.so.1", withDestinationPath: library)
-    let machine = "driver 550.54.15\n" + gpus.map { "gpu \($0.memoryMib) 700000 0 18 \($0.name)\n" }.joined()
+    let machine =
+      "driver 550.54.15\ncuda 12040\n" + gpus.map { "gpu \($0.memoryMib) 700000 0 18 \($0.name)\n" }.joined()
     try machine.write(toFile: folder + "/machine", atomically: true, encoding: .utf8)
     let pocl = ContainerTools.installed(["libpocl.so.2"]).first ?? "/no/pocl"
     let libraries = URL(fileURLWithPath: pocl).resolvingSymlinksInPath().deletingLastPathComponent().path

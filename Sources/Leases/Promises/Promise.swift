@@ -1,0 +1,22 @@
+/// What the provider's profile promised for a whole lease when it was sold.
+public struct Promise: Hashable, Sendable {
+  /// What the profile at the trade says.
+  public var resources: LeaseResources
+  /// Of a provider: what the profiles say that it replaced shortly before the trade. The renter may have bought by one of
+  /// them, since a profile takes time to reach every node.
+  public var superseded: [LeaseResources]
+
+  /// A promise.
+  public init(_ resources: LeaseResources = LeaseResources(), superseded: [LeaseResources] = []) {
+    self.resources = resources
+    self.superseded = superseded
+  }
+
+  /// The largest disk that the renter may expect; nil when none was promised.
+  public var diskBytes: Int64? { ([resources] + superseded).compactMap(\.diskBytes).max() }
+
+  /// What a machine lacks of any profile that the renter may have bought by; nil when it keeps them all.
+  public func shortfall(of found: LeaseResources) -> String? {
+    ([resources] + superseded).lazy.compactMap(found.shortfall).first
+  }
+}

@@ -1,0 +1,73 @@
+import Market
+import NodeAPI
+import Profiles
+
+/// The settings under `profile`, checked: what the owner declares about its machines.
+struct ProfileSettings: Equatable, Sendable {
+  /// The classes to which the figures apply without a worker, ascending.
+  var classes: [String] = []
+  /// The declared figures, without a class.
+  var figures = MachineProfile(gpuClass: "")
+
+  /// The declared figures for a class.
+  func machine(of gpuClass: String) -> MachineProfile {
+    var machine = figures
+    machine.gpuClass = gpuClass
+    return machine
+  }
+}
+
+extension ProfileSettings {
+  init(_ layers: ConfigurationLayers, genesis: Genesis, hasWorker: Bool) throws(ConfigurationError) {
+    func count(_ key: ConfigurationKey) throws(ConfigurationError) -> UInt32? {
+      try layers.number(key).map { UInt32(clamping: $0) }
+    }
+    func mebibytes(_ key: ConfigurationKey) throws(ConfigurationError) -> UInt32? {
+      try layers.value(key) { MemoryText.parse($0).flatMap { UInt32(exactly: $0) } }
+    }
+    func version(_ key: ConfigurationKey) throws(ConfigurationError) -> String? {
+      try layers.value(key) { MachineProfile.isVersion($0) ? $0 : nil }
+    }
+    figures.downloadMbps = try count(Self.download)
+    figures.uploadMbps = try count(Self.upload)
+    figures.largestMachineGPUs = try count(Self.gpus)
+    figures.millicoresPerGPU = try count(Self.cores).map { $0 * 1000 }
+    figures.memoryMiBPerGPU = try mebibytes(Self.memory)
+    figures.diskMiBPerGPU = try mebibytes(Self.disk)
+    figures.driver = try version(Self.driver)
+    figures.cuda = try version(Self.cuda)
+    classes = Set(try layers.values(Self.classList) { genesis.gpuClass(named: $0) == nil ? nil : $0 }).sorted()
+    guard classes.count <= Profile.maximumMachines else {
+      throw layers.refusal(of: Self.classList, because: "a profile has room for \(Profile.maximumMachines)")
+    }
+    if !hasWorker, classes.isEmpty, figures != MachineProfile(gpuClass: "") {
+      throw layers.refusal(of: Self.classList, because: "without a worker, the other settings under profile need it")
+    }
+  }
+
+  // MARK: Keys
+
+  private static let aSize = "a size with a unit, such as 64g"
+
+  private static let download = number("download_mbps", upTo: 10_000_000, "The site's download bandwidth in Mbit/s")
+  private static let upload = number("upload_mbps", upTo: 10_000_000, "The site's upload bandwidth in Mbit/s")
+  private static let classList = ConfigurationKey.live(
+    "profile.classes", kind: .list, allowed: "a list of the market's GPU classes",
+    "Without a worker: the classes that the profile describes")
+  private static let gpus = number("gpus_per_machine", upTo: 1024, "Without a worker: the most GPUs in one machine")
+  private static let cores = number("cores", upTo: 4096, "Processor cores for each GPU, unless a worker measures them")
+  private static let memory = ConfigurationKey.live(
+    "profile.memory", allowed: aSize, "Main memory for each GPU, unless a worker measures it")
+  private static let disk = ConfigurationKey.live(
+    "profile.disk", allowed: aSize, "Disk space for each GPU, unless a worker measures it")
+  private static let driver = ConfigurationKey.live(
+    "profile.driver", allowed: "a version such as 570.86.15", "The GPU driver, unless a worker measures it")
+  private static let cuda = ConfigurationKey.live(
+    "profile.cuda", allowed: "a version such as 12.8", "The newest CUDA version, unless a worker measures it")
+
+  static let keys = [download, upload, classList, gpus, cores, memory, disk, driver, cuda]
+
+  private static func number(_ name: String, upTo maximum: Int64, _ summary: String) -> ConfigurationKey {
+    ConfigurationKey.live("profile.\(name)", kind: .number(1...maximum), allowed: "1 to \(maximum)", summary)
+  }
+}

@@ -1,0 +1,93 @@
+import Accounts
+import NodeCore
+import Profiles
+import WorkerProtocol
+
+/// Derives the machines and terms in this node's profile from the worker's reports and the owner's settings.
+struct ProviderListing: Sendable {
+  /// What the profile should say.
+  struct Change: Equatable, Sendable {
+    /// Nil while the worker has not described the machine. The profile then keeps what it has.
+    var machines: [MachineProfile]?
+    var terms: ProfileTerms
+    /// Whether the node is known to sell. One that only rents publishes no terms.
+    var isProvider: Bool
+
+    func apply(to profile: inout Profile) {
+      if let machines { profile.machines = machines }
+      if isProvider || profile.terms != nil { profile.terms = terms }
+    }
+  }
+
+  var declared: ProfileSettings
+  var hasOffered = false
+  private var last: Change?
+
+  init(declared: ProfileSettings) { self.declared = declared }
+
+  /// What the profile should say now; nil when that is the same as at the last call.
+  ///
+  /// - Parameter strangers: what a node may buy that this one has never dealt with.
+  mutating func takeChange(machine: WorkerMachine, policy: MoneyPolicy, strangers: CreditLimits.Allowance) -> Change? {
+    let machines = policy.hasWorker ? machines(of: machine) : declared.classes.map(declared.machine(of:))
+    let change = Change(
+      machines: machines, terms: Self.terms(policy, strangers: strangers),
+      isProvider: hasOffered || machines?.isEmpty == false)
+    guard change != last else { return nil }
+    last = change
+    return change
+  }
+
+  private func machines(of machine: WorkerMachine) -> [MachineProfile]? {
+    guard !machine.idsByClass.isEmpty, machine.specification != nil || machine.isUnmeasured else { return nil }
+    return machine.idsByClass.sorted { $0.key < $1.key }.map { gpuClass, ids in
+      var profile = declared.machine(of: gpuClass)
+      profile.largestMachineGPUs = UInt32(clamping: ids.count)
+      if let specification = machine.specification { profile.overlay(specification) }
+      return profile
+    }
+  }
+
+  /// What is left of a nearly spent budget for strangers changes every minute, so it is stated as no credit.
+  private static func terms(_ policy: MoneyPolicy, strangers: CreditLimits.Allowance) -> ProfileTerms {
+    let hasCredit = strangers == .any
+    return ProfileTerms(
+      requiresCover: !hasCredit, creditMicros: hasCredit ? policy.strangerMicros : 0, earlyEnd: policy.earlyEnd,
+      paymentKinds: Set(policy.methods.map { ProfileTerms.PaymentKind($0.kind) }))
+  }
+}
+
+extension MachineProfile {
+  /// Replaces declared figures with those that the worker has measured.
+  fileprivate mutating func overlay(_ specification: MachineSpecification) {
+    func amount(_ value: Int64?) -> UInt32? { value.flatMap { $0 > 0 ? UInt32(clamping: $0) : nil } }
+    func version(_ text: String?) -> String? { text.flatMap { Self.isVersion($0) ? $0 : nil } }
+    let perGPU = specification.perGpu
+    // Rounded up, so that `--disk 256` satisfies a bid for 256 GB. The worker makes the disk as large as was promised.
+    let diskMiB = perGPU.diskBytes.map { ($0 &- 1) >> 20 + 1 }
+    measure(.cores, \.millicoresPerGPU, amount(perGPU.milliCpus))
+    measure(.memory, \.memoryMiBPerGPU, amount(perGPU.memoryBytes.map { $0 >> 20 }))
+    measure(.disk, \.diskMiBPerGPU, amount(diskMiB))
+    measure(.driver, \.driver, version(perGPU.driver))
+    measure(.cuda, \.cuda, version(perGPU.cuda))
+    images = specification.images
+  }
+
+  private mutating func measure<Value>(_ figure: Figure, _ field: WritableKeyPath<Self, Value?>, _ value: Value?) {
+    guard let value else { return }
+    self[keyPath: field] = value
+    measured.insert(figure)
+  }
+}
+
+extension ProfileTerms.PaymentKind {
+  fileprivate init(_ kind: PaymentMethod.Kind) {
+    switch kind {
+    case .bitcoin: self = .bitcoin
+    case .lightning: self = .lightning
+    case .token: self = .token
+    case .bank: self = .bank
+    case .other: self = .other
+    }
+  }
+}

@@ -1,0 +1,130 @@
+import Accounts
+import Market
+import NodeCore
+import Profiles
+import Testing
+import WorkerProtocol
+
+@testable import NodeServer
+
+@Suite("What a provider puts in its profile")
+struct ProviderListingTests {
+  private static let declarations = """
+    profile:
+      download_mbps: 900
+      classes: [a100-sxm-80g]
+      cores: 12
+      memory: 64g
+      driver: 570.10
+      cuda: 12.10
+    """
+  private static let specification = MachineSpecification(
+    perGpu: ResourcesDocument(milliCpus: 8000, memoryBytes: 60 << 30, diskBytes: 256_000_000_000, driver: "580.65.06"),
+    maximumDiskBytes: 300_000_000_000, images: ["docker.io/library/python:3.12"])
+
+  private var listing = ProviderListing(declared: ProfileSettings())
+  private var machine: WorkerMachine
+  private var policy = MoneyPolicy()
+  private var profile = Profile()
+
+  init() throws { machine = WorkerMachine(try SettingsDirectory().genesis) }
+
+  /// Applies what has changed to the profile, and returns whether anything has.
+  @discardableResult
+  private mutating func publish(strangers: CreditLimits.Allowance = .any) -> Bool {
+    let change = listing.takeChange(machine: machine, policy: policy, strangers: strangers)
+    change?.apply(to: &profile)
+    return change != nil
+  }
+
+  private mutating func report(_ condition: MachineStatus.Condition?, _ specification: MachineSpecification? = nil) {
+    let gpus = (1...4).map { LeasedGPUDocument(id: "GPU-\($0)", name: "NVIDIA H100 80GB HBM3", memoryMib: 81_559) }
+    var status = condition.map(MachineStatus.init)
+    status?.specification = specification
+    policy.hasWorker = true
+    machine.update(MachineReport(gpus: gpus, running: [:], status: status), now: .zero)
+  }
+
+  @Test("measured figures replace declared ones, and bandwidth stays declared")
+  mutating func measured() throws {
+    listing.declared = try SettingsDirectory(Self.declarations).settings().profile
+    report(.ready, Self.specification)
+    publish()
+    let published = try #require(profile.machine(of: "h100-sxm-80g"))
+    #expect(profile.machines.count == 1 && published.largestMachineGPUs == 4)
+    #expect(published.millicoresPerGPU == 8000 && published.memoryMiBPerGPU == 61_440)
+    #expect(published.diskMiBPerGPU == 244_141, "256 GB, as a bid would round it")
+    #expect(published.driver == "580.65.06" && published.cuda == "12.10" && published.downloadMbps == 900)
+    #expect(published.measured == [.cores, .memory, .disk, .driver] && published.images == Self.specification.images)
+  }
+
+  @Test("a restart of the worker or of the node changes nothing")
+  mutating func restarts() throws {
+    report(.ready, Self.specification)
+    publish()
+    let before = profile
+    report(.testing)
+    let hasChanged = publish()
+    #expect(!hasChanged)
+    listing = ProviderListing(declared: ProfileSettings())
+    machine = WorkerMachine(try SettingsDirectory().genesis)
+    publish()
+    report(.testing)
+    publish()
+    #expect(profile == before && !profile.machines.isEmpty)
+  }
+
+  @Test(
+    "after a change to an older worker nothing counts as measured", arguments: [nil, MachineStatus.Condition.ready])
+  mutating func olderWorker(condition: MachineStatus.Condition?) {
+    report(.ready, Self.specification)
+    publish()
+    report(condition)
+    publish()
+    var expected = MachineProfile(gpuClass: "h100-sxm-80g")
+    expected.largestMachineGPUs = 4
+    #expect(profile.machines == [expected])
+  }
+
+  @Test("without a worker the declared figures are published as such, until they are removed")
+  mutating func declared() throws {
+    listing.declared = try SettingsDirectory(Self.declarations).settings().profile
+    publish()
+    let published = try #require(profile.machine(of: "a100-sxm-80g"))
+    #expect(published.millicoresPerGPU == 12_000 && published.memoryMiBPerGPU == 61_036 && published.measured.isEmpty)
+    #expect(published.driver == "570.10" && published.cuda == "12.10")
+    listing.declared = ProfileSettings()
+    publish()
+    #expect(profile.machines.isEmpty)
+  }
+
+  @Test("terms appear with the first offer, and follow the settings and the budget for strangers")
+  mutating func terms() {
+    publish()
+    #expect(profile == Profile())
+    listing.hasOffered = true
+    publish()
+    #expect(
+      profile.terms
+        == ProfileTerms(requiresCover: false, creditMicros: 20_000_000, earlyEnd: .wholeWindow, paymentKinds: []))
+    policy.earlyEnd = .timeUsed
+    policy.methods = [PaymentMethod(.other, address: "cash", currency: "USD")]
+    publish(strangers: .upTo(micros: 7))
+    #expect(
+      profile.terms == ProfileTerms(requiresCover: true, creditMicros: 0, earlyEnd: .timeUsed, paymentKinds: [.other]))
+    let hasChanged = publish(strangers: .upTo(micros: 6))
+    #expect(!hasChanged)
+  }
+
+  @Test(
+    "a wrong declaration is refused by its name",
+    arguments: [
+      ("{cores: 8}", "profile.classes"), ("{classes: [b9000]}", "profile.classes"), ("{memory: 64}", "profile.memory"),
+      ("{disk: 99999999g}", "profile.disk"), ("{cuda: latest}", "profile.cuda"),
+      ("{upload_mbps: 0}", "profile.upload_mbps"),
+    ])
+  func refusals(settings: String, name: String) {
+    let error = #expect(throws: ConfigurationError.self) { try SettingsDirectory("profile: \(settings)").settings() }
+    #expect(error?.description.contains(name) == true)
+  }
+}
