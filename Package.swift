@@ -72,6 +72,7 @@ let package = Package(
       dependencies: [
         "NodeCrypto", "Market", "Wire", "Settlement", .product(name: "HeapModule", package: "swift-collections"),
       ]),
+    .target(name: "Relaying", dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records"]),
     .target(name: "Invoicing", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
     .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
     .target(
@@ -155,7 +156,7 @@ let package = Package(
         "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
         "Gossip", "MarketData", "Settlement", "Records", "Leases", "NodeCore", "Store", "Transport", "NodeAPI",
         "WorkerProtocol",
-        "NodeMetrics", "Invoicing", "PriceFiles", "Profiles",
+        "NodeMetrics", "Invoicing", "PriceFiles", "Profiles", "Relaying",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
         .product(name: "Hummingbird", package: "hummingbird"),
@@ -243,18 +244,22 @@ let package = Package(
       dependencies: [
         "Profiles", "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Invoicing", "NodeCore", "Records",
         "Leases",
-        "Accounts", "Transport", "NodeAPI",
+        "Accounts", "Transport", "NodeAPI", "Relaying",
         .product(name: "NIOCore", package: "swift-nio"),
       ],
       path: "Tests/FuzzTargets"),
     .testTarget(
       name: "FuzzTests",
       dependencies: [
-        "FuzzTargets", "Gossip", "Profiles", "Records", "Leases", "Accounts", "Invoicing", "NodeCrypto", "Market",
+        "FuzzTargets", "Gossip", "Profiles", "Relaying", "Records", "Leases", "Accounts", "Invoicing", "NodeCrypto",
+        "Market",
         "NodeAPI", "Settlement",
         "Wire",
       ]),
     .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Wire", "TestLength"]),
+    .testTarget(
+      name: "RelayingTests",
+      dependencies: ["Relaying", "Gossip", "Records", "Settlement", "Market", "NodeCrypto", "TestLength"]),
     .testTarget(name: "MarketDataTests", dependencies: ["MarketData", "Market", "NodeCrypto"]),
     .testTarget(name: "SettlementTests", dependencies: ["Settlement", "Market", "NodeCrypto", "Wire"]),
     .testTarget(
@@ -313,7 +318,7 @@ let package = Package(
       dependencies: [
         "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCore", "NodeCrypto",
         "Gossip",
-        "Settlement", "Records", "Invoicing", "Leases", "Market", "Store", "Transport", "Profiles",
+        "Settlement", "Records", "Invoicing", "Leases", "Market", "Store", "Transport", "Profiles", "Relaying",
         .product(name: "Logging", package: "swift-log"),
         .product(name: "Metrics", package: "swift-metrics"),
         .product(name: "NIOCore", package: "swift-nio"),
@@ -350,7 +355,8 @@ let package = Package(
       dependencies: [
         "NodeServer", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement",
         "Store", "Transport",
-        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Records", "Leases", "Profiles", "TestLength",
+        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Records", "Leases", "Profiles", "Relaying",
+        "TestLength",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),
@@ -384,7 +390,7 @@ let parts: [String: Set<String>] = [
   "core": [
     "BookCheck", "Simulate", "Benchmarks", "Regressions", "CryptoTests", "MarketTests", "OrderBookTests", "GossipTests",
     "MarketDataTests", "SettlementTests", "LeasesTests", "NodeCoreTests", "SimulatorTests", "NodeAPITests", "DocsTests",
-    "StyleTests", "InvoicingTests",
+    "StyleTests", "InvoicingTests", "RelayingTests",
   ],
   "fuzz": ["Fuzz", "FuzzTests"],
 ]

@@ -33,8 +33,7 @@ struct StreamsSection: Section {
   private func measure(_ worker: WorkerProcess, in laboratory: Laboratory) async throws -> [Row] {
     try await worker.start()
     let (provider, renter) = (try laboratory.subject("provider"), try laboratory.subject("renter"))
-    try "worker: \(worker.socket)\n".write(
-      toFile: provider.directory + "/config.yaml", atomically: true, encoding: .utf8)
+    try configure(provider, "worker: \(worker.socket)")
     try await renter.start(peers: [try await provider.start()])
     var (nodes, direct, launches) = (Times(), Times(), Series())
     for run in 1...options.runs {
@@ -55,6 +54,7 @@ struct StreamsSection: Section {
     for _ in 1...options.runs {
       launches.append(try await launch(provider, renter, worker, in: laboratory.path("project")))
     }
+    let relayed = try await timeThroughRelay(provider, renter, worker, in: laboratory)
     return [
       Row("\(name)/copy", nodes.copy, "us/MiB", floor: direct.copy, goal: .atMost(2 * direct.copy.minimum)),
       Row(
@@ -62,7 +62,40 @@ struct StreamsSection: Section {
         goal: .atMost(direct.keystroke.minimum + 1000)),
       Row("\(name)/start", nodes.start, "ms", floor: direct.start, goal: .atMost(3000)),
       Row("\(name)/launch", launches, "ms", floor: nodes.start),
+      Row("\(name)/relayed", nodes.copy.minimum / relayed.copy.minimum, "of direct", goal: .atLeast(0.5)),
     ]
+  }
+
+  /// Restarts the two nodes so that neither can dial the other, and times the same `ssh` through a third.
+  private func timeThroughRelay(
+    _ provider: Subject, _ renter: Subject, _ worker: WorkerProcess, in laboratory: Laboratory
+  ) async throws -> Times {
+    let relay = try laboratory.subject("relay")
+    try configure(relay, "relay: {mbit_per_second: 1000000, gb_per_month: 1000000}")
+    let address = try await relay.start()
+    let hidden = "advertise: 127.0.0.2"
+    try configure(provider, "worker: \(worker.socket)\n\(hidden)")
+    try configure(renter, hidden)
+    for node in [provider, renter] { try await node.stop() }
+    for node in [provider, renter] { try await node.start(peers: [address]) }
+    var times = Times()
+    for run in 1...options.runs {
+      laboratory.tell("run \(run) of \(options.runs) through a relay")
+      let before = try await relay.client.status().relaying?.monthBytes ?? 0
+      let lease = try await trade(provider, renter)
+      try time([options.nodeProgram, "ssh", "--data", renter.directory, lease], into: &times)
+      let after = try await relay.client.status().relaying?.monthBytes ?? 0
+      guard after - before >= Int64(options.scale.streamedMiB) << 20 else {
+        throw NodeBenchmarkError.wrong(what: "the copy did not pass through the relay")
+      }
+      _ = try await provider.client.end(lease, note: nil)
+      try await waitForEnd(of: lease, provider, worker)
+    }
+    return times
+  }
+
+  private func configure(_ node: Subject, _ settings: String) throws {
+    try (settings + "\n").write(toFile: node.directory + "/config.yaml", atomically: true, encoding: .utf8)
   }
 
   /// The milliseconds from `launch` to the first line of its task.

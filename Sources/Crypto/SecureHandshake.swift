@@ -20,6 +20,8 @@ public struct SecureHandshake: ~Copyable, Sendable {
     case peer = 0
     /// Plain bytes in both directions.
     case stream = 1
+    /// One request to a relay, or a dial-back.
+    case relay = 2
   }
 
   /// The peer's node id, once it is proved.

@@ -51,6 +51,7 @@ extension GossipCore {
     case .lease(let bytes): effects.append(.heard(.lease([UInt8](bytes)), from: peer.node))
     case .account(let bytes): effects.append(.heard(.account([UInt8](bytes)), from: peer.node))
     case .streamRequest(let ticket): effects.append(.heard(.streamRequest([UInt8](ticket)), from: peer.node))
+    case .relay(let bytes): receivedRelay([UInt8](bytes), from: peer, now: now, into: &effects)
     case .ping(let ping):
       receivedSummary(ping.summary, from: peer, now: now)
       effects.append(.sendSummary(connection: connection, kind: .pong, id: ping.id))

@@ -144,16 +144,17 @@ public struct GossipCore: Sendable {
 
   /// A connection has been opened and the peer has proved its id.
   public mutating func connected(
-    _ connection: UInt64, node: NodeID, address: PeerAddress, direction: Direction, now: Timestamp,
-    into effects: inout [GossipEffect]
+    _ connection: UInt64, node: NodeID, address: PeerAddress, direction: Direction, relay: NodeID? = nil,
+    now: Timestamp, into effects: inout [GossipEffect]
   ) {
+    let isDialled = direction == .outbound && relay == nil
     if membership.score.isBanned(node, now: now) {
-      if direction == .outbound { dialFailed(address, isOwn: false, now: now, into: &effects) }
+      if isDialled { dialFailed(address, isOwn: false, now: now, into: &effects) }
       effects.append(.disconnect(connection: connection, cause: .banned))
       return
     }
     if let other = connectionByNode[node], let standing = peers[other] {
-      guard replaces(standing, with: direction, node: node) else {
+      guard replaces(standing, with: direction, isRelayed: relay != nil) else {
         effects.append(.disconnect(connection: connection, cause: .duplicate))
         return
       }
@@ -164,24 +165,26 @@ public struct GossipCore: Sendable {
       return
     }
     peers[connection] = Peer(
-      node: node, connection: connection, address: address, direction: direction, connectedAt: now,
+      node: node, connection: connection, address: address, direction: direction, relay: relay, connectedAt: now,
       lastHeard: now, nextPing: now)
     connectionByNode[node] = connection
     proofExchanges[connection] = ProofExchange()
     antiEntropy.connected(node)
-    if direction == .outbound { peers[connection]?.listens = address }
+    if isDialled { peers[connection]?.listens = address }
     greet(connection, into: &effects)
     update(now: now, into: &effects) { membership, actions in
-      membership.connected(node, direction: direction, address: address, now: now, into: &actions)
+      membership.connected(
+        node, direction: direction, address: address, isRelayed: relay != nil, now: now, into: &actions)
     }
   }
 
-  /// Whether a new connection replaces the one to the same node. Of two in opposite directions the one that the node
-  /// with the smaller id opened stays, so that both sides keep the same; of two in the same direction the newer, since
-  /// the older may be dead without having been noticed.
-  private func replaces(_ standing: Peer, with direction: Direction, node: NodeID) -> Bool {
+  /// Whether a new connection replaces the one to the same node. A direct one beats a relayed one. Otherwise, of two in
+  /// opposite directions the one that the node with the smaller id opened stays, so that both sides keep the same; of
+  /// two in the same direction the newer, since the older may be dead without having been noticed.
+  private func replaces(_ standing: Peer, with direction: Direction, isRelayed: Bool) -> Bool {
+    guard isRelayed == (standing.relay != nil) else { return !isRelayed }
     guard standing.direction != direction else { return true }
-    return (direction == .outbound) == (own < node)
+    return (direction == .outbound) == (own < standing.node)
   }
 
   mutating func greet(_ connection: UInt64, into effects: inout [GossipEffect]) {

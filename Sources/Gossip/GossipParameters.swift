@@ -135,6 +135,8 @@ public struct GossipParameters: Sendable {
     public var firstBackoffMilliseconds: Int64 = 1000
     /// The longest pause.
     public var lastBackoffMilliseconds: Int64 = 60_000
+    /// The longest pause of a node without neighbours, for bootstrap addresses and lost neighbours.
+    public var isolatedBackoffMilliseconds: Int64 = 5000
     /// How long a node that refused a link is not asked again.
     public var refusedMilliseconds: Int64 = 30_000
     /// Kept addresses that a restarted node dials first. [BC] anchors, of which it has two.
@@ -178,6 +180,8 @@ public struct GossipParameters: Sendable {
     public var maximumInbound = 32
     /// Between two searches for the address of the same node.
     public var searchMilliseconds: Int64 = 4000
+    /// The same while the node is connected through a relay.
+    public var relayedSearchMilliseconds: Int64 = 120_000
     /// How long such a connection stays when it is no longer wanted: the next trade may be with the same node.
     public var lingerMilliseconds: Int64 = 30_000
   }

@@ -124,6 +124,8 @@ public struct Peer: Sendable {
   public let address: PeerAddress
   /// Who opened it.
   public let direction: Direction
+  /// The relay through which it runs; nil if it is direct. With a relay, ``address`` is the relay's.
+  public let relay: NodeID?
   /// When it was opened.
   public let connectedAt: Timestamp
   /// The name of the peer's software, as told in its hello; empty before that.
@@ -140,6 +142,8 @@ public struct Peer: Sendable {
   public internal(set) var link: LinkKind?
   /// The last measured round trip in milliseconds.
   public internal(set) var roundTripMilliseconds: Int64?
+  /// How many pings it has answered.
+  public internal(set) var pongCount = 0
 
   /// Whether its hello has come.
   public internal(set) var hasGreeted = false

@@ -22,7 +22,7 @@ struct Audit {
       guard let account = try? WireAccount.decode(bytes) else { return }
       for entry in account.entries { noteLease(Array(entry.charge.lease)) }
       for signed in account.payments where hasTwoSignatures(signed) { notePayment(Array(signed.statement)) }
-    case .streamRequest: break
+    case .streamRequest, .relay: break
     }
   }
 

@@ -106,6 +106,11 @@ public struct APIRoute<Answer: Decodable & Sendable>: Sendable {
     Self(target: "notify/test", body: [String: String]())
   }
 
+  /// `POST /v1/ping`.
+  public static func ping(_ targets: [String]) -> Self where Answer == [PingDocument] {
+    Self(target: "ping", body: PingRequest(targets: targets))
+  }
+
   private static func part(_ text: String) -> String { NodeClient.percentEncoded(text) }
 }
 

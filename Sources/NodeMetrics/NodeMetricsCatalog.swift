@@ -2,7 +2,7 @@
 public enum NodeMetricsCatalog {
   /// All of them.
   public static let all: [MetricDefinition] =
-    feeds + settlement + connections + store + queues + api + market + notices + process
+    feeds + settlement + connections + relays + store + queues + api + market + notices + process
 
   /// The kinds of operations, in the order of the feed's protocol.
   public static let operations = [

@@ -8,9 +8,12 @@ import NIOCore
 
 /// The origin by which inbound connections are limited: an IPv4 address, or an IPv6 /64 network, which usually belongs
 /// to one subscriber. An IPv4 address mapped into IPv6 is the IPv4 address; all loopback addresses are one group.
-enum AddressGroup: Hashable, Sendable {
+public enum AddressGroup: Hashable, Sendable {
+  /// This machine.
   case loopback
+  /// An IPv4 address.
   case ipv4(UInt32)
+  /// The first 64 bits of an IPv6 address.
   case ipv6Network(UInt64)
   /// Not an IP address, or one that could not be read because the peer has gone already.
   case unknown

@@ -70,6 +70,8 @@ public final class Connection: Sendable {
   public let remote: Endpoint
   /// Which side connected.
   public let direction: ConnectionDirection
+  /// The relay through which the connection runs; nil if it is direct. With a relay, ``remote`` is the relay's address.
+  public let relay: NodeID?
 
   private enum Phase {
     case open
@@ -102,13 +104,14 @@ public final class Connection: Sendable {
   private let inbound: Mutex<Inbound>
 
   init(
-    id: ConnectionID, remoteNode: NodeID, remote: Endpoint, direction: ConnectionDirection,
+    id: ConnectionID, remoteNode: NodeID, remote: Endpoint, direction: ConnectionDirection, relay: NodeID? = nil,
     configuration: TransportConfiguration, eventLoop: any EventLoop
   ) {
     self.id = id
     self.remoteNode = remoteNode
     self.remote = remote
     self.direction = direction
+    self.relay = relay
     self.eventLoop = eventLoop
     handler = .makeEmptyBox(eventLoop: eventLoop)
     outbound = Mutex(

@@ -11,6 +11,7 @@ import Synchronization
 /// | admitted | `attach` | with a channel, in its handshake |
 /// | in its handshake | `activate` | with a connection |
 /// | in its handshake | `becomeStream` | a stream, which counts against limits of its own |
+/// | in its handshake | `becomeCircuit` | one end of a circuit, which the layer above limits |
 /// | any | `release` | none |
 ///
 /// After `beginShutdown` every step but the last is refused.
@@ -21,6 +22,9 @@ final class ConnectionRegistry: Sendable {
     var connection: Connection?
     /// The other end of a stream.
     var streamNode: NodeID?
+    var isCircuit = false
+
+    var carriesPlainBytes: Bool { streamNode != nil || isCircuit }
   }
 
   private struct State {
@@ -131,10 +135,22 @@ final class ConnectionRegistry: Sendable {
     }
   }
 
+  /// Makes a connection one end of a circuit that this node relays.
+  ///
+  /// - Throws: `shutdown`, `closedByPeer`.
+  func becomeCircuit(_ id: ConnectionID) throws(DisconnectReason) {
+    try state.withLock { (state) throws(DisconnectReason) in
+      guard !state.isShutDown else { throw .shutdown }
+      guard let entry = state.entries[id], !entry.isCircuit else { throw .closedByPeer }
+      state.admission.release(entry.group)
+      state.entries[id]?.isCircuit = true
+    }
+  }
+
   /// Removes a connection; nothing when it is removed already.
   func release(_ id: ConnectionID) {
     state.withLock { state in
-      guard let entry = state.entries.removeValue(forKey: id) else { return }
+      guard let entry = state.entries.removeValue(forKey: id), !entry.isCircuit else { return }
       if let node = entry.streamNode { state.streams.release(node) } else { state.admission.release(entry.group) }
     }
   }
@@ -158,9 +174,9 @@ final class ConnectionRegistry: Sendable {
       let entries = state.entries.sorted { $0.key < $1.key }.map(\.value)
       return Remainder(
         listeners: state.listeners,
-        handshakes: entries.filter { $0.connection == nil && $0.streamNode == nil }.compactMap(\.channel),
+        handshakes: entries.filter { $0.connection == nil && !$0.carriesPlainBytes }.compactMap(\.channel),
         connections: entries.compactMap(\.connection),
-        streams: entries.filter { $0.streamNode != nil }.compactMap(\.channel),
+        streams: entries.filter(\.carriesPlainBytes).compactMap(\.channel),
         channels: entries.compactMap(\.channel))
     }
   }

@@ -18,7 +18,7 @@ import NodeCrypto
 /// |---|---|---|---|
 /// | 1 | initiator to responder | `e`, empty payload | 32 |
 /// | 2 | responder to initiator | `e, ee, s, es`, identity proof | 32 + 48 + 96 + 16 = 192 |
-/// | 3 | initiator to responder | `s, se`, identity proof, purpose | 48 + 96 + 16 = 160, 161 for a stream |
+/// | 3 | initiator to responder | `s, se`, identity proof, purpose | 48 + 96 + 16 = 160, 161 with a purpose |
 ///
 /// The identity proof is node id (32 bytes) ‖ Ed25519 signature (64 bytes) over `"p2pnode/transport/v1" 0x00` ‖ network
 /// id ‖ the sender's Noise static public key (32 bytes), see `HandshakeIdentityProof`.

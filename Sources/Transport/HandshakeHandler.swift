@@ -2,7 +2,7 @@ import NIOCore
 import NodeCrypto
 
 /// The first three frames of a connection. Once both sides have proved their node ids, a `SessionHandler` replaces it, or
-/// on a stream a `StreamHandler`.
+/// on a stream a `StreamHandler`, or on a connection to a relay a `RelayLegHandler`.
 ///
 /// | state | event | next |
 /// |---|---|---|
@@ -23,8 +23,8 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
   private let id: ConnectionID
   private let direction: ConnectionDirection
   private let services: TransportServices
-  private let completion: EventLoopPromise<Connection>?
-  private let stream: EventLoopPromise<Void>?
+  private let goal: HandshakeGoal?
+  private let relay: NodeID?
   private let expectedPeer: NodeID?
   private var decoder = FrameDecoder(maximumBodyByteCount: FrameFormat.maximumHandshakeBodyByteCount)
   private var isRunning = true
@@ -40,18 +40,18 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
   /// - Parameters:
   ///   - expectedPeer: the only node to accept; nil accepts any.
-  ///   - completion: is told the connection or, as a `DisconnectReason`, why there is none.
-  ///   - stream: makes the connection a stream, and is told when it is one, or why not.
+  ///   - goal: what an outbound connection is for; without one, a connection between peers.
+  ///   - relay: the node at the other end of the socket, if the handshake runs through a circuit.
   init(
     id: ConnectionID, direction: ConnectionDirection, expectedPeer: NodeID? = nil, services: TransportServices,
-    completion: EventLoopPromise<Connection>? = nil, stream: EventLoopPromise<Void>? = nil
+    goal: HandshakeGoal? = nil, relay: NodeID? = nil
   ) {
     self.id = id
     self.direction = direction
     self.services = services
     self.expectedPeer = expectedPeer
-    self.completion = completion
-    self.stream = stream
+    self.goal = goal
+    self.relay = relay
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
@@ -124,7 +124,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     SecureHandshake(
       role: direction == .outbound ? .initiator : .responder, identity: services.identity, network: services.network,
       staticKey: services.noiseKey, ephemeralKey: .generate(), expectedPeer: expectedPeer,
-      purpose: stream == nil ? .peer : .stream)
+      purpose: goal?.purpose ?? .peer)
   }
 
   /// Asks for a turn for the next message, if it is whole.
@@ -198,6 +198,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
       switch purpose {
       case .peer: try beginSession(with: peer, at: remote, cipher, context: context)
       case .stream: try beginStream(with: peer, cipher, context: context)
+      case .relay: try beginRelayLeg(with: peer, at: remote, cipher, context: context)
       }
     } catch {
       return didFail(error, context: context)
@@ -211,13 +212,14 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     with peer: NodeID, at remote: Endpoint, _ cipher: consuming FrameCipher, context: ChannelHandlerContext
   ) throws(DisconnectReason) {
     let connection = Connection(
-      id: id, remoteNode: peer, remote: remote, direction: direction, configuration: services.configuration,
+      id: id, remoteNode: peer, remote: remote, direction: direction, relay: relay,
+      configuration: services.configuration,
       eventLoop: context.eventLoop)
     try services.registry.activate(connection)
     let session = SessionHandler(connection: connection, cipher: cipher, decoder: decoder, services: services)
     decoder.removeAll()
     try add(session, context: context)
-    completion?.succeed(connection)
+    if case .peer(let promise) = goal { promise.succeed(connection) }
   }
 
   private func beginStream(
@@ -228,7 +230,29 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     decoder.removeAll()
     withholdsRead = false
     try add(handler, context: context)
-    if let stream { stream.succeed() } else { services.delegate.accepted(context.channel, from: peer) }
+    if case .stream(let promise) = goal {
+      promise.succeed()
+    } else {
+      services.delegate.accepted(context.channel, from: peer)
+    }
+  }
+
+  private func beginRelayLeg(
+    with peer: NodeID, at remote: Endpoint, _ cipher: consuming FrameCipher, context: ChannelHandlerContext
+  ) throws(DisconnectReason) {
+    // Circuits do not nest, and a dial-back through a relay would prove nothing.
+    guard relay == nil else { throw .handshakeRefused(.unknownPurpose(SecureHandshake.Purpose.relay.rawValue)) }
+    let handler = RelayLegHandler(
+      cipher: cipher, decoder: decoder, timeout: services.configuration.relayLegTimeout, on: context.eventLoop)
+    decoder.removeAll()
+    do {
+      try add(handler, context: context)
+    } catch {
+      handler.message.fail(error)
+      throw error
+    }
+    let leg = RelayLeg(id: id, node: peer, remote: remote, channel: context.channel, handler: handler)
+    if case .relayLeg(let promise) = goal { promise.succeed(leg) } else { services.delegate.accepted(leg) }
   }
 
   private func add(_ handler: some ChannelHandler, context: ChannelHandlerContext) throws(DisconnectReason) {
@@ -253,8 +277,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     handshake = nil
     services.report(
       HandshakeFailure(remote: remote, direction: direction, reason: reason), at: context.eventLoop.now)
-    completion?.fail(reason)
-    stream?.fail(reason)
+    goal?.fail(reason)
     context.close(promise: nil)
   }
 }

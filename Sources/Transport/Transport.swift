@@ -99,7 +99,7 @@ public final class Transport: Sendable {
     let services = services
     return try await connect(host: host, port: port, on: eventLoopGroup) { id, completion in
       HandshakeHandler(
-        id: id, direction: .outbound, expectedPeer: expectedPeer, services: services, completion: completion)
+        id: id, direction: .outbound, expectedPeer: expectedPeer, services: services, goal: .peer(completion))
     }.result
   }
 

@@ -8,6 +8,8 @@ public struct TransportConfiguration: Sendable {
   public var handshakeTimeout = TimeAmount.seconds(5)
   /// After how long without a complete frame a connection is dropped. The layer above keeps it alive with pings.
   public var readIdleTimeout = TimeAmount.seconds(20)
+  /// How long a connection with the purpose "relay" may stay open without becoming a circuit.
+  public var relayLegTimeout = TimeAmount.seconds(8)
   /// How long a closing connection may take to send what is queued and to see the peer close as well.
   public var closeTimeout = TimeAmount.seconds(2)
   /// How many connections there may be in total, handshakes and dials included.

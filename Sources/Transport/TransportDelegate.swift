@@ -24,11 +24,17 @@ public protocol TransportDelegate: AnyObject, Sendable {
   /// A node has opened a stream, a channel of plain bytes (``Transport/openStream(host:port:expecting:on:)``). The layer
   /// above closes it when it is done.
   func accepted(_ stream: any Channel, from node: NodeID)
+
+  /// A node has opened a connection with the purpose "relay". The layer above reads its request.
+  func accepted(_ leg: RelayLeg)
 }
 
 extension TransportDelegate {
   /// Closes the stream: what a layer without streams does.
   public func accepted(_ stream: any Channel, from node: NodeID) { stream.close(promise: nil) }
+
+  /// Closes the connection: what a layer without relaying does.
+  public func accepted(_ leg: RelayLeg) { leg.close() }
 }
 
 /// A connection that did not get through its handshake, or was refused before it.

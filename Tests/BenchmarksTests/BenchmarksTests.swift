@@ -117,10 +117,11 @@ private func report(_ arguments: String...) async throws -> Report {
     .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
   func streams() async throws {
     let rows = try await report("--only", "streams").rows
-    #expect(rows.map(\.name) == ["streams/copy", "streams/keystroke", "streams/start", "streams/launch"])
-    #expect(rows.allSatisfy { ($0.ratio ?? 0) > 0 })
+    #expect(
+      rows.map(\.name) == ["streams/copy", "streams/keystroke", "streams/start", "streams/launch", "streams/relayed"])
+    #expect(rows.allSatisfy { ($0.ratio ?? $0.value) > 0 })
     // Launching has no target.
-    #expect(rows.map { $0.isMet != nil } == [true, true, true, false])
+    #expect(rows.map { $0.isMet != nil } == [true, true, true, false, true])
   }
 
   @Test("a workload can be selected alone")

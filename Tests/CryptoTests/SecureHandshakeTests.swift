@@ -55,7 +55,7 @@ import Testing
 
   @Test(
     "the initiator says in message 3 what the connection is for; without a byte for it, it is a peer's",
-    arguments: [(SecureHandshake.Purpose.peer, 160), (.stream, 161)])
+    arguments: [(SecureHandshake.Purpose.peer, 160), (.stream, 161), (.relay, 161)])
   func purpose(purpose: SecureHandshake.Purpose, byteCount: Int) throws {
     var first = Self.initiator(for: purpose)
     var second = Self.responder()
@@ -67,7 +67,7 @@ import Testing
     #expect(found.0 && found.1 == purpose)
   }
 
-  @Test("a purpose that is not known is refused, also one that has no byte", arguments: [0, 2, 255] as [UInt8])
+  @Test("a purpose that is not known is refused, also one that has no byte", arguments: [0, 3, 255] as [UInt8])
   func unknownPurpose(byte: UInt8) throws {
     let key = NoiseKeyPair.generate()
     var raw = NoiseHandshake(role: .initiator, prologue: Self.network, staticKey: key, ephemeralKey: .generate())

@@ -18,6 +18,8 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
   case invoice
   /// A profile, or the proof of a broken lease.
   case bulletin
+  /// Messages and requests about relays, and what a relay does with them.
+  case relay
   /// A genesis file.
   case genesis
   /// The JSON body of a request to the node's API, up to the order that is signed.
@@ -46,6 +48,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     case .ledger: try LedgerCheck.run(input)
     case .invoice: try InvoiceCheck.run(input)
     case .bulletin: try BulletinCheck.run(input)
+    case .relay: try RelayCheck.run(input)
     case .genesis: try GenesisCheck.run(input)
     case .apiBody: try APIBodyCheck.run(input)
     case .console: try ConsoleCheck.run(input)

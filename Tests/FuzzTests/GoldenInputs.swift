@@ -29,6 +29,7 @@ struct GoldenInputs {
     case .ledger: try ledgerMessages()
     case .invoice: try Self.invoices()
     case .bulletin: Self.bulletins()
+    case .relay: Self.relayMessages()
     case .genesis: ["vectors": Array(FuzzMarket.genesisFile.utf8)]
     case .apiBody: Self.bodies.mapValues { Array($0.utf8) }
     case .console: Self.lines.mapValues { Array($0.utf8) }
@@ -37,7 +38,7 @@ struct GoldenInputs {
 
   subscript(name: String) -> [UInt8] { vectors[name] ?? [] }
 
-  private static func framed(_ bodies: [[UInt8]]) -> [UInt8] {
+  static func framed(_ bodies: [[UInt8]]) -> [UInt8] {
     bodies.flatMap { [UInt8($0.count >> 8), UInt8($0.count & 0xff)] + $0 }
   }
 
@@ -249,6 +250,7 @@ struct GoldenInputs {
         message { $0.streamRequest = Data(repeating: 7, count: 32) },
         message { $0.account = Data([0x08, 0x01]) },
       ],
+      "relay": [message { $0.relay = Data([0x08, 0x01]) }],
       "parting": [message { $0.disconnect.addresses = [address] }],
       "ping": [message { ($0.ping.id, $0.ping.summary) = (1, summary) }, message { $0.pong.id = 1 }],
       "push": [message { $0.push.entries = entries }],

@@ -245,6 +245,7 @@ extension WirePeerMessage.OneOf_Message {
     case .lease: "lease"
     case .streamRequest, .account: "request for a stream"
     case .bulletins: "bulletins"
+    case .relay: "relay"
     case .push: "push"
     case .compare: "compare"
     case .tree: "tree"

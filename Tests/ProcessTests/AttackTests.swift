@@ -64,6 +64,13 @@ extension MeasuredNodeTests {
       try await expectEndurance { .profiles(on: $0) }
     }
 
+    @Test("strangers who want to use the node as a relay") func relayRequests() async throws {
+      let relay = try #require(NodeID(hex: try await node.client.status().node))
+      try await expectEndurance { .relayRequests(to: relay, on: $0) }
+      let relaying = try #require(try await node.client.status().relaying)
+      #expect(relaying.circuits == 0 && relaying.monthBytes == 0)
+    }
+
     @Test("peers that ask and do not read") func deafness() async throws {
       let author = try #require(NodeID(hex: try await node.client.status().node))
       let last = try await node.client.status().ownSequence

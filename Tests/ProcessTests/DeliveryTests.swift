@@ -117,21 +117,32 @@ extension NodeProcessTests {
 
   @Suite("Before buying", .inTurns)
   struct OutlookTests {
-    @Test("a buyer learns that a provider delivers by hand, or that neither of the two can be dialled")
+    @Test("a buyer learns that a provider delivers by hand, or has no relay, and pings it once it has one")
     func outlooks() async throws {
       try await TestMarket.with { market in
         let (open, hidden, buyer) = (try market.node("open"), try market.node("hidden"), try market.node("buyer"))
+        try open.configure("relay: {enabled: false}\n")
         try await open.start()
         for node in [hidden, buyer] { try await node.start(peers: [try await open.address()], options: nobodyAnswers) }
         let _: OrderDocument = try await open.document("offer", "1 h100-sxm-80g at 2 for 2h")
         let _: OrderDocument = try await hidden.document("offer", "2 h100-sxm-80g at 2.1 for 2h")
         try await eventually("the buyer has both") { try await buyer.client.status().orders == 2 }
-        for (gpus, words) in [(1, "delivers by hand"), (2, "both are behind NAT")] {
+        for (gpus, words) in [(1, "delivers by hand"), (2, "has no relay")] {
           #expect(try await buyer.command("quote", "\(gpus) h100-sxm-80g for 1h").output.contains(words))
           var bid = OrderRequest(side: "bid", gpuClasses: ["h100-sxm-80g"], gpus: Int64(gpus), priceMicros: 2_100_000)
           bid.durationMs = 3_600_000
           #expect(try await buyer.client.check(bid).warnings.joined().contains(words))
         }
+        let silent = try await buyer.command("ping", hidden.id())
+        #expect(silent.exit == .status(1) && silent.output.contains("no relay is known"), "\(silent)")
+
+        try open.configure("")
+        open.send(SIGHUP)
+        try await eventually("the provider publishes its relay") {
+          try await buyer.command("quote", "2 h100-sxm-80g for 1h").output.contains("only after the trade")
+        }
+        let pings: [PingDocument] = try await buyer.document("ping", hidden.id())
+        #expect(try pings.map(\.path) == [.relayed] && pings.map(\.relay) == [open.id()])
       }
     }
   }

@@ -20,6 +20,7 @@ enum StyleRules {
     "Settlement": [],
     "Invoicing": [],
     "Records": [],
+    "Relaying": [],
     "Leases": [],
     "Profiles": [],
     "Accounts": [],

@@ -15,6 +15,7 @@ final class Recorder: TransportDelegate {
     var disconnected: [(connection: Connection, reason: DisconnectReason)] = []
     var failures: [HandshakeFailure] = []
     var streams: [(channel: any Channel, node: NodeID)] = []
+    var legs: [RelayLeg] = []
     /// The bytes received and not consumed, now and at most.
     var outstandingByteCount = 0
     var maximumOutstandingByteCount = 0
@@ -101,6 +102,8 @@ final class Recorder: TransportDelegate {
   func handshakeFailed(_ failure: HandshakeFailure) { update { $0.failures.append(failure) } }
 
   func accepted(_ stream: any Channel, from node: NodeID) { update { $0.streams.append((stream, node)) } }
+
+  func accepted(_ leg: RelayLeg) { update { $0.legs.append(leg) } }
 
   private func update(_ change: (inout Events) -> Void) {
     events.withLock { events in

@@ -154,7 +154,7 @@ public struct LedgerCore: Sendable {
       case .lease(let bytes): post(.received(try LeaseMessage(decoding: bytes), from: node), now: now, into: &effects)
       case .account(let bytes):
         post(.received(try AccountMessage(decoding: bytes), from: node), now: now, into: &effects)
-      case .streamRequest: break
+      case .streamRequest, .relay: break
       }
     } catch {
       effects.append(.refuse(node, error))

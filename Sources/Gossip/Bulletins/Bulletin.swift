@@ -57,6 +57,8 @@ public struct PeerFeatures: OptionSet, Hashable, Sendable {
 
   /// Profiles and proofs of broken leases.
   public static let bulletins = PeerFeatures(rawValue: 1)
+  /// Relays and reachability checks.
+  public static let relay = PeerFeatures(rawValue: 2)
 }
 
 extension GossipParameters {

@@ -8,12 +8,15 @@ public enum CounterpartyMessage: Hashable, Sendable {
   case streamRequest([UInt8])
   /// What the sender knows of the account between the two, encoded.
   case account([UInt8])
+  /// A message about relaying or reachability, encoded. Any two peers may exchange these.
+  case relay([UInt8])
 
   var wire: WirePeerMessage.OneOf_Message {
     switch self {
     case .lease(let bytes): .lease(.init(bytes))
     case .streamRequest(let ticket): .streamRequest(.init(ticket))
     case .account(let bytes): .account(.init(bytes))
+    case .relay(let bytes): .relay(.init(bytes))
     }
   }
 }

@@ -8,7 +8,28 @@ extension GossipCore {
     guard let connection = connectionByNode[node], let peer = peers[connection], peer.delivery != .unknown else {
       return
     }
+    if case .relay = message, !peer.features.contains(.relay) { return }
     send(message.wire, to: connection, priority: .urgent, into: &effects)
+  }
+
+  /// The connected peer with this id. O(1).
+  public func peer(_ node: NodeID) -> Peer? { connectionByNode[node].flatMap { peers[$0] } }
+
+  /// Sends a peer its next ping at the next timer, unless one is unanswered.
+  public mutating func ping(_ node: NodeID, now: Timestamp) {
+    guard let peer = peer(node), peer.pingSent == nil else { return }
+    peers[peer.connection]?.nextPing = now
+  }
+
+  /// Keeps direct connections to these relays, besides those to counterparties.
+  public mutating func keep(relays: [NodeID], now: Timestamp, into effects: inout [GossipEffect]) {
+    update(now: now, into: &effects) { membership, actions in membership.keep(relays: relays, now: now, into: &actions)
+    }
+  }
+
+  /// Passes a relay message on, within the peer's budget of requests.
+  mutating func receivedRelay(_ bytes: [UInt8], from peer: Peer, now: Timestamp, into effects: inout [GossipEffect]) {
+    if spend(.requests, count: 1, peer: peer.node, now: now) { effects.append(.heard(.relay(bytes), from: peer.node)) }
   }
 
   /// Where a node can be dialled, as far as that is known.

@@ -197,7 +197,9 @@ struct AddressBook: Sendable {
   /// A dial has failed.
   ///
   /// - Parameter isOwn: the address turned out to be this node's.
-  mutating func failed(_ address: PeerAddress, isOwn: Bool, now: Timestamp, using generator: inout SplitMix64) {
+  mutating func failed(
+    _ address: PeerAddress, isOwn: Bool, longestPause: Int64? = nil, now: Timestamp, using generator: inout SplitMix64
+  ) {
     if isOwn {
       if own.count >= GossipParameters.Addresses.maximumOwn { own.removeFirst() }
       own.append(address)
@@ -208,7 +210,8 @@ struct AddressBook: Sendable {
     guard var record = records[address] else { return }
     record.failures += 1
     let span = GossipParameters.span(
-      dialling.firstBackoffMilliseconds, doubled: record.failures - 1, atMost: dialling.lastBackoffMilliseconds)
+      dialling.firstBackoffMilliseconds, doubled: record.failures - 1,
+      atMost: longestPause ?? dialling.lastBackoffMilliseconds)
     record.nextDial = now + Membership.jittered(span, using: &generator)
     records[address] = record
     if let test = tests.first(where: { $0.incumbent == address }) {
@@ -219,6 +222,14 @@ struct AddressBook: Sendable {
       !bootstrap.contains(address)
     {
       remove(address)
+    }
+  }
+
+  /// Shortens the pauses of bootstrap addresses that have failed, since the node now depends on them.
+  mutating func retryBootstrap(by time: Timestamp) {
+    for address in bootstrap {
+      guard let record = records[address], record.failures > 0 else { continue }
+      records[address]?.nextDial = min(record.nextDial, time)
     }
   }
 

@@ -118,13 +118,16 @@ extension GossipCore {
     guard let connection = connectionByNode[node], let peer = peers[connection] else { return }
     peers[connection]?.link = kind
     broadcast.connected(connection, takesAll: kind != .direct, now: now)
-    startBulletins(with: peer, now: now, into: &effects)
-    // Only the side that dialled begins a comparison: it shows to both what they lack.
-    if peer.link == nil, peer.direction == .outbound { compare(with: connection, now: now, into: &effects) }
+    if peer.relay == nil { startBulletins(with: peer, now: now, into: &effects) }
+    // Only the side that dialled begins a comparison: it shows to both what they lack. History is not fetched at a
+    // relay's expense.
+    guard peer.link == nil, peer.direction == .outbound, peer.relay == nil else { return }
+    compare(with: connection, now: now, into: &effects)
   }
 
   mutating func measured(_ peer: Peer, milliseconds: Int64, now: Timestamp, into effects: inout [GossipEffect]) {
     peers[peer.connection]?.roundTripMilliseconds = milliseconds
+    peers[peer.connection]?.pongCount += 1
     update(now: now, into: &effects) { membership, actions in
       membership.measured(peer.node, milliseconds: milliseconds, now: now, into: &actions)
     }
@@ -156,7 +159,8 @@ extension GossipCore {
     peers[peer.connection]?.delivery = delivery
     peers[peer.connection]?.features = PeerFeatures(rawValue: hello.features)
     effects.append(.greeted(peer.node, delivery, ledgerVersion: hello.ledgerVersion))
-    guard peer.direction == .inbound, hello.listenPort > 0 else { return }
+    // The address of a relayed connection is the relay's.
+    guard peer.direction == .inbound, peer.relay == nil, hello.listenPort > 0 else { return }
     let host = hello.advertise.isEmpty ? peer.address.host : hello.advertise
     let address = PeerAddress(host: host, port: UInt16(hello.listenPort))
     guard PeerAddress(address.description) == address else {

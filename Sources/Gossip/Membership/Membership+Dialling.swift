@@ -17,7 +17,7 @@ extension Membership {
   /// Whether there is neither a connection nor a dial to it.
   private func isFree(_ record: AddressBook.Record) -> Bool {
     dials[record.address] == nil && contactByAddress[record.address] == nil
-      && record.node.map { contacts[$0] == nil } ?? true
+      && record.node.map { !isConnectedDirectly($0) } ?? true
   }
 
   mutating func dial(
@@ -66,7 +66,7 @@ extension Membership {
   /// counterparty may be the only node that it can reach. Returns when to ask again.
   private mutating func askCounterparty(now: Timestamp, into actions: inout [MembershipAction]) -> Timestamp {
     guard degree == 0, requested(.random) == 0,
-      let node = contacts.values.filter({ $0.link == .direct }).map(\.node).min()
+      let node = contacts.values.filter({ $0.link == .direct && !$0.isRelayed }).map(\.node).min()
     else { return .maximum }
     if nextAsking <= now {
       nextAsking = now + jittered(parameters.dialling.refusedMilliseconds)

@@ -1,10 +1,13 @@
 import Market
 import NodeCrypto
 
-/// Direct connections to counterparties.
+/// Direct connections to counterparties and relays.
 struct DirectLinks: Sendable {
   /// Nodes to be connected with, ascending.
   private(set) var wanted: [NodeID] = []
+  /// The two parts of ``wanted``. Relays have places of their own, so that a busy node stays reachable.
+  var counterparties: [NodeID] = []
+  var relays: [NodeID] = []
   /// When each may be searched for again.
   var nextSearch: [NodeID: Timestamp] = [:]
   /// Searches under way.
@@ -29,7 +32,18 @@ extension Membership {
   /// Keeps direct connections to these nodes, and no longer to others. Of too many the first ones count.
   mutating func want(_ nodes: [NodeID], now: Timestamp, into actions: inout [MembershipAction]) {
     var seen: Set = [own]
-    let wanted = nodes.filter { seen.insert($0).inserted }.prefix(parameters.direct.maximumWanted).sorted()
+    direct.counterparties = Array(nodes.filter { seen.insert($0).inserted }.prefix(parameters.direct.maximumWanted))
+    updateWanted(now: now, into: &actions)
+  }
+
+  /// Keeps direct connections to these relays, and no longer to others.
+  mutating func keep(relays: [NodeID], now: Timestamp, into actions: inout [MembershipAction]) {
+    direct.relays = relays
+    updateWanted(now: now, into: &actions)
+  }
+
+  private mutating func updateWanted(now: Timestamp, into actions: inout [MembershipAction]) {
+    let wanted = Set(direct.counterparties + direct.relays).sorted()
     guard wanted != direct.wanted else { return }
     direct.want(wanted)
     plan(now: now, into: &actions)
@@ -37,7 +51,7 @@ extension Membership {
 
   /// Notes that an entry of `author` that was new came from a neighbour.
   mutating func noteWay(to author: NodeID, by neighbour: NodeID) {
-    if contacts[neighbour] != nil { direct.noteWay(to: author, by: neighbour) }
+    if isConnectedDirectly(neighbour) { direct.noteWay(to: author, by: neighbour) }
   }
 
   /// Dials or searches for those that are not connected, and ends connections that are no longer wanted; returns when
@@ -47,14 +61,17 @@ extension Membership {
     for node in direct.wanted {
       if let contact = contacts[node] {
         if contact.phase == .open { request(.direct, of: node, now: now, into: &actions) }
-        continue
+        // A relayed link gives way to a direct one as soon as there is one.
+        guard contact.isRelayed else { continue }
       }
       if let address = book.address(of: node), isDialable(address, now: now) {
         dial(address, .direct(node), now: now, into: &actions)
         continue
       }
       if direct.nextSearch[node].map({ $0 <= now }) ?? true, dials.values.allSatisfy({ $0.purpose != .direct(node) }) {
-        direct.nextSearch[node] = now + jittered(parameters.direct.searchMilliseconds)
+        let isRelayed = contacts[node] != nil
+        let pause = isRelayed ? parameters.direct.relayedSearchMilliseconds : parameters.direct.searchMilliseconds
+        direct.nextSearch[node] = now + jittered(pause)
         search(for: node, now: now, into: &actions)
       }
       if let time = direct.nextSearch[node] { next = min(next, time) }
@@ -62,7 +79,8 @@ extension Membership {
     return min(next, dropUnwanted(now: now, into: &actions))
   }
 
-  /// Ends direct links that this node asked for and no longer wants, once it has enough links of the overlay.
+  /// Ends direct links that this node asked for and no longer wants: relayed ones always, and the others once
+  /// it has enough links of the overlay.
   private mutating func dropUnwanted(now: Timestamp, into actions: inout [MembershipAction]) -> Timestamp {
     var next = Timestamp.maximum
     for node in contacts.compactMap({ $1.link == .direct ? $0 : nil }).sorted() {
@@ -76,7 +94,7 @@ extension Membership {
       let end = since + parameters.direct.lingerMilliseconds
       if end > now {
         next = min(next, end)
-      } else if degree >= parameters.views.randomTarget + parameters.views.nearTarget {
+      } else if contact.isRelayed || degree >= parameters.views.randomTarget + parameters.views.nearTarget {
         giveUp(node, .surplus, now: now, into: &actions)
       }
     }
@@ -129,7 +147,7 @@ extension Membership {
   ) {
     if let wanted = direct.searches[id] {
       direct.searches[id] = nil
-      guard answer.node == wanted, contacts[wanted] == nil else { return }
+      guard answer.node == wanted, !isConnectedDirectly(wanted) else { return }
       hear([answer], from: node, now: now)
       if book[answer.address] != nil, isDialable(answer.address, now: now) {
         dial(answer.address, .direct(wanted), now: now, into: &actions)

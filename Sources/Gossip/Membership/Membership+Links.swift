@@ -109,7 +109,7 @@ extension Membership {
       actions.append(.send(.neighbourAnswer(isAccepted: true, addresses: []), to: node))
       return
     }
-    guard kind == .direct || !isPaused(node, now: now) else {
+    guard kind == .direct || !(contact.isRelayed || isPaused(node, now: now)) else {
       refuse(node, isUrgent: isUrgent, now: now, into: &actions)
       return
     }

@@ -38,7 +38,7 @@ extension Membership {
   mutating func received(
     _ message: MembershipMessage, from node: NodeID, now: Timestamp, into actions: inout [MembershipAction]
   ) {
-    guard contacts[node] != nil else { return }
+    guard let contact = contacts[node], !contact.isRelayed || message.concernsLink else { return }
     guard !message.isRequest || score.spend(.requests, count: 1, peer: node, now: now) else { return }
     switch message {
     case .neighbour(let kind, let isUrgent, let roundTrip):

@@ -99,6 +99,9 @@ struct Membership: Sendable {
   /// Links of the overlay.
   var degree: Int { contacts.values.count(where: \.isNeighbour) }
 
+  /// Whether there is a connection to a node that does not run through a relay.
+  func isConnectedDirectly(_ node: NodeID) -> Bool { contacts[node]?.isRelayed == false }
+
   /// Whether every address known here is this node's own, and nobody is connected.
   var knowsNobody: Bool { book.isEmpty && contacts.isEmpty }
 
@@ -127,6 +130,7 @@ struct Membership: Sendable {
       book.learn(address, source: NetworkGroup(address), now: now)
       if book[address] != nil, lost.count < parameters.dialling.anchorCount { lose(address) }
     }
+    nextPlan = min(nextPlan, now)
     guard book[address] != nil, !passive.contains(address), passive.count < parameters.views.passiveCount else {
       return
     }
@@ -135,7 +139,7 @@ struct Membership: Sendable {
 
   /// Notes addresses that a peer named. Which node is there is known only after a dial.
   mutating func hear(_ addresses: [NodeAddress], from peer: NodeID, now: Timestamp) {
-    guard let contact = contacts[peer] else { return }
+    guard let contact = contacts[peer], !contact.isRelayed else { return }
     let source = contact.address.map { NetworkGroup($0) } ?? contact.group
     let unknown = addresses.filter { $0.node != own && book[$0.address] == nil }
     let count = score.takeAddresses(unknown.count, peer: peer, now: now)
@@ -160,15 +164,18 @@ struct Membership: Sendable {
 
   /// A connection has been opened. One that replaces another to the same node asks for the same link again.
   mutating func connected(
-    _ node: NodeID, direction: Direction, address: PeerAddress, now: Timestamp, into actions: inout [MembershipAction]
+    _ node: NodeID, direction: Direction, address: PeerAddress, isRelayed: Bool = false, now: Timestamp,
+    into actions: inout [MembershipAction]
   ) {
     let before = forget(node)
-    let purpose = direction == .outbound ? dials.removeValue(forKey: address)?.purpose ?? .random : nil
+    let isDialled = direction == .outbound && !isRelayed
+    let purpose = isDialled ? dials.removeValue(forKey: address)?.purpose ?? .random : nil
     contacts[node] = Contact(
       node: node, direction: direction, address: nil, group: NetworkGroup(address), since: now, purpose: purpose,
-      unlinkedSince: now)
+      isRelayed: isRelayed, unlinkedSince: now)
     score.connected(node, now: now)
-    guard direction == .outbound else {
+    guard isDialled else {
+      if direction == .outbound { request(.direct, of: node, now: now, into: &actions) }
       plan(now: now, into: &actions)
       return
     }
@@ -187,6 +194,7 @@ struct Membership: Sendable {
   mutating func disconnected(_ node: NodeID, now: Timestamp, into actions: inout [MembershipAction]) {
     guard let contact = forget(node) else { return }
     score.disconnected(node, now: now)
+    if contact.isRelayed { direct.nextSearch[node] = nil }
     if let address = contact.address {
       // A connection that ends before the answer to a request is a refusal.
       let span =
@@ -195,6 +203,7 @@ struct Membership: Sendable {
       book.postpone(address, until: now + jittered(span))
       if contact.isNeighbour, !score.isBanned(node, now: now) { lose(address) }
     }
+    if contact.isNeighbour, degree == 0 { book.retryBootstrap(by: now + parameters.dialling.firstBackoffMilliseconds) }
     plan(now: now, into: &actions)
   }
 
@@ -203,10 +212,10 @@ struct Membership: Sendable {
     dials[address] = nil
     book.reached(address, node: node, now: now)
     lost.removeAll { $0.address == address }
-    if contactByAddress[address] == nil, contacts[node] != nil {
+    if contactByAddress[address] == nil, isConnectedDirectly(node) {
       // It may be another name of an address under which the node is known already.
       if contacts[node]?.address == nil { setAddress(address, of: node) }
-    } else if contacts[node] == nil {
+    } else if !isConnectedDirectly(node) {
       book.postpone(address, until: now + jittered(parameters.dialling.firstBackoffMilliseconds))
     }
     passive.removeAll { $0 == address }
@@ -216,10 +225,14 @@ struct Membership: Sendable {
   mutating func dialFailed(_ address: PeerAddress, isOwn: Bool, now: Timestamp, into actions: inout [MembershipAction])
   {
     dials[address] = nil
-    book.failed(address, isOwn: isOwn, now: now, using: &generator)
+    // A node that is cut off keeps trying the nodes that it has lost and those that it starts from. If it is behind
+    // NAT, they cannot tell it when they are back.
+    let isLifeline = degree == 0 && (book.bootstrap.contains(address) || lost.contains { $0.address == address })
+    let longestPause = isLifeline ? parameters.dialling.isolatedBackoffMilliseconds : nil
+    book.failed(address, isOwn: isOwn, longestPause: longestPause, now: now, using: &generator)
     passive.removeAll { $0 == address }
     if let index = lost.firstIndex(where: { $0.address == address }) {
-      lost[index].failures += 1
+      if !isLifeline { lost[index].failures += 1 }
       if isOwn || lost[index].failures >= parameters.dialling.forgottenAfterFailures { lost.remove(at: index) }
     }
     plan(now: now, into: &actions)

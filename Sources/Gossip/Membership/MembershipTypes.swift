@@ -54,6 +54,14 @@ enum MembershipMessage: Hashable, Sendable {
   /// Answers the question, and goes back the way that it came.
   case whoisAnswer(id: UInt64, address: NodeAddress)
 
+  /// Whether it is about the link over which it arrives.
+  var concernsLink: Bool {
+    switch self {
+    case .neighbour, .neighbourAnswer, .disconnect: true
+    case .join, .forwardJoin, .shuffleRequest, .shuffleAnswer, .whois, .whoisAnswer: false
+    }
+  }
+
   /// Whether it asks for work, here or further on, and counts against the sender's budget.
   var isRequest: Bool {
     switch self {
@@ -107,6 +115,8 @@ struct Contact: Sendable {
   let since: Timestamp
   /// Why this node opened it.
   let purpose: DialPurpose?
+  /// Whether it runs through a relay. Such a connection can only become a direct link, and carries no addresses.
+  var isRelayed = false
   var phase = Phase.open
   /// Since when it has no link: since it connected, or since it was asked for a link of the overlay over a direct one.
   var unlinkedSince: Timestamp

@@ -1,7 +1,7 @@
 /// Addresses that probably belong to one owner: an IPv4 /16, an IPv6 /32, a DNS domain. An attacker has many addresses
 /// in few groups. Strangers do not come from private networks, so each address there is a group of its own. On the
 /// loopback address every sixteen neighbouring ports are a group, since whole test networks run there.
-enum NetworkGroup: Hashable, Sendable {
+package enum NetworkGroup: Hashable, Sendable {
   case loopback(UInt16)
   case host(String)
   case ipv4(UInt16)
@@ -9,7 +9,7 @@ enum NetworkGroup: Hashable, Sendable {
   case domain(String)
 
   /// The group of an address.
-  init(_ address: PeerAddress) {
+  package init(_ address: PeerAddress) {
     let host = address.host
     if let ipv4 = Self.ipv4(host) {
       self.init(ipv4: ipv4, address)
@@ -59,7 +59,7 @@ enum NetworkGroup: Hashable, Sendable {
   }
 
   /// An IPv4 address in its four decimal numbers.
-  private static func ipv4(_ text: some StringProtocol) -> UInt32? {
+  static func ipv4(_ text: some StringProtocol) -> UInt32? {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count == 4 else { return nil }
     var value: UInt32 = 0
@@ -73,7 +73,7 @@ enum NetworkGroup: Hashable, Sendable {
   }
 
   /// The eight words of an IPv6 address, a zone left out.
-  private static func ipv6(_ text: String) -> [UInt16]? {
+  static func ipv6(_ text: String) -> [UInt16]? {
     var address = text.prefix { $0 != "%" }
     var tail: [UInt16] = []
     if let colon = address.lastIndex(of: ":"), let ipv4 = ipv4(address[address.index(after: colon)...]) {

@@ -1,13 +1,13 @@
 import Market
 
 /// A budget that fills at a steady rate up to a burst. In millionths of a token, so that slow rates stay integers.
-struct TokenBucket: Sendable {
+package struct TokenBucket: Sendable {
   private(set) var microTokens: Int64
   private var time: Timestamp
   private let rate: TokenRate
 
   /// A full bucket.
-  init(_ rate: TokenRate, now: Timestamp) {
+  package init(_ rate: TokenRate, now: Timestamp) {
     self.rate = rate
     microTokens = rate.burst * 1_000_000
     time = now
@@ -22,7 +22,7 @@ struct TokenBucket: Sendable {
   }
 
   /// Takes `count` tokens, or none when there are fewer.
-  mutating func spend(_ count: Int, now: Timestamp) -> Bool {
+  package mutating func spend(_ count: Int, now: Timestamp) -> Bool {
     refill(now: now)
     guard count >= 0, Int64(count) <= microTokens / 1_000_000 else { return false }
     microTokens -= Int64(count) * 1_000_000

@@ -151,6 +151,8 @@ public struct PeerDocument: Codable, Hashable, Sendable {
   public var address: String
   /// `inbound` or `outbound`.
   public var direction: String
+  /// The id of the relay through which the connection runs; nil if it is direct. `address` is then the relay's.
+  public var relay: String?
   /// The peer's software, as the peer names it.
   public var agent: String
   /// The digest of the peer's book, as the peer last reported it; nil before its first report.
@@ -241,6 +243,10 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var unreached: [UnreachedPeerDocument]?
   /// How many GPU classes have open orders that only a newer version can show; nil if there are none.
   public var unknownClasses: Int?
+  /// Whether other nodes can dial this one.
+  public var reachability: ReachabilityDocument?
+  /// What the node relays for others.
+  public var relaying: RelayingDocument?
   /// What waits in the node, by queue.
   public var queues: [QueueDocument]?
   /// How much the node does in a second.

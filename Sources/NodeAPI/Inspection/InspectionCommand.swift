@@ -10,6 +10,8 @@ public enum InspectionCommand: Hashable, Sendable {
   case brokenLeases(node: String)
   /// `peers`.
   case peers
+  /// `ping`: ids of nodes or offers.
+  case ping(targets: [String])
   /// `status`.
   case status
   /// `classes`.
@@ -22,6 +24,7 @@ extension CommandTopic {
   /// Commands that explain and check things.
   package static let inspection = CommandTopic([
     WhyDeclaration(), RecordDeclaration(), VerifyDeclaration(), ProofsDeclaration(), PeersDeclaration(),
+    PingDeclaration(),
     StatusDeclaration(), ClassesDeclaration(), DevicesDeclaration(), NotifyDeclaration(),
   ])
 }

@@ -4,9 +4,9 @@ public enum DeliveryOutlook: String, Codable, Hashable, Sendable {
   case worker
   /// The provider runs no worker.
   case byHand = "by_hand"
-  /// The provider's node cannot be dialled; this one can, and is called after a trade.
+  /// The provider's node cannot be dialled. After a trade it dials this one, or the two connect through a relay.
   case unknown
-  /// The provider's node cannot be dialled, and no node is connected that has dialled this one.
+  /// Neither node can be dialled, and no relay is known that could connect them.
   case unreachable
 
   fileprivate var warning: String? {
@@ -15,7 +15,7 @@ public enum DeliveryOutlook: String, Codable, Hashable, Sendable {
     case .byHand: "delivers by hand: you get no shell until you ask it for the way in"
     case .unknown: "cannot be dialled, so it shows only after the trade whether it runs a worker"
     case .unreachable:
-      "cannot be dialled, and nobody has dialled this node: if both are behind NAT, you cannot use the machine"
+      "cannot be dialled and has no relay: unless this node can be dialled, you cannot use the machine"
     }
   }
 }

@@ -15,6 +15,7 @@ extension DocumentText {
     // An older node sends only the joined text.
     for trouble in status.troubles ?? status.trouble.map({ [$0] }) ?? [] { line("trouble", trouble, .red) }
     line("listens on", status.listen ?? "nothing: peers cannot dial this node")
+    for (name, text, style) in reachabilityLines(status) { line(name, text, style) }
     line("peers", String(status.peers), status.peers == 0 ? .yellow : .plain)
     for peer in status.unreached ?? [] { line("", "\(peer.address) is not reached: \(peer.why)", .yellow) }
     line("book", status.bookDigest)
@@ -51,8 +52,9 @@ extension DocumentText {
         case false?: .init("no", .yellow)
         case nil: .init("-", .dim)
         }
+      let address = peer.relay.map { "relay \(Self.short($0))" } ?? peer.address
       table.append([
-        .init(Self.short(peer.node), .cyan), .init(peer.address), .init(peer.direction), .init(peer.agent),
+        .init(Self.short(peer.node), .cyan), .init(address), .init(peer.direction), .init(peer.agent),
         .init(peer.bookDigest.map(Self.short) ?? "-"), agrees, .init(peer.entries.map { String($0) } ?? "-"),
         .init(peer.roundTripMs.map { "\($0)ms" } ?? "-"),
         .init(DurationText.brief(milliseconds: peer.connectedMs)), record(peer.record),

@@ -135,6 +135,9 @@ extension NodeCore {
   /// The connected peers, ascending by node.
   public var peers: [Peer] { gossip.connectedPeers }
 
+  /// The connected peer with this id.
+  public func peer(_ node: NodeID) -> Peer? { gossip.peer(node) }
+
   /// Where a node can be dialled, as far as that is known.
   public func address(of node: NodeID) -> PeerAddress? { gossip.address(of: node) }
 

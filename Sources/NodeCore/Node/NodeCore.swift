@@ -128,11 +128,18 @@ public struct NodeCore: Sendable {
   /// Handles one event and appends the effects.
   public mutating func handle(_ event: NodeEvent, now: Timestamp, into effects: inout [NodeEffect]) {
     switch event {
-    case .connected(let connection, _, _, _) where state == .copied:
+    case .connected(let connection, _, _, _) where state == .copied,
+      .relayed(let connection, _, _, _) where state == .copied:
       effects.append(.disconnect(connection: connection, cause: .copied))
     case .connected(let connection, let node, let address, let direction):
       gossip.connected(
         connection, node: node, address: address, direction: direction, now: now, into: &gossipEffects)
+    case .relayed(let connection, let node, let relay, let direction):
+      gossip.connected(
+        connection, node: node, address: relay.address, direction: direction, relay: relay.node, now: now,
+        into: &gossipEffects)
+    case .keepRelays(let relays): gossip.keep(relays: relays, now: now, into: &gossipEffects)
+    case .ping(let node): gossip.ping(node, now: now)
     case .disconnected(let connection): gossip.disconnected(connection, now: now, into: &gossipEffects)
     case .drained(let connection): gossip.drained(connection, now: now, into: &gossipEffects)
     case .received(let connection, let message):

@@ -24,6 +24,8 @@ public enum NodeState: String, Sendable {
 public enum NodeEvent: Sendable {
   /// A connection has been opened, and the peer has proved its id.
   case connected(UInt64, node: NodeID, address: PeerAddress, direction: Direction)
+  /// A connection through a relay has been opened, and the peer has proved its id.
+  case relayed(UInt64, node: NodeID, relay: NodeAddress, direction: Direction)
   /// A connection has ended.
   case disconnected(UInt64)
   /// A connection takes messages again, after some were shed because the peer read too slowly.
@@ -56,6 +58,10 @@ public enum NodeEvent: Sendable {
   case rotate(CommandID, Signed<Handover>)
   /// Leases are open with these nodes: stay connected with them.
   case leasesOpen(with: [NodeID])
+  /// Stay connected with these relays.
+  case keepRelays([NodeID])
+  /// Measure the round trip to a peer now.
+  case ping(NodeID)
   /// The ledger's credit limits have changed. They count all sales that are settled and on disk.
   case creditLimits(CreditLimits)
   /// Send a message about a lease to its other party. It may be lost.

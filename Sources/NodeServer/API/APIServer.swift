@@ -60,6 +60,7 @@ struct APIServer: Sendable {
     addKeyRoutes(api)
     addTokenRoutes(api)
     addNodeRoutes(api)
+    addPingRoutes(api)
     addNoticeRoutes(api)
     addVerificationRoutes(api)
     return router

@@ -1,5 +1,6 @@
 import Logging
 import Market
+import Relaying
 
 /// A setting of the node. The names of its flag and of its variable follow from its name in `config.yaml`.
 package struct ConfigurationKey: Hashable, Sendable {
@@ -146,6 +147,7 @@ extension ConfigurationKey {
       listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat,
       notify, acceptOffers, minimumPrice, maximumOpenGPUs,
     ] + Attribute.allCases.map(attribute) + ProfileSettings.keys + MoneySettings.keys + StandingSettings.keys
+    + RelayLimits.keys
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.

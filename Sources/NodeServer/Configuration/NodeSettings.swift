@@ -2,6 +2,7 @@ import Logging
 import Market
 import NodeAPI
 import NodeCore
+import Relaying
 
 /// A node's settings, checked.
 package struct NodeSettings: Equatable, Sendable {
@@ -30,6 +31,7 @@ package struct NodeSettings: Equatable, Sendable {
   var money = MoneySettings()
   var profile = ProfileSettings()
   var standing = StandingSettings()
+  var relay = RelayLimits()
 
   /// Reads the settings from the layers, and checks them by the market's rules.
   package init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
@@ -49,6 +51,7 @@ package struct NodeSettings: Equatable, Sendable {
     money.policy.hasWorker = worker != nil
     profile = try ProfileSettings(layers, genesis: genesis, hasWorker: worker != nil)
     standing = try StandingSettings(layers, genesis: genesis)
+    relay = try RelayLimits(layers)
     offers.acceptsOffers = try layers.flag(.acceptOffers) ?? true
     offers.maximumOpenGPUs = try layers.number(.maximumOpenGPUs)
     for attribute in Attribute.allCases {
@@ -114,7 +117,7 @@ extension ConfigurationLayers {
     return values
   }
 
-  fileprivate func flag(_ key: ConfigurationKey) throws(ConfigurationError) -> Bool? {
+  func flag(_ key: ConfigurationKey) throws(ConfigurationError) -> Bool? {
     try value(key) { ["true": true, "false": false][$0] }
   }
 

@@ -119,6 +119,10 @@ package struct NodeHost {
     socketPath: String, hangups: UnixSignalsSequence
   ) async throws {
     let stop = StopTrigger()
+    let relays = try RelayRuntime(
+      node: runtime, transport: transport, listening: listening, settings: settings, directory: options.directory,
+      logger: logger)
+    await runtime.onQueue { runtime.relays = relays }
     let notices = NoticeRuntime(
       leases: leases, command: settings.notifyCommand, directory: options.directory, logger: logger)
     let operations = NodeOperations(
@@ -157,6 +161,7 @@ package struct NodeHost {
             .init(service: leases, successTerminationBehavior: .ignore),
             .init(service: try leases.streamSocket(of: options.directory), successTerminationBehavior: .ignore),
             .init(service: leases.ledger, successTerminationBehavior: .ignore),
+            .init(service: relays, successTerminationBehavior: .ignore),
             .init(service: standing, successTerminationBehavior: .ignore),
             .init(service: notices, successTerminationBehavior: .ignore),
             .init(service: reloader, successTerminationBehavior: .ignore),

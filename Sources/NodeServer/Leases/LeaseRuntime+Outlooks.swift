@@ -21,8 +21,11 @@ extension LeaseRuntime {
       }
       let isDialling = asked.contains { found[$0.key] == nil && NodeRuntime.now < $0.value + Self.dialMilliseconds }
       if isDialling, (try? await Task.sleep(for: .milliseconds(20))) != nil { continue }
-      let isDialled = peers.contains { $0.direction == .inbound }
-      for provider in providers where found[provider] == nil { found[provider] = isDialled ? .unknown : .unreachable }
+      let isDialled = peers.contains { $0.direction == .inbound && $0.relay == nil }
+      for provider in providers where found[provider] == nil {
+        let hasRelay = await node.relays?.reach(of: provider).relays.isEmpty == false
+        found[provider] = isDialled || hasRelay ? .unknown : .unreachable
+      }
       return found
     }
   }

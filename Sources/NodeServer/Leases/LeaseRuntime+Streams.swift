@@ -18,7 +18,7 @@ extension LeaseRuntime {
   /// Prepares what opens and serves streams. To be called before the first event.
   func connect(over transport: Transport) {
     let tickets = StreamTickets(eventLoop: MultiThreadedEventLoopGroup.singleton.any()) { [node] provider, ticket in
-      guard await node.read({ core, _ in core.peers.contains { $0.node == provider } }) else { return false }
+      guard await node.read({ core, _ in core.peer(provider) != nil }) else { return false }
       node.post(.tell(provider, .streamRequest(ticket.bytes)))
       return true
     }
@@ -68,8 +68,10 @@ extension LeaseRuntime {
     Task {
       // A node without a lease here gets no connection.
       let lease = await onQueue { self.core.leaseInUse(with: renter) }
-      guard let lease, let address = await node.read({ core, _ in core.address(of: renter) }) else { return }
-      let route = LeaseRoute(trade: lease.sale.trade, node: renter, addresses: [address])
+      guard let lease else { return }
+      let address = await node.read { core, _ in core.peer(renter)?.relay == nil ? core.address(of: renter) : nil }
+      let route = LeaseRoute(
+        trade: lease.sale.trade, node: renter, addresses: address.map { [$0] } ?? [], relays: node.relays)
       await server.call(renter, at: route, ticket: ticket, transport: transport)
     }
   }
@@ -123,11 +125,13 @@ extension LeaseRuntime: LeaseRoutes {
 
   private func route(to sale: Sale) async -> LeaseRoute {
     let provider = sale.terms.provider
-    // A provider that has dialled this node can do so again, while a dial to it may hang at its router.
-    let address = await node.read { core, _ in
-      core.peers.contains { $0.node == provider && $0.direction == .inbound } ? nil : core.address(of: provider)
-    }
-    return LeaseRoute(trade: sale.trade, node: provider, addresses: address.map { [$0] } ?? [])
+    let (peer, address) = await node.read { core, _ in (core.peer(provider), core.address(of: provider)) }
+    let isLinkedDirectly = peer != nil && peer?.relay == nil
+    // If the link is inbound or relayed, a dial to the provider may hang at its router.
+    let isDialable = peer == nil || (isLinkedDirectly && peer?.direction == .outbound)
+    let addresses = isDialable ? address.map { [$0] } ?? [] : []
+    return LeaseRoute(
+      trade: sale.trade, node: provider, addresses: addresses, isLinkedDirectly: isLinkedDirectly, relays: node.relays)
   }
 }
 

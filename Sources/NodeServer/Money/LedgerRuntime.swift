@@ -190,6 +190,7 @@ final class LedgerRuntime: @unchecked Sendable {
     guard wanted != wantedPeers else { return }
     wantedPeers = wanted
     node.post(.leasesOpen(with: wanted))
+    node.relays?.post(.wanted(core.wantedPeers))
   }
 
   /// A clock that jumps is noticed at the next tick, which also fires the timer.

@@ -66,6 +66,7 @@ struct ConfigurationReloader: Service {
     await standing.go(by: new.standing, new.offers)
     runtime.leases?.ledger.apply(new.money)
     runtime.leases?.declare(new.profile)
+    runtime.relays?.post(.limits(new.relay))
     await operations.notices.sender.setCommand(new.notifyCommand)
     log.level = new.logLevel
     operations.configurationTrouble.set(nil)

@@ -122,6 +122,7 @@ final class NodeOperations: Service {
     let desk = runtime.leases
     samples += await desk?.ledger.samples ?? []
     samples += await notices.samples()
+    samples += runtime.relays?.samples ?? []
     samples += MetricSample.leases(
       await desk?.leases(matching: "") ?? [], hasWorker: desk?.worker?.isConnected ?? false)
     samples.append(MetricSample("p2pnode_ready", isTrue: obstacles(figures.core).isEmpty))

@@ -38,6 +38,11 @@ extension NodeRuntime: TransportDelegate {
     server.accept(stream, from: node)
   }
 
+  func accepted(_ leg: RelayLeg) {
+    guard let relays else { return leg.close() }
+    relays.accept(leg)
+  }
+
   func handshakeFailed(_ failure: HandshakeFailure) {
     instruments.handshakeFailures[failure.reason.label].increment()
     logger.debug("handshake failed", metadata: ["reason": "\(failure.reason)"])
@@ -65,6 +70,17 @@ extension NodeRuntime {
         self?.post(.dialFailed(address, isOwn: isOwn))
       }
     }
+  }
+}
+
+extension Connection {
+  /// How the core hears of the connection; nil if its port is invalid.
+  var openingEvent: NodeEvent? {
+    guard let port = UInt16(exactly: remote.port) else { return nil }
+    let address = PeerAddress(host: remote.host, port: port)
+    let side: Direction = direction == .inbound ? .inbound : .outbound
+    guard let relay else { return .connected(id.rawValue, node: remoteNode, address: address, direction: side) }
+    return .relayed(id.rawValue, node: remoteNode, relay: NodeAddress(node: relay, address: address), direction: side)
   }
 }
 

@@ -59,6 +59,8 @@ final class NodeRuntime: @unchecked Sendable {
   private var settling = SettlingTrades()
   /// The node's leases. Set once, before the first event.
   weak var leases: LeaseRuntime?
+  /// The node's relaying and reachability. Set once, before the first event.
+  weak var relays: RelayRuntime?
   /// The own entry on its way to the disk, and when it was signed.
   var signedEntry: (sequence: UInt64, nanoseconds: Int64)?
 
@@ -227,14 +229,8 @@ final class NodeRuntime: @unchecked Sendable {
       core.handle(outcome.event, now: now, into: &effects)
       outcome.credit.release()
     case .connected(let connection):
-      let id = connection.id.rawValue
-      connections[id] = connection
-      guard let port = UInt16(exactly: connection.remote.port) else { return }
-      core.handle(
-        .connected(
-          id, node: connection.remoteNode, address: PeerAddress(host: connection.remote.host, port: port),
-          direction: connection.direction == .inbound ? .inbound : .outbound),
-        now: now, into: &effects)
+      connections[connection.id.rawValue] = connection
+      if let event = connection.openingEvent { core.handle(event, now: now, into: &effects) }
     case .dialed(let connection, let address):
       core.handle(.dialed(address, node: connection.remoteNode), now: now, into: &effects)
     case .message(let message, _, let credit):
@@ -251,6 +247,7 @@ final class NodeRuntime: @unchecked Sendable {
       formerTraffic = formerTraffic + connection.traffic
       shedding.remove(connection.id.rawValue)
       server.disconnected(connection.id.rawValue)
+      relays?.post(.disconnected(connection: connection.id.rawValue))
       core.handle(.disconnected(connection.id.rawValue), now: now, into: &effects)
     }
   }
@@ -335,6 +332,8 @@ final class NodeRuntime: @unchecked Sendable {
       if let open = connections[connection] { server.serve(open, id: connection, request: request, ranges: ranges) }
     case .greeted(let node, let delivery, let version):
       leases?.ledger.post(.greeted(node, delivery, LedgerVersion(announced: version)))
+      if let peer = core.peer(node), peer.hasGreeted { relays?.greeted(peer) }
+    case .heard(.relay(let bytes), let node): relays?.received(bytes, from: node)
     case .heard(let message, let node): leases?.heard(message, from: node)
     case .verifyBulletin(let bytes, let connection):
       pool.check(bulletin: bytes) { [weak self] in self?.post(.bulletinVerified($0, connection: connection)) }
@@ -347,6 +346,7 @@ final class NodeRuntime: @unchecked Sendable {
     case .disconnect(let connection, let cause):
       instruments.disconnects[cause.metricLabel].increment()
       connections[connection]?.close(cause.description)
+      relays?.post(.disconnected(connection: connection))
     case .reply(let id, let result): commands.answer(id, result)
     case .rotated(let id, let result): commands.answer(id, result)
     }

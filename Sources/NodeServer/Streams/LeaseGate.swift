@@ -1,5 +1,6 @@
 import Gossip
 import Leases
+import NIOCore
 import NodeAPI
 import NodeCrypto
 import WorkerProtocol
@@ -24,18 +25,22 @@ protocol LeaseRoutes: Sendable {
   func noteEntry(into lease: TradeID, _ outcome: EntryOutcome)
 }
 
-/// The way to a lease that this node has rented.
-struct LeaseRoute: Hashable, Sendable {
+/// Opens streams through relays.
+protocol CircuitOpener: Sendable {
+  /// Opens a stream to a counterparty through the first relay that can reach it.
+  func openStream(to node: NodeID, on eventLoop: (any EventLoop)?) async throws(StreamError) -> any Channel
+}
+
+/// The way to the other party of a lease.
+struct LeaseRoute: Sendable {
   /// The lease.
   var trade: TradeID
-  /// Its provider.
+  /// The other party.
   var node: NodeID
-  /// Where the provider's node listens, the best address first; empty when it cannot be dialled.
+  /// Where its node listens, the best address first; empty when it cannot be dialled.
   var addresses: [PeerAddress]
-
-  init(trade: TradeID, node: NodeID, addresses: [PeerAddress]) {
-    self.trade = trade
-    self.node = node
-    self.addresses = addresses
-  }
+  /// Whether the two nodes have a direct connection, so that one of them can dial the other.
+  var isLinkedDirectly = false
+  /// Reaches the node if no address does.
+  var relays: (any CircuitOpener)?
 }

@@ -51,9 +51,13 @@ struct StreamOpener: Sendable {
     }
   }
 
+  /// Dials the provider, or asks it to open the stream. If the two have a direct link, relays are left to the provider,
+  /// which tries them only after it has dialled this node.
   private func stream(along route: LeaseRoute, on eventLoop: (any EventLoop)?) async throws -> any Channel {
+    var own = route
+    if route.isLinkedDirectly { own.relays = nil }
     do throws(StreamError) {
-      return try await transport.openStream(to: route, on: eventLoop)
+      return try await transport.openStream(to: own, on: eventLoop)
     } catch {
       guard let called = try await tickets.request(from: route.node) else { throw error }
       return called
@@ -65,7 +69,7 @@ extension Transport {
   /// How many of a node's addresses are tried: each may take as long as a dial may.
   private static let triedAddresses = 4
 
-  /// Opens a stream to a node at the first of its addresses that answers.
+  /// Opens a stream to a node at the first of its addresses that answers, or else through a relay.
   func openStream(to route: LeaseRoute, on eventLoop: (any EventLoop)? = nil) async throws(StreamError) -> any Channel {
     var reasons: [String] = []
     for address in route.addresses.prefix(Self.triedAddresses) {
@@ -76,6 +80,12 @@ extension Transport {
         reasons.append(error.description)
       }
     }
-    throw .unreachable(reasons)
+    guard let relays = route.relays else { throw .unreachable(reasons) }
+    do {
+      return try await relays.openStream(to: route.node, on: eventLoop)
+    } catch {
+      guard case .unreachable(let further) = error else { throw error }
+      throw .unreachable(reasons + further)
+    }
   }
 }

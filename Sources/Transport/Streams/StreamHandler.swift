@@ -1,12 +1,6 @@
 import NIOCore
 import NodeCrypto
 
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
-
 /// Everything after the handshake on a stream: seals the bytes that are written, and opens those that arrive.
 ///
 /// | direction | state | event | next |
@@ -32,8 +26,6 @@ final class StreamHandler: ChannelDuplexHandler {
     minimum: 2 << 10, initial: 4 << 10, maximum: 128 << 10)
   /// Enough for a turn of the event loop to find something to send.
   private static let writeWindow = ChannelOptions.Types.WriteBufferWaterMark(low: 256 << 10, high: 512 << 10)
-  /// After how many seconds of silence TCP asks whether the peer is there, how often it asks again, and how many times.
-  private static let keepalive: [(CInt, CInt)] = [(TCP_KEEPIDLE, 60), (TCP_KEEPINTVL, 15), (TCP_KEEPCNT, 8)]
 
   private enum Input {
     case waiting
@@ -64,11 +56,7 @@ final class StreamHandler: ChannelDuplexHandler {
     try? options.setOption(.allowRemoteHalfClosure, value: true)
     try? options.setOption(.recvAllocator, value: Self.readAllocator)
     try? options.setOption(.writeBufferWaterMark, value: Self.writeWindow)
-    guard let socket = context.channel as? any SocketOptionProvider else { return }
-    _ = socket.unsafeSetSocketOption(level: .socket, name: .so_keepalive, value: CInt(1))
-    for (name, value) in Self.keepalive {
-      _ = socket.unsafeSetSocketOption(level: .tcp, name: NIOBSDSocket.Option(rawValue: name), value: value)
-    }
+    context.channel.enableKeepalive()
   }
 
   func read(context: ChannelHandlerContext) {

@@ -25,7 +25,7 @@ extension Transport {
     let services = services
     return try await connect(host: host, port: port, on: eventLoop ?? eventLoopGroup) { id, completion in
       HandshakeHandler(
-        id: id, direction: .outbound, expectedPeer: expectedPeer, services: services, stream: completion)
+        id: id, direction: .outbound, expectedPeer: expectedPeer, services: services, goal: .stream(completion))
     }.channel
   }
 }

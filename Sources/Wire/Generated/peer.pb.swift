@@ -383,6 +383,15 @@ public nonisolated struct WirePeerMessage: Sendable {
     set {message = .bulletins(newValue)}
   }
 
+  /// an encoded RelayMessage; only to peers that announce the feature
+  public var relay: Data {
+    get {
+      if case .relay(let v)? = message {return v}
+      return Data()
+    }
+    set {message = .relay(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Message: Equatable, Sendable {
@@ -414,6 +423,8 @@ public nonisolated struct WirePeerMessage: Sendable {
     case account(Data)
     /// only to peers that announce the feature
     case bulletins(WireBulletins)
+    /// an encoded RelayMessage; only to peers that announce the feature
+    case relay(Data)
 
   }
 
@@ -450,7 +461,7 @@ public nonisolated struct WireHello: Sendable {
   /// the highest version of lease and account messages that the sender reads
   public var ledgerVersion: UInt32 = 0
 
-  /// bits from the lowest: bulletins
+  /// bits from the lowest: bulletins, relay
   public var features: UInt32 = 0
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1021,7 +1032,7 @@ nonisolated extension WireLinkKind: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".PeerMessage"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}push\0\u{1}compare\0\u{1}fetch\0\u{3}fetch_answer\0\u{3}fraud_proof_part\0\u{2}\u{2}ping\0\u{1}pong\0\u{1}tree\0\u{2}\u{a}neighbour\0\u{3}neighbour_answer\0\u{1}join\0\u{3}forward_join\0\u{3}shuffle_request\0\u{3}shuffle_answer\0\u{1}disconnect\0\u{1}whois\0\u{3}whois_answer\0\u{3}fraud_notice\0\u{3}fraud_request\0\u{1}lease\0\u{3}stream_request\0\u{1}account\0\u{1}bulletins\0\u{c}\u{7}\u{1}")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}push\0\u{1}compare\0\u{1}fetch\0\u{3}fetch_answer\0\u{3}fraud_proof_part\0\u{2}\u{2}ping\0\u{1}pong\0\u{1}tree\0\u{2}\u{a}neighbour\0\u{3}neighbour_answer\0\u{1}join\0\u{3}forward_join\0\u{3}shuffle_request\0\u{3}shuffle_answer\0\u{1}disconnect\0\u{1}whois\0\u{3}whois_answer\0\u{3}fraud_notice\0\u{3}fraud_request\0\u{1}lease\0\u{3}stream_request\0\u{1}account\0\u{1}bulletins\0\u{1}relay\0\u{c}\u{7}\u{1}")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1326,6 +1337,14 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
           self.message = .bulletins(v)
         }
       }()
+      case 35: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.message != nil {try decoder.handleConflictingOneOf()}
+          self.message = .relay(v)
+        }
+      }()
       default: break
       }
     }
@@ -1432,6 +1451,10 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
     case .bulletins?: try {
       guard case .bulletins(let v)? = self.message else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 34)
+    }()
+    case .relay?: try {
+      guard case .relay(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 35)
     }()
     case nil: break
     }

@@ -18,7 +18,7 @@ final class Attacker: Sendable {
   }
 
   private let state = Mutex(State())
-  private let group: MultiThreadedEventLoopGroup
+  let group: MultiThreadedEventLoopGroup
 
   /// An attacker of the node at `address`, whose connections live on `group`.
   init(address: String, network: NetworkID, group: MultiThreadedEventLoopGroup) {

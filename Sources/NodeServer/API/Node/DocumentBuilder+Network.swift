@@ -34,6 +34,7 @@ extension DocumentBuilder {
         bookDigest: peer.summary?.bookDigest.hex, agrees: peer.summary.flatMap { agrees($0, bookDigest) },
         entries: peer.summary.map { Int64(clamping: $0.entries) }, roundTripMs: peer.roundTripMilliseconds,
         connectedMs: now - peer.connectedAt)
+      document.relay = peer.relay?.hex
       document.record = record(of: peer.node)
       return document
     }

@@ -16,6 +16,8 @@ struct StatusSource: Sendable {
     let trouble = operations.configurationTrouble.text
     let ledger = await runtime.leases?.ledger.read { $0.statusDocument(now: NodeRuntime.now) }
     let notices = await operations.notices.troubles()
+    let reachability = runtime.relays?.reachability
+    let relaying = runtime.relays?.relaying
     return await runtime.read { core, now in
       let own = core.own
       let troubles = Self.troubles(of: core, now: now, configuration: trouble) + notices
@@ -37,6 +39,8 @@ struct StatusSource: Sendable {
       document.waitsFor = core.obstacle(now: now)?.name
       document.unknownClasses = DocumentBuilder(core: core, now: now).unknownClasses()
       document.ledger = ledger
+      document.reachability = reachability
+      document.relaying = relaying
       document.queues = figures.queues
       document.rates = rates
       document.disk = figures.disk

@@ -16,7 +16,7 @@ struct TokenMiddleware<Context: RequestContext>: RouterMiddleware {
   private let allowed: Set = [
     "GET network", "GET status", "GET book", "GET depth", "GET index", "GET candles", "POST quote", "GET tokens",
     "POST orders", "GET orders/*", "GET leases", "GET leases/*", "GET leases/*/log", "PUT leases/*/setup",
-    "POST leases/*/report", "POST leases/*/end", "GET profiles/*",
+    "POST leases/*/report", "POST leases/*/end", "GET profiles/*", "POST ping",
   ]
 
   init(tokens: TokenBook) { self.tokens = tokens }

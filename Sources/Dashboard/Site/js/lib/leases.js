@@ -100,7 +100,7 @@ function pauseNote({ state, role, reading, cover_deadline_ms: lapse }, now) {
 const outlooks = {
   by_hand: "delivers by hand: you get no shell until you ask it for the way in",
   unknown: "cannot be dialled, so it shows only after the trade whether it runs a worker",
-  unreachable: "cannot be dialled, and nobody has dialled this node: if both are behind NAT, you cannot use the machine",
+  unreachable: "cannot be dialled and has no relay: unless this node can be dialled, you cannot use the machine",
 };
 
 /** A sentence for each provider of a quote's pieces from which a buyer may get no shell. */

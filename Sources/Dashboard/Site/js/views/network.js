@@ -57,7 +57,7 @@ function peersPanel() {
       setText(behind, peer.isSelf ? "" : lag(peer, state.status));
       setAttribute(behind, "title", peer.isSelf ? null : "By what it last said of itself, which is some seconds old");
       setText(trip, peer.round_trip_ms === undefined ? (peer.isSelf ? "" : "–") : `${peer.round_trip_ms} ms`);
-      setText(address, peer.address ?? "");
+      setText(address, peer.relay ? `through ${peer.address}` : peer.address ?? "");
       setText(direction, peer.direction ?? "");
       setText(since, peer.connected_ms === undefined ? "" : duration(peer.connected_ms));
       setText(settled, peer.record ? count(peer.record.settled) : "");

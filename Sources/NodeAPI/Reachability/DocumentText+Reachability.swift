@@ -1,0 +1,53 @@
+extension DocumentText {
+  /// A line of `status`: its name, which is empty if it continues the line before, its text and its style.
+  typealias StatusLine = (name: String, text: String, style: TextStyle)
+
+  /// Round-trip times, a row each, and why nodes were not reached.
+  public func pings(_ pings: [PingDocument]) -> String {
+    var table = TextTable([.init("TARGET"), .init("NODE"), .init("ROUND TRIP", .right), .init("PATH")])
+    for ping in pings {
+      let path: TextTable.Cell =
+        switch ping.path {
+        case .direct: .init("direct")
+        case .relayed: .init("relayed through \(Self.short(ping.relay ?? ""))", .yellow)
+        case .unreachable: .init("unreachable", .red)
+        }
+      let time = ping.roundTripMs.map { $0 == 0 ? "<1ms" : "\($0)ms" } ?? "-"
+      table.append([.init(Self.short(ping.target)), .init(Self.short(ping.node), .cyan), .init(time), path])
+    }
+    let problems = pings.compactMap { ping in
+      ping.problem.map { "\(Self.short(ping.node)): \(TerminalText.clean($0))" }
+    }
+    return ([table.render(colours: colours, width: width)] + problems).joined(separator: "\n")
+  }
+
+  func reachabilityLines(_ status: StatusDocument) -> [StatusLine] {
+    guard let reachability = status.reachability else { return [] }
+    switch reachability.state {
+    case .unknown: return [("reachable", "unknown: no peer has checked yet", .plain)]
+    case .reachable:
+      let text = reachability.address.map { "yes, at \($0)" } ?? "yes: peers have dialled this node"
+      return [("reachable", text, .plain)] + relayingLines(status.relaying)
+    case .unreachable:
+      let relays = reachability.relays.map { "\(Self.short($0.node)) (\($0.address))" }.joined(separator: ", ")
+      let first: StatusLine =
+        relays.isEmpty
+        ? ("reachable", "no, and no peer relays: leases work only with nodes that can be dialled", .yellow)
+        : ("reachable", "through relays only: \(relays)", .plain)
+      guard let advice = reachability.advice else { return [first] }
+      return [first, ("", advice, .plain)]
+    }
+  }
+
+  private func relayingLines(_ relaying: RelayingDocument?) -> [StatusLine] {
+    guard let relaying else { return [] }
+    guard relaying.enabled else { return [("relaying", "off", .plain)] }
+    let tenths = relaying.monthBytes / 100_000_000
+    let traffic = "\(tenths / 10).\(tenths % 10) of \(relaying.maximumMonthBytes / 1_000_000_000) GB this month"
+    let load: StatusLine = (
+      "relaying", "\(relaying.circuits) of \(relaying.maximumCircuits) circuits, \(traffic)", .plain
+    )
+    guard !relaying.carriesStreams else { return [load] }
+    return [load, ("", "shells are not relayed until next month, unless you raise relay.gb_per_month", .yellow)]
+  }
+}

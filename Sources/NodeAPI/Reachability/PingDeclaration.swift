@@ -1,0 +1,20 @@
+struct PingDeclaration: CommandDeclaration {
+  let name = "ping"
+  let usage = "ping NODE-OR-OFFER..."
+  let summary = "Measure the round-trip time to providers, before or after buying."
+  let details = """
+    Each argument is the id of a node or an open offer, or its first digits; give up to \(PingRequest.maximumTargets). \
+    The time is measured from this node. A provider behind NAT is measured through its relay, and marked as relayed.
+
+    Example: ping 3f2a9c 9be1
+    """
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    var targets: [String] = []
+    repeat {
+      let word = try reader.next("a node's or an offer's id")
+      targets.append(try parser.identifier(word, name: "node's or offer's id", reader))
+    } while !reader.isAtEnd
+    return .inspection(.ping(targets: targets))
+  }
+}

@@ -1,0 +1,36 @@
+import Gossip
+import Market
+import NodeCore
+import NodeCrypto
+import Relaying
+import Settlement
+
+extension NodeRuntime {
+  /// Verifies a receipt on the caller's thread, and looks its trade up; nil if the receipt is invalid.
+  func tradeFacts(of receipt: Receipt) async -> TradeFacts? {
+    guard let verified = try? receipt.verify(network: genesis.networkID) else { return nil }
+    let terms = verified.terms
+    let trade = verified.acceptance.trade
+    return await read { core, now in
+      TradeFacts(
+        parties: [core.currentKey(of: terms.provider), core.currentKey(of: terms.buyer)], end: terms.end,
+        listing: core.listing(of: trade, terms, now: now))
+    }
+  }
+}
+
+extension NodeCore {
+  fileprivate func currentKey(of first: NodeID) -> NodeID {
+    var key = first
+    while let next = successor(of: key)?.key, next != first { key = next }
+    return key
+  }
+
+  fileprivate func listing(of trade: TradeID, _ terms: Terms, now: Timestamp) -> TradeFacts.Listing {
+    if let known = ledger[trade] { return known.state == .settled ? .settled : .missing }
+    // The acceptance is in the maker's feed, after the entry that the terms name.
+    let isPruned = feeds.feed(of: terms.maker).map { $0.base > terms.makerSequence } ?? false
+    let isPossible = terms.end <= now + genesis.limits.horizonMilliseconds && feeds.feed(of: terms.taker) != nil
+    return isPruned && isPossible ? .pruned : .missing
+  }
+}

@@ -1,0 +1,37 @@
+import Relaying
+
+extension RelayLimits {
+  private static let enabledKey = ConfigurationKey.live(
+    "relay.enabled", kind: .flag, standard: "true", allowed: "true or false",
+    "Whether the node relays for nodes behind NAT that trade with each other")
+  private static let circuitsKey = number(
+    "circuits", 1...2048, standard: Int64(RelayLimits().circuits), "The maximum number of relayed connections")
+  private static let circuitsPerNodeKey = number(
+    "circuits_per_node", 1...2048, standard: Int64(RelayLimits().circuitsPerNode),
+    "How many of them one node may open; one address may open twice as many")
+  private static let bandwidthKey = number(
+    "mbit_per_second", 1...1_000_000, standard: RelayLimits().megabitsPerSecond,
+    "The bandwidth of all relayed connections together")
+  private static let budgetKey = number(
+    "gb_per_month", 1...1_000_000, standard: RelayLimits().gigabytesPerMonth,
+    "The traffic that the node relays in a calendar month")
+
+  static let keys = [enabledKey, circuitsKey, circuitsPerNodeKey, bandwidthKey, budgetKey]
+
+  init(_ layers: ConfigurationLayers) throws(ConfigurationError) {
+    self.init()
+    if let value = try layers.flag(Self.enabledKey) { isEnabled = value }
+    if let value = try layers.number(Self.circuitsKey) { circuits = Int(value) }
+    if let value = try layers.number(Self.circuitsPerNodeKey) { circuitsPerNode = Int(value) }
+    if let value = try layers.number(Self.bandwidthKey) { megabitsPerSecond = value }
+    if let value = try layers.number(Self.budgetKey) { gigabytesPerMonth = value }
+  }
+
+  private static func number(
+    _ name: String, _ range: ClosedRange<Int64>, standard: Int64, _ summary: String
+  ) -> ConfigurationKey {
+    .live(
+      "relay.\(name)", kind: .number(range), standard: "\(standard)",
+      allowed: "\(range.lowerBound) to \(range.upperBound)", summary)
+  }
+}

@@ -1,0 +1,124 @@
+import Accounts
+import Gossip
+import Logging
+import Market
+import NIOCore
+import NodeCore
+import NodeCrypto
+import Profiles
+import Records
+import Relaying
+import Settlement
+import Transport
+
+/// This node as an end of circuits.
+extension RelayRuntime: CircuitOpener {
+  func openStream(to peer: NodeID, on eventLoop: (any EventLoop)?) async throws(StreamError) -> any Channel {
+    try await throughRelays(to: peer, for: .stream, reach: await reach(of: peer), on: eventLoop) { leg in
+      try await self.transport.openStream(to: peer, through: leg)
+    }
+  }
+
+  /// Connects to a counterparty: directly if it publishes an address that answers, otherwise through a relay.
+  func link(with peer: NodeID) async {
+    let reach = await reach(of: peer)
+    if await dial(peer, at: reach.addresses) { return }
+    do {
+      _ = try await throughRelays(to: peer, for: .link, reach: reach, on: nil) { leg in
+        try await self.transport.dial(peer, through: leg)
+      }
+    } catch {
+      logger.debug("a counterparty was not reached", metadata: ["node": "\(peer.short())", "why": "\(error)"])
+    }
+  }
+
+  /// How a node's profile says that it is reached. A missing profile is requested for the next attempt.
+  func reach(of peer: NodeID) async -> Reach {
+    if let reach = await node.read({ core, _ in core.profile(of: peer)?.profile.reach }) { return reach }
+    node.post(.fetchProfile(peer))
+    return Reach()
+  }
+
+  /// Connects to a node at the first of its published addresses that answers.
+  func dial(_ peer: NodeID, at addresses: [PeerAddress]) async -> Bool {
+    for address in addresses where core.withLock({ $0.mayDial(address) }) {
+      guard let connection = try? await transport.dial(host: address.host, port: Int(address.port), expecting: peer)
+      else { continue }
+      node.post([.dialed(connection, address)])
+      return true
+    }
+    return false
+  }
+
+  func routes(to peer: NodeID, reach: Reach) -> [NodeAddress] {
+    core.withLock { $0.routes(to: peer, published: reach.relays, now: NodeRuntime.now) }.filter { $0.node != node.own }
+  }
+
+  /// Asks one relay after another for a circuit, until `use` succeeds on one.
+  private func throughRelays<Value: Sendable>(
+    to peer: NodeID, for purpose: CircuitPurpose, reach: Reach, on eventLoop: (any EventLoop)?,
+    _ use: @Sendable (RelayLeg) async throws -> Value
+  ) async throws(StreamError) -> Value {
+    let relays = routes(to: peer, reach: reach)
+    guard !relays.isEmpty else { throw .unreachable(["no relay is known for it"]) }
+    guard let receipt = await latestReceipt(with: peer) else {
+      throw .unreachable(["relays serve only the parties of a trade"])
+    }
+    let request = RelayRequest.circuit(CircuitRequest(target: peer, purpose: purpose, receipt: receipt))
+    var reasons: [String] = []
+    for relay in relays {
+      do {
+        let leg = try await openLeg(to: relay, on: eventLoop)
+        try await leg.ask(request)
+        return try await use(leg)
+      } catch {
+        post(.relayFailed(relay.node))
+        reasons.append("relay \(relay.node.short()): \(error)")
+      }
+    }
+    throw .unreachable(reasons)
+  }
+
+  /// The receipt of the trade with a node that ends last. Accounts keep receipts after the feeds have pruned them.
+  private func latestReceipt(with peer: NodeID) async -> Receipt? {
+    await node.leases?.ledger.read { accounts in
+      accounts.journal(of: peer).charges.values.max { $0.sale.terms.end < $1.sale.terms.end }?.receipt
+    }
+  }
+
+  func openLeg(to peer: NodeAddress, on eventLoop: (any EventLoop)? = nil) async throws(TransportError) -> RelayLeg {
+    try await transport.openRelayLeg(
+      host: peer.address.host, port: Int(peer.address.port), expecting: peer.node, on: eventLoop)
+  }
+
+  func acceptCall(_ ticket: RequestID, from caller: NodeID, at relay: NodeAddress) async {
+    do {
+      transport.accept(caller, through: try await openLeg(to: relay), after: RelayRequest.accept(ticket).encoded())
+    } catch {
+      logger.debug("a call was not accepted", metadata: ["relay": "\(relay.node.short())", "why": "\(error)"])
+    }
+  }
+
+  func dialBack(_ peer: NodeAddress) async {
+    do {
+      try await openLeg(to: peer).finish(with: RelayRequest.dialBack(host: peer.address.host).encoded())
+    } catch .tooManyConnections, .shutDown {
+      // This says nothing about the peer, which asks again later.
+    } catch {
+      send(.checkFailed, to: peer.node)
+    }
+  }
+}
+
+extension RelayLeg {
+  /// Sends a request, and waits until the relay grants it. The leg is closed if it does not.
+  func ask(_ request: RelayRequest) async throws {
+    send(request.encoded())
+    do {
+      if let refusal = try RelayAnswer(decoding: await receive()).refusal { throw refusal }
+    } catch {
+      close()
+      throw error
+    }
+  }
+}

@@ -1,0 +1,192 @@
+import Dispatch
+import Gossip
+import Logging
+import Market
+import NIOCore
+import NodeCore
+import NodeCrypto
+import Profiles
+import Records
+import Relaying
+import ServiceLifecycle
+import Synchronization
+import Transport
+
+/// ``RelayCore`` with its I/O around it.
+///
+/// Events are handled in order on a queue of their own. The core is behind a lock as well, because event loops charge
+/// each relayed chunk to it directly.
+final class RelayRuntime: @unchecked Sendable {
+  private static let tick = Duration.seconds(1)
+  /// The usage is saved when it has grown by this much, so that a crash forgets little of it.
+  private static let unsavedByteLimit: Int64 = 16 << 20
+
+  let node: NodeRuntime
+  let transport: Transport
+  let listening: HostPort
+  let advertisedHost: String?
+  let logger: Logger
+  let core: Mutex<RelayCore>
+  let results: CounterFamily
+
+  private let usageFile: RelayUsageFile
+  private let savedUsage: Mutex<RelayUsage>
+  private let queue = DispatchQueue(label: "p2pnode.relay")
+  /// The connections of requests to this node. On the queue only.
+  private var legs: [RequestID: RelayLeg] = [:]
+
+  init(
+    node: NodeRuntime, transport: Transport, listening: HostPort, settings: NodeSettings, directory: DataDirectory,
+    logger: Logger
+  ) throws {
+    self.node = node
+    self.transport = transport
+    self.listening = listening
+    self.logger = logger
+    advertisedHost = settings.advertise
+    usageFile = RelayUsageFile(directory)
+    let now = NodeRuntime.now
+    let usage = try usageFile.load() ?? RelayUsage(month: Month(of: now))
+    savedUsage = Mutex(usage)
+    core = Mutex(
+      RelayCore(
+        port: UInt16(clamping: listening.port), advertisedHost: settings.advertise, limits: settings.relay,
+        usage: usage, seed: Self.randomNumber(), now: now))
+    results = CounterFamily("p2pnode_relay_requests_total", label: "result", fixed: [], in: node.instruments.registry)
+  }
+
+  // MARK: Input, from any thread
+
+  func post(_ event: RelayEvent) { queue.async { self.handle(event) } }
+
+  /// A peer has sent its hello.
+  func greeted(_ peer: Peer) {
+    post(
+      .connected(
+        RelayPeer(
+          node: peer.node, connection: peer.connection, address: peer.address, direction: peer.direction,
+          relay: peer.relay, speaksRelay: peer.features.contains(.relay), connectedAt: peer.connectedAt)))
+  }
+
+  /// A peer has sent a relay message. One that cannot be read is ignored, since a later version may add kinds.
+  func received(_ bytes: [UInt8], from peer: NodeID) {
+    guard let message = try? RelayMessage(decoding: bytes) else { return results["unreadable"].increment() }
+    post(.received(message, from: peer))
+  }
+
+  /// A node has opened a connection with the purpose "relay".
+  func accept(_ leg: RelayLeg) {
+    Task {
+      guard let bytes = try? await leg.receive(), let request = try? RelayRequest(decoding: bytes) else {
+        results["unreadable"].increment()
+        return leg.close()
+      }
+      let requester = Requester(id: RequestID(Self.randomNumber()), node: leg.node, origin: Origin("\(leg.origin)"))
+      queue.async { self.serve(request, from: requester, on: leg) }
+    }
+  }
+
+  private static func randomNumber() -> UInt64 { Sodium.randomBytes(count: 8).reduce(0) { $0 << 8 | UInt64($1) } }
+
+  // MARK: On the queue
+
+  private func serve(_ request: RelayRequest, from requester: Requester, on leg: RelayLeg) {
+    legs[requester.id] = leg
+    handle(.requested(request, requester))
+    leg.onClose {
+      self.queue.async {
+        self.legs[requester.id] = nil
+        self.handle(.closed(requester.id))
+      }
+    }
+  }
+
+  private func handle(_ event: RelayEvent) {
+    var actions: [RelayAction] = []
+    core.withLock { $0.handle(event, now: NodeRuntime.now, into: &actions) }
+    for action in actions { perform(action) }
+  }
+
+  private func perform(_ action: RelayAction) {
+    switch action {
+    case .send(let message, let peer): send(message, to: peer)
+    case .checkTrade(let request, let requester):
+      Task {
+        let facts = await node.tradeFacts(of: request.receipt)
+        queue.async {
+          // A caller that has left meanwhile must not hold a circuit.
+          if self.legs[requester.id] != nil { self.handle(.tradeChecked(request, requester, facts)) }
+        }
+      }
+    case .answer(let id, let refusal):
+      results[refusal?.metricLabel ?? "pinged"].increment()
+      legs[id]?.finish(with: RelayAnswer(refusal: refusal).encoded())
+    case .join(let caller, let callee): join(caller, callee)
+    case .close(let id): legs[id]?.close()
+    case .accept(let ticket, let caller, let relay): Task { await acceptCall(ticket, from: caller, at: relay) }
+    case .dialBack(let peer): Task { await dialBack(peer) }
+    case .connect(let counterparty):
+      Task {
+        await link(with: counterparty)
+        post(.attemptEnded(counterparty))
+      }
+    case .keep(let relays): node.post(.keepRelays(relays))
+    case .publish(let addresses, let relays):
+      node.updateProfile { $0.reach = Reach(addresses: addresses, relays: relays) }
+    }
+  }
+
+  func send(_ message: RelayMessage, to peer: NodeID) { node.post(.tell(peer, .relay(message.encoded()))) }
+
+  private func join(_ caller: RequestID, _ callee: RequestID) {
+    guard let callerLeg = legs[caller], let calleeLeg = legs[callee] else {
+      for id in [caller, callee] { legs[id]?.close() }
+      return
+    }
+    results["joined"].increment()
+    transport.join(caller: callerLeg, callee: calleeLeg, answer: RelayAnswer(refusal: nil).encoded()) { byteCount in
+      let pause = self.core.withLock { $0.charge(byteCount, to: caller, now: NodeRuntime.now) }
+      return pause.map { TimeAmount.milliseconds($0) }
+    }
+  }
+}
+
+extension RelayRuntime: Service {
+  func run() async throws {
+    await Periodic.run(every: Self.tick) {
+      self.post(.timer)
+      self.saveUsage(ifGrownBy: Self.unsavedByteLimit)
+    }
+    saveUsage(ifGrownBy: 1)
+  }
+
+  private func saveUsage(ifGrownBy byteCount: Int64) {
+    savedUsage.withLock { saved in
+      let usage = core.withLock { $0.usage }
+      let savedBytes = saved.month == usage.month ? saved.bytes : 0
+      guard usage.bytes - savedBytes >= byteCount else { return }
+      // A failure is tried again with the next portion, and not every second.
+      saved = usage
+      do {
+        try usageFile.save(usage)
+      } catch {
+        logger.warning("the relayed traffic was not saved", metadata: ["why": "\(error)"])
+      }
+    }
+  }
+}
+
+extension RelayRefusal {
+  var metricLabel: String {
+    switch self {
+    case .disabled: "disabled"
+    case .targetNotConnected: "target_not_connected"
+    case .noTrade: "no_trade"
+    case .tradeNotLive: "trade_not_live"
+    case .tooManyCircuits: "too_many_circuits"
+    case .tooManyRequests: "too_many_requests"
+    case .budgetSpent: "budget_spent"
+    case .targetSilent: "target_silent"
+    }
+  }
+}

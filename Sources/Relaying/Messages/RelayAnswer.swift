@@ -1,0 +1,65 @@
+import Records
+import Wire
+
+/// Why a relay refuses a request. It is a code, so that no text of a stranger reaches the user.
+public enum RelayRefusal: UInt8, CaseIterable, Error, Sendable, CustomStringConvertible {
+  /// The owner has turned relaying off.
+  case disabled = 1
+  /// The target is not connected to the relay.
+  case targetNotConnected
+  /// The receipt is invalid, too old, or of other nodes.
+  case noTrade
+  /// A stream needs a live trade.
+  case tradeNotLive
+  /// The relay, the caller or the caller's address has the maximum number of circuits.
+  case tooManyCircuits
+  /// The caller sends requests too quickly.
+  case tooManyRequests
+  /// The relay's monthly traffic or the two nodes' daily allowance is used up.
+  case budgetSpent
+  /// The target did not answer in time.
+  case targetSilent
+
+  /// The refusal for people.
+  public var description: String {
+    switch self {
+    case .disabled: "it does not relay"
+    case .targetNotConnected: "the other node is not connected to it"
+    case .noTrade: "it does not accept the trade's receipt"
+    case .tradeNotLive: "it knows of no live trade between the two nodes"
+    case .tooManyCircuits: "it has reached its limit of circuits"
+    case .tooManyRequests: "it has received too many requests"
+    case .budgetSpent: "its traffic budget is used up"
+    case .targetSilent: "the other node does not answer it"
+    }
+  }
+}
+
+/// A relay's answer to a request for a circuit or a ping.
+public struct RelayAnswer: Hashable, Sendable, WireCoded {
+  /// The longest encoding in bytes.
+  public static let maximumBytes = 8
+
+  /// Why the request is refused; nil if it is granted.
+  public let refusal: RelayRefusal?
+
+  /// An answer.
+  public init(refusal: RelayRefusal?) { self.refusal = refusal }
+
+  /// The generated message.
+  public var wire: WireRelayAnswer {
+    var wire = WireRelayAnswer()
+    wire.refusal = UInt32(refusal?.rawValue ?? 0)
+    return wire
+  }
+
+  /// Reads an answer.
+  public init(wire: WireRelayAnswer) throws(DocumentError) {
+    guard wire.refusal != 0 else {
+      refusal = nil
+      return
+    }
+    let known: RelayRefusal = try Field.choice(wire.refusal, "refusal")
+    refusal = known
+  }
+}

@@ -1,0 +1,64 @@
+import NodeCrypto
+import Records
+import Wire
+
+/// Names a request to a relay. The relay draws it at random, and uses it as the ticket of a call or an echo.
+public struct RequestID: Hashable, Comparable, Sendable {
+  /// The number on the wire.
+  public let rawValue: UInt64
+
+  /// The id with this number.
+  public init(_ rawValue: UInt64) { self.rawValue = rawValue }
+
+  /// By number.
+  public static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
+}
+
+/// A message about relaying or reachability between two directly connected peers.
+public enum RelayMessage: Hashable, Sendable, WireCoded {
+  /// Whether the sender relays for the receiver.
+  case available(Bool)
+  /// From a relay: `caller` wants a circuit to the receiver, which accepts it with the ticket.
+  case call(ticket: RequestID, caller: NodeID)
+  /// From a relay: another node measures the round trip to the receiver.
+  case echo(RequestID)
+  /// The reply to an echo.
+  case echoReply(RequestID)
+  /// Asks for a dial-back to this port. It has no host, so that nobody can direct a dial at a third party.
+  case check(port: UInt16)
+  /// The dial-back did not reach the receiver.
+  case checkFailed
+
+  /// The longest encoding in bytes.
+  public static let maximumBytes = 64
+
+  /// The generated message.
+  public var wire: WireRelayMessage {
+    var wire = WireRelayMessage()
+    switch self {
+    case .available(let isAvailable): wire.available = isAvailable
+    case .call(let ticket, let caller):
+      wire.call.ticket = ticket.rawValue
+      wire.call.caller = .init(caller.bytes)
+    case .echo(let id): wire.echo = id.rawValue
+    case .echoReply(let id): wire.echoReply = id.rawValue
+    case .check(let port): wire.checkPort = UInt32(port)
+    case .checkFailed: wire.checkFailed = true
+    }
+    return wire
+  }
+
+  /// Reads a message.
+  public init(wire: WireRelayMessage) throws(DocumentError) {
+    switch wire.kind {
+    case .available(let isAvailable): self = .available(isAvailable)
+    case .call(let call):
+      self = .call(ticket: RequestID(call.ticket), caller: try Field.identifier(call.caller, "caller"))
+    case .echo(let id): self = .echo(RequestID(id))
+    case .echoReply(let id): self = .echoReply(RequestID(id))
+    case .checkPort(let port): self = .check(port: UInt16(try Field.number(port, "check_port", 1...65_535)))
+    case .checkFailed(true): self = .checkFailed
+    case .checkFailed, nil: throw .field("kind", value: "missing", allowed: "one kind of message")
+    }
+  }
+}

@@ -1,0 +1,101 @@
+import Gossip
+import NodeCrypto
+import Records
+import Settlement
+import Wire
+
+/// What a circuit is for.
+public enum CircuitPurpose: Hashable, Sendable {
+  /// A connection between peers, for lease and account messages.
+  case link
+  /// A stream to a lease.
+  case stream
+}
+
+/// Asks a relay for a circuit to the other party of a trade.
+public struct CircuitRequest: Hashable, Sendable {
+  /// The node to reach.
+  public var target: NodeID
+  /// What the circuit is for.
+  public var purpose: CircuitPurpose
+  /// The receipt of a trade between the sender and the target. Reading a request does not verify it.
+  public var receipt: Receipt
+
+  /// A request.
+  public init(target: NodeID, purpose: CircuitPurpose, receipt: Receipt) {
+    self.target = target
+    self.purpose = purpose
+    self.receipt = receipt
+  }
+
+  fileprivate var wire: WireCircuitRequest {
+    var wire = WireCircuitRequest()
+    wire.target = .init(target.bytes)
+    wire.stream = purpose == .stream
+    wire.terms = .init(receipt.termsBytes)
+    wire.takerSignature = .init(receipt.takerSignature.bytes)
+    wire.acceptance = .init(receipt.acceptanceBytes)
+    wire.makerSignature = .init(receipt.makerSignature.bytes)
+    wire.confirmation = .init(receipt.confirmation?.bytes ?? [])
+    wire.confirmationSignature = .init(receipt.confirmation?.signature.bytes ?? [])
+    return wire
+  }
+
+  fileprivate init(wire: WireCircuitRequest) throws(DocumentError) {
+    var confirmation: SignedBytes?
+    if !wire.confirmation.isEmpty || !wire.confirmationSignature.isEmpty {
+      let signature = try Field.signature(wire.confirmationSignature, "confirmation_signature")
+      confirmation = SignedBytes(bytes: Array(wire.confirmation), signature: signature)
+    }
+    target = try Field.identifier(wire.target, "target")
+    purpose = wire.stream ? .stream : .link
+    receipt = Receipt(
+      termsBytes: Array(wire.terms), takerSignature: try Field.signature(wire.takerSignature, "taker_signature"),
+      acceptanceBytes: Array(wire.acceptance),
+      makerSignature: try Field.signature(wire.makerSignature, "maker_signature"), confirmation: confirmation)
+  }
+}
+
+/// The initiator's message on a connection with the purpose "relay".
+public enum RelayRequest: Hashable, Sendable, WireCoded {
+  /// Asks for a circuit.
+  case circuit(CircuitRequest)
+  /// Accepts the call with this ticket.
+  case accept(RequestID)
+  /// Asks the relay to send an echo to a node, and to answer when the reply arrives.
+  case ping(NodeID)
+  /// The connection is a dial-back to this host.
+  case dialBack(host: String)
+
+  /// The longest encoding in bytes.
+  public static let maximumBytes = 4000
+
+  /// The generated message.
+  public var wire: WireRelayRequest {
+    var wire = WireRelayRequest()
+    switch self {
+    case .circuit(let request): wire.circuit = request.wire
+    case .accept(let ticket): wire.accept = ticket.rawValue
+    case .ping(let node): wire.ping = .init(node.bytes)
+    case .dialBack(let host): wire.dialBack = host
+    }
+    return wire
+  }
+
+  /// Reads a request.
+  public init(wire: WireRelayRequest) throws(DocumentError) {
+    switch wire.kind {
+    case .circuit(let request): self = .circuit(try CircuitRequest(wire: request))
+    case .accept(let ticket): self = .accept(RequestID(ticket))
+    case .ping(let node): self = .ping(try Field.identifier(node, "ping"))
+    case .dialBack(let host):
+      try Field.checkASCII(host, "dial_back", 1...255)
+      let address = PeerAddress(host: host, port: 1)
+      guard PeerAddress(address.description) == address else {
+        throw .field("dial_back", value: "not a host", allowed: "an IP address or a DNS name")
+      }
+      self = .dialBack(host: host)
+    case nil: throw .field("kind", value: "missing", allowed: "one kind of request")
+    }
+  }
+}

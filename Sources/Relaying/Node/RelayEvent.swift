@@ -1,0 +1,114 @@
+import Gossip
+import Market
+import NodeCrypto
+
+/// The subscriber from which a request comes: an IPv4 address or an IPv6 /64 network. Keys are free and addresses are
+/// not, so limits apply to both.
+public struct Origin: Hashable, Sendable {
+  private let name: String
+
+  /// The origin with a name that no other one has.
+  public init(_ name: String) { self.name = name }
+}
+
+/// The sender of a ``RelayRequest``.
+public struct Requester: Hashable, Sendable {
+  /// Names the request and its connection.
+  public let id: RequestID
+  /// The sender, which has proved this id.
+  public let node: NodeID
+  /// Where it connects from.
+  public let origin: Origin
+
+  /// The sender of a request.
+  public init(id: RequestID, node: NodeID, origin: Origin) {
+    self.id = id
+    self.node = node
+    self.origin = origin
+  }
+}
+
+/// A peer that has sent its hello.
+public struct RelayPeer: Hashable, Sendable {
+  /// The peer's id.
+  public let node: NodeID
+  /// The connection that carries it.
+  public let connection: UInt64
+  /// The address at the other end, as this node sees it.
+  public let address: PeerAddress
+  /// Who opened the connection.
+  public let direction: Direction
+  /// The relay through which the connection runs; nil if it is direct.
+  public let relay: NodeID?
+  /// Whether the peer reads relay messages.
+  public let speaksRelay: Bool
+  /// When the connection was opened.
+  public let connectedAt: Timestamp
+
+  let scope: AddressScope
+
+  /// A peer.
+  public init(
+    node: NodeID, connection: UInt64, address: PeerAddress, direction: Direction, relay: NodeID?, speaksRelay: Bool,
+    connectedAt: Timestamp
+  ) {
+    self.node = node
+    self.connection = connection
+    self.address = address
+    self.direction = direction
+    self.relay = relay
+    self.speaksRelay = speaksRelay
+    self.connectedAt = connectedAt
+    scope = address.scope
+  }
+}
+
+/// An input of ``RelayCore``.
+public enum RelayEvent: Sendable {
+  /// A peer has sent its hello. It replaces an earlier connection to the same node.
+  case connected(RelayPeer)
+  /// A connection to a peer has ended.
+  case disconnected(connection: UInt64)
+  /// A peer has sent a message.
+  case received(RelayMessage, from: NodeID)
+  /// A node has opened a connection with a request.
+  case requested(RelayRequest, Requester)
+  /// The result of ``RelayAction/checkTrade(_:_:)``; nil if the receipt is invalid.
+  case tradeChecked(CircuitRequest, Requester, TradeFacts?)
+  /// The connection of a request has closed.
+  case closed(RequestID)
+  /// The counterparties to stay connected with, the most important first.
+  case wanted([NodeID])
+  /// A ``RelayAction/connect(_:)`` is over, whatever its result.
+  case attemptEnded(NodeID)
+  /// A relay was not reached, or gave no working circuit.
+  case relayFailed(NodeID)
+  /// The owner has changed the limits.
+  case limits(RelayLimits)
+  /// Time has passed. It is due about once a second.
+  case timer
+}
+
+/// An output of ``RelayCore``.
+public enum RelayAction: Hashable, Sendable {
+  /// Send a message to a peer.
+  case send(RelayMessage, to: NodeID)
+  /// Verify the receipt of a request, and look its trade up in the feeds.
+  case checkTrade(CircuitRequest, Requester)
+  /// Answer a request and close its connection. Without a refusal, it is the answer to a ping.
+  case answer(RequestID, RelayRefusal?)
+  /// Join two connections into a circuit, whose bytes are charged to `caller`.
+  case join(caller: RequestID, callee: RequestID)
+  /// Close the connection of a request.
+  case close(RequestID)
+  /// Open a connection to a relay, and accept the call with this ticket.
+  case accept(ticket: RequestID, caller: NodeID, relay: NodeAddress)
+  /// Dial a peer back. If that fails, send it ``RelayMessage/checkFailed``.
+  case dialBack(NodeAddress)
+  /// Try to link with a counterparty: at its published addresses, then through relays.
+  case connect(NodeID)
+  /// Stay connected with these relays.
+  case keep([NodeID])
+  /// Publish in the profile how this node can be reached.
+  case publish(addresses: [PeerAddress], relays: [NodeAddress])
+}

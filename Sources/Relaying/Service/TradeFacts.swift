@@ -1,0 +1,39 @@
+import Market
+import NodeCrypto
+
+/// What a relay knows about the trade in a valid receipt.
+public struct TradeFacts: Hashable, Sendable {
+  /// Whether the relay's feeds show the trade.
+  public enum Listing: Hashable, Sendable {
+    /// They show it as settled.
+    case settled
+    /// It may be in a part of the feeds that the relay has pruned.
+    case pruned
+    /// They do not show it, or not yet.
+    case missing
+  }
+
+  /// How long after its window a trade stays live. A renter has an hour to fetch its files, and a copy takes time.
+  static let liveMilliseconds: Int64 = 2 * 3_600_000
+  /// How long after its window the parties of a trade can still settle their account through a relay.
+  static let recentMilliseconds: Int64 = 366 * 86_400_000
+
+  /// The current keys of the provider and the buyer.
+  public var parties: Set<NodeID>
+  /// The end of the trade's window.
+  public var end: Timestamp
+  /// Whether the relay's feeds show the trade.
+  public var listing: Listing
+
+  /// The facts of a trade.
+  public init(parties: Set<NodeID>, end: Timestamp, listing: Listing) {
+    self.parties = parties
+    self.end = end
+    self.listing = listing
+  }
+
+  /// Until when the trade is live. One that the market has not seen is never live.
+  var liveUntil: Timestamp { listing == .missing ? .zero : end + Self.liveMilliseconds }
+
+  func isRecent(now: Timestamp) -> Bool { now < end + Self.recentMilliseconds }
+}

@@ -1,0 +1,43 @@
+import Foundation
+import Market
+import NodeMetrics
+import Relaying
+import Testing
+
+@testable import NodeServer
+
+@Suite("A relay's settings and stored usage")
+struct RelaySettingsTests {
+  private let directory: SettingsDirectory
+
+  init() throws { directory = try SettingsDirectory() }
+
+  @Test("each limit is read, and one of zero is refused")
+  func limits() throws {
+    try directory.write(
+      "relay: {enabled: false, circuits: 2, circuits_per_node: 3, mbit_per_second: 4, gb_per_month: 5}")
+    let limits = try directory.settings().relay
+    #expect(!limits.isEnabled && [limits.circuits, limits.circuitsPerNode] == [2, 3])
+    #expect([limits.megabitsPerSecond, limits.gigabytesPerMonth] == [4, 5])
+    try directory.write("relay: {mbit_per_second: 0}")
+    #expect(throws: ConfigurationError.self) { try directory.settings() }
+  }
+
+  @Test(
+    "a damaged file is not taken for an unused budget",
+    arguments: ["", #"{"month":"2027-13","bytes":1}"#, #"{"month":"2027-01","bytes":-1}"#])
+  func usage(damaged: String) throws {
+    let file = RelayUsageFile(DataDirectory(path: directory.path))
+    #expect(try file.load() == nil)
+    let usage = RelayUsage(month: try #require(Month("2027-01")), bytes: 7)
+    try file.save(usage)
+    #expect(try file.load() == usage)
+    try damaged.write(toFile: directory.path + "/relayed.json", atomically: true, encoding: .utf8)
+    #expect(throws: ConfigurationError.self) { try file.load() }
+  }
+
+  @Test("each refusal has a label in the metrics")
+  func labels() {
+    #expect(Set(RelayRefusal.allCases.map(\.metricLabel)).isSubset(of: NodeMetricsCatalog.relayResults))
+  }
+}
