@@ -107,7 +107,7 @@ let package = Package(
     .executableTarget(
       name: "Simulate",
       dependencies: [
-        "Gossip", "Profiles", "Simulator", "LedgerSimulator",
+        "Gossip", "Simulator", "LedgerSimulator",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ]),
 

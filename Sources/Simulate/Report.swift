@@ -1,6 +1,5 @@
 import ArgumentParser
 import Foundation
-import Profiles
 import Simulator
 
 /// `simulate report`: measures everything that has a target and writes the tables into the document.
@@ -93,14 +92,11 @@ struct Report: ParsableCommand {
   private func profiles() -> String {
     tell("profiles")
     let count = min(1000, nodes.max() ?? 100)
-    var lines = [
-      "| each of \(count) nodes changes its profile | profiles add | nodes behind 5 s later |", "|---|---|---|",
-    ]
-    for minutes: Int64 in [60, ProfileSchedule.intervalMilliseconds / 60_000] {
-      let figures = ProfileFigures(nodes: count, changeSeconds: minutes * 60)
-      lines.append("| every \(minutes) minutes | \(round(figures.addedPercent)) % | \(figures.nodesBehind) |")
-    }
-    return lines.joined(separator: "\n")
+    let figures = ProfileFigures(nodes: count, changeSeconds: 3600)
+    return """
+      When each of \(count) nodes changes its profile once an hour, profiles add \(round(figures.addedPercent)) % to \
+      the traffic, and \(figures.nodesBehind) nodes lack one 5 s after the last change.
+      """
   }
 
   private func faults() -> String {

@@ -22,7 +22,7 @@ struct BootstrapTests {
     return times
   }
 
-  @Test("a node that has lost its only peer keeps dialling the bootstrap name, every 30 to 60 s in the end")
+  @Test("a node that has lost its only peer keeps dialling the bootstrap name, at least every 5 s")
   func retries() throws {
     var driver = MembershipDriver()
     driver.membership.learn(server, isBootstrap: true, now: driver.now)
@@ -32,7 +32,7 @@ struct BootstrapTests {
     let start = driver.now
     let times = failDials(&driver, for: 3_600_000).suffix(20)
     #expect(try #require(times.last) >= start + 3_500_000)
-    #expect(zip(times, times.dropFirst()).allSatisfy { (30_000...61_000).contains($1 - $0) })
+    #expect(zip(times, times.dropFirst()).allSatisfy { (2000...5100).contains($1 - $0) })
   }
 
   @Test("an address from the owner is dialled at once, also one that has been failing", arguments: [true, false])

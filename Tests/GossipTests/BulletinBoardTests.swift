@@ -35,13 +35,13 @@ struct BulletinBoardTests {
     #expect(board.brokenLeases(of: node(0)) == (36..<100).reversed().map(brokenLease))
   }
 
-  @Test("an author gets 16 changes at once, and then one every 250 seconds")
+  @Test("an author gets 16 changes at once, and then one every 500 seconds")
   func rate() {
     var board = BulletinBoard()
     let admitted = (0..<100).count { board.admit(profile(at: $0), isExempt: false, now: start) != .overLimit }
     #expect(admitted == 16)
-    #expect(board.admit(profile(at: 200), isExempt: false, now: start + 249_000) == .overLimit)
-    #expect(board.admit(profile(at: 200), isExempt: false, now: start + 250_000) == .kept(displacing: profile(at: 15)))
+    #expect(board.admit(profile(at: 200), isExempt: false, now: start + 499_000) == .overLimit)
+    #expect(board.admit(profile(at: 200), isExempt: false, now: start + 500_000) == .kept(displacing: profile(at: 15)))
   }
 
   @Test("a full board takes replacements and requested profiles, but no other new ones")

@@ -87,7 +87,9 @@ extension NodeProcessTests {
         try await second.wait(for: "the third order") { try isOrder($0, three.id, "open") }
         #expect(!second.events.contains { $0.name == "reset" })
         let placed = try second.events.map { try $0.document(OrderDocument.self).id }
-        #expect(placed.contains(two.id) && !placed.contains(one.id), "what was missed, and nothing twice")
+        // The first order may come again as a new event, once the node's profile has changed its document.
+        let received = Set(first.events.prefix { $0.id != seen.id }.map(\.id) + [seen.id])
+        #expect(placed.contains(two.id) && received.isDisjoint(with: second.events.map(\.id)), "nothing comes twice")
 
         #expect(try await node.stop() == .status(0))
         try await eventually("a stopping node ends the stream") { second.hasEnded }

@@ -69,7 +69,7 @@ extension GossipParameters {
     /// The proofs of broken leases that are kept for one provider.
     public static let maximumBrokenLeases = 64
     /// How often one author's profile is replaced. It is more than authors allow themselves, since delays bunch updates.
-    static let profileRate = TokenRate(perThousandSeconds: 4, burst: 16)
+    static let profileRate = TokenRate(perThousandSeconds: 2, burst: 16)
     /// The bytes of all bulletins that are kept.
     static let maximumBoardBytes = 64 << 20
     /// Verified bulletins that wait for the first entry of their subject's feed.

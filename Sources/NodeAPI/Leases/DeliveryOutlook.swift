@@ -1,10 +1,10 @@
 /// How a buyer would get at a provider's machine, as far as its node knows before it buys.
 public enum DeliveryOutlook: String, Codable, Hashable, Sendable {
-  /// The two nodes are connected, and the provider's worker gives a shell.
+  /// The two nodes can connect, and the provider's worker gives a shell.
   case worker
   /// The provider runs no worker.
   case byHand = "by_hand"
-  /// The provider's node cannot be dialled. After a trade it dials this one, or the two connect through a relay.
+  /// The provider's node cannot be dialled, and its profile shows no worker. After a trade it dials this one, or the two connect through a relay.
   case unknown
   /// Neither node can be dialled, and no relay is known that could connect them.
   case unreachable

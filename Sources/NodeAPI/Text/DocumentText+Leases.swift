@@ -43,7 +43,7 @@ extension DocumentText {
     rows += lease.devices.map { ("GPU", Self.words($0)) }
     if let promised = lease.machine { rows.append(("machine", machine(promised))) }
     if let stated = lease.terms { rows.append(("terms", terms(stated))) }
-    if let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
+    if lease.machine?.memoryMib == nil, let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
     if let reading = lease.reading { rows += meter(reading) }
     if let setup = lease.setup { rows += Self.rows(setup) }

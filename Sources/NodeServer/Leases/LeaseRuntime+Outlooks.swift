@@ -4,7 +4,7 @@ import NodeAPI
 import NodeCrypto
 
 /// What a buyer learns of providers before it buys. An offer has no field for it, so the node dials them and reads their
-/// hello.
+/// hello. For a provider that cannot be dialled, it goes by the profile.
 extension LeaseRuntime {
   /// How long a question waits for a provider that is being dialled, in milliseconds.
   private static let dialMilliseconds: Int64 = 2000
@@ -24,7 +24,10 @@ extension LeaseRuntime {
       let isDialled = peers.contains { $0.direction == .inbound && $0.relay == nil }
       for provider in providers where found[provider] == nil {
         let hasRelay = await node.relays?.reach(of: provider).relays.isEmpty == false
-        found[provider] = isDialled || hasRelay ? .unknown : .unreachable
+        // Only a worker measures figures.
+        let machines = await node.read { core, _ in core.profile(of: provider)?.profile.machines ?? [] }
+        let delivery: DeliveryOutlook = machines.contains { !$0.measured.isEmpty } ? .worker : .unknown
+        found[provider] = isDialled || hasRelay ? delivery : .unreachable
       }
       return found
     }
