@@ -20,7 +20,7 @@ struct ProviderListingTests {
     """
   private static let specification = MachineSpecification(
     perGpu: ResourcesDocument(milliCpus: 8000, memoryBytes: 60 << 30, diskBytes: 256_000_000_000, driver: "580.65.06"),
-    maximumDiskBytes: 300_000_000_000, images: ["docker.io/library/python:3.12"])
+    maximumDiskBytes: 300_000_000_000, images: ["registry.example/python:3.12"])
 
   private var listing = ProviderListing(declared: ProfileSettings())
   private var machine: WorkerMachine
