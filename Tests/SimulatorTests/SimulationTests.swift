@@ -19,6 +19,11 @@ struct SimulationTests {
     #expect(SimulationRun(Plan(.swarm, seed: 71_712)).run().violations.isEmpty, "simulate --seed 71712")
   }
 
+  @Test("seed 374, in which entries that waited before the peers' checkpoint kept a node from catching up")
+  func waitingBeforeCheckpoint() {
+    #expect(SimulationRun(Plan(.swarm, seed: 374)).run().violations.isEmpty, "simulate --seed 374")
+  }
+
   @Test(
     "seeds that once ended with matching orders",
     arguments: [8292, 8588, 24_915, 32_692, 49_447] as [UInt64])

@@ -220,8 +220,9 @@ struct AntiEntropy: Sendable {
         deferred.insert(author)
         continue
       }
-      let through = min(claimed, last, from - 1 + (isFetched ? 1 : GossipParameters.Arrivals.windowPerFeed))
-      guard from <= through else { continue }
+      // Entries that wait before the checkpoint can never be appended, so they must not keep it from being fetched.
+      let end = max(last, from)
+      let through = min(claimed, end, from - 1 + (isFetched ? 1 : GossipParameters.Arrivals.windowPerFeed))
       if from > head + 1 { jumps[author] = from }
       return Range(author: author, from: from, through: through)
     }
