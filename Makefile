@@ -124,6 +124,7 @@ lint:
 testnet: CONTAINERS = { [ "$$(id -u)" -eq 0 ] && scripts/setup --testnet && scripts/testnet-image; }
 testnet:
 	@scripts/setup
+	@$(if $(findstring --chain,$(ARGS)),scripts/setup --chain)
 	@$(if $(findstring --exit,$(ARGS)),,$(CONTAINERS) > /dev/null 2>&1 &) \
 	  for product in p2pnode testnet; do $(BUILD) --product $$product >&2 || exit 1; done; wait
 	@"$$(swift build -c $(CONFIG) --show-bin-path)/testnet" $(ARGS)
@@ -151,6 +152,7 @@ BENCH_NODE = $(if $(findstring --only,$(ARGS)),$(findstring node,$(ARGS))$(finds
 BENCH_BUILD = $(if $(BENCH_NODE),$(SWIFT_BUILD) -c release,$(CORE_BUILD))
 bench:
 	@scripts/setup
+	@$(if $(BENCH_NODE),scripts/setup --chain || true)
 	@$(if $(BENCH_NODE),$(BENCH_BUILD) --product p2pnode >&2,:)
 	@$(BENCH_BUILD) --product benchmarks >&2
 	@"$$($(BENCH_BUILD) --show-bin-path)/benchmarks" $(ARGS)

@@ -45,6 +45,7 @@ let package = Package(
     .systemLibrary(
       name: "CLibedit", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
     .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
+    .systemLibrary(name: "CSecp256k1", pkgConfig: "libsecp256k1", providers: [.apt(["libsecp256k1-dev"])]),
     .systemLibrary(name: "CFiles"),
     .systemLibrary(name: "CLinux"),
     .systemLibrary(name: "CMalloc"),
@@ -52,9 +53,10 @@ let package = Package(
     .systemLibrary(name: "CNVML"),
     .systemLibrary(name: "COpenCL"),
     .target(name: "CVersion", cSettings: commit),
+    .target(name: "CHTTP"),
 
     // Named NodeCrypto because a module named Crypto would clash with swift-crypto's.
-    .target(name: "NodeCrypto", dependencies: ["CFiles", "CSodium"], path: "Sources/Crypto"),
+    .target(name: "NodeCrypto", dependencies: ["CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto"),
     .target(name: "Market", dependencies: ["NodeCrypto"]),
     .target(
       name: "Wire",
@@ -75,8 +77,11 @@ let package = Package(
     .target(name: "Relaying", dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records"]),
     .target(name: "Invoicing", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
     .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
+    .target(name: "EVM", dependencies: ["NodeCrypto"]),
+    .target(name: "Channels", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records", "EVM"]),
     .target(
-      name: "Profiles", dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases"]),
+      name: "Profiles",
+      dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases", "Channels"]),
     .target(
       name: "NodeCore",
       dependencies: [
@@ -88,7 +93,7 @@ let package = Package(
       name: "Accounts",
       dependencies: [
         "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Invoicing", "Leases", "Profiles",
-        "NodeCore",
+        "NodeCore", "EVM", "Channels",
       ]),
 
     .target(
@@ -102,6 +107,7 @@ let package = Package(
       name: "LedgerSimulator",
       dependencies: [
         "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases", "NodeCore", "Accounts",
+        "EVM", "Channels",
         .product(name: "HeapModule", package: "swift-collections"),
       ]),
     .executableTarget(
@@ -125,6 +131,7 @@ let package = Package(
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),
       ]),
+    .target(name: "ChainClient", dependencies: ["CHTTP", "NodeCrypto", "Market", "EVM", "Channels"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "NodeAPI", dependencies: ["NodeCrypto", "Market", "Settlement", "WorkerProtocol"]),
     .target(name: "Jobs", dependencies: ["Market", "NodeAPI"]),
@@ -156,7 +163,7 @@ let package = Package(
         "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
         "Gossip", "MarketData", "Settlement", "Records", "Leases", "NodeCore", "Store", "Transport", "NodeAPI",
         "WorkerProtocol",
-        "NodeMetrics", "Invoicing", "PriceFiles", "Profiles", "Relaying",
+        "NodeMetrics", "Invoicing", "PriceFiles", "Profiles", "Relaying", "EVM", "Channels", "ChainClient",
         .product(name: "Configuration", package: "swift-configuration"),
         .product(name: "HTTPTypes", package: "swift-http-types"),
         .product(name: "Hummingbird", package: "hummingbird"),
@@ -185,7 +192,8 @@ let package = Package(
     .target(
       name: "NodeProcesses",
       dependencies: [
-        "NodeAPI", "WorkerProtocol", "Programs", "Worker", .product(name: "Subprocess", package: "swift-subprocess"),
+        "NodeAPI", "WorkerProtocol", "Programs", "Worker", "ChainClient",
+        .product(name: "Subprocess", package: "swift-subprocess"),
       ],
       path: "Testnet/Processes"),
     .executableTarget(
@@ -251,7 +259,8 @@ let package = Package(
     .testTarget(
       name: "FuzzTests",
       dependencies: [
-        "FuzzTargets", "Gossip", "Profiles", "Relaying", "Records", "Leases", "Accounts", "Invoicing", "NodeCrypto",
+        "FuzzTargets", "Channels", "EVM", "Gossip", "Profiles", "Relaying", "Records", "Leases", "Accounts",
+        "Invoicing", "NodeCrypto",
         "Market",
         "NodeAPI", "Settlement",
         "Wire",
@@ -266,10 +275,13 @@ let package = Package(
       name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "Wire"],
       exclude: ["Validator"]),
     .testTarget(
+      name: "ChannelsTests", dependencies: ["Channels", "EVM", "ChainClient", "Market", "NodeCrypto", "NodeProcesses"],
+      exclude: ["x402_opinion.py"]),
+    .testTarget(
       name: "LeasesTests",
       dependencies: [
         "LedgerSimulator", "Accounts", "Gossip", "NodeCore", "Leases", "Records", "Settlement", "Market", "NodeCrypto",
-        "Wire", "Invoicing", "Profiles", "TestLength",
+        "Wire", "Invoicing", "Profiles", "TestLength", "EVM", "Channels",
       ]),
     .testTarget(
       name: "NodeCoreTests",
@@ -375,7 +387,7 @@ for target in package.targets where target.type != .system {
 let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
-  "Simulator", "LedgerSimulator", "Standing", "PriceFiles", "BookChecking", "Invoicing",
+  "Simulator", "LedgerSimulator", "Standing", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

@@ -55,6 +55,7 @@ struct StreamsSection: Section {
       launches.append(try await launch(provider, renter, worker, in: laboratory.path("project")))
     }
     let relayed = try await timeThroughRelay(provider, renter, worker, in: laboratory)
+    let deposit = try await measureDeposit(provider, worker, in: laboratory)
     return [
       Row("\(name)/copy", nodes.copy, "us/MiB", floor: direct.copy, goal: .atMost(2 * direct.copy.minimum)),
       Row(
@@ -63,7 +64,7 @@ struct StreamsSection: Section {
       Row("\(name)/start", nodes.start, "ms", floor: direct.start, goal: .atMost(3000)),
       Row("\(name)/launch", launches, "ms", floor: nodes.start),
       Row("\(name)/relayed", nodes.copy.minimum / relayed.copy.minimum, "of direct", goal: .atLeast(0.5)),
-    ]
+    ] + deposit
   }
 
   /// Restarts the two nodes so that neither can dial the other, and times the same `ssh` through a third.
@@ -94,7 +95,7 @@ struct StreamsSection: Section {
     return times
   }
 
-  private func configure(_ node: Subject, _ settings: String) throws {
+  func configure(_ node: Subject, _ settings: String) throws {
     try (settings + "\n").write(toFile: node.directory + "/config.yaml", atomically: true, encoding: .utf8)
   }
 
@@ -103,9 +104,7 @@ struct StreamsSection: Section {
     -> Double
   {
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    var order = OrderRequest(side: "offer", gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
-    order.durationMs = 7_200_000
-    let offer = try await provider.client.place(order)
+    let offer = try await provider.client.place(Self.order("offer", hours: 2))
     _ = try await renter.poll("the offer is known", seconds: 60, every: .milliseconds(10)) {
       try? await renter.client.order(offer.id)
     }
@@ -122,20 +121,23 @@ struct StreamsSection: Section {
     return milliseconds
   }
 
-  private func waitForEnd(of lease: String, _ provider: Subject, _ worker: WorkerProcess) async throws {
+  func waitForEnd(of lease: String, _ provider: Subject, _ worker: WorkerProcess) async throws {
     try await provider.poll("the GPU is free", seconds: 60, every: .milliseconds(50)) {
       worker.logTail.contains("\(lease.prefix(8)): stopped") ? () : nil
     }
   }
 
+  static func order(_ side: String, hours: Int64) -> OrderRequest {
+    var order = OrderRequest(side: side, gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
+    order.durationMs = hours * 3_600_000
+    return order
+  }
+
   /// Sells an hour, and returns its lease as soon as the trade has settled.
   private func trade(_ provider: Subject, _ renter: Subject) async throws -> String {
     let known = Set(try await renter.client.leases().map(\.id))
-    var order = OrderRequest(side: "offer", gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
-    order.durationMs = 7_200_000
-    let offer = try await provider.client.place(order)
-    (order.side, order.durationMs) = ("bid", 3_600_000)
-    _ = try await renter.client.place(order)
+    let offer = try await provider.client.place(Self.order("offer", hours: 2))
+    _ = try await renter.client.place(Self.order("bid", hours: 1))
     let lease = try await renter.poll("the trade settles", seconds: 60, every: .milliseconds(2)) {
       try await renter.client.leases().first { !known.contains($0.id) }?.id
     }
@@ -169,7 +171,7 @@ struct StreamsSection: Section {
 }
 
 /// A running `ssh`, which ends with its input.
-private struct SSHSession {
+struct SSHSession {
   private let process = Process()
   private let there = Pipe()
   private let back = Pipe()

@@ -5,7 +5,7 @@ RUN bash scripts/setup && swift build -c release --static-swift-stdlib -debug-in
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends \
-    git libedit2 libqrencode4 libsodium23 libsqlite3-0 openssh-client rsync
+    ca-certificates git libcurl4 libedit2 libqrencode4 libsecp256k1-1 libsodium23 libsqlite3-0 openssh-client rsync
 COPY --from=build /source/.build/release/p2pnode /usr/local/bin/
 COPY --from=build /source/.build/release/p2pnode_Dashboard.resources /usr/local/bin/p2pnode_Dashboard.resources
 COPY Packaging/container/rent /

@@ -1,7 +1,7 @@
 /// Keccak-256 as Ethereum uses it: the sponge of FIPS 202 with the original padding, so it differs from SHA3-256.
 ///
-/// libsodium does not provide it. It checks addresses, which are short and public, so it is written for clarity rather
-/// than speed.
+/// libsodium does not provide it. It hashes short, public inputs such as addresses and transactions, so it is written
+/// for clarity rather than speed.
 public enum Keccak256 {
   /// How many bytes the sponge absorbs between two permutations.
   private static let blockBytes = 136

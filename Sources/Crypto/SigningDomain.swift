@@ -36,6 +36,10 @@ public enum SigningDomain: CaseIterable, Sendable {
   case salesInvoice
   /// The waiver of a claim, signed by the provider.
   case waiver
+  /// A payment from a channel, signed by the renter.
+  case voucher
+  /// The receipt for a deposit into a channel, signed by the provider.
+  case deposit
   /// The report of a power event, signed by the node that has shed load.
   case shed
   /// What a node publishes about its machines, terms and addresses, signed by that node.
@@ -62,6 +66,8 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .invoice: "p2pnode/invoice/v1"
     case .salesInvoice: "p2pnode/sales-invoice/v1"
     case .waiver: "p2pnode/waiver/v1"
+    case .voucher: "p2pnode/voucher/v1"
+    case .deposit: "p2pnode/deposit/v1"
     case .shed: "p2pnode/shed/v1"
     case .profile: "p2pnode/profile/v1"
     case .transport: "p2pnode/transport/v1"

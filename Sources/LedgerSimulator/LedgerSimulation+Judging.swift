@@ -15,7 +15,7 @@ extension LedgerSimulation {
   }
 
   /// What a renter owes by the audit.
-  private func recomputedBalance(of renter: Owner) -> Int64 {
+  func recomputedBalance(of renter: Owner) -> Int64 {
     let leases = deals.filter { $0.renter === renter }.map { deal in
       deal.sale.terms.price.total(gpus: 1, seconds: audit.gpuSeconds[deal.sale.trade] ?? 0)?.micros ?? 0
     }

@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import Gossip
 import Leases
 import Market
@@ -8,8 +9,9 @@ import Records
 /// The ledger's effects, carried out on a virtual disk and network.
 extension LedgerSimulation {
   @discardableResult
-  func addOwner(policy: MoneyPolicy, cheat: Owner.Cheat? = nil) -> Owner {
+  func addOwner(policy: MoneyPolicy, cheat: Owner.Cheat? = nil, wallet: WalletPolicy? = nil) -> Owner {
     let owner = Owner(number: owners.count, identity: newIdentity(), policy: policy, cheat: cheat)
+    owner.purse.policy = wallet
     owners.append(owner)
     ownersByKey[owner.key] = owner
     start(owner)
@@ -29,6 +31,7 @@ extension LedgerSimulation {
     post(.history(formerKeys: owner.formerKeys, isFeedPartial: owner.feedStart > .zero), to: owner)
     followHandovers(owner)
     if isRestored { post(.restored, to: owner) }
+    openWallets(of: owner)
     post(.start, to: owner)
     if owner === provider { connectWorker() }
     tick(owner, after: 5000)
@@ -39,6 +42,8 @@ extension LedgerSimulation {
     owner.core = nil
     owner.timer = nil
     owner.life += 1
+    owner.stopTimes.append(now)
+    closeWallets(of: owner)
     // A node that is down no longer tries to get in.
     for deal in deals where deal.renter === owner { deal.lockouts.removeAll { $0.until > now } }
     disconnect(owner)
@@ -100,6 +105,7 @@ extension LedgerSimulation {
       case .needsSetup(let trade):
         after(0, on: owner) { [self] in post(.lease(.setUp(Setup(trade: trade, revision: 1))), to: owner) }
       case .limits(let limits): owner.limits = limits
+      case .depositAnnounced: wakeWallets(of: owner)
       case .sold, .publish: break
       }
     }

@@ -62,7 +62,7 @@ extension LedgerSimulation {
     }
   }
 
-  private func giveBack(_ deal: Deal) {
+  func giveBack(_ deal: Deal) {
     deal.isGivenBack = deal.renter.core != nil
     post(.lease(.givenUp(deal.sale.trade, note: "")), to: deal.renter)
   }
@@ -100,7 +100,7 @@ extension LedgerSimulation {
 
   private var isUnderAttack: Bool { owners.contains { $0.cheat != nil && $0.core != nil } }
 
-  private func crash(_ owner: Owner, for milliseconds: Int64) {
+  func crash(_ owner: Owner, for milliseconds: Int64) {
     guard owner.core != nil else { return }
     count(.crash)
     stop(owner)
@@ -139,7 +139,7 @@ extension LedgerSimulation {
     }
   }
 
-  private func rotate(_ owner: Owner) {
+  func rotate(_ owner: Owner) {
     guard owner.core?.unfinishedBusiness(now: now).isEmpty == true else { return }
     count(.rotation)
     let old = owner.key
@@ -156,7 +156,7 @@ extension LedgerSimulation {
 
   /// A hundred fresh keys try their luck within two days.
   private func attack(_ policy: MoneyPolicy) {
-    let kinds = happens(oneIn: 2) ? Owner.Cheat.allCases : [pick(Owner.Cheat.allCases) ?? .neverPays]
+    let kinds = happens(oneIn: 2) ? Owner.Cheat.onCredit : [pick(Owner.Cheat.onCredit) ?? .neverPays]
     for _ in 0..<Self.cheatCount {
       after(draw(0...2 * Self.day)) { [self] in
         let cheat = addOwner(policy: policy, cheat: pick(kinds))
@@ -185,7 +185,7 @@ extension LedgerSimulation {
       post(.lease(.givenUp(trade, note: "")), to: cheat)
     case .backdatesEnd: forgeEnd(of: deal, at: deal.sale.terms.start)
     case .postdatesEnd: forgeEnd(of: deal, at: deal.sale.terms.end - 1000)
-    case .neverPays, .staysAway, .skipsCheck, .booksAhead, nil: break
+    default: break
     }
   }
 

@@ -1,14 +1,23 @@
 import Accounts
+import Channels
 import HeapModule
 import Leases
 import Market
 import NodeCrypto
 
-/// A provider, its customers and a crowd of cheats, over three months of virtual time.
+/// A provider, its customers and a crowd of cheats, over weeks or months of virtual time.
 ///
 /// Every node runs the real `LedgerCore` on a virtual disk and network. The provider's worker and the market are models:
 /// trades settle at once, within the limits that the provider's ledger sets. All chance comes from the seed.
 public final class LedgerSimulation {
+  /// How the customers of a run pay.
+  public enum Scenario: String, CaseIterable, Sendable {
+    /// On credit and by hand, over three months.
+    case credit
+    /// From deposits, with every node's real `WalletCore` on a model of a chain.
+    case deposits
+  }
+
   /// A rule that a run has broken.
   public struct Violation: Hashable, Sendable {
     /// The rule.
@@ -21,6 +30,8 @@ public final class LedgerSimulation {
   public enum Occurrence: Hashable, CaseIterable, Sendable {
     case lease, payment, correction, waiver, pause, lapse, lockout, crash, rotation, backupRestore, keyRestore
     case cheatAdmitted, cheatRefused, doubt
+    case killedInRound, replacement, reorganisation, pausedToken, depositFound, refund, withdrawalAfterNotice
+    case earlyClaim, dishonestWithdrawal, replayedVoucher
   }
 
   private struct Step: Comparable {
@@ -57,18 +68,28 @@ public final class LedgerSimulation {
   var audit = Audit()
   /// Whether messages are lost, doubled and delayed.
   var isNetworkFaulty = true
+  let chain = ModelChain()
+  /// Every channel that a deposit was mined for.
+  var fundedChannels: [ChannelID: Channel] = [:]
+  /// The deposits that the provider's profile offers to take.
+  var depositTerms: ChannelTerms?
 
   var provider: Owner { owners[0] }
 
   /// Runs one seed to its end, and judges it.
-  public init(seed: UInt64) {
+  public init(seed: UInt64, scenario: Scenario) {
     chance = SplitMix64(seed: seed)
-    let end = plan()
+    let end = scenario == .credit ? plan() : planDeposits()
     while let step = steps.popMin(), step.time <= end, violations.isEmpty {
       now = step.time
       step.act()
     }
-    if violations.isEmpty { judge() }
+    if violations.isEmpty {
+      switch scenario {
+      case .credit: judge()
+      case .deposits: judgeDeposits()
+      }
+    }
     // The steps refer to the run.
     steps = Heap()
   }

@@ -8,7 +8,7 @@ import Settlement
 /// The owner of a node, with its keys, its disk and, while it runs, its ledger.
 final class Owner {
   /// How a node with a fresh key tries to get or block GPUs without paying.
-  enum Cheat: CaseIterable {
+  enum Cheat {
     /// It uses its leases and signs for them.
     case neverPays
     /// It disappears once it has a shell.
@@ -20,6 +20,18 @@ final class Owner {
     /// It books hours next week.
     case booksAhead
     case givesBack, reportsFalsely, backdatesEnd, postdatesEnd
+    /// It makes a deposit, pays nothing from it, and withdraws it.
+    case signsNoVouchers
+    /// It gives notice for its whole deposit while its lease runs.
+    case withdrawsInLease
+    /// It presents another renter's vouchers as its own.
+    case replaysVouchers
+
+    static let onCredit: [Cheat] = [
+      .neverPays, .vanishes, .staysAway, .skipsCheck, .booksAhead, .givesBack, .reportsFalsely, .backdatesEnd,
+      .postdatesEnd,
+    ]
+    static let withDeposit: [Cheat] = [.signsNoVouchers, .withdrawsInLease]
   }
 
   struct RowKey: Hashable {
@@ -47,6 +59,9 @@ final class Owner {
   /// The numbers of the owners with whom it is connected.
   var links: Set<Int> = []
   var limits = CreditLimits()
+  var purse = Purse()
+  /// When the node has stopped.
+  var stopTimes: [Timestamp] = []
 
   init(number: Int, identity: Identity, policy: MoneyPolicy, cheat: Cheat? = nil) {
     self.number = number

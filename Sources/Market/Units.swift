@@ -1,6 +1,6 @@
 /// A moment in milliseconds since the Unix epoch, the only form of time on the wire.
 @frozen
-public struct Timestamp: Hashable, Comparable, Sendable {
+public struct Timestamp: Hashable, Comparable, Codable, Sendable {
   /// Milliseconds since 1970-01-01T00:00:00Z, leap seconds not counted.
   public let milliseconds: Int64
 

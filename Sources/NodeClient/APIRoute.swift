@@ -60,6 +60,19 @@ public struct APIRoute<Answer: Decodable & Sendable>: Sendable {
     Self(target: "accounts/\(part(node))/accept", body: [String: String]())
   }
 
+  /// `GET /v1/wallet`.
+  public static func wallet() -> Self where Answer == WalletDocument { Self(target: "wallet") }
+
+  /// `POST /v1/wallet/withdraw`.
+  public static func withdraw(to address: String) -> Self where Answer == WalletDocument {
+    Self(target: "wallet/withdraw", body: WithdrawalRequest(address: address))
+  }
+
+  /// `POST /v1/wallet/withdraw/cancel`.
+  public static func cancelWithdrawal() -> Self where Answer == WalletDocument {
+    Self(target: "wallet/withdraw/cancel", body: [String: String]())
+  }
+
   /// `GET /v1/invoices/{month}`, with all nodes or with one.
   public static func invoice(_ month: Month, node: String? = nil) -> Self where Answer == InvoiceDocument {
     Self(target: "invoices/\(month)" + (node.map { "?node=\(part($0))" } ?? ""))

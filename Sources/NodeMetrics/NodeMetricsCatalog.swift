@@ -127,7 +127,7 @@ public enum NodeMetricsCatalog {
   /// The kinds of notices about a problem that lasts.
   public static let problemNotices = [
     "machine_down", "gpu_withheld", "gpu_without_class", "machine_warning", "maintenance_conflict", "machine_shrank",
-    "leases_failing", "lease_paused", "debt", "payment_waiting",
+    "leases_failing", "lease_paused", "debt", "payment_waiting", "wallet_gas", "wallet_chain", "wallet_blocked",
   ]
 
   static let notices = [

@@ -1,3 +1,4 @@
+import Channels
 import Leases
 import Records
 import Wire
@@ -20,6 +21,8 @@ public struct ProfileTerms: Hashable, Sendable {
   public var earlyEnd: EarlyEndTerm?
   /// The ways in which the provider takes money.
   public var paymentKinds: Set<PaymentKind>
+  /// The deposits that it takes as cover; nil if it takes none.
+  public var deposits: ChannelTerms?
 
   /// Terms. The credit is clamped to ``credits``.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEndTerm?, paymentKinds: Set<PaymentKind>) {
@@ -34,6 +37,7 @@ public struct ProfileTerms: Hashable, Sendable {
     creditMicros = try Field.number(wire.creditMicros, "credit_micros", Self.credits)
     earlyEnd = UInt8(exactly: wire.earlyEnd).flatMap(EarlyEndTerm.init)
     paymentKinds = Set(bits: wire.paymentKinds)
+    deposits = wire.hasDeposits ? try ChannelTerms(wire: wire.deposits) : nil
   }
 
   var wire: WireProfileTerms {
@@ -42,6 +46,7 @@ public struct ProfileTerms: Hashable, Sendable {
     wire.creditMicros = UInt64(clamping: creditMicros)
     wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
     wire.paymentKinds = paymentKinds.bits
+    if let deposits { wire.deposits = deposits.wire }
     return wire
   }
 }

@@ -35,23 +35,19 @@ extension LeaseSetupDocument {
   /// Whether a registry may have an image of this name. It never begins with a hyphen, so that no program takes it for an
   /// option.
   private static func isImage(_ name: String) -> Bool {
-    (1...maximumImageBytes).contains(name.utf8.count) && name.first?.isASCIILetterOrDigit == true
-      && name.allSatisfy { $0.isASCIILetterOrDigit || "._-/:@".contains($0) }
+    (1...maximumImageBytes).contains(name.utf8.count) && name.first?.isLetterOrDigit == true
+      && name.allSatisfy { $0.isLetterOrDigit || "._-/:@".contains($0) }
   }
 
   private static func isVariable(_ name: String) -> Bool {
     (1...maximumNameBytes).contains(name.utf8.count) && name.first?.isNumber == false
-      && name.allSatisfy { $0.isASCIILetterOrDigit || $0 == "_" }
+      && name.allSatisfy { $0.isLetterOrDigit || $0 == "_" }
   }
 
   /// Whether a process can get the text as an argument.
   private static func isText(_ text: String, _ allowed: ClosedRange<Int>) -> Bool {
     allowed.contains(text.utf8.count) && !text.utf8.contains(0)
   }
-}
-
-extension Character {
-  fileprivate var isASCIILetterOrDigit: Bool { isASCII && (isLetter || isNumber) }
 }
 
 /// Why a lease cannot run what its renter wants.

@@ -13,6 +13,8 @@ final class Fleet: Sendable {
   private let output: Narrator
   private let image: String?
   private let offers: [[ReplayPlan.PlannedOffer]]
+  /// Nil without a chain.
+  let treasury: Treasury?
   private let started = Mutex<[TestnetNode]>([])
   private let workers = Mutex<[WorkerProcess]>([])
 
@@ -26,10 +28,11 @@ final class Fleet: Sendable {
   ///   - offers: what they will offer together.
   init(
     count: Int, installation: Installation, genesis: Genesis, directory: RunDirectory, output: Narrator,
-    image: String?, offers: [ReplayPlan.PlannedOffer]
+    image: String?, offers: [ReplayPlan.PlannedOffer], treasury: Treasury?
   ) {
     precondition(count >= 2, "a market of one")
     self.image = image
+    self.treasury = treasury
     self.offers = ReplayPlan.deal(offers, to: count / 2)
     self.count = count
     self.installation = installation
@@ -112,8 +115,9 @@ final class Fleet: Sendable {
     }
     try Task.checkCancellation()
     let role: TestnetNode.Role = number <= count / 2 ? .provider : .renter
+    try Treasury.configure(path, with: treasury?.settings(of: number, role: role) ?? [])
     environment["P2PNODE_HTTP"] = "127.0.0.1:0"
-    environment["P2PNODE_PAY_OTHER"] = "nothing: the testnet's money is only counted"
+    if treasury == nil { environment["P2PNODE_PAY_OTHER"] = "nothing: the testnet's money is only counted" }
     if role == .provider { environment["P2PNODE_WORKER"] = try await startWorker(of: number) }
     let node = try TestnetNode(
       number: number, role: role, directory: path,
@@ -133,6 +137,7 @@ final class Fleet: Sendable {
       throw TestnetError.otherNetwork(
         node: number, directory: path, network: status.network, allowed: genesis.networkID.hex)
     }
+    try await treasury?.fund(node)
   }
 
   /// Starts the worker of a provider.

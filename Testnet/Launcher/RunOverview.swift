@@ -32,6 +32,7 @@ struct RunOverview {
         "  \(executable) ssh --data \(renter.directory.shellWord) ID",
       ]
     }
+    lines += chainLines
     if run.directory.isKept {
       lines += [
         "The directories stay; to start such a node again after this:",
@@ -44,5 +45,21 @@ struct RunOverview {
     case .summary: break
     }
     return lines.joined(separator: "\n")
+  }
+
+  private var chainLines: [String] {
+    guard let treasury = run.fleet.treasury else { return [] }
+    let payout = Treasury.payout(of: 1)
+    func command(_ method: String, _ parameters: String) -> String {
+      #"  curl -s \#(treasury.chain.url) -d '{"id": 1, "method": "\#(method)", "params": [\#(parameters)]}'"#
+    }
+    return [
+      "Renters pay from deposits on a local chain. In any console, try: wallet",
+      "Node N is paid at \(payout.dropLast())N. To see what node 1 has received, in millionths:",
+      command("test_balances", #""\#(payout)""#),
+      "A node of your own needs this line in its config.yaml, and funds:",
+      "  " + treasury.chain.settings().dropLast(),
+      command("test_fund", #""ADDRESS", 100000000, "1000000000000000000""#),
+    ]
   }
 }

@@ -35,6 +35,10 @@ struct TestnetCommand: AsyncParsableCommand {
   @Flag(name: .customLong("exit"), help: "Wait until nothing is in doubt, print a summary and stop.")
   var exits = false
 
+  @Flag(
+    name: .customLong("chain"), help: "Start a local chain. Renters get funded wallets, and providers give no credit.")
+  var hasChain = false
+
   @Flag(name: .customLong("json"), help: "Print the summary as exactly one JSON document (with --exit).")
   var isJSON = false
 
@@ -104,9 +108,10 @@ struct TestnetCommand: AsyncParsableCommand {
       installation: installation, genesis: genesis, isDelivered: image != nil, output: output)
     let directory = try RunDirectory(keeping: keptDirectory, nodes: nodes)
     if directory.isKept { output.say("The passphrase of the nodes is in \(directory.passphraseFile).") }
+    let treasury = hasChain ? try await Treasury(directory: directory) : nil
     let fleet = Fleet(
       count: nodes, installation: installation, genesis: genesis, directory: directory, output: output,
-      image: image, offers: plan.offers)
+      image: image, offers: plan.offers, treasury: treasury)
     let isTerminal = isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
     let run = TestnetRun(
       installation: installation, genesis: genesis, plan: plan, directory: directory, fleet: fleet, output: output,

@@ -24,6 +24,8 @@ enum TestnetError: Error, CustomStringConvertible {
   case noPassphrase(path: String)
   /// A process was not started.
   case process(ProcessError)
+  /// The local chain's Python packages are missing.
+  case noChain
   /// `p2pnode init` failed.
   case creation(node: Int, output: String)
   /// A node ended before its API answered.
@@ -62,6 +64,7 @@ enum TestnetError: Error, CustomStringConvertible {
       "--keep: \(path) is missing, and the nodes of the former run open only with it; allowed: put it back, or another "
         + "directory"
     case .process(let error): error.description
+    case .noChain: "--chain needs Python packages; install them with scripts/setup --chain"
     case .creation(let node, let output): "node \(node) was not created:\n\(output)"
     case .died(let node, let exit, let log, let tail):
       "node \(node) ended with \(exit) before its API answered; the end of \(log):\n\(tail)"

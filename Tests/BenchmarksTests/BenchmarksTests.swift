@@ -117,11 +117,10 @@ private func report(_ arguments: String...) async throws -> Report {
     .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
   func streams() async throws {
     let rows = try await report("--only", "streams").rows
-    #expect(
-      rows.map(\.name) == ["streams/copy", "streams/keystroke", "streams/start", "streams/launch", "streams/relayed"])
+    let names = ["copy", "keystroke", "start", "launch", "relayed"] + (LocalChain.isInstalled ? ["deposit"] : [])
+    #expect(rows.map(\.name) == names.map { "streams/\($0)" })
     #expect(rows.allSatisfy { ($0.ratio ?? $0.value) > 0 })
-    // Launching has no target.
-    #expect(rows.map { $0.isMet != nil } == [true, true, true, false, true])
+    #expect(rows.map { $0.isMet != nil } == names.map { !["launch", "deposit"].contains($0) }, "those have no target")
   }
 
   @Test("a workload can be selected alone")

@@ -39,7 +39,7 @@ public enum RelayCheck {
       case .request:
         guard let request = try read(RelayRequest.self, bytes) else { return .refused }
         if case .circuit(let circuit) = request {
-          _ = try? circuit.receipt.verify(network: FuzzMarket.genesis.networkID)
+          _ = try? circuit.receipt?.verify(network: FuzzMarket.genesis.networkID)
         }
         let requester = Requester(id: RequestID(UInt64(index)), node: stranger, origin: Origin(address.host))
         core.handle(.requested(request, requester), now: now, into: &actions)

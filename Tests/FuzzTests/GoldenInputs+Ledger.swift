@@ -1,4 +1,6 @@
 import Accounts
+import Channels
+import EVM
 import Foundation
 import FuzzTargets
 import Leases
@@ -29,6 +31,7 @@ extension GoldenInputs {
     let inputs: [String: (LedgerCheck.Parser, [UInt8])] = [
       "ready": (.lease, self["lease_message"]),
       "lease": (.lease, lease.encoded()),
+      "deposit": (.account, deposit()),
       "account": (.account, try account(with: Charge(sale, receipt: LedgerCheck.trade.receipt, record: record))),
       "saved": (.savedLease, SavedLease(trade: sale.trade, record: record, notes: notes).encoded()),
       "opening": (.streamOpening, StreamOpening.lease(sale.trade, service: "ssh").encoded()),
@@ -71,5 +74,19 @@ extension GoldenInputs {
     // Entries are ordered by their keys.
     if (try? AccountMessage(wire: account)) == nil { account.entries.reverse() }
     return account.encoded()
+  }
+
+  private func deposit() -> [UInt8] {
+    let network = FuzzMarket.genesis.networkID
+    let key = WalletKey(of: FuzzMarket.buyer, network: network)
+    let claimant = EVMAddress(of: WalletKey(of: FuzzMarket.provider, network: network))
+    let asset = Asset(chainID: 8453, token: EVMAddress(constant: "0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02913"))
+    let terms = ChannelTerms(asset: asset, payout: claimant, claimant: claimant, noticeSeconds: 86_400)
+    let provider = FuzzMarket.provider.nodeID
+    let salt = ChannelSalt(renter: FuzzMarket.buyer.nodeID, provider: provider, openedAt: FuzzMarket.start)
+    let voucher = Voucher(
+      channel: Channel(terms: terms, payer: EVMAddress(of: key), salt: salt), provider: provider, totalMicros: 250_000,
+      depositMicros: 5_000_000, time: FuzzMarket.start, key: key)
+    return AccountMessage(vouchers: [voucher.signed(by: FuzzMarket.buyer, network: network)]).encoded()
   }
 }

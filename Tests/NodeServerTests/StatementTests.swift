@@ -26,7 +26,7 @@ struct StatementTests {
     let wrongFormat = #expect(throws: InvoiceError.self) { try changed.verify() }
     #expect(wrongFormat?.description.contains("format") == true)
 
-    changed.format = InvoiceFormat.nameWithLineRates
+    changed.format = InvoiceFormat.extendedName
     let wrongRate = #expect(throws: InvoiceError.self) { try changed.verify() }
     #expect(wrongRate?.description.contains("tax rate") == true)
   }

@@ -54,10 +54,11 @@ extension NodeProcessTests {
     @Test(
       "a lease is paused at its limit, paid on a chain and by hand, and both accounts are what the documents add up to")
     func paying() async throws {
-      let chain = try await TestChain()
+      let chain = try await LocalChain.forTest()
       try await Rental.with(
         price: 900,
-        settings: shortCredit + "invoice: {name: Ärger & Co, tax_percent: 19}\npay:\n  other: cash\n" + chain.settings
+        settings: shortCredit + "invoice: {name: Ärger & Co, tax_percent: 19}\npay:\n  other: cash\n"
+          + chain.settingsForPayingByHand
       ) { rental in
         let (provider, renter, payee) = (rental.provider, rental.renter, try rental.provider.id())
         try await eventually("the buyer is told") {
@@ -76,7 +77,7 @@ extension NodeProcessTests {
         #expect(try await renter.command("leases").output.contains("unless you pay"))
 
         var bill: BillDocument = try await renter.document("pay", payee, "300")
-        try await chain.pay(#require(bill.link))
+        try chain.call("test_payLink", #require(bill.link))
         _ = try await renter.client.call(.note(payee, bill.payment))
         // The same transfer once more, under a new reference.
         bill.payment.reference = "AGAIN"

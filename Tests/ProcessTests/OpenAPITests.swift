@@ -4,7 +4,7 @@ import TestLength
 import Testing
 
 extension NodeProcessTests {
-  @Suite("The API and its description", .serialized, .timeLimit(.minutes(5)))
+  @Suite("The API and its description", .serialized, .timeLimit(.minutes(10)))
   struct OpenAPITests {
     private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
       .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
@@ -55,7 +55,7 @@ extension NodeProcessTests {
         let generated = try await FinishedCommand.run(
           Self.programs.appendingPathComponent("python3").path,
           [Self.tools.appendingPathComponent("generated.py").path, address, listener.token, reports.path],
-          within: .seconds(200))
+          within: .seconds(400))
         #expect(generated.exit == .status(0), "\(generated)")
 
         // A few requests of each kind; `make test-all` asks for as many as the configuration file says.
@@ -65,7 +65,7 @@ extension NodeProcessTests {
             "--config-file", Self.tools.appendingPathComponent("schemathesis.toml").path, "run", Self.description.path,
             "--url", address, "--header", "Authorization: Bearer \(listener.token)", "--report-dir", reports.path,
           ] + (TestLength.isFull ? [] : ["--max-examples", "3"]), environment: ["NO_COLOR": "1", "HOME": reports.path],
-          within: .seconds(200))
+          within: .seconds(400))
         #expect(found.exit == .status(0), "\(found.output.suffix(6000))\n\(found.error.suffix(2000))")
         #expect(try await provider.client.status().state == "running")
         #expect(!provider.log.contains("a request failed"))

@@ -11,13 +11,14 @@ extension NodeProcessTests {
     .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
   struct RelayTests {
     @Test(
-      "two nodes behind NAT get a shell through a relay, keep it when the relay is replaced, and pay after restarts")
+      "two strangers behind NAT pay first and get a shell through a relay, keep it when the relay is replaced, and pay after restarts"
+    )
     func relayed() async throws {
       let lab = try NATLab(servers: 2, homes: 2, delayMilliseconds: 10)
       defer { lab.remove() }
       try await TestMarket.with { market in
         let provider = try market.node("provider")
-        try provider.configure("pay:\n  other: cash\n")
+        try provider.configure("pay: {other: cash}\ncredit: {stranger: 0}\n")
         let worker = try WorkerProcess(
           executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
           gpus: WorkerProcess.standIns(2))
@@ -43,6 +44,11 @@ extension NodeProcessTests {
       let offer: OrderDocument = try await eventually("the provider offers") {
         try await provider.document("offer", "2 h100-sxm-80g at 2 for 2h")
       }
+      let bill: BillDocument = try await eventually("the renter knows how to pay") {
+        let bill: BillDocument = try await renter.document("pay", provider.id(), "3")
+        return bill.ways.isEmpty ? nil : bill
+      }
+      try await renter.pay(bill, to: provider)
       let lease = try await rental.buy()
       #expect(try await rental.shell(lease, "echo one | tee file") == "one\n")
       try await expectStatus(of: rental, relay: first, in: lab)
@@ -67,7 +73,7 @@ extension NodeProcessTests {
       #expect(try #require(try await first.client.status().relaying).monthBytes > 0, "the budget survives a restart")
       try await startMembers(of: rental, in: lab)
       try await renter.pay(renter.document("pay", provider.id(), "5", "by", "other", "to", "cash"), to: provider)
-      try await renter.account("the payment is agreed") { $0.agreed.paidMicros == 5_000_000 }
+      try await renter.account("the payment is agreed") { $0.agreed.paidMicros == 8_000_000 }
     }
 
     private func startMembers(of rental: Rental, in lab: NATLab) async throws {

@@ -22,6 +22,8 @@ enum StyleRules {
     "Records": [],
     "Relaying": [],
     "Leases": [],
+    "EVM": [],
+    "Channels": [],
     "Profiles": [],
     "Accounts": [],
     "Jobs": [],

@@ -6,6 +6,10 @@ struct Funds: Sendable {
   var keys: Set<NodeID>
   /// What it owes, with open claims; negative when it has paid ahead.
   var debt: Int128 = 0
+  /// The unspent part of its deposits. It covers leases, but the owner can still withdraw it.
+  var deposit: Int128 = 0
+  /// Whether it has ever used a payment channel.
+  var hasChannel = false
   /// What it has paid, less refunds.
   var paid: Int128 = 0
   /// The part of that which went to leases.
@@ -17,10 +21,12 @@ struct Funds: Sendable {
 
   init(keys: Set<NodeID>) { self.keys = keys }
 
-  init(_ journal: Journal, keys: Set<NodeID>, mayBuy: Bool) {
+  init(_ journal: Journal, keys: Set<NodeID>, depositMicros: Int64, mayBuy: Bool) {
     let agreed = journal.agreed
     self.keys = keys
     self.mayBuy = mayBuy
+    deposit = Int128(depositMicros)
+    hasChannel = !journal.channels.channels.isEmpty
     isPaused = journal.creditPauses.sold > 0
     debt = Int128(journal.creditGiven)
     paid = Int128(max(0, agreed.received - agreed.paid))

@@ -16,8 +16,11 @@ struct Renter: Sendable {
 
   init(keys: Set<NodeID>) { funds = Funds(keys: keys) }
 
-  /// What counts against its limit. Early entry is free, but counts until the renter has paid for as much.
-  private var owed: Int128 { funds.debt + max(0, commitments.early - funds.paidForLeases) }
+  /// Early entry is free, but counts until the renter has paid for as much.
+  private var unearnedEarlyEntry: Int128 { max(0, commitments.early - funds.paidForLeases) }
+
+  /// What counts against its limit.
+  private var owed: Int128 { funds.debt + unearnedEarlyEntry - funds.deposit }
 
   /// The value of hours that it has kept off the market, beyond what it has paid.
   private func unpaidHours(withExits: Bool) -> Int128 {
@@ -59,7 +62,7 @@ struct Renter: Sendable {
 
   func status(_ policy: MoneyPolicy, budget: Int128) -> CreditStatus {
     // The renter does not count early entry, so it is told a limit that leaves it out.
-    let stated = max(0, limit(policy, budget: budget) - (owed - funds.debt))
+    let stated = max(0, limit(policy, budget: budget) - unearnedEarlyEntry)
     return CreditStatus(
       limitMicros: Int64(stated), admission: admission(policy, budget: budget),
       sells: allowance(policy, budget: budget) != .none, buys: funds.mayBuy)
@@ -83,13 +86,17 @@ struct Renter: Sendable {
       limit = max(promised, earned + strangerCredit(policy, budget: budget, withExits: true))
     }
     let spare = limit - owed - commitments.reserved
-    let earlyEntry = earlyEntry(spare: spare, policy.rules, now: now)
+    // A stranger can withdraw its deposit after the free time, so that comes out of the budget.
+    let spareForGifts =
+      isKnown || funds.deposit == 0 ? spare : min(spare, max(0, spare - funds.deposit) + max(0, budget))
+    let earlyEntry = earlyEntry(spare: spareForGifts, policy.rules, now: now)
 
     let wanted = owed + commitments.reserved + commitments.unreserved + earlyEntry.micros
     let isStranger = !isKnown && !commitments.items.isEmpty
     granted = isStranger ? max(0, min(wanted, limit) - earned) : 0
     let unpaidHours = isStranger ? unpaidHours(withExits: true) : 0
-    share = granted + unpaidHours
+    let beyondCredit = isStranger && funds.hasChannel ? max(0, owed + funds.deposit - earned - granted) : 0
+    share = granted + unpaidHours + beyondCredit
 
     var affected = commitments.due.union(commitments.changed)
     let wasRevoked = isRevoked

@@ -1,5 +1,7 @@
+import Channels
 import Invoicing
 import Leases
+import Market
 import NodeCrypto
 import Records
 import Settlement
@@ -14,6 +16,8 @@ public enum AccountEntry: Sendable {
   case charge(Charge)
   case waiver(Signed<Waiver>)
   case invoice(Signed<Invoice>)
+  case voucher(Signed<Voucher>)
+  case deposit(Signed<DepositReceipt>)
 
   /// Entries with the same key are versions of one document, and merge.
   var key: Digest {
@@ -23,6 +27,11 @@ public enum AccountEntry: Sendable {
     case .waiver(let signed): Blake2b.hash(Array("waiver".utf8) + signed.statement.trade.bytes + signed.signer.bytes)
     // By content, not by number: an invoice must never replace another one.
     case .invoice(let signed): Blake2b.hash(Array("invoice".utf8) + signed.bytes)
+    // One for each month, so that a later voucher does not change a closed month's statement.
+    case .voucher(let signed):
+      Blake2b.hash(
+        Array("voucher".utf8) + signed.statement.channel.id.bytes + Month(of: signed.statement.time).description.utf8)
+    case .deposit(let signed): Blake2b.hash(Array("deposit".utf8) + signed.statement.channel.bytes)
     }
   }
 
@@ -35,6 +44,8 @@ public enum AccountEntry: Sendable {
     case .charge(let charge): (charge.sale.terms.provider, charge.sale.terms.buyer)
     case .waiver(let signed): (signed.signer, signed.statement.renter)
     case .invoice(let signed): (signed.statement.seller.node, signed.statement.customer.node)
+    case .voucher(let signed): (signed.signer, signed.statement.provider)
+    case .deposit(let signed): (signed.signer, signed.statement.renter)
     }
   }
 
@@ -42,7 +53,7 @@ public enum AccountEntry: Sendable {
   var version: LedgerVersion {
     switch self {
     case .payment: .payments
-    case .charge, .waiver, .invoice: .wholeAccounts
+    case .charge, .waiver, .invoice, .voucher, .deposit: .wholeAccounts
     }
   }
 
@@ -53,6 +64,8 @@ public enum AccountEntry: Sendable {
     case .charge(let charge): charge.leaseBytes
     case .waiver(let signed): signed.wire.encoded()
     case .invoice(let signed): signed.bytes
+    case .voucher(let signed): signed.wire.encoded()
+    case .deposit(let signed): signed.wire.encoded()
     }
   }
 
@@ -64,13 +77,20 @@ public enum AccountEntry: Sendable {
     case (.charge(let known), .charge(let new)):
       return known.merged(with: new).map(AccountEntry.charge)
     case (.waiver(let known), .waiver(let new)):
-      guard known.statement.micros == new.statement.micros else {
-        return known.statement.micros < new.statement.micros ? other : nil
-      }
-      return comparedBytes.lexicographicallyPrecedes(other.comparedBytes) ? other : nil
+      return replacement(by: other, from: known.statement.micros, to: new.statement.micros)
+    case (.voucher(let known), .voucher(let new)):
+      return new.supersedes(known) ? other : nil
+    case (.deposit(let known), .deposit(let new)):
+      return replacement(by: other, from: known.statement.micros, to: new.statement.micros)
     default:
       return nil
     }
+  }
+
+  /// The other version if it is for more. The bytes decide between equal amounts, so that both nodes keep the same one.
+  private func replacement(by other: AccountEntry, from known: Int64, to new: Int64) -> AccountEntry? {
+    let isHigher = known == new ? comparedBytes.lexicographicallyPrecedes(other.comparedBytes) : known < new
+    return isHigher ? other : nil
   }
 
   /// Checks the signatures that a version which was checked before does not have.
@@ -83,6 +103,10 @@ public enum AccountEntry: Sendable {
       let seller = signed.statement.seller.node
       guard signed.signer == seller else { throw .signature(role: "seller", seller, purpose: .salesInvoice) }
       try signed.verifySignature(network: network)
+    case .voucher(let signed):
+      try signed.verifySignature(network: network)
+      try signed.statement.verifyWalletSignature()
+    case .deposit(let signed): try signed.verifySignature(network: network)
     }
   }
 
@@ -92,6 +116,10 @@ public enum AccountEntry: Sendable {
 
   var charge: Charge? {
     if case .charge(let charge) = self { charge } else { nil }
+  }
+
+  var voucher: Signed<Voucher>? {
+    if case .voucher(let signed) = self { signed } else { nil }
   }
 
   // MARK: Encoding
@@ -106,6 +134,8 @@ public enum AccountEntry: Sendable {
     case .charge(let charge): entry.charge = charge.wire
     case .waiver(let signed): entry.waiver = signed.wire
     case .invoice(let signed): entry.invoice = signed.wire
+    case .voucher(let signed): entry.voucher = signed.wire
+    case .deposit(let signed): entry.deposit = signed.wire
     }
     message.entries.append(entry)
   }
@@ -115,6 +145,8 @@ public enum AccountEntry: Sendable {
     case .charge(let charge)?: self = .charge(try Charge(wire: charge))
     case .waiver(let waiver)?: self = .waiver(try Signed(wire: waiver))
     case .invoice(let invoice)?: self = .invoice(try Signed(wire: invoice))
+    case .voucher(let voucher)?: self = .voucher(try Signed(wire: voucher))
+    case .deposit(let receipt)?: self = .deposit(try Signed(wire: receipt))
     case nil: throw .field("entry", value: "empty", allowed: "one of the known kinds")
     }
   }

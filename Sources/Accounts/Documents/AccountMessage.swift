@@ -1,3 +1,4 @@
+import Channels
 import NodeCrypto
 import Records
 import Settlement
@@ -19,6 +20,12 @@ public struct AccountMessage: Sendable {
   init(entries: [AccountEntry] = []) {
     for entry in entries { add(entry) }
   }
+
+  /// A message with nothing but vouchers, as a statement carries them.
+  public init(vouchers: [Signed<Voucher>]) { self.init(entries: vouchers.map(AccountEntry.voucher)) }
+
+  /// The vouchers among its entries, by ascending keys.
+  public var vouchers: [Signed<Voucher>] { sortedEntries.compactMap(\.voucher) }
 
   mutating func add(_ entry: AccountEntry) { entries[entry.key] = entry }
 

@@ -32,10 +32,14 @@ struct RunningTotals: Sendable {
 
   mutating func add(_ micros: Int64, to column: Posting.Column) { sums[column, default: 0] += Int128(micros) }
 
-  var balance: Balance {
-    func sum(_ column: Posting.Column) -> Int64 { Int64(jsonClamping: sums[column] ?? 0) }
+  /// The sums, with what channels have paid.
+  func balance(addingReceived received: Int128 = 0, paid: Int128 = 0) -> Balance {
+    func sum(_ column: Posting.Column, plus added: Int128 = 0) -> Int64 {
+      Int64(jsonClamping: sums[column, default: 0] + added)
+    }
     return Balance(
-      sold: sum(.sold), bought: sum(.bought), received: sum(.received), paid: sum(.paid), corrected: sum(.corrected))
+      sold: sum(.sold), bought: sum(.bought), received: sum(.received, plus: received), paid: sum(.paid, plus: paid),
+      corrected: sum(.corrected))
   }
 }
 

@@ -1,3 +1,4 @@
+import Channels
 import Invoicing
 import Leases
 import Market
@@ -34,6 +35,8 @@ public struct Journal: Sendable {
   public private(set) var payments: [Digest: SignedPayment] = [:]
   /// The invoices and credit notes of both owners, by their entries' keys. They change no balance.
   public private(set) var invoices: [Digest: Invoice] = [:]
+  /// The payment channels in both directions.
+  public internal(set) var channels = ChannelBook()
   /// How the other node has behaved.
   public private(set) var conduct = Conduct()
 
@@ -61,9 +64,11 @@ public struct Journal: Sendable {
   // MARK: Balances
 
   /// What both have signed.
-  public var agreed: Balance { agreedTotals.balance }
+  public var agreed: Balance { agreedTotals.balance(addingReceived: channels.received, paid: channels.paid) }
+  /// The payments by hand that this node has confirmed, in micro-units.
+  var receivedByHand: Int64 { agreedTotals.balance().received }
   /// What only one has signed, without the claims that are settled or waived.
-  public var claimed: Balance { claimedTotals.balance }
+  public var claimed: Balance { claimedTotals.balance() }
   /// What this node's open leases with the other node will still cost it.
   public var bookedMicros: Int64 { Int64(jsonClamping: bookedTotal) }
 
@@ -81,6 +86,13 @@ public struct Journal: Sendable {
   public func claim(for charge: Charge) -> Int64 {
     max(0, unwaivedClaim(for: charge) - settled[charge.sale.trade, default: 0])
   }
+
+  /// What this node claims for the leases that it has sold and that are not over.
+  var claimsOfRunningSales: Int64 {
+    unsigned.compactMap { charges[$0] }.filter { isSold($0) && !isOver($0) }.sum(claim(for:))
+  }
+
+  private func isOver(_ charge: Charge) -> Bool { charge.record.hasEnd || charge.sale.terms.end <= clock }
 
   func unwaivedClaim(for charge: Charge) -> Int64 {
     max(0, charge.billedMicros - charge.agreedMicros - waived[charge.sale.trade, default: 0])
@@ -110,6 +122,10 @@ public struct Journal: Sendable {
       if latestCorrection != nil { settleClaims() }
     case .invoice(let signed):
       invoices[entry.key] = signed.statement
+    case .voucher(let signed):
+      channels.post(signed, isIncoming: !ownKeys.contains(signed.signer))
+    case .deposit(let signed):
+      channels.post(signed.statement)
     }
   }
 
@@ -171,8 +187,7 @@ public struct Journal: Sendable {
     let claim = claim(for: charge)
     apply(Posting(column: isSold ? .sold : .bought, isAgreed: true, micros: charge.agreedMicros), sign: sign)
     apply(Posting(column: isSold ? .sold : .bought, isAgreed: false, micros: claim), sign: sign)
-    let isOver = charge.record.hasEnd || charge.sale.terms.end <= clock
-    guard isOver else {
+    guard isOver(charge) else {
       if !isSold { bookedTotal += Int128(sign) * Int128(charge.sale.terms.total.micros - charge.billedMicros) }
       if charge.record.isPaused, charge.record.reading?.pause?.reason == .credit {
         if isSold { creditPauses.sold += Int(sign) } else { creditPauses.bought += Int(sign) }

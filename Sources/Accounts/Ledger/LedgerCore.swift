@@ -58,6 +58,7 @@ public struct LedgerCore: Sendable {
     for (bid, purpose) in extensions { extensionExpiries.set(bid, to: purpose.expiry) }
 
     accounts.restore = stored.restore
+    accounts.wallets.statuses = stored.channels
     accounts.load(stored.accounts, now: now)
     let inFeeds = Set(trades.map(\.sale.trade))
     let recovered = stored.accounts.flatMap(\.sortedEntries).compactMap(\.charge)
@@ -114,6 +115,10 @@ public struct LedgerCore: Sendable {
     case .history(let formerKeys, let isFeedPartial):
       accounts.isFeedPartial = isFeedPartial
       if formerKeys != Array(accounts.ownKeys.dropFirst()) { accounts.setFormerKeys(formerKeys) }
+    case .wallet(let report):
+      post(.wallet(report), now: now, into: &effects)
+    case .walletsClosed:
+      accounts.wallets.reports = [:]
     case .restored:
       let backupTime = min(accounts.latestKnownTime, accounts.restore?.backupTime ?? now)
       let restore = Restore(time: now, backupTime: backupTime)
@@ -132,7 +137,8 @@ public struct LedgerCore: Sendable {
 
   /// The nodes with which this one has to be connected, the most important first.
   public var wantedPeers: [NodeID] {
-    Set(leases.counterparties).union(ungreeted.keys).sorted() + leases.uninformed + accounts.callees
+    let parties = Set(leases.counterparties).union(ungreeted.keys).union(accounts.wallets.awaitedProviders)
+    return parties.sorted() + leases.uninformed + accounts.callees
   }
 
   private mutating func didWrite(_ token: WriteToken, now: Timestamp, into effects: inout [LedgerEffect]) {
@@ -217,6 +223,7 @@ public struct LedgerCore: Sendable {
       case .send(let message, let node): effects.append(.send(.account(message.encoded()), to: node))
       case .refuse(let node, let error): effects.append(.refuse(node, error))
       case .limits(let limits): effects.append(.limits(limits))
+      case .depositAnnounced: effects.append(.depositAnnounced)
       case .recovered(let charge): recovered.append(charge)
       case .termStated(let term, let node): events.append(.termStated(term, by: node))
       case .cover(let trade): covered.append(trade)

@@ -1,3 +1,4 @@
+import Channels
 import Gossip
 import Leases
 import Market
@@ -35,6 +36,10 @@ public enum LedgerEvent: Sendable {
   case handedOver(from: NodeID, to: NodeID)
   /// The feeds say which keys this node had before, and whether its own feed lacks its beginning.
   case history(formerKeys: [NodeID], isFeedPartial: Bool)
+  /// A wallet has started, or has read the chain.
+  case wallet(WalletReport)
+  /// The wallets have stopped, because the chain in the settings has changed.
+  case walletsClosed
   /// The store has turned out to be a backup, a copy or empty.
   case restored
   /// ``LedgerCore/nextWake`` has come.
@@ -59,6 +64,8 @@ public enum LedgerEffect: Sendable {
   case sold(Sale)
   /// Publish that both parties have signed a lease as the provider's failure. After a restart it is repeated.
   case publish(BrokenLease)
+  /// A renter has announced a deposit. Have the wallet read the chain.
+  case depositAnnounced
   /// Trade within these limits.
   case limits(CreditLimits)
 }

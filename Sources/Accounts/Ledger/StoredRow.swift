@@ -1,3 +1,4 @@
+import Channels
 import Gossip
 import Leases
 import Market
@@ -22,6 +23,8 @@ public struct StoredRow: Hashable, Sendable {
     case extendingBid
     /// A signed profile of a trade's provider, by the trade and an index. The profile at the trade has the index 0.
     case profile
+    /// A `ChannelStatus`, by its channel.
+    case channel
   }
 
   /// What it holds.
@@ -56,6 +59,8 @@ public struct StoredRow: Hashable, Sendable {
     self.init(.profile, key: trade.bytes + [UInt8(index)], bytes: signed?.bulletin.bytes)
   }
 
+  init(_ status: ChannelStatus) { self.init(.channel, key: status.id.bytes, bytes: status.encoded()) }
+
   init(_ bid: OrderID, purpose: BidExtension) {
     var note = WireLedgerNote()
     note.timeMs = purpose.expiry.wire
@@ -79,6 +84,7 @@ struct StoredLedger {
   private(set) var restore: Restore?
   private(set) var recoveries: [(node: NodeID, stage: Recovery.Stage, restoreTime: Timestamp)] = []
   private(set) var extensions: [OrderID: BidExtension] = [:]
+  private(set) var channels: [ChannelID: ChannelStatus] = [:]
   private var indexedProfiles: [TradeID: [(index: UInt8, signed: SignedProfile)]] = [:]
   /// Why rows could not be read.
   private(set) var faults: [DocumentError] = []
@@ -119,6 +125,9 @@ struct StoredLedger {
       }
       let trade: TradeID = try Field.identifier(row.key.dropLast(), "trade")
       indexedProfiles[trade, default: []].append((row.key.last ?? 0, signed))
+    case .channel:
+      let status = try ChannelStatus(decoding: bytes)
+      channels[status.id] = status
     case .extendingBid:
       let note = try WireLedgerNote(canonical: bytes)
       let lease: TradeID? = note.lease.isEmpty ? nil : try Field.identifier(note.lease, "lease")

@@ -1,3 +1,6 @@
+import Channels
+import EVM
+
 /// Why money that is sent to a payment method's address would be lost.
 ///
 /// A node checks its own settings and the bills that it shows. It does not check the messages of other nodes, because
@@ -9,8 +12,23 @@ public enum AddressFault: Hashable, Sendable, CustomStringConvertible {
   case invalidContract
   /// The payee is the token's own contract.
   case contractAsPayee
+  /// The payee is the contract that holds the channels, which cannot return a plain transfer.
+  case escrowAsPayee
   /// The payee is the zero address, which nobody owns.
   case zeroAddress
+
+  /// What is wrong with sending a token to an address; nil if nothing is known to be.
+  public init?(sendingTo payee: EVMAddress, token: EVMAddress) {
+    if payee == token {
+      self = .contractAsPayee
+    } else if payee == Escrow.address || payee == Escrow.collector {
+      self = .escrowAsPayee
+    } else if payee.isZero {
+      self = .zeroAddress
+    } else {
+      return nil
+    }
+  }
 
   /// What is wrong, for people.
   public var description: String {
@@ -18,6 +36,7 @@ public enum AddressFault: Hashable, Sendable, CustomStringConvertible {
     case .invalidAddress: "the address fails its checksum"
     case .invalidContract: "the token's contract fails its checksum"
     case .contractAsPayee: "the address is the token's own contract"
+    case .escrowAsPayee: "the address is the contract that holds the channels"
     case .zeroAddress: "the address is the zero address"
     }
   }
@@ -30,10 +49,9 @@ extension PaymentMethod {
     case .bitcoin:
       return BitcoinAddress.isValid(address) ? nil : .invalidAddress
     case .token:
-      if !EVMAddress.isValid(address) { return .invalidAddress }
-      if !EVMAddress.isValid(contract) { return .invalidContract }
-      if address.lowercased() == contract.lowercased() { return .contractAsPayee }
-      return address.dropFirst(2).allSatisfy { $0 == "0" } ? .zeroAddress : nil
+      guard let payee = EVMAddress(address) else { return .invalidAddress }
+      guard let token = EVMAddress(contract) else { return .invalidContract }
+      return AddressFault(sendingTo: payee, token: token)
     case .lightning, .bank, .other:
       return nil
     }

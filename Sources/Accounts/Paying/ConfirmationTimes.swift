@@ -23,7 +23,7 @@ public struct ConfirmationTimes: Hashable, Sendable, Codable {
   /// - Complexity: O(accounts).
   public mutating func update(from core: AccountCore, now: Timestamp) {
     for (payer, account) in core.accounts {
-      let received = account.journal.agreed.received
+      let received = account.journal.receivedByHand
       guard received > 0, entries[payer.hex]?.receivedMicros != received else { continue }
       entries[payer.hex] = Entry(receivedMicros: received, sinceMs: now.milliseconds)
     }
@@ -31,7 +31,7 @@ public struct ConfirmationTimes: Hashable, Sendable, Codable {
 
   /// When the total of a payer's journal was first seen; nil if it has changed since the last update.
   func time(of payer: NodeID, _ journal: Journal) -> Timestamp? {
-    guard let entry = entries[payer.hex], entry.receivedMicros == journal.agreed.received else { return nil }
+    guard let entry = entries[payer.hex], entry.receivedMicros == journal.receivedByHand else { return nil }
     return Timestamp(milliseconds: entry.sinceMs)
   }
 }

@@ -28,6 +28,9 @@ struct Account: Sendable {
   /// Its number, with which token transfers are tagged; 0 without one.
   var number: Int64 = 0
   var recovery = Recovery()
+  var arrears = Arrears()
+  /// How much of the other node's deposits counted as cover when its credit was last reviewed, in micro-units.
+  var coverMicros: Int64 = 0
   /// When the other node last sent a message or the owner asked about it.
   var lastUse = Timestamp.zero
   /// When the other node is dialled next for a comparison.
@@ -52,10 +55,12 @@ struct Account: Sendable {
 
   var record: AccountRecord { replica.record }
 
-  /// Whether nothing ties this node to the other: no trade, no final payment, and no wish to pay it.
+  /// Whether nothing ties this node to the other: no trade, no final payment, no deposit, and no wish to pay it.
   var isStranger: Bool {
     let hasOwnClaim = record.waitingPayments.values.contains { journal.ownKeys.contains($0.author) }
-    return record.chargeCount == 0 && !record.hasAgreedPayment && !hasOwnClaim && !isWanted
+    let hasDeposit =
+      record.receiptCount > 0 || record.channels.values.contains { $0.salt.hasRenter(among: journal.ownKeys) }
+    return record.chargeCount == 0 && !record.hasAgreedPayment && !hasOwnClaim && !isWanted && !hasDeposit
   }
 
   // MARK: Changes

@@ -6,11 +6,13 @@ import Settlement
 
 /// What the owner asks of the accounts.
 extension AccountCore {
-  /// The owners with whom there is something to show: a lease, a payment, or a trade whose lease may be missing.
+  /// The owners with whom there is something to show: a lease, a payment, a deposit, or a trade whose lease may be missing.
   public var counterparties: [NodeID] {
     accounts.values.filter { account in
       let journal = account.journal
-      if !journal.payments.isEmpty || (account.isOpen && journal.charges.values.contains(where: \.isLease)) {
+      if !journal.payments.isEmpty || account.record.receiptCount > 0
+        || (account.isOpen && journal.charges.values.contains(where: \.isLease))
+      {
         return true
       }
       return !account.isStranger && doubt(about: account) != nil

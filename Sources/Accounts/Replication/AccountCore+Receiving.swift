@@ -51,9 +51,9 @@ extension AccountCore {
       account.add(signed)
     }
     if message.isOpen { account.open() }
-    // Other entries refer to charges.
-    let entries = message.sortedEntries
-    for entry in entries.filter({ $0.charge != nil }) + entries.filter({ $0.charge == nil }) {
+    // Other entries refer to charges, and receipts to vouchers.
+    func stage(_ entry: AccountEntry) -> Int { entry.charge != nil ? 0 : entry.voucher != nil ? 1 : 2 }
+    for entry in message.sortedEntries.sorted(by: { stage($0) < stage($1) }) {
       let known = account.record[entry.key]
       guard known == nil || known?.merged(with: entry) != nil else { continue }
       // The feeds may not have shown yet that one of its keys belongs to one of the two owners.
@@ -84,6 +84,10 @@ extension AccountCore {
     case .invoice(let signed):
       try checkCurrency(signed.statement.currency)
       return ownKeys.contains(signed.statement.seller.node) || acceptsInvoice(signed, in: account.record, now: now)
+    case .voucher(let signed):
+      return accepts(signed, isNew: isNew, in: account, now: now)
+    case .deposit(let signed):
+      return accepts(signed, in: account)
     case .payment(let signed):
       let payment = signed.payment
       try checkCurrency(payment.currency)

@@ -14,6 +14,9 @@ extension AccountCore {
       accounts[node]?.open(isStored: true)
       if let charge = entry.charge { absorb(charge, now: now) } else { accounts[node]?.absorb(entry) }
     }
+    for (node, account) in accounts.sorted(by: { $0.key < $1.key }) where !account.record.channels.isEmpty {
+      noteVouchers(among: account.record.entries, in: node, now: now)
+    }
     // The latest conditions keep a number that has been given twice.
     let conditions = messages.flatMap(\.conditions.values)
       .sorted {

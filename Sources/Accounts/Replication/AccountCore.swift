@@ -28,6 +28,7 @@ public struct AccountCore: Sendable {
   /// By the other owner's present key. For look-up, or to be sorted.
   var accounts: [NodeID: Account] = [:]
   var credit = CreditCore()
+  var wallets = WalletFacts()
   var restore: Restore?
   /// Whether the own feed lacks its beginning, and with it the oldest trades.
   var isFeedPartial = false
@@ -55,7 +56,7 @@ public struct AccountCore: Sendable {
     switch event {
     case .policy(let new):
       policy = new
-      for node in accounts.keys.sorted() { noteFunds(of: node) }
+      for node in accounts.keys.sorted() { noteFunds(of: node, now: now) }
       credit.apply(new, presentKey: { [successors] in successors[$0] ?? $0 }, now: now, into: &effects)
       for node in accounts.keys.sorted() { proceed(node, now: now, into: &effects) }
     case .charged(let charge):
@@ -78,6 +79,7 @@ public struct AccountCore: Sendable {
         noteCharge(charge.sale.trade, of: node)
         effects.append(.recovered(charge))
       }
+      if noteVouchers(among: entries, in: node, now: now) { effects.append(.depositAnnounced) }
       if !entries.isEmpty { reviewCredit(of: node, now: now, into: &effects) }
       proceed(node, now: now, into: &effects)
     case .received(let message, let node):
@@ -93,11 +95,14 @@ public struct AccountCore: Sendable {
     case .handedOver(let old, let new):
       // A later handover may have been followed first.
       handOver(from: old, to: presentKey(of: new), now: now, into: &effects)
+    case .wallet(let report):
+      take(report, now: now, into: &effects)
     case .timer:
       credit.expire(now: now, into: &effects)
       // The accounts that have waited longest get the free calls.
       for (_, node) in accounts.values.map({ ($0.nextCall, $0.node) }).sorted(by: <) {
         accounts[node]?.journal.advance(to: now)
+        if hasCoverChanged(with: node, now: now) { reviewCredit(of: node, now: now, into: &effects) }
         proceed(node, restating: false, now: now, into: &effects)
       }
     }
@@ -136,6 +141,7 @@ public struct AccountCore: Sendable {
     successors = successors.mapValues { $0 == old ? new : $0 }
     successors[old] = new
     calls[old] = nil
+    wallets.awaitedProviders.remove(old)
     ensureAccount(with: new)
     accounts[new]?.keys.insert(old)
     credit.rename(old, to: new)
@@ -148,6 +154,7 @@ public struct AccountCore: Sendable {
         accounts[new]?.absorb(entry)
         if let charge = entry.charge { noteCharge(charge.sale.trade, of: new) }
       }
+      noteVouchers(among: former.record.entries, in: new, now: now)
     }
     accounts[new]?.compareAgain()
     reviewCredit(of: new, now: now, into: &effects)
@@ -184,16 +191,17 @@ public struct AccountCore: Sendable {
     credit.note(charge, of: node)
   }
 
-  private mutating func noteFunds(of node: NodeID) {
+  private mutating func noteFunds(of node: NodeID, now: Timestamp) {
+    updateCover(of: node, now: now)
     guard let account = accounts[node] else { return }
     let limit = account.record.conditions[node]?.statement.limitMicros ?? .max
     let journal = account.journal
-    let mayBuy = journal.creditTaken < max(1, limit) && journal.creditPauses.bought == 0
-    credit.note(Funds(journal, keys: account.keys, mayBuy: mayBuy), of: node)
+    let mayBuy = journal.creditTaken - depositMicros(with: node) < max(1, limit) && journal.creditPauses.bought == 0
+    credit.note(Funds(journal, keys: account.keys, depositMicros: account.coverMicros, mayBuy: mayBuy), of: node)
   }
 
   mutating func reviewCredit(of node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
-    noteFunds(of: node)
+    noteFunds(of: node, now: now)
     credit.review(node, now: now, into: &effects)
   }
 
@@ -204,6 +212,8 @@ public struct AccountCore: Sendable {
     // Taken out, so that changing it copies none of its history.
     guard var account = accounts.removeValue(forKey: node) else { return }
     defer { accounts[node] = account }
+    signChannelEntries(in: &account, now: now)
+    noteAwaitedReceipts(in: account)
     if restating { stateConditions(in: &account, now: now) }
     if let write = account.takeWrite(own: own) {
       effects.append(.write(write.rows, of: node, revision: write.revision))

@@ -1,3 +1,4 @@
+import Channels
 import Leases
 import NodeCore
 import NodeCrypto
@@ -21,6 +22,8 @@ enum AccountEvent: Sendable {
   case met(NodeID, LedgerVersion)
   /// The feeds say that a key has taken over from another.
   case handedOver(from: NodeID, to: NodeID)
+  /// A wallet has started, or has read the chain.
+  case wallet(WalletReport)
   /// Time has passed; due every few seconds.
   case timer
 }
@@ -41,6 +44,8 @@ enum AccountEffect: Sendable {
   case termStated(EarlyEndTerm, by: NodeID)
   /// The cover of a sold lease has changed.
   case cover(TradeID)
+  /// A renter has announced a deposit.
+  case depositAnnounced
   /// With whom the node may trade has changed.
   case limits(CreditLimits)
 }

@@ -1,3 +1,4 @@
+import Channels
 import Invoicing
 import NodeCrypto
 import Records
@@ -35,6 +36,10 @@ struct AccountRecord: Sendable {
   private(set) var invoices: [Invoice] = []
   /// The size of those documents, by the key that has signed them.
   private(set) var invoiceBytes: [NodeID: Int] = [:]
+  /// The channels for which there are vouchers.
+  private(set) var channels: [ChannelID: Channel] = [:]
+  private(set) var voucherCount = 0
+  private(set) var receiptCount = 0
   private(set) var chargeCount = 0
   private(set) var correctionCount = 0
   private(set) var hasAgreedPayment = false
@@ -68,6 +73,11 @@ struct AccountRecord: Sendable {
     groups[key.bytes[0], default: [:]][key] = merged
     changedGroups.insert(key.bytes[0])
     if known == nil, merged.charge != nil { chargeCount += 1 }
+    if known == nil, let channel = merged.voucher?.statement.channel {
+      channels[channel.id] = channel
+      voucherCount += 1
+    }
+    if known == nil, case .deposit = merged { receiptCount += 1 }
     if case .invoice(let signed) = merged {
       invoices.append(signed.statement)
       invoiceBytes[signed.signer, default: 0] += signed.bytes.count

@@ -53,6 +53,8 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var delivery: DeliveryOutlook?
     /// What is open with the provider, and the credit that it gives.
     public var account: AccountDocument?
+    /// What the wallet would lock for all pieces from the provider; nil if it cannot pay the provider by deposit.
+    public var deposit: DepositDocument?
     /// How long the provider holds these hours if they are not covered; nil when they start before that.
     public var coverWithinMs: Int64?
     /// The offer's class.

@@ -18,6 +18,8 @@ public enum Command: Hashable, Sendable {
   case standing(StandingLine)
   /// A line about money.
   case money(MoneyCommand)
+  /// A line about the wallet.
+  case wallet(WalletCommand)
   /// A line about invoices.
   case invoices(InvoicesCommand)
   /// A line that shows the state of the node or the network.

@@ -59,6 +59,9 @@ extension DocumentText {
     let account = history.account
     var lines =
       [balance(account), "It may owe you \(money(account.limitMicros))."] + credit(account) + [conduct(account), ""]
+    if let deposit = account.depositMicros, deposit > 0 {
+      lines.insert("A deposit of \(money(deposit)) covers further leases.", at: 1)
+    }
     if let doubt = account.doubt { lines.insert(style("Caution: \(doubt).", .yellow), at: 1) }
     lines += history.lines.map(line)
     if account.claimed.soldMicros > 0 { lines.append("To give up what is claimed: waive \(Self.short(account.node))") }
@@ -74,6 +77,7 @@ extension DocumentText {
     "\(time.short(milliseconds: line.timeMs))  \(line.kind) \(style(Self.short(line.id), .cyan))  \(money(line.amountMicros))  "
       + "\(style(line.state, line.state == "agreed" ? .green : .yellow))\n  \(style(line.text, .dim))"
       + warningLines(line.warnings).map { "\n  " + $0 }.joined()
+      + (line.claims ?? []).map { "\n  " + transaction($0).replacing("\n", with: "\n  ") }.joined()
   }
 
   /// Who owes whom, in a sentence.
@@ -145,7 +149,7 @@ extension DocumentText {
   }
 
   /// A QR code with two rows in a line. The blocks are the light parts, as `qrencode -t UTF8` has them.
-  private func code(_ rows: [String]) -> [String] {
+  func code(_ rows: [String]) -> [String] {
     guard !rows.isEmpty else { return [] }
     let (margin, dark) = (4, rows.map { $0.map { $0 == "1" } })
     func bit(_ x: Int, _ y: Int) -> Int {
@@ -208,7 +212,7 @@ extension DocumentText {
       ? "\(what) unless its renter pays" : "\(what) unless you pay: pay \(Self.short(lease.counterparty))"
   }
 
-  private func cell(_ micros: Int64, _ style: TextStyle = .plain) -> TextTable.Cell {
+  func cell(_ micros: Int64, _ style: TextStyle = .plain) -> TextTable.Cell {
     .init(Decimal.format(micros: micros), micros == 0 ? .dim : style)
   }
 }

@@ -28,6 +28,10 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var leasesAccused: Int
   /// What this node's open leases with it will still cost.
   public var bookedMicros: Int64?
+  /// The unspent deposits in channels with it that count as cover; nil without a channel.
+  public var depositMicros: Int64?
+  /// The part of the paid and received money that vouchers have moved; nil without a channel.
+  public var voucherMicros: Int64?
   /// Why the balance may be incomplete after a restore, for people; nil when it is complete.
   public var doubt: String?
   /// How many invoices and credit notes the two nodes have issued to each other.
@@ -121,7 +125,7 @@ public struct AccountHistoryDocument: Codable, Hashable, Sendable {
 public struct AccountLineDocument: Codable, Hashable, Sendable {
   /// The lease's id, or the payment's.
   public var id: String
-  /// `lease`, `payment`, `refund` or `correction`.
+  /// `lease`, `payment`, `voucher`, `refund` or `correction`.
   public var kind: String
   /// `agreed`, `claimed` or `declined`.
   public var state: String
@@ -137,6 +141,8 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   public var warnings: [String]?
   /// What is unpaid of an agreed lease. Payments settle the oldest leases first.
   public var unpaidMicros: Int64?
+  /// The transactions in which this node has redeemed the vouchers of the line.
+  public var claims: [TransactionDocument]?
 
   /// One with the fields that are always there.
   public init(id: String, kind: String, state: String, timeMs: Int64, amountMicros: Int64, text: String) {

@@ -11,8 +11,8 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
 
   /// The name and version of the document's format.
   public static let name = "p2pnode-invoice-v1"
-  /// The name of the same format when a line has a tax rate of its own, which the first release cannot verify.
-  public static let nameWithLineRates = "p2pnode-invoice-v2"
+  /// The name of the same format when a line is a voucher or has its own tax rate. The first release cannot verify those.
+  public static let extendedName = "p2pnode-invoice-v2"
   /// Stands before each part of the document, which follows as JSON in Base64 at the end of a line.
   private static let mark = name + ":"
 
@@ -33,7 +33,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
       let format = (try? NodeJSON.decode(Head.self, from: bytes))?.format
-      guard format == name || format == nameWithLineRates else { return nil }
+      guard format == name || format == extendedName else { return nil }
       return (try NodeJSON.decode(from: bytes), true)
     }
     guard bytes.starts(with: "month".utf8) || bytes.starts(with: "<!doctype".utf8) else { return nil }

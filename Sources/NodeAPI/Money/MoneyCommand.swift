@@ -28,7 +28,8 @@ public enum MoneyCommand: Hashable, Sendable {
 extension CommandTopic {
   /// Commands for accounts and payments.
   package static let money = CommandTopic([
-    AccountsDeclaration(), PayDeclaration(), PaidDeclaration(), ConfirmDeclaration(), DeclineDeclaration(),
+    WalletDeclaration(), AccountsDeclaration(), PayDeclaration(), PaidDeclaration(), ConfirmDeclaration(),
+    DeclineDeclaration(),
     CorrectDeclaration(), WaiveDeclaration(), AcceptDeclaration(), EarningsDeclaration(), InvoicesDeclaration(),
   ])
 }

@@ -52,6 +52,7 @@ extension DocumentText {
     case .timeUsed: parts.append("ending early costs the time used")
     case nil: break
     }
+    if let chain = terms.depositChain { parts.append("takes deposits on \(chain)") }
     if !terms.payments.isEmpty { parts.append("accepts " + terms.payments.joined(separator: ", ")) }
     return parts.joined(separator: "; ")
   }

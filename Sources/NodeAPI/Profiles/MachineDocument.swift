@@ -48,6 +48,8 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var earlyEnd: EarlyEnd?
   /// The kinds of payment that the provider accepts, as `pay` names them.
   public var payments: [String]
+  /// The chain on which it takes deposits; nil if it takes none.
+  public var depositChain: String?
 
   /// A provider's terms.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEnd?, payments: [String]) {

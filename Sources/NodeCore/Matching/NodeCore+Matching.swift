@@ -165,14 +165,16 @@ extension NodeCore {
 
   /// What a bid would get if this node placed it now. Places nothing.
   ///
-  /// - Parameter isApart: whether the pieces of a split bid may lie apart.
+  /// - Parameters:
+  ///   - isApart: whether the pieces of a split bid may lie apart.
+  ///   - skipped: providers whose offers are left out.
   /// - Complexity: that of ``OrderBook/quote(_:context:)`` and O(feeds).
-  public func quote(_ bid: Bid, isApart: Bool = false, now: Timestamp) -> Quote {
+  public func quote(_ bid: Bid, isApart: Bool = false, skipping skipped: Set<NodeID> = [], now: Timestamp) -> Quote {
     let head = gossip.feeds.head(of: own)
     let time = max(now, head.time)
     let position = OperationPosition(author: own, time: time, sequence: head.sequence + 1, index: 0)
     let order = Order(id: position.orderID(network: genesis.networkID), priority: position.priority, body: .bid(bid))
-    let stale = staleOwners(now: now).union(creditLimits.providers)
+    let stale = staleOwners(now: now).union(creditLimits.providers).union(skipped)
     var excluded = duties.sent.windows.orders
     while true {
       var context = context(at: time, staleOwners: stale, excluding: excluded)

@@ -13,6 +13,8 @@ public struct OfferPolicy: Hashable, Sendable {
     public static let maximumOpenGPUs = "offers.maximum_open_gpus"
     /// What idle work earns.
     public static let idleEarnings = "idle.earns"
+    /// How many GPUs the machine has.
+    public static let worker = "worker"
   }
 
   /// Whether new offers are taken; open ones stay.

@@ -17,6 +17,14 @@ extension NodeCore {
   /// The key to which `key`'s feed was handed over, and when; nil if it was not.
   public func successor(of key: NodeID) -> (key: NodeID, time: Timestamp)? { exchange.successors[key] }
 
+  /// A key and those that took over from it, the oldest first. Strangers can hand over in a circle, so no key repeats.
+  public func succession(from first: NodeID) -> [NodeID] {
+    var keys = [first]
+    var seen: Set = [first]
+    while let next = keys.last.flatMap(successor(of:))?.key, seen.insert(next).inserted { keys.append(next) }
+    return keys
+  }
+
   /// The keys from which `key` took over, the newest first.
   public func predecessors(of key: NodeID) -> [NodeID] { Array(exchange.predecessors.names(of: key).dropFirst()) }
 

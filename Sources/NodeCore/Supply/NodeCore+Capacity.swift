@@ -37,7 +37,7 @@ extension NodeCore {
     guard promised > installed else { return nil }
     let name = genesis.gpuClass(at: offer.gpuClass).id
     return PolicyViolation(
-      rule: "worker",
+      rule: OfferPolicy.Rule.worker,
       value: "\(offer.gpus) \(name)"
         + (promised > Int64(offer.gpus) ? ", \(promised) with what is promised already," : ""),
       allowed: installed == 0

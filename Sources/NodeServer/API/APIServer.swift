@@ -18,6 +18,8 @@ struct APIServer: Sendable {
   let leases: (any LeaseDesk)?
   /// The same for its accounts.
   var ledger: LedgerRuntime?
+  /// The same for its wallet.
+  var wallet: WalletRuntime?
   let standing: StandingRuntime
   let requestStop: @Sendable () -> Void
   var spotIndex: SpotIndexSource { standing.spotIndex }
@@ -54,6 +56,7 @@ struct APIServer: Sendable {
       addMoneyRoutes(api, ledger)
       addInvoiceRoutes(api, ledger)
     }
+    if let wallet { addWalletRoutes(api, wallet) }
     addQuoteRoutes(api)
     addMarketDataRoutes(api)
     addRecordRoutes(api)

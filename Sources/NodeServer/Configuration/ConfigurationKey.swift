@@ -146,8 +146,8 @@ extension ConfigurationKey {
     [
       listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat,
       notify, acceptOffers, minimumPrice, maximumOpenGPUs,
-    ] + Attribute.allCases.map(attribute) + ProfileSettings.keys + MoneySettings.keys + StandingSettings.keys
-    + RelayLimits.keys
+    ] + Attribute.allCases.map(attribute) + ProfileSettings.keys + MoneySettings.keys + WalletSettings.keys
+    + StandingSettings.keys + RelayLimits.keys
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.

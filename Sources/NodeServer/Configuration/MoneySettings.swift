@@ -45,13 +45,13 @@ extension MoneySettings {
     confirmCommand = try layers.value(Self.confirm) { $0 }
   }
 
-  private static func amount(_ text: String) -> Int64? {
+  static func amount(_ text: String) -> Int64? {
     Decimal.parse(text).flatMap { (0...Payment.amounts.upperBound).contains($0) ? $0 : nil }
   }
 
   // MARK: Keys
 
-  private static let anAmount = "0 to 1000000000 in the market's currency, such as 12.50"
+  static let anAmount = "0 to 1000000000 in the market's currency, such as 12.50"
   private static let someNodes = "a list of node ids, 64 hexadecimal digits each"
   /// How many strangers can use their full credit at a time, unless the owner sets a budget.
   private static let strangersPerBudget: Int64 = 25

@@ -29,6 +29,8 @@ package struct NodeSettings: Equatable, Sendable {
   var notifyCommand: String?
   var offers = OfferPolicy()
   var money = MoneySettings()
+  /// Nil without a chain.
+  var wallet: WalletSettings?
   var profile = ProfileSettings()
   var standing = StandingSettings()
   var relay = RelayLimits()
@@ -49,6 +51,7 @@ package struct NodeSettings: Equatable, Sendable {
     notifyCommand = try layers.value(.notify) { $0.allSatisfy(\.isWhitespace) ? nil : $0 }
     money = try MoneySettings(layers, genesis: genesis)
     money.policy.hasWorker = worker != nil
+    wallet = try WalletSettings(layers, genesis: genesis)
     profile = try ProfileSettings(layers, genesis: genesis, hasWorker: worker != nil)
     standing = try StandingSettings(layers, genesis: genesis)
     relay = try RelayLimits(layers)

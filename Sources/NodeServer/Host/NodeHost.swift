@@ -123,6 +123,8 @@ package struct NodeHost {
       node: runtime, transport: transport, listening: listening, settings: settings, directory: options.directory,
       logger: logger)
     await runtime.onQueue { runtime.relays = relays }
+    let wallet = try WalletRuntime(
+      ledger: leases.ledger, settings: settings.wallet, directory: options.directory, logger: logger)
     let notices = NoticeRuntime(
       leases: leases, command: settings.notifyCommand, directory: options.directory, logger: logger)
     let operations = NodeOperations(
@@ -134,15 +136,14 @@ package struct NodeHost {
       leases: leases, source: options.source, settings: settings, directory: options.directory)
     await standing.imposePolicy()
     let reloader = ConfigurationReloader(
-      source: options.source, settings: settings, runtime: runtime, standing: standing, operations: operations,
-      log: log,
-      hangups: hangups, terminalIsGone: stop.pull)
+      source: options.source, settings: settings, runtime: runtime, standing: standing, wallet: wallet,
+      operations: operations, log: log, hangups: hangups, terminalIsGone: stop.pull)
     let events = EventHub(runtime: runtime, status: status, leases: leases)
     operations.observe(events)
     let api = APIServer(
       runtime: runtime, status: status, events: events, keyedOrders: KeyedOrders(runtime: runtime),
       tokens: try TokenBook(runtime: runtime, directory: options.directory.path), leases: leases,
-      ledger: leases.ledger, standing: standing, requestStop: stop.pull)
+      ledger: leases.ledger, wallet: wallet, standing: standing, requestStop: stop.pull)
     let node = NodeService(
       runtime: runtime, transport: transport, port: listening.port, known: known, events: events)
     let announcements = Announcements()
@@ -161,6 +162,7 @@ package struct NodeHost {
             .init(service: leases, successTerminationBehavior: .ignore),
             .init(service: try leases.streamSocket(of: options.directory), successTerminationBehavior: .ignore),
             .init(service: leases.ledger, successTerminationBehavior: .ignore),
+            .init(service: wallet, successTerminationBehavior: .ignore),
             .init(service: relays, successTerminationBehavior: .ignore),
             .init(service: standing, successTerminationBehavior: .ignore),
             .init(service: notices, successTerminationBehavior: .ignore),
@@ -258,7 +260,7 @@ package struct NodeHost {
     return NodeConfiguration(
       genesis: genesis, identity: identity, agent: "p2pnode \(Version.current)", listenPort: 0,
       advertisedHost: settings.advertise ?? addresses.own?.host, bootstrap: bootstrap,
-      seed: Sodium.randomBytes(count: 8).reduce(0) { $0 << 8 | UInt64($1) }, keepsHistory: settings.keepsHistory,
+      seed: Sodium.randomNumber(), keepsHistory: settings.keepsHistory,
       store: store)
   }
 

@@ -130,6 +130,7 @@ final class LeaseRuntime: @unchecked Sendable {
 
   /// Updates the machines and terms in this node's profile, if they have changed.
   func publishListing() {
+    listing.deposits = ledger.depositTerms
     guard let strangers = ledger.strangerAllowance,
       let change = listing.takeChange(machine: machine, policy: ledger.settings.policy, strangers: strangers)
     else { return }

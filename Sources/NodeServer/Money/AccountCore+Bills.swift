@@ -1,5 +1,4 @@
 import Accounts
-import CQREncode
 import Market
 import NodeAPI
 import NodeCrypto
@@ -39,7 +38,7 @@ extension AccountCore {
       bill.formerDestination = last.destination
     } else {
       bill.link = payment.link
-      bill.code = payment.codeText.flatMap(Self.qrCode)
+      bill.code = payment.codeText.flatMap(QRCode.rows(of:))
     }
     return bill
   }
@@ -123,16 +122,5 @@ extension AccountCore {
           + "\(currency), and in at most \(Rate.longestSource) bytes where that is from, as in: rate 1.08 from ECB")
     }
     return rate
-  }
-
-  /// The rows of a QR code, at the level of error correction that EPC069-12 demands.
-  private static func qrCode(_ text: String) -> [String]? {
-    guard let code = QRcode_encodeString8bit(text, 0, QR_ECLEVEL_M) else { return nil }
-    defer { QRcode_free(code) }
-    let width = Int(code.pointee.width)
-    let modules: [Character] = UnsafeBufferPointer(start: code.pointee.data, count: width * width).map {
-      $0 & 1 == 1 ? "1" : "0"
-    }
-    return (0..<width).map { String(modules.dropFirst($0 * width).prefix(width)) }
   }
 }

@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import Leases
 import Market
 import NodeAPI
@@ -36,6 +37,10 @@ extension AccountCore {
       buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
       leasesAccused: journal.conduct.accused)
     document.bookedMicros = journal.bookedMicros
+    if !journal.channels.channels.isEmpty {
+      document.depositMicros = depositMicros(with: node) + coverMicros(of: node)
+      document.voucherMicros = journal.channels.voucherMicros
+    }
     document.invoiceCount = journal.invoices.count
     document.doubt = doubt(about: node)?.text(about: node)
     guard let stated = conditions(of: node) else { return document }
@@ -58,6 +63,7 @@ extension AccountCore {
     let lines =
       leases.flatMap { self.lines($0, in: journal, unpaid: unpaid[$0.sale.trade] ?? 0) }
       + journal.payments.values.map { line($0, now: now) }
+      + journal.channels.channels.values.flatMap(Self.lines(of:))
     return AccountHistoryDocument(
       account: document(of: node), lines: lines.sorted { ($0.timeMs, $0.id, $0.state) > ($1.timeMs, $1.id, $1.state) })
   }
@@ -74,6 +80,25 @@ extension AccountCore {
     claimed.amountMicros = sign * journal.claim(for: charge)
     claimed.text = "the renter has not signed this part"
     return claimed.amountMicros == 0 ? [agreed] : [agreed, claimed]
+  }
+
+  /// A line for each month in which a channel has paid, with the claims that have redeemed that month's vouchers.
+  private static func lines(of ledger: ChannelLedger) -> [AccountLineDocument] {
+    let chainID = ledger.channel.terms.asset.chainID
+    var total: Int64 = 0
+    return ledger.payments.map { payment in
+      let before = total
+      total += payment.micros
+      var line = AccountLineDocument(
+        id: payment.id.hex, kind: ChannelPayment.kind, state: "agreed",
+        timeMs: payment.voucher.statement.time.milliseconds,
+        amountMicros: ledger.isIncoming ? -payment.micros : payment.micros, text: payment.text)
+      let claims = (ledger.status?.claims ?? []).filter {
+        $0.totalMicros > before && $0.totalMicros - $0.addedMicros < total
+      }
+      line.claims = claims.isEmpty ? nil : claims.map { TransactionDocument($0, chainID: chainID) }
+      return line
+    }
   }
 
   func line(_ signed: SignedPayment, now: Timestamp) -> AccountLineDocument {

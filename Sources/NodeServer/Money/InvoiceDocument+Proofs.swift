@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import Foundation
 import Invoicing
 import Leases
@@ -30,9 +31,13 @@ extension InvoiceDocument {
       let journal = core.journal(of: other)
       let charges = journal.charges.values.filter { month.times.contains($0.time) && $0.record.proof != LeaseRecord() }
       let payments = journal.payments.values.filter { month.times.contains($0.payment.time) && $0.state == .agreed }
+      let vouchers = journal.channels.channels.values.flatMap(\.payments).filter {
+        month.times.contains($0.voucher.statement.time) && $0.provenMicros > 0
+      }
       let keys = Set(
         charges.flatMap { [$0.sale.terms.provider, $0.sale.terms.buyer] }
-          + payments.flatMap { [$0.payment.payer, $0.payment.payee] })
+          + payments.flatMap { [$0.payment.payer, $0.payment.payee] }
+          + vouchers.flatMap { [$0.voucher.signer, $0.voucher.statement.provider] })
       guard !keys.isEmpty else { continue }
       parties.append(
         InvoicePartyDocument(
@@ -44,6 +49,7 @@ extension InvoiceDocument {
         lines.append(try line(charge, receipt, taxBasisPoints: rates.leases[charge.sale.trade]))
       }
       lines += try payments.map { try line($0, taxBasisPoints: rates.corrections[$0.payment.key]) }
+      lines += try vouchers.map(line)
     }
     lines.sort { ($0.timeMs, $0.id) < ($1.timeMs, $1.id) }
     (grossMicros, taxMicros, paidMicros) = sums
@@ -86,6 +92,10 @@ extension InvoiceDocument {
     guard let proof = Data(base64Encoded: shown.proof) else { throw InvoiceError("the proof is not Base64") }
     let rate = shown.taxBasisPoints
     guard (0...10_000).contains(rate ?? 0) else { throw InvoiceError("the tax rate is not 0 to 100%") }
+    guard shown.kind != ChannelPayment.kind else {
+      let payment = try payment(of: shown, proof: proof, network: network)
+      return (try line(payment), payment.id.hex)
+    }
     guard let receipt = shown.receipt else {
       let signed = try SignedPayment(decoding: Array(proof))
       try signed.verify(network: network)
@@ -103,7 +113,8 @@ extension InvoiceDocument {
 
   /// The oldest format that can hold the lines.
   private var requiredFormat: String {
-    lines.contains { $0.taxBasisPoints != nil } ? InvoiceFormat.nameWithLineRates : InvoiceFormat.name
+    let isExtended = lines.contains { $0.taxBasisPoints != nil || $0.kind == ChannelPayment.kind }
+    return isExtended ? InvoiceFormat.extendedName : InvoiceFormat.name
   }
 
   private var sums: (Int64, Int64, Int64) {
@@ -146,7 +157,7 @@ extension InvoiceDocument {
     return line
   }
 
-  private func side(seller: NodeID, buyer: NodeID, currency: String) throws -> (
+  func side(seller: NodeID, buyer: NodeID, currency: String) throws -> (
     sign: Int64, other: String, seller: InvoicePartyDocument
   ) {
     guard currency == self.currency else { throw InvoiceError("it is in \(currency); allowed: \(self.currency)") }

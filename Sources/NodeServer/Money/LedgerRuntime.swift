@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import Dispatch
 import Gossip
 import Leases
@@ -24,6 +25,8 @@ final class LedgerRuntime: @unchecked Sendable {
   let queue = DispatchQueue(label: "p2pnode.ledger")
   /// Set once, before the first event.
   weak var leases: LeaseRuntime?
+  /// Set once, before the ledger starts.
+  weak var wallet: WalletRuntime?
   let logger: Logger
   private let isStoreCopied: Bool
 
@@ -32,6 +35,8 @@ final class LedgerRuntime: @unchecked Sendable {
   var service: ServiceLog
   private(set) var settings: MoneySettings
   let payments: PaymentTracker
+  /// The deposits that the node's profile offers to take.
+  private(set) var depositTerms: ChannelTerms?
   private var limits = CreditLimits()
   private var hasStarted = false
   private var hasNotedRestore = false
@@ -79,6 +84,7 @@ final class LedgerRuntime: @unchecked Sendable {
       leases?.supply.leasesRestored()
       hasStarted = true
       takeUpProfiles(of: nodeCore)
+      wallet?.start()
       return limits
     }
   }
@@ -101,6 +107,7 @@ final class LedgerRuntime: @unchecked Sendable {
       self.change { core, effects in
         for event in trades.flatMap(\.events) { core.handle(event, now: NodeRuntime.now, into: &effects) }
       }
+      self.wallet?.noteTrades(trades.map(\.sale))
       let unknown = trades.filter { $0.latestProfile == nil && $0.sale.terms.buyer == self.node.own }
       for provider in Set(unknown.map(\.sale.terms.provider)) { self.node.post(.fetchProfile(provider)) }
     }
@@ -117,6 +124,15 @@ final class LedgerRuntime: @unchecked Sendable {
       self.settings = settings
       self.settings.policy.hasWorker = hasWorker
       self.refreshPolicy()
+      self.leases?.publishListing()
+    }
+  }
+
+  /// Puts the deposits that the wallet takes into the node's profile.
+  func publishDepositTerms(_ terms: ChannelTerms?) {
+    queue.async {
+      guard terms != self.depositTerms else { return }
+      self.depositTerms = terms
       self.leases?.publishListing()
     }
   }
@@ -179,6 +195,7 @@ final class LedgerRuntime: @unchecked Sendable {
       leases?.publishListing()
     case .lease(let effect): leases?.perform(effect)
     case .publish(let proof): node.post(.leaseBroken(proof))
+    case .depositAnnounced: wallet?.wake()
     case .needsSetup(let trade): leases?.setUpByDefault(trade)
     case .sold(let sale): leases?.supply.sold(sale.trade, terms: sale.terms)
     }
@@ -214,12 +231,8 @@ final class LedgerRuntime: @unchecked Sendable {
     let isPartial = core.ownKeys.contains { (core.feeds.feed(of: $0)?.base ?? 0) > 0 }
     var events = [LedgerEvent.history(formerKeys: core.predecessors(of: core.own), isFeedPartial: isPartial)]
     for first in keys {
-      var key = first
-      // Handovers do not form a cycle, since a feed ends with its handover.
-      while let next = core.successor(of: key)?.key, next != first {
-        events.append(.handedOver(from: key, to: next))
-        key = next
-      }
+      let keys = core.succession(from: first)
+      events += zip(keys, keys.dropFirst()).map { LedgerEvent.handedOver(from: $0, to: $1) }
     }
     return events
   }

@@ -12,6 +12,7 @@ struct ConfigurationReloader: Service {
   let settings: NodeSettings
   let runtime: NodeRuntime
   let standing: StandingRuntime
+  let wallet: WalletRuntime
   let operations: NodeOperations
   let log: NodeLog
   let hangups: UnixSignalsSequence
@@ -23,13 +24,14 @@ struct ConfigurationReloader: Service {
 
   init(
     source: ConfigurationSource, settings: NodeSettings, runtime: NodeRuntime, standing: StandingRuntime,
-    operations: NodeOperations,
+    wallet: WalletRuntime, operations: NodeOperations,
     log: NodeLog, hangups: UnixSignalsSequence, terminalIsGone: @escaping @Sendable () -> Void
   ) {
     self.source = source
     self.settings = settings
     self.runtime = runtime
     self.standing = standing
+    self.wallet = wallet
     self.operations = operations
     self.log = log
     self.hangups = hangups
@@ -65,6 +67,7 @@ struct ConfigurationReloader: Service {
     }
     await standing.go(by: new.standing, new.offers)
     runtime.leases?.ledger.apply(new.money)
+    wallet.apply(new.wallet)
     runtime.leases?.declare(new.profile)
     runtime.relays?.post(.limits(new.relay))
     await operations.notices.sender.setCommand(new.notifyCommand)

@@ -45,6 +45,7 @@ extension LeaseRuntime {
     findings.problems += sold.compactMap(\.pauseNotice)
     findings.problems += accounts.debtNotices(after: sold, now: now)
     findings.problems += accounts.waitingPaymentNotices(datedUntil: latestPayment)
+    findings.problems += ledger.wallet?.notices(accounts) ?? []
     return findings
   }
 

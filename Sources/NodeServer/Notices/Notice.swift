@@ -20,6 +20,9 @@ struct Notice: Equatable, Sendable {
     case leasePaused = "lease_paused"
     case debt
     case paymentWaiting = "payment_waiting"
+    case walletGas = "wallet_gas"
+    case walletChain = "wallet_chain"
+    case walletBlocked = "wallet_blocked"
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
     var isTrouble: Bool { ![.sale, .leaseFailed, .test].contains(self) }
@@ -36,6 +39,7 @@ struct Notice: Equatable, Sendable {
       switch kind {
       case .machineDown: "The machine can sell again, and its offers are going back on sale."
       case .gpuWithheld: "GPU \(subject) is no longer withheld."
+      case .walletChain where subject.isEmpty: "The wallet can read the chain again."
       default: nil
       }
     }

@@ -1,3 +1,4 @@
+import Channels
 import Leases
 import NodeAPI
 import Profiles
@@ -32,5 +33,6 @@ extension ProviderTermsDocument {
     let payments = ProfileTerms.PaymentKind.allCases.filter(terms.paymentKinds.contains).map(\.rawValue)
     self.init(
       requiresCover: terms.requiresCover, creditMicros: terms.creditMicros, earlyEnd: earlyEnd, payments: payments)
+    depositChain = terms.deposits.map { KnownChain.name(of: $0.asset.chainID) }
   }
 }

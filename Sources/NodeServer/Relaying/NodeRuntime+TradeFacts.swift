@@ -2,12 +2,19 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
 import Relaying
 import Settlement
 
 extension NodeRuntime {
-  /// Verifies a receipt on the caller's thread, and looks its trade up; nil if the receipt is invalid.
-  func tradeFacts(of receipt: Receipt) async -> TradeFacts? {
+  /// What a request for a circuit rests on; nil if it is nothing. A receipt is verified on the caller's thread.
+  func tradeFacts(of request: CircuitRequest, from sender: NodeID) async -> TradeFacts? {
+    guard let receipt = request.receipt else {
+      return await read { core, now in
+        let requiresCover = core.profile(of: request.target)?.profile.terms?.requiresCover == true
+        return requiresCover ? TradeFacts(beforeFirstTradeOf: [sender, request.target], now: now) : nil
+      }
+    }
     guard let verified = try? receipt.verify(network: genesis.networkID) else { return nil }
     let terms = verified.terms
     let trade = verified.acceptance.trade
@@ -20,11 +27,7 @@ extension NodeRuntime {
 }
 
 extension NodeCore {
-  fileprivate func currentKey(of first: NodeID) -> NodeID {
-    var key = first
-    while let next = successor(of: key)?.key, next != first { key = next }
-    return key
-  }
+  fileprivate func currentKey(of first: NodeID) -> NodeID { succession(from: first).last ?? first }
 
   fileprivate func listing(of trade: TradeID, _ terms: Terms, now: Timestamp) -> TradeFacts.Listing {
     if let known = ledger[trade] { return known.state == .settled ? .settled : .missing }

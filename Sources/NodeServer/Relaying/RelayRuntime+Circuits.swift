@@ -61,7 +61,9 @@ extension RelayRuntime: CircuitOpener {
   ) async throws(StreamError) -> Value {
     let relays = routes(to: peer, reach: reach)
     guard !relays.isEmpty else { throw .unreachable(["no relay is known for it"]) }
-    guard let receipt = await latestReceipt(with: peer) else {
+    let receipt = await latestReceipt(with: peer)
+    let requiresCover = await node.read { core, _ in core.profile(of: peer)?.profile.terms?.requiresCover == true }
+    guard receipt != nil || (requiresCover && purpose == .link) else {
       throw .unreachable(["relays serve only the parties of a trade"])
     }
     let request = RelayRequest.circuit(CircuitRequest(target: peer, purpose: purpose, receipt: receipt))

@@ -51,7 +51,7 @@ final class RelayRuntime: @unchecked Sendable {
     core = Mutex(
       RelayCore(
         port: UInt16(clamping: listening.port), advertisedHost: settings.advertise, limits: settings.relay,
-        usage: usage, seed: Self.randomNumber(), now: now))
+        usage: usage, seed: Sodium.randomNumber(), now: now))
     results = CounterFamily("p2pnode_relay_requests_total", label: "result", fixed: [], in: node.instruments.registry)
   }
 
@@ -81,12 +81,10 @@ final class RelayRuntime: @unchecked Sendable {
         results["unreadable"].increment()
         return leg.close()
       }
-      let requester = Requester(id: RequestID(Self.randomNumber()), node: leg.node, origin: Origin("\(leg.origin)"))
+      let requester = Requester(id: RequestID(Sodium.randomNumber()), node: leg.node, origin: Origin("\(leg.origin)"))
       queue.async { self.serve(request, from: requester, on: leg) }
     }
   }
-
-  private static func randomNumber() -> UInt64 { Sodium.randomBytes(count: 8).reduce(0) { $0 << 8 | UInt64($1) } }
 
   // MARK: On the queue
 
@@ -112,7 +110,7 @@ final class RelayRuntime: @unchecked Sendable {
     case .send(let message, let peer): send(message, to: peer)
     case .checkTrade(let request, let requester):
       Task {
-        let facts = await node.tradeFacts(of: request.receipt)
+        let facts = await node.tradeFacts(of: request, from: requester.node)
         queue.async {
           // A caller that has left meanwhile must not hold a circuit.
           if self.legs[requester.id] != nil { self.handle(.tradeChecked(request, requester, facts)) }

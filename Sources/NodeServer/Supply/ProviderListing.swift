@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import NodeCore
 import Profiles
 import WorkerProtocol
@@ -21,6 +22,8 @@ struct ProviderListing: Sendable {
 
   var declared: ProfileSettings
   var hasOffered = false
+  /// The deposits that the wallet takes.
+  var deposits: ChannelTerms?
   private var last: Change?
 
   init(declared: ProfileSettings) { self.declared = declared }
@@ -30,9 +33,9 @@ struct ProviderListing: Sendable {
   /// - Parameter strangers: what a node may buy that this one has never dealt with.
   mutating func takeChange(machine: WorkerMachine, policy: MoneyPolicy, strangers: CreditLimits.Allowance) -> Change? {
     let machines = policy.hasWorker ? machines(of: machine) : declared.classes.map(declared.machine(of:))
-    let change = Change(
-      machines: machines, terms: Self.terms(policy, strangers: strangers),
-      isProvider: hasOffered || machines?.isEmpty == false)
+    var terms = Self.terms(policy, strangers: strangers)
+    terms.deposits = deposits
+    let change = Change(machines: machines, terms: terms, isProvider: hasOffered || machines?.isEmpty == false)
     guard change != last else { return nil }
     last = change
     return change

@@ -56,7 +56,7 @@ struct NodeSetup: ParsableArguments {
     }
     let advice =
       created.isRestored
-      ? "The node goes on with the key in \(directory.identityFile). It gets its feed back from its peers, and writes "
+      ? "The node continues with the key in \(directory.identityFile). It gets its feed back from its peers, and writes "
         + "nothing before that."
       : "Keep a copy of \(directory.identityFile) and remember its passphrase: without both, the node is lost."
     try report(node: created.node, in: genesis, addresses: addresses, advice: [advice, runAdvice])

@@ -18,11 +18,12 @@ public struct CircuitRequest: Hashable, Sendable {
   public var target: NodeID
   /// What the circuit is for.
   public var purpose: CircuitPurpose
-  /// The receipt of a trade between the sender and the target. Reading a request does not verify it.
-  public var receipt: Receipt
+  /// The receipt of a trade between the sender and the target; nil if they have not traded. Reading a request does not
+  /// verify it.
+  public var receipt: Receipt?
 
   /// A request.
-  public init(target: NodeID, purpose: CircuitPurpose, receipt: Receipt) {
+  public init(target: NodeID, purpose: CircuitPurpose, receipt: Receipt?) {
     self.target = target
     self.purpose = purpose
     self.receipt = receipt
@@ -32,6 +33,7 @@ public struct CircuitRequest: Hashable, Sendable {
     var wire = WireCircuitRequest()
     wire.target = .init(target.bytes)
     wire.stream = purpose == .stream
+    guard let receipt else { return wire }
     wire.terms = .init(receipt.termsBytes)
     wire.takerSignature = .init(receipt.takerSignature.bytes)
     wire.acceptance = .init(receipt.acceptanceBytes)
@@ -42,13 +44,15 @@ public struct CircuitRequest: Hashable, Sendable {
   }
 
   fileprivate init(wire: WireCircuitRequest) throws(DocumentError) {
+    target = try Field.identifier(wire.target, "target")
+    purpose = wire.stream ? .stream : .link
+    let hasReceipt = wire != self.wire
+    guard hasReceipt else { return }
     var confirmation: SignedBytes?
     if !wire.confirmation.isEmpty || !wire.confirmationSignature.isEmpty {
       let signature = try Field.signature(wire.confirmationSignature, "confirmation_signature")
       confirmation = SignedBytes(bytes: Array(wire.confirmation), signature: signature)
     }
-    target = try Field.identifier(wire.target, "target")
-    purpose = wire.stream ? .stream : .link
     receipt = Receipt(
       termsBytes: Array(wire.terms), takerSignature: try Field.signature(wire.takerSignature, "taker_signature"),
       acceptanceBytes: Array(wire.acceptance),

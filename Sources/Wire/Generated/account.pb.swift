@@ -87,6 +87,23 @@ public nonisolated struct WireAccountEntry: Sendable {
     set {entry = .invoice(newValue)}
   }
 
+  public var voucher: WireAuthored {
+    get {
+      if case .voucher(let v)? = entry {return v}
+      return WireAuthored()
+    }
+    set {entry = .voucher(newValue)}
+  }
+
+  /// DepositReceipt
+  public var deposit: WireAuthored {
+    get {
+      if case .deposit(let v)? = entry {return v}
+      return WireAuthored()
+    }
+    set {entry = .deposit(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Entry: Equatable, Sendable {
@@ -94,6 +111,9 @@ public nonisolated struct WireAccountEntry: Sendable {
     case waiver(WireAuthored)
     /// SalesInvoice
     case invoice(WireAuthored)
+    case voucher(WireAuthored)
+    /// DepositReceipt
+    case deposit(WireAuthored)
 
   }
 
@@ -437,7 +457,7 @@ nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".AccountEntry"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}charge\0\u{1}waiver\0\u{1}invoice\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}charge\0\u{1}waiver\0\u{1}invoice\0\u{1}voucher\0\u{1}deposit\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -484,6 +504,32 @@ nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._Me
           self.entry = .invoice(v)
         }
       }()
+      case 4: try {
+        var v: WireAuthored?
+        var hadOneofValue = false
+        if let current = self.entry {
+          hadOneofValue = true
+          if case .voucher(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.entry = .voucher(v)
+        }
+      }()
+      case 5: try {
+        var v: WireAuthored?
+        var hadOneofValue = false
+        if let current = self.entry {
+          hadOneofValue = true
+          if case .deposit(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.entry = .deposit(v)
+        }
+      }()
       default: break
       }
     }
@@ -506,6 +552,14 @@ nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._Me
     case .invoice?: try {
       guard case .invoice(let v)? = self.entry else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
+    case .voucher?: try {
+      guard case .voucher(let v)? = self.entry else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    }()
+    case .deposit?: try {
+      guard case .deposit(let v)? = self.entry else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
     }()
     case nil: break
     }

@@ -147,9 +147,21 @@ public nonisolated struct WireProfileTerms: Sendable {
   /// bits from the lowest: bitcoin, lightning, token, bank, other
   public var paymentKinds: UInt32 = 0
 
+  /// none: the author takes no deposits
+  public var deposits: WireChannelTerms {
+    get {_deposits ?? WireChannelTerms()}
+    set {_deposits = newValue}
+  }
+  /// Returns true if `deposits` has been explicitly set.
+  public var hasDeposits: Bool {self._deposits != nil}
+  /// Clears the value of `deposits`. Subsequent reads from it will return its default value.
+  public mutating func clearDeposits() {self._deposits = nil}
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
+
+  fileprivate var _deposits: WireChannelTerms? = nil
 }
 
 /// A lease that both parties have signed as the provider's failure.
@@ -385,7 +397,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".ProfileTerms"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}requires_cover\0\u{3}credit_micros\0\u{3}early_end\0\u{3}payment_kinds\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}requires_cover\0\u{3}credit_micros\0\u{3}early_end\0\u{3}payment_kinds\0\u{1}deposits\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -397,12 +409,17 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.creditMicros) }()
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.earlyEnd) }()
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.paymentKinds) }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._deposits) }()
       default: break
       }
     }
   }
 
   public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.requiresCover != false {
       try visitor.visitSingularBoolField(value: self.requiresCover, fieldNumber: 1)
     }
@@ -415,6 +432,9 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.paymentKinds != 0 {
       try visitor.visitSingularUInt32Field(value: self.paymentKinds, fieldNumber: 4)
     }
+    try { if let v = self._deposits {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -423,6 +443,7 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.creditMicros != rhs.creditMicros {return false}
     if lhs.earlyEnd != rhs.earlyEnd {return false}
     if lhs.paymentKinds != rhs.paymentKinds {return false}
+    if lhs._deposits != rhs._deposits {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

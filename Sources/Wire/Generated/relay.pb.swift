@@ -195,7 +195,7 @@ public nonisolated struct WireCircuitRequest: Sendable {
   /// false: the circuit is for a connection between peers
   public var stream: Bool = false
 
-  /// this and the next five: the receipt of a trade between the sender and the target
+  /// this and the next five: the receipt of a trade between the sender and the target, or none
   public var terms: Data = Data()
 
   public var takerSignature: Data = Data()

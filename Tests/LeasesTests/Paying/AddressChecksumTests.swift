@@ -1,4 +1,5 @@
 import Accounts
+import EVM
 import Testing
 
 /// Most addresses are the examples of BIP 173, BIP 350 and EIP-55.
@@ -42,13 +43,13 @@ struct AddressChecksumTests {
     "an EVM address is accepted with its checksum or in one case, and refused with any one capital changed",
     arguments: ["0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed", "0xfB6916095ca1df60bB79Ce92cE3Ea74c37c5d359"])
   func evm(address: String) {
-    #expect(EVMAddress.isValid(address))
-    #expect(EVMAddress.isValid(address.lowercased()))
-    #expect(EVMAddress.isValid("0x" + address.dropFirst(2).uppercased()))
+    #expect(EVMAddress(address) != nil)
+    #expect(EVMAddress(address.lowercased()) != nil)
+    #expect(EVMAddress("0x" + address.dropFirst(2).uppercased()) != nil)
     for index in address.indices where address[index].isLetter {
       let letter = address[index]
       let flipped = letter.isUppercase ? letter.lowercased() : letter.uppercased()
-      #expect(!EVMAddress.isValid("\(address[..<index])\(flipped)\(address[index...].dropFirst())"))
+      #expect(EVMAddress("\(address[..<index])\(flipped)\(address[index...].dropFirst())") == nil)
     }
   }
 
@@ -59,6 +60,6 @@ struct AddressChecksumTests {
       "0x5aaeb6053f3e94c9b9a09f33669435e7ef1beaeg", "0x5aaeb6053f3e94c9b9a09f33669435e7ef1be１", "",
     ])
   func notEVM(text: String) {
-    #expect(!EVMAddress.isValid(text))
+    #expect(EVMAddress(text) == nil)
   }
 }

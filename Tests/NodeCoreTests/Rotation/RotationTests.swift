@@ -45,6 +45,15 @@ struct RotationTests {
         .signed(by: successor, network: genesis.networkID))
   }
 
+  @Test("following handovers that run in a circle comes to an end")
+  mutating func successionInCircle() {
+    maker.append([rotate(maker, to: taker.identity)], at: epoch)
+    taker.append([rotate(taker, to: heir.identity)], at: epoch)
+    heir.append([rotate(heir, to: taker.identity)], at: epoch)
+    let keys = [maker, taker, heir].map(\.identity.nodeID)
+    #expect(core(maker.entries + taker.entries + heir.entries).succession(from: keys[0]) == keys)
+  }
+
   @Test("a handover whose entry is under way when the own feed is frozen is answered")
   func frozenUnderWay() throws {
     var core = newCore()

@@ -38,11 +38,12 @@ struct TestAPI {
     let source = ConfigurationSource(
       flags: [:], environment: [:], path: data.path + "/config.yaml", genesis: directory.genesis)
     let standing = try StandingRuntime(leases: leases, source: source, settings: source.settings(), directory: data)
+    let wallet = try WalletRuntime(ledger: ledger, settings: source.settings().wallet, directory: data, logger: logger)
     server = APIServer(
       runtime: runtime, status: status, events: EventHub(runtime: runtime, status: status, leases: desk),
       keyedOrders: KeyedOrders(runtime: runtime), tokens: try TokenBook(runtime: runtime, directory: directory.path),
       leases: desk,
-      ledger: ledger, standing: standing, requestStop: {})
+      ledger: ledger, wallet: wallet, standing: standing, requestStop: {})
   }
 
   /// Calls `body` with a client while the API is served.

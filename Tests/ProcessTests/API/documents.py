@@ -72,7 +72,7 @@ def main():
     with open(sys.argv[1], encoding="utf-8") as file:
         node = Node(json.load(file), sys.argv[2], sys.argv[3])
     network = node.ask("/v1/network")
-    for path in ("status", "peers", "records", "profiles", "book", "proofs", "key"):
+    for path in ("status", "peers", "records", "profiles", "book", "proofs", "key", "wallet"):
         node.ask(f"/v1/{path}")
     for gpu_class in network["gpu_classes"]:
         name = urllib.parse.quote(gpu_class["id"])

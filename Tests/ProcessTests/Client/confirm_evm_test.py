@@ -13,6 +13,7 @@ from mock_chain import CHAIN_ID, MockChain
 PROGRAM = Path(__file__).resolve().parents[3] / "Packaging/p2pnode-confirm-evm"
 ALICE = "a" * 64
 MALLORY = "b" * 64
+ESCROW = 0x4020074E9DF2CE1DEE5A9C1B5C3F541D02A10003
 NOW = 1_800_000_000
 DAY = 86_400
 
@@ -182,6 +183,15 @@ class MatchingTest(ProgramTest):
         self.assertEqual(self.confirmed(*claims, options=options), ["p"])
         self.assertNotIn("m", self.notes)
         self.assertEqual(self.confirmed(payment("r", "20.000001", credited="20.000001"), options=options), [])
+
+    def test_a_payout_from_the_escrow_is_neither_credited_nor_suggested(self):
+        self.send(20_000_001, sender=ESCROW)
+        self.send(20_000_000, sender=ESCROW)
+        for options in [], ["--sender", f"0x{ESCROW:040x}={ALICE}"]:
+            self.assertEqual(self.confirmed(payment("p", "20.000001"), options=options), [])
+            self.assertEqual(self.notes, {})
+        self.send(20_000_001)
+        self.assertEqual(self.confirmed(payment("p", "20.000001"), payment("q", "20.000001")), ["p"])
 
     def test_the_input_of_an_older_node_is_refused(self):
         self.send(20_000_001)

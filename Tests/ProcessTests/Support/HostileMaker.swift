@@ -68,8 +68,9 @@ final class HostileMaker: TransportDelegate {
       identity: identity, network: genesis.networkID)
   }
 
-  /// Accepts a trade in the entry that follows `head`.
-  func accept(_ signed: Signed<Terms>, after head: Head, at time: Timestamp = .machine) -> SignedEntry {
+  /// Accepts a trade in the entry that follows `head`, dated within the deadline however busy this machine is.
+  func accept(_ signed: Signed<Terms>, after head: Head) -> SignedEntry {
+    let time = min(.machine, signed.statement.deadline)
     let acceptance = Acceptance(
       trade: Blake2b.hash(signed.bytes), time: time, sequence: head.sequence + 1, previous: head.entry)
     let decision = acceptance.signed(by: identity, network: genesis.networkID)

@@ -14,12 +14,14 @@ struct Rental {
   /// - Parameter idle: the options for idle work. With any, the provider sells by its settings alone.
   /// - Parameter isProviderHidden: whether the provider is the one that dials, as behind NAT; otherwise the renter is.
   static func with(
-    isProviderHidden: Bool = false, price: Int = 2, settings: String = "", idle: [String] = [],
+    isProviderHidden: Bool = false, price: Int = 2, settings: String = "", renterSettings: String = "",
+    idle: [String] = [],
     _ body: (Rental) async throws -> Void
   ) async throws {
     try await TestMarket.with { market in
       let (provider, renter) = (try market.node("provider"), try market.node("renter"))
       try provider.configure(settings)
+      try renter.configure(renterSettings)
       let worker = try WorkerProcess(
         executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
         gpus: WorkerProcess.standIns(2), options: idle)

@@ -1,41 +1,47 @@
-import Foundation
+import NodeAPI
+import NodeClient
 import NodeProcesses
+import Testing
 
-/// A local EVM chain with a token, and a wallet.
-final class TestChain {
-  private static let program = TestPython.root + "/Tests/ProcessTests/Client/chain.py"
+/// The local chain in tests of whole nodes.
+extension LocalChain {
+  static let payout = "0x9999999999999999999999999999999999990001"
 
-  /// The lines of `pay` for a node that takes the token and confirms it by itself.
-  let settings: String
-  private let url: String
-  private let process: ChildProcess
-
-  init() async throws {
+  static func forTest() async throws -> LocalChain {
     let directory = try TemporaryDirectory()
-    process = try ChildProcess(
-      executable: TestPython.path, arguments: [Self.program, "serve"], environment: NodeBinary.environment,
-      input: .file("/dev/null"),
-      output: directory.file("out"), error: directory.file("err"))
-    let lines: [String] = try await eventually("the chain runs", within: .seconds(180)) {
-      let lines = try String(contentsOfFile: directory.file("out"), encoding: .utf8).components(separatedBy: "\n")
-      return lines.count > 2 ? lines : nil
-    }
-    url = lines[0]
-    settings = """
-        token: \(lines[1])
-        confirm: \(TestPython.root)/Packaging/p2pnode-confirm-evm --rpc \(url) --from-block 0 --confirmations 2 --step 2
-      """
+    defer { withExtendedLifetime(directory) {} }
+    return try await LocalChain(log: directory.file("chain.log"))
   }
 
-  deinit { process.send(SIGKILL) }
+  /// The lines under `pay` for a node that takes the token by hand and confirms it by itself.
+  var settingsForPayingByHand: String {
+    """
+      token: {address: '\(Self.payout)', contract: '\(token)', chain: \(id), rate: 1}
+      confirm: \(TestPython.root)/Packaging/p2pnode-confirm-evm --rpc \(url) --from-block 0 --confirmations 2 --step 20
+    """
+  }
 
-  /// Pays a link, and adds the block that confirms it.
-  func pay(_ link: String) async throws {
-    let wallet = """
-      import subprocess, sys
-      for words in ["pay", "\(url)", open(sys.argv[1]).read()], ["mine", "\(url)"]:
-          subprocess.run([sys.executable, "\(Self.program)", *words], check=True)
-      """
-    _ = try await TestPython.run(wallet, on: link)
+  /// The settings of a provider that gives strangers no credit.
+  var providerSettings: String { settings("poll: 1s", "payout: '\(Self.payout)'") + "credit: {stranger: 0}\n" }
+
+  /// Funds a node's wallet, and waits until it knows.
+  ///
+  /// - Returns: its address.
+  @discardableResult
+  func fund(_ node: TestNode, micros: Int64) async throws -> String {
+    let address = try #require(try await node.client.call(.wallet()).address)
+    try fund(address, micros: micros)
+    try await node.wallet("it is funded") { $0.gasTransactions ?? 0 > 0 }
+    return address
+  }
+}
+
+extension TestNode {
+  @discardableResult
+  func wallet(_ what: String, _ holds: (WalletDocument) -> Bool) async throws -> WalletDocument {
+    try await eventually("in the wallet of \(name), \(what)", within: .seconds(120)) {
+      let wallet = try await client.call(.wallet())
+      return holds(wallet) ? wallet : nil
+    }
   }
 }

@@ -46,19 +46,22 @@ extension APIServer {
     await ledger?.ask(Set(outlooks.filter { $1 == .worker }.keys), opens: false)
     let accounts = await ledger?.read { core in Dictionary(providers.map { ($0, core.document(of: $0)) }) { $1 } }
     let soonest = await ledger?.read { NodeRuntime.now + $0.policy.rules.immediateMilliseconds }
-    func complete(_ pieces: inout [QuoteDocument.Piece]) {
+    func complete(_ pieces: inout [QuoteDocument.Piece]) async {
+      let deposits = await wallet?.deposits(for: pieces) ?? [:]
       for index in pieces.indices {
         guard let provider = NodeID(hex: pieces[index].provider) else { continue }
         pieces[index].delivery = outlooks[provider]
-        guard outlooks[provider] != .byHand, let account = accounts?[provider] else { continue }
+        pieces[index].deposit = deposits[provider]
+        let isMetered = outlooks[provider] != .byHand
+        guard isMetered || deposits[provider] != nil, let account = accounts?[provider] else { continue }
         pieces[index].account = account
         guard let soonest, let hold = account.credit?.coverWithinMs else { continue }
         let isBooking = pieces[index].startMs > max(soonest.milliseconds, NodeRuntime.now.milliseconds + hold)
         pieces[index].coverWithinMs = isBooking ? hold : nil
       }
     }
-    complete(&quote.cheapest.pieces)
-    complete(&quote.soonest.pieces)
+    await complete(&quote.cheapest.pieces)
+    await complete(&quote.soonest.pieces)
     return quote
   }
 

@@ -30,6 +30,11 @@ extension APIServer {
       }
       let handover = Handover(author: runtime.own, sequence: body.sequence, previous: previous)
       let signed = Signed(handover, signer: successor, bytes: handover.encoded(), signature: signature)
+      do {
+        try wallet?.bequeath(to: successor)
+      } catch {
+        throw Problem.notNow("The wallet cannot be passed on to the new key", "\(error)")
+      }
       switch await runtime.rotate(signed) {
       case .success(let sequence):
         return try json(RotationDocument(node: runtime.own.hex, successor: successor.hex, sequence: sequence))

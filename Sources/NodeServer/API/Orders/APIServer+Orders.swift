@@ -63,11 +63,14 @@ extension APIServer {
     var found = DocumentBuilder.Doubts()
     func read() async -> Result<OrderCommand, Problem> {
       do throws(Problem) {
-        let command = try await placing(asked).get()
+        var command = try await placing(asked).get()
         if let token { try await tokens.reserve(command, ticket: ticket, for: token) }
+        let prepayment = try await prepay(for: command)
+        // Times that count from now have moved on. What the bid can cost has not.
+        if prepayment.hasWaited { command = try await placing(asked).get() }
         let displaced = try await makeRoom(for: command)
         found = await doubts(about: command)
-        found.warnings += Self.warnings(displacing: displaced)
+        found.warnings += Self.warnings(displacing: displaced) + prepayment.warnings
         return .success(command)
       } catch { return .failure(error) }
     }
@@ -135,9 +138,8 @@ extension APIServer {
   private func check(_ request: OrderRequest) async throws -> Response {
     let command = try await placing(request).get()
     let displaced = try await standing.offersGivingWay(to: command)
-    if displaced.isEmpty, let refusal = await runtime.read({ core, now in core.refusal(ofTrying: command, now: now) }) {
-      throw Problem(refusal)
-    }
+    let refusal = await runtime.read { core, now in core.refusal(ofTrying: command, now: now) }
+    if let refusal, displaced.isEmpty || !refusal.isAboutOpenGPUs { throw Problem(refusal) }
     var warnings = await doubts(about: command).warnings + Self.warnings(displacing: displaced)
     if case .place(.bid(let bid), let isApart) = command {
       let pieces = await quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces
@@ -229,6 +231,17 @@ extension APIServer {
     if let id = OrderID(hex: text) { return id }
     return try await only("order", named: text, hint: "; `orders` lists yours, `book` the rest") { core, now in
       core.ownOrders(now: now).map(\.order.id) + Self.restingOrders(core, expiringAfter: .zero)
+    }
+  }
+}
+
+extension CommandRefusal {
+  /// Whether taking other offers off the market could lift it.
+  fileprivate var isAboutOpenGPUs: Bool {
+    switch self {
+    case .policy(let violation): [OfferPolicy.Rule.worker, OfferPolicy.Rule.maximumOpenGPUs].contains(violation.rule)
+    case .newcomer: true
+    default: false
     }
   }
 }

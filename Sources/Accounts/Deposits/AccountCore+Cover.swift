@@ -1,0 +1,125 @@
+import Channels
+import Leases
+import Market
+import NodeCrypto
+import Records
+
+/// What the chain says of the channels, and how much of their deposits counts as cover.
+extension AccountCore {
+  /// The least time that a renter has to sign the voucher for a reading.
+  private static let shortestGraceMilliseconds: Int64 = 30_000
+
+  /// Takes what a wallet has read.
+  mutating func take(_ report: WalletReport, now: Timestamp, into effects: inout [AccountEffect]) {
+    wallets.reports[report.address] = report
+    guard let channels = report.channels else { return }
+    wallets.observed[report.address] = Set(channels.map(\.channel.id))
+    wallets.expireAnnouncements(now: now)
+    let changed = channels.compactMap { wallets.merge($0.status) }
+    if !changed.isEmpty { effects.append(.note(changed.map { StoredRow($0) })) }
+
+    let changedIDs = Set(changed.map(\.id))
+    let outgoing = channels.filter { $0.channel.payer == report.address && $0.status.state.balanceMicros > 0 }
+    let known = Set(accounts.values.flatMap(\.record.channels.keys))
+    let unannounced = outgoing.filter { !known.contains($0.channel.id) }
+    for node in accounts.keys.sorted() {
+      let hasAdopted = adopt(unannounced, intoAccountWith: node, now: now)
+      let hasChanged = accounts[node]?.record.channels.keys.contains(where: changedIDs.contains) == true
+      if hasChanged { noteStatuses(of: changedIDs, in: node) }
+      guard hasAdopted || hasChanged || hasCoverChanged(with: node, now: now) else { continue }
+      reviewCredit(of: node, now: now, into: &effects)
+      proceed(node, now: now, into: &effects)
+    }
+  }
+
+  /// Signs the first voucher of each channel that the wallet has opened for a node, or has found after a restore.
+  ///
+  /// - Returns: whether there was one.
+  private mutating func adopt(
+    _ channels: [(channel: Channel, status: ChannelStatus)], intoAccountWith node: NodeID, now: Timestamp
+  ) -> Bool {
+    let keys = accounts[node]?.keys ?? []
+    let own = channels.filter { $0.channel.salt.hasProvider(among: keys) && $0.channel.salt.hasRenter(among: ownKeys) }
+    guard !own.isEmpty, var account = accounts.removeValue(forKey: node) else { return false }
+    for (channel, status) in own {
+      let state = status.state
+      signVoucher(
+        for: channel, totalMicros: state.claimedMicros, balanceMicros: state.balanceMicros, time: now, in: &account)
+    }
+    accounts[node] = account
+    return true
+  }
+
+  /// Gives an account's journal what is known of some of its channels.
+  mutating func noteStatuses(of ids: some Sequence<ChannelID>, in node: NodeID) {
+    for status in ids.compactMap({ wallets.statuses[$0] }) { accounts[node]?.journal.channels.note(status) }
+  }
+
+  /// Takes note of vouchers that now count in an account, and has the wallet look for the deposits that they announce.
+  ///
+  /// - Returns: whether there is such a deposit.
+  @discardableResult
+  mutating func noteVouchers(among entries: [AccountEntry], in node: NodeID, now: Timestamp) -> Bool {
+    let ids = entries.compactMap { $0.voucher?.statement.channel.id }
+    noteStatuses(of: ids, in: node)
+    let ledgers = ids.compactMap { accounts[node]?.journal.channels.channels[$0] }
+    let announced = ledgers.filter { $0.isIncoming && $0.isAwaited }
+    for ledger in announced { wallets.noteAnnouncement(of: ledger.channel.id, now: now) }
+    return !announced.isEmpty
+  }
+
+  /// Keeps the node connected to a provider until that has acknowledged its deposits.
+  mutating func noteAwaitedReceipts(in account: Account) {
+    let isWaiting = account.journal.channels.active.contains {
+      !$0.isIncoming && $0.isAwaited && $0.status?.isRetired == false
+    }
+    if isWaiting {
+      wallets.awaitedProviders.insert(account.node)
+    } else {
+      wallets.awaitedProviders.remove(account.node)
+    }
+  }
+
+  /// The unspent part of this node's deposits that a provider has acknowledged, in micro-units.
+  public func depositMicros(with provider: NodeID) -> Int64 {
+    journal(of: provider).channels.active.filter { !$0.isIncoming }.sum(\.coverMicros)
+  }
+
+  /// The part of a renter's deposits that counted as cover when its credit was last reviewed, in micro-units.
+  public func coverMicros(of renter: NodeID) -> Int64 { accounts[presentKey(of: renter)]?.coverMicros ?? 0 }
+
+  /// Works out how much of a renter's deposits counts now.
+  mutating func updateCover(of node: NodeID, now: Timestamp) {
+    guard let journal = accounts[node]?.journal, !journal.channels.channels.isEmpty else { return }
+    let agreed = journal.agreed
+    let owed = agreed.net + journal.claimsOfRunningSales
+    accounts[node]?.arrears.note(paidMicros: agreed.received, owedMicros: owed, now: now)
+    let cover = presentCover(of: node, now: now)
+    accounts[node]?.coverMicros = cover
+  }
+
+  /// Whether time or an outage has changed a renter's cover.
+  func hasCoverChanged(with node: NodeID, now: Timestamp) -> Bool {
+    presentCover(of: node, now: now) != accounts[node]?.coverMicros ?? 0
+  }
+
+  private func presentCover(of node: NodeID, now: Timestamp) -> Int64 {
+    guard let account = accounts[node], !account.journal.channels.channels.isEmpty else { return 0 }
+    let grace = max(2 * policy.rules.readingMilliseconds, Self.shortestGraceMilliseconds)
+    guard !account.arrears.isLate(grace: grace, now: now) else { return 0 }
+    return account.journal.channels.active.filter { $0.isIncoming && wallets.isWatched($0.channel, now: now) }
+      .sum(\.coverMicros)
+  }
+
+  /// The money in channels that no running wallet looks after, because the chain in the settings has changed.
+  ///
+  /// - Complexity: O(accounts + channels that hold money).
+  public var unattendedMicros: Int64 {
+    let ledgers = accounts.values.flatMap(\.journal.channels.active)
+    return ledgers.filter { wallets.wallet(of: $0.channel, isIncoming: $0.isIncoming) == nil }.sum { ledger in
+      guard let state = ledger.status?.state else { return 0 }
+      return max(
+        0, ledger.isIncoming ? ledger.spentMicros - state.claimedMicros : state.balanceMicros - ledger.spentMicros)
+    }
+  }
+}

@@ -1,0 +1,109 @@
+import Channels
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// What the two nodes of a channel sign: vouchers for what is owed, and receipts for what is deposited.
+extension AccountCore {
+  /// The vouchers that any account may hold. Each lease and each acknowledged channel makes room for more.
+  private static let baseVouchers = 32
+  private static let vouchersPerCharge = 4
+  /// Leases that ended up to this long before a restore are still paid from new deposits.
+  private static let restoreMarginMilliseconds: Int64 = 86_400_000
+
+  /// Signs what is due in an account's channels.
+  func signChannelEntries(in account: inout Account, now: Timestamp) {
+    // What is still being written has not lowered the debt yet.
+    guard !wallets.reports.isEmpty, account.replica.isDurable else { return }
+    let channels = account.journal.channels.active
+    for ledger in channels where ledger.isIncoming { acknowledge(ledger, in: &account) }
+    pay(from: channels.filter { !$0.isIncoming }, in: &account, now: now)
+  }
+
+  private func acknowledge(_ ledger: ChannelLedger, in account: inout Account) {
+    guard wallets.accepts(ledger.channel), let balance = ledger.status?.state.balanceMicros,
+      balance > ledger.acknowledgedMicros
+    else { return }
+    let receipt = DepositReceipt(channel: ledger.channel.id, renter: account.node, micros: balance)
+    account.add(.deposit(receipt.signed(by: identity, network: network)), isOwn: true)
+  }
+
+  /// Pays the debt from the oldest channels first, and announces new deposits.
+  private func pay(from channels: [ChannelLedger], in account: inout Account, now: Timestamp) {
+    guard !channels.isEmpty else { return }
+    var debt = payableDebt(in: account)
+    var allowance = debt > 0 ? allowanceOfNewChannels(in: account) : 0
+    for ledger in channels {
+      guard let status = ledger.status else { continue }
+      let balance = status.state.balanceMicros
+      let total = max(ledger.highest.totalMicros, status.state.claimedMicros)
+      // The provider may hold a voucher from before the restore that it has not returned. Paying from the same channel
+      // signs the same total again, where another channel would pay twice.
+      let isOld = isFromBeforeRestore(ledger.channel)
+      let usable = isOld ? balance : status.isRetired ? 0 : min(balance, ledger.acknowledgedMicros)
+      let amount = max(0, min(debt, usable - total, isOld ? .max : allowance))
+      debt -= amount
+      if !isOld { allowance -= amount }
+      guard total + amount > ledger.highest.totalMicros || balance > ledger.highest.depositMicros else { continue }
+      let time = max(now, ledger.highest.time)
+      signVoucher(for: ledger.channel, totalMicros: total + amount, balanceMicros: balance, time: time, in: &account)
+    }
+  }
+
+  func signVoucher(
+    for channel: Channel, totalMicros: Int64, balanceMicros: Int64, time: Timestamp, in account: inout Account
+  ) {
+    guard let key = wallets.wallet(of: channel, isIncoming: false)?.key else { return }
+    let voucher = Voucher(
+      channel: channel, provider: account.node, totalMicros: totalMicros,
+      depositMicros: max(balanceMicros, totalMicros), time: time, key: key)
+    account.add(.voucher(voucher.signed(by: identity, network: network)), isOwn: true)
+  }
+
+  /// What this node owes by both nodes' signatures, less the payments by hand that are on their way.
+  func payableDebt(in account: Account) -> Int64 {
+    guard doubt(about: account) != .notCompared else { return 0 }
+    return max(0, -account.journal.agreed.net - account.journal.claimed.paid)
+  }
+
+  private func isFromBeforeRestore(_ channel: Channel) -> Bool {
+    restore.map { channel.salt.openedAt < $0.time } ?? false
+  }
+
+  /// What channels that were opened after a restore may still pay.
+  ///
+  /// A provider can return a restored node's leases and keep the payments for them. So new money pays only for recent
+  /// leases, and an older debt is left to the owner.
+  ///
+  /// - Complexity: O(the account's entries) after a restore.
+  func allowanceOfNewChannels(in account: Account) -> Int64 {
+    guard let restore, account.recovery.stage != .accepted else { return .max }
+    let journal = account.journal
+    let recent = journal.charges.values.filter { charge in
+      !journal.isSold(charge) && charge.sale.terms.end > restore.time - Self.restoreMarginMilliseconds
+    }
+    let channels = journal.channels.channels.values.filter { !$0.isIncoming && !isFromBeforeRestore($0.channel) }
+    return max(0, recent.sum(\.agreedMicros) - channels.sum(\.spentMicros))
+  }
+
+  // MARK: What is taken from the other node
+
+  func accepts(_ signed: Signed<Voucher>, isNew: Bool, in account: Account, now: Timestamp) -> Bool {
+    let isOwn = ownKeys.contains(signed.signer)
+    let renterKeys = isOwn ? Set(ownKeys) : account.keys
+    let providerKeys = isOwn ? account.keys : Set(ownKeys)
+    let salt = signed.statement.channel.salt
+    guard salt.hasRenter(among: renterKeys), salt.hasProvider(among: providerKeys) else { return false }
+    guard !isOwn else { return true }
+    let record = account.record
+    let room = Self.baseVouchers + Self.vouchersPerCharge * record.chargeCount + record.receiptCount
+    return signed.statement.time <= now + policy.rules.skewMilliseconds && (!isNew || record.voucherCount < room)
+  }
+
+  func accepts(_ signed: Signed<DepositReceipt>, in account: Account) -> Bool {
+    guard !ownKeys.contains(signed.signer) else { return true }
+    return account.record.channels[signed.statement.channel]?.salt.hasRenter(among: ownKeys) == true
+  }
+}

@@ -1,0 +1,77 @@
+import Channels
+import Leases
+import Market
+import NodeCrypto
+import Settlement
+
+extension LedgerCore {
+  /// The most channels of renters that are watched. Anybody can open a tiny one, and each makes reading the chain slower.
+  private static let maximumIncomingChannels = 500
+
+  /// What the node's wallets have to cover and watch. The providers' terms are left to the caller, who has the profiles.
+  ///
+  /// - Complexity: O(accounts + channels + recent leases).
+  public func walletDemand(now: Timestamp) -> WalletDemand {
+    let unfinished = leases.leases.filter { !$0.isFinished(rules, now: now) }
+    func counterparties(as party: Party) -> Set<NodeID> {
+      Set(unfinished.filter { $0.own == party }.map { accounts.presentKey(of: $0.sale.node(party.other)) })
+    }
+    let renters = counterparties(as: .provider)
+    let providers = counterparties(as: .renter)
+
+    var demand = WalletDemand(node: own)
+    demand.restoredAt = accounts.restoreTime ?? .zero
+    for (node, account) in accounts.accounts.sorted(by: { $0.key < $1.key }) {
+      if let rental = accounts.rental(in: account) { demand.rentals.append(rental) }
+      for (id, ledger) in account.journal.channels.channels where accounts.needsWatching(ledger, now: now) {
+        var use = ChannelUse(voucher: ledger.highest, node: node, isIncoming: ledger.isIncoming)
+        use.acknowledgedMicros = ledger.acknowledgedMicros
+        // A voucher that is still being written would come as a surprise to the wallet.
+        use.isRetired = ledger.status?.isRetired == true && account.replica.isDurable
+        if ledger.isIncoming {
+          use.hasOpenLease = renters.contains(node) || accounts.doubt(about: account) == .notCompared
+          use.isRenterInDebt = account.journal.creditGiven > 0
+        } else {
+          use.hasOpenLease = providers.contains(node)
+        }
+        demand.channels[id] = use
+      }
+    }
+    for id in leastImportantChannels(in: demand) { demand.channels[id] = nil }
+    return demand
+  }
+
+  /// The renters' channels beyond the limit: those that are not in use and hold the least.
+  private func leastImportantChannels(in demand: WalletDemand) -> [ChannelID] {
+    let incoming = demand.channels.filter(\.value.isIncoming)
+    guard incoming.count > Self.maximumIncomingChannels else { return [] }
+    let ranked = incoming.map { id, use in
+      let isInUse = use.hasOpenLease || accounts.wallets.announced[id] != nil
+      let held = accounts.wallets.statuses[id].map { $0.state.balanceMicros - $0.state.claimedMicros } ?? 0
+      return (isInUse ? 1 : 0, held, id)
+    }
+    return ranked.sorted(by: >).dropFirst(Self.maximumIncomingChannels).map(\.2)
+  }
+}
+
+extension AccountCore {
+  /// What this node has to pay the other node of an account; nil if it has never bought from it.
+  fileprivate func rental(in account: Account) -> Rental? {
+    let journal = account.journal
+    let agreed = journal.agreed
+    var rental = Rental(provider: account.node, keys: account.keys)
+    let debt = payableDebt(in: account)
+    rental.owedMicros = debt > 0 ? min(debt, allowanceOfNewChannels(in: account)) : min(0, -agreed.net)
+    rental.claimedMicros = journal.claimed.bought
+    rental.bookedMicros = journal.bookedMicros
+    let isCustomer = agreed.bought > 0 || agreed.paid > 0 || rental.claimedMicros > 0 || rental.bookedMicros > 0
+    return isCustomer || debt > 0 ? rental : nil
+  }
+
+  fileprivate func needsWatching(_ ledger: ChannelLedger, now: Timestamp) -> Bool {
+    let isAnnounced = ledger.isAwaited && wallets.announced[ledger.channel.id] != nil
+    if isAnnounced, wallets.accepts(ledger.channel) { return true }
+    let isOwn = !ledger.isIncoming || ledger.acknowledgedMicros > 0
+    return isOwn && ledger.status?.isFinished(now: now) != true
+  }
+}

@@ -1,0 +1,71 @@
+import Channels
+import EVM
+import Market
+import NodeCrypto
+
+/// What the node's wallets have told the accounts.
+struct WalletFacts: Sendable {
+  /// How long an announced deposit is looked for on the chain.
+  private static let searchMilliseconds: Int64 = 3_600_000
+  /// How many announced deposits are looked for at a time. Strangers can announce any number.
+  private static let maximumAnnounced = 100
+
+  /// The latest report of each wallet.
+  var reports: [EVMAddress: WalletReport] = [:]
+  /// What has last been read of each channel that was ever funded.
+  var statuses: [ChannelID: ChannelStatus] = [:]
+  /// The channels that each wallet has last read. A wallet that has read none since the start is missing.
+  var observed: [EVMAddress: Set<ChannelID>] = [:]
+  /// When each deposit was announced that this node has not acknowledged.
+  private(set) var announced: [ChannelID: Timestamp] = [:]
+  /// The providers that have not acknowledged a deposit of this node.
+  var awaitedProviders: Set<NodeID> = []
+
+  /// The wallet that holds this node's side of a channel; nil if none is running.
+  func wallet(of channel: Channel, isIncoming: Bool) -> WalletReport? {
+    let report = reports[isIncoming ? channel.terms.claimant : channel.payer]
+    return report?.asset == channel.terms.asset ? report : nil
+  }
+
+  /// Whether a withdrawal notice for a renter's channel would be seen in time.
+  func isWatched(_ channel: Channel, now: Timestamp) -> Bool {
+    guard let wallet = wallet(of: channel, isIncoming: true), now < wallet.coverValidUntil else { return false }
+    return observed[wallet.address]?.contains(channel.id) ?? true
+  }
+
+  /// Whether the node takes deposits on a channel's terms.
+  func accepts(_ channel: Channel) -> Bool { reports[channel.terms.claimant]?.terms == channel.terms }
+
+  mutating func noteAnnouncement(of id: ChannelID, now: Timestamp) {
+    announced[id] = now
+    guard announced.count > Self.maximumAnnounced else { return }
+    let oldest = announced.min { ($0.value, $0.key) < ($1.value, $1.key) }
+    if let oldest { announced[oldest.key] = nil }
+  }
+
+  /// Stops looking for the deposits that the chain, which was just read, has not shown in time.
+  mutating func expireAnnouncements(now: Timestamp) {
+    announced = announced.filter { now < $0.value + Self.searchMilliseconds }
+  }
+
+  /// Merges a status with what is known.
+  ///
+  /// - Returns: the result; nil if nothing has changed, or if the channel was never funded.
+  mutating func merge(_ new: ChannelStatus) -> ChannelStatus? {
+    guard let known = statuses[new.id] else {
+      guard new.state.balanceMicros > 0 else { return nil }
+      statuses[new.id] = new
+      return new
+    }
+    // A wallet remembers only its latest transactions, and a reorganisation can undo a claim.
+    let totals = Set(new.claims.map(\.totalMicros))
+    let earlier = known.claims.filter { !totals.contains($0.totalMicros) && $0.totalMicros <= new.state.claimedMicros }
+    let merged = ChannelStatus(
+      id: new.id, state: new.state, isRetired: known.isRetired || new.isRetired,
+      changedAt: new.state == known.state ? known.changedAt : new.changedAt,
+      claims: (earlier + new.claims).sorted { $0.totalMicros < $1.totalMicros })
+    guard merged != known else { return nil }
+    statuses[new.id] = merged
+    return merged
+  }
+}

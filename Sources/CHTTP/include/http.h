@@ -1,0 +1,22 @@
+#ifndef P2PNODE_HTTP_H
+#define P2PNODE_HTTP_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* HTTP and HTTPS through the system's libcurl. The library is loaded on first use: it brings some thirty others with it,
+ * which every command would otherwise load and every lease's container would need. */
+
+/* A connection that is kept open between requests. One thread at a time may use it. */
+typedef struct http_session http_session;
+
+/* Returns NULL if libcurl cannot be loaded. With `direct`, the environment's proxy settings are ignored. */
+http_session *http_open(const char *url, long timeout_seconds, size_t maximum_bytes, bool direct);
+
+/* Posts JSON. Returns NULL, or else why there is no answer; the text never contains the URL. The answer is valid until
+ * the session's next request. */
+const char *http_post(http_session *session, const char *json, long *status, const char **answer, size_t *count);
+
+void http_close(http_session *session);
+
+#endif

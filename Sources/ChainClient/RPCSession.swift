@@ -1,0 +1,124 @@
+import CHTTP
+import Channels
+import EVM
+import Foundation
+import NodeCrypto
+
+/// JSON-RPC requests to one server, over a connection that stays open. Each one blocks its thread.
+package final class RPCSession {
+  private static let timeoutSeconds = 10
+  private static let maximumAnswerBytes = 8 << 20
+  private static let longestReason = 200
+
+  private let session: OpaquePointer?
+
+  package init(_ endpoint: RPCEndpoint) {
+    session = http_open(endpoint.url, Self.timeoutSeconds, Self.maximumAnswerBytes, endpoint.isLoopback)
+  }
+
+  deinit {
+    if let session { http_close(session) }
+  }
+
+  /// The result of a method that must have one.
+  func request<Result: Decodable>(_ method: String, _ parameters: RPCValue...) throws(ChainError) -> Result {
+    guard let result: Result = try find(method, parameters) else { throw .lagging }
+    return result
+  }
+
+  /// The result of a method; nil if the server does not know the block or transaction.
+  func find<Result: Decodable>(_ method: String, _ parameters: [RPCValue]) throws(ChainError) -> Result? {
+    let request = RPCValue.object([
+      "jsonrpc": .text("2.0"), "id": .text("1"), "method": .text(method), "params": .list(parameters),
+    ])
+    guard let json = try? JSONEncoder().encode(request) else { preconditionFailure("a request is valid JSON") }
+    let (status, body) = try post(json)
+    // Some servers send their reason with a status such as 400 or 413.
+    if let failure = try? JSONDecoder().decode(Failure.self, from: body) {
+      let reason = String(failure.error.message.prefix(Self.longestReason))
+      throw status == 429 || status >= 500 ? .unreachable(reason) : .refused(reason)
+    }
+    guard status == 200 else { throw .unreachable("HTTP status \(status)") }
+    guard let success = try? JSONDecoder().decode(Success<Result>.self, from: body) else {
+      throw .unreachable("the answer to \(method) is malformed")
+    }
+    return success.result
+  }
+
+  /// Sends a request as it is.
+  package func post(_ json: Data) throws(ChainError) -> (status: Int, body: Data) {
+    guard let session else { throw .unsuitable("libcurl is not installed; get it with: apt install libcurl4") }
+    var status = 0
+    var answer: UnsafePointer<CChar>?
+    var count = 0
+    if let reason = http_post(session, String(decoding: json, as: UTF8.self), &status, &answer, &count) {
+      throw .unreachable(String(cString: reason))
+    }
+    return (status, answer.map { Data(bytes: $0, count: count) } ?? Data())
+  }
+
+  private struct Success<Result: Decodable>: Decodable {
+    let result: Result?
+  }
+
+  private struct Failure: Decodable {
+    struct Detail: Decodable {
+      let message: String
+    }
+
+    let error: Detail
+  }
+}
+
+/// A parameter of a request.
+enum RPCValue: Encodable {
+  case text(String)
+  case flag(Bool)
+  case list([RPCValue])
+  case object([String: RPCValue])
+
+  static let latest = RPCValue.text("latest")
+
+  static func quantity(_ number: some BinaryInteger) -> RPCValue { .text("0x" + String(number, radix: 16)) }
+
+  static func bytes(_ bytes: [UInt8]) -> RPCValue { .text(Hex.encode(prefixing: bytes)) }
+
+  func encode(to encoder: any Encoder) throws {
+    switch self {
+    case .text(let text): try text.encode(to: encoder)
+    case .flag(let flag): try flag.encode(to: encoder)
+    case .list(let elements): try elements.encode(to: encoder)
+    case .object(let members): try members.encode(to: encoder)
+    }
+  }
+}
+
+/// A number in an answer.
+struct RPCQuantity: Decodable {
+  let value: UInt128
+
+  init(from decoder: any Decoder) throws {
+    let container = try decoder.singleValueContainer()
+    let text = try container.decode(String.self)
+    guard text.hasPrefix("0x"), let value = UInt128(text.dropFirst(2), radix: 16) else {
+      throw DecodingError.dataCorruptedError(in: container, debugDescription: "not a quantity")
+    }
+    self.value = value
+  }
+
+  /// The number, or `limit` if it is larger. No real chain gets there, but a faulty server must not crash the node.
+  func clamped(to limit: Int64 = 1 << 53) -> Int64 { min(Int64(clamping: value), limit) }
+}
+
+/// Bytes in an answer.
+struct RPCBytes: Decodable {
+  let bytes: [UInt8]
+
+  init(from decoder: any Decoder) throws {
+    let container = try decoder.singleValueContainer()
+    guard let bytes = Hex.decode(prefixed: try container.decode(String.self)) else {
+      throw DecodingError.dataCorruptedError(in: container, debugDescription: "not hexadecimal")
+    }
+    self.bytes = bytes
+  }
+}

@@ -1,0 +1,32 @@
+import EVM
+
+/// Sending everything elsewhere: after `wallet withdraw`, or to the wallet of a new key.
+extension WalletCore {
+  /// The gas that stays while deposits are on their way back, in transactions. Fees may rise meanwhile.
+  private static let waitingReserve: Wei = 100
+  /// The gas that stays in the end, in transactions. Rollups charge a fee for data that no estimate includes.
+  private static let finalReserve: Wei = 2
+
+  /// The transfers that are due.
+  func transfers(_ demand: WalletDemand, _ snapshot: ChainSnapshot) -> [WalletAction] {
+    guard let destination else { return [] }
+    if snapshot.tokenMicros > 0 { return [.transfer(destination, micros: snapshot.tokenMicros)] }
+    // Claims have deadlines, so they keep all the gas.
+    guard !hasUnclaimedChannel, !isSearching else { return [] }
+    let transactions = isWaitingForMoney(demand) ? Self.waitingReserve : Self.finalReserve
+    let reserve = transactions * Wei(Self.typicalGas) * Wei(marketFees(snapshot).maximum)
+    return snapshot.gasBalance > 2 * reserve ? [.gasTransfer(destination, snapshot.gasBalance - reserve)] : []
+  }
+
+  /// Whether there is nothing left to send, and nothing more will come.
+  public func isEmptied(_ demand: WalletDemand) -> Bool {
+    guard let snapshot, destination != nil, pendingTransactions.isEmpty, !isSearching else { return false }
+    return !hasUnclaimedChannel && !isWaitingForMoney(demand) && transfers(demand, snapshot).isEmpty
+  }
+
+  private var hasUnclaimedChannel: Bool { memory.channels.contains { $0.isIncoming && $0.state?.isEmpty != true } }
+
+  private func isWaitingForMoney(_ demand: WalletDemand) -> Bool {
+    lockedMicros(demand) > 0 || !memory.unsettled.isEmpty || memory.channels.contains { $0.state == nil }
+  }
+}

@@ -1,0 +1,92 @@
+import EVM
+import Market
+
+/// The provider's side: when to redeem vouchers, and when to return the rest of a deposit.
+extension WalletCore {
+  /// A claim is worth its gas if that costs no more than this fraction of it.
+  private static let worthwhileMultiple: Int64 = 200
+  /// How often a channel with a running lease is claimed.
+  private static let busyIntervalMilliseconds: Int64 = 6 * 3_600_000
+  /// How often a closing channel is claimed for less than the gas. Its renter could send tiny vouchers all day.
+  private static let closingIntervalMilliseconds: Int64 = 3_600_000
+  /// After so long, anything that is worth more than the gas is claimed.
+  private static let longestIntervalMilliseconds: Int64 = 7 * 86_400_000
+  /// A claim and its payout, twice over.
+  private static let transactionsToTakeDeposits: Int64 = 4
+
+  /// The terms for the node's profile; nil while the wallet could not redeem vouchers.
+  public var publishedTerms: ChannelTerms? {
+    switch outage?.error {
+    case .wrongChain, .unsuitable: return nil
+    case .unreachable, .lagging, .refused, nil:
+      // Before the chain has been read, the profile stays as it was before the restart.
+      return affordableTransactions ?? .max >= Self.transactionsToTakeDeposits ? terms : nil
+    }
+  }
+
+  /// Retires the channels whose renters want their money back, and all of them when the owner withdraws.
+  mutating func reviewIncoming(_ demand: WalletDemand, now: Timestamp) {
+    for (index, record) in memory.channels.enumerated() where record.isIncoming && !record.isRetired {
+      guard let use = demand.channels[record.channel.id], use.acknowledgedMicros > 0 else { continue }
+      // A renter that owes something has to wait for its notice to run out.
+      let isAskedBack = record.state?.withdrawal != nil && !use.isRenterInDebt
+      let mayClose = !use.hasOpenLease && (isAskedBack || destination != nil)
+      if mayClose || use.isRetired { retire(index, now: now) }
+    }
+  }
+
+  /// The claims that are due, the one with the earliest deadline first.
+  func redemptions(_ demand: WalletDemand, chainTime: Timestamp, now: Timestamp) -> [Redemption] {
+    let due = memory.channels.compactMap { record -> (deadline: Timestamp, claim: Redemption)? in
+      guard record.isIncoming, let state = record.state, let use = demand.channels[record.channel.id] else {
+        return nil
+      }
+      let total = record.spentMicros(demand)
+      let added = total - state.claimedMicros
+      guard added > 0, isDue(added, of: record, use, chainTime: chainTime, now: now) else { return nil }
+      let notice = record.channel.terms.noticeSeconds * 1000
+      let deadline = state.withdrawal.map { $0.time + notice } ?? .maximum
+      let isUrgent = chainTime >= deadline - notice / 2
+      return (deadline, Redemption(voucher: use.voucher, totalMicros: total, addedMicros: added, isUrgent: isUrgent))
+    }
+    return due.sorted { $0.deadline < $1.deadline }.map(\.claim)
+  }
+
+  private func isDue(_ added: Int64, of record: ChannelRecord, _ use: ChannelUse, chainTime: Timestamp, now: Timestamp)
+    -> Bool
+  {
+    guard let state = record.state else { return false }
+    let cost = typicalCostMicros
+    let sinceLastClaim = record.claimedAt.map { chainTime - $0 } ?? now - record.watchedSince
+    if state.withdrawal != nil || record.isRetired {
+      let isFirst = record.claimedAt.map { $0 < state.withdrawal?.time ?? .maximum } ?? true
+      return isFirst || added >= cost || sinceLastClaim >= Self.closingIntervalMilliseconds
+    }
+    // The renter of a channel that is spent has nothing to take back, so no notice will come.
+    let isSpent = state.claimedMicros + added == state.balanceMicros
+    if isSpent, !use.hasOpenLease { return true }
+    if sinceLastClaim >= Self.longestIntervalMilliseconds, added > cost { return true }
+    let isPausing = use.hasOpenLease && sinceLastClaim < Self.busyIntervalMilliseconds
+    return !isPausing && added / Self.worthwhileMultiple >= cost
+  }
+
+  /// The payouts that are due. Anybody can claim for a payout address, so a trifle is sent only after an own claim.
+  func payouts(_ snapshot: ChainSnapshot) -> [WalletAction] {
+    snapshot.unsettledMicros.sorted { $0.key < $1.key }.compactMap { payout, micros in
+      let isWorthwhile = micros / Self.worthwhileMultiple >= typicalCostMicros
+      return micros > 0 && (memory.unsettled.contains(payout) || isWorthwhile) ? .payout(payout, micros: micros) : nil
+    }
+  }
+
+  /// The refunds that are due. A channel is refunded once the ledger counts it as no cover, and its vouchers are claimed.
+  func refunds(_ demand: WalletDemand) -> [WalletAction] {
+    memory.channels.compactMap { record in
+      guard record.isIncoming, let state = record.state, let use = demand.channels[record.channel.id] else {
+        return nil
+      }
+      let isClaimed = record.spentMicros(demand) == state.claimedMicros
+      guard use.isRetired, !use.hasOpenLease, isClaimed, !state.isEmpty else { return nil }
+      return .refund(record.channel, micros: state.balanceMicros - state.claimedMicros)
+    }
+  }
+}

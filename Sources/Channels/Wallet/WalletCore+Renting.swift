@@ -1,0 +1,161 @@
+import EVM
+import Market
+import NodeCrypto
+
+/// What a wallet does to cover what is needed of it for one provider.
+public enum DepositPlan: Hashable, Sendable {
+  /// Nothing, because the channels hold enough.
+  case covered
+  /// It deposits so many micro-units.
+  case deposit(Int64)
+  /// It cannot.
+  case refused(DepositRefusal)
+}
+
+/// Why a wallet makes no deposit. Amounts are what the deposit would have to be, in micro-units.
+public enum DepositRefusal: Hashable, Sendable {
+  /// The provider takes no deposits in the wallet's token.
+  case otherAsset
+  /// The provider's withdrawal notice is longer than a week.
+  case longNotice
+  /// The chain has not been read.
+  case notConnected
+  /// Everything is being withdrawn.
+  case withdrawing
+  /// The wallet has too few tokens.
+  case balance(Int64)
+  /// Too much would be locked with the provider.
+  case providerLimit(Int64)
+  /// Too much would be locked in all.
+  case totalLimit(Int64)
+  /// There is too little gas to make the deposit and to take it back.
+  case gas
+  /// The day's gas has been spent.
+  case gasBudget
+  /// The last attempt has failed.
+  case blocked(Obstacle.Cause)
+}
+
+/// The renter's side: how much to deposit, and when to take the rest back.
+extension WalletCore {
+  /// A deposit, its notice and its withdrawal.
+  private static let transactionsPerChannel: Int64 = 3
+  private static let dayMilliseconds: Int64 = 86_400_000
+
+  private var outgoing: [ChannelRecord] { memory.channels.filter { !$0.isIncoming } }
+
+  /// The unspent part of the wallet's deposits, in micro-units.
+  public func lockedMicros(_ demand: WalletDemand) -> Int64 { outgoing.reduce(0) { $0 + $1.unspentMicros(demand) } }
+
+  /// What the wallet does about the rental with a provider.
+  public func plan(for rental: Rental, _ demand: WalletDemand, now: Timestamp) -> DepositPlan {
+    let records = channels(with: rental)
+    // A provider takes vouchers from channels that it has acknowledged, and acknowledges those on its present terms.
+    let usable = records.filter { record in
+      let isAcknowledged = demand.channels[record.channel.id]?.acknowledgedMicros ?? 0 > 0
+      return !record.isRetired && (isAcknowledged || record.channel.terms == rental.terms)
+    }
+    let cover = usable.reduce(0) { $0 + $1.unspentMicros(demand) }
+    let shortfall = rental.requiredMicros - cover
+    guard shortfall > 0 else { return .covered }
+    if let refusal = refusal(ofDepositOn: rental.terms, now: now) { return .refused(refusal) }
+
+    let limits: [(room: Int64, refusal: DepositRefusal)] = [
+      (snapshot?.tokenMicros ?? 0, .balance(shortfall)),
+      (policy.maxPerProviderMicros - records.reduce(0) { $0 + $1.unspentMicros(demand) }, .providerLimit(shortfall)),
+      (policy.maxLockedMicros - lockedMicros(demand), .totalLimit(shortfall)),
+    ]
+    let room = limits.map(\.room).min() ?? 0
+    guard let exceeded = limits.first(where: { $0.room < shortfall }) else {
+      // The provider also counts the free time before a window against the cover.
+      let reserve = (rental.bookedMicros + rental.purchaseMicros) / 10
+      return .deposit(min(max(shortfall + reserve, policy.minDepositMicros), room))
+    }
+    // Hours that are bought on credit are paid as they go. Waiting until half is spent keeps the top-ups few.
+    let isWorthTopUp = rental.purchaseMicros == 0 && room > cover
+    return isWorthTopUp ? .deposit(room) : .refused(exceeded.refusal)
+  }
+
+  private func refusal(ofDepositOn terms: ChannelTerms?, now: Timestamp) -> DepositRefusal? {
+    guard let terms, terms.asset == asset else { return .otherAsset }
+    guard terms.noticeSeconds <= WalletPolicy.notices.upperBound else { return .longNotice }
+    guard destination == nil else { return .withdrawing }
+    guard let affordable = affordableTransactions, !isCutOff(now: now) else { return .notConnected }
+    guard affordable >= Self.transactionsPerChannel else { return .gas }
+    let today = memory.transactions.filter { $0.state != .pending && $0.time > now - Self.dayMilliseconds }
+    guard today.reduce(0, { $0 + $1.gasMicros }) <= policy.gasPerDayMicros else { return .gasBudget }
+    let obstacle = obstacles[WalletAction.Subject(kind: .deposit, target: Word(terms.claimant))]
+    return obstacle.flatMap { now < $0.retryAt ? .blocked($0.cause) : nil }
+  }
+
+  private func channels(with rental: Rental) -> [ChannelRecord] {
+    outgoing.filter { $0.channel.salt.hasProvider(among: rental.keys) }
+  }
+
+  /// The deposits that are due.
+  func deposits(_ demand: WalletDemand, now: Timestamp) -> [WalletAction] {
+    demand.rentals.compactMap { rental in
+      guard let terms = rental.terms, let micros = depositMicros(for: rental, demand, now: now) else { return nil }
+      // A channel from before a restore is used up but not topped up; `AccountCore` says why.
+      let reusable = channels(with: rental).last { record in
+        let channel = record.channel
+        return record.isOpenedHere && !record.isRetired && channel.terms == terms
+          && channel.salt.openedAt >= demand.restoredAt
+      }
+      let salt = ChannelSalt(renter: demand.node, provider: rental.provider, openedAt: now)
+      return .deposit(reusable?.channel ?? Channel(terms: terms, payer: address, salt: salt), micros: micros)
+    }
+  }
+
+  private func depositMicros(for rental: Rental, _ demand: WalletDemand, now: Timestamp) -> Int64? {
+    var attempt = rental
+    if case .refused = plan(for: rental, demand, now: now) {
+      // A purchase that is too large must not starve the leases that are running.
+      attempt.purchaseMicros = 0
+    }
+    guard case .deposit(let micros) = plan(for: attempt, demand, now: now) else { return nil }
+    // Otherwise a debt to a provider that never takes its money would lock one deposit after another.
+    let hasUnusedChannel = channels(with: rental).contains { $0.isRetired && $0.unspentMicros(demand) > 0 }
+    return attempt.hasHoursAhead || (rental.isConnected && !hasUnusedChannel) ? micros : nil
+  }
+
+  /// Retires the channels that have been idle for long enough, and forgets those that are finished.
+  mutating func reviewOutgoing(_ demand: WalletDemand, now: Timestamp) {
+    for (index, record) in memory.channels.enumerated() where !record.isIncoming && !record.isRetired {
+      let use = demand.channels[record.channel.id]
+      let rental = demand.rentals.first { record.channel.salt.hasProvider(among: $0.keys) }
+      let isAboutToBeUsed = destination == nil && rental?.hasHoursAhead == true
+      let isInUse = use?.hasOpenLease == true || isAboutToBeUsed
+      let idleSince = isInUse ? nil : record.idleSince ?? now
+      memory.channels[index].idleSince = idleSince
+      // After a restore, the leases that it covers may not be known yet.
+      let wait = destination == nil ? policy.idleMilliseconds : 0
+      let hasExpired = idleSince.map { now >= max($0, demand.restoredAt) + wait } ?? false
+      if hasExpired || use?.isRetired == true { retire(index, now: now) }
+    }
+    let beingFunded = Set(pendingTransactions.compactMap(\.funded))
+    memory.channels.removeAll { record in
+      let isNeeded = record.isIncoming || !record.isRetired || beingFunded.contains(record.channel.id)
+      return !isNeeded && record.status?.isFinished(now: now) == true
+    }
+  }
+
+  mutating func retire(_ index: Int, now: Timestamp) {
+    memory.channels[index].isRetired = true
+    activeAt = now
+  }
+
+  /// The notices and withdrawals that are due. What vouchers have paid stays for the provider, however late it claims.
+  func withdrawals(_ demand: WalletDemand, chainTime: Timestamp) -> [WalletAction] {
+    outgoing.filter(\.isRetired).compactMap { record in
+      let channel = record.channel
+      let unspent = record.unspentMicros(demand)
+      if let withdrawal = record.state?.withdrawal {
+        let isOver = chainTime >= withdrawal.time + channel.terms.noticeSeconds * 1000
+        return isOver && record.state?.isEmpty == false ? .withdrawal(channel, micros: withdrawal.micros) : nil
+      }
+      let maySignMore = demand.channels[channel.id]?.isRetired == false
+      return unspent > 0 && !maySignMore ? .notice(channel, micros: unspent) : nil
+    }
+  }
+}

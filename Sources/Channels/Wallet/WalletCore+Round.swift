@@ -1,0 +1,120 @@
+import EVM
+import Market
+
+/// The node around a wallet.
+public protocol WalletHost {
+  /// Gives the ledger a report, and returns what it needs in the light of it.
+  func demand(after report: WalletReport) -> WalletDemand
+
+  /// Stores the memory, if it has changed.
+  func save(_ memory: WalletMemory)
+}
+
+/// One round of a wallet: read the chain, tell the ledger, and send at most one transaction. The node and the simulator
+/// both run it.
+extension WalletCore {
+  private static let searchStepsPerRound = 20
+  private static let claimsPerBatch = 10
+
+  /// Runs a round. It may be cut short at any point.
+  public mutating func runRound(on chain: some Chain, host: some WalletHost, now: Timestamp) {
+    noteRound(now: now)
+    follow(host.demand(after: report(isFresh: false)), now: now)
+    do {
+      let snapshot = try chain.snapshot(query)
+      try observe(snapshot, now: now)
+      let demand = host.demand(after: report(isFresh: true))
+      reviewOutgoing(demand, now: now)
+      reviewIncoming(demand, now: now)
+      if isEmptied(demand) { memory.destination = nil }
+      if maySend(snapshot, now: now) { try sendNext(demand, snapshot, on: chain, host: host, now: now) }
+      outage = nil
+      search(chain, now: now)
+    } catch {
+      outage = Outage(error, continuing: outage, now: now)
+    }
+    host.save(memory)
+  }
+
+  /// Sends the most pressing transaction that passes its simulation. If one is stuck, this replaces it, with whatever
+  /// is most pressing by now.
+  private mutating func sendNext(
+    _ demand: WalletDemand, _ snapshot: ChainSnapshot, on chain: some Chain, host: some WalletHost, now: Timestamp
+  ) throws(ChainError) {
+    let claims = redemptions(demand, chainTime: snapshot.time, now: now).map { WalletAction.claim([$0]) }
+    let others = [
+      deposits(demand, now: now), payouts(snapshot), refunds(demand), withdrawals(demand, chainTime: snapshot.time),
+      transfers(demand, snapshot),
+    ].flatMap { $0 }
+    let due = Set((claims + others).map(\.subject))
+    obstacles = obstacles.filter { due.contains($0.key) || now < $0.value.retryAt }
+
+    // One bad claim would revert the whole batch.
+    var batch: [Redemption] = []
+    for claim in claims where batch.count < Self.claimsPerBatch {
+      if try simulate(call(for: claim, snapshot), on: chain, now: now) != nil { batch += claim.redemptions }
+    }
+    for action in (batch.isEmpty ? [] : [.claim(batch)]) + others {
+      let call = call(for: action, snapshot)
+      guard let gas = try simulate(call, on: chain, now: now) else { continue }
+      let transaction: EVMTransaction
+      do {
+        transaction = try sign(call, estimatedGas: gas, snapshot, now: now)
+      } catch {
+        block(action.subject, by: error, now: now)
+        continue
+      }
+      host.save(memory)
+      try submit(transaction, making: call, to: chain, now: now)
+      return
+    }
+  }
+
+  /// - Returns: the gas that a call needs; nil if it fails, or has failed a moment ago.
+  private mutating func simulate(_ call: WalletCall, on chain: some Chain, now: Timestamp) throws(ChainError) -> Int64?
+  {
+    let subject = call.action.subject
+    guard now >= obstacles[subject]?.retryAt ?? .zero else { return nil }
+    do {
+      return try chain.estimateGas(call)
+    } catch {
+      guard case .refused(let reason) = error else { throw error }
+      block(subject, by: .reverts(reason), now: now)
+      return nil
+    }
+  }
+
+  private mutating func submit(
+    _ transaction: EVMTransaction, making call: WalletCall, to chain: some Chain, now: Timestamp
+  ) throws(ChainError) {
+    do {
+      try chain.submit(transaction, making: call)
+      noteSubmission(rejection: nil, now: now)
+    } catch {
+      guard case .refused(let reason) = error else { throw error }
+      noteSubmission(rejection: reason, now: now)
+    }
+  }
+
+  private mutating func search(_ chain: some Chain, now: Timestamp) {
+    for _ in 0..<Self.searchStepsPerRound {
+      guard let index = memory.searches.firstIndex(where: { $0.notBefore <= now }) else { return }
+      let range = memory.searches[index].nextRange
+      let page: DepositPage
+      do {
+        page = try chain.deposits(by: address, in: range)
+      } catch {
+        memory.searches[index].narrow()
+        if case .refused = error, range.count > 1 { continue }
+        searchOutage = Outage(error, continuing: searchOutage, now: now)
+        return
+      }
+      searchOutage = nil
+      for channel in page.channels where channel.payer == address && channel.terms.asset == asset {
+        guard !memory.channels.contains(where: { $0.channel == channel }) else { continue }
+        memory.channels.append(ChannelRecord(channel, isIncoming: false, now: now))
+      }
+      if memory.searches[index].advance(past: page) { memory.searches.remove(at: index) }
+    }
+  }
+}

@@ -1,0 +1,133 @@
+import EVM
+import Market
+import NodeCrypto
+
+/// What a wallet tells the ledger after it has read the chain.
+public struct WalletReport: Sendable {
+  /// The wallet's key, with which the ledger signs vouchers.
+  public let key: WalletKey
+  /// What the wallet holds.
+  public let asset: Asset
+  /// The terms on which new deposits are accepted; nil if none are.
+  public let terms: ChannelTerms?
+  /// Until when deposits count as cover without another look at the chain.
+  public let coverValidUntil: Timestamp
+  /// The channels as they were just read; nil if the chain could not be read.
+  public let channels: [(channel: Channel, status: ChannelStatus)]?
+
+  /// The wallet's address.
+  public var address: EVMAddress { EVMAddress(of: key) }
+}
+
+/// What the ledger needs of the node's wallets.
+public struct WalletDemand: Sendable {
+  /// The node's present key.
+  public var node: NodeID
+  /// When the node was last restored; zero if it never was.
+  public var restoredAt = Timestamp.zero
+  /// What is owed to providers or about to be, in ascending order of the providers.
+  public var rentals: [Rental] = []
+  /// The channels that have to be watched.
+  public var channels: [ChannelID: ChannelUse] = [:]
+
+  /// A node that needs nothing.
+  public init(node: NodeID) { self.node = node }
+
+  /// Adds hours that the node is about to buy.
+  public mutating func add(_ purchase: Purchase) {
+    if !rentals.contains(where: { $0.provider == purchase.provider }) {
+      rentals.append(Rental(provider: purchase.provider, keys: [purchase.provider]))
+      rentals.sort { $0.provider < $1.provider }
+    }
+    for index in rentals.indices where rentals[index].provider == purchase.provider {
+      rentals[index].terms = purchase.terms
+      if purchase.requiresCover {
+        rentals[index].purchaseMicros += purchase.micros
+      } else {
+        rentals[index].bookedMicros += purchase.micros
+      }
+    }
+  }
+}
+
+/// Hours that a node is about to buy from a provider that takes deposits.
+public struct Purchase: Hashable, Sendable {
+  /// The provider's present key.
+  public let provider: NodeID
+  /// The terms in its profile.
+  public let terms: ChannelTerms
+  /// What the hours cost.
+  public let micros: Int64
+  /// Whether the provider sells them only if all of that is covered.
+  public let requiresCover: Bool
+
+  /// A purchase.
+  public init(provider: NodeID, terms: ChannelTerms, micros: Int64, requiresCover: Bool) {
+    self.provider = provider
+    self.terms = terms
+    self.micros = min(micros, Asset.amounts.upperBound)
+    self.requiresCover = requiresCover
+  }
+}
+
+/// What a node has to pay one provider, in micro-units.
+public struct Rental: Sendable {
+  /// The provider's present key.
+  public let provider: NodeID
+  /// All of its keys.
+  public let keys: Set<NodeID>
+  /// The terms in its profile; nil if it takes no deposits.
+  public var terms: ChannelTerms?
+  /// Whether the provider is connected.
+  public var isConnected = false
+  /// The debt that a new deposit may pay; negative if the node has paid ahead.
+  public var owedMicros: Int64 = 0
+  /// What the provider has billed and this node has not signed. The provider counts it against the cover.
+  public var claimedMicros: Int64 = 0
+  /// What the leases that are bought will still cost.
+  public var bookedMicros: Int64 = 0
+  /// What has to be covered in full before a purchase can be made.
+  public var purchaseMicros: Int64 = 0
+
+  /// A provider to which nothing is owed.
+  public init(provider: NodeID, keys: Set<NodeID>) {
+    self.provider = provider
+    self.keys = keys
+  }
+
+  var hasHoursAhead: Bool { bookedMicros + purchaseMicros > 0 }
+
+  /// What the unspent deposits have to add up to.
+  public var requiredMicros: Int64 { owedMicros + (hasHoursAhead ? claimedMicros : 0) + bookedMicros + purchaseMicros }
+}
+
+/// What the ledger knows of a channel.
+public struct ChannelUse: Sendable {
+  /// The channel's highest voucher.
+  public let voucher: Voucher
+  /// The other node's present key.
+  public let node: NodeID
+  /// Whether this node is the provider.
+  public let isIncoming: Bool
+  /// The highest balance for which the provider has signed a receipt.
+  public var acknowledgedMicros: Int64 = 0
+  /// Whether the ledger has stopped relying on the channel.
+  public var isRetired = false
+  /// Whether a lease between the two nodes is unfinished, or may be.
+  public var hasOpenLease = false
+  /// Whether the renter owes this node anything.
+  public var isRenterInDebt = false
+
+  /// A channel that is not in use.
+  public init(voucher: Voucher, node: NodeID, isIncoming: Bool) {
+    self.voucher = voucher
+    self.node = node
+    self.isIncoming = isIncoming
+  }
+
+  /// Whether the renter has announced more than the provider has acknowledged.
+  public var isAwaited: Bool { voucher.depositMicros > acknowledgedMicros }
+
+  /// The total that the provider may claim.
+  public var payableMicros: Int64 { isIncoming ? min(voucher.totalMicros, acknowledgedMicros) : voucher.totalMicros }
+}

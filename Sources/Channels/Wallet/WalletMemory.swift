@@ -1,0 +1,145 @@
+import EVM
+import Market
+
+/// What a wallet keeps across a restart.
+///
+/// No money depends on it. Without it the wallet finds its deposits on the chain, and the ledger has the vouchers.
+public struct WalletMemory: Equatable, Codable, Sendable {
+  /// The channels that are watched, the oldest first.
+  public internal(set) var channels: [ChannelRecord] = []
+  /// The latest transactions, the oldest first. One nonce can have several that are pending.
+  public internal(set) var transactions: [TransactionRecord] = []
+  /// Where everything is being sent.
+  public internal(set) var destination: EVMAddress?
+  /// When the owner asked for that.
+  var withdrawnAt = Timestamp.zero
+  /// The wallet knows what all transactions below this nonce did, or is searching for them.
+  var nonce: Int64 = 0
+  /// A block in which the wallet had no later transaction.
+  var block: Int64 = 0
+  /// When the chain was read, to within some minutes; zero if it never was.
+  var observedAt = Timestamp.zero
+  /// The time of the block that was read when a channel last changed.
+  var blockTime = Timestamp.zero
+  /// The searches for deposits that are not finished.
+  var searches: [DepositSearch] = []
+  /// The payout addresses for which the wallet may have claimed something that has not been sent.
+  var unsettled: Set<EVMAddress> = []
+
+  /// The memory of a new wallet.
+  public init() {}
+}
+
+/// A channel that a wallet watches.
+public struct ChannelRecord: Equatable, Codable, Sendable {
+  /// The channel.
+  public let channel: Channel
+  /// Whether the wallet is the provider's.
+  public let isIncoming: Bool
+  /// Whether the wallet remembers opening it. Of any other channel, it cannot know that it was never emptied.
+  let isOpenedHere: Bool
+  /// What the contract holds for it; nil until it has been read.
+  public internal(set) var state: ChannelState?
+  /// Whether it is being closed.
+  public internal(set) var isRetired = false
+  /// When its state was last seen to change.
+  var changedAt: Timestamp
+  /// Since when nothing has needed it; nil while something does.
+  var idleSince: Timestamp?
+  /// When the claimed total was last seen to rise, by the chain's clock.
+  var claimedAt: Timestamp?
+  /// When the wallet began to watch it.
+  let watchedSince: Timestamp
+
+  init(_ channel: Channel, isIncoming: Bool, isOpenedHere: Bool = false, now: Timestamp) {
+    self.channel = channel
+    self.isIncoming = isIncoming
+    self.isOpenedHere = isOpenedHere
+    changedAt = now
+    watchedSince = now
+  }
+
+  /// What the channel has paid, in micro-units.
+  public func spentMicros(_ demand: WalletDemand) -> Int64 {
+    state?.spentMicros(voucherMicros: demand.channels[channel.id]?.payableMicros ?? 0) ?? 0
+  }
+
+  /// What still belongs to the renter, in micro-units.
+  public func unspentMicros(_ demand: WalletDemand) -> Int64 {
+    max(0, (state?.balanceMicros ?? 0) - spentMicros(demand))
+  }
+}
+
+/// A transaction that a wallet has signed.
+public struct TransactionRecord: Equatable, Codable, Sendable {
+  /// What has become of a transaction. The raw values are on disk.
+  public enum State: String, Codable, Sendable {
+    case pending, confirmed, failed
+  }
+
+  /// Its hash.
+  public let hash: Word
+  /// Its nonce.
+  public let nonce: Int64
+  /// What it is about.
+  public let subject: WalletAction.Subject
+  /// The tokens that it moves.
+  public let micros: Int64
+  /// When it was signed.
+  public let time: Timestamp
+  /// What has become of it.
+  public internal(set) var state = State.pending
+  let fees: GasFees
+  /// What it is expected to cost, in micro-units.
+  let gasMicros: Int64
+  /// The channel into which it deposits.
+  let funded: ChannelID?
+  /// What it claims of each channel.
+  let claims: [ChannelID: ChannelClaim]
+}
+
+/// A search through old blocks for deposits that the wallet does not remember, from the newest block backwards.
+struct DepositSearch: Equatable, Codable, Sendable {
+  /// No node has made a deposit before December 2026.
+  private static let earliestDeposit = Timestamp(milliseconds: 1_796_083_200_000)
+  private static let widestSpan: Int64 = 1 << 20
+  /// After so many answers in a row, a wider range is tried. The server may have refused the last one for another reason.
+  private static let successesBeforeWidening = 8
+
+  /// The blocks that are left.
+  private(set) var blocks: ClosedRange<Int64>
+  /// The first transaction that the wallet does not remember. Nothing before it is missing.
+  let firstNonce: Int64
+  /// When the search begins; zero for at once.
+  let notBefore: Timestamp
+  private var span: Int64 = 1 << 13
+  private var successes = 0
+
+  init(blocks: ClosedRange<Int64>, firstNonce: Int64, notBefore: Timestamp = .zero) {
+    self.blocks = blocks
+    self.firstNonce = firstNonce
+    self.notBefore = notBefore
+  }
+
+  /// The blocks to ask for next.
+  var nextRange: ClosedRange<Int64> { max(blocks.lowerBound, blocks.upperBound - span + 1)...blocks.upperBound }
+
+  /// Takes the deposits of ``nextRange``.
+  ///
+  /// - Returns: whether the search is finished.
+  mutating func advance(past page: DepositPage) -> Bool {
+    let start = nextRange.lowerBound
+    let hasFoundFirst = page.lowestNonce.map { $0 <= firstNonce } ?? false
+    guard start > blocks.lowerBound, page.startTime >= Self.earliestDeposit, !hasFoundFirst else { return true }
+    blocks = blocks.lowerBound...start - 1
+    successes += 1
+    if successes.isMultiple(of: Self.successesBeforeWidening) { span = min(2 * span, Self.widestSpan) }
+    return false
+  }
+
+  /// Servers limit the range of a question, and no two of them say so in the same way.
+  mutating func narrow() {
+    span = max(1, Int64(nextRange.count) / 2)
+    successes = 0
+  }
+}

@@ -1,0 +1,112 @@
+import Channels
+import EVM
+import Market
+
+/// One round of a wallet, with the RPC server that it uses and the node that it runs in. Either can fail at any step.
+final class ModelServer: Chain, WalletHost {
+  static let confirmations: Int64 = 5
+
+  private unowned let simulation: LedgerSimulation
+  private let owner: Owner
+  private let wallet: EVMAddress
+  private let now: Timestamp
+  /// Whether the node has been killed in this round. Nothing that it does afterwards has an effect.
+  private(set) var isKilled = false
+
+  init(_ simulation: LedgerSimulation, owner: Owner, wallet: EVMAddress, now: Timestamp) {
+    self.simulation = simulation
+    self.owner = owner
+    self.wallet = wallet
+    self.now = now
+  }
+
+  private var chain: ModelChain { simulation.chain }
+
+  /// Kills the node now and then. A round that sends a transaction is the most interesting one to cut short.
+  private func step(oneIn odds: Int64) {
+    if simulation.isNetworkFaulty, simulation.happens(oneIn: odds) { isKilled = true }
+  }
+
+  private func request(oneIn odds: Int64 = 2000) throws(ChainError) {
+    step(oneIn: odds)
+    let isLost = simulation.isNetworkFaulty && simulation.happens(oneIn: 40)
+    guard !isKilled, !isLost, owner.purse.serverFault != .down else { throw .unreachable("timeout") }
+  }
+
+  /// The server's latest block. Behind one address there may be several servers, some of which lag.
+  private func head() -> Int64 {
+    let lags = owner.purse.serverFault == .lagging && simulation.happens(oneIn: 2)
+    return ModelChain.number(at: now) - (lags ? simulation.draw(1...600) : 0)
+  }
+
+  // MARK: The server
+
+  func snapshot(_ query: ChainQuery) throws(ChainError) -> ChainSnapshot {
+    try request()
+    guard owner.purse.serverFault != .wrongChain else { throw .wrongChain(1) }
+    let head = head()
+    let number = head - Self.confirmations + 1
+    let state = chain.state(at: number)
+    var snapshot = ChainSnapshot(
+      block: number, time: ModelChain.time(of: number), headTime: ModelChain.time(of: head),
+      tokenDomain: TypedDataDomain(separator: .zero))
+    snapshot.baseFee = ModelChain.baseFee
+    snapshot.priorityFee = ModelChain.suggestedPriorityFee
+    snapshot.nonce = state.nonces[query.wallet, default: 0]
+    snapshot.minedNonce = chain.state(at: head).nonces[query.wallet, default: 0]
+    snapshot.tokenMicros = state.tokens[query.wallet, default: 0]
+    snapshot.gasBalance = state.gas[query.wallet, default: 0]
+    for id in query.channels { snapshot.channels[id] = state.channels[id] ?? ChannelState() }
+    for payout in query.payouts { snapshot.unsettledMicros[payout] = state.unsettled[payout, default: 0] }
+    for (hash, nonce) in query.transactions where nonce < snapshot.nonce {
+      let block = chain.blocks.last { $0.mined?.submission.transaction.hash == hash }
+      snapshot.outcomes[hash] = block?.mined?.hasSucceeded
+    }
+    return snapshot
+  }
+
+  func estimateGas(_ call: WalletCall) throws(ChainError) -> Int64 {
+    try request(oneIn: 40)
+    guard chain.latest.applying(call.action, from: call.sender, at: now) != nil else {
+      if chain.latest.isPaused { simulation.count(.pausedToken) }
+      throw .refused("execution reverted")
+    }
+    return ModelChain.gasUsed
+  }
+
+  func submit(_ transaction: EVMTransaction, making call: WalletCall) throws(ChainError) {
+    try request(oneIn: 30)
+    try simulation.broadcast(ModelChain.Submission(transaction: transaction, call: call))
+    // The answer can be lost too.
+    try request(oneIn: 30)
+  }
+
+  func deposits(by wallet: EVMAddress, in blocks: ClosedRange<Int64>) throws(ChainError) -> DepositPage {
+    try request()
+    guard blocks.count <= owner.purse.logRange else { throw .refused("the range is too wide") }
+    // A server that lags leaves out what it does not have, without saying so.
+    let head = head()
+    var page = DepositPage(startTime: ModelChain.time(of: blocks.lowerBound))
+    for block in chain.blocks where blocks.contains(block.number) && block.number <= head {
+      guard let (submission, hasSucceeded) = block.mined, hasSucceeded, submission.call.sender == wallet,
+        case .deposit(let channel, _) = submission.call.action
+      else { continue }
+      simulation.count(.depositFound)
+      page.channels.append(channel)
+      page.lowestNonce = min(page.lowestNonce ?? .max, submission.transaction.nonce)
+    }
+    return page
+  }
+
+  // MARK: The node
+
+  func demand(after report: WalletReport) -> WalletDemand {
+    if !isKilled { simulation.post(.wallet(report), to: owner) }
+    return simulation.walletDemand(of: owner)
+  }
+
+  func save(_ memory: WalletMemory) {
+    step(oneIn: memory == owner.purse.disk[wallet] ? 2000 : 200)
+    if !isKilled { owner.purse.disk[wallet] = memory }
+  }
+}

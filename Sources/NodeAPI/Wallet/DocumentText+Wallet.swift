@@ -1,0 +1,77 @@
+import Market
+
+/// The wallet as text.
+extension DocumentText {
+  private static let shownTransactions = 10
+
+  /// What `wallet` shows.
+  public func wallet(_ wallet: WalletDocument) -> String {
+    let problems = wallet.problems.map { style(TerminalText.clean($0), .yellow) }
+    guard let chain = wallet.chain, let address = wallet.address else {
+      let advice = "There is no wallet. To pay and be paid in USDC, put this into config.yaml:"
+      let settings = ["  wallet:", "    chain: base", "    payout: ADDRESS  # only to sell: where earnings go"]
+      return ([advice] + settings + problems).joined(separator: "\n")
+    }
+    let funding = "Fund it with \(chain.tokenSymbol), and a little \(chain.gasSymbol) for gas, on \(chain.name) only."
+    let summary = (summaryRows(wallet, chain, address: address) + [funding]).map(TerminalText.clean)
+    let sections = [
+      wallet.state == .withdrawing ? Array(summary.dropLast()) : code(wallet.code ?? []) + summary,
+      problems, channelTable(wallet.channels), wallet.transactions.prefix(Self.shownTransactions).map(transaction),
+    ]
+    return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
+  }
+
+  private func summaryRows(_ wallet: WalletDocument, _ chain: ChainDocument, address: String) -> [String] {
+    var rows = ["address   \(address) on \(chain.name)"]
+    rows.append("balance   \(wallet.balanceMicros.map(money) ?? "unknown: the chain has not been read")")
+    rows.append("locked    \(money(wallet.lockedMicros))")
+    if let gas = wallet.gas, let transactions = wallet.gasTransactions {
+      rows.append("gas       \(gas) \(chain.gasSymbol), enough for about \(transactions) transactions")
+    }
+    if let settings = wallet.settings, let payout = settings.payout {
+      rows.append("payout    \(payout)" + (settings.takesDeposits ? "" : "; no new deposits are taken at the moment"))
+    }
+    if let destination = wallet.withdrawalAddress { rows.append("Everything is being sent to \(destination).") }
+    if wallet.state == .searching { rows.append("The chain is being searched for earlier deposits.") }
+    return rows + wallet.formerAddresses.map { "The wallet of a replaced key, \($0), is moving its money here." }
+  }
+
+  private func channelTable(_ channels: [ChannelDocument]) -> [String] {
+    guard !channels.isEmpty else { return [] }
+    let figures = ["DEPOSIT", "SPENT", "CLAIMED", "LOCKED"].map { TextTable.Column($0, .decimal) }
+    var table = TextTable(
+      [.init("CHANNEL"), .init("STATE")] + figures + [.init("BACK BY")], spare: ["CLAIMED", "SPENT"])
+    for channel in channels {
+      let direction = channel.role == .renter ? "to" : "from"
+      let amounts = [
+        channel.depositMicros, channel.spentMicros, channel.claimedMicros, channel.depositMicros - channel.spentMicros,
+      ]
+      var cells: [TextTable.Cell] = [.init("\(direction) \(Self.short(channel.node))"), .init(channel.state.rawValue)]
+      cells += amounts.map { cell($0) }
+      cells.append(.init(channel.returnsMs.map { time.short(milliseconds: $0) } ?? ""))
+      table.append(cells)
+    }
+    return [table.render(colours: colours, width: width)]
+  }
+
+  /// A transaction in two lines, with its link or hash.
+  func transaction(_ transaction: TransactionDocument) -> String {
+    let amount = transaction.kind == .gasTransfer ? "" : " of \(money(transaction.amountMicros))"
+    let kind = transaction.kind.rawValue.replacing("_", with: " ")
+    let state = style(transaction.state.rawValue, transaction.state == .confirmed ? .green : .yellow)
+    let reference = style(TerminalText.clean(transaction.link ?? transaction.hash), .dim)
+    return "\(time.short(milliseconds: transaction.timeMs))  \(kind)\(amount)  \(state)\n  \(reference)"
+  }
+}
+
+extension DepositDocument {
+  /// What a buyer is told before the wallet makes the deposit; nil if nothing is deposited.
+  func warning(provider: String, currency: String) -> String? {
+    if let problem { return "Provider \(provider) takes deposits, but none can be made. \(problem)" }
+    guard amountMicros > 0 else { return nil }
+    let amount = "\(Decimal.format(micros: amountMicros)) \(currency)"
+    let gas = "\(Decimal.format(micros: gasMicros)) \(currency)"
+    return "The wallet locks \(amount) with provider \(provider), for about \(gas) of gas. What you do not use comes "
+      + "back by itself, with at most \(DurationText.format(milliseconds: noticeMs)) of notice."
+  }
+}

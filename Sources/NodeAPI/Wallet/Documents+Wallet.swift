@@ -1,0 +1,221 @@
+/// The node's wallet: the answer of `GET /v1/wallet`.
+public struct WalletDocument: Codable, Hashable, Sendable {
+  /// What the wallet is doing.
+  public enum State: String, Codable, Sendable {
+    /// No chain is set.
+    case off
+    /// The chain has not been read since the node started.
+    case connecting
+    /// It pays and collects.
+    case ready
+    /// It also searches the chain for deposits that it made before a restore.
+    case searching
+    /// It is sending everything to `withdrawalAddress`.
+    case withdrawing
+  }
+
+  /// What the wallet is doing. When it is off, all optional fields are nil.
+  public var state: State
+  /// The chain that it is on.
+  public var chain: ChainDocument?
+  /// The address to send tokens and gas to.
+  public var address: String?
+  /// The address as a link that a wallet app opens.
+  public var link: String?
+  /// The rows of the link's QR code without a margin, `1` for dark.
+  public var code: [String]?
+  /// The tokens that are not locked; nil until the chain has been read.
+  public var balanceMicros: Int64?
+  /// The unspent part of this node's deposits.
+  public var lockedMicros: Int64 = 0
+  /// The balance in the chain's own currency, as a decimal number; nil until the chain has been read.
+  public var gas: String?
+  /// For about how many transactions that lasts at the current fees.
+  public var gasTransactions: Int64?
+  /// Where everything is being sent.
+  public var withdrawalAddress: String?
+  /// The wallets of replaced keys that are still moving their money to this one.
+  public var formerAddresses: [String] = []
+  /// The channels that hold money or did so within the last day, the newest first.
+  public var channels: [ChannelDocument] = []
+  /// The latest transactions, the newest first.
+  public var transactions: [TransactionDocument] = []
+  /// The owner's settings.
+  public var settings: WalletSettingsDocument?
+  /// What needs the owner's attention, a sentence or two each.
+  public var problems: [String] = []
+
+  /// A wallet about which nothing else is known.
+  public init(state: State) { self.state = state }
+}
+
+/// A chain, and the token that is used on it.
+public struct ChainDocument: Codable, Hashable, Sendable {
+  /// A name such as `base`, or `chain 31337`.
+  public var name: String
+  /// Its id.
+  public var id: Int64
+  /// The token's contract.
+  public var token: String
+  /// What the token is called, such as `USDC`.
+  public var tokenSymbol: String
+  /// The currency in which gas is paid, such as `ETH`.
+  public var gasSymbol: String
+  /// When the chain was last read.
+  public var observedMs: Int64?
+
+  /// A chain that has not been read.
+  public init(name: String, id: Int64, token: String, tokenSymbol: String, gasSymbol: String) {
+    self.name = name
+    self.id = id
+    self.token = token
+    self.tokenSymbol = tokenSymbol
+    self.gasSymbol = gasSymbol
+  }
+}
+
+/// A payment channel from a renter to a provider.
+public struct ChannelDocument: Codable, Hashable, Sendable {
+  /// This node's part in a channel.
+  public enum Role: String, Codable, Sendable {
+    case renter, provider
+  }
+
+  /// Where a channel is in its life.
+  public enum State: String, Codable, Sendable {
+    /// The deposit is not confirmed, or the provider has not acknowledged it.
+    case opening
+    /// It pays for leases.
+    case open
+    /// The unspent part is on its way back to the renter.
+    case closing
+    /// Nothing unspent is left.
+    case closed
+  }
+
+  /// The channel's id in the contract.
+  public var id: String
+  /// This node's part in it.
+  public var role: Role
+  /// The other node. After a restore it may be only the first 24 digits of its id.
+  public var node: String
+  /// Where it is in its life.
+  public var state: State
+  /// What has been deposited, less what has been returned.
+  public var depositMicros: Int64 = 0
+  /// The part of the deposit that vouchers have paid to the provider.
+  public var spentMicros: Int64 = 0
+  /// The part of that which the provider has claimed on the chain.
+  public var claimedMicros: Int64 = 0
+  /// When the withdrawal notice runs out; nil without one.
+  public var returnsMs: Int64?
+
+  /// A channel without money.
+  public init(id: String, role: Role, node: String, state: State) {
+    self.id = id
+    self.role = role
+    self.node = node
+    self.state = state
+  }
+}
+
+/// A transaction that the wallet has signed.
+public struct TransactionDocument: Codable, Hashable, Sendable {
+  /// What a transaction does.
+  public enum Kind: String, Codable, Sendable {
+    /// Opens or tops up a channel.
+    case deposit
+    /// Gives notice that the unspent part of a deposit is withdrawn.
+    case notice
+    /// Takes that part back after the notice.
+    case withdrawal
+    /// Redeems vouchers.
+    case claim
+    /// Sends what was claimed to the payout address.
+    case payout
+    /// Returns the unspent part of a renter's deposit.
+    case refund
+    /// Sends tokens to another address.
+    case transfer
+    /// Sends gas to another address.
+    case gasTransfer = "gas_transfer"
+  }
+
+  /// What has become of a transaction.
+  public enum State: String, Codable, Sendable {
+    case pending, confirmed, failed
+  }
+
+  /// Its hash.
+  public var hash: String
+  /// What it does.
+  public var kind: Kind
+  /// What has become of it.
+  public var state: State
+  /// When it was signed.
+  public var timeMs: Int64
+  /// The tokens that it moves; 0 for a transfer of gas.
+  public var amountMicros: Int64
+  /// Its page in the chain's explorer; nil for a chain without one.
+  public var link: String?
+
+  /// A transaction without a link.
+  public init(hash: String, kind: Kind, state: State, timeMs: Int64, amountMicros: Int64) {
+    self.hash = hash
+    self.kind = kind
+    self.state = state
+    self.timeMs = timeMs
+    self.amountMicros = amountMicros
+  }
+}
+
+/// The settings that decide what a wallet pays and takes. Amounts are in the market's currency.
+public struct WalletSettingsDocument: Codable, Hashable, Sendable {
+  /// `wallet.payout`: where earnings go; nil on a node that only rents.
+  public var payout: String?
+  /// Whether the node currently offers to take deposits. It needs a payout address and gas.
+  public var takesDeposits = false
+  /// `wallet.notice`: how long a renter's withdrawal takes if this node does not refund it sooner.
+  public var noticeMs: Int64 = 0
+  /// `credit.stranger`: what a stranger may owe without a deposit.
+  public var strangerCreditMicros: Int64 = 0
+  /// `wallet.min_deposit`: the smallest deposit that the wallet makes if it has that much.
+  public var minDepositMicros: Int64 = 0
+  /// `wallet.max_per_provider`: the most that is locked with one provider.
+  public var maxPerProviderMicros: Int64 = 0
+  /// `wallet.max_locked`: the most that is locked with all providers.
+  public var maxLockedMicros: Int64 = 0
+  /// `wallet.max_gas`: the most that one transaction may cost.
+  public var maxGasMicros: Int64 = 0
+  /// `wallet.gas_per_day`: after so much gas in 24 hours, the wallet makes no more deposits.
+  public var gasPerDayMicros: Int64 = 0
+  /// `wallet.idle`: how long a deposit stays unused before it is taken back.
+  public var idleMs: Int64 = 0
+
+  /// Settings that are all zero.
+  public init() {}
+}
+
+/// What the wallet would lock with a provider for a purchase: `deposit` in a piece of a quote.
+public struct DepositDocument: Codable, Hashable, Sendable {
+  /// What would be added to the channel; 0 if it already holds enough, or if there is a problem.
+  public var amountMicros: Int64 = 0
+  /// About what the transaction costs, in the market's currency.
+  public var gasMicros: Int64 = 0
+  /// How long it takes at most to get unspent money back.
+  public var noticeMs: Int64
+  /// Why the wallet cannot make the deposit; nil if it can.
+  public var problem: String?
+
+  /// A purchase that needs no deposit.
+  public init(noticeMs: Int64) { self.noticeMs = noticeMs }
+}
+
+/// The body of `POST /v1/wallet/withdraw`.
+public struct WithdrawalRequest: Codable, Hashable, Sendable {
+  /// Where all tokens and gas go.
+  public var address: String
+
+  /// A request for this address.
+  public init(address: String) { self.address = address }
+}

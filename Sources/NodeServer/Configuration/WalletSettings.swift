@@ -1,0 +1,127 @@
+import Accounts
+import ChainClient
+import Channels
+import EVM
+import Market
+import NodeAPI
+
+/// The settings under `wallet`, checked.
+struct WalletSettings: Equatable, Sendable {
+  /// Which chain the wallet is on, and how it is reached.
+  struct Connection: Equatable, Sendable {
+    let asset: Asset
+    let endpoint: RPCEndpoint
+    let confirmations: Int64
+
+    var known: KnownChain? { KnownChain(id: asset.chainID) }
+    var name: String { KnownChain.name(of: asset.chainID) }
+    var tokenSymbol: String { known?.usdc == asset.token ? "USDC" : "tokens" }
+    var gasSymbol: String { known?.gasSymbol ?? "ETH" }
+  }
+
+  let connection: Connection
+  var policy = WalletPolicy()
+}
+
+extension WalletSettings {
+  /// Reads the settings; nil if they name no chain.
+  init?(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
+    guard let chainID = try layers.value(Self.chain, Self.chainID) else {
+      // Otherwise a provider would believe that it is being paid.
+      for key in [Self.payout, Self.rpc, Self.token] where layers[key]?.texts.isEmpty == false {
+        throw layers.refusal(of: key, because: "it has no effect without \(Self.chain.name)")
+      }
+      return nil
+    }
+    let known = KnownChain(id: chainID)
+    func required<Value>(_ key: ConfigurationKey, or standard: Value?, _ read: (String) -> Value?)
+      throws(ConfigurationError) -> Value
+    {
+      guard let value = try layers.value(key, read) ?? standard else {
+        throw layers.refusal(of: key, because: "it has no default on \(KnownChain.name(of: chainID))")
+      }
+      return value
+    }
+    // One token counts as one unit of the market's currency.
+    let isInDollars = ["USD", "USDC"].contains(genesis.currency)
+    if !isInDollars, try layers.value(Self.token, { $0 }) == nil {
+      throw layers.refusal(
+        of: Self.token, because: "the market's currency is \(genesis.currency), so USDC cannot be used")
+    }
+    let token = try required(Self.token, or: known?.usdc) { EVMAddress($0) }
+    connection = Connection(
+      asset: Asset(chainID: chainID, token: token),
+      endpoint: try required(Self.rpc, or: known?.rpc.flatMap(RPCEndpoint.init), RPCEndpoint.init),
+      confirmations: try layers.number(Self.confirmations) ?? known?.confirmations ?? Self.standardConfirmations)
+
+    policy.payout = try layers.value(Self.payout) { EVMAddress($0) }
+    if let payout = policy.payout, let fault = AddressFault(sendingTo: payout, token: token) {
+      throw layers.refusal(of: Self.payout, because: fault.description)
+    }
+    policy.gasRateMicros = try required(Self.gasRate, or: known.map { $0.gasRate * Decimal.microsPerUnit }, Self.amount)
+    policy.minDepositMicros = try layers.required(Self.minDeposit, Self.amount)
+    policy.maxPerProviderMicros = try layers.required(Self.maxPerProvider, Self.amount)
+    policy.maxLockedMicros = try layers.required(Self.maxLocked, Self.amount)
+    policy.maxGasMicros = try layers.required(Self.maxGas, Self.amount)
+    policy.gasPerDayMicros = try layers.required(Self.gasPerDay, Self.amount)
+    let notices = WalletPolicy.notices.lowerBound * 1000...WalletPolicy.notices.upperBound * 1000
+    policy.noticeSeconds = try layers.required(Self.notice) { Self.span($0, in: notices) } / 1000
+    policy.idleMilliseconds = try layers.required(Self.idle) { Self.span($0, in: Conditions.spans) }
+    policy.pollMilliseconds = try layers.required(Self.poll) { Self.span($0, in: 1000...600_000) }
+  }
+
+  private static func chainID(_ text: String) -> Int64? {
+    let id = KnownChain.all.first { $0.name == text }?.id ?? Int64(text)
+    return id.flatMap { Asset.chainIDs.contains($0) ? $0 : nil }
+  }
+
+  private static func amount(_ text: String) -> Int64? { MoneySettings.amount(text) }
+
+  private static func span(_ text: String, in allowed: ClosedRange<Int64>) -> Int64? {
+    DurationText.parse(text).flatMap { allowed.contains($0) ? $0 : nil }
+  }
+
+  // MARK: Keys
+
+  private static let standardConfirmations: Int64 = 5
+  private static let anAddress = "0x and 40 hexadecimal digits with a correct checksum"
+
+  private static let chain = ConfigurationKey.live(
+    "wallet.chain", allowed: KnownChain.all.map(\.name).joined(separator: ", ") + ", or a chain's id",
+    "The chain on which the node pays and is paid; without it there is no wallet")
+  private static let payout = ConfigurationKey.live(
+    "wallet.payout", allowed: anAddress, "Where earnings go; with it, the node takes deposits as cover")
+  private static let rpc = ConfigurationKey.live(
+    "wallet.rpc", allowed: "an http or https URL", "The chain's JSON-RPC server; when left out, its public one")
+  private static let token = ConfigurationKey.live(
+    "wallet.token", allowed: anAddress, "The contract of the token; when left out, USDC")
+  private static let confirmations = ConfigurationKey.live(
+    "wallet.confirmations", kind: .number(1...10_000), allowed: "1 to 10000",
+    "How many blocks make a transaction final; when left out, about ten seconds of them")
+  private static let notice = ConfigurationKey.live(
+    "wallet.notice", standard: "1d", allowed: "1d to 7d", "How much notice renters must give before they withdraw")
+  private static let idle = ConfigurationKey.live(
+    "wallet.idle", standard: "1h", allowed: "1s to 30d, such as 1h",
+    "How long a deposit stays unused before it is taken back")
+  private static let poll = ConfigurationKey.live(
+    "wallet.poll", standard: "30s", allowed: "1s to 10m", "How often the chain is read while nothing is expected")
+  private static let minDeposit = amountKey(
+    "min_deposit", standard: "5", "The smallest deposit, if the wallet has that much")
+  private static let maxPerProvider = amountKey(
+    "max_per_provider", standard: "200", "The most that is locked with one provider")
+  private static let maxLocked = amountKey("max_locked", standard: "500", "The most that is locked with all providers")
+  private static let maxGas = amountKey("max_gas", standard: "0.50", "The most that one transaction may cost")
+  private static let gasPerDay = amountKey(
+    "gas_per_day", standard: "5", "After so much gas in 24 hours, no more deposits are made")
+  private static let gasRate = amountKey(
+    "gas_rate", standard: nil, "What one unit of the chain's own currency is worth; when left out, a rough figure")
+
+  private static func amountKey(_ name: String, standard: String?, _ summary: String) -> ConfigurationKey {
+    .live("wallet.\(name)", standard: standard, allowed: MoneySettings.anAmount, summary)
+  }
+
+  static let keys = [
+    chain, payout, rpc, token, confirmations, notice, idle, poll, minDeposit, maxPerProvider, maxLocked, maxGas,
+    gasPerDay, gasRate,
+  ]
+}

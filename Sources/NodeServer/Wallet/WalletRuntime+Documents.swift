@@ -1,0 +1,183 @@
+import Accounts
+import Channels
+import EVM
+import Market
+import NodeAPI
+import NodeCrypto
+
+/// The wallet as the API and the notices show it.
+extension WalletRuntime {
+  private static let shownTransactions = 50
+  /// How long a question waits for a fresh look at the chain.
+  private static let refreshPatience = Duration.seconds(3)
+
+  func text(_ view: View, about wallet: EVMAddress? = nil) -> WalletText {
+    WalletText(
+      connection: view.settings.connection, currency: node.genesis.currency, wallet: wallet ?? view.wallet.address)
+  }
+
+  /// What needs the owner's attention.
+  func notices(_ accounts: AccountCore) -> [Notice] {
+    var notices: [Notice] = []
+    if let view {
+      var seen: Set<Notice.Key> = []
+      notices = view.problems.map { text(view, about: $0.wallet).notice($0.problem) }.filter {
+        seen.insert($0.key).inserted
+      }
+    }
+    let unattended = accounts.unattendedMicros
+    guard unattended > 0 else { return notices }
+    let message =
+      "\(Decimal.format(micros: unattended)) \(accounts.currency) of yours are in channels that no wallet looks after. "
+      + "Set wallet.chain and wallet.token as they were, until the channels have closed."
+    return notices + [Notice(.walletChain, subject: "unattended", message)]
+  }
+
+  /// The wallet after a fresh look at the chain, if that is quick to get.
+  func document() async -> WalletDocument {
+    await refresh()
+    let (problems, strangerMicros) = await ledger.read { (self.notices($0).map(\.message), $0.policy.strangerMicros) }
+    var document = WalletDocument(state: .off)
+    document.problems = problems
+    guard let view else { return document }
+    let wallet = view.wallet
+    let connection = view.settings.connection
+    let all = [wallet] + view.former
+    let demand = await ledgerDemand()
+    let link = "ethereum:\(wallet.address)@\(connection.asset.chainID)"
+
+    document.state = WalletDocument.State(wallet)
+    document.chain = ChainDocument(connection, observedAt: wallet.snapshot == nil ? nil : wallet.observedAt)
+    document.address = wallet.address.description
+    document.link = link
+    document.code = QRCode.rows(of: link)
+    document.balanceMicros = wallet.snapshot?.tokenMicros
+    document.lockedMicros = all.sum { $0.lockedMicros(demand) }
+    document.gas = wallet.snapshot.map { Decimal.format(micros: Int64(clamping: $0.gasBalance / 1_000_000_000_000)) }
+    document.gasTransactions = wallet.affordableTransactions
+    document.withdrawalAddress = wallet.destination?.description
+    document.formerAddresses = view.former.map(\.address.description)
+    // Anybody can announce a deposit that does not exist.
+    let channels = all.flatMap(\.memory.channels).filter { record in
+      !record.isIncoming || demand.channels[record.channel.id]?.acknowledgedMicros ?? 0 > 0
+    }
+    document.channels = channels.sorted { $0.channel.salt.openedAt > $1.channel.salt.openedAt }.map {
+      ChannelDocument($0, demand)
+    }
+    let transactions = all.flatMap(\.latestTransactions).sorted { $0.time > $1.time }.prefix(Self.shownTransactions)
+    document.transactions = transactions.map { TransactionDocument($0, chainID: connection.asset.chainID) }
+    document.settings = WalletSettingsDocument(wallet, strangerMicros: strangerMicros)
+    return document
+  }
+
+  private func refresh() async {
+    let asked = NodeRuntime.now
+    guard let rounds = view?.wallet.roundStart, rounds < asked - 1000 else { return }
+    wake()
+    let deadline = ContinuousClock.now + Self.refreshPatience
+    while view?.wallet.roundStart ?? asked < asked, ContinuousClock.now < deadline {
+      guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { return }
+    }
+  }
+}
+
+extension WalletCore {
+  /// The transactions without those that have been replaced.
+  fileprivate var latestTransactions: [TransactionRecord] {
+    Dictionary(grouping: memory.transactions, by: \.nonce).values.compactMap(\.last)
+  }
+}
+
+extension WalletDocument.State {
+  fileprivate init(_ wallet: WalletCore) {
+    if wallet.snapshot == nil {
+      self = .connecting
+    } else if wallet.destination != nil {
+      self = .withdrawing
+    } else {
+      self = wallet.isSearching ? .searching : .ready
+    }
+  }
+}
+
+extension ChainDocument {
+  fileprivate init(_ connection: WalletSettings.Connection, observedAt: Timestamp?) {
+    self.init(
+      name: connection.name, id: connection.asset.chainID, token: connection.asset.token.description,
+      tokenSymbol: connection.tokenSymbol, gasSymbol: connection.gasSymbol)
+    observedMs = observedAt?.milliseconds
+  }
+}
+
+extension ChannelDocument {
+  fileprivate init(_ record: ChannelRecord, _ demand: WalletDemand) {
+    let channel = record.channel
+    let use = demand.channels[channel.id]
+    let withdrawal = record.state?.withdrawal
+    let state: State
+    if record.isRetired || withdrawal != nil {
+      state = record.unspentMicros(demand) > 0 ? .closing : .closed
+    } else if record.state?.isEmpty == true, record.spentMicros(demand) > 0 {
+      state = .closed
+    } else {
+      state = use?.acknowledgedMicros ?? 0 > 0 ? .open : .opening
+    }
+    self.init(
+      id: channel.id.description, role: record.isIncoming ? .provider : .renter,
+      node: use?.node.hex ?? Hex.encode(channel.salt.providerPrefix), state: state)
+    depositMicros = record.state?.balanceMicros ?? 0
+    spentMicros = record.spentMicros(demand)
+    claimedMicros = record.state?.claimedMicros ?? 0
+    returnsMs = withdrawal.map { $0.time.milliseconds + channel.terms.noticeSeconds * 1000 }
+  }
+}
+
+extension TransactionDocument {
+  fileprivate init(_ record: TransactionRecord, chainID: Int64) {
+    let kind: Kind =
+      switch record.subject.kind {
+      case .deposit: .deposit
+      case .notice: .notice
+      case .withdrawal: .withdrawal
+      case .claim: .claim
+      case .payout: .payout
+      case .refund: .refund
+      case .transfer: .transfer
+      case .gasTransfer: .gasTransfer
+      }
+    let state: State =
+      switch record.state {
+      case .pending: .pending
+      case .confirmed: .confirmed
+      case .failed: .failed
+      }
+    self.init(record.hash, kind: kind, state: state, time: record.time, micros: record.micros, chainID: chainID)
+  }
+
+  init(_ claim: ChannelClaim, chainID: Int64) {
+    self.init(
+      claim.transaction, kind: .claim, state: .confirmed, time: claim.time, micros: claim.addedMicros, chainID: chainID)
+  }
+
+  private init(_ hash: Word, kind: Kind, state: State, time: Timestamp, micros: Int64, chainID: Int64) {
+    self.init(hash: hash.description, kind: kind, state: state, timeMs: time.milliseconds, amountMicros: micros)
+    link = KnownChain(id: chainID).map { $0.explorer + hash.description }
+  }
+}
+
+extension WalletSettingsDocument {
+  fileprivate init(_ wallet: WalletCore, strangerMicros: Int64) {
+    self.init()
+    let policy = wallet.policy
+    payout = policy.payout?.description
+    takesDeposits = wallet.publishedTerms != nil
+    noticeMs = policy.noticeSeconds * 1000
+    strangerCreditMicros = strangerMicros
+    minDepositMicros = policy.minDepositMicros
+    maxPerProviderMicros = policy.maxPerProviderMicros
+    maxLockedMicros = policy.maxLockedMicros
+    maxGasMicros = policy.maxGasMicros
+    gasPerDayMicros = policy.gasPerDayMicros
+    idleMs = policy.idleMilliseconds
+  }
+}

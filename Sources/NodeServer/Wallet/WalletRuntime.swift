@@ -1,0 +1,270 @@
+import Accounts
+import ChainClient
+import Channels
+import Dispatch
+import EVM
+import Gossip
+import Leases
+import Logging
+import Market
+import NodeCore
+import NodeCrypto
+import Profiles
+import ServiceLifecycle
+import Settlement
+import Synchronization
+
+/// Runs the node's wallets against the chain in its settings. Without a chain it does nothing.
+///
+/// Rounds block while they wait for the RPC server, so they have a queue of their own. Everything else reads ``view``.
+final class WalletRuntime: @unchecked Sendable {
+  /// The wallets as they were after the last round.
+  struct View: Sendable {
+    let settings: WalletSettings
+    /// The wallet of the node's present key.
+    let wallet: WalletCore
+    /// The wallets of replaced keys that still have something to move.
+    let former: [WalletCore]
+    /// What needs the owner's attention, with the wallet that it concerns.
+    let problems: [(problem: WalletProblem, wallet: EVMAddress)]
+  }
+
+  private struct Wallet {
+    var core: WalletCore
+    let storage: WalletStorage
+    var nextRound = Timestamp.zero
+    var isEmptied = false
+    var problems: [WalletProblem] = []
+  }
+
+  /// How often the wallet of a replaced key is looked at once it is empty. Somebody may still send money to it.
+  private static let emptiedPauseMilliseconds: Int64 = 3_600_000
+  private static let restingBidsPause = Duration.seconds(5)
+
+  let ledger: LedgerRuntime
+  let logger: Logger
+  /// What the node is about to buy.
+  let purchases = Mutex(PlannedPurchases())
+  /// The key of the node's present wallet, then those of replaced identities.
+  private let keys: [WalletKey]
+  private let files: WalletFiles
+  private let queue = DispatchQueue(label: "p2pnode.wallet")
+  private let published = Mutex<View?>(nil)
+
+  /// The properties below are used on the queue only.
+  private var settings: WalletSettings?
+  private var chain: RPCChain?
+  private var wallets: [Wallet] = []
+  private var isRunning = false
+  private var timerDeadline = Timestamp.maximum
+
+  /// Reads what the wallets have stored. To be called before the ledger starts, which needs to know its cover.
+  init(ledger: LedgerRuntime, settings: WalletSettings?, directory: DataDirectory, logger: Logger) throws {
+    self.ledger = ledger
+    self.logger = logger
+    files = WalletFiles(directory: directory)
+    let own = WalletKey(of: ledger.identity, network: ledger.node.genesis.networkID)
+    keys = [own] + (try files.formerKeys(of: ledger.identity))
+    queue.sync { configure(settings) }
+    ledger.queue.sync { ledger.wallet = self }
+  }
+
+  var node: NodeRuntime { ledger.node }
+
+  /// The wallets as they were after the last round; nil without a chain.
+  var view: View? { published.withLock { $0 } }
+
+  // MARK: Input, from any thread
+
+  /// The ledger has started, so it knows what has to be covered.
+  func start() {
+    queue.async {
+      self.isRunning = true
+      self.runDueRounds()
+    }
+  }
+
+  /// Takes the owner's new settings.
+  func apply(_ settings: WalletSettings?) {
+    queue.async {
+      self.configure(settings)
+      self.runDueRounds()
+    }
+  }
+
+  /// Has the chain read as soon as the pace allows.
+  func wake() {
+    let now = NodeRuntime.now
+    queue.async { self.hurry(since: now) }
+  }
+
+  /// Trades of this node have settled.
+  func noteTrades(_ sales: [Sale]) {
+    let providers = sales.map(\.terms.provider).filter { $0 != node.own }
+    guard view != nil, !providers.isEmpty else { return }
+    purchases.withLock { $0.noteSales(by: providers) }
+    wake()
+  }
+
+  /// Begins to send everything to an address, or with nil stops that. Returns once that is on disk.
+  func withdraw(to address: EVMAddress?) async throws {
+    try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<Void, any Error>) in
+      queue.async { continuation.resume(with: Result { try self.setDestination(address) }) }
+    }
+    wake()
+  }
+
+  /// Leaves the wallets to the identity that is about to take over, which moves their money to its own.
+  func bequeath(to successor: NodeID) throws {
+    guard view != nil || keys.count > 1 else { return }
+    try files.seal(keys, for: successor)
+  }
+
+  /// What the ledger needs, without what the node is about to buy.
+  func ledgerDemand() async -> WalletDemand {
+    let demand = await ledger.onQueue { self.ledger.core.walletDemand(now: NodeRuntime.now) }
+    return await node.read { core, _ in demand.completed(by: core) }
+  }
+
+  // MARK: On the queue
+
+  private func configure(_ new: WalletSettings?) {
+    if new?.connection.asset != settings?.connection.asset {
+      wallets = new.map(openWallets) ?? []
+      ledger.post(.walletsClosed)
+    }
+    if new?.connection != settings?.connection {
+      chain = new.map(\.connection).map {
+        RPCChain(endpoint: $0.endpoint, asset: $0.asset, confirmations: $0.confirmations)
+      }
+    }
+    settings = new
+    for index in wallets.indices {
+      wallets[index].core.policy = new?.policy ?? WalletPolicy()
+      wallets[index].nextRound = .zero
+      ledger.post(.wallet(wallets[index].core.report(isFresh: false)))
+    }
+    publish()
+  }
+
+  private func openWallets(_ settings: WalletSettings) -> [Wallet] {
+    let asset = settings.connection.asset
+    let present = EVMAddress(of: keys[0])
+    return keys.map { key in
+      let address = EVMAddress(of: key)
+      let storage = WalletStorage(of: address, asset, files: files, logger: logger)
+      let core = WalletCore(
+        key: key, asset: asset, policy: settings.policy, successor: address == present ? nil : present,
+        memory: storage.saved)
+      return Wallet(core: core, storage: storage)
+    }
+  }
+
+  private func setDestination(_ address: EVMAddress?) throws {
+    guard var core = wallets.first?.core else { return }
+    core.withdraw(to: address, now: NodeRuntime.now)
+    try wallets[0].storage.save(core.memory)
+    wallets[0].core = core
+    publish()
+  }
+
+  /// One round serves all who have asked before it began.
+  private func hurry(since asked: Timestamp) {
+    for index in wallets.indices where !wallets[index].isEmptied && wallets[index].core.roundStart <= asked {
+      wallets[index].nextRound = min(wallets[index].nextRound, wallets[index].core.earliestRound)
+    }
+    runDueRounds()
+  }
+
+  private func runDueRounds() {
+    guard isRunning, let chain else { return }
+    // A clock that was set back must not put the next round off.
+    let latest = NodeRuntime.now + Self.emptiedPauseMilliseconds
+    for index in wallets.indices where wallets[index].nextRound <= NodeRuntime.now || wallets[index].nextRound > latest
+    {
+      runRound(of: &wallets[index], on: chain)
+    }
+    publish()
+    guard let due = wallets.map(\.nextRound).min(), due != timerDeadline else { return }
+    timerDeadline = due
+    let pause = min(max(0, due - NodeRuntime.now), settings?.policy.pollMilliseconds ?? 0)
+    queue.asyncAfter(deadline: .now() + .milliseconds(Int(pause))) {
+      guard self.timerDeadline == due else { return }
+      self.timerDeadline = .maximum
+      self.runDueRounds()
+    }
+  }
+
+  private func runRound(of wallet: inout Wallet, on chain: RPCChain) {
+    let host = Host(runtime: self, storage: wallet.storage)
+    let before = wallet.core.memory.transactions
+    wallet.core.runRound(on: chain, host: host, now: NodeRuntime.now)
+    log(wallet.core.memory.transactions.filter { !before.contains($0) })
+    let now = NodeRuntime.now
+    let demand = host.demand(after: wallet.core.report(isFresh: false))
+    wallet.problems = wallet.core.problems(demand, now: now)
+    wallet.isEmptied = wallet.core.successor != nil && wallet.core.isEmptied(demand)
+    let pause = wallet.isEmptied ? Self.emptiedPauseMilliseconds : wallet.core.pause(now: now)
+    wallet.nextRound = max(now + pause, wallet.core.earliestRound)
+  }
+
+  private func log(_ transactions: [TransactionRecord]) {
+    for record in transactions {
+      let metadata: Logger.Metadata = [
+        "kind": "\(record.subject.kind)", "state": "\(record.state)", "hash": "\(record.hash)",
+        "amount": "\(Decimal.format(micros: record.micros))",
+      ]
+      logger.log(level: record.state == .failed ? .warning : .notice, "a transaction of the wallet", metadata: metadata)
+    }
+  }
+
+  private func publish() {
+    var view: View?
+    if let settings, let present = wallets.first {
+      let former = wallets.dropFirst().filter { !$0.isEmptied }
+      let problems = ([present] + former).flatMap { wallet in wallet.problems.map { ($0, wallet.core.address) } }
+      view = View(settings: settings, wallet: present.core, former: former.map(\.core), problems: problems)
+    }
+    published.withLock { $0 = view }
+    ledger.publishDepositTerms(view?.wallet.publishedTerms)
+  }
+
+  private struct Host: WalletHost {
+    let runtime: WalletRuntime
+    let storage: WalletStorage
+
+    func demand(after report: WalletReport) -> WalletDemand {
+      let ledger = runtime.ledger
+      var demand = ledger.queue.sync {
+        ledger.handle(.wallet(report))
+        return ledger.core.walletDemand(now: NodeRuntime.now)
+      }
+      demand = runtime.node.queue.sync { demand.completed(by: runtime.node.core) }
+      for purchase in runtime.purchases.withLock({ $0.all }) { demand.add(purchase) }
+      return demand
+    }
+
+    func save(_ memory: WalletMemory) { storage.saveOrWarn(memory) }
+  }
+}
+
+extension WalletRuntime: Service {
+  func run() async throws {
+    await Periodic.run(every: Self.restingBidsPause) { await self.coverRestingBids() }
+    queue.async { self.isRunning = false }
+  }
+}
+
+extension WalletDemand {
+  /// The same with each provider's terms, and whether it is connected.
+  fileprivate func completed(by core: NodeCore) -> WalletDemand {
+    guard !rentals.isEmpty else { return self }
+    let connected = Set(core.peers.map(\.node))
+    var demand = self
+    for (index, rental) in rentals.enumerated() {
+      demand.rentals[index].terms = core.profile(of: rental.provider)?.profile.terms?.deposits
+      demand.rentals[index].isConnected = connected.contains(rental.provider)
+    }
+    return demand
+  }
+}

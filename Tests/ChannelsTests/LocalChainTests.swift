@@ -1,0 +1,151 @@
+import ChainClient
+import EVM
+import NodeProcesses
+import Testing
+
+@testable import Channels
+
+@Suite(
+  "Wallets on the local chain", .serialized, .timeLimit(.minutes(10)),
+  .enabled(if: LocalChain.isInstalled, "needs scripts/setup --tests"))
+struct LocalChainTests {
+  @Test("a channel is opened, topped up, claimed and refunded, and both wallets are emptied")
+  func life() async throws {
+    let counter = try await Counter()
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    #expect(try counter.balances == [95 * dollar, 0], "the smallest deposit")
+    try counter.pay(total: dollar / 10)
+    counter.run(counter.provider)
+    #expect(counter.provider.kinds == [], "ten cents are not worth the gas")
+
+    try counter.want(20 * dollar)
+    counter.run(counter.renter)
+    #expect(counter.renter.core.memory.channels.map(\.state?.balanceMicros) == [22_100_000])
+    try counter.pay(total: 7 * dollar)
+    counter.run(counter.provider)
+    #expect(try counter.balances == [77_900_000, 7 * dollar])
+
+    try counter.pay(total: 7 * dollar + 1)
+    try counter.want(0)
+    counter.run(counter.renter)
+    try counter.skip(hour)
+    counter.run(counter.renter, counter.provider, counter.renter)
+    #expect(try counter.balances == [93 * dollar - 1, 7 * dollar + 1])
+    #expect(counter.renter.kinds == [.deposit, .deposit, .notice])
+    #expect(counter.provider.kinds == [.claim, .payout, .claim, .payout, .refund])
+
+    let savings = "0x5555555555555555555555555555555555555555"
+    counter.renter.core.withdraw(to: EVMAddress(savings), now: counter.now)
+    counter.run(counter.renter)
+    #expect(try counter.chain.tokens(of: savings) == 93 * dollar - 1)
+    #expect(counter.renter.kinds.suffix(2) == [.transfer, .gasTransfer] && counter.renter.core.destination == nil)
+    #expect(try #require(counter.renter.core.affordableTransactions) < 10)
+  }
+
+  @Test("a wallet that has only its key finds its deposit through a narrow server, and outwaits a vanished provider")
+  func restore() async throws {
+    let counter = try await Counter()
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    try counter.chain.call("test_mine", 300)
+    try counter.chain.call("test_setFaults", ["max_log_range": 0])
+    try counter.want(0)
+    try counter.renter.restart(with: WalletMemory())
+    counter.run(counter.renter)
+    try counter.skip(300_000)
+    counter.run(counter.renter)
+    #expect(counter.problems(of: counter.renter).contains { if case .searchFailing = $0 { true } else { false } })
+    try counter.chain.call("test_setFaults", ["max_log_range": 10])
+    counter.run(counter.renter, counter.renter)
+    #expect(counter.renter.core.lockedMicros(counter.renter.demand) == 5 * dollar && !counter.renter.core.isSearching)
+
+    try counter.skip(hour)
+    counter.run(counter.renter)
+    try counter.skip(23 * hour)
+    try counter.renter.restart(with: counter.renter.disk)
+    counter.run(counter.renter)
+    #expect(try counter.balances == [95 * dollar, 0], "the notice is still running")
+    try counter.skip(hour + 5000)
+    counter.run(counter.renter)
+    #expect(try counter.balances == [100 * dollar, 0])
+  }
+
+  @Test("a stuck deposit is replaced, one that a reorganisation drops is made again, and neither is made twice")
+  func stuckAndReorganised() async throws {
+    let counter = try await Counter()
+    let before = try counter.chain.call("test_snapshot")
+    try counter.chain.call("test_setFaults", ["min_priority_fee": 1_500_000])
+    try counter.want(2 * dollar)
+    for _ in 0..<3 {
+      #expect(try counter.balances == [100 * dollar, 0])
+      counter.run(counter.renter)
+      try counter.renter.restart(with: counter.renter.disk)
+      try counter.skip(61_000)
+    }
+    #expect(try counter.balances == [95 * dollar, 0])
+    #expect(counter.renter.core.memory.transactions.map(\.state) == [.confirmed])
+
+    try counter.chain.call("test_setFaults", [String: Int]())
+    try counter.chain.call("test_reorganize", before)
+    #expect(try counter.balances == [100 * dollar, 0])
+    counter.run(counter.renter)
+    #expect(try counter.balances == [95 * dollar, 0])
+
+    // Without a memory, and with a server that has not seen the deposit yet.
+    try counter.chain.call("test_setFaults", ["lag": 20])
+    try counter.renter.restart(with: WalletMemory())
+    counter.run(counter.renter)
+    #expect(try counter.balances == [95 * dollar, 0])
+  }
+
+  @Test("with the token paused, vouchers are claimed before the notice runs out, and paid out afterwards")
+  func paused() async throws {
+    let counter = try await Counter()
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    try counter.pay(total: dollar / 2)
+    // The renter forgets its voucher, and gives notice for everything.
+    counter.renter.demand = WalletDemand(node: counter.renter.identity.nodeID)
+    counter.run(counter.renter)
+    try counter.chain.call("test_setPaused", true)
+    try counter.skip(hour)
+    counter.run(counter.renter, counter.provider)
+    try counter.skip(25 * hour)
+    counter.run(counter.renter, counter.provider)
+    #expect(counter.provider.kinds == [.claim])
+    #expect(
+      counter.problems(of: counter.provider).contains {
+        if case .blocked(.payout, .reverts) = $0 { true } else { false }
+      })
+
+    try counter.chain.call("test_setPaused", false)
+    try counter.skip(60_000)
+    counter.run(counter.renter, counter.provider)
+    #expect(try counter.balances == [99_500_000, 500_000])
+    #expect(counter.problems(of: counter.provider) == [])
+  }
+
+  @Test("a server on another chain, one that is down, and an address without a token are reported, and nothing is sent")
+  func badServers() async throws {
+    let counter = try await Counter()
+    try counter.want(2 * dollar)
+    try counter.chain.call("test_setFaults", ["chain_id": 1])
+    counter.run(counter.renter, counter.provider)
+    #expect(counter.problems(of: counter.renter) == [.outage(.wrongChain(1))])
+    #expect(counter.provider.core.publishedTerms == nil)
+
+    try counter.chain.call("test_setFaults", ["down": true])
+    counter.run(counter.renter)
+    #expect(counter.problems(of: counter.renter) == [.outage(.unreachable("HTTP status 503"))])
+
+    try counter.chain.call("test_setFaults", [String: Int]())
+    let nothing = Asset(chainID: counter.chain.id, token: try #require(EVMAddress(Counter.payout)))
+    counter.renter.server = RPCChain(
+      endpoint: try #require(RPCEndpoint(counter.chain.url)), asset: nothing, confirmations: 1)
+    counter.run(counter.renter)
+    #expect(
+      counter.problems(of: counter.renter) == [.outage(.unsuitable("\(nothing.token) is not a token with 6 decimals"))])
+    #expect(try counter.balances == [100 * dollar, 0])
+  }
+}

@@ -1,0 +1,153 @@
+import EVM
+import Market
+import NodeCrypto
+import Testing
+
+@testable import Channels
+
+@Suite("A wallet's keys and decisions")
+struct WalletTests {
+  private let identity = Identity(seed: [UInt8](repeating: 1, count: 32))
+  private let provider = Identity(seed: [UInt8](repeating: 2, count: 32)).nodeID
+  private let now = Timestamp(milliseconds: 1_800_000_000_000)
+  private let asset = Asset(chainID: 8453, token: EVMAddress(constant: "0x7000000000000000000000000000000000000001"))
+
+  private var key: WalletKey { WalletKey(of: identity, network: network) }
+
+  private func terms(noticeSeconds: Int64 = 86_400) -> ChannelTerms {
+    let address = EVMAddress(constant: "0x9999999999999999999999999999999999990001")
+    return ChannelTerms(asset: asset, payout: address, claimant: address, noticeSeconds: noticeSeconds)
+  }
+
+  private func wallet(
+    tokens: Int64 = 1000 * dollar, gas: Wei = 1 << 60, _ change: (inout WalletPolicy) -> Void = { _ in }
+  )
+    throws -> WalletCore
+  {
+    var policy = WalletPolicy()
+    policy.gasRateMicros = 4000 * dollar
+    change(&policy)
+    var core = WalletCore(key: key, asset: asset, policy: policy, memory: WalletMemory())
+    var snapshot = ChainSnapshot(block: 9, time: now, headTime: now, tokenDomain: TypedDataDomain(separator: .zero))
+    snapshot.baseFee = 10_000_000
+    snapshot.tokenMicros = tokens
+    snapshot.gasBalance = gas
+    try core.observe(snapshot, now: now)
+    return core
+  }
+
+  private func plan(_ core: WalletCore, for micros: Int64, requiresCover: Bool = true, terms: ChannelTerms? = nil)
+    -> DepositPlan
+  {
+    var demand = WalletDemand(node: identity.nodeID)
+    demand.add(Purchase(provider: provider, terms: terms ?? self.terms(), micros: micros, requiresCover: requiresCover))
+    return core.plan(for: demand.rentals[0], demand, now: now)
+  }
+
+  @Test("the wallet follows from the identity and the market, and only the successor opens a sealed one")
+  func keys() throws {
+    #expect(
+      EVMAddress(of: key).description == "0x343C2D2fB03B9296bbDfF940E9FE99932427B9e2", "by hashlib and eth-account")
+    #expect(WalletKey(of: identity, network: Blake2b.hash([1])).addressBytes != key.addressBytes)
+    let successor = Identity.generate()
+    var box = try #require(key.sealed(for: successor.nodeID))
+    #expect(WalletKey(sealed: box, for: successor)?.addressBytes == key.addressBytes)
+    #expect(WalletKey(sealed: box, for: identity) == nil)
+    box[40] ^= 1
+    #expect(WalletKey(sealed: box, for: successor) == nil)
+  }
+
+  @Test("the other form of a signature, which the contract refuses, is refused")
+  func malleability() throws {
+    let digest = Word(hashing: [1])
+    let signature = ContractSignature.sign(digest, with: key)
+    let order = try #require(Hex.decode("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141"))
+    var negated = [UInt8](repeating: 0, count: 32)
+    var borrow = 0
+    for index in (0..<32).reversed() {
+      let difference = Int(order[index]) - Int(signature[32 + index]) - borrow
+      negated[index] = UInt8(truncatingIfNeeded: difference)
+      borrow = difference < 0 ? 1 : 0
+    }
+    #expect(ContractSignature.signer(of: digest, signature) == EVMAddress(of: key))
+    #expect(ContractSignature.signer(of: digest, signature[..<32] + negated + [55 - signature[64]]) == nil)
+    #expect(ContractSignature.signer(of: digest, signature[..<64] + [signature[64] - 27]) == nil)
+  }
+
+  @Test("a deposit stays within the balance and the owner's limits, and says which one it would exceed")
+  func limits() throws {
+    #expect(plan(try wallet(), for: dollar) == .deposit(5 * dollar))
+    #expect(plan(try wallet(), for: 100 * dollar) == .deposit(110 * dollar))
+    #expect(plan(try wallet(tokens: 2 * dollar), for: dollar) == .deposit(2 * dollar))
+    #expect(plan(try wallet(tokens: dollar - 1), for: dollar) == .refused(.balance(dollar)))
+    #expect(plan(try wallet(), for: 201 * dollar) == .refused(.providerLimit(201 * dollar)))
+    #expect(plan(try wallet { $0.maxLockedMicros = dollar }, for: 2 * dollar) == .refused(.totalLimit(2 * dollar)))
+    #expect(plan(try wallet(), for: 900 * dollar, requiresCover: false) == .deposit(200 * dollar), "paid as it goes")
+    #expect(plan(try wallet(gas: 4_000_000_000_000), for: dollar) == .refused(.gas), "it could not take it back")
+    #expect(plan(try wallet(), for: dollar, terms: terms(noticeSeconds: 604_801)) == .refused(.longNotice))
+  }
+
+  @Test("no transaction costs more than the owner allows, unless a claim is about to be lost")
+  func gasLimit() throws {
+    var core = try wallet { $0.maxGasMicros = 1000 }
+    let snapshot = try #require(core.snapshot)
+    let channel = Channel(terms: terms(), payer: core.address, salt: ChannelSalt(.zero))
+    let voucher = Voucher(
+      channel: channel, provider: provider, totalMicros: dollar, depositMicros: dollar, time: now, key: key)
+    func claim(isUrgent: Bool) -> WalletCall {
+      let redemption = Redemption(voucher: voucher, totalMicros: dollar, addedMicros: dollar, isUrgent: isUrgent)
+      return core.call(for: .claim([redemption]), snapshot)
+    }
+    let (usual, urgent) = (claim(isUrgent: false), claim(isUrgent: true))
+    #expect(throws: Obstacle.Cause.tooExpensive) { try core.sign(usual, estimatedGas: 80_000, snapshot, now: now) }
+    #expect(try core.sign(urgent, estimatedGas: 80_000, snapshot, now: now).fees.maximum == 20_000_000)
+  }
+
+  @Test("a provider is warned while it still has gas, and stops taking deposits before it has none")
+  func lowGas() throws {
+    let transaction: Wei = 150_000 * 10_000_000
+    let demand = WalletDemand(node: identity.nodeID)
+    let wallets = try [20, 19, 3].map { try wallet(gas: $0 * transaction) { $0.payout = terms().payout } }
+    #expect(
+      wallets.map { $0.problems(demand, now: now) } == [[], [.lowGas(transactions: 19)], [.lowGas(transactions: 3)]])
+    #expect(wallets.map { $0.publishedTerms != nil } == [true, true, false])
+  }
+
+  @Test("a withdrawal that a backup remembers is not taken up again")
+  func withdrawalInBackup() throws {
+    var core = try wallet()
+    var demand = WalletDemand(node: identity.nodeID)
+    core.withdraw(to: terms().payout, now: now)
+    core.follow(demand, now: now + 1)
+    #expect(core.destination != nil)
+    demand.restoredAt = now + hour
+    core.follow(demand, now: now + hour)
+    #expect(core.destination == nil)
+  }
+
+  @Test("a provider that keeps a bid waiting is passed over for an hour")
+  func patience() {
+    var patience = ProviderPatience()
+    for second in stride(from: Int64(0), through: 115, by: 5) {
+      patience.noteWaiting(for: provider, now: now + second * 1000)
+    }
+    #expect(patience.skipped(now: now + 115_000).isEmpty)
+    patience.noteWaiting(for: provider, now: now + 120_000)
+    #expect(patience.skipped(now: now + hour) == [provider])
+    #expect(patience.skipped(now: now + 120_000 + hour).isEmpty)
+  }
+
+  @Test("answers that are cut short or point outside of themselves are refused")
+  func malformedAnswers() {
+    let answers = [Word(7).bytes + Word(3).bytes, Word(4).bytes + Word(1000).bytes]
+    let result = ABIValue.tuple([.array(answers.map(ABIValue.bytes))]).encoded
+    let notice = ChannelState.Withdrawal(micros: 4, time: .zero + 1_000_000)
+    #expect(Escrow.channelStates(in: result) == [ChannelState(balanceMicros: 7, claimedMicros: 3, withdrawal: notice)])
+    for count in 0..<result.count { #expect(Escrow.channelStates(in: Array(result.prefix(count))) == nil) }
+    for offsetOrLength in [0, 1, 2, 3, 4, 7] {
+      var damaged = result
+      damaged[offsetOrLength * 32 + 20] = 0xff
+      #expect(Escrow.channelStates(in: damaged) == nil)
+    }
+  }
+}

@@ -1,0 +1,175 @@
+import EVM
+import Leases
+import Market
+import NodeCore
+import NodeCrypto
+import Records
+import Settlement
+import Testing
+
+@testable import Accounts
+@testable import Channels
+
+@Suite("Deposits and vouchers in an account")
+struct DepositTests {
+  private let keys = Books.keys.map { WalletKey(of: $0, network: networkID) }
+  private let asset = Asset(chainID: 8453, token: EVMAddress(constant: "0x7000000000000000000000000000000000000001"))
+  private let payout = EVMAddress(constant: "0x9999999999999999999999999999999999990001")
+  private var books: Books
+
+  init() {
+    var policy = MoneyPolicy()
+    policy.strangerMicros = 0
+    books = Books(policy: policy)
+    books.post(.asked(provider.nodeID, opens: false), to: 1)
+  }
+
+  private func terms(payout: EVMAddress? = nil) -> ChannelTerms {
+    ChannelTerms(asset: asset, payout: payout ?? self.payout, claimant: EVMAddress(of: keys[0]), noticeSeconds: 86_400)
+  }
+
+  private func channel(payout: EVMAddress? = nil) -> Channel {
+    let salt = ChannelSalt(renter: renter.nodeID, provider: provider.nodeID, openedAt: books.now)
+    return Channel(terms: terms(payout: payout), payer: EVMAddress(of: keys[1]), salt: salt)
+  }
+
+  /// Has the wallets read a channel's state.
+  private mutating func observe(_ channel: Channel, _ state: ChannelState, on sides: [Int] = [1, 0]) {
+    let status = ChannelStatus(id: channel.id, state: state, isRetired: false, changedAt: books.now)
+    for side in sides {
+      let report = WalletReport(
+        key: keys[side], asset: asset, terms: side == 0 ? terms() : nil, coverValidUntil: books.now + 6 * 60 * minute,
+        channels: [(channel, status)])
+      books.post(.wallet(report), to: side)
+      books.settle()
+    }
+  }
+
+  private mutating func funded(_ micros: Int64 = 10 * dollar) -> Channel {
+    let channel = channel()
+    observe(channel, ChannelState(balanceMicros: micros))
+    return channel
+  }
+
+  /// Both nodes learn of an hour's lease at 4 USD, which began when it is now.
+  @discardableResult
+  private mutating func rentAnHour(number: UInt64 = 0) -> Charge {
+    let charge = Charge.lease(makeSale(from: books.now - start, number: number), agreed: 60)
+    books.now = charge.sale.terms.end
+    books.receive(.charge(charge), from: provider, on: 1)
+    books.settle()
+    return charge
+  }
+
+  private var cover: Int64 { books.accounts(0).coverMicros(of: renter.nodeID) }
+
+  @Test("a deposit is cover, each charge is paid from it at once, and a restart counts nothing twice")
+  mutating func paying() {
+    #expect(!books.accounts(0).creditStatus(of: renter.nodeID).sells)
+    let channel = funded()
+    #expect(cover == 10 * dollar && books.accounts(0).creditStatus(of: renter.nodeID).sells)
+    rentAnHour()
+    for side in 0...1 { books.restart(side) }
+    #expect(books.balances == [0, 0] && books.journal(0).agreed.received == 4 * dollar)
+    observe(channel, ChannelState(balanceMicros: 10 * dollar, claimedMicros: 4 * dollar))
+    #expect(books.balances == [0, 0] && books.journal(1).agreed.paid == 4 * dollar && cover == 6 * dollar)
+  }
+
+  @Test("a notice ends the cover although the channel is topped up, and a voucher that is withdrawn is a debt again")
+  mutating func withdrawing() {
+    let channel = funded()
+    rentAnHour()
+    let notice = ChannelState.Withdrawal(micros: 10 * dollar, time: books.now)
+    observe(channel, ChannelState(balanceMicros: 13 * dollar, withdrawal: notice))
+    #expect(cover == 0 && books.balances == [0, 0])
+    observe(channel, ChannelState(balanceMicros: 3 * dollar))
+    #expect(cover == 0 && books.balances == [dollar, -dollar])
+  }
+
+  @Test("a deposit stops being cover when the vouchers stop, or when the chain has not been read for hours")
+  mutating func lapsing() {
+    let channel = funded()
+    books.post(.walletsClosed, to: 1)
+    rentAnHour()
+    #expect(cover == 10 * dollar)
+    books.heal()
+    #expect(cover == 0 && books.accounts(1).unattendedMicros == 10 * dollar)
+    observe(channel, ChannelState(balanceMicros: 10 * dollar))
+    books.heal()
+    #expect(cover == 6 * dollar)
+    books.now = books.now + 6 * 60 * minute
+    books.heal()
+    #expect(cover == 0 && books.balances == [0, 0])
+  }
+
+  @Test("a channel that pays out to the renter's own address is neither watched nor counted")
+  mutating func otherPayout() {
+    let channel = channel(payout: EVMAddress(of: keys[1]))
+    observe(channel, ChannelState(balanceMicros: 10 * dollar, claimedMicros: 5 * dollar))
+    #expect(books.journal(0).channels.channels.count == 1)
+    #expect(books.sides[0].core.walletDemand(now: books.now).channels.isEmpty)
+    #expect(cover == 0 && books.journal(0).agreed.received == 0)
+  }
+
+  @Test("a voucher that another wallet has signed is refused, and a stranger's vouchers are limited in number")
+  mutating func forgeries() {
+    func voucher(key: WalletKey) -> AccountEntry {
+      let voucher = Voucher(
+        channel: channel(), provider: provider.nodeID, totalMicros: 0, depositMicros: dollar, time: start, key: key)
+      return .voucher(voucher.signed(by: renter, network: networkID))
+    }
+    let forged = voucher(key: keys[0])
+    books.receive(forged)
+    #expect(books.refusals == 1)
+    for _ in 0..<100 {
+      books.now = books.now + 1
+      let entry = voucher(key: keys[1])
+      books.receive(entry)
+    }
+    #expect(books.accounts(0).accounts[renter.nodeID]?.record.voucherCount == 32)
+  }
+
+  @Test(
+    "a crowd of tiny channels does not keep a large one from being watched, and one that is not watched covers nothing")
+  mutating func crowd() {
+    let large = funded()
+    for _ in 0..<510 {
+      books.now = books.now + 10_000
+      _ = funded(1)
+    }
+    let watched = books.sides[0].core.walletDemand(now: books.now).channels
+    #expect(watched.count == 500 && watched[large.id] != nil)
+    #expect(cover == 1, "the last report had only one channel")
+  }
+
+  @Test("each month keeps what was paid in it")
+  mutating func months() throws {
+    let channel = funded()
+    rentAnHour()
+    books.now = books.now + 40 * day
+    observe(channel, ChannelState(balanceMicros: 10 * dollar))
+    rentAnHour(number: 1)
+    let payments = try #require(books.journal(0).channels.channels[channel.id]).payments
+    #expect(
+      payments.map(\.micros) == [4 * dollar, 4 * dollar] && payments.map(\.provenMicros) == payments.map(\.micros))
+    #expect(Set(payments.map(\.id)).count == 2)
+  }
+
+  @Test("a provider that keeps the vouchers from a restored renter is not paid twice")
+  mutating func withheldVouchers() {
+    let old = funded()
+    let charge = rentAnHour()
+    books.now = books.now + 2 * day
+    books.restart(0, with: [charge.row], trades: [charge])
+    books.restart(1, with: [], trades: [charge], isRestored: true)
+    books.settle()
+    #expect(books.balances == [4 * dollar, -4 * dollar])
+
+    let new = funded()
+    #expect(books.journal(1).channels.channels[new.id]?.spentMicros == 0, "new money pays no old lease")
+    #expect(books.sides[1].core.walletDemand(now: books.now).rentals.map(\.owedMicros) == [0])
+    observe(old, ChannelState(balanceMicros: 10 * dollar), on: [1])
+    #expect(books.journal(1).channels.channels[old.id]?.spentMicros == 4 * dollar, "the same total as before")
+    #expect(books.journal(1).agreed.net == 0)
+  }
+}

@@ -1,0 +1,29 @@
+"""An agent that rents through the official client of the Model Context Protocol: paying_agent.py P2PNODE DATA"""
+
+import asyncio
+import json
+import os
+import sys
+
+import mcp
+
+
+async def main(program, data):
+    server = mcp.StdioServerParameters(command=program, args=["mcp", "--data", data], env=dict(os.environ))
+    async with mcp.Client(server) as client:
+
+        async def call(tool, **arguments):
+            result = await client.call_tool(tool, arguments)
+            assert not result.is_error, result
+            return json.loads(result.content[0].text)
+
+        task = {"command": "echo 42 > outputs/answer", "gpus": 1, "duration": "30s"}
+        plan = await call("quote", **task)
+        assert any("The wallet locks 5.00 USD" in warning for warning in plan["warnings"]), plan
+        job = (await call("launch", **task))["id"]
+        while "status" not in (status := await call("status", job=job, wait_seconds=10)):
+            assert status["state"] != "failed", status
+        assert await call("results", job=job, file="outputs/answer") == 42
+
+
+asyncio.run(main(*sys.argv[1:]))
