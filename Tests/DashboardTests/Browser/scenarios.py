@@ -11,6 +11,7 @@ from nodes import CLASS, Relay, eventually
 from everyday import daily
 from owning import standing
 from paying import money
+from wallets import wallet
 
 
 # Asks stand above bids, so the best one is the last of its ladder.
@@ -440,4 +441,6 @@ def restart(stage):
     visitor.close()
 
 
-ALL = [modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, daily, standing]
+ALL = [
+    modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, daily,
+    standing, wallet]

@@ -16,10 +16,11 @@ import { nodeView } from "./views/node.js";
 import { ordersView } from "./views/orders.js";
 import { receiptsView } from "./views/receipts.js";
 import { standingView } from "./views/standing.js";
+import { walletView } from "./views/wallet.js";
 
 const makers = {
   market: marketView, orders: ordersView, leases: leasesView, capacity: capacityView, receipts: receiptsView,
-  network: networkView, node: nodeView, money: moneyView, standing: standingView,
+  network: networkView, node: nodeView, money: moneyView, standing: standingView, wallet: walletView,
 };
 
 setTheme(keptTheme());

@@ -28,13 +28,16 @@ export class Unreachable extends Error {
 }
 
 const PATIENCE_MS = 20_000;
+/** Placing a bid may first wait 20 seconds for its deposit. */
+const ORDER_PATIENCE_MS = 40_000;
 
 async function call(method, path, body, headers = {}, isText = false) {
+  const patience = method === "POST" && path === "orders" ? ORDER_PATIENCE_MS : PATIENCE_MS;
   let response;
   let text;
   try {
     response = await fetch(`/v1/${path}`, {
-      method, cache: "no-store", credentials: "same-origin", signal: AbortSignal.timeout(PATIENCE_MS),
+      method, cache: "no-store", credentials: "same-origin", signal: AbortSignal.timeout(patience),
       headers: body === undefined ? headers : { ...headers, "Content-Type": "application/json" },
       body: body === undefined ? undefined : encode(body),
     });

@@ -7,7 +7,7 @@ import { refresh, showClass } from "./sync.js";
 /** The views, in the order of the navigation. */
 export const views = [
   ["market", "Market"], ["orders", "Orders"], ["leases", "Leases"], ["capacity", "Capacity"], ["receipts", "Receipts"],
-  ["network", "Network"], ["node", "Node"], ["money", "Money"], ["standing", "Standing"],
+  ["network", "Network"], ["node", "Node"], ["money", "Money"], ["standing", "Standing"], ["wallet", "Wallet"],
 ];
 
 /** Whether the node has what a view shows. */
@@ -39,6 +39,7 @@ function take() {
     refresh("proofs");
   }
   if (state.view === "standing") refresh("standing");
+  if (state.view === "wallet") refresh("wallet");
   mark("view");
 }
 

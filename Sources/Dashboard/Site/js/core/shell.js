@@ -12,6 +12,8 @@ import { ask } from "../ticket/dialog.js";
 import { ticket } from "../ticket/ticket.js";
 
 const THEMES = ["auto", "light", "dark"];
+/** The key of each view, in the order of the navigation. */
+const VIEW_KEYS = [..."1234567890"];
 const PHASES = { connecting: "Connecting", live: "Live", lost: "Reconnecting", ended: "Session ended" };
 
 /** The top bar: navigation, the node, and whether the page is up to date. */
@@ -21,7 +23,7 @@ export function bar() {
   const phase = h("span", { class: "phase", role: "status" });
   const time = h("time", { class: "clock" });
   const links = views.map(([id, name], index) => h("a",
-    { href: link(id), text: name, title: `Key ${index + 1}`, "data-view": id }));
+    { href: link(id), text: name, title: `Key ${VIEW_KEYS[index]}`, "data-view": id }));
   const theme = h("button", { type: "button", class: "quiet theme", onclick: nextTheme });
   const keys = h("button", { type: "button", class: "quiet", text: "?", "aria-label": "Keys and help", onclick: help });
   const { badge, tools } = news();
@@ -135,7 +137,7 @@ const messages = {
 };
 
 const KEYS = [
-  ["1 – 9", "the views"], ["b", "buy: to the ticket"], ["s", "sell: to the ticket"],
+  ["1 – 9, 0", "the views"], ["b", "buy: to the ticket"], ["s", "sell: to the ticket"],
     ["/", "search, where available"],
   ["← →", "on a chart: select a point"], ["Shift ← →", "on the forward curve: choose a window"],
     ["Esc", "back"], ["?", "this list"],
@@ -168,7 +170,7 @@ export function listenForKeys() {
       if (event.key === "Escape") event.target.blur();
       return;
     }
-    const view = views[Number(event.key) - 1];
+    const view = views[VIEW_KEYS.indexOf(event.key)];
     if (view) {
       go(view[0], view[0] === "market" ? state.gpuClass : undefined);
     } else if (event.key === "b" || event.key === "s") {

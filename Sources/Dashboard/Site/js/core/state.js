@@ -15,6 +15,7 @@ import { Book } from "../lib/book.js";
  * | `leases` | `leases` | what this node rents and lets; null when it knows no leases |
  * | `accounts` | `accounts` | what is owed and paid, by counterparty |
  * | `standing`, `shedReports` | `standing` | the machine's week, and its power events |
+ * | `wallet` | `wallet` | balances, channels and transactions; null until its view is opened |
  * | `receipts`, `peers`, `proofs` | the same | |
  */
 export const state = {
@@ -44,6 +45,7 @@ export const state = {
   proofs: [],
   standing: null,
   shedReports: [],
+  wallet: null,
   /** Errors of the last fetches, by topic. */
   failures: new Map(),
   /** Topics that have been fetched at least once. */

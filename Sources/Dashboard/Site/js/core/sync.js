@@ -22,7 +22,7 @@ const CANDLES = 160;
 /** The shortest time between two fetches of a topic after events, in milliseconds. */
 const PACE = {
   summaries: 2000, book: 2000, index: 3000, candles: 1500, leases: 500, receipts: 1500, peers: 1000, proofs: 1000,
-  standing: 3000,
+  standing: 3000, wallet: 2000,
 };
 /** How often to fetch what changes without an event: passing slots, and the index of each minute. */
 const MINUTE_MS = 60_000;
@@ -77,6 +77,9 @@ const fetches = {
   },
   standing: async () => {
     [state.standing, state.shedReports] = await Promise.all([get("standing"), get("shed")]);
+  },
+  wallet: async () => {
+    state.wallet = await get("wallet");
   },
   receipts: async () => {
     state.receipts = await get("receipts", { scope: "mine", limit: OWN_TRADES });
@@ -257,6 +260,7 @@ export function start() {
   setInterval(() => {
     state.book.expire(now());
     if (state.view === "standing" && state.phase === "live" && !document.hidden) refreshSoon("standing");
+    if (state.view === "wallet" && state.phase === "live" && !document.hidden) refreshSoon("wallet");
     mark("second");
   }, 1000);
   setInterval(() => {

@@ -1,5 +1,6 @@
 // Accounts in words.
 
+import { depositCoverText } from "./deposits.js";
 import { formatMicros, micros } from "./money.js";
 import { shortID } from "./text.js";
 import { duration } from "./time.js";
@@ -31,8 +32,9 @@ const earlyEnds = {
 export const earlyEndText = (term) => earlyEnds[term] ?? "";
 
 /** A note on each provider of a quote's pieces that has stated its credit. */
-export const creditNotes = (pieces) => [...new Set(pieces.filter(({ account }) => account?.credit).map(({ account }) =>
-  `Provider ${shortID(account.node)} lets you owe ${formatMicros(account.credit.limit_micros)} ${account.currency}. `
+export const creditNotes = (pieces) => [...new Set(pieces.filter(({ account }) => account?.credit).map(({ account, deposit }) =>
+  `Provider ${shortID(account.node)} lets you owe ${formatMicros(account.credit.limit_micros)} ${account.currency}`
+    + `${depositCoverText({ account, deposit })}. `
     + `Then it pauses after a notice of ${duration(account.credit.pause_after_ms)}, and ends the lease `
     + `${duration(account.credit.end_after_ms)} later. Now: ${balanceText(account)}. Leases: ${conductText(account)}. `
     + earlyEndText(account.credit.early_end)).map((note) => note.trim()))];

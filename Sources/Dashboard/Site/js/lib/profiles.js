@@ -46,6 +46,7 @@ export function providerTermsText(terms, currency) {
     terms.requires_cover && "the whole lease must be covered in advance",
     EARLY_ENDS[terms.early_end],
     terms.payments.length > 0 && `accepts ${terms.payments.join(", ")}`,
+    terms.deposit_chain && `takes deposits on ${terms.deposit_chain}`,
   ].filter(Boolean).join("; ");
 }
 

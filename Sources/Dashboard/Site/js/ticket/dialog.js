@@ -12,9 +12,12 @@ import { SessionEnded, Unreachable } from "../core/api.js";
  * @param run carries out the action. The dialog shows its error and stays open for another attempt.
  * @param done makes elements that show `run`'s result, and may change the title: `done(result, entitle)`; without it the
  *   dialog closes.
+ * @param startsOnBack whether Back has the focus at first, instead of the button that confirms.
  * @returns the result of `run`, or null when the person cancelled.
  */
-export function ask({ title, body, action = null, doubts = () => [], run = null, done = null, kind = "" }) {
+export function ask({
+  title, body, action = null, doubts = () => [], run = null, done = null, kind = "", startsOnBack = false,
+}) {
   return new Promise((resolve) => {
     let result = null;
     let isSending = false;
@@ -81,7 +84,7 @@ export function ask({ title, body, action = null, doubts = () => [], run = null,
     });
     document.body.append(dialog);
     dialog.showModal();
-    (go ?? back).focus();
+    (go && !startsOnBack ? go : back).focus();
     dialog.enable = (isEnabled) => {
       if (go) go.disabled = !isEnabled;
     };

@@ -4,6 +4,7 @@ import { post } from "../core/api.js";
 import { h } from "../core/dom.js";
 import { formatMicros, parseMicros } from "../lib/money.js";
 import { shortID } from "../lib/text.js";
+import { qrCode } from "../panels/qr.js";
 import { ask, facts } from "./dialog.js";
 import { field, number, select, word } from "./fields.js";
 
@@ -57,11 +58,4 @@ function billBody({ payment, code, link, sent, destination, amount_micros: amoun
     payment.rate_micros && ["Worth", `${worth} at ${formatMicros(payment.rate_micros)}, from ${payment.rate_source}`],
     link && ["Link", h("a", { href: link, text: "Open in a wallet or banking app" })],
   ]));
-}
-
-function qrCode(rows) {
-  const d = rows.flatMap((row, y) => [...row].map((bit, x) => (bit === "1" ? `M${x} ${y}h1v1h-1z` : ""))).join("");
-  const size = rows.length + 8;
-  return h("svg:svg", { class: "code", viewBox: `-4 -4 ${size} ${size}`, role: "img", "aria-label": "QR code" },
-    h("svg:path", { d }));
 }

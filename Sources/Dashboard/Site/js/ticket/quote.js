@@ -4,6 +4,7 @@ import { h } from "../core/dom.js";
 import { post } from "../core/api.js";
 import { currency, now, state } from "../core/state.js";
 import { creditNotes } from "../lib/accounts.js";
+import { depositNotes, depositProblems } from "../lib/deposits.js";
 import { deliveryWarnings } from "../lib/leases.js";
 import { decimalsOf, formatMicros, roundMicros } from "../lib/money.js";
 import { machineText, providerTermsText, recordText } from "../lib/profiles.js";
@@ -67,6 +68,8 @@ export function quoteDetails(quote) {
       isOther && ["Soonest instead",
         `${formatMicros(soonest.total_micros)} ${quote.currency}, ${span(soonest.start_ms, soonest.end_ms, now())}`],
     ]),
+    ...depositNotes(cheapest.pieces, quote.currency).map((text) => h("p", { text })),
+    ...depositProblems(cheapest.pieces).map((text) => h("p", { class: "problem", text })),
     pieces(cheapest),
     ...cheapest.pieces.slice(0, SHOWN_PIECES).map((piece) => pieceFacts(piece, quote.currency)),
     ...creditNotes(cheapest.pieces).map((text) => h("p", { class: "note", text })),

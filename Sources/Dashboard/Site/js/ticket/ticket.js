@@ -3,6 +3,7 @@
 import { h, setAttribute, setText } from "../core/dom.js";
 import { onFrame } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
+import { depositSummary } from "../lib/deposits.js";
 import { formatMicros } from "../lib/money.js";
 import { inSlots } from "../lib/slots.js";
 import { MINUTE, duration, zone } from "../lib/time.js";
@@ -114,7 +115,9 @@ class Ticket {
     let [outlook, waiting] = ["", ""];
     try {
       const quote = await fetchQuote(request);
-      [outlook, waiting] = [quoteSentence(quote), [machineSentence(quote), waitingSentence(quote), most].filter(Boolean).join(" ")];
+      const deposit = depositSummary(quote.cheapest?.pieces ?? [], quote.currency);
+      outlook = quoteSentence(quote);
+      waiting = [deposit, machineSentence(quote), waitingSentence(quote), most].filter(Boolean).join(" ");
     } catch (error) {
       waiting = explainQuestion(error);
     }

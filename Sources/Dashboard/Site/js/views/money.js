@@ -5,13 +5,15 @@ import { h, setAttribute, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
 import { balanceText, conductText, taskText } from "../lib/accounts.js";
+import { accountDepositText } from "../lib/deposits.js";
 import { formatMicros, micros, roundMicros } from "../lib/money.js";
 import { gpuHours, shortID } from "../lib/text.js";
-import { moment } from "../lib/time.js";
+import { moment, utc } from "../lib/time.js";
 import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
 import { cancelInvoice, downloadInvoice, issueInvoice, totalText } from "../ticket/invoice.js";
 import { pay } from "../ticket/pay.js";
+import { claimList } from "../wallet/transactions.js";
 
 /** The node whose history is shown. */
 let chosen = null;
@@ -26,6 +28,7 @@ function accountsPanel() {
     ["Claimed", "number", ({ claimed }) => formatMicros(claimed.net_micros)],
     ["Received", "number", ({ agreed }) => formatMicros(agreed.received_micros)],
     ["Paid", "number", ({ agreed }) => formatMicros(agreed.paid_micros)],
+    ["Deposit", "what", accountDepositText],
     ["Leases", "", conductText], ["To do", "what", taskText],
   ], ({ node }) => [
     button("History", `History with ${shortID(node)}`, () => {
@@ -60,13 +63,19 @@ function follow(rows, load) {
   return problem;
 }
 
+/** A row's buttons and claims are made once, so its key changes with them. A channel has one voucher line a month. */
+function lineKey({ id, kind, state: lineState, time_ms: time, claims = [] }) {
+  const month = kind === "voucher" ? utc(time).slice(0, 7) : "";
+  return [id, lineState, month, ...claims.map((claim) => claim.hash + claim.state)].join();
+}
+
 function historyPanel() {
-  const rows = list("History", (line) => line.id + line.state, [
+  const rows = list("History", lineKey, [
     ["When", "", (line) => moment(line.time_ms, now())],
     ["Kind", "", ({ kind }) => ` ${kind}`, ({ kind, id }) => (kind === "lease" ? idButton("trade", id) : shortID(id))],
     ["Amount", "number", (line) => formatMicros(line.amount_micros)], ["State", "strong", (line) => line.state],
     ["What", "what", ({ text, warnings = [] }) => [text, ...warnings].join(" — ")],
-  ], answers);
+  ], (line) => [answers(line), claimList(line)]);
   const element = panel("History", { tools: statementTools(() => ({ node: chosen })) }, rows, follow(rows, async () => {
     chosen ??= state.accounts.keys().next().value;
     setAttribute(element, "hidden", !chosen);

@@ -1,0 +1,60 @@
+// Deposits in words: what a purchase would lock with its providers, and what an account has in channels.
+
+import { boundMicros, formatMicros, micros } from "./money.js";
+import { plural, shortID } from "./text.js";
+import { duration } from "./time.js";
+
+/** One `{provider, deposit}` for each provider that has a deposit. All pieces of a provider carry the same one. */
+function depositsOf(pieces) {
+  const withDeposit = pieces.filter(({ deposit }) => deposit);
+  const byProvider = new Map(withDeposit.map(({ provider, deposit }) => [provider, deposit]));
+  return [...byProvider].map(([provider, deposit]) => ({ provider, deposit }));
+}
+
+/** A sentence for each provider with which the wallet cannot make the deposit. */
+export function depositProblems(pieces) {
+  return depositsOf(pieces)
+    .filter(({ deposit }) => deposit.problem)
+    .map(({ provider, deposit }) => `Your wallet cannot make the deposit for ${shortID(provider)}: ${deposit.problem}`);
+}
+
+/** For each provider that the wallet can pay, what it locks, what that costs, and when the remainder returns. */
+export function depositNotes(pieces, currency) {
+  const payable = depositsOf(pieces).filter(({ deposit }) => !deposit.problem);
+  return payable.map(({ provider, deposit }) => {
+    const name = shortID(provider);
+    if (micros(deposit.amount_micros) === 0n) return `Your deposit with ${name} already covers this purchase.`;
+    const amount = `${formatMicros(deposit.amount_micros)} ${currency}`;
+    const gas = `${boundMicros(deposit.gas_micros)} ${currency}`;
+    return `Your wallet first locks ${amount} with ${name}, for about ${gas} in gas. This can take up to 20 seconds. `
+      + `Withdrawing the unspent part takes at most ${duration(deposit.notice_ms)}.`;
+  });
+}
+
+/** The total that a purchase locks and its gas, followed by any problems; "" if there is neither. */
+export function depositSummary(pieces, currency) {
+  const problems = depositProblems(pieces);
+  const needed = depositsOf(pieces).filter(({ deposit }) => micros(deposit.amount_micros) > 0n);
+  if (needed.length === 0) return problems.join(" ");
+  const sum = (field) => needed.reduce((total, { deposit }) => total + micros(deposit[field]), 0n);
+  const amount = `${formatMicros(sum("amount_micros"))} ${currency}`;
+  const gas = `${boundMicros(sum("gas_micros"))} ${currency}`;
+  const locking = `Locks ${amount} with ${plural(needed.length, "provider")}, for about ${gas} in gas.`;
+  return [locking, ...problems].join(" ");
+}
+
+/** The words that add a deposit to a provider's credit limit, with a leading space; "" if no deposit covers a piece. */
+export function depositCoverText({ account, deposit }) {
+  const isToppedUp = deposit && micros(deposit.amount_micros) > 0n;
+  if (isToppedUp) return " beyond your deposit";
+  const unspent = micros(account.deposit_micros ?? 0);
+  return unspent > 0n ? ` beyond your deposit of ${formatMicros(unspent)} ${account.currency}` : "";
+}
+
+/** An account's unspent deposit and what vouchers have paid; "" without either. */
+export function accountDepositText({ deposit_micros: unspent = 0, voucher_micros: paid = 0 }) {
+  return [
+    micros(unspent) > 0n && `${formatMicros(unspent)} unspent`,
+    micros(paid) > 0n && `${formatMicros(paid)} paid by vouchers`,
+  ].filter(Boolean).join(", ");
+}

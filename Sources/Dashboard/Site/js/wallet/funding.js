@@ -1,0 +1,35 @@
+// The wallet's address, and how to fund it.
+
+import { h } from "../core/dom.js";
+import { linkWithProtocol, shortHash } from "../lib/wallet.js";
+import { copyLine } from "../panels/copy.js";
+import { qrCode } from "../panels/qr.js";
+import { panel } from "../panels/ui.js";
+import { facts } from "../ticket/dialog.js";
+import { section } from "./section.js";
+
+function fundingDetails({ address, link, code, chain }) {
+  const appLink = linkWithProtocol(link, "ethereum:");
+  const instructions = `Send ${chain.token_symbol} for deposits and a little ${chain.gas_symbol} for gas to this `
+    + `address, on ${chain.name} only. To sell GPU time, you need only gas.`;
+  return [
+    code && qrCode(code),
+    h("div", { class: "stack" },
+      h("p", { text: instructions }),
+      copyLine(address),
+      appLink && h("a", { href: appLink, text: "Open in a wallet app" }),
+      // Shortened, so that nobody copies the contract's address and sends money to it.
+      facts([["Chain ID", String(chain.id)], ["Token contract", shortHash(chain.token)]])),
+  ];
+}
+
+/** The panel with the address and its QR code, with `update(wallet)`. */
+export function fundingPanel() {
+  const details = section({ class: "wallet-body funding" }, fundingDetails);
+  const element = panel("Add funds", {}, details);
+  element.update = ({ address, link, code, chain }) => {
+    // The time of the last reading changes with every poll, and is not shown here.
+    details.show({ address, link, code, chain: { ...chain, observed_ms: undefined } });
+  };
+  return element;
+}

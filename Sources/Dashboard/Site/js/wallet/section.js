@@ -1,0 +1,19 @@
+// A part of the wallet's view that is drawn again only when its data changes.
+
+import { h, setChildren } from "../core/dom.js";
+
+/**
+ * An element with `show(data)`, which fills it with `draw(data)`. Unchanged data leaves it alone, so that polling does
+ * not take away the focus or a selection.
+ */
+export function section(attributes, draw) {
+  const element = h("div", attributes);
+  let shown = null;
+  element.show = (data) => {
+    const fingerprint = JSON.stringify(data);
+    if (fingerprint === shown) return;
+    shown = fingerprint;
+    setChildren(element, draw(data));
+  };
+  return element;
+}
