@@ -15,7 +15,9 @@ extension AccountCore {
     guard let channels = report.channels else { return }
     wallets.observed[report.address] = Set(channels.map(\.channel.id))
     wallets.expireAnnouncements(now: now)
-    let changed = channels.compactMap { wallets.merge($0.status) }
+    let ledgers = accounts.values.flatMap(\.journal.channels.active)
+    let acknowledged = Set(ledgers.filter { $0.acknowledgedMicros > 0 }.map(\.channel.id))
+    let changed = channels.compactMap { wallets.merge($0.status, isAcknowledged: acknowledged.contains($0.status.id)) }
     if !changed.isEmpty { effects.append(.note(changed.map { StoredRow($0) })) }
 
     let changedIDs = Set(changed.map(\.id))

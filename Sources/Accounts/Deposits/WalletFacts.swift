@@ -50,10 +50,13 @@ struct WalletFacts: Sendable {
 
   /// Merges a status with what is known.
   ///
+  /// A channel that its provider has acknowledged was funded once, even if a restored node first sees it empty. A
+  /// reorganisation may have undone its deposit, and then its vouchers have paid nothing.
+  ///
   /// - Returns: the result; nil if nothing has changed, or if the channel was never funded.
-  mutating func merge(_ new: ChannelStatus) -> ChannelStatus? {
+  mutating func merge(_ new: ChannelStatus, isAcknowledged: Bool) -> ChannelStatus? {
     guard let known = statuses[new.id] else {
-      guard new.state.balanceMicros > 0 else { return nil }
+      guard new.state.balanceMicros > 0 || isAcknowledged else { return nil }
       statuses[new.id] = new
       return new
     }

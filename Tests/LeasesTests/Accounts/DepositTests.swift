@@ -172,4 +172,16 @@ struct DepositTests {
     #expect(books.journal(1).channels.channels[old.id]?.spentMicros == 4 * dollar, "the same total as before")
     #expect(books.journal(1).agreed.net == 0)
   }
+
+  @Test("a restored renter does not count the vouchers of a deposit that a reorganisation has undone")
+  mutating func undoneDeposit() {
+    let channel = funded()
+    let charge = rentAnHour()
+    observe(channel, ChannelState(balanceMicros: 0))
+    books.restart(1, with: [], trades: [charge], isRestored: true)
+    books.settle()
+    #expect(books.journal(1).channels.channels[channel.id] != nil, "the provider has returned the vouchers")
+    observe(channel, ChannelState(balanceMicros: 0), on: [1])
+    #expect(books.balances == [4 * dollar, -4 * dollar])
+  }
 }
