@@ -12,6 +12,8 @@ final class Replay: Sendable {
 
   /// How long to wait for a node that does not answer before giving up its order, in seconds.
   static let patienceSeconds: Int64 = 60
+  /// How long to wait for a provider's trial lease, which checks every stand-in GPU and is slow in a debug build.
+  private static let trialSeconds: Int64 = 600
 
   /// A replay of `plan` on the nodes of `fleet`, which must be started.
   init(plan: ReplayPlan, fleet: Fleet) {
@@ -29,7 +31,8 @@ final class Replay: Sendable {
     try await deal(ReplayPlan.deal(plan.offers, to: fleet.providers.count), to: fleet.providers) { node, offers in
       var policy = StandingRequest()
       (policy.offers, policy.powerPrice) = (offers.map(\.standing), "0.30; 22:00-06:00 0.18")
-      try await Self.insist(on: "standing offers", at: node) { () async throws(NodeClientError) in
+      try await Self.insist(on: "standing offers", at: node, seconds: Self.trialSeconds) {
+        () async throws(NodeClientError) in
         // The node may not have met its worker yet.
         guard let trouble = try await node.client.call(.standing(policy)).troubles.first else { return }
         throw .problem(ProblemDocument(type: "urn:p2pnode:testnet", title: "Not on sale", status: 503, detail: trouble))
@@ -60,10 +63,11 @@ final class Replay: Sendable {
 
   /// Makes a request. A node that does not answer may have been killed on purpose and may be started again, so the
   /// request waits for it. An order whose answer was lost may then be in the book twice.
-  private static func insist(on what: String, at node: TestnetNode, _ request: () async throws(NodeClientError) -> Void)
-    async throws
-  {
-    let deadline = ContinuousClock.now + .seconds(patienceSeconds)
+  private static func insist(
+    on what: String, at node: TestnetNode, seconds: Int64 = patienceSeconds,
+    _ request: () async throws(NodeClientError) -> Void
+  ) async throws {
+    let deadline = ContinuousClock.now + .seconds(seconds)
     while true {
       do {
         return try await request()
