@@ -9,7 +9,7 @@ final class ModelServer: Chain, WalletHost {
   private unowned let simulation: LedgerSimulation
   private let owner: Owner
   private let wallet: EVMAddress
-  private let now: Timestamp
+  private let time: Timestamp
   /// Whether the node has been killed in this round. Nothing that it does afterwards has an effect.
   private(set) var isKilled = false
 
@@ -17,7 +17,7 @@ final class ModelServer: Chain, WalletHost {
     self.simulation = simulation
     self.owner = owner
     self.wallet = wallet
-    self.now = now
+    time = now
   }
 
   private var chain: ModelChain { simulation.chain }
@@ -36,7 +36,7 @@ final class ModelServer: Chain, WalletHost {
   /// The server's latest block. Behind one address there may be several servers, some of which lag.
   private func head() -> Int64 {
     let lags = owner.purse.serverFault == .lagging && simulation.happens(oneIn: 2)
-    return ModelChain.number(at: now) - (lags ? simulation.draw(1...600) : 0)
+    return ModelChain.number(at: time) - (lags ? simulation.draw(1...600) : 0)
   }
 
   // MARK: The server
@@ -67,7 +67,7 @@ final class ModelServer: Chain, WalletHost {
 
   func estimateGas(_ call: WalletCall) throws(ChainError) -> Int64 {
     try request(oneIn: 40)
-    guard chain.latest.applying(call.action, from: call.sender, at: now) != nil else {
+    guard chain.latest.applying(call.action, from: call.sender, at: time) != nil else {
       if chain.latest.isPaused { simulation.count(.pausedToken) }
       throw .refused("execution reverted")
     }
