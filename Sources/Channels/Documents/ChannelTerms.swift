@@ -42,6 +42,9 @@ public struct ChannelTerms: Hashable, Codable, Sendable {
     self.claimant = claimant
     self.noticeSeconds = noticeSeconds
   }
+
+  /// The withdrawal notice in milliseconds.
+  public var noticeMilliseconds: Int64 { noticeSeconds * 1000 }
 }
 
 extension ChannelTerms: WireCoded {

@@ -44,9 +44,8 @@ extension WalletCore {
       let total = record.spentMicros(demand)
       let added = total - state.claimedMicros
       guard added > 0, isDue(added, of: record, use, chainTime: chainTime, now: now) else { return nil }
-      let notice = record.channel.terms.noticeSeconds * 1000
-      let deadline = state.withdrawal.map { $0.time + notice } ?? .maximum
-      let isUrgent = chainTime >= deadline - notice / 2
+      let deadline = record.withdrawalDeadline ?? .maximum
+      let isUrgent = chainTime >= deadline - record.channel.terms.noticeMilliseconds / 2
       return (deadline, Redemption(voucher: use.voucher, totalMicros: total, addedMicros: added, isUrgent: isUrgent))
     }
     return due.sorted { $0.deadline < $1.deadline }.map(\.claim)

@@ -40,7 +40,6 @@ public enum DepositRefusal: Hashable, Sendable {
 extension WalletCore {
   /// A deposit, its notice and its withdrawal.
   private static let transactionsPerChannel: Int64 = 3
-  private static let dayMilliseconds: Int64 = 86_400_000
 
   private var outgoing: [ChannelRecord] { memory.channels.filter { !$0.isIncoming } }
 
@@ -150,8 +149,8 @@ extension WalletCore {
     outgoing.filter(\.isRetired).compactMap { record in
       let channel = record.channel
       let unspent = record.unspentMicros(demand)
-      if let withdrawal = record.state?.withdrawal {
-        let isOver = chainTime >= withdrawal.time + channel.terms.noticeSeconds * 1000
+      if let withdrawal = record.state?.withdrawal, let deadline = record.withdrawalDeadline {
+        let isOver = chainTime >= deadline
         return isOver && record.state?.isEmpty == false ? .withdrawal(channel, micros: withdrawal.micros) : nil
       }
       let maySignMore = demand.channels[channel.id]?.isRetired == false

@@ -3,7 +3,7 @@ import Market
 
 /// Why an action that is due has not been carried out.
 public struct Obstacle: Hashable, Sendable {
-  /// What stands in the way.
+  /// The reasons why an action fails.
   public enum Cause: Error, Hashable, Sendable {
     /// Its simulation fails, for example because the token is paused. The text is the server's.
     case reverts(String)
@@ -15,9 +15,9 @@ public struct Obstacle: Hashable, Sendable {
     case noGas
   }
 
-  /// What stands in the way.
+  /// Why the latest attempt failed.
   public let cause: Cause
-  /// Since when something has.
+  /// When the first attempt failed.
   public let since: Timestamp
   let retryAt: Timestamp
 }
@@ -30,7 +30,7 @@ extension WalletCore {
   private static let replacementMilliseconds: Int64 = 60_000
   private static let keptTransactions = 1000
   private static let weiPerUnit: Wei = 1_000_000_000_000_000_000
-  private static let dayMilliseconds: Int64 = 86_400_000
+  static let dayMilliseconds: Int64 = 86_400_000
 
   // MARK: Costs
 

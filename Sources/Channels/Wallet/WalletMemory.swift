@@ -59,6 +59,9 @@ public struct ChannelRecord: Equatable, Codable, Sendable {
     watchedSince = now
   }
 
+  /// When the renter's withdrawal notice runs out, by the chain's clock; nil without a notice.
+  public var withdrawalDeadline: Timestamp? { state?.withdrawal.map { $0.time + channel.terms.noticeMilliseconds } }
+
   /// What the channel has paid, in micro-units.
   public func spentMicros(_ demand: WalletDemand) -> Int64 {
     state?.spentMicros(voucherMicros: demand.channels[channel.id]?.payableMicros ?? 0) ?? 0

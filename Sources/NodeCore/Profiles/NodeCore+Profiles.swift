@@ -15,6 +15,9 @@ extension NodeCore {
   /// The latest profile of a node; nil if none has arrived.
   public func profile(of node: NodeID) -> SignedProfile? { gossip.board.profile(of: node)?.signedProfile }
 
+  /// Whether a provider's profile says that strangers have to pay first.
+  public func requiresCover(_ provider: NodeID) -> Bool { profile(of: provider)?.profile.terms?.requiresCover == true }
+
   /// The proofs that a node, or a key that it took over from, broke leases; the latest first.
   public func brokenLeases(of node: NodeID) -> [BrokenLease] {
     let bulletins = exchange.predecessors.names(of: node).flatMap { gossip.board.brokenLeases(of: $0) }

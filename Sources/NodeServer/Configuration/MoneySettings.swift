@@ -21,7 +21,7 @@ extension MoneySettings {
       Set(try layers.values(key) { NodeID(hex: $0.lowercased()) })
     }
     func span(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
-      try layers.required(key) { DurationText.parse($0).flatMap { Conditions.spans.contains($0) ? $0 : nil } }
+      try layers.duration(key, in: Conditions.spans)
     }
     policy.strangerMicros = try amount(Self.stranger)
     policy.knownMicros = try amount(Self.known)
@@ -103,5 +103,10 @@ extension ConfigurationLayers {
       throw .value(name: key.name, location: nil, value: "", allowed: key.allowed)
     }
     return found
+  }
+
+  /// A required duration, in milliseconds.
+  func duration(_ key: ConfigurationKey, in allowed: ClosedRange<Int64>) throws(ConfigurationError) -> Int64 {
+    try required(key) { DurationText.parse($0).flatMap { allowed.contains($0) ? $0 : nil } }
   }
 }

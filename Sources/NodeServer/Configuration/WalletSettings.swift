@@ -58,27 +58,22 @@ extension WalletSettings {
     if let payout = policy.payout, let fault = AddressFault(sendingTo: payout, token: token) {
       throw layers.refusal(of: Self.payout, because: fault.description)
     }
-    policy.gasRateMicros = try required(Self.gasRate, or: known.map { $0.gasRate * Decimal.microsPerUnit }, Self.amount)
-    policy.minDepositMicros = try layers.required(Self.minDeposit, Self.amount)
-    policy.maxPerProviderMicros = try layers.required(Self.maxPerProvider, Self.amount)
-    policy.maxLockedMicros = try layers.required(Self.maxLocked, Self.amount)
-    policy.maxGasMicros = try layers.required(Self.maxGas, Self.amount)
-    policy.gasPerDayMicros = try layers.required(Self.gasPerDay, Self.amount)
+    let knownGasRate = known.map { $0.gasRate * Decimal.microsPerUnit }
+    policy.gasRateMicros = try required(Self.gasRate, or: knownGasRate, MoneySettings.amount)
+    policy.minDepositMicros = try layers.required(Self.minDeposit, MoneySettings.amount)
+    policy.maxPerProviderMicros = try layers.required(Self.maxPerProvider, MoneySettings.amount)
+    policy.maxLockedMicros = try layers.required(Self.maxLocked, MoneySettings.amount)
+    policy.maxGasMicros = try layers.required(Self.maxGas, MoneySettings.amount)
+    policy.gasPerDayMicros = try layers.required(Self.gasPerDay, MoneySettings.amount)
     let notices = WalletPolicy.notices.lowerBound * 1000...WalletPolicy.notices.upperBound * 1000
-    policy.noticeSeconds = try layers.required(Self.notice) { Self.span($0, in: notices) } / 1000
-    policy.idleMilliseconds = try layers.required(Self.idle) { Self.span($0, in: Conditions.spans) }
-    policy.pollMilliseconds = try layers.required(Self.poll) { Self.span($0, in: 1000...600_000) }
+    policy.noticeSeconds = try layers.duration(Self.notice, in: notices) / 1000
+    policy.idleMilliseconds = try layers.duration(Self.idle, in: Conditions.spans)
+    policy.pollMilliseconds = try layers.duration(Self.poll, in: 1000...600_000)
   }
 
   private static func chainID(_ text: String) -> Int64? {
     let id = KnownChain.all.first { $0.name == text }?.id ?? Int64(text)
     return id.flatMap { Asset.chainIDs.contains($0) ? $0 : nil }
-  }
-
-  private static func amount(_ text: String) -> Int64? { MoneySettings.amount(text) }
-
-  private static func span(_ text: String, in allowed: ClosedRange<Int64>) -> Int64? {
-    DurationText.parse(text).flatMap { allowed.contains($0) ? $0 : nil }
   }
 
   // MARK: Keys

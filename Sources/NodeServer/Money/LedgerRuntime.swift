@@ -231,8 +231,8 @@ final class LedgerRuntime: @unchecked Sendable {
     let isPartial = core.ownKeys.contains { (core.feeds.feed(of: $0)?.base ?? 0) > 0 }
     var events = [LedgerEvent.history(formerKeys: core.predecessors(of: core.own), isFeedPartial: isPartial)]
     for first in keys {
-      let keys = core.succession(from: first)
-      events += zip(keys, keys.dropFirst()).map { LedgerEvent.handedOver(from: $0, to: $1) }
+      let succession = core.succession(from: first)
+      events += zip(succession, succession.dropFirst()).map { LedgerEvent.handedOver(from: $0, to: $1) }
     }
     return events
   }

@@ -2,7 +2,6 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
-import Profiles
 import Relaying
 import Settlement
 
@@ -11,8 +10,7 @@ extension NodeRuntime {
   func tradeFacts(of request: CircuitRequest, from sender: NodeID) async -> TradeFacts? {
     guard let receipt = request.receipt else {
       return await read { core, now in
-        let requiresCover = core.profile(of: request.target)?.profile.terms?.requiresCover == true
-        return requiresCover ? TradeFacts(beforeFirstTradeOf: [sender, request.target], now: now) : nil
+        core.requiresCover(request.target) ? TradeFacts(beforeFirstTradeOf: [sender, request.target], now: now) : nil
       }
     }
     guard let verified = try? receipt.verify(network: genesis.networkID) else { return nil }

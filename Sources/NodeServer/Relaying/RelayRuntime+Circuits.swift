@@ -62,9 +62,10 @@ extension RelayRuntime: CircuitOpener {
     let relays = routes(to: peer, reach: reach)
     guard !relays.isEmpty else { throw .unreachable(["no relay is known for it"]) }
     let receipt = await latestReceipt(with: peer)
-    let requiresCover = await node.read { core, _ in core.profile(of: peer)?.profile.terms?.requiresCover == true }
-    guard receipt != nil || (requiresCover && purpose == .link) else {
-      throw .unreachable(["relays serve only the parties of a trade"])
+    if receipt == nil {
+      guard purpose == .link, await node.read({ core, _ in core.requiresCover(peer) }) else {
+        throw .unreachable(["relays serve only the parties of a trade"])
+      }
     }
     let request = RelayRequest.circuit(CircuitRequest(target: peer, purpose: purpose, receipt: receipt))
     var reasons: [String] = []

@@ -30,7 +30,7 @@ extension WalletRuntime {
 
   /// Makes the deposits without which a bid's providers would not sell, and waits until they count.
   ///
-  /// This comes before the bid is placed. Otherwise the bid would pass the provider over and buy a dearer offer.
+  /// Call this before placing the bid, which would otherwise skip these providers and buy a more expensive offer.
   func prepay(for bid: Bid, isApart: Bool) async -> Prepayment {
     var choice = await choose(for: bid, isApart: isApart)
     guard await !uncovered(choice.purchases).isEmpty else {
@@ -89,7 +89,7 @@ extension WalletRuntime {
     var documents: [NodeID: DepositDocument] = [:]
     for purchase in purchases {
       guard let rental = demand.rentals.first(where: { $0.provider == purchase.provider }) else { continue }
-      var document = DepositDocument(noticeMs: purchase.terms.noticeSeconds * 1000)
+      var document = DepositDocument(noticeMs: purchase.terms.noticeMilliseconds)
       switch view.wallet.plan(for: rental, demand, now: NodeRuntime.now) {
       case .covered: break
       case .deposit(let micros):

@@ -113,9 +113,9 @@ extension ChannelDocument {
   fileprivate init(_ record: ChannelRecord, _ demand: WalletDemand) {
     let channel = record.channel
     let use = demand.channels[channel.id]
-    let withdrawal = record.state?.withdrawal
+    let deadline = record.withdrawalDeadline
     let state: State
-    if record.isRetired || withdrawal != nil {
+    if record.isRetired || deadline != nil {
       state = record.unspentMicros(demand) > 0 ? .closing : .closed
     } else if record.state?.isEmpty == true, record.spentMicros(demand) > 0 {
       state = .closed
@@ -128,7 +128,7 @@ extension ChannelDocument {
     depositMicros = record.state?.balanceMicros ?? 0
     spentMicros = record.spentMicros(demand)
     claimedMicros = record.state?.claimedMicros ?? 0
-    returnsMs = withdrawal.map { $0.time.milliseconds + channel.terms.noticeSeconds * 1000 }
+    returnsMs = deadline?.milliseconds
   }
 }
 
