@@ -103,6 +103,38 @@ struct WalletTests {
     #expect(try core.sign(urgent, estimatedGas: 80_000, snapshot, now: now).fees.maximum == 20_000_000)
   }
 
+  /// A wallet with a closing channel of 10 USD, of which vouchers have paid 4.
+  private func closing(isIncoming: Bool, claimed: Int64) throws -> (WalletCore, WalletDemand, Channel) {
+    var core = try wallet()
+    let channel = Channel(terms: terms(), payer: core.address, salt: ChannelSalt(.zero))
+    var record = ChannelRecord(channel, isIncoming: isIncoming, now: now)
+    record.state = ChannelState(balanceMicros: 10 * dollar, claimedMicros: claimed)
+    record.isRetired = true
+    core.memory.channels = [record]
+    let voucher = Voucher(
+      channel: channel, provider: provider, totalMicros: 4 * dollar, depositMicros: 10 * dollar, time: now, key: key)
+    var use = ChannelUse(voucher: voucher, node: provider, isIncoming: isIncoming)
+    use.acknowledgedMicros = 10 * dollar
+    use.isRetired = true
+    var demand = WalletDemand(node: identity.nodeID)
+    demand.channels[channel.id] = use
+    return (core, demand, channel)
+  }
+
+  @Test("a renter leaves in the channel what its vouchers have paid, although nothing is claimed")
+  func noticeLeavesVouchers() throws {
+    let (core, demand, channel) = try closing(isIncoming: false, claimed: 0)
+    #expect(core.withdrawals(demand, chainTime: now) == [.notice(channel, micros: 6 * dollar)])
+  }
+
+  @Test("a provider refunds a deposit only after it has claimed its vouchers")
+  func refundAfterClaim() throws {
+    let (unclaimed, demand, channel) = try closing(isIncoming: true, claimed: 0)
+    #expect(unclaimed.refunds(demand) == [])
+    let (claimed, _, _) = try closing(isIncoming: true, claimed: 4 * dollar)
+    #expect(claimed.refunds(demand) == [.refund(channel, micros: 6 * dollar)])
+  }
+
   @Test("a provider is warned while it still has gas, and stops taking deposits before it has none")
   func lowGas() throws {
     let transaction: Wei = 150_000 * 10_000_000
