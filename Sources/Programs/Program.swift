@@ -65,7 +65,7 @@ package enum Program {
     fileprivate func leave() { state.withLock { $0.child = nil } }
   }
 
-  /// Enough for the capacity check of 255 GPUs.
+  /// How much output is taken, unless the caller expects more.
   package static let defaultMaximumBytes = 256 << 20
   private static let errorOutputBytes = 4096
 
@@ -93,10 +93,11 @@ package enum Program {
   /// Like ``run(_:_:input:within:cancellation:unless:)``, for a program that writes bytes.
   package static func output(
     of name: String, _ arguments: [String], input: String = "", within limit: Duration,
-    cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
+    maximumBytes: Int = defaultMaximumBytes, cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
   ) throws(Failure) -> [UInt8] {
     let ended = try outcome(
-      of: name, arguments, input: input, within: limit, cancellation: cancellation, unless: problem)
+      of: name, arguments, input: input, within: limit, maximumBytes: maximumBytes, cancellation: cancellation,
+      unless: problem)
     switch ended.exit {
     case .status(0):
       return ended.output

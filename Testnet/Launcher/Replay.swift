@@ -35,7 +35,10 @@ final class Replay: Sendable {
         () async throws(NodeClientError) in
         // The node may not have met its worker yet.
         guard let trouble = try await node.client.call(.standing(policy)).troubles.first else { return }
-        throw .problem(ProblemDocument(type: "urn:p2pnode:testnet", title: "Not on sale", status: 503, detail: trouble))
+        // Waiting does not help once the trial has failed.
+        let status = trouble.contains("trial lease failed") ? 409 : 503
+        throw .problem(
+          ProblemDocument(type: "urn:p2pnode:testnet", title: "Not on sale", status: status, detail: trouble))
       }
       self.offers.add(offers.count, ordering: .relaxed)
     }

@@ -1,4 +1,5 @@
 import Foundation
+import Leases
 import Programs
 import Synchronization
 import WorkerProtocol
@@ -192,6 +193,10 @@ final class LeaseRunner: Sendable {
   /// - Returns: the answer of the service `check`.
   func checkGPUs(seed: UInt64?) throws -> [UInt8] {
     let arguments = seed.map { inside("--seed", "\($0)") } ?? inside()
-    return try Program.output(of: engine.command.program, engine.command.options + arguments, within: .seconds(60))
+    // One product for each GPU, and room for the line that names them.
+    let maximumBytes = (surroundings.machine.inventory.gpus.count + 1) * CapacityCheck.productBytes
+    return try Program.output(
+      of: engine.command.program, engine.command.options + arguments, within: .seconds(60),
+      maximumBytes: max(maximumBytes, Program.defaultMaximumBytes))
   }
 }
