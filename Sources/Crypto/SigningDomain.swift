@@ -40,6 +40,18 @@ public enum SigningDomain: CaseIterable, Sendable {
   case voucher
   /// The receipt for a deposit into a channel, signed by the provider.
   case deposit
+  /// A claim on proceeds, signed by its grantor.
+  case claim
+  /// What a party tells the provider to do about a claim, signed by that party.
+  case claimInstruction
+  /// The record of a claim, signed by the provider.
+  case claimStatus
+  /// An amount that a claim charges or credits, signed by the provider.
+  case claimPosting
+  /// The sum of a revenue share's month, signed by the provider.
+  case shareStatement
+  /// An evidence file, signed by the node that has written it.
+  case evidence
   /// The report of a power event, signed by the node that has shed load.
   case shed
   /// What a node publishes about its machines, terms and addresses, signed by that node.
@@ -68,6 +80,12 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .waiver: "p2pnode/waiver/v1"
     case .voucher: "p2pnode/voucher/v1"
     case .deposit: "p2pnode/deposit/v1"
+    case .claim: "p2pnode/claim/v1"
+    case .claimInstruction: "p2pnode/claim-instruction/v1"
+    case .claimStatus: "p2pnode/claim-status/v1"
+    case .claimPosting: "p2pnode/claim-posting/v1"
+    case .shareStatement: "p2pnode/share-statement/v1"
+    case .evidence: "p2pnode/evidence/v1"
     case .shed: "p2pnode/shed/v1"
     case .profile: "p2pnode/profile/v1"
     case .transport: "p2pnode/transport/v1"

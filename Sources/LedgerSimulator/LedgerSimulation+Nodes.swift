@@ -105,7 +105,7 @@ extension LedgerSimulation {
       case .needsSetup(let trade):
         after(0, on: owner) { [self] in post(.lease(.setUp(Setup(trade: trade, revision: 1))), to: owner) }
       case .limits(let limits): owner.limits = limits
-      case .depositAnnounced: wakeWallets(of: owner)
+      case .wakeWallet: wakeWallets(of: owner)
       case .sold, .publish: break
       }
     }

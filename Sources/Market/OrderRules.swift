@@ -27,14 +27,7 @@ public enum OrderRules {
   public static func check(_ body: OrderBody, placedAt time: Timestamp, genesis: Genesis) throws(OrderError) {
     let limits = genesis.limits
     try checkGPUs("gpus", body.gpus, unit: "", atMost: limits.gpusPerOrder, limits)
-    guard (1...limits.priceMicros).contains(body.price.micros), body.price.micros % limits.priceTickMicros == 0 else {
-      let lowest = Decimal.format(micros: limits.priceTickMicros)
-      let multiples = limits.priceTickMicros == 1 ? "" : " in multiples of \(lowest)"
-      throw .field(
-        "price", value: Decimal.format(micros: body.price.micros),
-        allowed: "\(lowest) to \(Decimal.format(micros: limits.priceMicros)) \(genesis.currency) per GPU-hour"
-          + multiples)
-    }
+    try check(body.price, genesis: genesis)
     try checkTimes(body, placedAt: time, genesis: genesis)
     try checkGPUs("smallest piece", body.minimumGPUs, unit: " GPUs", atMost: body.gpus, limits)
     switch body {
@@ -42,6 +35,19 @@ public enum OrderRules {
     case .bid(let bid): try check(bid, genesis)
     }
     try checkTimeInForce(body, genesis)
+  }
+
+  /// Checks a price against the limits of the market.
+  public static func check(_ price: Price, genesis: Genesis) throws(OrderError) {
+    let limits = genesis.limits
+    guard (1...limits.priceMicros).contains(price.micros), price.micros % limits.priceTickMicros == 0 else {
+      let lowest = Decimal.format(micros: limits.priceTickMicros)
+      let multiples = limits.priceTickMicros == 1 ? "" : " in multiples of \(lowest)"
+      throw .field(
+        "price", value: Decimal.format(micros: price.micros),
+        allowed: "\(lowest) to \(Decimal.format(micros: limits.priceMicros)) \(genesis.currency) per GPU-hour"
+          + multiples)
+    }
   }
 
   /// Checks what holds for the new terms in an amend, beside the rules for any order.

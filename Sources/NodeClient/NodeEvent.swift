@@ -16,6 +16,8 @@ public struct NodeEvent: Equatable, Sendable {
     case lease(LeaseDocument)
     /// An account is new or changed.
     case account(AccountDocument)
+    /// A claim is new or changed.
+    case claim(ClaimDocument)
     /// Another event of this topic.
     case other(EventTopic)
   }
@@ -40,6 +42,7 @@ public struct NodeEvent: Equatable, Sendable {
     case .owners: news = .owner(try NodeJSON.decode(OwnerEventDocument.self, from: event.data.utf8))
     case .leases: news = .lease(try NodeJSON.decode(LeaseDocument.self, from: event.data.utf8))
     case .accounts: news = .account(try NodeJSON.decode(AccountDocument.self, from: event.data.utf8))
+    case .claims: news = .claim(try NodeJSON.decode(ClaimDocument.self, from: event.data.utf8))
     case let topic?: news = .other(topic)
     case nil:
       guard event.name == "reset" else { return nil }

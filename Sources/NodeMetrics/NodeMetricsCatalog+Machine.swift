@@ -52,7 +52,7 @@ extension NodeMetricsCatalog {
       "p2pnode_leases", .gauge,
       labels: [
         .init("role", ["provider", "renter"]),
-        .init("state", ["scheduled", "preparing", "ready", "paused", "ended", "failed"]),
+        .init("state", ["scheduled", "preparing", "ready", "paused", "withheld", "ended", "failed"]),
       ],
       "Leases of this node, until a week after their end"),
     MetricDefinition(

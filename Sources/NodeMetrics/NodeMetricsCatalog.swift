@@ -123,11 +123,12 @@ public enum NodeMetricsCatalog {
   // MARK: Notices
 
   /// The kinds of notices about something that happened once.
-  public static let eventNotices = ["sale", "lease_failed", "test"]
+  public static let eventNotices = ["sale", "lease_failed", "claim", "test"]
   /// The kinds of notices about a problem that lasts.
   public static let problemNotices = [
     "machine_down", "gpu_withheld", "gpu_without_class", "machine_warning", "maintenance_conflict", "machine_shrank",
     "leases_failing", "lease_paused", "debt", "payment_waiting", "wallet_gas", "wallet_chain", "wallet_blocked",
+    "claim_warning", "payout_due",
   ]
 
   static let notices = [

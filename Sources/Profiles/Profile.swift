@@ -39,6 +39,8 @@ public struct Profile: Signable {
   public var terms: ProfileTerms?
   /// How the node can be reached.
   public var reach = Reach()
+  /// The claims on its proceeds that bind the node; nil if there have never been any.
+  public var claims: ClaimSummary?
 
   /// A profile that says nothing.
   public init() {}
@@ -70,6 +72,7 @@ public struct Profile: Signable {
     if let terms { wire.terms = terms.wire }
     wire.addresses = reach.addresses.map { Self.wire($0, node: nil) }
     wire.relays = reach.relays.map { Self.wire($0.address, node: $0.node) }
+    if let claims { wire.claims = claims.wire }
     return wire.encoded()
   }
 
@@ -91,6 +94,7 @@ public struct Profile: Signable {
       throw .field("machines", value: "out of order", allowed: "each class once, ascending")
     }
     terms = wire.hasTerms ? try ProfileTerms(wire: wire.terms) : nil
+    claims = wire.hasClaims ? try ClaimSummary(wire: wire.claims) : nil
     reach.addresses = try wire.addresses.map(Self.address)
     for relay in wire.relays {
       reach.relays.append(NodeAddress(node: try Field.identifier(relay.node, "node"), address: try Self.address(relay)))

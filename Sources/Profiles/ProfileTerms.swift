@@ -23,6 +23,8 @@ public struct ProfileTerms: Hashable, Sendable {
   public var paymentKinds: Set<PaymentKind>
   /// The deposits that it takes as cover; nil if it takes none.
   public var deposits: ChannelTerms?
+  /// How it resells its renters' hours; nil if it does not.
+  public var resale: ResaleTerms?
 
   /// Terms. The credit is clamped to ``credits``.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEndTerm?, paymentKinds: Set<PaymentKind>) {
@@ -38,6 +40,7 @@ public struct ProfileTerms: Hashable, Sendable {
     earlyEnd = UInt8(exactly: wire.earlyEnd).flatMap(EarlyEndTerm.init)
     paymentKinds = Set(bits: wire.paymentKinds)
     deposits = wire.hasDeposits ? try ChannelTerms(wire: wire.deposits) : nil
+    resale = wire.hasResale ? try ResaleTerms(wire: wire.resale) : nil
   }
 
   var wire: WireProfileTerms {
@@ -47,6 +50,7 @@ public struct ProfileTerms: Hashable, Sendable {
     wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
     wire.paymentKinds = paymentKinds.bits
     if let deposits { wire.deposits = deposits.wire }
+    if let resale { wire.resale = resale.wire }
     return wire
   }
 }

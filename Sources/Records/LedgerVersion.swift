@@ -4,9 +4,11 @@ public enum LedgerVersion: UInt32, Comparable, CaseIterable, Sendable {
   case payments = 0
   /// An account also has every trade's charge and the other kinds of entries, however old they are.
   case wholeAccounts = 1
+  /// An account also has the documents about claims on proceeds.
+  case claims = 2
 
   /// The version of this software.
-  public static let current = LedgerVersion.wholeAccounts
+  public static let current = LedgerVersion.claims
 
   /// The version to use with a node that has announced this number.
   public init(announced number: UInt32) { self = LedgerVersion(rawValue: number) ?? .current }

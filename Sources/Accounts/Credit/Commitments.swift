@@ -17,7 +17,7 @@ struct Commitments: Sendable {
     var cover: Cover?
 
     var isActive: Bool { booking.phase != .closed }
-    var remaining: Int128 { isActive ? Int128(booking.sale.terms.total.micros - billedMicros) : 0 }
+    var remaining: Int128 { isActive ? Int128(max(0, booking.sale.keptMicros - billedMicros)) : 0 }
 
     /// What it will have used beyond its last reading by a moment.
     func cost(until time: Timestamp, now: Timestamp) -> Int128 {

@@ -32,6 +32,13 @@ struct Funds: Sendable {
     paid = Int128(max(0, agreed.received - agreed.paid))
     paidForLeases = min(paid, Int128(agreed.sold))
   }
+
+  /// Leaves out the money that this node only passes on. A renter could get it back under another key, so it earns no credit.
+  mutating func discount(passedOnMicros resold: Int64, in journal: Journal) {
+    let agreed = journal.agreed
+    paid = max(0, paid - Int128(resold) - Int128(agreed.receivable))
+    paidForLeases = min(paid, Int128(max(0, agreed.sold - resold)))
+  }
 }
 
 /// What a node may owe this one and buy from it.

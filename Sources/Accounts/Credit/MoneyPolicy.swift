@@ -1,6 +1,7 @@
 import Invoicing
 import Leases
 import NodeCrypto
+import Profiles
 
 /// What a node's owner has decided about money.
 public struct MoneyPolicy: Hashable, Sendable {
@@ -18,6 +19,8 @@ public struct MoneyPolicy: Hashable, Sendable {
   public var blocked: Set<NodeID> = []
   /// What ending a lease early costs a renter.
   public var earlyEnd = EarlyEndTerm.wholeWindow
+  /// How the node resells its renters' hours; nil if it does not.
+  public var resale: ResaleTerms? = ResaleTerms()
   /// Whether a worker delivers what this node sells.
   public var hasWorker = false
   /// The times of notice, pause and end.

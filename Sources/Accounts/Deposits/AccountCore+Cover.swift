@@ -94,7 +94,7 @@ extension AccountCore {
   mutating func updateCover(of node: NodeID, now: Timestamp) {
     guard let journal = accounts[node]?.journal, !journal.channels.channels.isEmpty else { return }
     let agreed = journal.agreed
-    let owed = agreed.net + journal.claimsOfRunningSales
+    let owed = agreed.net + journal.claimsOfRunningSales - pendingClaimMicros(with: node).incoming
     accounts[node]?.arrears.note(paidMicros: agreed.received, owedMicros: owed, now: now)
     let cover = presentCover(of: node, now: now)
     accounts[node]?.coverMicros = cover

@@ -10,6 +10,8 @@ extension AccountCore {
   /// The vouchers that any account may hold. Each lease and each acknowledged channel makes room for more.
   private static let baseVouchers = 32
   private static let vouchersPerCharge = 4
+  /// How many creditors of claims the node stays connected with at a time.
+  private static let maximumCreditors = 32
   /// Leases that ended up to this long before a restore are still paid from new deposits.
   private static let restoreMarginMilliseconds: Int64 = 86_400_000
 
@@ -65,7 +67,23 @@ extension AccountCore {
   /// What this node owes by both nodes' signatures, less the payments by hand that are on their way.
   func payableDebt(in account: Account) -> Int64 {
     guard doubt(about: account) != .notCompared else { return 0 }
-    return max(0, -account.journal.agreed.net - account.journal.claimed.paid)
+    let journal = account.journal
+    let agreed = journal.agreed
+    let owed = -agreed.net - journal.claimed.paid
+    guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
+    // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
+    let needed = max(0, journal.soldAheadMicros - account.coverMicros)
+    let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - journal.claimed.paid
+    return max(0, min(owed - needed, incurred))
+  }
+
+  /// The nodes to which the wallet has to pay something for a claim, ascending. It deposits only with nodes that it reaches.
+  var claimCreditors: [NodeID] {
+    guard !wallets.reports.isEmpty else { return [] }
+    let creditors = claims.accounts.compactMap { accounts[$0] }.filter { account in
+      account.record.conditions[account.node]?.statement.deposits != nil && payableDebt(in: account) > 0
+    }
+    return Array(creditors.map(\.node).sorted().prefix(Self.maximumCreditors))
   }
 
   private func isFromBeforeRestore(_ channel: Channel) -> Bool {
@@ -85,7 +103,10 @@ extension AccountCore {
       !journal.isSold(charge) && charge.sale.terms.end > restore.time - Self.restoreMarginMilliseconds
     }
     let channels = journal.channels.channels.values.filter { !$0.isIncoming && !isFromBeforeRestore($0.channel) }
-    return max(0, recent.sum(\.agreedMicros) - channels.sum(\.spentMicros))
+    let postings = journal.claimPostings.values.map(\.statement).filter { posting in
+      !journal.isIncoming(posting) && posting.time > restore.time - Self.restoreMarginMilliseconds
+    }
+    return max(0, recent.sum(\.agreedMicros) + postings.sum(\.micros) - channels.sum(\.spentMicros))
   }
 
   // MARK: What is taken from the other node

@@ -64,6 +64,11 @@ extension AccountCore {
     rental.owedMicros = debt > 0 ? min(debt, allowanceOfNewChannels(in: account)) : min(0, -agreed.net)
     rental.claimedMicros = journal.claimed.bought
     rental.bookedMicros = journal.bookedMicros
+    if account.hasClaims {
+      rental.terms = account.record.conditions[account.node]?.statement.deposits
+      rental.purpose =
+        pendingClaimMicros(with: account.node).outgoing > 0 ? .price : agreed.bought > 0 ? .rent : .payout
+    }
     let isCustomer = agreed.bought > 0 || agreed.paid > 0 || rental.claimedMicros > 0 || rental.bookedMicros > 0
     return isCustomer || debt > 0 ? rental : nil
   }

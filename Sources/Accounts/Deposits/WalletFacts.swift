@@ -33,6 +33,9 @@ struct WalletFacts: Sendable {
     return observed[wallet.address]?.contains(channel.id) ?? true
   }
 
+  /// The terms on which the node takes deposits now. The wallets of its former keys take none.
+  var presentTerms: ChannelTerms? { reports.sorted { $0.key < $1.key }.compactMap(\.value.terms).first }
+
   /// Whether the node takes deposits on a channel's terms.
   func accepts(_ channel: Channel) -> Bool { reports[channel.terms.claimant]?.terms == channel.terms }
 

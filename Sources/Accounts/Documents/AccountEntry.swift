@@ -18,6 +18,7 @@ public enum AccountEntry: Sendable {
   case invoice(Signed<Invoice>)
   case voucher(Signed<Voucher>)
   case deposit(Signed<DepositReceipt>)
+  case claim(ClaimEntry)
 
   /// Entries with the same key are versions of one document, and merge.
   var key: Digest {
@@ -32,6 +33,7 @@ public enum AccountEntry: Sendable {
       Blake2b.hash(
         Array("voucher".utf8) + signed.statement.channel.id.bytes + Month(of: signed.statement.time).description.utf8)
     case .deposit(let signed): Blake2b.hash(Array("deposit".utf8) + signed.statement.channel.bytes)
+    case .claim(let entry): entry.key
     }
   }
 
@@ -46,6 +48,7 @@ public enum AccountEntry: Sendable {
     case .invoice(let signed): (signed.statement.seller.node, signed.statement.customer.node)
     case .voucher(let signed): (signed.signer, signed.statement.provider)
     case .deposit(let signed): (signed.signer, signed.statement.renter)
+    case .claim(let entry): (entry.provider, entry.party)
     }
   }
 
@@ -54,6 +57,7 @@ public enum AccountEntry: Sendable {
     switch self {
     case .payment: .payments
     case .charge, .waiver, .invoice, .voucher, .deposit: .wholeAccounts
+    case .claim: .claims
     }
   }
 
@@ -66,6 +70,7 @@ public enum AccountEntry: Sendable {
     case .invoice(let signed): signed.bytes
     case .voucher(let signed): signed.wire.encoded()
     case .deposit(let signed): signed.wire.encoded()
+    case .claim(let entry): entry.encoded()
     }
   }
 
@@ -82,6 +87,8 @@ public enum AccountEntry: Sendable {
       return new.supersedes(known) ? other : nil
     case (.deposit(let known), .deposit(let new)):
       return replacement(by: other, from: known.statement.micros, to: new.statement.micros)
+    case (.claim(let known), .claim(let new)):
+      return new.document.supersedes(known.document) ? other : nil
     default:
       return nil
     }
@@ -107,6 +114,7 @@ public enum AccountEntry: Sendable {
       try signed.verifySignature(network: network)
       try signed.statement.verifyWalletSignature()
     case .deposit(let signed): try signed.verifySignature(network: network)
+    case .claim(let entry): try entry.document.verify(network: network)
     }
   }
 
@@ -120,6 +128,10 @@ public enum AccountEntry: Sendable {
 
   var voucher: Signed<Voucher>? {
     if case .voucher(let signed) = self { signed } else { nil }
+  }
+
+  var claim: ClaimEntry? {
+    if case .claim(let entry) = self { entry } else { nil }
   }
 
   // MARK: Encoding
@@ -136,6 +148,7 @@ public enum AccountEntry: Sendable {
     case .invoice(let signed): entry.invoice = signed.wire
     case .voucher(let signed): entry.voucher = signed.wire
     case .deposit(let signed): entry.deposit = signed.wire
+    case .claim(let claim): entry.claim = claim.wire
     }
     message.entries.append(entry)
   }
@@ -147,6 +160,7 @@ public enum AccountEntry: Sendable {
     case .invoice(let invoice)?: self = .invoice(try Signed(wire: invoice))
     case .voucher(let voucher)?: self = .voucher(try Signed(wire: voucher))
     case .deposit(let receipt)?: self = .deposit(try Signed(wire: receipt))
+    case .claim(let claim)?: self = .claim(try ClaimEntry(wire: claim))
     case nil: throw .field("entry", value: "empty", allowed: "one of the known kinds")
     }
   }

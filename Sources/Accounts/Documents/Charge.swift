@@ -65,7 +65,7 @@ public final class Charge: Sendable {
   }
 
   /// Checks the receipt and each document that a version which was checked before does not have.
-  func verify(network: NetworkID, known: Charge?) throws(DocumentError) {
+  public func verify(network: NetworkID, known: Charge?) throws(DocumentError) {
     if known == nil {
       do {
         _ = try receipt.verify(network: network)

@@ -1,3 +1,4 @@
+import Channels
 import Leases
 import Market
 import NodeCrypto
@@ -32,9 +33,14 @@ public struct Conditions: Signable, WireCoded {
   public let business: Business
   /// How the author sells to the reader; nil when one of the two has only ``LedgerVersion/payments``.
   public let terms: SalesTerms?
+  /// The deposits with which the reader can pay what claims bring the author; nil without a wallet or a claim.
+  public var deposits: ChannelTerms?
 
   /// The first version that can read these conditions.
-  var version: LedgerVersion { terms == nil && business.country.isEmpty ? .payments : .wholeAccounts }
+  var version: LedgerVersion {
+    guard deposits == nil else { return .claims }
+    return terms == nil && business.country.isEmpty ? .payments : .wholeAccounts
+  }
 
   /// The conditions as a message.
   public var wire: WireConditions {
@@ -52,6 +58,7 @@ public struct Conditions: Signable, WireCoded {
     wire.taxBasisPoints = UInt32(business.taxBasisPoints)
     if let terms { wire.terms = terms.wire }
     wire.country = business.country
+    if let deposits { wire.deposits = deposits.wire }
     return wire
   }
 }
@@ -80,6 +87,7 @@ extension Conditions {
     business.country = wire.country
     self.business = business
     terms = wire.hasTerms ? try SalesTerms(wire: wire.terms) : nil
+    deposits = wire.hasDeposits ? try ChannelTerms(wire: wire.deposits) : nil
   }
 }
 

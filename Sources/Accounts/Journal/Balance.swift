@@ -10,15 +10,19 @@ public struct Balance: Hashable, Sendable {
   public let paid: Int64
   /// Corrections in this node's favour, less those in the other's.
   public let corrected: Int64
+  /// What claims have brought this node. The cost of withheld hours counts with the leases instead.
+  public let receivable: Int64
+  /// What claims have brought the other node.
+  public let payable: Int64
 
   /// What the other node owes this one; negative when it is the other way round.
-  public var net: Int64 { sold - bought - received + paid + corrected }
+  public var net: Int64 { sold - bought - received + paid + corrected + receivable - payable }
 }
 
 /// What one document adds to an account.
 struct Posting {
   /// The sum of a ``Balance`` to which it belongs.
-  enum Column { case sold, bought, received, paid, corrected }
+  enum Column { case sold, bought, received, paid, corrected, receivable, payable }
 
   let column: Column
   /// Whether both nodes have signed it.
@@ -39,7 +43,7 @@ struct RunningTotals: Sendable {
     }
     return Balance(
       sold: sum(.sold), bought: sum(.bought), received: sum(.received, plus: received), paid: sum(.paid, plus: paid),
-      corrected: sum(.corrected))
+      corrected: sum(.corrected), receivable: sum(.receivable), payable: sum(.payable))
   }
 }
 

@@ -49,11 +49,15 @@ extension Journal {
   public func unpaidLeases() -> [TradeID: Int64] {
     let isOwedToUs = agreed.net > 0
     var debts: [(time: Timestamp, key: Digest, trade: TradeID?, micros: Int64)] = []
-    for (trade, charge) in charges where charge.agreedMicros > 0 && isSold(charge) == isOwedToUs {
-      debts.append((charge.sale.terms.start, AccountEntry.key(ofCharge: trade), trade, charge.agreedMicros))
+    for (trade, charge) in charges where cost(of: charge) > 0 && isSold(charge) == isOwedToUs {
+      debts.append((charge.sale.terms.start, AccountEntry.key(ofCharge: trade), trade, cost(of: charge)))
     }
     for (key, correction) in corrections where isIncoming(correction) != isOwedToUs {
       debts.append((correction.time, key, nil, correction.micros))
+    }
+    for posting in claimPostings.values.map(\.statement) where posting.lease == nil && isIncoming(posting) == isOwedToUs
+    {
+      debts.append((posting.time, posting.id, nil, posting.micros))
     }
     var left = abs(agreed.net)
     var unpaid: [TradeID: Int64] = [:]

@@ -35,6 +35,14 @@ public struct Journal: Sendable {
   public private(set) var payments: [Digest: SignedPayment] = [:]
   /// The invoices and credit notes of both owners, by their entries' keys. They change no balance.
   public private(set) var invoices: [Digest: Invoice] = [:]
+  /// The postings of claims. For look-up, or to be sorted.
+  private(set) var claimPostings: [ClaimPosting.Key: Signed<ClaimPosting>] = [:]
+  /// What claims charge for the hours that they have taken out of each lease.
+  public private(set) var withheldMicros: [TradeID: Int64] = [:]
+  /// What both have signed for the leases of each of this node's offers.
+  private(set) var soldMicrosByOffer: [OrderID: Int64] = [:]
+  /// Counts the entries that were posted.
+  private(set) var version = 0
   /// The payment channels in both directions.
   public internal(set) var channels = ChannelBook()
   /// How the other node has behaved.
@@ -55,6 +63,7 @@ public struct Journal: Sendable {
   private var agreedTotals = RunningTotals()
   private var claimedTotals = RunningTotals()
   private var bookedTotal: Int128 = 0
+  private var soldAheadTotal: Int128 = 0
   /// The ends of the windows that are not over. Conduct and bookings change when they pass.
   private var windows = Schedule<TradeID>()
   private var clock = Timestamp.zero
@@ -72,6 +81,9 @@ public struct Journal: Sendable {
   /// What this node's open leases with the other node will still cost it.
   public var bookedMicros: Int64 { Int64(jsonClamping: bookedTotal) }
 
+  /// What the other node's open leases with this one will still cost it.
+  var soldAheadMicros: Int64 { Int64(jsonClamping: soldAheadTotal) }
+
   /// What counts against the other node's limit. Claims do, or a renter that signs nothing would never reach it.
   public var creditGiven: Int64 { agreed.net + claimed.sold }
   /// What counts against this node's limit with the other.
@@ -81,6 +93,15 @@ public struct Journal: Sendable {
   public func isSold(_ charge: Charge) -> Bool { ownKeys.contains(charge.sale.terms.provider) }
   /// Whether this node is the payee of a payment.
   public func isIncoming(_ payment: Payment) -> Bool { ownKeys.contains(payment.payee) }
+
+  /// Whether the other node owes this one the amount of a claim's posting.
+  public func isIncoming(_ posting: ClaimPosting) -> Bool { posting.kind.isCharge != ownKeys.contains(posting.party) }
+
+  /// The postings of claims, in any order.
+  public var postingsOfClaims: [Signed<ClaimPosting>] { Array(claimPostings.values) }
+
+  /// What a lease costs by its agreed reading and its withheld hours, in micro-units.
+  public func cost(of charge: Charge) -> Int64 { charge.agreedMicros + withheldMicros[charge.sale.trade, default: 0] }
 
   /// What the provider still claims for a lease beyond the agreed reading, in micro-units.
   public func claim(for charge: Charge) -> Int64 {
@@ -104,6 +125,7 @@ public struct Journal: Sendable {
   ///
   /// - Complexity: O(log entries); O(claims + corrections) when a claim can be settled by a correction.
   mutating func post(_ entry: AccountEntry) {
+    version += 1
     switch entry {
     case .charge(let charge):
       let trade = charge.sale.trade
@@ -126,7 +148,22 @@ public struct Journal: Sendable {
       channels.post(signed, isIncoming: !ownKeys.contains(signed.signer))
     case .deposit(let signed):
       channels.post(signed.statement)
+    case .claim(let entry):
+      if case .posting(let signed) = entry.document { post(signed) }
     }
+  }
+
+  private mutating func post(_ signed: Signed<ClaimPosting>) {
+    let posting = signed.statement
+    let earlier = claimPostings[posting.key]
+    guard earlier.map({ ClaimRecord.posting(signed).supersedes(.posting($0)) }) ?? true else { return }
+    claimPostings[posting.key] = signed
+    let change = posting.micros - (earlier?.statement.micros ?? 0)
+    guard let lease = posting.lease else {
+      return agreedTotals.add(change, to: isIncoming(posting) ? .receivable : .payable)
+    }
+    agreedTotals.add(change, to: isIncoming(posting) ? .sold : .bought)
+    repost(lease) { $0.withheldMicros[lease, default: 0] += change }
   }
 
   private mutating func post(_ signed: SignedPayment) {
@@ -187,8 +224,12 @@ public struct Journal: Sendable {
     let claim = claim(for: charge)
     apply(Posting(column: isSold ? .sold : .bought, isAgreed: true, micros: charge.agreedMicros), sign: sign)
     apply(Posting(column: isSold ? .sold : .bought, isAgreed: false, micros: claim), sign: sign)
+    if isSold { soldMicrosByOffer[charge.sale.terms.offer, default: 0] += sign * charge.agreedMicros }
+    let withheld = withheldMicros[charge.sale.trade]
     guard isOver(charge) else {
-      if !isSold { bookedTotal += Int128(sign) * Int128(charge.sale.terms.total.micros - charge.billedMicros) }
+      let remaining =
+        Int128(sign) * Int128(max(0, charge.sale.terms.total.micros - charge.billedMicros - (withheld ?? 0)))
+      if isSold { soldAheadTotal += remaining } else { bookedTotal += remaining }
       if charge.record.isPaused, charge.record.reading?.pause?.reason == .credit {
         if isSold { creditPauses.sold += Int(sign) } else { creditPauses.bought += Int(sign) }
       }
@@ -198,7 +239,7 @@ public struct Journal: Sendable {
       if blame.isAgreed { conduct.broken += Int(sign) } else { conduct.accused += Int(sign) }
     } else if charge.agreedMicros > 0, claim == 0 {
       conduct.kept += Int(sign)
-    } else if !isSold, charge.record == LeaseRecord() {
+    } else if !isSold, charge.record == LeaseRecord(), withheld ?? 0 == 0 {
       // A provider that never shows up leaves no end, only a receipt without a reading.
       conduct.accused += Int(sign)
     }

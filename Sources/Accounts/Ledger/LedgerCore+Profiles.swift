@@ -15,7 +15,10 @@ extension LedgerCore {
 
   /// Gives a profile to its author's trades that have none. One that was signed after a trade is not what was sold.
   mutating func saw(_ signed: SignedProfile, now: Timestamp, into effects: inout [LedgerEffect]) {
-    if signed.signer == own { profiles.notePublished(signed) }
+    if signed.signer == own {
+      profiles.notePublished(signed)
+      accounts.notePublished(signed.profile)
+    }
     for sale in profiles.waiting[signed.signer].sorted().compactMap({ sales[$0] }) {
       // A trade has no time of its own, but it settles before its proposal's deadline.
       if signed.profile.time <= sale.terms.deadline { keep(signed, for: sale, now: now, into: &effects) }

@@ -17,6 +17,8 @@ extension LedgerCore {
     for (sale, receipt) in trades { takeUp(sale, receipt, now: now, into: &effects) }
     expireSales(now: now, into: &effects)
     forgetProfilesWithoutSale(into: &effects)
+    hasStarted = true
+    reviewAllClaims(now: now, into: &effects)
     // A crash may have come between signing and publishing.
     let entries = accounts.accounts.sorted { $0.key < $1.key }.flatMap(\.value.record.entries)
     effects += entries.compactMap { $0.charge?.brokenLease }.map(LedgerEffect.publish)
@@ -88,7 +90,10 @@ extension LedgerCore {
     }
     let promised = notes.memoryMiB > 0 ? Sale(sale.terms, memoryMiB: notes.memoryMiB) : sale
     let record = saved?.record ?? LeaseRecord()
-    post(.settled(promised, kept: record, notes: notes, origin: origin, cover: nil), now: now, into: &effects)
+    let encumbrance = encumbrance(of: sale, now: now)
+    post(
+      .settled(promised, kept: record, notes: notes, origin: origin, cover: nil, encumbrance: encumbrance), now: now,
+      into: &effects)
     statePromise(for: sale, now: now, into: &effects)
     guard !isProvider, record.setup == nil, now < sale.terms.end else { return }
     if let setup = continuedSetup(for: sale) {

@@ -35,6 +35,8 @@ public struct LedgerCore: Sendable {
   var undelivered = Multimap<NodeID, TradeID>()
   /// The providers of open purchases that have not greeted yet, and when the last of those purchases ends.
   var ungreeted: [NodeID: Timestamp] = [:]
+  /// Whether the stored leases have been taken up. Until then nothing is decided about claims on them.
+  var hasStarted = false
   var profiles: TradeProfiles
   var extensions: [OrderID: BidExtension]
   private var extensionExpiries = Schedule<OrderID>()
@@ -115,6 +117,13 @@ public struct LedgerCore: Sendable {
     case .history(let formerKeys, let isFeedPartial):
       accounts.isFeedPartial = isFeedPartial
       if formerKeys != Array(accounts.ownKeys.dropFirst()) { accounts.setFormerKeys(formerKeys) }
+    case .feedRecovering(let isRecovering):
+      accounts.isFeedRecovering = isRecovering
+    case .listed(let offer, let claim):
+      noteListed(offer, for: claim, now: now, into: &effects)
+    case .delisted(let claim, let sales):
+      accounts.registry.delisted[claim] = sales
+      review(claims: [claim], now: now, into: &effects)
     case .wallet(let report):
       post(.wallet(report), now: now, into: &effects)
     case .walletsClosed:
@@ -129,6 +138,7 @@ public struct LedgerCore: Sendable {
     case .tick(let connected):
       tidy(connected: connected, now: now, into: &effects)
       post(AccountEvent.timer, now: now, into: &effects)
+      reviewAllClaims(now: now, into: &effects)
     }
   }
 
@@ -138,7 +148,7 @@ public struct LedgerCore: Sendable {
   /// The nodes with which this one has to be connected, the most important first.
   public var wantedPeers: [NodeID] {
     let parties = Set(leases.counterparties).union(ungreeted.keys).union(accounts.wallets.awaitedProviders)
-    return parties.sorted() + leases.uninformed + accounts.callees
+    return parties.sorted() + leases.uninformed + accounts.callees + accounts.claimCreditors
   }
 
   private mutating func didWrite(_ token: WriteToken, now: Timestamp, into effects: inout [LedgerEffect]) {
@@ -215,6 +225,7 @@ public struct LedgerCore: Sendable {
     var covered: [TradeID] = []
     var recovered: [Charge] = []
     var events: [LeaseEvent] = []
+    var claims: [ClaimID] = []
     for effect in produced {
       switch effect {
       case .write(let rows, let node, let revision):
@@ -223,7 +234,8 @@ public struct LedgerCore: Sendable {
       case .send(let message, let node): effects.append(.send(.account(message.encoded()), to: node))
       case .refuse(let node, let error): effects.append(.refuse(node, error))
       case .limits(let limits): effects.append(.limits(limits))
-      case .depositAnnounced: effects.append(.depositAnnounced)
+      case .wakeWallet: effects.append(.wakeWallet)
+      case .claimChanged(let id): claims.append(id)
       case .recovered(let charge): recovered.append(charge)
       case .termStated(let term, let node): events.append(.termStated(term, by: node))
       case .cover(let trade): covered.append(trade)
@@ -231,6 +243,7 @@ public struct LedgerCore: Sendable {
     }
     for event in events { post(event, now: now, into: &effects) }
     for charge in recovered { takeUp(charge.sale, charge.receipt, now: now, into: &effects) }
+    review(claims: claims, now: now, into: &effects)
     // Each lease's reaction can change the others' cover, so it is looked up when it is delivered.
     for trade in covered {
       if let cover = accounts.credit.cover(of: trade) { post(.covered(trade, cover), now: now, into: &effects) }

@@ -36,6 +36,12 @@ public enum LedgerEvent: Sendable {
   case handedOver(from: NodeID, to: NodeID)
   /// The feeds say which keys this node had before, and whether its own feed lacks its beginning.
   case history(formerKeys: [NodeID], isFeedPartial: Bool)
+  /// The node has begun or has finished looking for the end of its own feed.
+  case feedRecovering(Bool)
+  /// This node has placed an offer for a claim's hours.
+  case listed(OrderID, for: ClaimID)
+  /// None of a claim's offers can trade any more. They have made this many trades.
+  case delisted(ClaimID, sales: Int)
   /// A wallet has started, or has read the chain.
   case wallet(WalletReport)
   /// The wallets have stopped, because the chain in the settings has changed.
@@ -64,8 +70,8 @@ public enum LedgerEffect: Sendable {
   case sold(Sale)
   /// Publish that both parties have signed a lease as the provider's failure. After a restart it is repeated.
   case publish(BrokenLease)
-  /// A renter has announced a deposit. Have the wallet read the chain.
-  case depositAnnounced
+  /// A renter has announced a deposit, or a claim has made a payment due. Have the wallet run a round.
+  case wakeWallet
   /// Trade within these limits.
   case limits(CreditLimits)
 }

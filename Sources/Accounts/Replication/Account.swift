@@ -25,6 +25,8 @@ struct Account: Sendable {
   private(set) var isOpen = false
   /// Whether this node's owner has opened it, in order to pay.
   var isWanted = false
+  /// Whether this node has signed something about a claim that the other node is a party of.
+  var hasClaims = false
   /// Its number, with which token transfers are tagged; 0 without one.
   var number: Int64 = 0
   var recovery = Recovery()
@@ -55,12 +57,13 @@ struct Account: Sendable {
 
   var record: AccountRecord { replica.record }
 
-  /// Whether nothing ties this node to the other: no trade, no final payment, no deposit, and no wish to pay it.
+  /// Whether nothing ties this node to the other: no trade, no final payment, no deposit, no claim on proceeds, and no
+  /// wish to pay it.
   var isStranger: Bool {
     let hasOwnClaim = record.waitingPayments.values.contains { journal.ownKeys.contains($0.author) }
     let hasDeposit =
       record.receiptCount > 0 || record.channels.values.contains { $0.salt.hasRenter(among: journal.ownKeys) }
-    return record.chargeCount == 0 && !record.hasAgreedPayment && !hasOwnClaim && !isWanted && !hasDeposit
+    return record.chargeCount == 0 && !record.hasAgreedPayment && !hasOwnClaim && !isWanted && !hasDeposit && !hasClaims
   }
 
   // MARK: Changes

@@ -10,7 +10,7 @@ extension AccountCore {
   public var counterparties: [NodeID] {
     accounts.values.filter { account in
       let journal = account.journal
-      if !journal.payments.isEmpty || account.record.receiptCount > 0
+      if !journal.payments.isEmpty || account.record.receiptCount > 0 || !journal.claimPostings.isEmpty
         || (account.isOpen && journal.charges.values.contains(where: \.isLease))
       {
         return true
@@ -29,6 +29,9 @@ extension AccountCore {
   public func journal(of node: NodeID) -> Journal {
     accounts[presentKey(of: node)]?.journal ?? Journal(ownKeys: Set(ownKeys))
   }
+
+  /// The trades with all owners, in any order.
+  public var charges: [Charge] { accounts.values.flatMap(\.journal.charges.values) }
 
   /// What a node has stated to this one.
   public func conditions(of node: NodeID) -> Conditions? {

@@ -88,6 +88,8 @@ extension AccountCore {
       return accepts(signed, isNew: isNew, in: account, now: now)
     case .deposit(let signed):
       return accepts(signed, in: account)
+    case .claim(let claim):
+      return accepts(claim, isNew: isNew, in: account, now: now)
     case .payment(let signed):
       let payment = signed.payment
       try checkCurrency(payment.currency)
@@ -143,6 +145,7 @@ extension AccountCore {
       accounts[account.node] = nil
       numbers.release(account.number)
       credit.forget(account.node)
+      claims.forget(account.node, keys: account.keys)
       if account.isOpen { effects.append(.note(account.deletion(own: own))) }
     }
   }

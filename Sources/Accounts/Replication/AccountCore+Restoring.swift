@@ -14,6 +14,7 @@ extension AccountCore {
       accounts[node]?.open(isStored: true)
       if let charge = entry.charge { absorb(charge, now: now) } else { accounts[node]?.absorb(entry) }
     }
+    fileClaims(among: messages.flatMap(\.sortedEntries))
     for (node, account) in accounts.sorted(by: { $0.key < $1.key }) where !account.record.channels.isEmpty {
       noteVouchers(among: account.record.entries, in: node, now: now)
     }
@@ -83,6 +84,8 @@ extension AccountCore {
     let hasMetered = account.record.conditions[own]?.statement.terms?.isMetered ?? true
     let missing = account.recovery.unproven.filter { trade in
       guard let charge = account.journal.charges[trade] else { return false }
+      // Hours that were resold or pledged have no readings.
+      guard account.journal.withheldMicros[trade, default: 0] == 0 else { return false }
       // A provider gains nothing by leaving out what it is owed.
       guard account.journal.isSold(charge) else { return stage == .paymentsCompared }
       return charge.isLease || hasMetered

@@ -27,11 +27,16 @@ public struct AccountCore: Sendable {
 
   /// By the other owner's present key. For look-up, or to be sorted.
   var accounts: [NodeID: Account] = [:]
+  /// The claims on proceeds in all accounts.
+  public internal(set) var claims = ClaimBook()
+  var registry = Registry()
   var credit = CreditCore()
   var wallets = WalletFacts()
   var restore: Restore?
   /// Whether the own feed lacks its beginning, and with it the oldest trades.
   var isFeedPartial = false
+  /// Whether the node is still fetching its own feed, and with it its own profile.
+  public internal(set) var isFeedRecovering = false
   /// The versions of the nodes that have been connected.
   var versions: [NodeID: LedgerVersion] = [:]
   var numbers = AccountNumbers()
@@ -61,6 +66,7 @@ public struct AccountCore: Sendable {
       for node in accounts.keys.sorted() { proceed(node, now: now, into: &effects) }
     case .charged(let charge):
       enter(charge, now: now, into: &effects)
+      effects += claims(affectedBy: charge.sale).map(AccountEffect.claimChanged)
     case .booked(let booking):
       let node = presentKey(of: booking.sale.terms.buyer)
       credit.note(booking, accounts[node]?.journal.charges[booking.sale.trade], of: node)
@@ -74,14 +80,7 @@ public struct AccountCore: Sendable {
       accounts[node]?.compareAgain()
       proceed(node, now: now, into: &effects)
     case .written(let node, let revision):
-      let entries = accounts[node]?.didWrite(revision: revision) ?? []
-      for charge in entries.compactMap(\.charge) {
-        noteCharge(charge.sale.trade, of: node)
-        effects.append(.recovered(charge))
-      }
-      if noteVouchers(among: entries, in: node, now: now) { effects.append(.depositAnnounced) }
-      if !entries.isEmpty { reviewCredit(of: node, now: now, into: &effects) }
-      proceed(node, now: now, into: &effects)
+      didWrite(revision: revision, of: node, now: now, into: &effects)
     case .received(let message, let node):
       // A key that has handed over no longer speaks for its owner.
       guard presentKey(of: node) == node, !ownKeys.contains(node) else { return }
@@ -106,6 +105,27 @@ public struct AccountCore: Sendable {
         proceed(node, restating: false, now: now, into: &effects)
       }
     }
+  }
+
+  private mutating func didWrite(revision: Int, of node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
+    let entries = accounts[node]?.didWrite(revision: revision) ?? []
+    var changedClaims = Set(entries.compactMap { $0.claim?.document.claim })
+    for charge in entries.compactMap(\.charge) {
+      noteCharge(charge.sale.trade, of: node)
+      effects.append(.recovered(charge))
+    }
+    fileClaims(among: entries)
+    let hasDeposit = noteVouchers(among: entries, in: node, now: now)
+    if hasDeposit || (!changedClaims.isEmpty && accounts[node].map(payableDebt) ?? 0 > 0) {
+      effects.append(.wakeWallet)
+    }
+    if !entries.isEmpty { reviewCredit(of: node, now: now, into: &effects) }
+    proceed(node, now: now, into: &effects)
+    // A payment may be what a claim has waited for.
+    if accounts[node]?.hasClaims == true {
+      changedClaims.formUnion(claims.claims(with: node).filter(\.isOpen).map(\.id))
+    }
+    effects += changedClaims.sorted().map(AccountEffect.claimChanged)
   }
 
   // MARK: Accounts and keys
@@ -145,9 +165,11 @@ public struct AccountCore: Sendable {
     ensureAccount(with: new)
     accounts[new]?.keys.insert(old)
     credit.rename(old, to: new)
+    claims.rename(old, to: new)
     if let former = accounts.removeValue(forKey: old) {
       accounts[new]?.keys.formUnion(former.keys)
       if former.isOpen { accounts[new]?.open() }
+      if former.hasClaims { accounts[new]?.hasClaims = true }
       if accounts[new]?.number == 0 { accounts[new]?.number = former.number }
       if accounts[new]?.recovery.stage == nil { accounts[new]?.recovery.stage = former.recovery.stage }
       for entry in former.record.entries {
@@ -189,6 +211,7 @@ public struct AccountCore: Sendable {
     guard let charge = accounts[node]?.journal.charges[trade] else { return }
     accounts[node]?.recovery.note(charge, after: restore, policy.rules)
     credit.note(charge, of: node)
+    if ownKeys.contains(charge.sale.terms.provider) { claims.noteSale(charge.sale) }
   }
 
   private mutating func noteFunds(of node: NodeID, now: Timestamp) {
@@ -196,8 +219,13 @@ public struct AccountCore: Sendable {
     guard let account = accounts[node] else { return }
     let limit = account.record.conditions[node]?.statement.limitMicros ?? .max
     let journal = account.journal
-    let mayBuy = journal.creditTaken - depositMicros(with: node) < max(1, limit) && journal.creditPauses.bought == 0
-    credit.note(Funds(journal, keys: account.keys, depositMicros: account.coverMicros, mayBuy: mayBuy), of: node)
+    let pending = pendingClaimMicros(with: node)
+    let creditTaken = journal.creditTaken - pending.outgoing - depositMicros(with: node)
+    let mayBuy = creditTaken < max(1, limit) && journal.creditPauses.bought == 0
+    var funds = Funds(journal, keys: account.keys, depositMicros: account.coverMicros, mayBuy: mayBuy)
+    funds.debt -= Int128(pending.incoming)
+    funds.discount(passedOnMicros: resalePurchaseMicros(of: node), in: journal)
+    credit.note(funds, of: node)
   }
 
   mutating func reviewCredit(of node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
@@ -251,6 +279,7 @@ public struct AccountCore: Sendable {
       pauseAfterMilliseconds: policy.rules.pauseAfterMilliseconds,
       endAfterMilliseconds: policy.rules.endAfterMilliseconds, number: account.number, methods: policy.methods,
       business: business, terms: version == .payments ? nil : terms)
+    if version >= .claims, account.hasClaims { conditions.deposits = wallets.presentTerms }
     guard conditions != last else { return }
     conditions.time = max(now, conditions.time + 1)
     account.add(conditions.signed(by: identity, network: network))

@@ -44,8 +44,10 @@ enum AccountEffect: Sendable {
   case termStated(EarlyEndTerm, by: NodeID)
   /// The cover of a sold lease has changed.
   case cover(TradeID)
-  /// A renter has announced a deposit.
-  case depositAnnounced
+  /// A renter has announced a deposit, or a claim has made a payment due.
+  case wakeWallet
+  /// The documents of a claim, or something that it depends on, have changed.
+  case claimChanged(ClaimID)
   /// With whom the node may trade has changed.
   case limits(CreditLimits)
 }

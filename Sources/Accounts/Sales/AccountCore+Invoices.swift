@@ -38,12 +38,25 @@ extension AccountCore {
         (try? policy.invoicing.taxTreatment(for: customer(node)))?.basisPoints ?? policy.business.taxBasisPoints
       case .other: conditions(of: node)?.business.taxBasisPoints ?? 0
       }
-    var entries = journal(of: node).sales(by: seller, policy.rules)
+    var entries = journal(of: node).sales(by: seller, policy.rules, claims: claims)
     let invoiced = invoices(with: node, by: seller).taxTreatments(of: entries.map(\.billableItem))
     for index in entries.indices {
       entries[index].taxBasisPoints = invoiced[index]?.basisPoints ?? expectedBasisPoints
     }
     return entries
+  }
+
+  /// The proceeds of claims that change this node's earnings without being one of its sales.
+  public var distributions: [Distributed] {
+    accounts.values.flatMap { account in
+      account.journal.postingsOfClaims.map(\.statement).compactMap { posting -> Distributed? in
+        let isShare = claims[posting.claim]?.claim.kind == .share
+        let isIncoming = account.journal.isIncoming(posting)
+        guard posting.kind == .proceeds, posting.micros > 0, isShare || !isIncoming else { return nil }
+        return Distributed(
+          month: Month(of: posting.time), isShare: isShare, micros: isIncoming ? posting.micros : -posting.micros)
+      }
+    }
   }
 
   /// The invoices and credit notes that one owner has issued in the account with a node, as far as they are on disk.
@@ -102,7 +115,7 @@ extension AccountCore {
   }
 
   private func billableItems(of node: NodeID) -> [BillableItem] {
-    journal(of: node).sales(by: .own, policy.rules).map(\.billableItem)
+    journal(of: node).sales(by: .own, policy.rules, claims: claims).map(\.billableItem)
   }
 
   private func customer(_ node: NodeID) -> Customer {

@@ -8,12 +8,22 @@ extension Journal {
   /// One owner's sales to the other, without their tax rates.
   ///
   /// - Complexity: O(n log n) in the account's entries.
-  func sales(by seller: AccountSide, _ rules: LeaseRules) -> [SalesEntry] {
+  func sales(by seller: AccountSide, _ rules: LeaseRules, claims: ClaimBook) -> [SalesEntry] {
     let leases = charges.values.filter { $0.isLease && provider(of: $0) == seller }
       .sorted { $0.sale.trade < $1.sale.trade }
     let adjustments = attributedCorrections(rules).filter { $0.seller == seller }
     return leases.map { SalesEntry(.lease($0), claimedMicros: claim(for: $0)) }
-      + adjustments.map { SalesEntry($0.source) }
+      + adjustments.map { SalesEntry($0.source) } + claimSales(by: seller, claims: claims)
+  }
+
+  /// The postings of claims that are sales of GPU time. Loans and revenue shares are financing, and are not invoiced.
+  private func claimSales(by seller: AccountSide, claims: ClaimBook) -> [SalesEntry] {
+    let postings = claimPostings.values.map(\.statement).filter { isIncoming($0) == (seller == .own) && $0.micros > 0 }
+    return postings.sorted { $0.id < $1.id }.compactMap { posting in
+      if posting.kind == .hours { return SalesEntry(.withheldHours(posting)) }
+      let isResale = posting.kind == .proceeds && claims[posting.claim]?.claim.kind != .share
+      return isResale ? SalesEntry(.resale(posting)) : nil
+    }
   }
 
   private func provider(of charge: Charge) -> AccountSide { isSold(charge) ? .own : .other }

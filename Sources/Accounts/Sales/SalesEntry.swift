@@ -14,6 +14,16 @@ public enum AccountSide: CaseIterable, Sendable {
   var opposite: AccountSide { self == .own ? .other : .own }
 }
 
+/// Proceeds that this node has passed on, or has received for a share.
+public struct Distributed: Sendable {
+  /// The month in which they are booked.
+  public let month: Month
+  /// Whether they belong to a revenue share, and not to resold hours.
+  public let isShare: Bool
+  /// The amount in micro-units; negative when this node has passed it on.
+  public let micros: Int64
+}
+
 /// An agreed amount in one owner's sales to the other. Invoices, statements, earnings and the standing view all add up
 /// these entries, so they show the same money.
 public struct SalesEntry: Sendable {
@@ -25,6 +35,10 @@ public struct SalesEntry: Sendable {
     case unmeteredSale(Payment)
     /// A correction by which the seller lowers the buyer's debt.
     case correction(Payment)
+    /// The hours that a claim has taken out of a lease, which the provider sells to the lease's renter.
+    case withheldHours(ClaimPosting)
+    /// The proceeds of resold hours, which their holder sells through the provider.
+    case resale(ClaimPosting)
   }
 
   /// The document behind it.
@@ -46,6 +60,7 @@ public struct SalesEntry: Sendable {
     case .lease(let charge): charge.agreedMicros
     case .unmeteredSale(let payment): payment.micros
     case .correction(let payment): -payment.micros
+    case .withheldHours(let posting), .resale(let posting): posting.micros
     }
   }
 
@@ -57,6 +72,7 @@ public struct SalesEntry: Sendable {
     switch source {
     case .lease(let charge): Month(of: charge.time)
     case .unmeteredSale(let payment), .correction(let payment): Month(of: payment.time)
+    case .withheldHours(let posting), .resale(let posting): Month(of: posting.time)
     }
   }
 
@@ -69,6 +85,8 @@ public struct SalesEntry: Sendable {
     switch source {
     case .unmeteredSale(let payment), .correction(let payment):
       return payment.time >= start ? netMicros : 0
+    case .withheldHours(let posting), .resale(let posting):
+      return posting.time >= start ? netMicros : 0
     case .lease(let charge):
       guard let reading = charge.reading else { return 0 }
       let begin = charge.sale.terms.start
@@ -88,6 +106,12 @@ public struct SalesEntry: Sendable {
       return BillableItem(month: month, item: Self.adjustment("GPU time, unmetered", payment), micros: micros)
     case .correction(let payment):
       return BillableItem(month: month, item: Self.adjustment("Correction", payment), micros: micros)
+    case .withheldHours(let posting):
+      let description = "GPU time of lease \(posting.lease?.short() ?? ""), resold or pledged"
+      return BillableItem(month: month, item: .adjustment(id: posting.id, description: description), micros: micros)
+    case .resale(let posting):
+      let description = "GPU time, resold as lease \(posting.sale?.trade.short() ?? "")"
+      return BillableItem(month: month, item: .adjustment(id: posting.id, description: description), micros: micros)
     }
   }
 

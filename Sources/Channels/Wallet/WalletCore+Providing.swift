@@ -16,6 +16,7 @@ extension WalletCore {
 
   /// The terms for the node's profile; nil while the wallet could not redeem vouchers.
   public var publishedTerms: ChannelTerms? {
+    guard policy.payout != nil else { return nil }
     switch outage?.error {
     case .wrongChain, .unsuitable: return nil
     case .unreachable, .lagging, .refused, nil:

@@ -56,7 +56,8 @@ extension WalletCore {
     }
     let cover = usable.reduce(0) { $0 + $1.unspentMicros(demand) }
     let shortfall = rental.requiredMicros - cover
-    guard shortfall > 0 else { return .covered }
+    let purpose = rental.hasHoursAhead ? .rent : rental.purpose
+    guard shortfall > (purpose == .payout ? typicalCostMicros : 0) else { return .covered }
     if let refusal = refusal(ofDepositOn: rental.terms, now: now) { return .refused(refusal) }
 
     let limits: [(room: Int64, refusal: DepositRefusal)] = [
@@ -68,7 +69,9 @@ extension WalletCore {
     guard let exceeded = limits.first(where: { $0.room < shortfall }) else {
       // The provider also counts the free time before a window against the cover.
       let reserve = (rental.bookedMicros + rental.purchaseMicros) / 10
-      return .deposit(min(max(shortfall + reserve, policy.minDepositMicros), room))
+      // A channel that is spent to the last unit is redeemed at once, and nothing has to be taken back.
+      let least = purpose == .rent ? policy.minDepositMicros : 0
+      return .deposit(min(max(shortfall + reserve, least), room))
     }
     // Hours that are bought on credit are paid as they go. Waiting until half is spent keeps the top-ups few.
     let isWorthTopUp = rental.purchaseMicros == 0 && room > cover

@@ -186,10 +186,11 @@ public struct WalletCore: Sendable {
 
   // MARK: Telling the ledger
 
-  /// The terms on which new deposits are accepted.
+  /// The terms on which new deposits are accepted. Without a payout address, the proceeds of claims go to the wallet.
   var terms: ChannelTerms? {
-    guard let payout = policy.payout, destination == nil else { return nil }
-    return ChannelTerms(asset: asset, payout: payout, claimant: address, noticeSeconds: policy.noticeSeconds)
+    guard destination == nil else { return nil }
+    return ChannelTerms(
+      asset: asset, payout: policy.payout ?? address, claimant: address, noticeSeconds: policy.noticeSeconds)
   }
 
   /// What the ledger has to know.

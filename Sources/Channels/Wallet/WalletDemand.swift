@@ -72,12 +72,24 @@ public struct Purchase: Hashable, Sendable {
 
 /// What a node has to pay one provider, in micro-units.
 public struct Rental: Sendable {
+  /// What a debt is for.
+  public enum Purpose: Sendable {
+    /// Leases, of which there may soon be more.
+    case rent
+    /// The price of a share, a loan or a repayment, which has to be paid in full to take effect.
+    case price
+    /// The proceeds of claims, which can wait until they are worth the gas.
+    case payout
+  }
+
   /// The provider's present key.
   public let provider: NodeID
   /// All of its keys.
   public let keys: Set<NodeID>
   /// The terms in its profile; nil if it takes no deposits.
   public var terms: ChannelTerms?
+  /// What its debt is for.
+  public var purpose = Purpose.rent
   /// Whether the provider is connected.
   public var isConnected = false
   /// The debt that a new deposit may pay; negative if the node has paid ahead.

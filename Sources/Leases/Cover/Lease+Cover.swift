@@ -33,6 +33,8 @@ extension Lease {
   /// From when on the renter's funds allow it to come in.
   func entryTime(_ rules: LeaseRules) -> Timestamp {
     guard notes.entered == nil, record.ready == nil else { return opening(rules) }
+    // A sale could take the machine away again without notice.
+    guard !isEncumbered else { return sale.terms.start }
     return sale.terms.start - min(sale.terms.start - opening(rules), cover?.earlyEntryMilliseconds ?? 0)
   }
 

@@ -9,6 +9,7 @@ import Market
 /// |---|---|---|
 /// | an end | failed | ended |
 /// | the window is over | failed | ended |
+/// | the renter has no GPUs at the moment | withheld | withheld |
 /// | nothing of that | see below | ready, or paused if the last reading says so |
 /// | the provider's ready, or the window has begun | preparing | |
 /// | only the receipt | scheduled | |
@@ -21,6 +22,8 @@ public enum LeaseState: Hashable, Sendable {
   case ready
   /// The machine stands still until the renter signs or pays.
   case paused
+  /// All of its GPUs are resold or pledged at the moment.
+  case withheld
   /// The machine could be used, and the lease is over.
   case ended(LeaseEnding)
   /// The lease is over, and the machine could never be used.
@@ -29,7 +32,10 @@ public enum LeaseState: Hashable, Sendable {
   /// The state of a sale's lease at a moment.
   public init(of sale: Sale, record: LeaseRecord, now: Timestamp) {
     if let ending = LeaseEnding(record) ?? (now >= sale.terms.end ? .windowOver : nil) {
-      self = record.isCountersigned ? .ended(ending) : .failed(ending)
+      let hadNothingToDeliver = !sale.withheld.isEmpty && sale.keptHours.isEmpty
+      self = record.isCountersigned || hadNothingToDeliver ? .ended(ending) : .failed(ending)
+    } else if now >= sale.terms.start, sale.stage(at: now).gpus == 0 {
+      self = .withheld
     } else if record.isCountersigned {
       self = record.isPaused ? .paused : .ready
     } else {
@@ -40,7 +46,7 @@ public enum LeaseState: Hashable, Sendable {
   /// Whether the lease is over.
   public var isOver: Bool {
     switch self {
-    case .scheduled, .preparing, .ready, .paused: false
+    case .scheduled, .preparing, .ready, .paused, .withheld: false
     case .ended, .failed: true
     }
   }

@@ -27,6 +27,8 @@ public struct Sale: Hashable, Sendable {
   public let terms: Terms
   /// The memory of one GPU in MiB: what the offer states, otherwise the class's; 0 when it is unknown.
   public let memoryMiB: UInt32
+  /// The hours that the renter has resold or pledged. Only a lease's own copy of its sale knows them.
+  public internal(set) var withheld = Timetable()
 
   /// A sale under the terms of a receipt that was verified.
   public init(_ terms: Terms, memoryMiB: UInt32) {
@@ -48,9 +50,10 @@ public struct Sale: Hashable, Sendable {
     return hasSameParties && hasSameGPUs && terms.end == next.terms.start
   }
 
-  /// What the GPUs lack of what was bought, for people; nil if they lack nothing.
-  public func shortfall(of gpus: [LeasedGPU]) -> String? {
-    if gpus.count < terms.gpus { return "\(gpus.count) GPUs; bought: \(terms.gpus)" }
+  /// What the GPUs lack of what the renter has at a moment, for people; nil if they lack nothing.
+  public func shortfall(of gpus: [LeasedGPU], at time: Timestamp) -> String? {
+    let due = stage(at: time).gpus
+    if gpus.count < due { return "\(gpus.count) GPUs; bought: \(due)" }
     guard let least = gpus.map(\.memoryMiB).min(), !isEnough(memoryMiB: least) else { return nil }
     return "a GPU with \(least) MiB; bought: \(memoryMiB) MiB"
   }
@@ -77,16 +80,18 @@ public struct Sale: Hashable, Sendable {
   }
 
   /// What is wrong with the GPUs that were found on the machine of a ready, for people; nil if nothing is.
-  public func fault(of gpus: [LeasedGPU], against ready: Ready) -> String? {
-    shortfall(of: gpus) ?? (ready.isOn(gpus) ? nil : "other GPUs than the provider has signed")
+  public func fault(of gpus: [LeasedGPU], against ready: Ready, at time: Timestamp) -> String? {
+    let isSwapped = isDescribed(by: ready, at: time) && !ready.isOn(gpus)
+    return shortfall(of: gpus, at: time) ?? (isSwapped ? "other GPUs than the provider has signed" : nil)
   }
 }
 
 extension Sale {
-  /// The lease's GPUs times the seconds that begin on the clock between two moments. Pieces add up to the whole, wherever
+  /// The renter's GPUs times the seconds that begin on the clock between two moments. Pieces add up to the whole, wherever
   /// they are cut.
   public func gpuSeconds(from start: Timestamp, to end: Timestamp) -> Int64 {
-    Int64(clamping: Int128(terms.gpus) * Int128(max(0, end.milliseconds / 1000 - start.milliseconds / 1000)))
+    let all = Int128(terms.gpus) * Int128(max(0, end.milliseconds / 1000 - start.milliseconds / 1000))
+    return Int64(clamping: all) - (withheld.isEmpty ? 0 : withheld.part(from: start, to: end).gpuSeconds)
   }
 
   /// What a reading costs in micro-units. It is rounded as the receipt's total is, and only once.

@@ -11,7 +11,7 @@ extension Lease {
   /// | nothing | the machine may be used | asked |
   /// | asked | prepared | running |
   /// | asked | busy, failed | nothing |
-  /// | asked, running | the lease is over, or runs on other GPUs than the ready names | stopping |
+  /// | asked, running | the lease or its stage is over, or runs on other GPUs than the ready names | stopping |
   /// | any | stopped | nothing |
   /// | any | the worker connects | running or nothing, as it says |
   enum Work: Hashable {
@@ -28,6 +28,8 @@ extension Lease {
     let availability: GPUAvailability
     /// Whether it continues a lease that is running.
     let isExtension: Bool
+    /// Whether it continues a lease whose container it cannot take over, because hours at the change are withheld.
+    let isDetached: Bool
   }
 
   /// Whether there are GPUs for a lease.
@@ -44,7 +46,7 @@ extension Lease {
 
   /// Whether the renter has a right to GPUs that do not run yet.
   func isOwed(_ rules: LeaseRules, now: Timestamp) -> Bool {
-    guard own == .provider, !work.isRunning, !record.hasEnd else { return false }
+    guard own == .provider, !work.isRunning, !record.hasEnd, sale.stage(at: now).gpus > 0 else { return false }
     return sale.terms.start <= now && now < sale.terms.end && isAdmitted(rules, now: now)
   }
 
@@ -54,6 +56,7 @@ extension Lease {
     runsSince = now
     nextTry = .zero
     givenSetup = nil
+    givenStage = nil
     imageState = ImageState(isPostponed: imageState.isPostponed)
     noteDowntime(now: now)
   }
@@ -72,7 +75,9 @@ extension Lease {
       givenSetup = nil
       imageState = ImageState(isPostponed: imageState.isPostponed)
       work = .nothing
-      nextTry = now + rules.retryMilliseconds
+      let isNextStage = givenStage.map { $0.end <= now && now < sale.terms.end } ?? false
+      nextTry = isNextStage ? now : now + rules.retryMilliseconds
+      givenStage = nil
     case .failed(let reason):
       work = .nothing
       end(.notPrepared, fault: .provider, note: reason, signer, now: now)
@@ -84,26 +89,33 @@ extension Lease {
   }
 
   /// Until when the renter has to come; nil unless the provider waits for it.
-  func patienceEnd(_ rules: LeaseRules) -> Timestamp? {
+  func patienceEnd(_ rules: LeaseRules, now: Timestamp) -> Timestamp? {
     guard own == .provider, hasWorker, !record.isCountersigned, !record.hasEnd, !awaitsComparison else { return nil }
+    let stage = sale.stage(at: now)
+    guard stage.gpus > 0 else { return nil }
     if record.setup != nil {
       // The renter cannot check a container that waits for its image.
       guard work.isRunning, !imageState.isPending, record.ready != nil else { return nil }
     }
-    return max(sale.terms.start, runsSince) + patienceMilliseconds(rules)
+    return max(stage.start, runsSince) + patienceMilliseconds(rules)
   }
 
   /// How long the provider waits unpaid, for the renter or for its image.
   func patienceMilliseconds(_ rules: LeaseRules) -> Int64 { min(rules.patienceMilliseconds, sale.milliseconds / 2) }
 
   mutating func decideAsProvider(_ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
-    if let end = patienceEnd(rules), end <= now { return self.end(.renterAbsent, fault: .renter, signer, now: now) }
-    guard record.ready == nil, case .running(let gpus) = work else { return }
+    if let end = patienceEnd(rules, now: now), end <= now {
+      return self.end(.renterAbsent, fault: .renter, signer, now: now)
+    }
+    let isReadyOutdated = record.ready.map { !sale.isDescribed(by: $0.ready, at: now) } ?? true
+    guard isReadyOutdated, !record.isCountersigned, !hasOutdatedStage(now: now), case .running(let gpus) = work else {
+      return
+    }
     let ready = Ready(trade: sale.trade, time: now, gpus: gpus)
     do throws(DocumentError) { try ready.check() } catch {
       return end(.notPrepared, fault: .provider, note: "\(error)", signer, now: now)
     }
-    if let shortfall = sale.shortfall(of: gpus) {
+    if let shortfall = sale.shortfall(of: gpus, at: now) {
       return end(.notPrepared, fault: .provider, note: shortfall, signer, now: now)
     }
     add(SignedReady(ready, by: signer.identity, network: signer.network))
@@ -117,14 +129,21 @@ extension Lease {
     add(ready.acknowledged(by: signer.identity, network: signer.network))
   }
 
-  /// Stops what runs past the lease's end, or on other GPUs than the ready names: a lease keeps its GPUs.
-  mutating func stopIfOver(now: Timestamp, into effects: inout [LeaseEffect]) {
+  /// Stops what runs past the end of the lease or its stage, or on other GPUs than the ready names: a stage keeps its GPUs.
+  mutating func stopIfOver(context: Context, now: Timestamp, into effects: inout [LeaseEffect]) {
     guard work != .nothing, work != .stopping else { return }
     var isWrong = record.hasEnd && !isUnderReview
-    if case .running(let gpus) = work, let ready = record.ready?.ready { isWrong = isWrong || !ready.isOn(gpus) }
+    if case .running(let gpus) = work, let ready = presentReady(now: now) { isWrong = isWrong || !ready.isOn(gpus) }
+    let wouldStartTooEarly = context.isDetached && work == .asked && givenFormer != nil && now < sale.terms.start
+    isWrong = isWrong || wouldStartTooEarly || hasOutdatedStage(now: now)
     guard now >= sale.terms.end || isKept && isWrong else { return }
     work = .stopping
     effects.append(.stop(sale.trade))
+  }
+
+  /// The ready, if it describes the stage at this moment.
+  private func presentReady(now: Timestamp) -> Ready? {
+    record.ready.flatMap { sale.isDescribed(by: $0.ready, at: now) ? $0.ready : nil }
   }
 
   /// Gives the worker the lease, or what has changed of it.
@@ -132,12 +151,14 @@ extension Lease {
     _ rules: LeaseRules, availability: GPUAvailability, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
     guard let setup = setupToRun(rules, now: now), availability != .unknown, cover != nil else { return }
-    guard !record.hasEnd, now >= nextTry else { return }
+    let stage = sale.stage(at: now)
+    guard !record.hasEnd, now >= nextTry, stage.gpus > 0 else { return }
     // Before the renter's check there is no reading that could pause the container.
     let isUnfunded = !record.isCountersigned && now >= sale.terms.start && isOutOfFunds(rules, now: now)
     let isPaused = record.isPaused || isUnfunded
-    let hasChanged = givenSetup != setup || givenPause != isPaused || imageState.nextReport == .toBeRequested
-    var gpus = record.ready?.ready.gpus ?? []
+    let hasChanged =
+      givenSetup != setup || givenPause != isPaused || givenStage != stage || imageState.nextReport == .toBeRequested
+    var gpus = presentReady(now: now)?.gpus ?? []
     var former: TradeID?
     if case .held(let lease) = availability { former = lease }
     switch work {
@@ -161,6 +182,8 @@ extension Lease {
     noteImage(of: setup, now: now)
     givenSetup = setup
     givenPause = isPaused
+    givenStage = stage
+    givenFormer = former
     effects.append(.prepare(sale, on: gpus.map(\.id), setup, after: former, isPaused: isPaused))
   }
 }

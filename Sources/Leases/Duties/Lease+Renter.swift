@@ -5,9 +5,9 @@ import Settlement
 
 extension Lease {
   mutating func decideAsRenter(_ signer: LeaseSigner, now: Timestamp) {
-    guard let ready = record.ready, ready.countersignature == nil else { return }
+    guard let ready = record.ready, ready.countersignature == nil, !mayBeResold(downTo: ready.ready) else { return }
     // What the provider has signed itself needs no look.
-    guard let shortfall = sale.shortfall(of: ready.ready.gpus) else { return }
+    guard let shortfall = sale.shortfall(of: ready.ready.gpus, at: ready.ready.time) else { return }
     end(.notAsSold, fault: .provider, note: shortfall, signer, now: now)
   }
 
@@ -15,6 +15,7 @@ extension Lease {
   mutating func check(now: Timestamp, into effects: inout [LeaseEffect]) {
     guard !isChecking, now >= nextTry, !record.hasEnd, sale.useTimes.contains(now) else { return }
     guard let ready = record.ready, ready.countersignature == nil else { return }
+    guard sale.isDescribed(by: ready.ready, at: now), !mayBeResold(downTo: ready.ready) else { return }
     isChecking = true
     effects.append(.check(ready.ready, at: counterparty))
   }
@@ -25,13 +26,13 @@ extension Lease {
   ) {
     isChecking = false
     guard let known = record.ready, known.countersignature == nil, known.ready == ready, !record.hasEnd,
-      sale.useTimes.contains(now)
+      sale.useTimes.contains(now), sale.isDescribed(by: ready, at: now)
     else { return }
     switch result {
     case .unreachable: nextTry = now + rules.retryMilliseconds
     case .broken(let what): end(.notAsSold, fault: .provider, note: what, signer, now: now)
     case .found(let gpus, let milliseconds, let resources):
-      if let fault = sale.fault(of: gpus, against: ready) ?? promise.shortfall(of: resources) {
+      if let fault = sale.fault(of: gpus, against: ready, at: now) ?? promise.shortfall(of: resources) {
         end(.notAsSold, fault: .provider, note: fault, signer, now: now)
       } else {
         let check = Check(of: ready, time: now, found: gpus, milliseconds: milliseconds)

@@ -15,7 +15,7 @@ public enum LeaseOrigin: Hashable, Sendable {
 
 /// One lease, as one of its two nodes sees it. The extensions have what each side does.
 struct Lease: Hashable, Sendable {
-  let sale: Sale
+  var sale: Sale
   let own: Party
   var origin: LeaseOrigin
 
@@ -33,6 +33,8 @@ struct Lease: Hashable, Sendable {
 
   /// What the provider's profile said at the trade; empty without one.
   var promise = Promise()
+  /// The hours that are on sale for the renter.
+  var consigned = Timetable()
   /// Whether the machine is being checked.
   var isChecking = false
   /// When the worker or the machine is tried again.
@@ -48,6 +50,10 @@ struct Lease: Hashable, Sendable {
   private(set) var hasWorker = false
   /// Of a provider: the setup that the worker was last given; nil when that is not known.
   var givenSetup: Setup?
+  /// Of a provider: the stage that the worker was last given; nil when that is not known.
+  var givenStage: GPUBlock?
+  /// Of a provider: the lease whose container the worker was told to hand over to this one.
+  var givenFormer: TradeID?
   var imageState = ImageState()
   /// Of a provider: whether the worker was last told to pause the lease.
   var givenPause = false
@@ -178,7 +184,7 @@ struct Lease: Hashable, Sendable {
     review(now: now, into: &effects)
     // While the disk takes nothing, readings would pile up unsent and count against the renter.
     if isKept { read(signer, rules, now: now) }
-    stopIfOver(now: now, into: &effects)
+    stopIfOver(context: context, now: now, into: &effects)
     if isKept { prepare(rules, availability: context.availability, now: now, into: &effects) }
   }
 
@@ -234,7 +240,7 @@ struct Lease: Hashable, Sendable {
       }
     case .failed(let ending): tell(.failed(ending), .failed, into: &effects)
     case .ended(let ending): tell(.ended(ending), .ended, into: &effects)
-    case .scheduled, .preparing, .ready, .paused: break
+    case .scheduled, .preparing, .ready, .paused, .withheld: break
     }
   }
 
@@ -249,9 +255,10 @@ struct Lease: Hashable, Sendable {
     let end = sale.terms.end
     let times: [Timestamp?] = [
       opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, fetchEnd(rules),
-      end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, patienceEnd(rules),
+      end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, patienceEnd(rules, now: now),
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
       notes.isLockedOut ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
+      sale.stage(at: now).end,
     ]
     return (times + coverWakes(rules, now: now)).compactMap { $0 }.filter { $0 > now }.min()
   }

@@ -61,10 +61,11 @@ public struct LeaseCore: Sendable {
   /// - Returns: the leases that have to be looked at, in order.
   private mutating func apply(_ event: LeaseEvent, now: Timestamp, into effects: inout [LeaseEffect]) -> [TradeID] {
     switch event {
-    case .settled(let sale, let record, let notes, let origin, let cover):
+    case .settled(let sale, let record, let notes, let origin, let cover, let encumbrance):
       guard held[sale.trade] == nil else { return [] }
       var lease = Lease(sale, own: party(in: sale), record: record, notes: notes, origin: origin)
       lease.cover = cover
+      lease.apply(encumbrance)
       lease.meter.usage = earlyUsage.removeValue(forKey: sale.trade)
       if isWorkerKnown { lease.workerHas(unclaimed.removeValue(forKey: sale.trade), now: now) }
       held[sale.trade] = lease
@@ -139,6 +140,10 @@ public struct LeaseCore: Sendable {
     case .covered(let trade, let cover):
       held[trade]?.cover = cover
       return [trade]
+    case .encumbered(let trade, let encumbrance):
+      held[trade]?.apply(encumbrance)
+      // The worker has to forget an extension before it hears that the lease ends earlier.
+      return index.byFormer[trade].sorted() + [trade]
     case .termStated(let term, let provider):
       let trades = inOrder(
         index.byCounterparty[provider].filter { held[$0]?.own == .renter && held[$0]?.notes.earlyEnd == nil })
@@ -186,7 +191,8 @@ public struct LeaseCore: Sendable {
       return
     }
     let context = Lease.Context(
-      availability: availability(for: lease, now: now), isExtension: extendsRunningLease(lease, now: now))
+      availability: availability(for: lease, now: now), isExtension: extendsRunningLease(lease, now: now),
+      isDetached: former(of: lease).map { !$0.runsInto(lease) } ?? false)
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease
     index.update(lease, rules, now: now)
@@ -201,9 +207,9 @@ public struct LeaseCore: Sendable {
   /// What a lease's machine is held to. An extension keeps the container and the disk that the renter has already accepted,
   /// so it is not held to a profile that has grown since.
   private func bindingPromise(of lease: Lease) -> Promise {
-    guard lease.record.setup?.setup.continues != nil else { return lease.promise }
+    guard lease.record.setup?.setup.continues != nil else { return lease.keptPromise }
     let isAccepted = lease.record.isCountersigned || former(of: lease)?.record.isCountersigned == true
-    return isAccepted ? Promise() : lease.promise
+    return isAccepted ? Promise() : lease.keptPromise
   }
 
   /// Whether an unbroken chain of extensions leads back to a lease that has started or is about to.
@@ -218,6 +224,9 @@ public struct LeaseCore: Sendable {
   private func availability(for lease: Lease, now: Timestamp) -> Lease.GPUAvailability {
     guard isWorkerKnown else { return .unknown }
     if let former = former(of: lease) {
+      guard former.runsInto(lease) else {
+        return now >= former.sale.terms.end && former.work == .nothing ? .held(former.sale.trade) : .taken
+      }
       // After its end the worker still has its files; before, it may be starting again.
       return former.work.isRunning || now >= former.sale.terms.end ? .held(former.sale.trade) : .taken
     }
@@ -290,6 +299,7 @@ extension LeaseCore {
     switch LeaseState(of: lease.sale, record: lease.record, now: now) {
     case .ready: return .shell
     case .preparing where lease.record.ready != nil: return .check
+    case .withheld where lease.record.isCountersigned: return .fetch
     case .ended where now < lease.fetchEnd(rules): return .fetch
     default: return .none
     }

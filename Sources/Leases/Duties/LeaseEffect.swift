@@ -11,7 +11,7 @@ public enum LeaseEffect: Equatable, Sendable {
   case send(LeaseMessage, to: NodeID)
   /// Let the worker run the lease with this setup on the GPUs with these ids, or if there are none on any of the class. If
   /// the lease runs already, it is started anew only for another setup. With a lease `after` which it comes, it goes on with
-  /// the machine and the files of that one as soon as that is over. The worker stops the lease at the end of its terms even
+  /// the machine and the files of that one as soon as that is over. The worker stops the lease at the end of its stage even
   /// if nobody tells it to.
   case prepare(Sale, on: [String], Setup, after: TradeID?, isPaused: Bool = false)
   /// Let the worker stop a lease, whether it runs or is being prepared.

@@ -9,7 +9,7 @@ public enum LeaseEvent: Sendable {
   /// cover, a provider waits for ``covered(_:_:)``.
   case settled(
     Sale, kept: LeaseRecord = LeaseRecord(), notes: LeaseNotes = LeaseNotes(), origin: LeaseOrigin = .stored,
-    cover: Cover? = .unlimited)
+    cover: Cover? = .unlimited, encumbrance: Encumbrance = Encumbrance())
   /// What ``LeaseEffect/keep(_:revision:)`` gave is on disk, where it survives a loss of power.
   case kept(TradeID, revision: Int)
   /// The worker's connection to the node has begun, and it runs these leases, on these GPUs. Reports and effects from before
@@ -43,6 +43,8 @@ public enum LeaseEvent: Sendable {
   case entered(TradeID, EntryOutcome)
   /// The cover of a sold lease has changed.
   case covered(TradeID, Cover)
+  /// The claims on a lease's hours have changed. The accounts keep them, and repeat this after a restart.
+  case encumbered(TradeID, Encumbrance)
   /// A provider has stated what ending early costs. It applies to the leases for which that was not known.
   case termStated(EarlyEndTerm, by: NodeID)
   /// ``LeaseCore/nextWake`` has come.

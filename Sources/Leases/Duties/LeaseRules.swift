@@ -1,3 +1,4 @@
+import Market
 import Records
 
 /// How long a node waits in the course of a lease. The two nodes may wait differently.
@@ -42,6 +43,15 @@ public struct LeaseRules: Hashable, Sendable {
 
   /// The usual times.
   public init() {}
+
+  /// How long before a sale takes GPUs away their renter is told, in milliseconds.
+  public var resaleNoticeMilliseconds: Int64 { min(noticeMilliseconds, slotMilliseconds) }
+
+  /// The first start of a slot that is at least the notice after a moment. A lease's GPUs change no earlier.
+  public func earliestChange(after time: Timestamp) -> Timestamp {
+    let slots = (time.milliseconds + resaleNoticeMilliseconds + slotMilliseconds - 1) / slotMilliseconds
+    return Timestamp(milliseconds: slots * slotMilliseconds)
+  }
 
   /// A lease that starts within this time is a purchase of the next free hours, and not a booking for later.
   public var immediateMilliseconds: Int64 { 2 * (slotMilliseconds + saleLeadMilliseconds) }

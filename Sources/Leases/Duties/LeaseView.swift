@@ -56,6 +56,25 @@ public struct LeaseView: Sendable {
     return isShared && !mayGetReading
   }
 
+  /// Of a provider: the stage that the worker was last told to run.
+  public var givenStage: GPUBlock? { lease.givenStage }
+
+  /// How it has ended early; nil if it has not, or while its provider is checking why.
+  public var earlyEnding: EarlyEnding? { lease.earlyEnding }
+
+  /// What claims on its hours mean for it.
+  public var encumbrance: Encumbrance {
+    var encumbrance = Encumbrance()
+    encumbrance.withheld = sale.withheld
+    encumbrance.consigned = lease.consigned
+    return encumbrance
+  }
+
+  /// Of a provider: the GPU-seconds until a moment that it has failed to deliver; nil until the last reading is made.
+  public func undeliveredGPUSeconds(until time: Timestamp) -> Int64? {
+    lease.notes.isClosed ? lease.undeliveredGPUSeconds(until: time) : nil
+  }
+
   /// Whether the container waits for a download that has stalled or has taken too long.
   public func isDownloadOverdue(now: Timestamp) -> Bool { lease.isDownloadOverdue(at: now) }
 

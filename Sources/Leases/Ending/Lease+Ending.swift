@@ -26,11 +26,15 @@ extension Lease {
     return stop.cause == .renterLeft || (own == .renter && hasAgreedToLeave)
   }
 
+  /// Whether the renter has to pay for the rest of the window.
+  var owesRest: Bool {
+    let hasStarted = record.isCountersigned || (endTime ?? sale.terms.end) >= sale.terms.start
+    return hasRenterLeft && !(notes.earlyEnd == .timeUsed && hasStarted)
+  }
+
   /// The GPU-seconds after the stop that the renter still owes.
   var owedRest: Int64 {
-    guard hasRenterLeft else { return 0 }
-    let hasStarted = record.isCountersigned || (endTime ?? sale.terms.end) >= sale.terms.start
-    if notes.earlyEnd == .timeUsed, hasStarted { return 0 }
+    guard owesRest else { return 0 }
     return sale.gpuSeconds(from: max(stopTime, record.agreedReading?.reading.time ?? .zero), to: sale.terms.end)
   }
 
@@ -73,6 +77,7 @@ extension Lease {
     guard own == .provider else { return .provider }
     guard end.fault == .provider else { return .renterLeft }
     // Nothing can be wrong with a machine that is neither due nor delivered.
+    if sale.stage(at: now).gpus == 0, now < sale.terms.end { return .renterLeft }
     if record.ready == nil { return now < sale.terms.start ? .renterLeft : .failure }
     let wasDown = notes.downtime.map { now < $0.until + rules.unseenMilliseconds } ?? false
     // A paused machine cannot be checked.
@@ -122,7 +127,7 @@ extension Lease {
     guard isUnderReview else { return }
     switch result {
     case .found(let gpus, _, let resources):
-      let fault = sale.fault(of: gpus, against: ready) ?? promise.shortfall(of: resources)
+      let fault = sale.fault(of: gpus, against: ready, at: now) ?? promise.shortfall(of: resources)
       notes.stop?.cause = fault == nil ? .renterLeft : .failure
     case .broken:
       notes.stop?.cause = .failure

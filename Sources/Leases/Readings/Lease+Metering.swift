@@ -59,7 +59,9 @@ extension Lease {
       end(.unpaid, fault: .renter, note: note, signer, now: now)
       return nil
     }
-    let isDue = !last.isPaused && next.time - last.time >= rules.readingMilliseconds
+    // The meter starts again with the next stage, so the last one is read before that.
+    let hasStageEnded = work == .nothing && next.gpuSeconds > last.gpuSeconds && !sale.withheld.isEmpty
+    let isDue = hasStageEnded || (!last.isPaused && next.time - last.time >= rules.readingMilliseconds)
     let isCorrected = notes.lockout != nil && next.gpuSeconds < last.gpuSeconds
     guard isDue || isCorrected || next.pause != last.pause else { return nil }
     if last.isPaused { next.time = max(next.time, now) }
@@ -70,6 +72,8 @@ extension Lease {
   private mutating func finalReading(after last: Reading) -> Reading? {
     // The worker's last report comes before it says that the lease has stopped.
     guard work == .nothing, !isUnderReview, !awaitsComparison else { return nil }
+    // Whether hours that were on sale are billed here or by their claim is about to be decided.
+    guard !record.hasEnd || consigned.isEmpty else { return nil }
     notes.isClosed = true
     // After a restore the documents are back, but not what this node knew when it made the final reading.
     if record.hasEnd, notes.stop == nil, last.time == sale.terms.end { return nil }

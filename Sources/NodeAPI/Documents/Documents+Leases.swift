@@ -12,7 +12,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var role: String
   /// The other party's node id.
   public var counterparty: String
-  /// `scheduled`, `preparing`, `ready`, `paused`, `ended` or `failed`.
+  /// `scheduled`, `preparing`, `ready`, `paused`, `withheld`, `ended` or `failed`.
   public var state: String
   /// Why it is over before its end, or what it waits for; nil when there is nothing to say.
   public var reason: String?
@@ -42,6 +42,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var fetchEndMs: Int64?
   /// The id of the lease in which the machine goes on; nil when it is not extended.
   public var extendedBy: String?
+  /// The GPUs that the renter has at each time, when some hours are resold or pledged; nil when it has all of them.
+  public var stages: [GPUBlockDocument]?
   /// The GPUs as their driver names them; empty until the provider has said so.
   public var devices: [LeasedGPUDocument]
   /// What comes with the GPUs, by the provider's profile at the time of the trade; nil when it stated nothing.
@@ -101,7 +103,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   }
 
   /// The names of all states.
-  public static let states = ["scheduled", "preparing", "ready", "paused", "ended", "failed"]
+  public static let states = ["scheduled", "preparing", "ready", "paused", "withheld", "ended", "failed"]
 
   /// Whether the lease is over.
   public var isOver: Bool { state == "ended" || state == "failed" }

@@ -16,4 +16,6 @@ public enum EventTopic: String, CaseIterable, Sendable {
   case leases
   /// This node's accounts.
   case accounts
+  /// The resales, shares and pledges in which this node has a part.
+  case claims
 }

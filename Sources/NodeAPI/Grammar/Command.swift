@@ -18,6 +18,8 @@ public enum Command: Hashable, Sendable {
   case standing(StandingLine)
   /// A line about money.
   case money(MoneyCommand)
+  /// A line about resales, shares, pledges or evidence.
+  case portfolio(PortfolioCommand)
   /// A line about the wallet.
   case wallet(WalletCommand)
   /// A line about invoices.

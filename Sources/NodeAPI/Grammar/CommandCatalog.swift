@@ -10,7 +10,9 @@ package struct CommandTopic: Sendable {
 
 /// All commands of the console.
 package enum CommandCatalog {
-  private static let topics: [CommandTopic] = [.orders, .market, .leases, .standing, .money, .inspection, .session]
+  private static let topics: [CommandTopic] = [
+    .orders, .market, .leases, .standing, .money, .portfolio, .inspection, .session,
+  ]
 
   /// Every command, in the order in which `help` lists them.
   package static let commands: [any CommandDeclaration] = topics.flatMap { $0.commands }

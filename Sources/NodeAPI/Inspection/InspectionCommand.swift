@@ -69,7 +69,7 @@ struct RecordDeclaration: CommandDeclaration {
 struct VerifyDeclaration: CommandDeclaration {
   let name = "verify"
   let usage = "verify FILE"
-  let summary = "Check the receipts, proofs of fraud or invoice in a file; no node is needed."
+  let summary = "Check the receipts, proofs, invoice or evidence in a file; no node is needed."
   let details = """
     FILE holds one receipt, or a list of them as `receipts --json` prints it; it may be a directory of such .json \
     files, or -, standard input. The last line is the sum.

@@ -190,6 +190,7 @@ struct EndDeclaration: CommandDeclaration {
   let summary = "End a lease before its window is over."
   let details = """
     \(leaseIDHelp) What runs is stopped, and what is left of the window is lost. NOTE tells the other party why.
+    Hours that you would owe anyway can be resold: in a terminal, end offers that, and a script runs resell first.
 
     Example: end 52c1
     Example: end 52c1 "the second GPU is broken"

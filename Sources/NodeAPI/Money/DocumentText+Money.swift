@@ -171,7 +171,9 @@ extension DocumentText {
     let hasTax = rows.contains { $0.taxMicros != 0 }
     for row in rows {
       let isMetered = row.source == .leases
-      var cells: [TextTable.Cell] = [.init(row.month), .init(isMetered ? row.gpuClass : row.source.rawValue)]
+      var cells: [TextTable.Cell] = [
+        .init(row.month), .init(isMetered ? row.gpuClass : row.source.rawValue.replacing("_", with: " ")),
+      ]
       cells.append(.init(String(row.machine.prefix(16))))
       cells += [row.soldGpuSeconds, row.idleGpuSeconds].map { .init(isMetered ? gpuHours($0) : "") }
       cells += [cell(row.agreedMicros - row.taxMicros, .bold), hasTax ? cell(row.taxMicros) : ""]

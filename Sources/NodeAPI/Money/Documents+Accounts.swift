@@ -67,6 +67,8 @@ public struct BalanceDocument: Codable, Hashable, Sendable {
   public var paidMicros: Int64
   /// Corrections in this node's favour, less those in the other's.
   public var correctedMicros: Int64
+  /// What claims have brought this node, less what they have brought the other; nil without any.
+  public var claimsMicros: Int64?
   /// What the other node owes this one; negative when it is the other way round.
   public var netMicros: Int64
 
@@ -125,7 +127,7 @@ public struct AccountHistoryDocument: Codable, Hashable, Sendable {
 public struct AccountLineDocument: Codable, Hashable, Sendable {
   /// The lease's id, or the payment's.
   public var id: String
-  /// `lease`, `payment`, `voucher`, `refund` or `correction`.
+  /// `lease`, `payment`, `voucher`, `refund`, `correction` or `claim`.
   public var kind: String
   /// `agreed`, `claimed` or `declined`.
   public var state: String
@@ -251,6 +253,14 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
     case unmetered
     /// Corrections in a renter's favour.
     case corrections
+    /// The hours that renters have resold or pledged, at the prices of their leases.
+    case withheld
+    /// The proceeds of hours that this node has resold.
+    case resales
+    /// What this node has passed on to resellers and lenders.
+    case passedOn = "passed_on"
+    /// What this node's revenue shares have brought it, less what it has distributed to the holders of its own.
+    case shares
 
     /// In the order of the cases.
     public static func < (left: Self, right: Self) -> Bool { allCases.prefix { $0 != right }.contains(left) }

@@ -11,7 +11,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
 
   /// The name and version of the document's format.
   public static let name = "p2pnode-invoice-v1"
-  /// The name of the same format when a line is a voucher or has its own tax rate. The first release cannot verify those.
+  /// The name of the same format when a line is a voucher or a claim, or has its own tax rate. The first release cannot verify those.
   public static let extendedName = "p2pnode-invoice-v2"
   /// Stands before each part of the document, which follows as JSON in Base64 at the end of a line.
   private static let mark = name + ":"

@@ -199,7 +199,7 @@ extension CommandParser {
     return request
   }
 
-  fileprivate func amount(_ name: String, _ reader: inout WordReader) throws(CommandError) -> Int64 {
+  func amount(_ name: String, _ reader: inout WordReader) throws(CommandError) -> Int64 {
     let word = try reader.next("the \(name)")
     guard let micros = TypedNumber.micros(word[...]), micros > 0 else {
       throw reader.failure(.notAllowed(name: name, value: word, allowed: "more than 0 \(currency), such as 12.50"))

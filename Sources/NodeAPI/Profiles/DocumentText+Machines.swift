@@ -53,6 +53,9 @@ extension DocumentText {
     case nil: break
     }
     if let chain = terms.depositChain { parts.append("takes deposits on \(chain)") }
+    if let fee = terms.resaleFeeBasisPoints {
+      parts.append("resells for a fee of \(Decimal.percent(basisPoints: fee))")
+    }
     if !terms.payments.isEmpty { parts.append("accepts " + terms.payments.joined(separator: ", ")) }
     return parts.joined(separator: "; ")
   }

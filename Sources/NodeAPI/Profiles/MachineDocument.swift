@@ -50,6 +50,10 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var payments: [String]
   /// The chain on which it takes deposits; nil if it takes none.
   public var depositChain: String?
+  /// What it keeps of the proceeds when it resells a renter's hours, in hundredths of a percent; nil if it does not.
+  public var resaleFeeBasisPoints: Int64?
+  /// Whether it records pledges; nil if it does not resell.
+  public var takesPledges: Bool?
 
   /// A provider's terms.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEnd?, payments: [String]) {

@@ -24,6 +24,10 @@ public struct ProfileDocument: Codable, Hashable, Sendable {
   public var machines: [ClassMachine] = []
   /// How it sells to a node that it does not know; nil if it does not say.
   public var terms: ProviderTermsDocument?
+  /// How many resales, shares and pledges bind it; nil if there have never been any.
+  public var claims: Int64?
+  /// The most that shares take of its earnings, in hundredths of a percent; nil if it has never had a claim.
+  public var promisedBasisPoints: Int64?
   /// Where it can be dialled.
   public var addresses: [String] = []
   /// The ids of the nodes that relay connections to it.

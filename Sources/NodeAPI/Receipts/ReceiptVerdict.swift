@@ -20,6 +20,8 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
   public var brokenLease: BrokenLeaseDocument.Decoded?
   /// Its sums, when the document is an invoice instead of a receipt.
   public var invoice: InvoiceSumDocument?
+  /// What it shows, when the document is an evidence file.
+  public var evidence: EvidenceSummary?
   /// The report, when the document is one of a power event.
   public var shed: ShedReportDocument?
   /// The parties' keys that were handed over since, as far as the asked node knows; nil without any.
@@ -165,7 +167,7 @@ public struct ReceiptSum: Hashable, Sendable {
   /// The sum of `verdicts`.
   public init(_ verdicts: [ReceiptVerdict]) {
     var trades: Set<String> = []
-    for verdict in verdicts where verdict.invoice == nil {
+    for verdict in verdicts where verdict.invoice == nil && verdict.evidence == nil {
       guard verdict.fraud == nil else {
         frauds += 1
         continue

@@ -40,6 +40,7 @@ extension DocumentText {
       ("to", "\(time.short(milliseconds: lease.endMs))\(left(lease))"),
     ]
     if let next = lease.extendedBy { rows.append(("then", "lease \(Self.short(next))")) }
+    if let stages = lease.stages { rows += stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) } }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
     if let promised = lease.machine { rows.append(("machine", machine(promised))) }
     if let stated = lease.terms { rows.append(("terms", terms(stated))) }
@@ -53,7 +54,9 @@ extension DocumentText {
     let notes = [reason(lease), lease.download?.text, lease.outOfMemoryText, problem(lease)]
     lines += notes.compactMap { $0 }.map(TerminalText.clean)
     lines.append(table.render(colours: colours, width: width))
-    if lease.role != "provider", !lease.isOver, lease.state != "paused" { lines.append(use(lease, login: login)) }
+    if lease.role != "provider", !lease.isOver, lease.state != "paused", lease.state != "withheld", lease.stages != [] {
+      lines.append(use(lease, login: login))
+    }
     if let line = fetching(lease) { lines.append(line) }
     return lines.joined(separator: "\n")
   }
@@ -147,7 +150,7 @@ extension DocumentText {
   private func leaseState(_ state: String) -> TextStyle {
     switch state {
     case "ready": .green
-    case "preparing", "scheduled", "paused": .yellow
+    case "preparing", "scheduled", "paused", "withheld": .yellow
     case "failed": .red
     default: .dim
     }

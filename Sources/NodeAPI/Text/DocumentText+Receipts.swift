@@ -47,6 +47,9 @@ extension DocumentText {
         + "\(Decimal.format(micros: invoice.grossMicros)) \(invoice.currency) charged, \(Decimal.format(micros: invoice.paidMicros)) paid"
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"
     }
+    if let summary = verdict.evidence {
+      return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(evidence(summary, colours: colours))"
+    }
     if let report = verdict.shed {
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)signed by \(short(report.node))\n"
         + shed(report, time: time)

@@ -48,6 +48,9 @@ extension NodeCore {
         ofPostOnly: Order(id: position.orderID(network: genesis.networkID), priority: position.priority, body: body),
         at: time
       )
+    case .resell(let offer, _):
+      do { try OrderRules.check(.offer(offer), placedAt: time, genesis: genesis) } catch { return .order(error) }
+      return refusal(ofSize: .offer(offer), replacing: nil, at: time)
     case .cancel(let order):
       return refusal(ofTraded: order) ?? (exchange.isLive(order, of: own) ? nil : .noSuchOrder(order))
     case .amend(let id, let body, let isApart):
@@ -60,7 +63,7 @@ extension NodeCore {
         try OrderRules.check(body, placedAt: time, genesis: genesis)
         try OrderRules.checkAmend(to: body, side: old.side, timeInForce: old.timeInForce)
       } catch { return .order(error) }
-      if let violation = violation(of: body, replacing: old) { return .policy(violation) }
+      if !isResale(id), let violation = violation(of: body, replacing: old) { return .policy(violation) }
       if body.isLarger(than: old), let refusal = refusal(byMachineOf: body, replacing: id, at: time) {
         return refusal
       }
@@ -123,6 +126,12 @@ extension NodeCore {
         effects.append(.places(id, order))
         if body.timeInForce.isImmediate, state == .running { duties.matching.expect(order) }
         write(.place(body), &builder)
+      case .resell(let offer, let noticeMilliseconds):
+        let order = builder.position.orderID(network: genesis.networkID)
+        machine.resales.notices[order] = noticeMilliseconds
+        builder.replies.append((id, order))
+        effects.append(.places(id, order))
+        write(.place(.offer(offer)), &builder)
       case .cancel(let order):
         builder.replies.append((id, order))
         write(.cancel(order), &builder)
@@ -143,6 +152,7 @@ extension NodeCore {
     switch command {
     case .cancel: return true
     case .place(let placed, _): (body, replaced) = (placed, nil)
+    case .resell(let offer, _): (body, replaced) = (.offer(offer), nil)
     case .amend(let id, let amended, _): (body, replaced) = (amended, id)
     }
     guard exchange.room(for: body, replacing: replaced, of: own, at: builder.time) != .enough else { return true }

@@ -8,6 +8,9 @@ public typealias CommandID = UInt64
 public enum OrderCommand: Sendable {
   /// Place an order. The pieces of a split bid are bought for the same hours unless they may lie apart.
   case place(OrderBody, isApart: Bool = false)
+  /// Place an offer for hours that a lease already holds, which sells only `noticeMilliseconds` or more ahead. The owner's
+  /// policy does not apply to it.
+  case resell(Offer, noticeMilliseconds: Int64)
   /// Take an own order out of the book.
   case cancel(OrderID)
   /// Give an own order other terms. Whether its pieces may lie apart stays as it is where that is nil.

@@ -30,6 +30,11 @@ public struct MachineAvailability: Hashable, Sendable {
     }
   }
 
+  /// Whether the machine is out of service.
+  var isDown: Bool {
+    if case .down = state { true } else { false }
+  }
+
   /// The attributes with the machine's driver, marked as probed. A driver that the owner has declared is kept.
   public func addingDriver(to attributes: Attributes) -> Attributes {
     let isDeclared = attributes.states(.driver) && !attributes.probed.contains(.driver)

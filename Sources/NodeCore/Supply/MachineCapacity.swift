@@ -23,6 +23,7 @@ public struct MachineCapacity: Sendable {
   public internal(set) var availability = MachineAvailability()
   /// Whether the machine has changed, so that open offers may promise what it cannot deliver.
   var needsReview = false
+  var resales = ResaleBookings()
   /// The sales by trade. Only sums of them leave this type, so their order has no effect.
   private var bookings: [TradeID: Booking] = [:]
   private var nextPruningCount = Self.smallestPruningCount
@@ -48,10 +49,14 @@ public struct MachineCapacity: Sendable {
     bookings[trade]?.releasedFrom = first
   }
 
-  /// The part of a sale that its lease has released; nil unless the lease has ended early.
+  /// The part of a sale that its lease has released; nil unless the lease has ended early. Resold hours go back to
+  /// their seller instead, and GPUs that claims hold at any time are not released.
   func released(by trade: TradeID) -> SoldGPUs? {
-    guard let booking = bookings[trade], let first = booking.releasedFrom else { return nil }
+    guard let booking = bookings[trade], let first = booking.releasedFrom, !resales.contains(booking.sold.offer) else {
+      return nil
+    }
     var released = booking.sold
+    released.gpus -= StepCalendar(resales.committed(of: trade, from: first)).mostUsed(in: released.slots)
     released.slots = SlotRange(start: first, end: released.slots.end)
     return released
   }
@@ -76,8 +81,11 @@ public struct MachineCapacity: Sendable {
     let offers = offers.filter { $0.value.gpuClass == gpuClass }
     var promised = StepCalendar()
     for offer in offers.values { promised.add(Int64(offer.gpus), offer.window) }
-    for booking in bookings.values where booking.sold.gpuClass == gpuClass {
+    for (trade, booking) in bookings where booking.sold.gpuClass == gpuClass && !resales.contains(booking.sold.offer) {
       let sold = booking.sold
+      for block in resales.committed(of: trade, from: booking.releasedFrom ?? sold.slots.end) {
+        promised.add(block.gpus, block.slots)
+      }
       promised.add(sold.gpus, SlotRange(start: sold.slots.start, end: booking.releasedFrom ?? sold.slots.end))
       // An open offer cannot sell again what it has sold. An amend may have moved its window away from the sale.
       if let inside = offers[sold.offer]?.window.common(with: sold.slots) { promised.add(-sold.gpus, inside) }

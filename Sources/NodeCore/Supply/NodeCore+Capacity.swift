@@ -48,8 +48,9 @@ extension NodeCore {
   /// Whether the machine allows an own order to trade now. A bid always may.
   func machineAllowsTrading(_ id: OrderID, at time: Timestamp) -> Bool {
     let isSelling = machine.availability.state == .selling
-    if isSelling, !machine.needsReview { return true }
+    if isSelling, !machine.needsReview, !isResale(id) { return true }
     guard let body = exchange.ownOrders[id]?.order.body, case .offer(let offer) = body else { return true }
+    if isResale(id) { return mayResell(offer, id: id, at: time) }
     return isSelling && !isOutdated(offer, at: time) && shortage(for: body, replacing: id, at: time) == nil
   }
 
@@ -71,7 +72,7 @@ extension NodeCore {
   /// - Parameter yielding: the offers that lose GPUs before all others. Apart from that, the latest lose first.
   public func overpromised(now: Timestamp, yielding: Set<OrderID> = []) -> [(offer: Order, gpus: Int32)] {
     let first = genesis.slot(startingFrom: now)
-    let open = exchange.book.ownOffers().filter { $0.isOpen && $0.order.body.expiry > now }
+    let open = exchange.book.ownOffers().filter { $0.isOpen && $0.order.body.expiry > now && !isResale($0.id) }
     var kept: [OrderID: Offer] = [:]
     var found: [(offer: Order, gpus: Int32)] = []
     for held in open.filter({ !yielding.contains($0.id) }) + open.filter({ yielding.contains($0.id) }) {
@@ -92,18 +93,20 @@ extension NodeCore {
   /// Whether an offer has to leave the book, however many GPUs the machine has.
   private func isOutdated(_ offer: Offer, at time: Timestamp) -> Bool {
     let availability = machine.availability
-    if case .down = availability.state { return true }
-    return availability.maintenance(in: offer.window, from: genesis.slot(startingFrom: time)) != nil
+    return availability.isDown
+      || availability.maintenance(in: offer.window, from: genesis.slot(startingFrom: time)) != nil
       || availability.hasReplacedDriver(of: offer.attributes)
   }
 
   /// How many GPUs of a class the machine can sell; nil when no worker says so.
   func installedGPUs(of gpuClass: GPUClassIndex) -> Int64? { machine.gpus.map { $0[gpuClass] ?? 0 } }
 
-  /// The own offers that have something left, the earliest first.
+  /// The offers of the node's own hours that have something left, the earliest first.
   func openOwnOffers(now: Timestamp) -> [(id: OrderID, offer: Offer)] {
     exchange.book.ownOffers().compactMap { held in
-      guard held.isOpen, case .offer(let offer) = held.order.body, offer.expiry > now else { return nil }
+      guard held.isOpen, case .offer(let offer) = held.order.body, offer.expiry > now, !isResale(held.id) else {
+        return nil
+      }
       return (held.id, offer)
     }
   }

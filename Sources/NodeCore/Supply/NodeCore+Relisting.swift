@@ -17,7 +17,7 @@ extension NodeCore {
   /// The core does not remember what was relisted. The caller must place the offer at most once for each trade.
   public func relisting(of trade: TradeID, now: Timestamp) -> Relisting {
     guard let released = machine.released(by: trade), let original = exchange.ownOrders[released.offer],
-      case .offer(var offer) = original.order.body, offer.gpuClass == released.gpuClass
+      case .offer(var offer) = original.order.body, offer.gpuClass == released.gpuClass, released.gpus > 0
     else { return .dropped }
     let isCancelledByOwner = original.isCancelled && !isWithdrawnByNode(released.offer)
     let isWithdrawn = isCancelledByOwner || offer.expiry <= now || offer.timeInForce.isImmediate

@@ -110,7 +110,9 @@ extension NodeCore {
 
   private func unsold(of offer: SuspendedOffer, now: Timestamp) -> Unsold? {
     let first = genesis.slot(startingFrom: now)
-    guard let terms = ownOffer(offer.original), now < terms.expiry, let slots = terms.window.remainder(from: first)
+    // After a restore, a resale offer is suspended until its claim has come back.
+    guard !isResale(offer.original), let terms = ownOffer(offer.original), now < terms.expiry,
+      let slots = terms.window.remainder(from: first)
     else { return nil }
     var unsold = Unsold(terms: terms, slots: slots)
     for id in offer.withdrawn {

@@ -19,6 +19,7 @@ extension NodeCore {
   public func supply(now: Timestamp) -> OwnSupply {
     let recent = exchange.ownOrders.values.filter {
       $0.order.side == .offer && $0.order.body.expiry + genesis.limits.horizonMilliseconds > now
+        && !isResale($0.order.id)
     }.sorted { $0.placed < $1.placed }.map(\.order)
     let offers = recent.compactMap { order -> (OrderID, Offer)? in
       guard case .offer(let offer) = order.body, offer.expiry > now,
@@ -31,7 +32,10 @@ extension NodeCore {
     for trade in trades {
       guard var sold = genesis.sold(by: trade.terms) else { continue }
       if let released = machine.released(by: trade.id) {
-        supply.released.append(released)
+        if released.gpus > 0 { supply.released.append(released) }
+        var claimed = released
+        claimed.gpus = sold.gpus - released.gpus
+        if claimed.gpus > 0 { supply.sales.append(claimed) }
         sold.slots = SlotRange(start: sold.slots.start, end: released.slots.start)
       }
       if !sold.slots.isEmpty { supply.sales.append(sold) }

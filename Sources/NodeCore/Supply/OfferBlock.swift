@@ -2,9 +2,17 @@ import Market
 import OrderBook
 
 /// The shape of one offer: the same number of GPUs in each slot of a window.
-struct OfferBlock: Equatable {
-  var gpus: Int64
-  var slots: SlotRange
+public struct OfferBlock: Equatable, Sendable {
+  /// The GPUs in each slot.
+  public var gpus: Int64
+  /// The slots.
+  public var slots: SlotRange
+
+  /// A block.
+  public init(gpus: Int64, slots: SlotRange) {
+    self.gpus = gpus
+    self.slots = slots
+  }
 
   /// GPUs times slots.
   var size: Int64 { gpus * slots.count }

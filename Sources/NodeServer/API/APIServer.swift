@@ -55,6 +55,7 @@ struct APIServer: Sendable {
     if let ledger {
       addMoneyRoutes(api, ledger)
       addInvoiceRoutes(api, ledger)
+      addClaimRoutes(api, ledger.portfolio)
     }
     if let wallet { addWalletRoutes(api, wallet) }
     addQuoteRoutes(api)

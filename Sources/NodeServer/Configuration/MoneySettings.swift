@@ -4,12 +4,18 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import Profiles
 
-/// The settings under `credit`, `pay` and `invoice`, checked.
+/// The settings under `credit`, `resale`, `pay` and `invoice`, checked.
 struct MoneySettings: Equatable, Sendable {
   var policy = MoneyPolicy()
   /// The command that says which payments have come.
   var confirmCommand: String?
+}
+
+/// Which claims on its leases a provider records.
+private enum ResaleScope: String {
+  case all, resales, none
 }
 
 extension MoneySettings {
@@ -39,10 +45,21 @@ extension MoneySettings {
     policy.rules.unseenMilliseconds = try span(Self.unseen)
     policy.rules.earlyMilliseconds = min(policy.rules.earlyMilliseconds, genesis.slotMilliseconds)
     policy.rules.readingMilliseconds = min(policy.rules.readingMilliseconds, max(1000, genesis.slotMilliseconds / 2))
+    policy.resale = try Self.resaleTerms(layers)
     policy.invoicing = try InvoiceSettings(layers)
     policy.methods = try PaymentMethodSettings(layers: layers, currency: genesis.currency).methods()
     policy.rateGraceMilliseconds = try span(Self.rateGrace)
     confirmCommand = try layers.value(Self.confirm) { $0 }
+  }
+
+  private static func resaleTerms(_ layers: ConfigurationLayers) throws(ConfigurationError) -> ResaleTerms? {
+    var terms = ResaleTerms()
+    terms.feeBasisPoints = try layers.required(resaleFee) { text in
+      Decimal.basisPoints(percent: text).flatMap { ResaleTerms.fees.contains($0) ? $0 : nil }
+    }
+    let scope = try layers.required(resaleAllow, ResaleScope.init)
+    terms.takesPledges = scope == .all
+    return scope == .none ? nil : terms
   }
 
   static func amount(_ text: String) -> Int64? {
@@ -85,6 +102,12 @@ extension MoneySettings {
   private static let unseen = ConfigurationKey.live(
     "credit.unseen", standard: "1h", allowed: aSpan,
     "How much of a rented lease the node signs for without having seen the machine")
+  private static let resaleFee = ConfigurationKey.live(
+    "resale.fee", standard: "5%", allowed: "0% to 50%",
+    "What the node keeps of the proceeds when it resells a renter's hours")
+  private static let resaleAllow = ConfigurationKey.live(
+    "resale.allow", standard: "all", allowed: "all, resales or none",
+    "What renters may do with their hours: resell and pledge them, only resell them, or neither")
   private static let rateGrace = ConfigurationKey.live(
     "pay.rate_grace", standard: "3d", allowed: aSpan, "How long a replaced rate stays valid for payments under way")
   private static let confirm = ConfigurationKey.live(
@@ -92,7 +115,7 @@ extension MoneySettings {
 
   static let keys: [ConfigurationKey] =
     [stranger, strangers, known, nodes, allow, block, coverWithin, earlyEnd, pauseAfter, endAfter, unseen]
-    + PaymentMethodSettings.keys + [rateGrace, confirm] + InvoiceSettings.Keys.all
+    + [resaleFee, resaleAllow] + PaymentMethodSettings.keys + [rateGrace, confirm] + InvoiceSettings.Keys.all
 }
 
 extension ConfigurationLayers {

@@ -89,7 +89,8 @@ final class EventHub: Sendable {
       // Taken before the client fetches the leases, so that it misses no change.
       let shown = await leaseDocuments()
       let accounts = await accountDocuments()
-      Task { await self.run(leases: shown, accounts: accounts) }
+      let claims = await claimDocuments()
+      Task { await self.run(leases: shown, accounts: accounts, claims: claims) }
     }
     continuation.yield()
     return listener
@@ -140,8 +141,10 @@ final class EventHub: Sendable {
 
   // MARK: Collecting
 
-  private func run(leases: [LeaseDocument], accounts: [AccountDocument]) async {
-    var (leases, accounts) = (leases, accounts)
+  private func run(leases: [LeaseDocument], accounts: [AccountDocument], claims: [ClaimDocument]) async {
+    var leases = leases
+    var accounts = accounts
+    var claims = claims
     var nextTick = ContinuousClock.now
     while true {
       let started = ContinuousClock.now
@@ -154,6 +157,7 @@ final class EventHub: Sendable {
         append(await status.document(runtime))
         append(.leases, await leaseDocuments(), since: &leases)
         append(.accounts, await accountDocuments(), since: &accounts)
+        append(.claims, await claimDocuments(), since: &claims)
       }
       if isTick || !news.isEmpty { wake() }
       try? await Task.sleep(for: max(Self.shortestPause, duration * Self.pauseFactor))
@@ -205,6 +209,8 @@ final class EventHub: Sendable {
   private func accountDocuments() async -> [AccountDocument] {
     await runtime.leases?.ledger.read { $0.documents() } ?? []
   }
+
+  private func claimDocuments() async -> [ClaimDocument] { await runtime.leases?.ledger.portfolio.claims() ?? [] }
 
   /// The documents that are new or changed.
   private func append<Document: Encodable & Hashable & Sendable>(

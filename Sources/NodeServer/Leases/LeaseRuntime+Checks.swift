@@ -3,6 +3,7 @@ import NIOCore
 import NIOPosix
 import NodeAPI
 import NodeCrypto
+import Records
 import WorkerProtocol
 
 /// Looking at a leased machine: whether it is what was bought, and how busy it is.
@@ -56,9 +57,12 @@ extension LeaseRuntime {
       let stream = try await open(.load, of: lease.sale)
       defer { stream.close(promise: nil) }
       let said = try await stream.line([GPULoadDocument].self, within: StreamServer.workerSeconds)
-      return ready.gpus.map { gpu in
+      // A later stage of a lease runs on GPUs that no ready names.
+      let reported = said.prefix(Int(lease.sale.terms.gpus)).map { Field.ascii($0.id, maximumBytes: 64) }
+      let ids = lease.sale.isDescribed(by: ready, at: NodeRuntime.now) ? ready.gpus.map(\.id) : reported
+      return ids.map { id in
         GPULoadDocument(
-          id: gpu.id, loadPercent: said.first { $0.id == gpu.id }?.loadPercent.map { max(0, min($0, 100)) })
+          id: id, loadPercent: said.first { $0.id == id }?.loadPercent.map { max(0, min($0, 100)) })
       }
     } catch { throw .notNow("the machine of lease \(trade.short()) does not answer: \(error)") }
   }
@@ -94,7 +98,8 @@ extension LeaseRuntime {
     let stream = try await open(.check, of: sale)
     defer { stream.close(promise: nil) }
     let classes = node.genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init)
-    return try await MachineInspection(sale: sale, ready: ready, classes: classes).run(on: stream, computes: computes)
+    return try await MachineInspection(sale: sale, ready: ready, time: NodeRuntime.now, classes: classes).run(
+      on: stream, computes: computes)
   }
 
   /// A service of a lease: through the provider's node, or from this node's own worker.

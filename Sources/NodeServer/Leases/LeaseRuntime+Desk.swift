@@ -39,7 +39,11 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func end(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
-    try await change(lease, by: nil) { $0.handle(.givenUp(lease, note: note)) }
+    let pledge = await onQueue { self.core.lease(lease).flatMap(self.ledger.core.pledge(blockingEndOf:))?.id }
+    if let pledge {
+      throw .notNow("lease \(lease.short()) has pledged hours, and cannot be ended; see `claim \(pledge.short())`")
+    }
+    return try await change(lease, by: nil) { $0.handle(.givenUp(lease, note: note)) }
   }
 
   func sign(_ trade: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {
@@ -129,6 +133,7 @@ extension LeaseRuntime: LeaseDesk {
     if let check = lease.record.ready?.check, check.milliseconds > 0 {
       document.checkMs = Int64(check.milliseconds)
     }
+    if !lease.sale.withheld.isEmpty { document.stages = lease.sale.keptHours.blocks.map(GPUBlockDocument.init) }
     document.extendedBy = next?.hex
     document.addProgress(of: lease, now: now)
     if lease.record.ends.contains(where: { $0.end.reason == .givenUp && $0.end.fault == .renter }) {
@@ -162,6 +167,7 @@ extension LeaseRuntime: LeaseDesk {
 
   /// What a lease waits for, for people.
   private func waiting(_ lease: LeaseView, _ state: LeaseState) -> String? {
+    if state == .withheld { return "its GPUs are resold or pledged at the moment" }
     guard state == .preparing || state == .scheduled else { return nil }
     if lease.own == .provider, worker?.isConnected == false { return "the worker is not connected" }
     guard state == .preparing else { return nil }
@@ -173,7 +179,7 @@ extension LeaseRuntime: LeaseDesk {
   static func reason(_ state: LeaseState, wasPaused: Bool) -> (String?, Bool?) {
     let text = { (end: End) in Self.text(end, wasPaused: wasPaused) }
     return switch state {
-    case .scheduled, .preparing, .ready, .paused: (nil, nil)
+    case .scheduled, .preparing, .ready, .paused, .withheld: (nil, nil)
     case .ended(.windowOver): (nil, nil)
     case .failed(.windowOver): ("the machine could not be used before the lease's end", nil)
     case .ended(.agreed(let end)), .failed(.agreed(let end)): (text(end), true)

@@ -168,6 +168,7 @@ extension LeaseState {
     case .preparing: "preparing"
     case .ready: "ready"
     case .paused: "paused"
+    case .withheld: "withheld"
     case .ended: "ended"
     case .failed: "failed"
     }

@@ -143,11 +143,13 @@ final class LeaseRuntime: @unchecked Sendable {
   func perform(_ effect: LeaseEffect) {
     switch effect {
     case .prepare(let sale, let ids, let setup, let former, let isPaused):
+      let stage = core.lease(sale.trade)?.givenStage ?? sale.stage(at: NodeRuntime.now)
       let among = ids.isEmpty ? machine.ids(of: sale.terms.gpuClass) : ids
       var lease = WorkerLease(
-        lease: sale.trade.hex, gpus: Int64(sale.terms.gpus), among: among, endMs: sale.terms.end.milliseconds,
+        lease: sale.trade.hex, gpus: stage.gpus, among: among, endMs: stage.end.milliseconds,
         setup: LeaseSetupDocument(setup), after: former?.hex)
-      lease.fetchMs = core.rules.fetchMilliseconds
+      // The files wait for the lease's next stage.
+      lease.fetchMs = sale.terms.end - stage.end + core.rules.fetchMilliseconds
       lease.isPaused = isPaused ? true : nil
       lease.minimumDiskBytes = core.lease(sale.trade)?.promise.diskBytes
       worker?.send(.prepare(lease))

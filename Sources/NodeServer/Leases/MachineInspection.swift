@@ -1,4 +1,5 @@
 import Leases
+import Market
 import NIOCore
 import NodeAPI
 import WorkerProtocol
@@ -10,6 +11,8 @@ struct MachineInspection {
 
   let sale: Sale
   let ready: Ready
+  /// When the check began, which decides how many GPUs a partly resold lease has.
+  let time: Timestamp
   /// All classes of the market.
   let classes: [NetworkDocument.GPUClassDocument]
 
@@ -21,7 +24,7 @@ struct MachineInspection {
     let start = ContinuousClock.now
     let found = try await stream.line(GPUCheckDocument.self, within: Self.seconds, after: GPUCheckRequest(seed: seed))
     let gpus = found.gpus.map(LeasedGPU.init)
-    if let problem = found.problem ?? sale.fault(of: gpus, against: ready) { return .broken(problem) }
+    if let problem = found.problem ?? sale.fault(of: gpus, against: ready, at: time) { return .broken(problem) }
     let wrongGPU = found.gpus.first {
       GPUClassMatching.gpuClass(name: $0.name, memoryMiB: $0.memoryMib, among: classes) != sale.terms.gpuClass
     }
@@ -32,7 +35,7 @@ struct MachineInspection {
     let resources = found.resources.map(LeaseResources.init) ?? LeaseResources()
     guard let seed else { return .found(gpus, resources: resources) }
     // As many as were bought: the provider does not get to choose how much this node holds in memory.
-    let count = Int(sale.terms.gpus)
+    let count = Int(sale.stage(at: time).gpus)
     let products = try await stream.bytes(count * CapacityCheck.productBytes, within: Self.seconds)
     let milliseconds = UInt32(((.now - start) / .milliseconds(1)).rounded(.up))
     let wrong = CapacityCheck.wrongProducts(

@@ -63,7 +63,7 @@ extension AccountCore {
     let lines =
       leases.flatMap { self.lines($0, in: journal, unpaid: unpaid[$0.sale.trade] ?? 0) }
       + journal.payments.values.map { line($0, now: now) }
-      + journal.channels.channels.values.flatMap(Self.lines(of:))
+      + journal.channels.channels.values.flatMap(Self.lines(of:)) + Self.postingLines(in: journal)
     return AccountHistoryDocument(
       account: document(of: node), lines: lines.sorted { ($0.timeMs, $0.id, $0.state) > ($1.timeMs, $1.id, $1.state) })
   }
@@ -80,6 +80,14 @@ extension AccountCore {
     claimed.amountMicros = sign * journal.claim(for: charge)
     claimed.text = "the renter has not signed this part"
     return claimed.amountMicros == 0 ? [agreed] : [agreed, claimed]
+  }
+
+  private static func postingLines(in journal: Journal) -> [AccountLineDocument] {
+    journal.postingsOfClaims.map(\.statement).filter { $0.micros > 0 }.map { posting in
+      AccountLineDocument(
+        id: posting.id.hex, kind: ClaimPosting.lineKind, state: "agreed", timeMs: posting.time.milliseconds,
+        amountMicros: journal.isIncoming(posting) ? posting.micros : -posting.micros, text: posting.text)
+    }
   }
 
   /// A line for each month in which a channel has paid, with the claims that have redeemed that month's vouchers.
@@ -164,6 +172,7 @@ extension BalanceDocument {
     self.init(
       soldMicros: sums.sold, boughtMicros: sums.bought, receivedMicros: sums.received, paidMicros: sums.paid,
       correctedMicros: sums.corrected, netMicros: sums.net)
+    if sums.receivable != 0 || sums.payable != 0 { claimsMicros = sums.receivable - sums.payable }
   }
 }
 

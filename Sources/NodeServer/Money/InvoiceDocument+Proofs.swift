@@ -34,8 +34,12 @@ extension InvoiceDocument {
       let vouchers = journal.channels.channels.values.flatMap(\.payments).filter {
         month.times.contains($0.voucher.statement.time) && $0.provenMicros > 0
       }
+      let postings = journal.postingsOfClaims.filter {
+        month.times.contains($0.statement.time) && $0.statement.micros > 0
+      }
       let keys = Set(
-        charges.flatMap { [$0.sale.terms.provider, $0.sale.terms.buyer] }
+        postings.flatMap { [$0.signer, $0.statement.party] }
+          + charges.flatMap { [$0.sale.terms.provider, $0.sale.terms.buyer] }
           + payments.flatMap { [$0.payment.payer, $0.payment.payee] }
           + vouchers.flatMap { [$0.voucher.signer, $0.voucher.statement.provider] })
       guard !keys.isEmpty else { continue }
@@ -50,6 +54,7 @@ extension InvoiceDocument {
       }
       lines += try payments.map { try line($0, taxBasisPoints: rates.corrections[$0.payment.key]) }
       lines += try vouchers.map(line)
+      lines += try postings.map { try line($0, taxBasisPoints: rates.postings[$0.statement.id]) }
     }
     lines.sort { ($0.timeMs, $0.id) < ($1.timeMs, $1.id) }
     (grossMicros, taxMicros, paidMicros) = sums
@@ -96,6 +101,10 @@ extension InvoiceDocument {
       let payment = try payment(of: shown, proof: proof, network: network)
       return (try line(payment), payment.id.hex)
     }
+    guard shown.kind != ClaimPosting.lineKind else {
+      let signed = try posting(proof: proof, network: network)
+      return (try line(signed, taxBasisPoints: rate), signed.statement.id.hex)
+    }
     guard let receipt = shown.receipt else {
       let signed = try SignedPayment(decoding: Array(proof))
       try signed.verify(network: network)
@@ -113,7 +122,9 @@ extension InvoiceDocument {
 
   /// The oldest format that can hold the lines.
   private var requiredFormat: String {
-    let isExtended = lines.contains { $0.taxBasisPoints != nil || $0.kind == ChannelPayment.kind }
+    let isExtended = lines.contains {
+      $0.taxBasisPoints != nil || [ChannelPayment.kind, ClaimPosting.lineKind].contains($0.kind)
+    }
     return isExtended ? InvoiceFormat.extendedName : InvoiceFormat.name
   }
 
@@ -191,12 +202,14 @@ extension InvoiceLineDocument {
 private struct SalesTaxRates {
   private(set) var leases: [TradeID: Int64] = [:]
   private(set) var corrections: [Digest: Int64] = [:]
+  private(set) var postings: [Digest: Int64] = [:]
 
   init(_ entries: [SalesEntry]) {
     for entry in entries {
       switch entry.source {
       case .lease(let charge): leases[charge.sale.trade] = entry.taxBasisPoints
       case .unmeteredSale(let payment), .correction(let payment): corrections[payment.key] = entry.taxBasisPoints
+      case .withheldHours(let posting), .resale(let posting): postings[posting.id] = entry.taxBasisPoints
       }
     }
   }

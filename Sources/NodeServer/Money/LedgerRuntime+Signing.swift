@@ -48,6 +48,7 @@ extension LedgerRuntime {
   }
 
   /// Waits until what was signed counts.
+  @discardableResult
   func whenStored<Value: Sendable>(_ what: String, _ find: @escaping @Sendable (AccountCore) -> Value?) async throws
     -> Value
   {

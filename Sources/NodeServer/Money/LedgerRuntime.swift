@@ -12,6 +12,7 @@ import Records
 import ServiceLifecycle
 import Settlement
 import Store
+import Synchronization
 
 /// The ledger's core with its I/O around it, as ``NodeRuntime`` is for the core of the node. What concerns machines is
 /// passed on to ``LeaseRuntime``, which shares the queue.
@@ -28,6 +29,8 @@ final class LedgerRuntime: @unchecked Sendable {
   /// Set once, before the ledger starts.
   weak var wallet: WalletRuntime?
   let logger: Logger
+  /// The latest checks of what providers have reported for claims.
+  let audits = Mutex<[ClaimID: Portfolio.Audit]>([:])
   private let isStoreCopied: Bool
 
   /// The properties below are used on the queue only.
@@ -73,6 +76,8 @@ final class LedgerRuntime: @unchecked Sendable {
     }
   }
 
+  var portfolio: Portfolio { Portfolio(ledger: self) }
+
   // MARK: Input, from any thread
 
   /// Starts the ledger, and returns the limits within which the node may begin to trade. On the node's queue only.
@@ -80,6 +85,8 @@ final class LedgerRuntime: @unchecked Sendable {
     queue.sync {
       for event in Self.keyEvents(nodeCore, watching: core.accounts.watchedKeys) { handle(event) }
       if isStoreCopied || !core.storeFaults.isEmpty { noteRestore() }
+      handle(.feedRecovering(nodeCore.state == .recovering))
+      if let profile = nodeCore.profile(of: node.own) { handle(.profile(profile)) }
       handle(.start)
       leases?.supply.leasesRestored()
       hasStarted = true
@@ -195,7 +202,7 @@ final class LedgerRuntime: @unchecked Sendable {
       leases?.publishListing()
     case .lease(let effect): leases?.perform(effect)
     case .publish(let proof): node.post(.leaseBroken(proof))
-    case .depositAnnounced: wallet?.wake()
+    case .wakeWallet: wallet?.wake()
     case .needsSetup(let trade): leases?.setUpByDefault(trade)
     case .sold(let sale): leases?.supply.sold(sale.trade, terms: sale.terms)
     }

@@ -39,9 +39,28 @@ struct ServiceLog: Sendable {
     return due
   }
 
-  /// A row for each month, class and machine, and rows for each month's unmetered sales and corrections. The latest month
-  /// comes first.
-  func earnings(_ sales: [SalesEntry]) -> [EarningsDocument] {
+  /// How many GPUs could be leased at each moment of a period.
+  func timetable(in period: Period) -> Timetable {
+    var changes: [Timestamp: Int64] = [:]
+    for time in times {
+      let start = max(period.since, .zero + time.sinceMs)
+      let end = min(period.until, .zero + time.untilMs)
+      guard start < end else { continue }
+      changes[start, default: 0] += 1
+      changes[end, default: 0] -= 1
+    }
+    let moments = changes.keys.sorted()
+    var timetable = Timetable()
+    var gpus: Int64 = 0
+    for (start, end) in zip(moments, moments.dropFirst()) {
+      gpus += changes[start] ?? 0
+      timetable.append(GPUBlock(gpus: gpus, start: start, end: end))
+    }
+    return timetable
+  }
+
+  /// A row for each month, class and machine, and rows for each month's other sources. The latest month comes first.
+  func earnings(_ sales: [SalesEntry], distributions: [Distributed] = []) -> [EarningsDocument] {
     var rows: [EarningsRow.Key: EarningsRow] = [:]
     for time in times {
       for (month, span) in Month.pieces(from: .zero + time.sinceMs, to: .zero + time.untilMs) {
@@ -60,6 +79,10 @@ struct ServiceLog: Sendable {
         rows[key]?.idleMilliseconds -= Int128(reading.gpuSeconds) * 1000 * Int128(span) / Int128(reading.time - start)
       }
     }
+    for amount in distributions {
+      let key = EarningsRow.Key(month: amount.month, source: amount.isShare ? .shares : .passedOn)
+      rows[key, default: EarningsRow()].distributedMicros += Int128(amount.micros)
+    }
     return rows.map { $1.document(for: $0) }.sorted { left, right in
       (right.month, left.source, right.agreedMicros, left.gpuClass, left.machine)
         < (left.month, right.source, left.agreedMicros, right.gpuClass, right.machine)
@@ -75,6 +98,10 @@ struct ServiceLog: Sendable {
       return .init(month: entry.month, source: .unmetered)
     case .correction:
       return .init(month: entry.month, source: .corrections)
+    case .withheldHours:
+      return .init(month: entry.month, source: .withheld)
+    case .resale:
+      return .init(month: entry.month, source: .resales)
     }
   }
 }
@@ -92,12 +119,14 @@ private struct EarningsRow {
 
   var entries: [SalesEntry] = []
   var idleMilliseconds: Int128 = 0
+  var distributedMicros: Int128 = 0
 
   func document(for key: Key) -> EarningsDocument {
     var document = EarningsDocument(
       month: "\(key.month)", source: key.source, gpuClass: key.gpuClass, machine: key.machine,
       soldGpuSeconds: entries.sum { $0.charge?.reading?.gpuSeconds ?? 0 },
-      idleGpuSeconds: Int64(clamping: max(0, idleMilliseconds / 1000)), agreedMicros: entries.sum(\.micros),
+      idleGpuSeconds: Int64(clamping: max(0, idleMilliseconds / 1000)),
+      agreedMicros: Int64(clamping: Int128(entries.sum(\.micros)) + distributedMicros),
       taxMicros: entries.sum(\.taxMicros), claimedMicros: entries.sum(\.claimedMicros))
     let measured = entries.filter { $0.joules > 0 }
     guard !measured.isEmpty else { return document }

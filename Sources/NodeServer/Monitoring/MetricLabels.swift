@@ -77,7 +77,7 @@ extension SendPriority {
 extension OrderCommand {
   var metricLabel: String {
     switch self {
-    case .place: "place"
+    case .place, .resell: "place"
     case .cancel: "cancel"
     case .amend: "amend"
     }

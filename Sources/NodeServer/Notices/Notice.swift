@@ -9,6 +9,7 @@ struct Notice: Equatable, Sendable {
   enum Kind: String, CaseIterable, Codable, Sendable {
     case sale
     case leaseFailed = "lease_failed"
+    case claim
     case test
     case machineDown = "machine_down"
     case gpuWithheld = "gpu_withheld"
@@ -23,9 +24,11 @@ struct Notice: Equatable, Sendable {
     case walletGas = "wallet_gas"
     case walletChain = "wallet_chain"
     case walletBlocked = "wallet_blocked"
+    case claimWarning = "claim_warning"
+    case payoutDue = "payout_due"
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
-    var isTrouble: Bool { ![.sale, .leaseFailed, .test].contains(self) }
+    var isTrouble: Bool { ![.sale, .leaseFailed, .claim, .test].contains(self) }
   }
 
   /// Identifies a notice, so that it is announced once.
@@ -67,7 +70,7 @@ struct Notice: Equatable, Sendable {
 
   var kind: Kind { key.kind }
 
-  var logLevel: Logger.Level { state == .resolved || kind == .sale || kind == .test ? .notice : .warning }
+  var logLevel: Logger.Level { state == .resolved || [.sale, .claim, .test].contains(kind) ? .notice : .warning }
 
   /// - Parameter skipped: how many earlier notices of the kind a rate limit has left out.
   func document(node: NodeID, time: Timestamp, skipped: Int = 0) -> NoticeDocument {

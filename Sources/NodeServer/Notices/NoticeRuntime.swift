@@ -51,8 +51,10 @@ actor NoticeRuntime {
     guard leases.supply.isReady else { return }
     let now = NodeRuntime.now
     let found = await leases.onQueue { [leases, board] in leases.findings(unknownTo: board, now: now) }
+    let claims = await leases.ledger.portfolio.findings(now: now)
     let news = board.update(
-      events: found.events, problems: found.problems, isMachineSelling: found.isMachineSelling, now: now)
+      events: found.events + claims.events, problems: found.problems + claims.problems,
+      isMachineSelling: found.isMachineSelling, now: now)
     for notice in news { leases.node.instruments.notices[notice.kind.rawValue].increment() }
     for release in logThrottle.admit(news, now: now) { log(release) }
     await sender.enqueue(news, now: now)

@@ -36,7 +36,7 @@ struct SoldLease: Sendable {
       case .agreed(let end), .claimed(let end, _): [end]
       case .disputed(let provider, let renter): [provider, renter]
       }
-    case .scheduled, .preparing, .ready, .paused, nil: []
+    case .scheduled, .preparing, .ready, .paused, .withheld, nil: []
     }
   }
 
@@ -48,7 +48,7 @@ struct SoldLease: Sendable {
     switch state {
     case .ready, .paused: true
     case .ended: !isMachineBlamed
-    case .scheduled, .preparing, .failed, nil: false
+    case .scheduled, .preparing, .withheld, .failed, nil: false
     }
   }
 

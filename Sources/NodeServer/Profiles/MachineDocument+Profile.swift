@@ -34,5 +34,7 @@ extension ProviderTermsDocument {
     self.init(
       requiresCover: terms.requiresCover, creditMicros: terms.creditMicros, earlyEnd: earlyEnd, payments: payments)
     depositChain = terms.deposits.map { KnownChain.name(of: $0.asset.chainID) }
+    resaleFeeBasisPoints = terms.resale?.feeBasisPoints
+    takesPledges = terms.resale?.takesPledges
   }
 }

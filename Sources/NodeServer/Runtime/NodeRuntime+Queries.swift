@@ -17,6 +17,11 @@ extension NodeRuntime {
     await timed("rotate") { await commands.answerToRotation { post(.rotate($0, signed)) } }
   }
 
+  /// A node that still recovers its feed does not know what it has sold, and one whose disk fails what it has placed.
+  func canChangeOffers() async -> Bool {
+    await read { core, now in core.state == .running && core.storeTrouble == nil && core.obstacle(now: now) == nil }
+  }
+
   /// Reads something from the core, on the writer's queue.
   func read<Value: Sendable>(_ body: @escaping @Sendable (inout NodeCore, Timestamp) -> Value) async -> Value {
     await onQueue { body(&self.core, Self.now) }

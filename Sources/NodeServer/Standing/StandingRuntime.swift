@@ -20,6 +20,7 @@ actor StandingRuntime {
   let calendar = LocalCalendar()
   let spotIndex = SpotIndexSource()
   private let suspender: OfferSuspender
+  private let reseller: Reseller
 
   var settings: StandingSettings
   private var policy: OfferPolicy
@@ -43,6 +44,7 @@ actor StandingRuntime {
     policy = settings.offers
     machine = WorkerMachine(source.genesis)
     suspender = try OfferSuspender(node: leases.node, directory: directory, logger: leases.logger)
+    reseller = Reseller(ledger: leases.ledger)
     let journal = try directory.standingJournal()
     self.journal = journal
     saved = (journal, NodeRuntime.now)
@@ -196,11 +198,14 @@ actor StandingRuntime {
     let isInformed = curve.source == settings.curve && earnings.source == settings.earningsSource
     if isInformed || journal.meter.event != nil { allowIdleWork(now: now) }
     await imposePolicy()
+    // Before anything is suspended or relisted, which must leave the hours under claims alone.
+    let isSupplyReady = leases.supply.isReady
+    if isSupplyReady { try await reseller.step() }
     guard isUrgent || hasMachineChanged || shedUntil != before || abs(now - planned) >= Self.planningMilliseconds else {
       return
     }
     if let shedUntil { try await withdrawUnsold(until: shedUntil, now: now) }
-    guard leases.supply.isReady else { return }
+    guard isSupplyReady else { return }
     try await followMachine()
     guard isInformed, leases.worker == nil || machine.isKnown else { return }
     planned = now

@@ -36,7 +36,7 @@ actor OfferSuspender {
   /// - Throws: when a change fails. The next call continues from there.
   func followMachine(standing: Set<OrderID>) async throws {
     await publish()
-    guard await canWrite() else { return }
+    guard await node.canChangeOffers() else { return }
     try await recordUnrecordedReplacements()
     for (order, gpus) in await node.read({ core, now in core.reviewOffers(now: now, yielding: standing) }) {
       if standing.contains(order.id) {
@@ -58,7 +58,7 @@ actor OfferSuspender {
       _ = try await node.submit(.cancel(id)).get()
       return
     }
-    guard await canWrite() else {
+    guard await node.canChangeOffers() else {
       throw Problem.notNow("The offer was not cancelled", "the node cannot write now; `status` says why")
     }
     try await recordUnrecordedReplacements()
@@ -69,7 +69,7 @@ actor OfferSuspender {
 
   /// Suspends offers so that the owner can place one for their hours. What still fits afterwards comes back.
   func makeRoom(bySuspending offers: [OrderID]) async throws {
-    guard await canWrite() else { return }
+    guard await node.canChangeOffers() else { return }
     try await recordUnrecordedReplacements()
     for id in offers { try await suspend(id) }
     roomKeptUntil = NodeRuntime.now + Self.roomMilliseconds
@@ -163,12 +163,6 @@ actor OfferSuspender {
   }
 
   // MARK: The journal
-
-  /// A node that still recovers its feed does not know what it has sold, and one whose disk fails what it has placed.
-  private func canWrite() async -> Bool {
-    await node.read { core, now in core.state == .running && core.storeTrouble == nil && core.obstacle(now: now) == nil
-    }
-  }
 
   private func change(_ edit: (inout [SuspendedOffer]) -> Void) async throws {
     var offers = journal.offers

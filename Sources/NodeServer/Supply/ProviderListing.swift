@@ -35,6 +35,7 @@ struct ProviderListing: Sendable {
     let machines = policy.hasWorker ? machines(of: machine) : declared.classes.map(declared.machine(of:))
     var terms = Self.terms(policy, strangers: strangers)
     terms.deposits = deposits
+    terms.resale = policy.hasWorker ? policy.resale : nil
     let change = Change(machines: machines, terms: terms, isProvider: hasOffered || machines?.isEmpty == false)
     guard change != last else { return nil }
     last = change

@@ -262,7 +262,7 @@ extension WalletDemand {
     let connected = Set(core.peers.map(\.node))
     var demand = self
     for (index, rental) in rentals.enumerated() {
-      demand.rentals[index].terms = core.profile(of: rental.provider)?.profile.terms?.deposits
+      demand.rentals[index].terms = core.profile(of: rental.provider)?.profile.terms?.deposits ?? rental.terms
       demand.rentals[index].isConnected = connected.contains(rental.provider)
     }
     return demand

@@ -44,6 +44,7 @@ struct P2PNode: AsyncParsableCommand {
         .command(ConnectCommand.self), .topic(.leases),
       ]),
     HelpSection("Money", [.topic(.money), .command(InvoiceCommand.self)]),
+    HelpSection("Reselling and financing", [.topic(.portfolio)]),
     HelpSection(
       "Checking",
       [

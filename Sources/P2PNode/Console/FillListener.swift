@@ -38,6 +38,9 @@ struct FillListener {
     case .account(let account):
       guard let text = try? await interpreter.documentText() else { return }
       for line in await told.news(account, text) { feed.post(line) }
+    case .claim(let claim):
+      guard await told.isNews(claim), let text = try? await interpreter.documentText() else { return }
+      feed.post(text.claimNotice(claim))
     case .owner(let event):
       guard await told.isNews(event), let text = try? await interpreter.documentText() else { return }
       feed.post(text.owner(event))
@@ -66,6 +69,7 @@ struct FillListener {
     private var owners = OwnerNotices()
     private var leases = LeaseNotices(after: [])
     private var accounts = AccountNotices(after: [])
+    private var claims = ClaimNotices(after: [])
     /// What to listen to. A node refuses a topic that its version does not have.
     private(set) var topics: [EventTopic] = [.trades, .orders, .owners, .leases]
     /// The id of the last event.
@@ -79,6 +83,9 @@ struct FillListener {
       guard let known = try? await interpreter.client.call(.accounts()) else { return }
       accounts = AccountNotices(after: known)
       topics.append(.accounts)
+      guard let granted = try? await interpreter.client.call(.claims()) else { return }
+      claims = ClaimNotices(after: granted)
+      topics.append(.claims)
     }
 
     func leaveOutLeases() { topics.removeAll { $0 == .leases } }
@@ -88,6 +95,8 @@ struct FillListener {
     func isNews(_ trade: TradeDocument) -> Bool { fills?.isNews(trade) ?? false }
 
     func isNews(_ lease: LeaseDocument) -> Bool { leases.isNews(lease) }
+
+    func isNews(_ claim: ClaimDocument) -> Bool { claims.isNews(claim) }
 
     func news(_ account: AccountDocument, _ text: DocumentText) -> [String] { accounts.news(account, text) }
 

@@ -102,6 +102,8 @@ extension CommandInterpreter {
   /// Ends a lease. A person is asked first, since nothing brings it back.
   func end(_ id: String, note: String?, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
     let lease = try await client.lease(id)
+    let resale = await resale(insteadOfEnding: lease)
+    var warnings: [String] = []
     if let question, !lease.isOver {
       let loss =
         "\(text.lease(lease, login: login(lease)))\nWhat runs is stopped, and what is left of the window is lost."
@@ -109,8 +111,22 @@ extension CommandInterpreter {
       guard await question("\(loss) End it?") else {
         return CommandResult(failure: "The lease was not ended.", isSuccess: false)
       }
+      if let resale, await question("\(text.facts(of: resale.preview))\nYou owe these hours anyway. Put them on sale?")
+      {
+        let claim = try await client.call(.grant(resale.request))
+        guard claim.state == .active else {
+          return CommandResult(failure: "The provider has not answered, so the lease was not ended.", isSuccess: false)
+        }
+        warnings = ["The hours stay on sale. To change their price: resell \(lease.name) at PRICE"]
+      }
+    } else if resale != nil {
+      warnings = [
+        "You still owe the remaining hours. Next time, run `resell LEASE at PRICE` first to keep them on sale."
+      ]
     }
-    return show(try await client.end(lease.id, note: note), text)
+    var result = show(try await client.end(lease.id, note: note), text)
+    result.warnings = labelled(warnings)
+    return result
   }
 
   private static func costOfEnding(_ lease: LeaseDocument) -> String {

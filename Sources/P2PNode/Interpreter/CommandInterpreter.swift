@@ -150,6 +150,7 @@ final class CommandInterpreter: Sendable {
     case .lease(let command): try await onNode(command, perform)
     case .standing(let command): try await onNode(command, perform)
     case .money(let command): try await onNode(command, perform)
+    case .portfolio(let command): try await onNode(command, perform)
     case .wallet(let command): try await onNode(command, perform)
     case .invoices(let command): try await onNode(command, perform)
     case .inspection(let command): try await onNode(command, perform)

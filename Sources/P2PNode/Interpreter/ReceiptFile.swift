@@ -21,7 +21,7 @@ enum ReceiptFile {
     } catch {
       throw .file(error)
     }
-    if let verdict = ReceiptChecks.verdict(ofInvoice: bytes) { return [verdict] }
+    if let verdict = ReceiptChecks.verdict(ofReport: bytes) { return [verdict] }
     return ReceiptChecks.verdicts(of: [(nil, try documents(in: bytes, of: path))])
   }
 

@@ -23,6 +23,8 @@ enum LeaseEntry: Equatable {
     case "ended" where lease.fetchEndMs != nil: self = .open
     case "ended": self = .closed("\(name) is over\(reason)")
     case "failed": self = .closed("\(name) has failed\(reason)")
+    case "withheld" where lease.readyMs != nil: self = .open
+    case "withheld": self = .closed("the hours of \(name) are resold or pledged at the moment")
     case "paused": self = .closed("\(name) is paused; `p2pnode \(name)` says what helps")
     case _ where lease.download?.isOverdue == true:
       self = .closed(

@@ -104,6 +104,15 @@ public nonisolated struct WireAccountEntry: Sendable {
     set {entry = .deposit(newValue)}
   }
 
+  /// ledger version 2
+  public var claim: WireClaimEntry {
+    get {
+      if case .claim(let v)? = entry {return v}
+      return WireClaimEntry()
+    }
+    set {entry = .claim(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Entry: Equatable, Sendable {
@@ -114,6 +123,8 @@ public nonisolated struct WireAccountEntry: Sendable {
     case voucher(WireAuthored)
     /// DepositReceipt
     case deposit(WireAuthored)
+    /// ledger version 2
+    case claim(WireClaimEntry)
 
   }
 
@@ -167,59 +178,105 @@ public nonisolated struct WireWaiver: Sendable {
   public init() {}
 }
 
-public nonisolated struct WireConditions: Sendable {
+public nonisolated struct WireConditions: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// the other node
-  public var reader: Data = Data()
+  public var reader: Data {
+    get {_storage._reader}
+    set {_uniqueStorage()._reader = newValue}
+  }
 
-  public var timeMs: UInt64 = 0
+  public var timeMs: UInt64 {
+    get {_storage._timeMs}
+    set {_uniqueStorage()._timeMs = newValue}
+  }
 
   /// how much the reader may owe, at most 10^15
-  public var limitMicros: UInt64 = 0
+  public var limitMicros: UInt64 {
+    get {_storage._limitMicros}
+    set {_uniqueStorage()._limitMicros = newValue}
+  }
 
   /// the notice before a pause, 1 s to 30 days
-  public var pauseAfterMs: UInt64 = 0
+  public var pauseAfterMs: UInt64 {
+    get {_storage._pauseAfterMs}
+    set {_uniqueStorage()._pauseAfterMs = newValue}
+  }
 
   /// the pause before the end, the same
-  public var endAfterMs: UInt64 = 0
+  public var endAfterMs: UInt64 {
+    get {_storage._endAfterMs}
+    set {_uniqueStorage()._endAfterMs = newValue}
+  }
 
   /// of the reader's account with the author, at most 9,999; 0: none
-  public var number: UInt32 = 0
+  public var number: UInt32 {
+    get {_storage._number}
+    set {_uniqueStorage()._number = newValue}
+  }
 
   /// at most one of each kind
-  public var ways: [WireWay] = []
+  public var ways: [WireWay] {
+    get {_storage._ways}
+    set {_uniqueStorage()._ways = newValue}
+  }
 
   /// this and the next two: at most 200 bytes
-  public var name: String = String()
+  public var name: String {
+    get {_storage._name}
+    set {_uniqueStorage()._name = newValue}
+  }
 
-  public var address: String = String()
+  public var address: String {
+    get {_storage._address}
+    set {_uniqueStorage()._address = newValue}
+  }
 
-  public var taxID: String = String()
+  public var taxID: String {
+    get {_storage._taxID}
+    set {_uniqueStorage()._taxID = newValue}
+  }
 
   /// at most 10,000
-  public var taxBasisPoints: UInt32 = 0
+  public var taxBasisPoints: UInt32 {
+    get {_storage._taxBasisPoints}
+    set {_uniqueStorage()._taxBasisPoints = newValue}
+  }
 
   /// ledger version 1
   public var terms: WireSalesTerms {
-    get {_terms ?? WireSalesTerms()}
-    set {_terms = newValue}
+    get {_storage._terms ?? WireSalesTerms()}
+    set {_uniqueStorage()._terms = newValue}
   }
   /// Returns true if `terms` has been explicitly set.
-  public var hasTerms: Bool {self._terms != nil}
+  public var hasTerms: Bool {_storage._terms != nil}
   /// Clears the value of `terms`. Subsequent reads from it will return its default value.
-  public mutating func clearTerms() {self._terms = nil}
+  public mutating func clearTerms() {_uniqueStorage()._terms = nil}
 
   /// ledger version 1: ISO 3166-1 alpha-2, or none
-  public var country: String = String()
+  public var country: String {
+    get {_storage._country}
+    set {_uniqueStorage()._country = newValue}
+  }
+
+  /// ledger version 2: how the author takes what claims pay it
+  public var deposits: WireChannelTerms {
+    get {_storage._deposits ?? WireChannelTerms()}
+    set {_uniqueStorage()._deposits = newValue}
+  }
+  /// Returns true if `deposits` has been explicitly set.
+  public var hasDeposits: Bool {_storage._deposits != nil}
+  /// Clears the value of `deposits`. Subsequent reads from it will return its default value.
+  public mutating func clearDeposits() {_uniqueStorage()._deposits = nil}
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
 
-  fileprivate var _terms: WireSalesTerms? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// How the author sells to the reader.
@@ -457,7 +514,7 @@ nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".AccountEntry"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}charge\0\u{1}waiver\0\u{1}invoice\0\u{1}voucher\0\u{1}deposit\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}charge\0\u{1}waiver\0\u{1}invoice\0\u{1}voucher\0\u{1}deposit\0\u{1}claim\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -530,6 +587,19 @@ nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._Me
           self.entry = .deposit(v)
         }
       }()
+      case 6: try {
+        var v: WireClaimEntry?
+        var hadOneofValue = false
+        if let current = self.entry {
+          hadOneofValue = true
+          if case .claim(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.entry = .claim(v)
+        }
+      }()
       default: break
       }
     }
@@ -560,6 +630,10 @@ nonisolated extension WireAccountEntry: SwiftProtobuf.Message, SwiftProtobuf._Me
     case .deposit?: try {
       guard case .deposit(let v)? = self.entry else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    }()
+    case .claim?: try {
+      guard case .claim(let v)? = self.entry else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
     }()
     case nil: break
     }
@@ -680,93 +754,160 @@ nonisolated extension WireWaiver: SwiftProtobuf.Message, SwiftProtobuf._MessageI
 
 nonisolated extension WireConditions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Conditions"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}reader\0\u{3}time_ms\0\u{3}limit_micros\0\u{3}pause_after_ms\0\u{3}end_after_ms\0\u{1}number\0\u{1}ways\0\u{1}name\0\u{1}address\0\u{3}tax_id\0\u{3}tax_basis_points\0\u{1}terms\0\u{1}country\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}reader\0\u{3}time_ms\0\u{3}limit_micros\0\u{3}pause_after_ms\0\u{3}end_after_ms\0\u{1}number\0\u{1}ways\0\u{1}name\0\u{1}address\0\u{3}tax_id\0\u{3}tax_basis_points\0\u{1}terms\0\u{1}country\0\u{1}deposits\0")
+
+  fileprivate class _StorageClass {
+    var _reader: Data = Data()
+    var _timeMs: UInt64 = 0
+    var _limitMicros: UInt64 = 0
+    var _pauseAfterMs: UInt64 = 0
+    var _endAfterMs: UInt64 = 0
+    var _number: UInt32 = 0
+    var _ways: [WireWay] = []
+    var _name: String = String()
+    var _address: String = String()
+    var _taxID: String = String()
+    var _taxBasisPoints: UInt32 = 0
+    var _terms: WireSalesTerms? = nil
+    var _country: String = String()
+    var _deposits: WireChannelTerms? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _reader = source._reader
+      _timeMs = source._timeMs
+      _limitMicros = source._limitMicros
+      _pauseAfterMs = source._pauseAfterMs
+      _endAfterMs = source._endAfterMs
+      _number = source._number
+      _ways = source._ways
+      _name = source._name
+      _address = source._address
+      _taxID = source._taxID
+      _taxBasisPoints = source._taxBasisPoints
+      _terms = source._terms
+      _country = source._country
+      _deposits = source._deposits
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularBytesField(value: &self.reader) }()
-      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.timeMs) }()
-      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.limitMicros) }()
-      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.pauseAfterMs) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.endAfterMs) }()
-      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.number) }()
-      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.ways) }()
-      case 8: try { try decoder.decodeSingularStringField(value: &self.name) }()
-      case 9: try { try decoder.decodeSingularStringField(value: &self.address) }()
-      case 10: try { try decoder.decodeSingularStringField(value: &self.taxID) }()
-      case 11: try { try decoder.decodeSingularUInt32Field(value: &self.taxBasisPoints) }()
-      case 12: try { try decoder.decodeSingularMessageField(value: &self._terms) }()
-      case 13: try { try decoder.decodeSingularStringField(value: &self.country) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularBytesField(value: &_storage._reader) }()
+        case 2: try { try decoder.decodeSingularUInt64Field(value: &_storage._timeMs) }()
+        case 3: try { try decoder.decodeSingularUInt64Field(value: &_storage._limitMicros) }()
+        case 4: try { try decoder.decodeSingularUInt64Field(value: &_storage._pauseAfterMs) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._endAfterMs) }()
+        case 6: try { try decoder.decodeSingularUInt32Field(value: &_storage._number) }()
+        case 7: try { try decoder.decodeRepeatedMessageField(value: &_storage._ways) }()
+        case 8: try { try decoder.decodeSingularStringField(value: &_storage._name) }()
+        case 9: try { try decoder.decodeSingularStringField(value: &_storage._address) }()
+        case 10: try { try decoder.decodeSingularStringField(value: &_storage._taxID) }()
+        case 11: try { try decoder.decodeSingularUInt32Field(value: &_storage._taxBasisPoints) }()
+        case 12: try { try decoder.decodeSingularMessageField(value: &_storage._terms) }()
+        case 13: try { try decoder.decodeSingularStringField(value: &_storage._country) }()
+        case 14: try { try decoder.decodeSingularMessageField(value: &_storage._deposits) }()
+        default: break
+        }
       }
     }
   }
 
   public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.reader.isEmpty {
-      try visitor.visitSingularBytesField(value: self.reader, fieldNumber: 1)
-    }
-    if self.timeMs != 0 {
-      try visitor.visitSingularUInt64Field(value: self.timeMs, fieldNumber: 2)
-    }
-    if self.limitMicros != 0 {
-      try visitor.visitSingularUInt64Field(value: self.limitMicros, fieldNumber: 3)
-    }
-    if self.pauseAfterMs != 0 {
-      try visitor.visitSingularUInt64Field(value: self.pauseAfterMs, fieldNumber: 4)
-    }
-    if self.endAfterMs != 0 {
-      try visitor.visitSingularUInt64Field(value: self.endAfterMs, fieldNumber: 5)
-    }
-    if self.number != 0 {
-      try visitor.visitSingularUInt32Field(value: self.number, fieldNumber: 6)
-    }
-    if !self.ways.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.ways, fieldNumber: 7)
-    }
-    if !self.name.isEmpty {
-      try visitor.visitSingularStringField(value: self.name, fieldNumber: 8)
-    }
-    if !self.address.isEmpty {
-      try visitor.visitSingularStringField(value: self.address, fieldNumber: 9)
-    }
-    if !self.taxID.isEmpty {
-      try visitor.visitSingularStringField(value: self.taxID, fieldNumber: 10)
-    }
-    if self.taxBasisPoints != 0 {
-      try visitor.visitSingularUInt32Field(value: self.taxBasisPoints, fieldNumber: 11)
-    }
-    try { if let v = self._terms {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
-    } }()
-    if !self.country.isEmpty {
-      try visitor.visitSingularStringField(value: self.country, fieldNumber: 13)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._reader.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._reader, fieldNumber: 1)
+      }
+      if _storage._timeMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._timeMs, fieldNumber: 2)
+      }
+      if _storage._limitMicros != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._limitMicros, fieldNumber: 3)
+      }
+      if _storage._pauseAfterMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._pauseAfterMs, fieldNumber: 4)
+      }
+      if _storage._endAfterMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._endAfterMs, fieldNumber: 5)
+      }
+      if _storage._number != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._number, fieldNumber: 6)
+      }
+      if !_storage._ways.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._ways, fieldNumber: 7)
+      }
+      if !_storage._name.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._name, fieldNumber: 8)
+      }
+      if !_storage._address.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._address, fieldNumber: 9)
+      }
+      if !_storage._taxID.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._taxID, fieldNumber: 10)
+      }
+      if _storage._taxBasisPoints != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._taxBasisPoints, fieldNumber: 11)
+      }
+      try { if let v = _storage._terms {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+      } }()
+      if !_storage._country.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._country, fieldNumber: 13)
+      }
+      try { if let v = _storage._deposits {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 14)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireConditions, rhs: WireConditions) -> Bool {
-    if lhs.reader != rhs.reader {return false}
-    if lhs.timeMs != rhs.timeMs {return false}
-    if lhs.limitMicros != rhs.limitMicros {return false}
-    if lhs.pauseAfterMs != rhs.pauseAfterMs {return false}
-    if lhs.endAfterMs != rhs.endAfterMs {return false}
-    if lhs.number != rhs.number {return false}
-    if lhs.ways != rhs.ways {return false}
-    if lhs.name != rhs.name {return false}
-    if lhs.address != rhs.address {return false}
-    if lhs.taxID != rhs.taxID {return false}
-    if lhs.taxBasisPoints != rhs.taxBasisPoints {return false}
-    if lhs._terms != rhs._terms {return false}
-    if lhs.country != rhs.country {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._reader != rhs_storage._reader {return false}
+        if _storage._timeMs != rhs_storage._timeMs {return false}
+        if _storage._limitMicros != rhs_storage._limitMicros {return false}
+        if _storage._pauseAfterMs != rhs_storage._pauseAfterMs {return false}
+        if _storage._endAfterMs != rhs_storage._endAfterMs {return false}
+        if _storage._number != rhs_storage._number {return false}
+        if _storage._ways != rhs_storage._ways {return false}
+        if _storage._name != rhs_storage._name {return false}
+        if _storage._address != rhs_storage._address {return false}
+        if _storage._taxID != rhs_storage._taxID {return false}
+        if _storage._taxBasisPoints != rhs_storage._taxBasisPoints {return false}
+        if _storage._terms != rhs_storage._terms {return false}
+        if _storage._country != rhs_storage._country {return false}
+        if _storage._deposits != rhs_storage._deposits {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

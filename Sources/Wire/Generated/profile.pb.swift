@@ -64,36 +64,57 @@ public nonisolated struct WireBulletin: Sendable {
 }
 
 /// What a node says about itself. Readers skip fields that they do not know.
-public nonisolated struct WireProfile: Sendable {
+public nonisolated struct WireProfile: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// a later profile replaces an earlier one
-  public var timeMs: UInt64 = 0
+  public var timeMs: UInt64 {
+    get {_storage._timeMs}
+    set {_uniqueStorage()._timeMs = newValue}
+  }
 
   /// ascending classes
-  public var machines: [WireMachineProfile] = []
+  public var machines: [WireMachineProfile] {
+    get {_storage._machines}
+    set {_uniqueStorage()._machines = newValue}
+  }
 
   public var terms: WireProfileTerms {
-    get {_terms ?? WireProfileTerms()}
-    set {_terms = newValue}
+    get {_storage._terms ?? WireProfileTerms()}
+    set {_uniqueStorage()._terms = newValue}
   }
   /// Returns true if `terms` has been explicitly set.
-  public var hasTerms: Bool {self._terms != nil}
+  public var hasTerms: Bool {_storage._terms != nil}
   /// Clears the value of `terms`. Subsequent reads from it will return its default value.
-  public mutating func clearTerms() {self._terms = nil}
+  public mutating func clearTerms() {_uniqueStorage()._terms = nil}
 
   /// where the author can be dialled; without `node`
-  public var addresses: [WirePeerAddress] = []
+  public var addresses: [WirePeerAddress] {
+    get {_storage._addresses}
+    set {_uniqueStorage()._addresses = newValue}
+  }
 
-  public var relays: [WirePeerAddress] = []
+  public var relays: [WirePeerAddress] {
+    get {_storage._relays}
+    set {_uniqueStorage()._relays = newValue}
+  }
+
+  public var claims: WireClaimSummary {
+    get {_storage._claims ?? WireClaimSummary()}
+    set {_uniqueStorage()._claims = newValue}
+  }
+  /// Returns true if `claims` has been explicitly set.
+  public var hasClaims: Bool {_storage._claims != nil}
+  /// Clears the value of `claims`. Subsequent reads from it will return its default value.
+  public mutating func clearClaims() {_uniqueStorage()._claims = nil}
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
 
-  fileprivate var _terms: WireProfileTerms? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// What comes with GPUs of one class. 0 and empty texts mean that the figure is not stated.
@@ -157,11 +178,37 @@ public nonisolated struct WireProfileTerms: Sendable {
   /// Clears the value of `deposits`. Subsequent reads from it will return its default value.
   public mutating func clearDeposits() {self._deposits = nil}
 
+  /// none: the author does not resell its renters' hours
+  public var resale: WireResaleTerms {
+    get {_resale ?? WireResaleTerms()}
+    set {_resale = newValue}
+  }
+  /// Returns true if `resale` has been explicitly set.
+  public var hasResale: Bool {self._resale != nil}
+  /// Clears the value of `resale`. Subsequent reads from it will return its default value.
+  public mutating func clearResale() {self._resale = nil}
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
 
   fileprivate var _deposits: WireChannelTerms? = nil
+  fileprivate var _resale: WireResaleTerms? = nil
+}
+
+public nonisolated struct WireResaleTerms: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// what the author keeps of the proceeds, at most 5,000
+  public var feeBasisPoints: UInt32 = 0
+
+  public var takesPledges: Bool = false
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
 }
 
 /// A lease that both parties have signed as the provider's failure.
@@ -263,53 +310,104 @@ nonisolated extension WireBulletin: SwiftProtobuf.Message, SwiftProtobuf._Messag
 
 nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Profile"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}machines\0\u{1}terms\0\u{1}addresses\0\u{1}relays\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}machines\0\u{1}terms\0\u{1}addresses\0\u{1}relays\0\u{1}claims\0")
+
+  fileprivate class _StorageClass {
+    var _timeMs: UInt64 = 0
+    var _machines: [WireMachineProfile] = []
+    var _terms: WireProfileTerms? = nil
+    var _addresses: [WirePeerAddress] = []
+    var _relays: [WirePeerAddress] = []
+    var _claims: WireClaimSummary? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _timeMs = source._timeMs
+      _machines = source._machines
+      _terms = source._terms
+      _addresses = source._addresses
+      _relays = source._relays
+      _claims = source._claims
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.timeMs) }()
-      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.machines) }()
-      case 3: try { try decoder.decodeSingularMessageField(value: &self._terms) }()
-      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
-      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.relays) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._timeMs) }()
+        case 2: try { try decoder.decodeRepeatedMessageField(value: &_storage._machines) }()
+        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._terms) }()
+        case 4: try { try decoder.decodeRepeatedMessageField(value: &_storage._addresses) }()
+        case 5: try { try decoder.decodeRepeatedMessageField(value: &_storage._relays) }()
+        case 6: try { try decoder.decodeSingularMessageField(value: &_storage._claims) }()
+        default: break
+        }
       }
     }
   }
 
   public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.timeMs != 0 {
-      try visitor.visitSingularUInt64Field(value: self.timeMs, fieldNumber: 1)
-    }
-    if !self.machines.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.machines, fieldNumber: 2)
-    }
-    try { if let v = self._terms {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    } }()
-    if !self.addresses.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.addresses, fieldNumber: 4)
-    }
-    if !self.relays.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.relays, fieldNumber: 5)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._timeMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._timeMs, fieldNumber: 1)
+      }
+      if !_storage._machines.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._machines, fieldNumber: 2)
+      }
+      try { if let v = _storage._terms {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      } }()
+      if !_storage._addresses.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._addresses, fieldNumber: 4)
+      }
+      if !_storage._relays.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._relays, fieldNumber: 5)
+      }
+      try { if let v = _storage._claims {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireProfile, rhs: WireProfile) -> Bool {
-    if lhs.timeMs != rhs.timeMs {return false}
-    if lhs.machines != rhs.machines {return false}
-    if lhs._terms != rhs._terms {return false}
-    if lhs.addresses != rhs.addresses {return false}
-    if lhs.relays != rhs.relays {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._timeMs != rhs_storage._timeMs {return false}
+        if _storage._machines != rhs_storage._machines {return false}
+        if _storage._terms != rhs_storage._terms {return false}
+        if _storage._addresses != rhs_storage._addresses {return false}
+        if _storage._relays != rhs_storage._relays {return false}
+        if _storage._claims != rhs_storage._claims {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -397,7 +495,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".ProfileTerms"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}requires_cover\0\u{3}credit_micros\0\u{3}early_end\0\u{3}payment_kinds\0\u{1}deposits\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}requires_cover\0\u{3}credit_micros\0\u{3}early_end\0\u{3}payment_kinds\0\u{1}deposits\0\u{1}resale\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -410,6 +508,7 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.earlyEnd) }()
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.paymentKinds) }()
       case 5: try { try decoder.decodeSingularMessageField(value: &self._deposits) }()
+      case 6: try { try decoder.decodeSingularMessageField(value: &self._resale) }()
       default: break
       }
     }
@@ -435,6 +534,9 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
     try { if let v = self._deposits {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
     } }()
+    try { if let v = self._resale {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -444,6 +546,42 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.earlyEnd != rhs.earlyEnd {return false}
     if lhs.paymentKinds != rhs.paymentKinds {return false}
     if lhs._deposits != rhs._deposits {return false}
+    if lhs._resale != rhs._resale {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireResaleTerms: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".ResaleTerms"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}fee_basis_points\0\u{3}takes_pledges\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.feeBasisPoints) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.takesPledges) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.feeBasisPoints != 0 {
+      try visitor.visitSingularUInt32Field(value: self.feeBasisPoints, fieldNumber: 1)
+    }
+    if self.takesPledges != false {
+      try visitor.visitSingularBoolField(value: self.takesPledges, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireResaleTerms, rhs: WireResaleTerms) -> Bool {
+    if lhs.feeBasisPoints != rhs.feeBasisPoints {return false}
+    if lhs.takesPledges != rhs.takesPledges {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

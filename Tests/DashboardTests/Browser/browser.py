@@ -7,7 +7,8 @@ from playwright.sync_api import expect
 
 CHROMIUM = os.environ.get("P2PNODE_CHROMIUM", "/usr/bin/chromium-headless-shell")
 MODULES = pathlib.Path(__file__).resolve().parent.parent / "Modules"
-VIEWS = ["market", "orders", "leases", "capacity", "receipts", "network", "node", "money", "standing", "wallet"]
+VIEWS = ["market", "orders", "leases", "capacity", "receipts", "network", "node", "money", "standing", "wallet",
+         "portfolio"]
 PATIENCE_MS = 30_000
 
 expect.set_options(timeout=PATIENCE_MS)

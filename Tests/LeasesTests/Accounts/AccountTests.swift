@@ -30,7 +30,8 @@ struct AccountTests {
     try books.note(payment)
     #expect(books.balances == [4 * dollar, -4 * dollar])
     #expect(
-      books.journal(0).claimed == Balance(sold: 2 * dollar, bought: 0, received: 5 * dollar, paid: 0, corrected: 0))
+      books.journal(0).claimed
+        == Balance(sold: 2 * dollar, bought: 0, received: 5 * dollar, paid: 0, corrected: 0, receivable: 0, payable: 0))
     #expect(throws: DocumentError.self) {
       try books.perform(.answer(payment, wasReceived: true), by: 1)
     }

@@ -14,6 +14,7 @@ import { marketView } from "./views/market.js";
 import { networkView } from "./views/network.js";
 import { nodeView } from "./views/node.js";
 import { ordersView } from "./views/orders.js";
+import { portfolioView } from "./views/portfolio.js";
 import { receiptsView } from "./views/receipts.js";
 import { standingView } from "./views/standing.js";
 import { walletView } from "./views/wallet.js";
@@ -21,6 +22,7 @@ import { walletView } from "./views/wallet.js";
 const makers = {
   market: marketView, orders: ordersView, leases: leasesView, capacity: capacityView, receipts: receiptsView,
   network: networkView, node: nodeView, money: moneyView, standing: standingView, wallet: walletView,
+  portfolio: portfolioView,
 };
 
 setTheme(keptTheme());

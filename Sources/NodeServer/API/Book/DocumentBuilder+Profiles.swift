@@ -30,6 +30,8 @@ extension DocumentBuilder {
     document.signedMs = profile.time.milliseconds
     document.machines = profile.machines.map { .init(gpuClass: $0.gpuClass, machine: MachineDocument($0, gpus: 1)) }
     document.terms = terms(of: node)
+    document.claims = profile.claims?.count
+    document.promisedBasisPoints = profile.claims?.promisedBasisPoints
     document.addresses = profile.reach.addresses.map(\.description)
     document.relays = profile.reach.relays.map(\.node.hex)
     return document

@@ -43,7 +43,7 @@ extension APIServer {
     }
     api.get("earnings") { _, _ in
       let (log, accounts) = await ledger.onQueue { (ledger.service, ledger.core.accounts) }
-      return try json(log.earnings(accounts.ownSales))
+      return try json(log.earnings(accounts.ownSales, distributions: accounts.distributions))
     }
     api.get("invoices/:month") { request, context in try await statement(request, context, ledger) }
   }

@@ -27,6 +27,7 @@ extension APIServer {
     api.get("orders/:id") { _, context in try await json(document(of: identifier(context))) }
     api.delete("orders/:id") { _, context in
       let id = try await identifier(context)
+      try await refuseIfResale(id)
       do { try await standing.cancel(id) } catch let refusal as CommandRefusal { throw Problem(refusal) }
       var answer = try await document(of: id)
       if await standing.keeps(id) { answer.warnings = [Self.standingWarning] }
@@ -34,6 +35,7 @@ extension APIServer {
     }
     api.patch("orders/:id") { request, context in
       let id = try await identifier(context)
+      try await refuseIfResale(id)
       return try await json(amend(id, by: try await document(of: request)))
     }
     api.post("check") { request, _ in try await check(try await document(of: request)) }
@@ -156,6 +158,12 @@ extension APIServer {
     }
     if let refusal { throw Problem(refusal) }
     return try await json(OrderCheckDocument(warnings: warnings + (standing.keeps(id) ? [Self.standingWarning] : [])))
+  }
+
+  private func refuseIfResale(_ id: OrderID) async throws(Problem) {
+    guard await runtime.read({ core, _ in core.isResale(id) }) else { return }
+    throw .notNow(
+      "The offer is a resale", "offer \(id.short()) sells a renter's hours, and follows its claim; see `holdings`")
   }
 
   /// The command that places what a request asks for.

@@ -24,6 +24,13 @@ struct IdempotencyKey: Hashable, Sendable {
     request = digest
   }
 
+  /// The key of the next offer for a claim's hours.
+  init(reselling listing: ResaleListing) {
+    digest = Blake2b.hash(
+      Array("p2pnode/reselling-key/v1\0".utf8) + listing.claim.bytes + listing.offers.flatMap(\.bytes))
+    request = digest
+  }
+
   /// The key of a suspended offer's next replacement.
   init(resuming offer: SuspendedOffer) {
     digest = Blake2b.hash(Array("p2pnode/resuming-key/v1\0\(offer.original.hex) \(offer.replacements.count)".utf8))

@@ -18,10 +18,25 @@ package enum ReceiptChecks {
     }
   }
 
-  /// The verdict on a file; nil unless it is an invoice.
-  package static func verdict(ofInvoice file: [UInt8]) -> ReceiptVerdict? {
+  /// The verdict on a file; nil unless it is an invoice or evidence.
+  package static func verdict(ofReport file: [UInt8]) -> ReceiptVerdict? {
     var verdict = ReceiptVerdict(position: 1, checking: [])
-    return checkInvoice(&verdict, file) ? verdict : nil
+    return checkInvoice(&verdict, file) || checkEvidence(&verdict, file) ? verdict : nil
+  }
+
+  /// - Returns: whether it is an evidence file.
+  private static func checkEvidence(_ verdict: inout ReceiptVerdict, _ file: [UInt8]) -> Bool {
+    do {
+      guard let (evidence, isUnchanged) = try EvidenceFormat.read(file) else { return false }
+      let summary = try evidence.verify()
+      guard isUnchanged else { throw EvidenceError("the page shows something else than its documents say") }
+      verdict.evidence = summary
+      verdict.valid = true
+      verdict.error = nil
+    } catch {
+      verdict.error = "in this evidence file, \(error)"
+    }
+    return true
   }
 
   /// - Returns: whether it is an invoice.
@@ -37,10 +52,10 @@ package enum ReceiptChecks {
     return true
   }
 
-  /// A document that is not a valid receipt may be an invoice, the report of a power event or a proof.
+  /// A document that is not a valid receipt may be an invoice, evidence, the report of a power event or a proof.
   @Sendable
   private static func checkProof(_ verdict: inout ReceiptVerdict, _ bytes: ArraySlice<UInt8>) {
-    if checkInvoice(&verdict, Array(bytes)) { return }
+    if checkInvoice(&verdict, Array(bytes)) || checkEvidence(&verdict, Array(bytes)) { return }
     if let report = try? NodeJSON.decodeStrictly(ShedReportDocument.self, from: Array(bytes)) {
       verdict.valid = report.isSigned
       (verdict.shed, verdict.error) = verdict.valid ? (report, nil) : (nil, "the node has not signed this report")

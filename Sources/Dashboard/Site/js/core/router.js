@@ -8,6 +8,7 @@ import { refresh, showClass } from "./sync.js";
 export const views = [
   ["market", "Market"], ["orders", "Orders"], ["leases", "Leases"], ["capacity", "Capacity"], ["receipts", "Receipts"],
   ["network", "Network"], ["node", "Node"], ["money", "Money"], ["standing", "Standing"], ["wallet", "Wallet"],
+  ["portfolio", "Portfolio"],
 ];
 
 /** Whether the node has what a view shows. */
@@ -40,6 +41,7 @@ function take() {
   }
   if (state.view === "standing") refresh("standing");
   if (state.view === "wallet") refresh("wallet");
+  if (state.view === "portfolio") refresh("portfolio");
   mark("view");
 }
 

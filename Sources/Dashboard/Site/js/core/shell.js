@@ -13,7 +13,7 @@ import { ticket } from "../ticket/ticket.js";
 
 const THEMES = ["auto", "light", "dark"];
 /** The key of each view, in the order of the navigation. */
-const VIEW_KEYS = [..."1234567890"];
+const VIEW_KEYS = [..."1234567890p"];
 const PHASES = { connecting: "Connecting", live: "Live", lost: "Reconnecting", ended: "Session ended" };
 
 /** The top bar: navigation, the node, and whether the page is up to date. */
@@ -137,7 +137,7 @@ const messages = {
 };
 
 const KEYS = [
-  ["1 – 9, 0", "the views"], ["b", "buy: to the ticket"], ["s", "sell: to the ticket"],
+  ["1 – 9, 0, p", "the views"], ["b", "buy: to the ticket"], ["s", "sell: to the ticket"],
     ["/", "search, where available"],
   ["← →", "on a chart: select a point"], ["Shift ← →", "on the forward curve: choose a window"],
     ["Esc", "back"], ["?", "this list"],

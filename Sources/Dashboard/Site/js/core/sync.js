@@ -22,8 +22,10 @@ const CANDLES = 160;
 /** The shortest time between two fetches of a topic after events, in milliseconds. */
 const PACE = {
   summaries: 2000, book: 2000, index: 3000, candles: 1500, leases: 500, receipts: 1500, peers: 1000, proofs: 1000,
-  standing: 3000, wallet: 2000,
+  standing: 3000, wallet: 2000, portfolio: 2000,
 };
+/** The views whose documents change without an event, and are fetched while they are shown. */
+const POLLED_VIEWS = ["standing", "wallet", "portfolio"];
 /** How often to fetch what changes without an event: passing slots, and the index of each minute. */
 const MINUTE_MS = 60_000;
 
@@ -80,6 +82,9 @@ const fetches = {
   },
   wallet: async () => {
     state.wallet = await get("wallet");
+  },
+  portfolio: async () => {
+    [state.holdings, state.claims] = await Promise.all([get("holdings"), get("claims")]);
   },
   receipts: async () => {
     state.receipts = await get("receipts", { scope: "mine", limit: OWN_TRADES });
@@ -259,8 +264,7 @@ export function start() {
   stream.open();
   setInterval(() => {
     state.book.expire(now());
-    if (state.view === "standing" && state.phase === "live" && !document.hidden) refreshSoon("standing");
-    if (state.view === "wallet" && state.phase === "live" && !document.hidden) refreshSoon("wallet");
+    if (POLLED_VIEWS.includes(state.view) && state.phase === "live" && !document.hidden) refreshSoon(state.view);
     mark("second");
   }, 1000);
   setInterval(() => {

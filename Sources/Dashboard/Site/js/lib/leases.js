@@ -1,14 +1,16 @@
 // Leases in words: how far each has come, how long it lasts, and which GPUs it has.
 
+import { blockText } from "./claims.js";
 import { bytes, plural, shortID } from "./text.js";
 import { HOUR, MINUTE, duration, moment } from "./time.js";
 
 const states = {
   scheduled: "scheduled", preparing: "being prepared", ready: "ready", paused: "paused", ended: "ended", failed: "failed",
+  withheld: "withheld",
 };
 
 /** The states of leases that are not over, the nearest to use first. */
-const OPEN = ["ready", "paused", "preparing", "scheduled"];
+const OPEN = ["ready", "paused", "withheld", "preparing", "scheduled"];
 
 /** Whether a lease can no longer be used. */
 export const isOver = ({ state }) => state === "ended" || state === "failed";
@@ -73,6 +75,7 @@ export function leaseNote(lease, now) {
     lease.out_of_memory_kills && memoryNote(lease),
     lease.reading?.objection && `Not signed: ${lease.reading.objection}`,
     lease.problem && `${isRenter ? "You have reported" : "Its renter reports"}: ${lease.problem}`,
+    lease.stages && `Kept: ${lease.stages.map((stage) => blockText(stage, now)).join("; ") || "nothing"}`,
     lease.extended_by && `Goes on in lease-${lease.extended_by.slice(0, 4)}`,
     isRenter && left > 0 && `/workspace can be fetched for ${duration(left)}`,
   ].filter(Boolean).join(". ");

@@ -1,5 +1,6 @@
 // What a provider's profile and public record say, in words.
 
+import { percent } from "./claims.js";
 import { formatMicros, micros } from "./money.js";
 import { plural } from "./text.js";
 
@@ -47,6 +48,7 @@ export function providerTermsText(terms, currency) {
     EARLY_ENDS[terms.early_end],
     terms.payments.length > 0 && `accepts ${terms.payments.join(", ")}`,
     terms.deposit_chain && `takes deposits on ${terms.deposit_chain}`,
+    terms.resale_fee_basis_points !== undefined && `resells for a fee of ${percent(terms.resale_fee_basis_points)}`,
   ].filter(Boolean).join("; ");
 }
 

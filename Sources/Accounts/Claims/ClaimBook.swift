@@ -1,0 +1,87 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+
+/// The claims of all of a node's accounts, with the indexes that keep an event from looking at more than it concerns.
+///
+/// A document of another node is added once it is on disk. An own one is added when it is signed, so that the next
+/// decision sees it.
+public struct ClaimBook: Sendable {
+  /// For look-up, or to be sorted.
+  public private(set) var files: [ClaimID: ClaimFile] = [:]
+  private var byLease = Multimap<TradeID, ClaimID>()
+  private var byOffer: [OrderID: ClaimID] = [:]
+  private var shareIDs: Set<ClaimID> = []
+  /// The claims in each account, by the other owner's present key.
+  private var byAccount = Multimap<NodeID, ClaimID>()
+  /// The buyer of each of this node's sales, by its offer. A sale can be known before its offer turns out to be a claim's.
+  private var buyers: [OrderID: [TradeID: NodeID]] = [:]
+
+  /// The file of a claim.
+  public subscript(id: ClaimID) -> ClaimFile? { files[id] }
+
+  /// All files, the oldest claim first.
+  public var all: [ClaimFile] { sorted(files.keys) }
+
+  /// The other owners of the accounts that have claims, in any order.
+  var accounts: some Collection<NodeID> { byAccount.keys }
+
+  /// The files of the shares, the oldest first.
+  var shares: [ClaimFile] { sorted(shareIDs) }
+
+  /// The claims on a lease's hours, the oldest first.
+  public func claims(on lease: TradeID) -> [ClaimFile] { sorted(byLease[lease]) }
+
+  /// The claims in the account with a node, the oldest first.
+  func claims(with node: NodeID) -> [ClaimFile] { sorted(byAccount[node]) }
+
+  /// The claim whose hours an offer sells.
+  public func claim(selling offer: OrderID) -> ClaimFile? { byOffer[offer].flatMap { files[$0] } }
+
+  /// The trades that some of this node's offers have made, by ascending ids.
+  func sales(of offers: [OrderID]) -> [(trade: TradeID, buyer: NodeID)] {
+    offers.flatMap { buyers[$0] ?? [:] }.map { (trade: $0.key, buyer: $0.value) }.sorted { $0.trade < $1.trade }
+  }
+
+  private func sorted(_ ids: some Sequence<ClaimID>) -> [ClaimFile] {
+    ids.compactMap { files[$0] }.sorted { ($0.claim.time, $0.id) < ($1.claim.time, $1.id) }
+  }
+
+  /// Adds a document from the account with a node. One about an unknown claim is ignored.
+  mutating func insert(_ document: ClaimRecord, account node: NodeID) {
+    let id = document.claim
+    if case .claim(let signed) = document, files[id] == nil {
+      files[id] = ClaimFile(signed)
+      if let lease = signed.statement.hours?.lease { byLease.set(id, under: lease, isMember: true) }
+      if signed.statement.kind == .share { shareIDs.insert(id) }
+    }
+    guard files[id] != nil else { return }
+    files[id]?.insert(document)
+    byAccount.set(id, under: node, isMember: true)
+    if case .status(let signed) = document {
+      for offer in signed.statement.offers { byOffer[offer] = id }
+    }
+  }
+
+  mutating func noteSale(_ sale: Sale) { buyers[sale.terms.offer, default: [:]][sale.trade] = sale.terms.buyer }
+
+  mutating func rename(_ old: NodeID, to new: NodeID) {
+    for id in byAccount[old] { byAccount.set(id, under: new, isMember: true) }
+    byAccount.removeAll(under: old)
+  }
+
+  /// Forgets what a stranger has proposed or instructed.
+  mutating func forget(_ node: NodeID, keys: Set<NodeID>) {
+    for file in claims(with: node) {
+      files[file.id]?.forgetInstructions(of: keys)
+      guard keys.contains(file.claim.provider) else { continue }
+      files[file.id] = nil
+      shareIDs.remove(file.id)
+      if let lease = file.claim.hours?.lease { byLease.set(file.id, under: lease, isMember: false) }
+      for offer in file.status?.offers ?? [] { byOffer[offer] = nil }
+    }
+    byAccount.removeAll(under: node)
+  }
+}

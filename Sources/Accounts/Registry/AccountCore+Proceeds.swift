@@ -1,0 +1,171 @@
+import Leases
+import Market
+import NodeCrypto
+import Settlement
+
+/// What the last distribution of proceeds was based on, so that the next one looks only at what has changed.
+struct Distribution: Sendable {
+  struct AccountMark: Equatable {
+    let journalVersion: Int
+    let balance: Balance
+    let pendingMicros: Int64
+    let awaitsComparison: Bool
+  }
+
+  struct ClaimMark: Equatable {
+    let offerCount: Int
+    let awaitedParties: [NodeID]
+  }
+
+  var claims: [ClaimID: ClaimMark] = [:]
+  /// Each with the moment at which the next of its leases is over.
+  var accounts: [NodeID: (mark: AccountMark, until: Timestamp)] = [:]
+  var statements: [ClaimID: (fileVersion: Int, month: Month)] = [:]
+}
+
+/// Crediting claims with what buyers have paid.
+extension AccountCore {
+  /// How long after the end of a month its statement is signed.
+  static let statementDelayMilliseconds: Int64 = 3_600_000
+
+  /// Reports sales to the claims that they belong to, and signs the statements that are due.
+  ///
+  /// - Returns: the claims that have new postings, ascending.
+  mutating func distributeProceeds(now: Timestamp, into effects: inout [AccountEffect]) -> [ClaimID] {
+    let marks = claimsInForce(now: now)
+    if marks != registry.distribution.claims { registry.distribution = Distribution(claims: marks) }
+    guard !marks.isEmpty else { return [] }
+    var credited: Set<ClaimID> = []
+    var changed: Set<NodeID> = []
+    for buyer in accounts.keys.sorted() where hasChangedSinceDistribution(buyer, now: now) {
+      for (id, sale) in reportableSales(to: buyer, now: now) {
+        guard let postings = claims[id]?.missingProceeds(of: sale), let claim = claims[id]?.claim else { continue }
+        // An earlier beneficiary may hold postings that this node has lost.
+        let isAwaited = postings.contains { claim.kind == .share && awaitsComparison(with: $0.party) }
+        for posting in postings where !isAwaited {
+          let document = ClaimRecord.posting(posting.signed(by: identity, network: network))
+          if let node = record([document], of: claim, with: posting.party) { changed.insert(node) }
+          credited.insert(id)
+        }
+      }
+    }
+    for id in marks.keys.sorted() { changed.formUnion(signStatements(of: id, now: now)) }
+    for node in changed.sorted() { proceed(node, now: now, into: &effects) }
+    return credited.sorted()
+  }
+
+  /// The claims that can be credited now. A closed one still gets what is paid late.
+  private func claimsInForce(now: Timestamp) -> [ClaimID: Distribution.ClaimMark] {
+    // Until all claims are back, a resale could be taken for the provider's own revenue.
+    let mayShare = !isFeedRecovering && hasAllClaims(now: now)
+    return claims.files.compactMapValues { file in
+      guard provides(file.claim), let status = file.status, status.activatedAt != nil else { return nil }
+      guard file.claim.kind == .share ? mayShare : !status.offers.isEmpty else { return nil }
+      let awaited = file.beneficiaries.filter(awaitsComparison)
+      guard !awaited.contains(file.beneficiary) else { return nil }
+      return Distribution.ClaimMark(offerCount: status.offers.count, awaitedParties: awaited)
+    }
+  }
+
+  private func mark(of buyer: NodeID) -> Distribution.AccountMark {
+    let journal = journal(of: buyer)
+    return Distribution.AccountMark(
+      journalVersion: journal.version, balance: journal.agreed, pendingMicros: pendingClaimMicros(with: buyer).incoming,
+      awaitsComparison: awaitsComparison(with: buyer))
+  }
+
+  private func hasChangedSinceDistribution(_ buyer: NodeID, now: Timestamp) -> Bool {
+    // What is being written may be a payout, or a charge that comes before the leases.
+    guard let account = accounts[buyer], account.record.chargeCount > 0, account.replica.isDurable else { return false }
+    guard let last = registry.distribution.accounts[buyer] else { return true }
+    return now >= last.until || last.mark != mark(of: buyer)
+  }
+
+  /// The sales to a buyer as each claim has to be told of them, in the order in which they end.
+  ///
+  /// A resale is reported at once. Money counts only when a lease is over, and the buyer has paid for it.
+  private mutating func reportableSales(to buyer: NodeID, now: Timestamp) -> [(ClaimID, ReportedSale)] {
+    let journal = journal(of: buyer)
+    let mark = mark(of: buyer)
+    let shares = claims.shares.filter { provides($0.claim) }
+    let sales = journal.charges.values.filter(journal.isSold).compactMap { charge -> (Charge, [ClaimFile])? in
+      let terms = charge.sale.terms
+      let resale = claims.claim(selling: terms.offer).flatMap { provides($0.claim) ? $0 : nil }
+      let files = [resale].compactMap { $0 } + shares.filter { $0.claim.earnings?.overlap(with: terms) ?? 0 > 0 }
+      return files.isEmpty ? nil : (charge, files)
+    }
+    let counted = sales.map { charge, files in
+      (charge.sale.trade, files.flatMap { $0.reports(of: charge.sale) }.map(\.paidMicros).max() ?? 0)
+    }
+    let countedMicros = Dictionary(uniqueKeysWithValues: counted)
+    let paid =
+      mark.awaitsComparison ? countedMicros : journal.paidLeases(countedMicros, pendingMicros: mark.pendingMicros)
+    var reportable: [(ClaimID, ReportedSale)] = []
+    var until = Timestamp.maximum
+    for (charge, files) in sales.sorted(by: { ($0.0.time, $0.0.sale.trade) < ($1.0.time, $1.0.sale.trade) }) {
+      // The last reading follows the end within moments.
+      let overAt = charge.sale.terms.end + policy.rules.readingMilliseconds
+      if now < overAt { until = min(until, overAt) }
+      let reports = files.flatMap { $0.reports(of: charge.sale) }
+      let passedOn =
+        files.filter { $0.claim.kind != .share }.map(\.claim.basisPoints) + reports.map(\.passedOnBasisPoints)
+      let paidMicros = now < overAt ? 0 : paid[charge.sale.trade] ?? 0
+      let sale = ReportedSale(charge, paidMicros: paidMicros, passedOnBasisPoints: passedOn.max() ?? 0)
+      for file in files where registry.distribution.claims[file.id] != nil {
+        let earlier = file.reports(of: charge.sale)
+        let isNews = file.claim.kind != .share && (earlier.isEmpty || charge.record.hasEnd)
+        // After a restore the buyer may have returned less than was reported before.
+        let isBehind = earlier.contains { $0.charge.agreedMicros > charge.agreedMicros || $0.paidMicros > paidMicros }
+        if now >= overAt || isNews, !isBehind { reportable.append((file.id, sale)) }
+      }
+    }
+    registry.distribution.accounts[buyer] = (mark, until)
+    return reportable
+  }
+
+  /// - Returns: the owners whose accounts have changed.
+  private mutating func signStatements(of id: ClaimID, now: Timestamp) -> [NodeID] {
+    guard let file = claims[id], file.claim.kind == .share else { return [] }
+    let time = now - Self.statementDelayMilliseconds
+    let last = registry.distribution.statements[id]
+    guard last?.fileVersion != file.version || last?.month != Month(of: time) else { return [] }
+    registry.distribution.statements[id] = (file.version, Month(of: time))
+    let due = file.missingStatements(before: time).filter { !awaitsComparison(with: $0.party) }
+    return due.compactMap { statement in
+      record([.statement(statement.signed(by: identity, network: network))], of: file.claim, with: statement.party)
+    }
+  }
+}
+
+extension Journal {
+  /// How much the other node has paid of some leases that this node has sold, in micro-units.
+  ///
+  /// Payments settle the oldest leases first, except that money which has been counted for a lease stays with it. So the
+  /// results never add up to more than was paid. A debt that this node has forgiven is not money.
+  ///
+  /// - Parameters:
+  ///   - counted: the leases in question, each with what has been counted for it so far.
+  ///   - pendingMicros: the charges for claims that have not taken effect, which come last.
+  func paidLeases(_ counted: [TradeID: Int64], pendingMicros: Int64) -> [TradeID: Int64] {
+    let sums = agreed
+    var forgiven = max(0, -sums.corrected)
+    var spare = max(0, sums.sold - sums.net - forgiven + pendingMicros - counted.values.sum { $0 })
+    var paid: [TradeID: Int64] = [:]
+    let leases = charges.values.filter(isSold).map {
+      ($0.sale.terms.start, AccountEntry.key(ofCharge: $0.sale.trade), $0)
+    }
+    for (_, _, charge) in leases.sorted(by: { ($0.0, $0.1) < ($1.0, $1.1) }) {
+      let trade = charge.sale.trade
+      var open = max(0, min(cost(of: charge), charge.sale.terms.total.micros) - counted[trade, default: 0])
+      if counted[trade] == nil {
+        let waived = min(open, forgiven)
+        forgiven -= waived
+        open -= waived
+      }
+      let added = min(open, spare)
+      spare -= added
+      paid[trade] = counted[trade].map { $0 + added }
+    }
+    return paid
+  }
+}

@@ -1,0 +1,72 @@
+import Leases
+import Market
+import NodeCrypto
+import Settlement
+
+/// Which hours a claim takes out of its lease, and at which price they are on sale.
+extension ClaimFile {
+  /// The price of foreclosed hours falls in so many steps, each of a twentieth of the opening price.
+  private static let auctionSteps: Int64 = 18
+
+  /// Brings the sales and the withheld hours of a status up to date.
+  func updateHours(in status: inout ClaimStatus, _ facts: ClaimFacts) {
+    guard let hours = claim.hours?.timetable, status.outcome != .refused else { return }
+    status.salesCount = max(status.salesCount, facts.sales.count)
+    for resold in facts.sales where status.returns[resold.sale.trade] == nil {
+      guard let ending = resold.lease?.earlyEnding else { continue }
+      // The hours of a sale that never began return at once, since nothing has changed for their holder yet.
+      let start = resold.sale.terms.start
+      status.returns[resold.sale.trade] = ending.time < start ? start : facts.rules.earliestChange(after: ending.time)
+    }
+    var withheld = soldHours(in: status, facts).union(lockedHours(in: status, facts.rules))
+    // A restored provider may not know every sale, and a lease is forgotten a week after its end.
+    if facts.lease == nil || facts.sales.count < status.salesCount { withheld = withheld.union(status.withheld) }
+    if let ending = facts.lease?.earlyEnding, ending.isAbandoned {
+      // The lease's last reading leaves these hours out, so they stay owed here whatever becomes of them.
+      let owed = status.stage == .closed ? status.withheld : hours
+      withheld = withheld.union(owed.part(from: ending.time))
+    }
+    status.withheld = withheld.intersection(hours)
+    let undelivered = facts.sales.sum { resold in
+      resold.lease?.undeliveredGPUSeconds(until: status.returns[resold.sale.trade] ?? .maximum) ?? 0
+    }
+    status.excusedGPUSeconds = max(status.excusedGPUSeconds, undelivered)
+  }
+
+  /// The hours that buyers hold.
+  func soldHours(in status: ClaimStatus, _ facts: ClaimFacts) -> Timetable {
+    facts.sales.reduce(Timetable()) { $0.adding($1.sale.hours.subtracting(returnedHours(of: $1, in: status))) }
+  }
+
+  /// The hours of a sale that its buyer has lost by an early end. Those that the buyer has resold or pledged stay.
+  func returnedHours(of resold: ClaimFacts.Resold, in status: ClaimStatus) -> Timetable {
+    guard let time = status.returns[resold.sale.trade] else { return Timetable() }
+    return resold.sale.hours.part(from: time).subtracting(resold.committedHours)
+  }
+
+  /// The hours that a pledge keeps from its borrower.
+  private func lockedHours(in status: ClaimStatus, _ rules: LeaseRules) -> Timetable {
+    guard claim.kind == .pledge, let hours = claim.hours?.timetable else { return Timetable() }
+    return hours.part(to: status.closedAt.map(rules.earliestChange) ?? .maximum)
+  }
+
+  /// The hours of a resale that are still its holder's, and that the provider may sell.
+  func consignedHours(in status: ClaimStatus?) -> Timetable {
+    guard claim.kind == .resale, status?.stage != .closed, let hours = claim.hours?.timetable else {
+      return Timetable()
+    }
+    return hours.subtracting(status?.withheld ?? Timetable())
+  }
+
+  /// The price at which its hours are on sale; nil while they are not.
+  ///
+  /// A lender that chose the price could sell to a key of its own for nothing. So foreclosed hours open at the price in
+  /// the pledge, and fall to a tenth of it by the time that half of what was left until their end has passed.
+  public func ask(now: Timestamp) -> Price? {
+    guard let hours = claim.hours, let status else { return nil }
+    if claim.kind == .resale, status.stage == .active { return status.ask ?? hours.ask }
+    guard status.stage == .foreclosed, let since = status.foreclosedAt else { return nil }
+    let steps = Self.auctionSteps.scaled(by: max(0, now - since), over: (claim.end - since) / 2)
+    return Price(micros: max(1, hours.ask.micros.scaled(by: 20 - min(steps, Self.auctionSteps), over: 20)))
+  }
+}

@@ -1,0 +1,197 @@
+import Leases
+import Market
+import NodeCore
+import NodeCrypto
+import Records
+import Settlement
+
+/// What a node does about claims: every node keeps its leases in line with them, and their provider decides them.
+extension LedgerCore {
+  /// For how long after a restore a claim waits for its parties to return what they know.
+  private static let comparisonMilliseconds: Int64 = 86_400_000
+
+  /// Brings some claims up to date.
+  mutating func review(claims ids: [ClaimID], now: Timestamp, into effects: inout [LedgerEffect]) {
+    guard hasStarted else { return }
+    for id in ids {
+      guard let file = accounts.claims[id] else { continue }
+      if accounts.provides(file.claim), !awaitsParties(of: file, now: now) { decide(file, now: now, into: &effects) }
+      guard let lease = file.claim.hours.flatMap({ leases.lease($0.lease) }) else { continue }
+      let encumbrance = encumbrance(of: lease.sale, now: now)
+      if encumbrance != lease.encumbrance { post(.encumbered(lease.sale.trade, encumbrance), now: now, into: &effects) }
+    }
+  }
+
+  /// Reviews the claims that time can change, and credits what buyers have paid.
+  ///
+  /// - Complexity: O(claims + accounts), and O(n log n) in the entries of each account that has changed.
+  mutating func reviewAllClaims(now: Timestamp, into effects: inout [LedgerEffect]) {
+    guard hasStarted, !accounts.claims.files.isEmpty else { return }
+    let recent = accounts.claims.all.filter { $0.isOpen || now < $0.claim.end + rules.fetchMilliseconds }
+    review(claims: recent.map(\.id), now: now, into: &effects)
+    var produced: [AccountEffect] = []
+    let credited = accounts.distributeProceeds(now: now, into: &produced)
+    forward(produced, now: now, into: &effects)
+    review(claims: credited, now: now, into: &effects)
+  }
+
+  /// What the claims on a lease mean for it.
+  func encumbrance(of sale: Sale, now: Timestamp) -> Encumbrance {
+    var encumbrance = Encumbrance()
+    for file in accounts.claims(on: sale) {
+      let isProvider = accounts.provides(file.claim)
+      var status = file.status
+      guard status != nil || !isProvider else { continue }
+      // Offers keep selling while a restored provider signs nothing.
+      if isProvider, var updated = status {
+        file.updateHours(in: &updated, facts(about: file, now: now))
+        status = updated
+      }
+      let claimed = file.claim.hours?.timetable ?? Timetable()
+      encumbrance.withheld = encumbrance.withheld.adding(status?.withheld.intersection(claimed) ?? Timetable())
+      let stop = leases.lease(sale.trade)?.endTime ?? .zero
+      encumbrance.consigned = encumbrance.consigned.adding(file.consignedHours(in: status).part(from: stop))
+    }
+    return encumbrance
+  }
+
+  // MARK: Deciding
+
+  /// Whether this node was restored, and a party may hold a later status than it has.
+  private func awaitsParties(of file: ClaimFile, now: Timestamp) -> Bool {
+    guard let restoreTime = accounts.restoreTime else { return false }
+    // Only a resale's holder knows which offers were placed for it.
+    guard now < restoreTime + Self.comparisonMilliseconds || file.claim.kind == .resale else { return false }
+    return file.status?.registeredAt ?? .zero <= restoreTime && file.parties.contains(where: accounts.awaitsComparison)
+  }
+
+  private mutating func decide(_ file: ClaimFile, now: Timestamp, into effects: inout [LedgerEffect]) {
+    guard let current = file.status ?? firstStatus(of: file, now: now) else { return }
+    register(file.advanced(current, by: facts(about: file, now: now)), now: now, into: &effects)
+  }
+
+  /// Nil while the provider cannot decide yet. Its own shares get their first status when they are granted.
+  private func firstStatus(of file: ClaimFile, now: Timestamp) -> ClaimStatus? {
+    guard file.claim.kind != .share, !accounts.isFeedRecovering else { return nil }
+    // A lender may return a pledge before the borrower has.
+    guard accounts.holds(file, with: file.claim.grantor) else { return nil }
+    return file.firstStatus(refusal: obstacle(to: file.claim, terms: accounts.policy.resale, now: now), now: now)
+  }
+
+  /// Signs a status if it is new, and gives each party what it lacks of the claim's documents.
+  mutating func register(_ next: ClaimStatus, now: Timestamp, into effects: inout [LedgerEffect]) {
+    guard let former = accounts.claims[next.claim] else { return }
+    var file = former
+    if next != file.status {
+      var revised = next
+      revised.revision = (file.status?.revision ?? 0) + 1
+      file.insert(.status(revised.signed(by: accounts.identity, network: accounts.network)))
+    }
+    guard let status = file.signedStatus else { return }
+    let lease = file.claim.hours.flatMap { accounts.journal(of: file.claim.grantor).charges[$0.lease]?.sale.terms }
+    let postings = file.missingPostings(for: status.statement, lease: lease)
+    var shared = [ClaimRecord.claim(file.signedClaim), .status(status)]
+    if status.statement.acceptedAt != nil, let acceptance = file.instruction(.accept, by: [file.claim.beneficiary]) {
+      shared.append(.instruction(acceptance))
+    }
+    var produced: [AccountEffect] = []
+    // A node that was offered a transfer also hears that the offer is gone.
+    for party in Set(former.parties + file.parties).sorted() {
+      let own = postings.filter { $0.party == party }.map {
+        $0.signed(by: accounts.identity, network: accounts.network)
+      }
+      guard let node = accounts.record(shared + own.map(ClaimRecord.posting), of: file.claim, with: party) else {
+        continue
+      }
+      accounts.proceed(node, now: now, into: &produced)
+    }
+    forward(produced, now: now, into: &effects)
+  }
+
+  private func facts(about file: ClaimFile, now: Timestamp) -> ClaimFacts {
+    let claim = file.claim
+    let keys = Set(file.parties + file.beneficiaries + [claim.provider]).map { ($0, accounts.keys(of: $0)) }
+    let keysByParty = Dictionary(uniqueKeysWithValues: keys)
+    var facts = ClaimFacts(time: now, rules: rules, keys: { keysByParty[$0] ?? [$0] })
+    facts.lease = claim.hours.flatMap { leases.lease($0.lease) }
+    facts.sales = accounts.claims.sales(of: file.status?.offers ?? []).compactMap { trade, buyer in
+      guard let sale = accounts.journal(of: buyer).charges[trade]?.sale else { return nil }
+      return ClaimFacts.Resold(
+        sale: sale, lease: leases.lease(trade), committedHours: accounts.committedHours(of: sale))
+    }
+    let charges: [(ClaimPosting.Kind, NodeID)] = [
+      (.hours, claim.grantor), (.price, claim.beneficiary), (.repayment, claim.grantor),
+    ]
+    facts.paidCharges = Set(charges.filter { accounts.hasPaid($0, of: file.id, by: $1) }.map(\.0))
+    facts.isDelisted = accounts.registry.delisted[file.id].map { $0 <= facts.sales.count } ?? false
+    return facts
+  }
+
+  // MARK: Offers
+
+  /// What this node has to offer, or to keep off the market, for the claims whose hours are not over.
+  ///
+  /// - Complexity: O(claims).
+  public func listings(now: Timestamp) -> [ResaleListing] {
+    accounts.claims.all.compactMap { file -> ResaleListing? in
+      guard accounts.provides(file.claim), now < file.claim.end, let status = file.status, status.outcome != .refused,
+        let hours = file.claim.hours, let lease = leases.lease(hours.lease)
+      else { return nil }
+      let facts = facts(about: file, now: now)
+      var listing = ResaleListing(claim: file.id, lease: hours.lease, terms: lease.sale.terms)
+      listing.offers = status.offers
+      listing.committed = slots(of: file.committedHours)
+      listing.sellable = slots(
+        of: facts.sales.reduce(hours.timetable) { $0.adding(file.returnedHours(of: $1, in: status)) })
+      listing.unsold = slots(of: hours.timetable.subtracting(file.soldHours(in: status, facts)))
+      listing.isClosing = status.stage == .closing
+      let isFull = max(status.offers.count, status.salesCount) >= ClaimStatus.maximumListings
+      listing.price = status.salesCount < ClaimStatus.maximumListings ? file.ask(now: now) : nil
+      listing.mayPlace = !isFull && !awaitsParties(of: file, now: now)
+      let isInUse = file.claim.kind == .resale && !lease.record.hasEnd
+      listing.noticeMilliseconds = isInUse ? rules.resaleNoticeMilliseconds : 0
+      return listing
+    }
+  }
+
+  private func slots(of timetable: Timetable) -> [OfferBlock] {
+    timetable.offerBlocks(slotMilliseconds: rules.slotMilliseconds)
+  }
+
+  /// Records an offer that this node has placed for a claim's hours.
+  mutating func noteListed(_ offer: OrderID, for id: ClaimID, now: Timestamp, into effects: inout [LedgerEffect]) {
+    guard var status = accounts.claims[id]?.status, !status.offers.contains(offer) else { return }
+    status.offers.append(offer)
+    accounts.registry.delisted[id] = nil
+    register(status, now: now, into: &effects)
+    review(claims: [id], now: now, into: &effects)
+  }
+}
+
+extension AccountCore {
+  /// Whether this node was restored, and has not compared its account with a node since.
+  func awaitsComparison(with node: NodeID) -> Bool {
+    guard restore != nil else { return false }
+    return accounts[presentKey(of: node)].map { doubt(about: $0) == .notCompared } ?? true
+  }
+
+  /// Whether the account with a party has a claim.
+  fileprivate func holds(_ file: ClaimFile, with party: NodeID) -> Bool {
+    let entry = ClaimEntry(provider: file.claim.provider, party: party, document: .claim(file.signedClaim))
+    return accounts[presentKey(of: party)]?.record[entry.key] != nil
+  }
+
+  /// Whether a charge is on disk, and its party owes nothing. Balances are netted, so nothing less shows that it is paid.
+  fileprivate func hasPaid(_ kind: ClaimPosting.Kind, of claim: ClaimID, by party: NodeID) -> Bool {
+    guard let account = accounts[presentKey(of: party)], !awaitsComparison(with: party) else { return false }
+    let isPosted = account.journal.claimPostings[ClaimPosting.Key(claim: claim, party: party, kind: kind)] != nil
+    // What is still being written may be another charge, or a payout.
+    return isPosted && account.replica.isDurable && account.journal.agreed.net <= 0
+  }
+
+  /// The hours of a lease that claims hold. A claim on which the provider has not decided counts only for its grantor.
+  public func committedHours(of sale: Sale) -> Timetable {
+    let files = claims(on: sale).filter { $0.status != nil || !provides($0.claim) }
+    return files.reduce(Timetable()) { $0.adding($1.committedHours) }
+  }
+}

@@ -1,0 +1,131 @@
+import Market
+
+/// The clauses of a line that grants a claim. They may come in any order, so times are resolved at the end.
+struct ClaimClauses {
+  /// How a line says when the hours or the period end.
+  enum End {
+    case time(TimeExpression)
+    case duration(Int64)
+    case months(Int)
+  }
+
+  var request: ClaimRequest
+  var end: End?
+  var due: TimeExpression?
+  private var start: TimeExpression?
+  private var seen: Set<String> = []
+  private let keywords: [String]
+  private let parser: CommandParser
+
+  init(_ kind: ClaimDocument.Kind, keywords: [String], parser: CommandParser) {
+    request = ClaimRequest(kind)
+    self.keywords = keywords
+    self.parser = parser
+  }
+
+  func has(_ keyword: String) -> Bool { seen.contains(keyword) }
+
+  /// The word that begins the next clause; nil at the end of the line. `4 gpus` is read here, like `gpus 4`.
+  mutating func nextKeyword(_ reader: inout WordReader) throws(CommandError) -> String? {
+    guard let word = reader.upcoming else { return nil }
+    if keywords.contains("gpus"), word.isDigits {
+      request.gpus = try reader.number("number of GPUs", in: 1...Int64(Int32.max))
+      _ = try reader.expect("gpus", "gpu")
+      guard seen.insert("gpus").inserted else { throw reader.failure(.repeated("gpus")) }
+      return try nextKeyword(&reader)
+    }
+    _ = reader.accept(word)
+    guard keywords.contains(word) else { throw reader.failure(.unknownWord(word, allowed: keywords)) }
+    guard seen.insert(word).inserted else { throw reader.failure(.repeated(word)) }
+    return word
+  }
+
+  /// Reads the value of `gpus` or `from`.
+  mutating func readHours(_ keyword: String, _ reader: inout WordReader) throws(CommandError) {
+    if keyword == "gpus" {
+      request.gpus = try reader.number("number of GPUs", in: 1...Int64(Int32.max))
+    } else {
+      start = try time(&reader)
+    }
+  }
+
+  /// Reads a moment. A date alone means the start of that day.
+  func time(_ reader: inout WordReader) throws(CommandError) -> TimeExpression {
+    let before = reader
+    do {
+      return try reader.time(in: parser.calendar)
+    } catch {
+      reader = before
+      guard let word = reader.upcoming, let day = TimeExpression(word + " 00:00", calendar: parser.calendar) else {
+        throw error
+      }
+      _ = reader.accept(word)
+      return day
+    }
+  }
+
+  /// Reads the length of a period, which may be in months or years.
+  func period(_ reader: inout WordReader) throws(CommandError) -> End {
+    var ahead = reader
+    if let count = try? ahead.number("duration", in: 1...120),
+      let unit = try? ahead.expect("month", "months", "year", "years")
+    {
+      reader = ahead
+      return .months(Int(count) * (unit.hasPrefix("year") ? 12 : 1))
+    }
+    return .duration(try reader.duration())
+  }
+
+  func require(_ keyword: String, as part: String, _ reader: WordReader, in command: any CommandDeclaration)
+    throws(CommandError)
+  {
+    guard has(keyword) else { throw reader.failure(lacking: "\(part) (\(keyword))", in: command) }
+  }
+
+  /// The request with its times.
+  func resolved(_ reader: WordReader) throws(CommandError) -> ClaimRequest {
+    let now = parser.now
+    func moment(_ time: TimeExpression, after reference: Timestamp) throws(CommandError) -> Timestamp {
+      guard let moment = time.resolve(now: now, after: reference, calendar: parser.calendar) else {
+        throw reader.failure(.notAllowed(name: "time", value: "too far away", allowed: TimeExpression.allowed))
+      }
+      return moment
+    }
+    var request = request
+    if let due { request.dueMs = try moment(due, after: now).milliseconds }
+    if let start { request.startMs = try moment(start, after: now).milliseconds }
+    let first = request.startMs.map(Timestamp.init(milliseconds:)) ?? now
+    switch end {
+    case .time(let time): request.endMs = try moment(time, after: first).milliseconds
+    case .duration(let milliseconds):
+      guard request.kind == .share || start != nil else { throw reader.failure(.alone("for", with: "from TIME")) }
+      request.endMs = try moment(.fromNow(milliseconds: milliseconds), after: now) - now + first.milliseconds
+    case .months(let count): request.endMs = Self.adding(months: count, to: first).milliseconds
+    case nil: break
+    }
+    return request
+  }
+
+  /// The same day and time in UTC some months later, or the last day of a month that is too short for that.
+  private static func adding(months: Int, to time: Timestamp) -> Timestamp {
+    let day: Int64 = 86_400_000
+    let month = Month(of: time)
+    let index = month.year * 12 + month.number - 1 + months
+    guard let later = Month(year: index / 12, number: index % 12 + 1)?.times else { return .maximum }
+    let offset = time - month.times.lowerBound
+    return min(later.lowerBound + offset, later.upperBound - day + offset % day)
+  }
+}
+
+extension WordReader {
+  /// Reads a percentage such as `2.5%`, in hundredths of a percent.
+  mutating func percentage(_ name: String, in allowed: ClosedRange<Int64>) throws(CommandError) -> Int64 {
+    let word = try next("the \(name) in percent")
+    let hasSign = word.hasSuffix("%") || accept("%")
+    guard hasSign, let basisPoints = Decimal.basisPoints(percent: word), allowed.contains(basisPoints) else {
+      let range = [allowed.lowerBound, allowed.upperBound].map(Decimal.percent).joined(separator: " to ")
+      throw failure(.notAllowed(name: name, value: word, allowed: "\(range), with the percent sign"))
+    }
+    return basisPoints
+  }
+}

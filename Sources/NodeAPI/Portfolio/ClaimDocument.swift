@@ -1,0 +1,181 @@
+/// A resale, a revenue share or a pledge: the element of `GET /v1/claims`.
+public struct ClaimDocument: Codable, Hashable, Sendable {
+  /// What kind of claim it is.
+  public enum Kind: String, Codable, CaseIterable, Sendable {
+    case resale, share, pledge
+  }
+
+  /// This node's part in it.
+  public enum Role: String, Codable, CaseIterable, Sendable {
+    case grantor, beneficiary, provider
+    case formerBeneficiary = "former_beneficiary"
+  }
+
+  /// How far it has come. It is `pending` until the provider has answered.
+  public enum State: String, Codable, CaseIterable, Sendable {
+    case pending, unsecured, offered, accepted, active, foreclosed, closing, closed
+  }
+
+  /// Why it is closing or closed.
+  public enum Outcome: String, Codable, CaseIterable, Sendable {
+    case refused, declined, withdrawn, expired, repaid, completed
+  }
+
+  /// What a party can do about it.
+  public enum Action: String, Codable, CaseIterable, Sendable {
+    case accept, decline, withdraw, reprice, repay, foreclose, transfer
+  }
+
+  /// The claim's id.
+  public var id: String
+  /// What kind of claim it is.
+  public var kind: Kind
+  /// This node's part in it.
+  public var role = Role.grantor
+  /// How far it has come.
+  public var state = State.pending
+  /// Why it is closing or closed.
+  public var outcome: Outcome?
+  /// What the provider says about the outcome.
+  public var note: String?
+  /// The node that delivers the hours and keeps the accounts.
+  public var provider: String
+  /// The seller of a resale, the borrower of a pledge, or the provider of a share.
+  public var grantor: String
+  /// The node that receives the proceeds now.
+  public var beneficiary: String
+  /// The node that has been offered the share and has not answered.
+  public var transferee: String?
+  /// When it was granted.
+  public var createdMs: Int64 = 0
+  /// When it expires unless it is in force by then.
+  public var deadlineMs: Int64?
+  /// The class of its GPUs; nil for a share of all classes.
+  public var gpuClass: String?
+  /// The start of its hours or its period.
+  public var startMs: Int64 = 0
+  /// Their end.
+  public var endMs: Int64 = 0
+  /// The part of the proceeds, in hundredths of a percent.
+  public var basisPoints: Int64 = 0
+  /// The price of a share, or the loan of a pledge.
+  public var priceMicros: Int64 = 0
+  /// The cap of a share, or the debt of a pledge.
+  public var capMicros: Int64?
+  /// What is left of that.
+  public var outstandingMicros: Int64?
+  /// The proceeds that this node has been credited; for the provider, those that it has credited.
+  public var proceedsMicros: Int64 = 0
+  /// Of a resale or a pledge: its hours.
+  public var hours: ClaimHoursDocument?
+  /// Of a pledge: when the debt is due.
+  public var dueMs: Int64?
+  /// Of a pledge: the ratio of value to debt below which both parties are warned, in hundredths of a percent.
+  public var warningBasisPoints: Int64?
+  /// Of a share: the most that the provider's other shares take of the same earnings, in hundredths of a percent.
+  public var promisedBasisPoints: Int64?
+  /// What this node still has to pay the provider before the claim can advance.
+  public var payableMicros: Int64?
+  /// What this node can do about it now.
+  public var actions: [Action] = []
+  /// What needs attention, a sentence each.
+  public var warnings: [String] = []
+  /// In `GET /v1/claims/{id}`: the sales that were reported, the earliest first.
+  public var sales: [ClaimSaleDocument]?
+  /// In `GET /v1/claims/{id}`: the monthly statements of a share.
+  public var statements: [ShareStatementDocument]?
+
+  /// A claim between these nodes.
+  public init(id: String, kind: Kind, provider: String, grantor: String, beneficiary: String) {
+    self.id = id
+    self.kind = kind
+    self.provider = provider
+    self.grantor = grantor
+    self.beneficiary = beneficiary
+  }
+}
+
+/// So many GPUs between two moments.
+public struct GPUBlockDocument: Codable, Hashable, Sendable {
+  /// The number of GPUs.
+  public var gpus: Int64
+  /// The first moment.
+  public var startMs: Int64
+  /// The moment after the last one.
+  public var endMs: Int64
+
+  /// A block.
+  public init(gpus: Int64, startMs: Int64, endMs: Int64) {
+    self.gpus = gpus
+    self.startMs = startMs
+    self.endMs = endMs
+  }
+}
+
+/// The hours of a resale or a pledge.
+public struct ClaimHoursDocument: Codable, Hashable, Sendable {
+  /// The lease that they belong to.
+  public var lease: String
+  /// The GPUs at each time.
+  public var blocks: [GPUBlockDocument]
+  /// All of them.
+  public var gpuSeconds: Int64 = 0
+  /// Those that are sold.
+  public var soldGpuSeconds: Int64 = 0
+  /// The price per GPU-hour at which they are on sale, or at which a foreclosure would open.
+  public var askMicros: Int64 = 0
+  /// The provider's offers for them that are in this node's book.
+  public var offers: [String] = []
+  /// What the sold hours will still bring if their buyers pay, after the fee.
+  public var expectedMicros: Int64 = 0
+  /// What the grantor has been charged for the hours that have left its lease; nil for a lender.
+  public var chargedMicros: Int64?
+  /// Of an open pledge: what the hours are worth by the book, after the fee; nil when the book has no price for them.
+  public var valueMicros: Int64?
+
+  /// Hours of a lease.
+  public init(lease: String, blocks: [GPUBlockDocument]) {
+    self.lease = lease
+    self.blocks = blocks
+  }
+}
+
+/// A sale whose proceeds belong to a claim.
+public struct ClaimSaleDocument: Codable, Hashable, Sendable {
+  /// The trade's id.
+  public var trade: String
+  /// What was sold.
+  public var block: GPUBlockDocument
+  /// Its price per GPU-hour.
+  public var priceMicros: Int64
+  /// What the provider says that the buyer has paid.
+  public var paidMicros: Int64
+  /// What was credited for it.
+  public var proceedsMicros: Int64
+
+  /// A sale.
+  public init(trade: String, block: GPUBlockDocument, priceMicros: Int64, paidMicros: Int64, proceedsMicros: Int64) {
+    self.trade = trade
+    self.block = block
+    self.priceMicros = priceMicros
+    self.paidMicros = paidMicros
+    self.proceedsMicros = proceedsMicros
+  }
+}
+
+/// What a provider has stated for one month of a share.
+public struct ShareStatementDocument: Codable, Hashable, Sendable {
+  /// The month in UTC, such as `2026-12`.
+  public var month: String
+  /// How many leases ended in it.
+  public var sales: Int
+  /// The share's proceeds from them.
+  public var proceedsMicros: Int64
+
+  /// A statement.
+  public init(month: String, sales: Int, proceedsMicros: Int64) {
+    self.month = month
+    self.sales = sales
+    self.proceedsMicros = proceedsMicros
+  }
+}

@@ -1,0 +1,259 @@
+import Market
+
+/// Holdings and claims.
+extension DocumentText {
+  /// How many sales `claim` lists. `--json` has all of them.
+  private static let shownSales = 10
+
+  /// What `holdings` shows.
+  public func portfolio(_ portfolio: PortfolioDocument) -> String {
+    guard !portfolio.holdings.isEmpty || !portfolio.claims.isEmpty else {
+      return
+        "You hold no hours, shares or pledges. A lease that you rent appears here, and resell puts it back on sale."
+    }
+    let parts = [
+      portfolio.holdings.isEmpty ? nil : holdings(portfolio.holdings),
+      portfolio.claims.isEmpty ? nil : claims(portfolio.claims),
+    ]
+    return parts.compactMap { $0 }.joined(separator: "\n\n")
+  }
+
+  private func holdings(_ holdings: [HoldingDocument]) -> String {
+    let figures = ["HOURS", "COST", "BIDS PAY", "VALUE", "GAIN"].map { TextTable.Column($0, .decimal) }
+    var table = TextTable(
+      [.init("LEASE"), .init("CLASS"), .init("FROM")] + figures + [.init("DETAILS")], spare: ["FROM", "CLASS"])
+    for holding in holdings {
+      var cells: [TextTable.Cell] = [
+        .init(Self.short(holding.lease), .cyan), .init(holding.gpuClass),
+        .init(time.short(milliseconds: holding.block.startMs)), .init(gpuHours(holding.heldGpuSeconds)),
+      ]
+      cells += [cell(holding.costMicros), cell(holding.bidMicros), holding.valueMicros.map { cell($0) } ?? "no price"]
+      cells += [holding.gainMicros.map { cell($0, $0 < 0 ? .red : .green) } ?? "", .init(details(of: holding))]
+      table.append(cells)
+    }
+    let legend =
+      "In GPU-hours and \(currency), after the provider's fee. VALUE counts the hours that no bid\n"
+      + "takes at the lowest price at which others offer them."
+    let lines = legend.split(separator: "\n").map { style(String($0), .dim) }
+    return ([table.render(colours: colours, width: width)] + lines).joined(separator: "\n")
+  }
+
+  private func details(of holding: HoldingDocument) -> String {
+    let result = holding.soldGainMicros < 0 ? "loss" : "gain"
+    let parts: [String?] = [
+      holding.onSaleGpuSeconds > 0 ? "\(gpuHours(holding.onSaleGpuSeconds)) on sale" : nil,
+      holding.pledgedGpuSeconds > 0 ? "\(gpuHours(holding.pledgedGpuSeconds)) pledged" : nil,
+      holding.soldGpuSeconds > 0
+        ? "\(gpuHours(holding.soldGpuSeconds)) sold at a \(result) of \(money(abs(holding.soldGainMicros)))" : nil,
+      holding.feeBasisPoints == nil ? "its provider does not resell" : nil,
+    ]
+    return parts.compactMap { $0 }.joined(separator: "; ")
+  }
+
+  private func claims(_ claims: [ClaimDocument]) -> String {
+    var table = TextTable([
+      .init("CLAIM"), .init("KIND"), .init("STATE"), .init("YOU"), .init("PROCEEDS", .decimal), .init("DETAILS"),
+    ])
+    for claim in claims.reversed() {
+      table.append([
+        .init(Self.short(claim.id), .cyan), .init(claim.kind.rawValue), .init(claim.stateText, claim.stateStyle),
+        .init(claim.roleText), cell(claim.proceedsMicros), .init(terms(of: claim)),
+      ])
+    }
+    let notes = claims.reversed().flatMap { claim in
+      let step = claim.needsAnswer ? nextStep(of: claim) : nil
+      return (claim.warnings + [step].compactMap { $0 }).map { style("\(Self.short(claim.id)): \($0)", .yellow) }
+    }
+    return ([table.render(colours: colours, width: width)] + notes).joined(separator: "\n")
+  }
+
+  /// What was agreed, in one line.
+  public func terms(of claim: ClaimDocument) -> String {
+    guard let hours = claim.hours else {
+      var text = "\(Decimal.percent(basisPoints: claim.basisPoints)) of \(Self.short(claim.provider))'s "
+      text += "\(claim.gpuClass.map { "\($0) " } ?? "")earnings until \(time.short(milliseconds: claim.endMs))"
+      text += claim.capMicros.map { ", up to \(money($0))" } ?? ""
+      return text + (claim.priceMicros > 0 ? ", for \(money(claim.priceMicros))" : "")
+    }
+    let what = "\(gpuHours(hours.gpuSeconds)) GPU-hours of lease \(Self.short(hours.lease))"
+    guard let due = claim.dueMs else {
+      return "\(what) at \(Decimal.format(micros: hours.askMicros)), \(gpuHours(hours.soldGpuSeconds)) sold"
+    }
+    return
+      "\(money(claim.priceMicros)) against \(what), \(money(claim.capMicros ?? 0)) due \(time.short(milliseconds: due))"
+  }
+
+  /// What is new of a claim, in one line.
+  public func claimNotice(_ claim: ClaimDocument) -> String {
+    let step = claim.needsAnswer ? nextStep(of: claim) : nil
+    let sentences = [terms(of: claim) + "."] + claim.warnings + [step].compactMap { $0 }
+    return "\(heading(of: claim)): \(TerminalText.clean(sentences.joined(separator: " ")))"
+  }
+
+  /// One claim.
+  public func claim(_ claim: ClaimDocument) -> String {
+    var lines = [heading(of: claim) + (claim.note.map { ": \(TerminalText.clean($0))" } ?? ""), facts(of: claim)]
+    if let sales = claim.sales, !sales.isEmpty { lines += ["", self.sales(sales)] }
+    lines += (claim.statements ?? []).map {
+      "Statement for \($0.month): \(Self.count($0.sales, "sale")), \(money($0.proceedsMicros))."
+    }
+    lines += claim.warnings.map { style($0, .yellow) } + [nextStep(of: claim)].compactMap { $0.map(TerminalText.clean) }
+    return lines.joined(separator: "\n")
+  }
+
+  /// A claim's terms and figures, a row each.
+  public func facts(of claim: ClaimDocument) -> String {
+    var table = TextTable([.init(""), .init("")])
+    for (name, value) in claim.hours.map({ rows(of: claim, hours: $0) }) ?? rows(ofShare: claim) {
+      if let value { table.append([.init(name, .dim), .init(value)]) }
+    }
+    return table.render(colours: colours, width: width)
+  }
+
+  private func heading(of claim: ClaimDocument) -> String {
+    "\(claim.kind.rawValue) \(style(Self.short(claim.id), .cyan)) \(style(claim.stateText, claim.stateStyle))"
+  }
+
+  /// Some GPUs and their time, such as `2 GPUs, 14:00 to 18:00`.
+  func block(_ block: GPUBlockDocument) -> String {
+    "\(Self.count(block.gpus, "GPU")), \(time.short(milliseconds: block.startMs)) to \(time.short(milliseconds: block.endMs))"
+  }
+
+  private func rows(of claim: ClaimDocument, hours: ClaimHoursDocument) -> [(String, String?)] {
+    let isPledge = claim.kind == .pledge
+    var rows: [(String, String?)] = [
+      ("lease", "\(Self.short(hours.lease)), \(claim.gpuClass ?? ""), from \(Self.short(claim.provider))"),
+      (isPledge ? "borrower" : "seller", claim.role == .grantor ? nil : Self.short(claim.grantor)),
+      ("lender", isPledge && claim.role != .beneficiary ? Self.short(claim.beneficiary) : nil),
+    ]
+    rows += hours.blocks.map { ("hours", block($0)) }
+    if let due = claim.dueMs {
+      rows.append(("loan", money(claim.priceMicros)))
+      rows.append(("debt", "\(money(claim.outstandingMicros ?? 0)), due \(time.short(milliseconds: due))"))
+      let ratio = Decimal.percent(basisPoints: claim.warningBasisPoints ?? 0)
+      let value = hours.valueMicros.map(money) ?? "the book has no price for these hours"
+      rows.append(("value", claim.state == .closed ? nil : "\(value); a warning comes below \(ratio) of the debt"))
+    }
+    let fee = Decimal.percent(basisPoints: 10_000 - claim.basisPoints)
+    let isSelling = !isPledge || claim.state == .foreclosed
+    return rows + [
+      (isSelling ? "price" : "sale opens at", "\(price(hours.askMicros)); the provider keeps \(fee)"),
+      (
+        "sold",
+        hours.soldGpuSeconds > 0 ? "\(gpuHours(hours.soldGpuSeconds)) of \(gpuHours(hours.gpuSeconds)) GPU-hours" : nil
+      ),
+      ("charged", hours.chargedMicros.flatMap { $0 > 0 ? "\(money($0)) for the hours, at the lease's price" : nil }),
+      ("proceeds", claim.proceedsMicros > 0 ? money(claim.proceedsMicros) : nil),
+      (
+        "expected", hours.expectedMicros > 0 ? "\(money(hours.expectedMicros)), once the leases are over and paid" : nil
+      ),
+    ]
+  }
+
+  private func rows(ofShare claim: ClaimDocument) -> [(String, String?)] {
+    let earnings = claim.gpuClass.map { "its \($0) GPUs earn" } ?? "all its GPUs earn"
+    return [
+      ("provider", Self.short(claim.provider)), ("holder", Self.short(claim.beneficiary)),
+      ("offered to", claim.transferee.map(Self.short)),
+      ("share", "\(Decimal.percent(basisPoints: claim.basisPoints)) of what \(earnings)"),
+      ("period", "\(time.short(milliseconds: claim.startMs)) to \(time.short(milliseconds: claim.endMs))"),
+      ("cap", claim.capMicros.map { "\(money($0)), of which \(money(claim.outstandingMicros ?? 0)) are left" }),
+      ("price", claim.priceMicros > 0 ? money(claim.priceMicros) : nil),
+      ("others hold", claim.promisedBasisPoints.map { "\(Decimal.percent(basisPoints: $0)), as the provider says" }),
+      ("proceeds", claim.proceedsMicros > 0 ? money(claim.proceedsMicros) : nil),
+    ]
+  }
+
+  private func sales(_ sales: [ClaimSaleDocument]) -> String {
+    let figures = ["PRICE", "PAID", "PROCEEDS"].map { TextTable.Column($0, .decimal) }
+    var table = TextTable([.init("SALE"), .init("GPUS", .right), .init("FROM"), .init("TO")] + figures, spare: ["TO"])
+    if sales.count > Self.shownSales {
+      table.appendRule("\(Self.count(sales.count - Self.shownSales, "earlier sale"))")
+    }
+    for sale in sales.suffix(Self.shownSales) {
+      table.append([
+        .init(Self.short(sale.trade), .cyan), .init(sale.block.gpus),
+        .init(time.short(milliseconds: sale.block.startMs)),
+        .init(time.short(milliseconds: sale.block.endMs)), cell(sale.priceMicros), cell(sale.paidMicros),
+        cell(sale.proceedsMicros),
+      ])
+    }
+    return table.render(colours: colours, width: width)
+  }
+
+  /// What a claim waits for, or what the owner can do about it.
+  private func nextStep(of claim: ClaimDocument) -> String? {
+    let command = "claim \(Self.short(claim.id))"
+    let deadline = claim.deadlineMs.map { " by \(time.short(milliseconds: $0))" } ?? ""
+    if let payable = claim.payableMicros {
+      return "It waits for \(money(payable)) from you\(deadline). A funded wallet pays that by itself; "
+        + "otherwise: pay \(Self.short(claim.provider))"
+    }
+    if claim.actions.contains(.accept) { return "Answer\(deadline): \(command) accept, or \(command) decline" }
+    if claim.actions.contains(.foreclose) { return "To have the hours sold: \(command) foreclose" }
+    if claim.actions.contains(.repay) { return "To free the hours: \(command) repay" }
+    switch claim.state {
+    case .pending: return "The provider has not answered yet. Keep your node running until it has."
+    case .unsecured: return "It waits until the hours are paid for."
+    case .offered: return "It waits for \(Self.short(claim.beneficiary)) to accept\(deadline)."
+    case .accepted: return "It waits for \(Self.short(claim.beneficiary)) to pay\(deadline)."
+    case .active where claim.actions.contains(.reprice):
+      return "To change it: \(command) reprice PRICE, or \(command) withdraw"
+    case .active, .foreclosed, .closing, .closed: return nil
+    }
+  }
+}
+
+extension ClaimDocument {
+  /// The state as people say it.
+  public var stateText: String {
+    switch state {
+    case .closed: outcome?.rawValue ?? state.rawValue
+    case .active where kind == .resale: hours?.offers.isEmpty == false ? "on sale" : isSoldOut ? "sold" : "not listed"
+    default: state.rawValue
+    }
+  }
+
+  /// Whether it cannot advance without the owner.
+  public var needsAnswer: Bool { payableMicros != nil || actions.contains(.accept) || actions.contains(.foreclose) }
+
+  private var isSoldOut: Bool { hours.map { $0.soldGpuSeconds > 0 } ?? false }
+
+  fileprivate var stateStyle: TextStyle { state == .active ? .green : state == .closed ? .dim : .yellow }
+
+  fileprivate var roleText: String {
+    switch (role, kind) {
+    case (.provider, _), (.grantor, .share): "provider"
+    case (.grantor, .resale), (_, .resale): "seller"
+    case (.grantor, .pledge): "borrower"
+    case (_, .pledge): "lender"
+    case (.beneficiary, .share): "holder"
+    case (.formerBeneficiary, .share): "former holder"
+    }
+  }
+}
+
+/// Decides when a claim is news to a person: when its state, its sales or its warnings have changed.
+public struct ClaimNotices: Sendable {
+  private struct Told: Equatable, Sendable {
+    let state: ClaimDocument.State
+    let parties: [String?]
+    let soldGpuSeconds: Int64?
+    let warningCount: Int
+  }
+
+  private var told: [String: Told] = [:]
+
+  /// What `claims` show is already known.
+  public init(after claims: [ClaimDocument]) {
+    for claim in claims { _ = isNews(claim) }
+  }
+
+  /// Whether a claim has changed in a way that was not told yet.
+  public mutating func isNews(_ claim: ClaimDocument) -> Bool {
+    let now = Told(
+      state: claim.state, parties: [claim.beneficiary, claim.transferee], soldGpuSeconds: claim.hours?.soldGpuSeconds,
+      warningCount: claim.warnings.count)
+    return told.updateValue(now, forKey: claim.id) != now && claim.state != .pending
+  }
+}

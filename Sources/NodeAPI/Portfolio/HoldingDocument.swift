@@ -1,0 +1,55 @@
+/// A rented lease as an asset: the element of `GET /v1/holdings`.
+public struct HoldingDocument: Codable, Hashable, Sendable {
+  /// The lease's id.
+  public var lease: String
+  /// Its provider.
+  public var provider: String
+  /// The class of its GPUs.
+  public var gpuClass: String
+  /// What was bought.
+  public var block: GPUBlockDocument
+  /// The lease's price per GPU-hour.
+  public var priceMicros: Int64 = 0
+  /// What the provider keeps of a resale, in hundredths of a percent; nil when it does not resell.
+  public var feeBasisPoints: Int64?
+  /// The GPU time that is still ahead and is not sold, including what is on sale or pledged.
+  public var heldGpuSeconds: Int64 = 0
+  /// The part of that which is on sale.
+  public var onSaleGpuSeconds: Int64 = 0
+  /// The part of that which is pledged.
+  public var pledgedGpuSeconds: Int64 = 0
+  /// What the held time has cost.
+  public var costMicros: Int64 = 0
+  /// What the bids in the book would pay for it now, after the fee.
+  public var bidMicros: Int64 = 0
+  /// That, and the rest at the lowest price at which others offer such hours; nil when the book has no price for them.
+  public var valueMicros: Int64?
+  /// The value less the cost.
+  public var gainMicros: Int64?
+  /// The GPU time that is sold.
+  public var soldGpuSeconds: Int64 = 0
+  /// What its sales have brought or will bring, after the fee, less what it has cost.
+  public var soldGainMicros: Int64 = 0
+
+  /// A lease of which nothing is held.
+  public init(lease: String, provider: String, gpuClass: String, block: GPUBlockDocument) {
+    self.lease = lease
+    self.provider = provider
+    self.gpuClass = gpuClass
+    self.block = block
+  }
+}
+
+/// What `holdings` shows.
+public struct PortfolioDocument: Codable, Hashable, Sendable {
+  /// The rented leases.
+  public var holdings: [HoldingDocument]
+  /// The claims.
+  public var claims: [ClaimDocument]
+
+  /// A portfolio.
+  public init(holdings: [HoldingDocument], claims: [ClaimDocument]) {
+    self.holdings = holdings
+    self.claims = claims
+  }
+}

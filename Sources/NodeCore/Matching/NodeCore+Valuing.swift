@@ -1,0 +1,85 @@
+import Market
+import NodeCrypto
+import OrderBook
+
+/// What the book says that some hours are worth.
+public struct Valuation: Equatable, Sendable {
+  /// What the bids in the book would pay, in micro-units.
+  public private(set) var bidMicros: Int64 = 0
+  /// That, and the other hours at the lowest price at which they are offered; nil without any bid or offer for them.
+  public private(set) var micros: Int64?
+
+  fileprivate mutating func add(_ amount: Amount?, isBid: Bool) {
+    let added = Int128(amount?.micros ?? 0)
+    micros = Int64(clamping: Int128(micros ?? 0) + added)
+    if isBid { bidMicros = Int64(clamping: Int128(bidMicros) + added) }
+  }
+}
+
+extension NodeCore {
+  /// How many bids are matched, and how many offers are looked at, for one valuation.
+  private static let valuationOrders = 64
+
+  /// What a provider's hours would fetch if it offered them now. Places nothing.
+  ///
+  /// - Parameters:
+  ///   - ownOffers: the offers of these very hours, which say nothing about their value.
+  ///   - holder: the node whose bids do not count.
+  public func valuation(
+    of hours: [OfferBlock], gpuClass: GPUClassIndex, provider: NodeID, ownOffers: [OrderID], holder: NodeID,
+    now: Timestamp
+  ) -> Valuation {
+    let first = genesis.slot(startingFrom: now)
+    var left = StepCalendar(hours)
+    var valuation = Valuation()
+    guard let end = hours.map(\.slots.end).max(), first < end else { return valuation }
+    let slots = SlotRange(start: first, end: end)
+    func blocks() -> [OfferBlock] {
+      OfferBlock.covering([left], in: slots, minimumGPUs: 1, minimumSlots: 1, lotGPUs: 1)
+    }
+    let stale = staleOwners(now: now)
+    let attributes = self.attributes(ofOffersBy: provider, gpuClass: gpuClass)
+    var used: Set<OrderID> = []
+    for _ in 0..<Self.valuationOrders {
+      let matching = context(at: now, staleOwners: stale.union([holder]), excluding: used)
+      let matches = blocks().compactMap { block in
+        book.match(trialOffer(of: block, gpuClass, provider, attributes, now: now), context: matching)
+      }
+      guard let best = matches.max(by: { $0.price < $1.price }) else { break }
+      used.insert(best.bid)
+      guard isOpen(best.bid, at: now) else { continue }
+      left.add(-Int64(best.gpus), best.slots)
+      valuation.add(genesis.total(best.price, gpus: best.gpus, slots: best.slots.count), isBid: true)
+    }
+    let offers = book.ladder(gpuClass: gpuClass, side: .offer, limit: Self.valuationOrders).filter {
+      $0.order.body.expiry > now && !ownOffers.contains($0.id) && !stale.contains($0.owner)
+    }
+    for block in blocks() {
+      guard let cheapest = offers.first(where: { $0.order.body.window.common(with: block.slots) != nil }) else {
+        continue
+      }
+      valuation.add(
+        genesis.total(cheapest.price, gpus: Int32(clamping: block.gpus), slots: block.slots.count), isBid: false)
+    }
+    return valuation
+  }
+
+  private func attributes(ofOffersBy provider: NodeID, gpuClass: GPUClassIndex) -> Attributes {
+    for state in book.orders(ownedBy: provider) {
+      if case .offer(let offer) = state.order.body, offer.gpuClass == gpuClass { return offer.attributes }
+    }
+    return Attributes()
+  }
+
+  private func trialOffer(
+    of block: OfferBlock, _ gpuClass: GPUClassIndex, _ provider: NodeID, _ attributes: Attributes, now: Timestamp
+  ) -> Order {
+    let head = gossip.feeds.head(of: provider)
+    let position = OperationPosition(author: provider, time: max(now, book.time), sequence: head.sequence + 1, index: 0)
+    let offer = Offer(
+      gpuClass: gpuClass, gpus: Int32(clamping: block.gpus), window: block.slots,
+      price: Price(micros: genesis.limits.priceTickMicros), attributes: attributes,
+      expiry: genesis.start(of: block.slots.end))
+    return Order(id: position.orderID(network: genesis.networkID), priority: position.priority, body: .offer(offer))
+  }
+}

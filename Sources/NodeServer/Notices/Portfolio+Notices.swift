@@ -1,0 +1,98 @@
+import Accounts
+import Leases
+import Market
+import NodeAPI
+import NodeCrypto
+import Settlement
+
+/// What the owner is told about claims.
+extension Portfolio {
+  /// The events and the problems of all recent claims.
+  func findings(now: Timestamp) async -> LeaseRuntime.Findings {
+    var findings = LeaseRuntime.Findings()
+    let views = await views()
+    guard !views.isEmpty else { return findings }
+    let (payouts, changes, currency) = await ledger.onQueue { [ledger] in
+      let accounts = ledger.core.accounts
+      return (
+        accounts.payoutsByHand, ledger.core.leases.leases.compactMap { $0.stageNotice(now: now) }, accounts.currency
+      )
+    }
+    findings.events = changes
+    for view in views {
+      let claim = view.document
+      if claim.role != .provider { findings.events += view.events(claim, currency: currency) }
+      guard !claim.warnings.isEmpty, claim.state != .pending else { continue }
+      let message = "\(claim.title): \(claim.warnings.joined(separator: " ")) \(claim.hint)"
+      var notice = Notice(.claimWarning, subject: claim.id, message)
+      notice.revision = "\(claim.warnings.count) \(view.findings.count)"
+      findings.problems.append(notice)
+    }
+    findings.problems += payouts.map { node, micros in
+      let message =
+        "You owe \(node.short()) \(Decimal.format(micros: micros)) \(currency) from claims, and no wallet can pay it. "
+        + "`p2pnode pay \(node.short())` shows how to."
+      var notice = Notice(.payoutDue, subject: node.hex, message)
+      notice.counterparty = node
+      notice.amountMicros = micros
+      return notice
+    }
+    return findings
+  }
+}
+
+extension ClaimView {
+  /// The latest change of the claim's state, each sale of its hours, and each statement.
+  fileprivate func events(_ claim: ClaimDocument, currency: String) -> [(notice: Notice, time: Timestamp)] {
+    guard let status = file.status else { return [] }
+    func event(_ subject: String, at time: Timestamp, _ message: String) -> (notice: Notice, time: Timestamp) {
+      var notice = Notice(.claim, subject: "\(claim.id) \(subject)", "\(claim.title) \(message) \(claim.hint)")
+      notice.lease = file.claim.hours?.lease
+      return (notice, time)
+    }
+    var events: [(notice: Notice, time: Timestamp)] = []
+    let times = [status.closedAt, status.foreclosedAt, status.activatedAt, status.acceptedAt, status.offeredAt]
+    if let time = times.compactMap({ $0 }).max(), status.stage != .closing {
+      let state = claim.actions.contains(.accept) ? "offered to you" : claim.outcome?.rawValue ?? claim.state.rawValue
+      events.append(event(state, at: claim.transferee == nil ? time : NodeRuntime.now, "is \(state)."))
+    }
+    for sale in file.claim.hours == nil ? [] : file.sales {
+      let terms = sale.terms
+      let hours =
+        "\(EvidenceFormat.moment(terms.start.milliseconds)) to \(EvidenceFormat.moment(terms.end.milliseconds))"
+      let price = "\(Decimal.format(micros: terms.price.micros)) \(currency) per GPU-hour"
+      events.append(
+        event(sale.trade.hex, at: terms.deadline, "has sold \(terms.gpus) x \(terms.gpuClass), \(hours), at \(price)."))
+    }
+    for statement in file.statements where ownKeys.contains(statement.party) {
+      let amount = "\(Decimal.format(micros: statement.micros)) \(currency)"
+      let time = statement.month.times.upperBound
+      events.append(event("\(statement.month)", at: time, "has brought you \(amount) in \(statement.month)."))
+    }
+    return events
+  }
+}
+
+extension ClaimDocument {
+  fileprivate var title: String { "The \(kind.rawValue) \(DocumentText.short(id))" }
+  fileprivate var hint: String { "See `p2pnode claim \(DocumentText.short(id))`." }
+}
+
+extension LeaseView {
+  /// The warning that a running machine is about to lose or regain GPUs.
+  fileprivate func stageNotice(now: Timestamp) -> (notice: Notice, time: Timestamp)? {
+    let change = sale.stage(at: now).end
+    guard own == .renter, state(now: now) == .ready, change < sale.terms.end, change - now <= LeaseDocument.noticeMs
+    else {
+      return nil
+    }
+    let gpus = sale.stage(at: change).gpus
+    let what = gpus == 0 ? "stops" : "restarts with \(gpus) of its \(sale.terms.gpus) GPUs"
+    let message =
+      "The lease \(sale.trade.short()) \(what) at \(EvidenceFormat.moment(change.milliseconds)), because hours of it are "
+      + "resold or pledged. Save your work in /workspace."
+    var notice = Notice(.claim, subject: "\(sale.trade.hex) \(change.milliseconds)", message)
+    notice.lease = sale.trade
+    return (notice, now)
+  }
+}

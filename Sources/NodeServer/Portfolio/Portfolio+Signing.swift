@@ -1,0 +1,79 @@
+import Accounts
+import Leases
+import Market
+import NodeAPI
+import NodeCore
+import NodeCrypto
+import OrderBook
+
+/// What the owner signs about claims. Each method answers once that is on disk, and waits a moment for the provider.
+extension Portfolio {
+  /// How long a request waits for the provider's answer. The claim stays in the account if none comes.
+  private static let patience = Duration.seconds(8)
+
+  func grant(_ draft: ClaimDraft, isDryRun: Bool) async throws -> ClaimDocument {
+    _ = await ledger.wait(atMost: Self.patience) { $0.isFeedRecovering ? nil : true }
+    let file = try await onLedger { core, effects throws(ClaimRefusal) in
+      isDryRun
+        ? try core.preview(draft, now: NodeRuntime.now) : try core.grant(draft, now: NodeRuntime.now, into: &effects)
+    }
+    guard !isDryRun else { return try await document(of: file) }
+    try await ledger.whenStored("the \(file.claim.kind)") { $0.isStored(file) ? true : nil }
+    let status = await ledger.wait(atMost: Self.patience) { accounts -> ClaimStatus? in
+      guard let status = accounts.claims[file.id]?.status else { return nil }
+      return file.claim.kind == .resale && status.stage == .active && status.offers.isEmpty ? nil : status
+    }
+    if let status, status.outcome == .refused {
+      throw Problem.notNow(
+        "The provider has refused it", "the provider has refused the \(file.claim.kind): \(status.note)")
+    }
+    if let offer = status?.offers.first { await waitForBook { $0.order(offer) != nil } }
+    return try await document(of: file)
+  }
+
+  func perform(_ action: ClaimAction, on file: ClaimFile, ask: Price?, transferee: NodeID?) async throws
+    -> ClaimDocument
+  {
+    try await onLedger { core, effects throws(ClaimRefusal) in
+      try core.perform(action, on: file.id, ask: ask, transferee: transferee, now: NodeRuntime.now, into: &effects)
+    }
+    try await ledger.whenStored("the instruction") { $0.isStored(file) ? true : nil }
+    let answer = await ledger.wait(atMost: Self.patience) { accounts -> ClaimStatus? in
+      guard let status = accounts.claims[file.id]?.status, status.stage != .closing else { return nil }
+      return status != file.status || (action == .reprice && status.ask == ask) ? status : nil
+    }
+    if action == .reprice, let offers = answer?.offers {
+      await waitForBook { book in offers.allSatisfy { book.state(of: $0).map { !$0.isOpen || $0.price == ask } ?? true }
+      }
+    }
+    var document = try await document(of: file)
+    if answer == nil {
+      document.warnings.append(
+        "The provider has not answered yet. Until it has, nothing changes, so keep your node running.")
+    }
+    return document
+  }
+
+  func document(of file: ClaimFile) async throws -> ClaimDocument {
+    guard let document = await claim(file) else { throw Problem.notFound("this node has no part in claim \(file.id)") }
+    return document
+  }
+
+  private func onLedger<Value: Sendable>(
+    _ body: @escaping @Sendable (inout LedgerCore, inout [LedgerEffect]) throws(ClaimRefusal) -> Value
+  ) async throws -> Value {
+    let result = await ledger.onQueue { [ledger] in Result { try ledger.change(body) } }
+    do {
+      return try result.get()
+    } catch {
+      throw Problem.notNow("The claim is not possible", "\(error)")
+    }
+  }
+
+  private func waitForBook(until condition: @escaping @Sendable (OrderBook) -> Bool) async {
+    let deadline = ContinuousClock.now + Self.patience
+    while await !node.read({ core, _ in condition(core.book) }), ContinuousClock.now < deadline {
+      guard (try? await Task.sleep(for: .milliseconds(25))) != nil else { return }
+    }
+  }
+}

@@ -1,0 +1,142 @@
+import Foundation
+import Market
+import NodeAPI
+import NodeClient
+
+/// Resales, shares, pledges and evidence.
+extension CommandInterpreter {
+  func perform(_ command: PortfolioCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    switch command {
+    case .holdings(let isAll, let provider): try await holdings(isAll: isAll, provider: provider, text)
+    case .grant(let request): try await grant(request, text)
+    case .stopReselling(let lease): try await stopReselling(lease, text)
+    case .show(let id): show(try await client.call(.claim(id)), text.claim)
+    case .instruct(let id, let request): try await instruct(id, request, text)
+    case .prove(let subject, let file): try await prove(subject, to: file)
+    }
+  }
+
+  private func holdings(isAll: Bool, provider: String?, _ text: DocumentText) async throws(NodeClientError)
+    -> CommandResult
+  {
+    let claims = try await client.call(.claims(isAll: isAll, provider: provider))
+    let holdings = try await client.call(.holdings()).filter { $0.provider.hasPrefix(provider ?? "") }
+    let portfolio = PortfolioDocument(holdings: holdings, claims: claims)
+    guard let provider else { return show(portfolio, text.portfolio) }
+    let profile = try await client.call(.profile(provider))
+    let promised = Market.Decimal.percent(basisPoints: profile.promisedBasisPoints ?? 0)
+    let line = profile.signedMs == nil ? "has published no profile" : "has promised \(promised) of its earnings"
+    return show(portfolio) { "\(text.portfolio($0))\n\(DocumentText.short(profile.node)) \(line)." }
+  }
+
+  private func grant(_ request: ClaimRequest, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    let namesOnlyPrice =
+      request.kind == .resale && request.gpus == nil && request.startMs == nil && request.endMs == nil
+    if namesOnlyPrice, let lease = request.lease {
+      let onSale = try await openResales(of: lease).filter { $0.hours?.soldGpuSeconds != $0.hours?.gpuSeconds }
+      let reprice = ClaimInstructionRequest(.reprice, askMicros: request.askMicros)
+      if !onSale.isEmpty { return try await instruct(all: onSale, reprice, text) }
+    }
+    if let question {
+      let preview = try await client.call(.grant(request.asDryRun))
+      let verb = request.kind == .resale ? "Put it on sale" : "Offer this \(request.kind.rawValue)"
+      guard await question(([text.facts(of: preview)] + preview.warnings + ["\(verb)?"]).joined(separator: "\n")) else {
+        return CommandResult(failure: "Nothing was offered.", isSuccess: false)
+      }
+    }
+    return show(try await client.call(.grant(request)), text.claim)
+  }
+
+  private func stopReselling(_ lease: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    let onSale = try await openResales(of: lease)
+    guard !onSale.isEmpty else {
+      return failure(
+        kind: "not-now", title: "Nothing is on sale", status: 409, detail: "lease \(lease) has no hours on sale")
+    }
+    return try await instruct(all: onSale, ClaimInstructionRequest(.withdraw), text)
+  }
+
+  private func openResales(of lease: String) async throws(NodeClientError) -> [ClaimDocument] {
+    let id = try await client.lease(lease).id
+    return try await client.call(.claims()).filter { $0.hours?.lease == id && $0.actions.contains(.reprice) }
+  }
+
+  private func instruct(all claims: [ClaimDocument], _ request: ClaimInstructionRequest, _ text: DocumentText)
+    async throws(NodeClientError) -> CommandResult
+  {
+    var changed: [ClaimDocument] = []
+    for claim in claims { changed.append(try await client.call(.instruct(claim.id, request))) }
+    guard changed.count > 1 else { return show(changed[0], text.claim) }
+    return show(changed) { $0.map(text.claim).joined(separator: "\n\n") }
+  }
+
+  /// A person is asked before anything that costs money or cannot be undone.
+  private func instruct(_ id: String, _ request: ClaimInstructionRequest, _ text: DocumentText)
+    async throws(NodeClientError) -> CommandResult
+  {
+    if let question, [.accept, .repay, .foreclose, .transfer].contains(request.action) {
+      let claim = try await client.call(.claim(id))
+      let lines =
+        [text.facts(of: claim)] + claim.warnings.map(TerminalText.clean) + [Self.question(request, claim, text)]
+      if claim.actions.contains(request.action), await !question(lines.joined(separator: "\n")) {
+        return CommandResult(failure: "Nothing was changed.", isSuccess: false)
+      }
+    }
+    return show(try await client.call(.instruct(id, request)), text.claim)
+  }
+
+  private static func question(_ request: ClaimInstructionRequest, _ claim: ClaimDocument, _ text: DocumentText)
+    -> String
+  {
+    let provider = DocumentText.short(claim.provider)
+    switch request.action {
+    case .accept where claim.priceMicros > 0 && claim.transferee == nil:
+      return "Accept it, and pay \(provider) \(text.money(claim.priceMicros))?"
+    case .repay: return "Pay \(provider) \(text.money(claim.outstandingMicros ?? 0)) for the lender?"
+    case .foreclose: return "Have the hours sold?"
+    case .transfer: return "Give the share to \(request.node ?? ""), if it accepts?"
+    case .accept, .decline, .withdraw, .reprice: return "Accept it?"
+    }
+  }
+
+  /// The resale of a lease's free hours that would make up for what ending it costs; nil if there can be none.
+  func resale(insteadOfEnding lease: LeaseDocument) async -> (request: ClaimRequest, preview: ClaimDocument)? {
+    let owesRest = lease.earlyEnd != .used || now.milliseconds < lease.startMs
+    guard lease.role == "renter", !lease.isOver, lease.problem == nil, owesRest else { return nil }
+    var request = ClaimRequest(.resale)
+    request.lease = lease.id
+    request.askMicros = lease.priceMicros
+    return (try? await client.call(.grant(request.asDryRun))).map { (request, $0) }
+  }
+
+  private func prove(_ subject: EvidenceSubject, to file: String?) async throws(NodeClientError) -> CommandResult {
+    let evidence = try await client.call(.evidence(subject))
+    let name = evidence.subject.map(DocumentText.short) ?? "\(Month(of: Timestamp(milliseconds: evidence.startMs)))"
+    let path = file ?? "evidence-\(name).html"
+    do {
+      if let present = FileManager.default.contents(atPath: path), !present.isEmpty,
+        (try? EvidenceFormat.read(Array(present))) == nil
+      {
+        let detail = "\(path) exists, and is not an evidence file; name another one"
+        return failure(kind: "bad-file", title: "The file was not written", status: 400, detail: detail)
+      }
+      let format: EvidenceFormat = path.hasSuffix(".json") ? .json : .html
+      try Data((format.text(evidence) + "\n").utf8).write(to: URL(fileURLWithPath: path), options: .atomic)
+    } catch {
+      let detail = "\(path) cannot be written: \(error.localizedDescription)"
+      return failure(kind: "bad-file", title: "The file was not written", status: 400, detail: detail)
+    }
+    return show(EvidenceFileDocument(file: path, summary: evidence.summary)) { written in
+      let summary = written.summary.map { DocumentText.evidence($0, colours: colours) + "\n" } ?? ""
+      return summary + TerminalText.clean("Wrote \(path). Anyone can check it with: p2pnode verify FILE")
+    }
+  }
+}
+
+extension ClaimRequest {
+  fileprivate var asDryRun: ClaimRequest {
+    var request = self
+    request.dryRun = true
+    return request
+  }
+}
