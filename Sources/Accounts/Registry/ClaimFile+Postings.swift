@@ -8,18 +8,20 @@ import Settlement
 extension ClaimFile {
   /// The postings that a status calls for, other than proceeds.
   ///
-  /// - Parameter lease: the terms of the lease whose hours are claimed.
-  func missingPostings(for status: ClaimStatus, lease: Terms?) -> [ClaimPosting] {
+  /// - Parameter lease: the lease whose hours are claimed, and the most that they can be charged. A restored provider
+  ///   may have billed them in a reading.
+  func missingPostings(for status: ClaimStatus, lease: (terms: Terms, unbilledMicros: Int64)?) -> [ClaimPosting] {
     var wanted: [ClaimPosting] = []
     func want(_ kind: ClaimPosting.Kind, _ party: NodeID, _ micros: Int64, at time: Timestamp?) {
       guard let time, micros > 0 else { return }
       wanted.append(ClaimPosting(claim: id, party: party, kind: kind, time: time, micros: micros))
     }
     if let lease, !status.withheld.isEmpty || posting(.hours, to: claim.grantor) != nil {
-      let cost = lease.price.cost(gpuSeconds: max(0, status.withheld.gpuSeconds - status.excusedGPUSeconds))
+      let cost = lease.terms.price.cost(gpuSeconds: max(0, status.withheld.gpuSeconds - status.excusedGPUSeconds))
       wanted.append(
         ClaimPosting(
-          claim: id, party: claim.grantor, kind: .hours, time: lease.end - 1, micros: cost, lease: claim.hours?.lease))
+          claim: id, party: claim.grantor, kind: .hours, time: lease.terms.end - 1,
+          micros: min(cost, lease.unbilledMicros), lease: claim.hours?.lease))
     }
     want(.price, claim.beneficiary, claim.priceMicros, at: status.acceptedAt)
     if status.acceptedAt != nil, status.activatedAt == nil {

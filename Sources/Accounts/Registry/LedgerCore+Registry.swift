@@ -16,17 +16,27 @@ extension LedgerCore {
     for id in ids {
       guard let file = accounts.claims[id] else { continue }
       if accounts.provides(file.claim), !awaitsParties(of: file, now: now) { decide(file, now: now, into: &effects) }
-      guard let lease = file.claim.hours.flatMap({ leases.lease($0.lease) }) else { continue }
-      let encumbrance = encumbrance(of: lease.sale, now: now)
-      if encumbrance != lease.encumbrance { post(.encumbered(lease.sale.trade, encumbrance), now: now, into: &effects) }
+      if let lease = file.claim.hours.flatMap({ leases.lease($0.lease) }) { encumber(lease, now: now, into: &effects) }
     }
+  }
+
+  private mutating func encumber(_ lease: LeaseView, now: Timestamp, into effects: inout [LedgerEffect]) {
+    let encumbrance = encumbrance(of: lease.sale, now: now)
+    if encumbrance != lease.encumbrance { post(.encumbered(lease.sale.trade, encumbrance), now: now, into: &effects) }
   }
 
   /// Reviews the claims that time can change, and credits what buyers have paid.
   ///
   /// - Complexity: O(claims + accounts), and O(n log n) in the entries of each account that has changed.
   mutating func reviewAllClaims(now: Timestamp, into effects: inout [LedgerEffect]) {
-    guard hasStarted, !accounts.claims.files.isEmpty else { return }
+    guard hasStarted else { return }
+    if let restoreTime = accounts.restoreTime, now < restoreTime + 2 * AccountCore.claimRecoveryMilliseconds {
+      for lease in leases.leases
+      where lease.encumbrance.isIncomplete != accounts.mayLackClaims(on: lease.sale, now: now) {
+        encumber(lease, now: now, into: &effects)
+      }
+    }
+    guard !accounts.claims.files.isEmpty else { return }
     let recent = accounts.claims.all.filter { $0.isOpen || now < $0.claim.end + rules.fetchMilliseconds }
     review(claims: recent.map(\.id), now: now, into: &effects)
     var produced: [AccountEffect] = []
@@ -38,6 +48,7 @@ extension LedgerCore {
   /// What the claims on a lease mean for it.
   func encumbrance(of sale: Sale, now: Timestamp) -> Encumbrance {
     var encumbrance = Encumbrance()
+    encumbrance.isIncomplete = accounts.mayLackClaims(on: sale, now: now)
     for file in accounts.claims(on: sale) {
       let isProvider = accounts.provides(file.claim)
       var status = file.status
@@ -88,8 +99,7 @@ extension LedgerCore {
       file.insert(.status(revised.signed(by: accounts.identity, network: accounts.network)))
     }
     guard let status = file.signedStatus else { return }
-    let lease = file.claim.hours.flatMap { accounts.journal(of: file.claim.grantor).charges[$0.lease]?.sale.terms }
-    let postings = file.missingPostings(for: status.statement, lease: lease)
+    let postings = file.missingPostings(for: status.statement, lease: accounts.chargeableLease(of: file))
     var shared = [ClaimRecord.claim(file.signedClaim), .status(status)]
     if status.statement.acceptedAt != nil, let acceptance = file.instruction(.accept, by: [file.claim.beneficiary]) {
       shared.append(.instruction(acceptance))
@@ -173,6 +183,24 @@ extension AccountCore {
   func awaitsComparison(with node: NodeID) -> Bool {
     guard restore != nil else { return false }
     return accounts[presentKey(of: node)].map { doubt(about: $0) == .notCompared } ?? true
+  }
+
+  /// Whether this node was restored, and the renter of a lease that it provides may hold claims that it has lost.
+  fileprivate func mayLackClaims(on sale: Sale, now: Timestamp) -> Bool {
+    guard let restore, now < restore.time + Self.claimRecoveryMilliseconds, ownKeys.contains(sale.terms.provider) else {
+      return false
+    }
+    return awaitsComparison(with: sale.terms.buyer) && (isFeedRecovering || !hasAllClaims(now: now))
+  }
+
+  /// The lease whose hours a claim has, and what its reading and its other claims leave of its total.
+  fileprivate func chargeableLease(of file: ClaimFile) -> (terms: Terms, unbilledMicros: Int64)? {
+    guard let hours = file.claim.hours, let charge = journal(of: file.claim.grantor).charges[hours.lease] else {
+      return nil
+    }
+    let others = claims(on: charge.sale).filter { $0.id != file.id }
+    let billed = charge.agreedMicros + others.sum { $0.posting(.hours, to: $0.claim.grantor)?.micros ?? 0 }
+    return (charge.sale.terms, max(0, charge.sale.terms.total.micros - billed))
   }
 
   /// Whether the account with a party has a claim.

@@ -35,6 +35,8 @@ struct Lease: Hashable, Sendable {
   var promise = Promise()
   /// The hours that are on sale for the renter.
   var consigned = Timetable()
+  /// Of a restored provider: whether hours may be withheld or on sale without its knowing.
+  var mayLackClaims = false
   /// Whether the machine is being checked.
   var isChecking = false
   /// When the worker or the machine is tried again.
@@ -86,7 +88,7 @@ struct Lease: Hashable, Sendable {
   /// Whether it was ended before it could be used.
   var hasFailed: Bool { record.hasEnd && !record.isCountersigned }
   /// Whether a restored node has yet to hear what it has lost. Until then it blames the renter for nothing.
-  var awaitsComparison: Bool { origin == .restored }
+  var awaitsComparison: Bool { origin == .restored || mayLackClaims }
 
   /// Whether the other node may not know something that decides what is owed.
   var hasUrgentNews: Bool { !replica.isShared && (record.reading != nil || record.hasEnd || sentCoverDeadline != nil) }
@@ -183,9 +185,9 @@ struct Lease: Hashable, Sendable {
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsProvider(signer, rules, now: now) }
     review(now: now, into: &effects)
     // While the disk takes nothing, readings would pile up unsent and count against the renter.
-    if isKept { read(signer, rules, now: now) }
+    if isKept, !mayLackClaims { read(signer, rules, now: now) }
     stopIfOver(context: context, now: now, into: &effects)
-    if isKept { prepare(rules, availability: context.availability, now: now, into: &effects) }
+    if isKept, !mayLackClaims { prepare(rules, availability: context.availability, now: now, into: &effects) }
   }
 
   private mutating func actAsRenter(

@@ -67,6 +67,7 @@ public struct LeaseView: Sendable {
     var encumbrance = Encumbrance()
     encumbrance.withheld = sale.withheld
     encumbrance.consigned = lease.consigned
+    encumbrance.isIncomplete = lease.mayLackClaims
     return encumbrance
   }
 

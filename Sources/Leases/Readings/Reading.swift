@@ -75,7 +75,8 @@ extension Cosigned<Reading> {
   func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(reading.trade)
     _ = try Field.number(reading.time.wire, "time_ms", sale.terms.start.milliseconds...sale.terms.end.milliseconds)
-    let elapsed = sale.gpuSeconds(from: sale.terms.start, to: reading.time)
+    // The two nodes can briefly disagree on which hours are withheld. That is a reason not to sign, and no forgery.
+    let elapsed = sale.hours.part(to: reading.time).gpuSeconds
     _ = try Field.number(reading.gpuSeconds, "gpu_seconds", 0...elapsed)
     try verifySignatures(network: network, node: sale.node)
   }

@@ -7,6 +7,8 @@ public struct Encumbrance: Hashable, Sendable {
   public var withheld = Timetable()
   /// The hours that are on sale. They stay the renter's until they are sold.
   public var consigned = Timetable()
+  /// Whether a restored provider may have lost claims on the lease. It starts and bills nothing until it knows.
+  public var isIncomplete = false
 
   /// A lease without claims.
   public init() {}
@@ -35,6 +37,7 @@ extension Lease {
   mutating func apply(_ encumbrance: Encumbrance) {
     sale.withheld = encumbrance.withheld.intersection(sale.hours)
     consigned = encumbrance.consigned
+    mayLackClaims = encumbrance.isIncomplete
   }
 
   /// Whether its container can pass to an extension without stopping.
