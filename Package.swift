@@ -107,7 +107,7 @@ let package = Package(
       name: "LedgerSimulator",
       dependencies: [
         "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases", "NodeCore", "Accounts",
-        "EVM", "Channels",
+        "EVM", "Channels", "Profiles",
         .product(name: "HeapModule", package: "swift-collections"),
       ]),
     .executableTarget(

@@ -15,12 +15,17 @@ struct Audit {
   /// The payments and corrections with two signatures, by their parties and reference.
   private(set) var transfers: [[UInt8]: Transfer] = [:]
 
+  private(set) var claims = ClaimTrail()
+
   mutating func note(_ message: CounterpartyMessage) {
     switch message {
     case .lease(let bytes): noteLease(bytes)
     case .account(let bytes):
       guard let account = try? WireAccount.decode(bytes) else { return }
-      for entry in account.entries { noteLease(Array(entry.charge.lease)) }
+      for entry in account.entries {
+        noteLease(Array(entry.charge.lease))
+        claims.note(entry.claim)
+      }
       for signed in account.payments where hasTwoSignatures(signed) { notePayment(Array(signed.statement)) }
     case .streamRequest, .relay: break
     }

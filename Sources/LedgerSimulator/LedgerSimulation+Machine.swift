@@ -18,10 +18,19 @@ extension LedgerSimulation {
     let rules = provider.policy.rules
     let start = slot(from: now + delay + rules.saleLeadMilliseconds)
     let end = start + slots * rules.slotMilliseconds
-    let taken = deals.filter { $0.sale.terms.start < end && start < $0.releasedAt ?? $0.sale.terms.end }
+    let taken = deals.filter { deal in
+      let releasedAt = deal.isEncumbered ? nil : deal.releasedAt
+      return deal.parent == nil && deal.sale.terms.start < end && start < releasedAt ?? deal.sale.terms.end
+    }
+    guard taken.reduce(gpus, { $0 + Int64($1.sale.terms.gpus) }) <= Self.gpus.count else { return nil }
+    return settle(GPUBlock(gpus: gpus, start: start, end: end), at: Self.price, offer: Blake2b.hash([1]), with: renter)
+  }
+
+  /// Settles a trade of one of the provider's offers, if both ledgers allow it.
+  func settle(_ block: GPUBlock, at price: Price, offer: OrderID, with renter: Owner) -> Deal? {
+    let rules = provider.policy.rules
     guard provider.core != nil, renter.core != nil, !renter.limits.providers.contains(provider.key),
-      taken.reduce(gpus, { $0 + Int64($1.sale.terms.gpus) }) <= Self.gpus.count,
-      let total = Self.price.total(gpus: gpus, seconds: (end - start) / 1000)
+      let total = price.total(gpus: block.gpus, seconds: (block.end - block.start) / 1000)
     else { return nil }
     switch provider.limits.buyers[renter.key] ?? provider.limits.otherBuyers {
     case .any: break
@@ -31,8 +40,9 @@ extension LedgerSimulation {
       return nil
     }
     let terms = Terms(
-      offer: Blake2b.hash([1]), bid: Blake2b.hash([2]), provider: provider.key, buyer: renter.key, takerSide: .bid,
-      gpuClass: "h100", gpus: Int32(gpus), start: start, end: end, price: Self.price, total: total, currency: "USD",
+      offer: offer, bid: Blake2b.hash([2]), provider: provider.key, buyer: renter.key, takerSide: .bid,
+      gpuClass: "h100", gpus: Int32(block.gpus), start: block.start, end: block.end, price: price, total: total,
+      currency: "USD",
       deadline: now + rules.saleLeadMilliseconds, makerSequence: 1, makerHead: Blake2b.hash([3]),
       nonce: Terms.Nonce(high: 1, low: UInt64(deals.count)))
     let deal = Deal(Sale(terms, memoryMiB: 80_000), receipt: receipt(for: terms, renter), renter: renter, soldAt: now)
@@ -67,7 +77,8 @@ extension LedgerSimulation {
     switch effect {
     case .prepare(let sale, let ids, _, _, let isPaused):
       guard let deal = dealsByTrade[sale.trade] else { return }
-      let gpus = prepare(deal, on: ids, isPaused: isPaused)
+      let stage = owner.core?.leases.lease(sale.trade)?.givenStage ?? sale.stage(at: now)
+      let gpus = prepare(deal, for: stage, on: ids, isPaused: isPaused)
       answer { .worker(sale.trade, gpus.map(WorkerReport.prepared) ?? .busy) }
     case .stop(let trade):
       if let deal = dealsByTrade[trade] { stopContainer(of: deal) }
@@ -112,17 +123,20 @@ extension LedgerSimulation {
   }
 
   /// - Returns: the lease's GPUs; nil when not enough are free.
-  private func prepare(_ deal: Deal, on ids: [String], isPaused: Bool) -> [LeasedGPU]? {
+  private func prepare(_ deal: Deal, for stage: GPUBlock, on ids: [String], isPaused: Bool) -> [LeasedGPU]? {
     if deal.gpus == nil {
       let used = Set(deals.flatMap { $0.gpus ?? [] })
       let free = Self.gpus.filter { !used.contains($0) && (ids.isEmpty || ids.contains($0.id)) }
-      guard free.count >= deal.sale.terms.gpus, now < deal.sale.terms.end else { return nil }
-      deal.gpus = Array(free.prefix(Int(deal.sale.terms.gpus)))
+      guard free.count >= stage.gpus, now < stage.end else { return nil }
+      deal.gpus = Array(free.prefix(Int(stage.gpus)))
       deal.ranSince = now
       deal.ranUntil = nil
       meter(deal)
-      // The worker needs no node to stop a lease at its end.
-      after(deal.sale.terms.end - now) { [self] in stopContainer(of: deal) }
+    }
+    if deal.stopsAt != stage.end {
+      deal.stopsAt = stage.end
+      // The worker needs no node to stop a lease at the end of its stage.
+      after(stage.end - now) { [self] in if deal.stopsAt == stage.end { stopContainer(of: deal) } }
     }
     if isPaused { count(.pause) }
     setActive(!isPaused, deal)
@@ -136,7 +150,8 @@ extension LedgerSimulation {
   }
 
   private func stopContainer(of deal: Deal) {
-    guard deal.gpus != nil else { return }
+    guard let gpus = deal.gpus else { return }
+    deal.runs.append(GPUBlock(gpus: Int64(gpus.count), start: deal.ranSince ?? now, end: now))
     deal.gpus = nil
     deal.ranUntil = now
     setActive(false, deal)

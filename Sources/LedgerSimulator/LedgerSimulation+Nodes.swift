@@ -31,6 +31,7 @@ extension LedgerSimulation {
     post(.history(formerKeys: owner.formerKeys, isFeedPartial: owner.feedStart > .zero), to: owner)
     followHandovers(owner)
     if isRestored { post(.restored, to: owner) }
+    if owner === provider, let providerProfile { post(.profile(providerProfile), to: owner) }
     openWallets(of: owner)
     post(.start, to: owner)
     if owner === provider { connectWorker() }
@@ -95,7 +96,7 @@ extension LedgerSimulation {
     return true
   }
 
-  private func carryOut(_ effects: [LedgerEffect], of owner: Owner) {
+  func carryOut(_ effects: [LedgerEffect], of owner: Owner) {
     for effect in effects {
       switch effect {
       case .write(let rows, let token): write(rows, token, of: owner)
@@ -110,6 +111,7 @@ extension LedgerSimulation {
       }
     }
     setTimer(of: owner)
+    if owner === provider { followClaimsSoon() }
     for key in owner.core?.wantedPeers ?? [] {
       guard let other = ownersByKey[key], other.key == key, other.core != nil else { continue }
       connect(owner, other)

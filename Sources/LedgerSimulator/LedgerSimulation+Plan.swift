@@ -30,7 +30,7 @@ extension LedgerSimulation {
       for _ in 0..<8 { after(draw(0...span)) { [self] in pay(by: customer) } }
       for _ in 0..<4 { after(draw(0...span)) { [self] in settleClaims(with: customer) } }
     }
-    for day in 1...Self.tradingDays + 5 { after(day * Self.day) { [self] in confirmPayments() } }
+    for day in 1...Self.tradingDays + 5 { after(day * Self.day) { [self] in confirmPayments(to: provider) } }
     // Each period has one event, so that two nodes never lose the same document at the same time.
     let periods = Self.tradingDays / 10
     let attackPeriod = draw(0...periods - 1)
@@ -63,7 +63,12 @@ extension LedgerSimulation {
   }
 
   func giveBack(_ deal: Deal) {
-    deal.isGivenBack = deal.renter.core != nil
+    // A node refuses to end a lease with pledged hours.
+    guard let core = deal.renter.core, core.leases.lease(deal.sale.trade).flatMap(core.pledge(blockingEndOf:)) == nil
+    else {
+      return
+    }
+    deal.isGivenBack = true
     post(.lease(.givenUp(deal.sale.trade, note: "")), to: deal.renter)
   }
 
@@ -74,12 +79,12 @@ extension LedgerSimulation {
     guard perform(.note(accounts.draft(.payment, with: provider.key, micros: micros, now: now)), by: customer) else {
       return
     }
-    after(draw(Self.minute...Self.hour)) { [self] in confirmPayments() }
+    after(draw(Self.minute...Self.hour)) { [self] in confirmPayments(to: provider) }
   }
 
-  private func confirmPayments() {
-    for payment in provider.core?.accounts.waitingPayments ?? [] {
-      if perform(.answer(payment, wasReceived: true), by: provider) { count(.payment) }
+  func confirmPayments(to payee: Owner) {
+    for payment in payee.core?.accounts.waitingPayments ?? [] {
+      if perform(.answer(payment, wasReceived: true), by: payee) { count(.payment) }
     }
   }
 
@@ -122,7 +127,7 @@ extension LedgerSimulation {
   }
 
   /// A node replaces its key, or loses its disk, or both.
-  private func disturb(_ chosen: Owner?) {
+  func disturb(_ chosen: Owner?) {
     guard let owner = happens(oneIn: 3) ? provider : chosen, owner.core != nil else { return }
     if happens(oneIn: 3) { rotate(owner) }
     let hasBackup = happens(oneIn: 2)

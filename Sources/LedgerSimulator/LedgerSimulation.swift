@@ -4,6 +4,7 @@ import HeapModule
 import Leases
 import Market
 import NodeCrypto
+import Profiles
 
 /// A provider, its customers and a crowd of cheats, over weeks or months of virtual time.
 ///
@@ -16,6 +17,8 @@ public final class LedgerSimulation {
     case credit
     /// From deposits, with every node's real `WalletCore` on a model of a chain.
     case deposits
+    /// By hand, while they resell and pledge their hours and hold shares of the provider.
+    case claims
   }
 
   /// A rule that a run has broken.
@@ -32,6 +35,7 @@ public final class LedgerSimulation {
     case cheatAdmitted, cheatRefused, doubt
     case killedInRound, replacement, reorganisation, pausedToken, depositFound, refund, withdrawalAfterNotice
     case earlyClaim, dishonestWithdrawal, replayedVoucher
+    case resale, selfDealing, shareProceeds, transfer, repayment, foreclosure
   }
 
   private struct Step: Comparable {
@@ -73,26 +77,44 @@ public final class LedgerSimulation {
   var fundedChannels: [ChannelID: Channel] = [:]
   /// The deposits that the provider's profile offers to take.
   var depositTerms: ChannelTerms?
+  /// The provider's latest profile with its claims, which the network keeps when the provider loses its disk.
+  var providerProfile: SignedProfile?
+  /// The claim of each resale offer.
+  var claimsByOffer: [OrderID: ClaimID] = [:]
+  /// When the provider's node looks at its claims next, or did last.
+  var claimsFollowedAt = Timestamp.zero
+  /// Whether the run was given up, because its script has a move that is not possible.
+  private(set) var isAbandoned = false
 
   var provider: Owner { owners[0] }
 
   /// Runs one seed to its end, and judges it.
   public init(seed: UInt64, scenario: Scenario) {
     chance = SplitMix64(seed: seed)
-    let end = scenario == .credit ? plan() : planDeposits()
-    while let step = steps.popMin(), step.time <= end, violations.isEmpty {
+    switch scenario {
+    case .credit: run(until: plan(), judge)
+    case .deposits: run(until: planDeposits(), judgeDeposits)
+    case .claims: run(until: planClaims(), judgeClaims)
+    }
+  }
+
+  /// Plays a script to its end, and judges it.
+  init(script: ClaimScript) {
+    chance = SplitMix64(seed: 1)
+    run(until: plan(script), judgeClaims)
+  }
+
+  private func run(until end: Timestamp, _ judge: () -> Void) {
+    while let step = steps.popMin(), step.time <= end, violations.isEmpty, !isAbandoned {
       now = step.time
       step.act()
     }
-    if violations.isEmpty {
-      switch scenario {
-      case .credit: judge()
-      case .deposits: judgeDeposits()
-      }
-    }
+    if violations.isEmpty, !isAbandoned { judge() }
     // The steps refer to the run.
     steps = Heap()
   }
+
+  func abandon() { isAbandoned = true }
 
   func after(_ milliseconds: Int64, _ act: @escaping () -> Void) {
     stepCount += 1

@@ -26,6 +26,8 @@ final class Owner {
     case withdrawsInLease
     /// It presents another renter's vouchers as its own.
     case replaysVouchers
+    /// It resells its hours to another of its keys, which never pays.
+    case resellsToItself
 
     static let onCredit: [Cheat] = [
       .neverPays, .vanishes, .staysAway, .skipsCheck, .booksAhead, .givesBack, .reportsFalsely, .backdatesEnd,
@@ -98,6 +100,14 @@ final class Deal {
   var releasedAt: Timestamp?
   /// Whether its renter ended it although the machine worked.
   var isGivenBack = false
+  /// Whether its renter has tried to resell or pledge hours of it.
+  var isEncumbered = false
+  /// Of a resale: the lease whose hours it has.
+  var parent: Deal?
+  /// When the worker stops its container by itself.
+  var stopsAt = Timestamp.zero
+  /// The containers that it has had.
+  var runs: [GPUBlock] = []
   /// The times in which its renter tried to get in and could not.
   var lockouts: [Period] = []
 

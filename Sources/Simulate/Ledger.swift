@@ -14,13 +14,27 @@ struct Ledger: ParsableCommand {
   @Option(help: "How many seeds to run.")
   var seeds: UInt64 = 100
 
-  @Option(help: "How the customers pay; without it, each seed runs both.")
+  @Option(help: "How the customers pay; without it, each seed runs all.")
   var scenario: LedgerSimulation.Scenario?
+
+  @Option(help: "Instead of seeds, play every small case of claims with up to so many moves after each opening.")
+  var depth: Int?
 
   @Flag(help: "Print one JSON document.")
   var json = false
 
   func run() throws {
+    if let depth { try explore(depth: depth) } else { try runSeeds() }
+  }
+
+  private func explore(depth: Int) throws {
+    let (count, broken) = ClaimScript.explore(depth: depth)
+    for (script, violation) in broken { print("\(script): \(violation.rule): \(violation.detail)") }
+    print("\(count) cases, \(broken.count) broken")
+    if !broken.isEmpty { throw ExitCode(1) }
+  }
+
+  private func runSeeds() throws {
     var broken: [(seed: UInt64, violation: LedgerSimulation.Violation)] = []
     for seed in start..<start + seeds {
       let runs = (scenario.map { [$0] } ?? LedgerSimulation.Scenario.allCases).map {
