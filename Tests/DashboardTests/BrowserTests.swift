@@ -22,7 +22,7 @@ struct BrowserTests {
 /// The functions of `Browser/scenarios.py`, with what they check.
 enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
   case modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, daily,
-    standing, wallet
+    standing, wallet, portfolio
 
   var testDescription: String {
     switch self {
@@ -38,6 +38,7 @@ enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
     case .money: "a debt is paid by its QR code, confirmed, listed in a statement that verifies, and invoiced"
     case .standing: "an owner sets a machine up, reads why an hour has its price, and sheds load"
     case .wallet: "a wallet that is off says how to turn it on, and one that is on withdraws after a confirmation"
+    case .portfolio: "a share is offered, accepted and proven, and a lease is offered for resale"
     case .load: "ten thousand orders and a thousand changes a second are drawn once a frame"
     case .phone: "no view is wider than a phone"
     case .reconnect: "a lost connection is told and taken up where it broke"

@@ -1,4 +1,3 @@
-import Accounts
 import Channels
 import EVM
 import Foundation
@@ -9,6 +8,8 @@ import NodeCrypto
 import Records
 import Settlement
 import Wire
+
+@testable import Accounts
 
 extension GoldenInputs {
   /// One input for each parser of the ledger, with every kind of document among them.
@@ -32,6 +33,7 @@ extension GoldenInputs {
       "ready": (.lease, self["lease_message"]),
       "lease": (.lease, lease.encoded()),
       "deposit": (.account, deposit()),
+      "claims": (.account, try claims(on: Charge(sale, receipt: LedgerCheck.trade.receipt, record: record))),
       "account": (.account, try account(with: Charge(sale, receipt: LedgerCheck.trade.receipt, record: record))),
       "saved": (.savedLease, SavedLease(trade: sale.trade, record: record, notes: notes).encoded()),
       "opening": (.streamOpening, StreamOpening.lease(sale.trade, service: "ssh").encoded()),
@@ -74,6 +76,70 @@ extension GoldenInputs {
     // Entries are ordered by their keys.
     if (try? AccountMessage(wire: account)) == nil { account.entries.reverse() }
     return account.encoded()
+  }
+
+  /// A pledge of a lease's hours, with one document of each kind.
+  private func claims(on charge: Charge) throws -> [UInt8] {
+    let network = FuzzMarket.genesis.networkID
+    let provider = FuzzMarket.provider
+    let buyer = FuzzMarket.buyer
+    let time = FuzzMarket.start.wire
+    let claim = try Claim(
+      wire: .with {
+        $0.provider = Data(provider.nodeID.bytes)
+        $0.grantor = Data(buyer.nodeID.bytes)
+        $0.beneficiary = Data(repeating: 9, count: 32)
+        $0.timeMs = time
+        $0.basisPoints = 9500
+        $0.capMicros = 1_100_000
+        $0.priceMicros = 1_000_000
+        $0.hours.lease = Data(charge.sale.trade.bytes)
+        $0.hours.blocks = charge.sale.hours.part(from: FuzzMarket.start + 1_800_000).wire
+        $0.hours.askMicros = 2_000_000
+        $0.hours.gpuClass = charge.sale.terms.gpuClass
+        $0.loan.dueMs = time + 600_000
+      }
+    ).signed(by: buyer, network: network)
+    let id = Data(ClaimRecord.claim(claim).claim.bytes)
+    let instruction = try ClaimInstruction(
+      wire: .with {
+        $0.claim = id
+        $0.kind = 4
+        $0.timeMs = time
+      })
+    let status = try ClaimStatus(
+      wire: .with {
+        $0.claim = id
+        $0.revision = 1
+        $0.stage = 1
+        $0.registeredMs = time
+        $0.withheld = claim.statement.wire.hours.blocks
+      })
+    let posting = try ClaimPosting(
+      wire: .with {
+        $0.claim = id
+        $0.party = Data(buyer.nodeID.bytes)
+        $0.kind = 4
+        $0.timeMs = time
+        $0.revision = 1
+        $0.sale.charge = Data(Charge(charge.sale, receipt: charge.receipt, record: charge.record.proof).encoded())
+      })
+    let statement = try ShareStatement(
+      wire: .with {
+        $0.claim = id
+        $0.party = Data(buyer.nodeID.bytes)
+        $0.monthMs = Month(of: FuzzMarket.start).times.lowerBound.wire
+        $0.revision = 1
+      })
+    let documents: [ClaimRecord] = [
+      .claim(claim), .instruction(instruction.signed(by: buyer, network: network)),
+      .status(status.signed(by: provider, network: network)), .posting(posting.signed(by: provider, network: network)),
+      .statement(statement.signed(by: provider, network: network)),
+    ]
+    let entries = documents.map {
+      AccountEntry.claim(ClaimEntry(provider: provider.nodeID, party: buyer.nodeID, document: $0))
+    }
+    return AccountMessage(entries: entries).encoded()
   }
 
   private func deposit() -> [UInt8] {

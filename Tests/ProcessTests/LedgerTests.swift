@@ -36,10 +36,7 @@ extension NodeProcessTests {
         }
 
         _ = try await provider.stop()
-        for name in try FileManager.default.contentsOfDirectory(atPath: provider.directory)
-        where name.hasPrefix("store.sqlite") {
-          try FileManager.default.removeItem(atPath: provider.file(name))
-        }
+        try provider.removeStore()
         // The new key has written nothing, so the node does not trade until `key resume`. Accounts do not wait for that.
         try provider.launch(peers: [try await renter.address()])
         try await provider.account("the account is back") { $0.agreed == before.agreed && $0.doubt == nil }

@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 from browser import VIEWS, Visitor, check_mark, launch, mark, panel, run_modules, show
 from nodes import CLASS, Relay, eventually
 from everyday import daily
+from financing import portfolio
 from owning import standing
 from paying import money
 from wallets import wallet
@@ -443,4 +444,4 @@ def restart(stage):
 
 ALL = [
     modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, daily,
-    standing, wallet]
+    standing, wallet, portfolio]

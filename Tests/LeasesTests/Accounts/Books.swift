@@ -90,6 +90,17 @@ struct Books {
     carryOut(effects, of: side)
   }
 
+  /// Has a side sign something about a claim, and lets the other side answer.
+  mutating func change<Value>(_ side: Int, _ body: (inout LedgerCore, Timestamp, inout [LedgerEffect]) throws -> Value)
+    rethrows -> Value
+  {
+    var effects: [LedgerEffect] = []
+    let value = try body(&sides[side].core, now, &effects)
+    carryOut(effects, of: side)
+    settle()
+    return value
+  }
+
   mutating func note(_ payment: Payment, by side: Int = 1) throws {
     try perform(.note(payment), by: side)
     settle()

@@ -109,6 +109,13 @@ def main():
     for path in ("accounts", f"accounts/{other}", f"records/{other}", f"profiles/{other}", "earnings",
                  "invoices/2026-12", "sales-invoices"):
         node.ask(f"/v1/{path}")
+    tomorrow = node.ask("/v1/status")["time_ms"] + 86_400_000
+    share = {"kind": "share", "node": other, "basis_points": 3000, "end_ms": tomorrow, "cap_micros": 5}
+    claim = node.ask("/v1/claims", "POST", share)["id"]
+    node.ask(f"/v1/claims/{claim}/instructions", "POST", {"action": "withdraw"})
+    for path in ("holdings", "claims", f"claims/{claim}", f"evidence?id={claim}",
+                 f"evidence?start_ms=0&end_ms={tomorrow}"):
+        node.ask(f"/v1/{path}")
     print(json.dumps(sorted(node.checked)))
 
 

@@ -76,9 +76,9 @@ struct Rental {
   }
 
   /// What a command in the lease writes, once it succeeds.
-  func shell(_ lease: LeaseDocument, _ command: String) async throws -> String {
+  func shell(_ lease: LeaseDocument, _ command: String, as node: TestNode? = nil) async throws -> String {
     try await eventually("`\(command)` succeeds") {
-      let result = try await NodeBinary.run(["ssh", "--data", renter.directory, lease.name, command])
+      let result = try await NodeBinary.run(["ssh", "--data", (node ?? renter).directory, lease.name, command])
       guard result.isSuccess else { throw UnexpectedResult(command: [command], result: result) }
       return result.output
     }

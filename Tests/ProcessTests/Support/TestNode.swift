@@ -124,6 +124,13 @@ final class TestNode: Sendable {
     _ = try await exit()
   }
 
+  /// Deletes the store of a node that is not running.
+  func removeStore() throws {
+    for name in try FileManager.default.contentsOfDirectory(atPath: directory) where name.hasPrefix("store.sqlite") {
+      try FileManager.default.removeItem(atPath: file(name))
+    }
+  }
+
   /// Ends the node's process.
   func remove() {
     process.withLock { $0 }?.send(SIGKILL)

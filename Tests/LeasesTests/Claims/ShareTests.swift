@@ -1,0 +1,117 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+import Settlement
+import Testing
+
+@testable import Accounts
+
+@Suite("Revenue shares, and a provider that cheats its investor")
+struct ShareTests {
+  private var books = Books()
+  private let year = Claim.Earnings(period: Period(since: start, until: start + 365 * day), gpuClass: nil)
+
+  private mutating func offer(_ basisPoints: Int64, of earnings: Claim.Earnings? = nil, price: Int64 = 0) throws
+    -> ClaimID
+  {
+    books.now = books.now + 1
+    let draft = ClaimDraft.share(
+      earnings ?? year, investor: renter.nodeID, basisPoints: basisPoints, capMicros: nil, priceMicros: price)
+    return try books.change(0) { core, now, effects in try core.grant(draft, now: now, into: &effects).id }
+  }
+
+  private mutating func perform(_ action: ClaimAction, on claim: ClaimID, by side: Int = 1) throws {
+    try books.change(side) { core, now, effects in try core.perform(action, on: claim, now: now, into: &effects) }
+  }
+
+  private func file(_ claim: ClaimID) throws -> ClaimFile { try #require(books.accounts(1).claims[claim]) }
+
+  private func entry(_ posting: ClaimPosting) -> AccountEntry {
+    let document = ClaimRecord.posting(posting.signed(by: provider, network: networkID))
+    return .claim(ClaimEntry(provider: provider.nodeID, party: renter.nodeID, document: document))
+  }
+
+  @Test("no more than all earnings of a class and a time can be promised, and the investor sees what is")
+  mutating func promised() throws {
+    let first = try offer(6000)
+    let refusal = #expect(throws: ClaimRefusal.self) { try offer(4001) }
+    #expect(refusal?.description == "60% of these earnings are already promised, so at most 40% are left")
+    let second = try offer(4000, of: Claim.Earnings(period: year.period, gpuClass: "h100"))
+    #expect(try file(second).status?.promisedBasisPoints == 6000)
+    _ = try offer(4000, of: Claim.Earnings(period: year.period, gpuClass: "a100"))
+    _ = try offer(
+      10_000, of: Claim.Earnings(period: Period(since: year.period.until, until: start + 400 * day), gpuClass: nil))
+    #expect(throws: ClaimRefusal.self) { try offer(1) }
+    try perform(.decline, on: first)
+    _ = try offer(6000)
+  }
+
+  @Test("a share is in force once its price is paid, and a price that is not paid in time is refunded")
+  mutating func price() throws {
+    let paid = try offer(1000, price: 40 * dollar)
+    try perform(.accept, on: paid)
+    #expect(try file(paid).status?.stage == .accepted && books.balances == [40 * dollar, -40 * dollar])
+    let payment = books.payment(40 * dollar)
+    try books.note(payment)
+    try books.answer(payment)
+    #expect(try file(paid).status?.stage == .active && books.balances == [0, 0])
+
+    let unpaid = try offer(1000, price: 5 * dollar)
+    try perform(.accept, on: unpaid)
+    books.now = books.now + 7 * day
+    books.heal()
+    #expect(try file(unpaid).status?.outcome == .expired && books.balances == [0, 0])
+  }
+
+  @Test("a node takes no charge that it has not signed for")
+  mutating func unauthorisedCharges() throws {
+    let claim = try offer(1000, price: 40 * dollar)
+    func charge(_ kind: ClaimPosting.Kind, _ micros: Int64) -> AccountEntry {
+      let lease = kind == .hours ? makeSale().trade : nil
+      return entry(
+        ClaimPosting(claim: claim, party: renter.nodeID, kind: kind, time: start, micros: micros, lease: lease))
+    }
+    books.receive(charge(.price, 40 * dollar), from: provider, on: 1)
+    books.settle()
+    #expect(books.balances == [0, 0])
+    try perform(.accept, on: claim)
+    for kind in [ClaimPosting.Kind.price, .repayment, .hours] {
+      books.receive(charge(kind, 41 * dollar), from: provider, on: 1)
+      books.settle()
+    }
+    #expect(books.balances == [40 * dollar, -40 * dollar])
+  }
+
+  @Test("the investor finds a sale that is left out, a credit that is too small and a missing statement")
+  mutating func audit() throws {
+    let claim = try offer(3000)
+    try perform(.accept, on: claim)
+    let reported = makeSale(from: 60 * minute, number: 1)
+    let hidden = makeSale(from: 120 * minute, number: 2)
+    var file = try file(claim)
+    let sale = ReportedSale(.lease(reported, agreed: 60), paidMicros: 4 * dollar, passedOnBasisPoints: 0)
+    let posting = ClaimPosting(
+      claim: claim, party: renter.nodeID, kind: .proceeds, time: sale.charge.time, micros: dollar, sale: sale)
+    file.insert(.posting(posting.signed(by: provider, network: networkID)))
+    func findings(after milliseconds: Int64, published: Int64 = 3000) -> [ClaimFinding] {
+      var audit = ClaimAudit(of: file, for: [renter.nodeID], now: start + milliseconds)
+      audit.publicSales = [reported, hidden]
+      audit.publishedBasisPoints = published
+      return audit.findings
+    }
+    let short = ClaimFinding.shortCredit(reported.trade, missingMicros: 200_000)
+    #expect(findings(after: day) == [short])
+    #expect(findings(after: day, published: 0) == [short, .unpublished])
+    #expect(findings(after: day, published: 10_001) == [short, .overpromised])
+    #expect(findings(after: 2 * day) == [.missingSale(hidden.trade), short])
+    #expect(findings(after: 25 * day) == [.missingSale(hidden.trade), .missingStatement(Month(of: start)), short])
+  }
+
+  @Test("a node of the first release is offered no share")
+  mutating func oldSoftware() {
+    books = Books(version: .payments)
+    let refusal = #expect(throws: ClaimRefusal.self) { try offer(1000) }
+    #expect(refusal?.description.hasSuffix("is too old for this") == true)
+  }
+}
