@@ -44,8 +44,9 @@ public struct LeaseRules: Hashable, Sendable {
   /// The usual times.
   public init() {}
 
-  /// How long before a sale takes GPUs away their renter is told, in milliseconds.
-  public var resaleNoticeMilliseconds: Int64 { min(noticeMilliseconds, slotMilliseconds) }
+  /// How long before a sale takes GPUs away their renter is told, in milliseconds. A market whose slots are shorter
+  /// than a minute compresses time for testing, so there it is one slot.
+  public var resaleNoticeMilliseconds: Int64 { slotMilliseconds < 60_000 ? slotMilliseconds : noticeMilliseconds }
 
   /// The first start of a slot that is at least the notice after a moment. A lease's GPUs change no earlier.
   public func earliestChange(after time: Timestamp) -> Timestamp {

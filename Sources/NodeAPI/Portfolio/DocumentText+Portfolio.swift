@@ -32,8 +32,8 @@ extension DocumentText {
       table.append(cells)
     }
     let legend =
-      "In GPU-hours and \(currency), after the provider's fee. VALUE counts the hours that no bid\n"
-      + "takes at the lowest price at which others offer them."
+      "In GPU-hours and \(currency), after the provider's fee. VALUE counts the hours that no\n"
+      + "bid takes at the lowest price at which others offer them."
     let lines = legend.split(separator: "\n").map { style(String($0), .dim) }
     return ([table.render(colours: colours, width: width)] + lines).joined(separator: "\n")
   }

@@ -60,6 +60,7 @@ struct ResellDeclaration: CommandDeclaration {
     Example: resell 52c1 at 2.60 gpus 4 from tomorrow 9:00 for 12h
     """
   let needsNetwork = true
+  let splitsShellArguments = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let lease = try parser.leaseID(&reader)
@@ -107,6 +108,7 @@ struct PledgeDeclaration: CommandDeclaration {
     Example: pledge 52c1 to 9c1e until 2027-03-01 for 500 repay 520
     """
   let needsNetwork = true
+  let splitsShellArguments = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     var clauses = ClaimClauses(.pledge, keywords: Self.keywords, parser: parser)
@@ -151,6 +153,7 @@ struct ShareDeclaration: CommandDeclaration {
     Example: share 30% of all with 9c1e for 12 months up to 5000 at 4000
     """
   let needsNetwork = true
+  let splitsShellArguments = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     var clauses = ClaimClauses(.share, keywords: Self.keywords, parser: parser)
@@ -201,6 +204,7 @@ struct ClaimDeclaration: CommandDeclaration {
     Example: claim 3f2a accept
     """
   let needsNetwork = true
+  let splitsShellArguments = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let id = try parser.identifier(try reader.next("a claim's id"), name: "claim's id", reader)

@@ -87,7 +87,8 @@ extension LeaseView {
       return nil
     }
     let gpus = sale.stage(at: change).gpus
-    let what = gpus == 0 ? "stops" : "restarts with \(gpus) of its \(sale.terms.gpus) GPUs"
+    let kept = gpus == sale.terms.gpus ? "all" : "\(gpus)"
+    let what = gpus == 0 ? "stops" : "restarts with \(kept) of its \(sale.terms.gpus) GPUs"
     let message =
       "The lease \(sale.trade.short()) \(what) at \(EvidenceFormat.moment(change.milliseconds)), because hours of it are "
       + "resold or pledged. Save your work in /workspace."

@@ -19,7 +19,9 @@ extension APIServer {
       let asked = try await document(ClaimRequest.self, of: request)
       let isDryRun = asked.dryRun == true
       let granted = try await portfolio.grant(draft(asked, portfolio.ledger), isDryRun: isDryRun)
-      return try json(granted, status: isDryRun ? .ok : .created)
+      var response = try json(granted, status: isDryRun ? .ok : .created)
+      if !isDryRun { response.headers[.location] = "/v1/claims/\(granted.id)" }
+      return response
     }
     api.get("claims/:id") { _, context in try await json(portfolio.document(of: claim(context, portfolio.ledger))) }
     api.post("claims/:id/instructions") { request, context in
