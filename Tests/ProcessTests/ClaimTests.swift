@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import NodeProcesses
@@ -47,6 +48,7 @@ extension NodeProcessTests {
         try await deal.expectLenderHas(
           Financing.debtMicros - Financing.loanMicros + earned - Financing.sharePriceMicros)
         try await deal.expectEvidence(for: share, pledge, proceedsMicros: earned)
+        try await deal.expectRecords(of: pledge, sharedMicros: earned)
       }
     }
   }
@@ -141,6 +143,17 @@ private struct Financing {
       try chain.tokens(of: address) == Self.fundsMicros + gainMicros
     }
     try await lender.account("nothing is owed") { $0.agreed.netMicros == 0 }
+  }
+
+  /// The loan is in a statement that a stranger can verify, and the share in the earnings of both sides.
+  func expectRecords(of pledge: ClaimDocument, sharedMicros: Int64) async throws {
+    let statement = try await lender.client.call(.invoice(Month(of: .zero + pledge.createdMs)))
+    #expect(statement.lines.contains { $0.kind == "claim" && $0.grossMicros == -Self.loanMicros })
+    #expect(try await NodeBinary.run(["verify", "-"], input: NodeJSON.text(statement)).isSuccess)
+    for (node, expected) in [(lender, sharedMicros), (rental.provider, -sharedMicros)] {
+      let shares = try await node.client.call(.earnings()).filter { $0.source == .shares }
+      #expect(shares.map(\.agreedMicros).reduce(0, +) == expected)
+    }
   }
 
   /// Each party's file verifies without a node, and none does once it is edited.

@@ -100,8 +100,12 @@ public struct Journal: Sendable {
   /// The postings of claims, in any order.
   public var postingsOfClaims: [Signed<ClaimPosting>] { Array(claimPostings.values) }
 
-  /// What a lease costs by its agreed reading and its withheld hours, in micro-units.
-  public func cost(of charge: Charge) -> Int64 { charge.agreedMicros + withheldMicros[charge.sale.trade, default: 0] }
+  /// What a lease costs by its agreed reading and its withheld hours, in micro-units. It is never more than the lease's
+  /// total, since a provider could charge the same hours under several claims.
+  public func cost(of charge: Charge) -> Int64 {
+    let unbilled = max(0, charge.sale.terms.total.micros - charge.agreedMicros)
+    return charge.agreedMicros + min(unbilled, withheldMicros[charge.sale.trade, default: 0])
+  }
 
   /// What the provider still claims for a lease beyond the agreed reading, in micro-units.
   public func claim(for charge: Charge) -> Int64 {
@@ -162,7 +166,6 @@ public struct Journal: Sendable {
     guard let lease = posting.lease else {
       return agreedTotals.add(change, to: isIncoming(posting) ? .receivable : .payable)
     }
-    agreedTotals.add(change, to: isIncoming(posting) ? .sold : .bought)
     repost(lease) { $0.withheldMicros[lease, default: 0] += change }
   }
 
@@ -219,10 +222,10 @@ public struct Journal: Sendable {
   }
 
   private mutating func apply(_ charge: Charge, sign: Int64) {
-    guard charge.isLease else { return }
     let isSold = isSold(charge)
+    apply(Posting(column: isSold ? .sold : .bought, isAgreed: true, micros: cost(of: charge)), sign: sign)
+    guard charge.isLease else { return }
     let claim = claim(for: charge)
-    apply(Posting(column: isSold ? .sold : .bought, isAgreed: true, micros: charge.agreedMicros), sign: sign)
     apply(Posting(column: isSold ? .sold : .bought, isAgreed: false, micros: claim), sign: sign)
     if isSold { soldMicrosByOffer[charge.sale.terms.offer, default: 0] += sign * charge.agreedMicros }
     let withheld = withheldMicros[charge.sale.trade]

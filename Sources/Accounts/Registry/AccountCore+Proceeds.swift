@@ -156,7 +156,7 @@ extension Journal {
     }
     for (_, _, charge) in leases.sorted(by: { ($0.0, $0.1) < ($1.0, $1.1) }) {
       let trade = charge.sale.trade
-      var open = max(0, min(cost(of: charge), charge.sale.terms.total.micros) - counted[trade, default: 0])
+      var open = max(0, cost(of: charge) - counted[trade, default: 0])
       if counted[trade] == nil {
         let waived = min(open, forgiven)
         forgiven -= waived

@@ -7,7 +7,7 @@ import Testing
 
 @testable import Accounts
 
-@Suite("Revenue shares, and a provider that cheats its investor")
+@Suite("Revenue shares, and a provider that cheats the parties of its claims")
 struct ShareTests {
   private var books = Books()
   private let year = Claim.Earnings(period: Period(since: start, until: start + 365 * day), gpuClass: nil)
@@ -81,6 +81,22 @@ struct ShareTests {
       books.settle()
     }
     #expect(books.balances == [40 * dollar, -40 * dollar])
+  }
+
+  @Test("hours that are charged under several claims cost no more than their lease")
+  func repeatedCharges() {
+    let sale = makeSale()
+    var journal = books.journal(1)
+    journal.post(.charge(.lease(sale, agreed: 15)))
+    for (number, expected) in [(UInt8(1), 3), (2, 4), (3, 4)] {
+      let posting = ClaimPosting(
+        claim: Blake2b.hash([number]), party: renter.nodeID, kind: .hours, time: start, micros: 2 * dollar,
+        lease: sale.trade)
+      journal.post(entry(posting))
+      #expect(journal.agreed.bought == Int64(expected) * dollar)
+    }
+    journal.post(.charge(.lease(sale, agreed: 60)))
+    #expect(journal.agreed.bought == 4 * dollar)
   }
 
   @Test("the investor finds a sale that is left out, a credit that is too small and a missing statement")
