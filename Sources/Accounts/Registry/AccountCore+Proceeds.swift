@@ -18,6 +18,7 @@ struct Distribution: Sendable {
   }
 
   var claims: [ClaimID: ClaimMark] = [:]
+  var provisionalLeases: Set<TradeID> = []
   /// Each with the moment at which the next of its leases is over.
   var accounts: [NodeID: (mark: AccountMark, until: Timestamp)] = [:]
   var statements: [ClaimID: (fileVersion: Int, month: Month)] = [:]
@@ -30,10 +31,15 @@ extension AccountCore {
 
   /// Reports sales to the claims that they belong to, and signs the statements that are due.
   ///
+  /// - Parameter provisional: the leases whose cost can still fall. A credit cannot, so they bring nothing more yet.
   /// - Returns: the claims that have new postings, ascending.
-  mutating func distributeProceeds(now: Timestamp, into effects: inout [AccountEffect]) -> [ClaimID] {
+  mutating func distributeProceeds(
+    except provisional: Set<TradeID>, now: Timestamp, into effects: inout [AccountEffect]
+  ) -> [ClaimID] {
     let marks = claimsInForce(now: now)
-    if marks != registry.distribution.claims { registry.distribution = Distribution(claims: marks) }
+    if marks != registry.distribution.claims || provisional != registry.distribution.provisionalLeases {
+      registry.distribution = Distribution(claims: marks, provisionalLeases: provisional)
+    }
     guard !marks.isEmpty else { return [] }
     var credited: Set<ClaimID> = []
     var changed: Set<NodeID> = []
@@ -109,7 +115,8 @@ extension AccountCore {
       let reports = files.flatMap { $0.reports(of: charge.sale) }
       let passedOn =
         files.filter { $0.claim.kind != .share }.map(\.claim.basisPoints) + reports.map(\.passedOnBasisPoints)
-      let paidMicros = now < overAt ? 0 : paid[charge.sale.trade] ?? 0
+      let isProvisional = registry.distribution.provisionalLeases.contains(charge.sale.trade)
+      let paidMicros = now < overAt ? 0 : (isProvisional ? countedMicros : paid)[charge.sale.trade] ?? 0
       let sale = ReportedSale(charge, paidMicros: paidMicros, passedOnBasisPoints: passedOn.max() ?? 0)
       for file in files where registry.distribution.claims[file.id] != nil {
         let earlier = file.reports(of: charge.sale)

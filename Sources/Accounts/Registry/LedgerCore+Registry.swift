@@ -37,12 +37,30 @@ extension LedgerCore {
       }
     }
     guard !accounts.claims.files.isEmpty else { return }
-    let recent = accounts.claims.all.filter { $0.isOpen || now < $0.claim.end + rules.fetchMilliseconds }
+    let provisional = accounts.registry.distribution.provisionalLeases
+    let recent = accounts.claims.all.filter { file in
+      let wasProvisional = file.claim.hours.map { provisional.contains($0.lease) } ?? false
+      return file.isOpen || now < file.claim.end + rules.fetchMilliseconds || wasProvisional
+    }
     review(claims: recent.map(\.id), now: now, into: &effects)
     var produced: [AccountEffect] = []
-    let credited = accounts.distributeProceeds(now: now, into: &produced)
+    let credited = accounts.distributeProceeds(except: provisionalLeases(now: now), now: now, into: &produced)
     forward(produced, now: now, into: &effects)
     review(claims: credited, now: now, into: &effects)
+  }
+
+  /// The leases that are over and whose cost can still fall, because a resale of their hours has no last reading yet. The
+  /// provider does not charge for what it turns out not to have delivered.
+  private func provisionalLeases(now: Timestamp) -> Set<TradeID> {
+    let found = accounts.claims.files.values.compactMap { file -> TradeID? in
+      guard let lease = file.claim.hours.flatMap({ leases.lease($0.lease) }), lease.own == .provider,
+        now >= lease.sale.terms.end
+      else { return nil }
+      let resales = accounts.claims.sales(of: file.status?.offers ?? []).compactMap { leases.lease($0.trade) }
+      let isUndecided = resales.contains { $0.undeliveredGPUSeconds(until: .maximum) == nil }
+      return isUndecided || awaitsParties(of: file, now: now) ? lease.sale.trade : nil
+    }
+    return Set(found)
   }
 
   /// What the claims on a lease mean for it.

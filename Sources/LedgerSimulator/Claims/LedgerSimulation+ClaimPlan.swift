@@ -7,6 +7,7 @@ import Profiles
 /// What the owners do in a run with claims, and what goes wrong.
 extension LedgerSimulation {
   private static let tradingDays: Int64 = 40
+  private static let selfDealingPrice = Price(micros: 50_000_000)
 
   /// Adds a provider that gives ample credit, so that buyers can fail to pay.
   ///
@@ -107,7 +108,8 @@ extension LedgerSimulation {
   }
 
   private func buyResale(among customers: [Owner]) {
-    guard let listing = pick(openListings), let buyer = pick(customers),
+    let affordable = openListings.filter { $0.price?.micros ?? 0 < Self.selfDealingPrice.micros }
+    guard let listing = pick(affordable), let buyer = pick(customers),
       let deal = buy(from: listing, gpus: draw(1...4), slots: draw(1...6), by: buyer)
     else { return }
     after(draw(0...deal.sale.terms.end - now)) { [self] in
@@ -141,7 +143,7 @@ extension LedgerSimulation {
     guard let deal = sell(gpus: 2, slots: 4, after: Self.hour, to: holder) else { return }
     after(Self.minute) { [self] in
       let draft = ClaimDraft.resale(
-        deal.sale.trade, HoursSelection(), ask: Price(micros: 50_000_000), terms: ResaleTerms())
+        deal.sale.trade, HoursSelection(), ask: Self.selfDealingPrice, terms: ResaleTerms())
       let claim = grant(draft, by: holder)
       after(10 * Self.minute) { [self] in
         guard let listing = openListings.first(where: { $0.claim == claim }) else { return }
