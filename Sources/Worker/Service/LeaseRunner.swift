@@ -193,10 +193,11 @@ final class LeaseRunner: Sendable {
   /// - Returns: the answer of the service `check`.
   func checkGPUs(seed: UInt64?) throws -> [UInt8] {
     let arguments = seed.map { inside("--seed", "\($0)") } ?? inside()
+    let gpuCount = surroundings.machine.inventory.gpus.count
     // One product for each GPU, and room for the line that names them.
-    let maximumBytes = (surroundings.machine.inventory.gpus.count + 1) * CapacityCheck.productBytes
+    let maximumBytes = (gpuCount + 1) * CapacityCheck.productBytes
     return try Program.output(
-      of: engine.command.program, engine.command.options + arguments, within: .seconds(60),
+      of: engine.command.program, engine.command.options + arguments, within: .seconds(max(60, gpuCount)),
       maximumBytes: max(maximumBytes, Program.defaultMaximumBytes))
   }
 }
