@@ -172,6 +172,23 @@ struct ProviderTests {
     }
   }
 
+  @Test("the worker forgets an extension before a resale shortens the stage that it runs")
+  func extendedAndResold() {
+    var desk = desk(at: 0)
+    let next = makeSale(from: 60 * minute, number: 1)
+    let setup = Setup(trade: next.trade, revision: 1, continues: sale.trade)
+    var record = LeaseRecord()
+    record.insert(SignedSetup(setup, by: renter, as: .renter, network: networkID))
+    _ = desk.post(.sold(sale), .worker(sale.trade, .prepared(makeGPUs(2))), .settled(next, kept: record))
+    var encumbrance = Encumbrance()
+    encumbrance.withheld = Timetable(GPUBlock(gpus: 1, start: start + 15 * minute, end: start + 30 * minute))
+    let acts = desk.post(.encumbered(sale.trade, encumbrance)).acts
+    #expect(acts.first == .stop(next.trade) && acts.count == 2)
+    #expect(desk.core.lease(sale.trade)?.givenStage?.end == start + 15 * minute)
+    #expect(desk.post(.worker(next.trade, .stopped)).acts == [])
+    #expect(desk.wait(until: start + minute).acts == [])
+  }
+
   @Test("what runs for a trade that is not known yet is left alone")
   func unclaimed() {
     var desk = Desk(.provider, at: start)

@@ -192,7 +192,7 @@ public struct LeaseCore: Sendable {
     }
     let context = Lease.Context(
       availability: availability(for: lease, now: now), isExtension: extendsRunningLease(lease, now: now),
-      isDetached: former(of: lease).map { !$0.runsInto(lease) } ?? false)
+      isDetached: former(of: lease).map { !$0.runsInto(lease, now: now) } ?? false)
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease
     index.update(lease, rules, now: now)
@@ -224,7 +224,7 @@ public struct LeaseCore: Sendable {
   private func availability(for lease: Lease, now: Timestamp) -> Lease.GPUAvailability {
     guard isWorkerKnown else { return .unknown }
     if let former = former(of: lease) {
-      guard former.runsInto(lease) else {
+      guard former.runsInto(lease, now: now) else {
         return now >= former.sale.terms.end && former.work == .nothing ? .held(former.sale.trade) : .taken
       }
       // After its end the worker still has its files; before, it may be starting again.

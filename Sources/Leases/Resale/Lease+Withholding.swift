@@ -40,9 +40,12 @@ extension Lease {
     mayLackClaims = encumbrance.isIncomplete
   }
 
-  /// Whether its container can pass to an extension without stopping.
-  func runsInto(_ next: Lease) -> Bool {
-    sale.stage(at: sale.terms.end).gpus == sale.terms.gpus && next.sale.stage(at: .zero).gpus == next.sale.terms.gpus
+  /// Whether its container can pass to an extension without stopping. The worker hands it over at the end of the stage
+  /// that it runs, so that has to be the last one.
+  func runsInto(_ next: Lease, now: Timestamp) -> Bool {
+    let stage = sale.stage(at: now)
+    let isLastStage = stage.end == sale.terms.end && (givenStage ?? stage).end == sale.terms.end
+    return isLastStage && stage.gpus == sale.terms.gpus && next.sale.stage(at: .zero).gpus == next.sale.terms.gpus
   }
 
   /// Nil while the lease has not ended early, or its provider is still checking why.
