@@ -155,6 +155,10 @@ let package = Package(
       name: "Worker",
       dependencies: [
         "Programs", "CLinux", "Hardware", "Leases", "Market", "WorkerProtocol",
+        .product(name: "NIOCore", package: "swift-nio"),
+        .product(name: "NIOHTTP1", package: "swift-nio"),
+        .product(name: "NIOPosix", package: "swift-nio"),
+        .product(name: "NIOWebSocket", package: "swift-nio"),
         .product(name: "Yams", package: "Yams"),
       ]),
     .target(
@@ -225,7 +229,9 @@ let package = Package(
         .product(name: "GRDB", package: "GRDB.swift"),
         .product(name: "Logging", package: "swift-log"),
         .product(name: "NIOCore", package: "swift-nio"),
+        .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
+        .product(name: "NIOWebSocket", package: "swift-nio"),
       ],
       path: "Benchmarks"),
 
@@ -314,7 +320,8 @@ let package = Package(
     .testTarget(
       name: "WorkerTests",
       dependencies: [
-        "Programs", "Worker", "Hardware", "Leases", "NodeAPI", "WorkerProtocol", "NodeProcesses", "TestLength",
+        "Programs", "Worker", "Hardware", "Leases", "Market", "NodeAPI", "WorkerProtocol", "NodeProcesses",
+        "TestLength",
       ],
       exclude: ["Client"]),
     .testTarget(
@@ -368,7 +375,7 @@ let package = Package(
         "NodeServer", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement",
         "Store", "Transport",
         "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Records", "Leases", "Profiles", "Relaying",
-        "TestLength",
+        "Programs", "TestLength",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),
         .product(name: "Logging", package: "swift-log"),

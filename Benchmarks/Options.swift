@@ -86,7 +86,7 @@ struct Selection: Hashable, Sendable {
   /// Each section with the names of its workloads.
   static let known: [(section: String, workloads: [String])] = [
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
-    ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle"]),
+    ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster"]),
     ("streams", []),
   ]
 

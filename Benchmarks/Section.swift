@@ -65,6 +65,9 @@ struct Scale: Hashable, Sendable {
   var readingSeconds: Int
   /// How long nodes are watched that have nothing to do.
   var idleSeconds: Int64
+  /// The size of the simulated cluster, and how long its node and its worker are watched.
+  var clusterMachines: Int
+  var clusterSeconds: Int64
   /// What a program copies through two nodes, and how many keys it sends.
   var streamedMiB: Int
   var keystrokes: Int
@@ -77,7 +80,7 @@ struct Scale: Hashable, Sendable {
     expiringOrders: 200_000, digestOrders: 10_000, digestChanges: 2_000, replayDays: 7, receipts: 100_000,
     ingestedEntries: 64_000, ingestedOperations: 640_000, settledTrades: 200, tradedBids: 3_000, shortHistory: 500,
     longHistory: 5_000, fetchedLeases: 200, furtherSales: 20, runningLeases: 16, readingSeconds: 5, idleSeconds: 60,
-    streamedMiB: 1_024, keystrokes: 5_000)
+    clusterMachines: 1_000, clusterSeconds: 60, streamedMiB: 1_024, keystrokes: 5_000)
 
   /// Small enough for every build of continuous integration.
   static let quick = Scale(
@@ -87,8 +90,7 @@ struct Scale: Hashable, Sendable {
     digestOrders: 500, digestChanges: 200, replayDays: 1, receipts: 1_000,
     ingestedEntries: 640, ingestedOperations: 16_384, settledTrades: 5, tradedBids: 60, shortHistory: 2,
     longHistory: 20, fetchedLeases: 5, furtherSales: 2, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
-    streamedMiB: 16,
-    keystrokes: 100)
+    clusterMachines: 2, clusterSeconds: 1, streamedMiB: 16, keystrokes: 100)
 }
 
 /// Progress messages, on standard error: standard output has the report alone.

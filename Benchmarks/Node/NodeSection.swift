@@ -27,6 +27,7 @@ struct NodeSection: Section {
       ("growth", { try await GrowingWorkload(scale).measure(in: $0) }),
       ("history", { try await HistoryWorkload(scale, runs: options.runs).measure(in: $0) }),
       ("idle", { try await IdleWorkload(scale).measure(in: $0) }),
+      ("cluster", { try await ClusterWorkload(scale).measure(in: $0, binary: binary) }),
     ]
     var rows: [Row] = []
     for workload in workloads where options.selection.includes(workload.name, of: name) {

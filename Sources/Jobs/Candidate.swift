@@ -2,7 +2,16 @@ import NodeAPI
 
 /// An offer on which a job could go on.
 package struct Candidate: Sendable {
+  /// Several machines of the offer's provider, of which the offer is the dearest.
+  struct Group: Sendable {
+    let count: Int
+    /// When all of them are free.
+    let startMs: Int64
+  }
+
   package let offer: OrderDocument
+  /// Nil for a task on one machine.
+  var group: Group?
   package let resources: JobTask.Resources
   package var machine: Placement.Machine
   /// What the lease would get, as far as the provider states it.
@@ -67,19 +76,25 @@ package struct Candidate: Sendable {
     var question = QuoteRequest(
       gpuClass: offer.gpuClasses[0], gpus: resources.gpus, from: offer.owner, for: machine.stepMs)
     question.priceMicros = offer.priceMicros
+    question.startMs = group?.startMs
     return question
   }
 
   /// The same with the node's answer; nil when the provider gives no shell, or its profile has arrived and rules it out.
   package func quoted(_ quote: QuoteDocument, now: Int64) -> Candidate? {
-    guard let piece = quote.soonest.pieces.first, piece.delivery == .worker || piece.delivery == .unknown else {
+    guard var piece = quote.soonest.pieces.first, piece.delivery == .worker || piece.delivery == .unknown else {
       return nil
+    }
+    if group != nil {
+      guard piece.terms?.connectsLeases == true else { return nil }
+      piece.priceMicros = offer.priceMicros
     }
     var next = self
     next.piece = piece
     if offer.machine == nil, let arrived = piece.machine { next.figures = arrived }
     guard resources.accepts(next.figures) else { return nil }
-    (next.machine.hourlyMicros, next.machine.waitMs) = (piece.priceMicros * piece.gpus, piece.startMs - now)
+    next.machine.hourlyMicros = piece.priceMicros * piece.gpus * Int64(group?.count ?? 1)
+    next.machine.waitMs = piece.startMs - now
     // What this node has seen itself counts as proven, and so does not being reachable.
     let broken = (piece.account.map { $0.leasesBroken + $0.leasesAccused } ?? 0) + (piece.delivery == .worker ? 0 : 1)
     next.machine.kept = min(machine.kept, 100) + Self.provenWeight * (piece.account?.leasesKept ?? 0)

@@ -9,16 +9,34 @@ package struct Job: Codable, Hashable, Sendable {
     package var isOver: Bool { [.succeeded, .failed, .stopped].contains(self) }
   }
 
-  /// A machine that the job has or had: leases that follow each other.
+  /// One machine of a group: leases that follow each other.
+  package struct Member: Codable, Hashable, Sendable {
+    package var leases: [LeaseDocument] = []
+    /// How much of its log was fetched.
+    package var logBytes = 0
+
+    package init() {}
+
+    /// The lease that has the machine at a moment.
+    package func lease(at now: Int64) -> LeaseDocument? { leases.first { now < $0.endMs } ?? leases.last }
+  }
+
+  /// A machine that the job has or had, or a group of machines that it has bought and leaves together.
   package struct Machine: Codable, Hashable, Sendable {
     package let resources: JobTask.Resources
     package let stepMs: Int64
+    /// The leases and the log of rank 0, where the files of earlier versions have them.
     package var leases: [LeaseDocument] = []
+    private var logBytes = 0
+    /// The machines from rank 1 on; nil without a group.
+    private var peers: [Member]?
+    /// How often the task has started again on all machines of the group.
+    package var restarts: Int?
+    /// Whether the task was started on all machines since then.
+    package var hasStarted: Bool?
     package var hasRun = false
     /// Whether the provider's profile stated a disk that is large enough. The ready check holds it to that.
     package var hasStatedDisk: Bool?
-    /// How much of its log was fetched.
-    package var logBytes = 0
     /// When it was left.
     package var leftMs: Int64?
     /// What was wrong with it. The time after it was left is not owed then.
@@ -31,9 +49,39 @@ package struct Job: Codable, Hashable, Sendable {
       self.stepMs = stepMs
     }
 
-    /// The lease that has the machine at a moment.
-    package func lease(at now: Int64) -> LeaseDocument? { leases.first { now < $0.endMs } ?? leases.last }
+    /// All machines, by rank.
+    package var members: [Member] {
+      get {
+        var first = Member()
+        first.leases = leases
+        first.logBytes = logBytes
+        return [first] + (peers ?? [])
+      }
+      set {
+        leases = newValue[0].leases
+        logBytes = newValue[0].logBytes
+        peers = newValue.count > 1 ? Array(newValue.dropFirst()) : nil
+      }
+    }
+
+    /// Adds the leases of one step, one for each machine.
+    ///
+    /// - Parameter successors: for each lease that is extended, the id of its extension.
+    package mutating func add(_ step: [LeaseDocument], successors: [String: String]) {
+      var all = leases.isEmpty ? step.map { _ in Member() } : members
+      let ranks = all.map { $0.leases.last.flatMap { successors[$0.id] } }
+      var others = step.filter { !ranks.contains($0.id) }.sorted { $0.id < $1.id }[...]
+      for rank in all.indices {
+        guard var lease = step.first(where: { $0.id == ranks[rank] }) ?? others.popFirst() else { continue }
+        lease.setup = nil
+        all[rank].leases.append(lease)
+      }
+      members = all
+    }
   }
+
+  /// So many times a provider with a cluster may fail the job, since it has other machines. Any other may once.
+  private static let mostFailuresOfCluster = 3
 
   /// So many machines may fail before the task has started on them.
   package static let mostFalseStarts = 3
@@ -72,7 +120,7 @@ package struct Job: Codable, Hashable, Sendable {
   /// The most that its leases can be charged.
   package var spentMicros: Int64 {
     machines.flatMap { machine in
-      machine.leases.map { lease in
+      machine.members.flatMap(\.leases).map { lease in
         guard machine.problem != nil, let left = machine.leftMs, left < lease.endMs else { return lease.totalMicros }
         return Self.micros(
           hourly: lease.priceMicros * lease.gpus, for: max(0, left - lease.startMs).roundedUp(to: 1000))
@@ -88,7 +136,11 @@ package struct Job: Codable, Hashable, Sendable {
 
   /// The providers that have failed it.
   package var avoided: Set<String> {
-    Set(machines.filter { $0.problem != nil || !$0.hasRun }.compactMap(\.leases.first?.counterparty))
+    let failed = machines.filter { $0.problem != nil || !$0.hasRun }.compactMap(\.leases.first)
+    let providers = Dictionary(grouping: failed, by: \.counterparty).filter { _, leases in
+      leases[0].terms?.connectsLeases != true || leases.count >= Self.mostFailuresOfCluster
+    }
+    return Set(providers.keys)
   }
 
   package static func micros(hourly: Int64, for milliseconds: Int64) -> Int64 {
@@ -113,19 +165,26 @@ package struct Job: Codable, Hashable, Sendable {
 
   /// The bid for a quoted step; nil when the job may not pay that.
   package func bid(for piece: QuoteDocument.Piece, on machine: Machine, slotMs: Int64) -> OrderRequest? {
-    let hourly = piece.priceMicros * piece.gpus
-    let span = affordableMs(of: piece.endMs - piece.startMs, hourlyMicros: hourly, slotMs: slotMs)
+    let count = Int64(task.machineCount)
+    // The quote is for the provider's cheapest machine, and a group may have dearer ones.
+    let present = count == 1 ? [] : machine.members.compactMap(\.leases.last?.priceMicros)
+    let price = present.reduce(piece.priceMicros, max)
+    let hourly = price * piece.gpus
+    let span = affordableMs(of: piece.endMs - piece.startMs, hourlyMicros: hourly * count, slotMs: slotMs)
     // A provider that has raised its price by more than a quarter has to win against the others again.
     let first = machine.leases.first?.priceMicros ?? piece.priceMicros
     guard span > 0, hourly <= machine.resources.hourlyMicros ?? .max, piece.priceMicros <= first + first / 4 else {
       return nil
     }
-    var bid = OrderRequest(side: "bid", gpuClasses: [piece.gpuClass], gpus: piece.gpus, priceMicros: piece.priceMicros)
+    var bid = OrderRequest(side: "bid", gpuClasses: [piece.gpuClass], gpus: piece.gpus, priceMicros: price)
     (bid.durationMs, bid.timeInForce, bid.requirements) = (span, "fok", RequirementsDocument(provider: piece.provider))
-    // A new machine may slip by a slot while the bid is on its way.
-    (bid.startMs, bid.endMs) = (
-      machine.leases.last?.endMs, piece.startMs + span + (machine.leases.isEmpty ? slotMs : 0)
-    )
+    // A new machine may slip by a slot while the bid is on its way. A group takes a second round of messages.
+    let slipMs = machine.leases.isEmpty ? min(count, 2) * slotMs : 0
+    bid.startMs = machine.leases.last?.endMs
+    bid.endMs = piece.startMs + span + slipMs
+    bid.machines = count == 1 ? nil : count
+    // A group that is free only later must not be looked for from now on, slot by slot.
+    if count > 1, bid.startMs == nil { bid.startMs = piece.startMs }
     bid.extends = machine.leases.last?.id ?? OrderRequest.newMachine
     return bid
   }

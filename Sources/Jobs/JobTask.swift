@@ -52,6 +52,8 @@ package struct JobTask: Codable, Hashable, Sendable {
     }
   }
 
+  /// How many machines a task can have.
+  package static let machineCounts = 1...Int(OrderRequest.maximumMachines)
   /// The name of the working directory, in `/workspace` and in the home of the machine's user.
   package static let workdir = "sky_workdir"
   /// Where the task runs. Only `/workspace` can be read after the end of a lease.
@@ -59,6 +61,8 @@ package struct JobTask: Codable, Hashable, Sendable {
 
   package var name = ""
   package var resources = [Resources()]
+  /// How many machines it runs on at once; nil for one, as in the files of earlier versions.
+  package var nodes: Int?
   package var mounts: [Mount] = []
   package var setup = ""
   package var run = ""
@@ -73,4 +77,7 @@ package struct JobTask: Codable, Hashable, Sendable {
   package var patienceMs: Int64 = 120_000
 
   package init() {}
+
+  /// How many machines it runs on at once.
+  package var machineCount: Int { nodes ?? 1 }
 }

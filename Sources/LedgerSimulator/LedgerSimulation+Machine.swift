@@ -77,7 +77,7 @@ extension LedgerSimulation {
     switch effect {
     case .prepare(let sale, let ids, _, _, let isPaused):
       guard let deal = dealsByTrade[sale.trade] else { return }
-      let stage = owner.core?.leases.lease(sale.trade)?.givenStage ?? sale.stage(at: now)
+      let stage = owner.core?.leases.lease(sale.trade)?.stageToRun(now: now) ?? sale.stage(at: now)
       let gpus = prepare(deal, for: stage, on: ids, isPaused: isPaused)
       answer { .worker(sale.trade, gpus.map(WorkerReport.prepared) ?? .busy) }
     case .stop(let trade):

@@ -10,6 +10,15 @@ public struct ProfileTerms: Hashable, Sendable {
     case bitcoin, lightning, token, bank, other
   }
 
+  /// A way in which the provider's leases differ from containers on one machine. The order of the cases gives the bits
+  /// on the wire.
+  public enum Trait: CaseIterable, Sendable {
+    /// A pause ends the container's processes, and only `/workspace` is kept.
+    case pauseRestarts
+    /// A renter's leases can form a group whose machines reach each other.
+    case connectsLeases
+  }
+
   /// The allowed credit in micro-units: what every JSON reader takes exactly.
   public static let credits: ClosedRange<Int64> = 0...(1 << 53)
 
@@ -25,6 +34,8 @@ public struct ProfileTerms: Hashable, Sendable {
   public var deposits: ChannelTerms?
   /// How it resells its renters' hours; nil if it does not.
   public var resale: ResaleTerms?
+  /// How its leases differ from containers on one machine.
+  public var traits: Set<Trait> = []
 
   /// Terms. The credit is clamped to ``credits``.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEndTerm?, paymentKinds: Set<PaymentKind>) {
@@ -39,6 +50,7 @@ public struct ProfileTerms: Hashable, Sendable {
     creditMicros = try Field.number(wire.creditMicros, "credit_micros", Self.credits)
     earlyEnd = UInt8(exactly: wire.earlyEnd).flatMap(EarlyEndTerm.init)
     paymentKinds = Set(bits: wire.paymentKinds)
+    traits = Set(bits: wire.traits)
     deposits = wire.hasDeposits ? try ChannelTerms(wire: wire.deposits) : nil
     resale = wire.hasResale ? try ResaleTerms(wire: wire.resale) : nil
   }
@@ -49,6 +61,7 @@ public struct ProfileTerms: Hashable, Sendable {
     wire.creditMicros = UInt64(clamping: creditMicros)
     wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
     wire.paymentKinds = paymentKinds.bits
+    wire.traits = traits.bits
     if let deposits { wire.deposits = deposits.wire }
     if let resale { wire.resale = resale.wire }
     return wire

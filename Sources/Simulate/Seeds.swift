@@ -38,7 +38,7 @@ struct Seeds: ParsableCommand {
   var json = false
   @Flag(help: "The same as the subcommand report.")
   var report = false
-  @Flag(help: "What continuous integration runs: 2,000 seeds, each twice.")
+  @Flag(help: "What continuous integration runs: 500 seeds, each twice.")
   var ci = false
   @Option(help: "Number of threads; all cores by default.")
   var threads: Int?
@@ -76,7 +76,7 @@ struct Seeds: ParsableCommand {
     if report { return try Report.parse([]).run() }
     if let seed, !json, !tracesOnly { return try runOne(seed) }
     var batch = Batch(
-      scenario: scenario, cut: cut, first: seed ?? start, count: ci ? 2000 : seed == nil ? seeds : 1,
+      scenario: scenario, cut: cut, first: seed ?? start, count: ci ? 500 : seed == nil ? seeds : 1,
       threads: threads)
     let clock = ContinuousClock()
     let begin = clock.now

@@ -11,6 +11,8 @@ extension LeaseSetupDocument {
   public static let maximumNameBytes = 128
   /// The longest value of a variable in bytes.
   public static let maximumValueBytes = 16 << 10
+  /// The longest name of a group in bytes.
+  public static let maximumGroupBytes = 63
   /// The most keys.
   public static let maximumKeys = 64
 
@@ -22,6 +24,7 @@ extension LeaseSetupDocument {
     if let command, !Self.isText(command, 1...Self.maximumCommandBytes) {
       throw .command(byteCount: command.utf8.count)
     }
+    if let group, !Self.isGroup(group) { throw .group(group) }
     let environment = environment ?? [:]
     guard environment.count <= Self.maximumVariables else { throw .tooMany("variables", environment.count) }
     for (name, value) in environment.sorted(by: { $0.key < $1.key }) {
@@ -37,6 +40,10 @@ extension LeaseSetupDocument {
   private static func isImage(_ name: String) -> Bool {
     (1...maximumImageBytes).contains(name.utf8.count) && name.first?.isLetterOrDigit == true
       && name.allSatisfy { $0.isLetterOrDigit || "._-/:@".contains($0) }
+  }
+
+  private static func isGroup(_ name: String) -> Bool {
+    (1...maximumGroupBytes).contains(name.utf8.count) && name.allSatisfy { $0.isLetterOrDigit || $0 == "-" }
   }
 
   private static func isVariable(_ name: String) -> Bool {
@@ -60,6 +67,8 @@ public enum LeaseSetupError: Error, Equatable, Sendable {
   case variable(String)
   /// The value of a variable is too long, or contains a zero byte.
   case value(of: String, byteCount: Int)
+  /// The name of the group is not one.
+  case group(String)
   /// The line is not a public key.
   case key(String)
   /// There are too many of something.
@@ -81,6 +90,8 @@ extension LeaseSetupError: CustomStringConvertible {
     case .value(let name, let count):
       "\(name) in environment has \(count) bytes; allowed: at most \(LeaseSetupDocument.maximumValueBytes), none of them "
         + "zero"
+    case .group(let name):
+      "group is \"\(name.excerpt)\"; allowed: 1 to \(LeaseSetupDocument.maximumGroupBytes) letters, digits and hyphens"
     case .key(let line): "keys has \"\(line.excerpt)\"; allowed: \(SSHPublicKey.allowed)"
     case .tooMany(let what, let count):
       "there are \(count) \(what); allowed: at most "

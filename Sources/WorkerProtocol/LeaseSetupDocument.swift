@@ -8,6 +8,9 @@ public struct LeaseSetupDocument: Codable, Hashable, Sendable {
   public var environment: [String: String]?
   /// The public ssh keys that may come in, each as a line of `authorized_keys`.
   public var keys: [String]
+  /// A name that the renter chooses. Its leases with one provider that have the same name reach each other over the
+  /// network, and fail together. Only a provider whose terms say `connects_leases` takes it.
+  public var group: String?
 
   /// A setup.
   public init(image: String? = nil, command: String? = nil, environment: [String: String]? = nil, keys: [String] = []) {

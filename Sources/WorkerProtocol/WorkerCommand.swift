@@ -70,6 +70,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   public var gpus: Int64
   /// The ids of the GPUs from which the worker chooses them.
   public var among: [String]
+  /// The machine of a cluster that has these GPUs.
+  public var machine: String?
   /// When it ends by itself, in milliseconds since 1970.
   public var endMs: Int64
   /// What the renter wants to run.

@@ -6,7 +6,8 @@ public enum WorkerGreeting: Hashable, Sendable {
   /// Opens the control connection, on which the node sends ``WorkerCommand``s and the worker ``WorkerMessage``s.
   ///
   /// `nodeIDs` holds the node's id in hexadecimal, followed by the ids of its former keys. Older nodes send none.
-  case control(nodeIDs: [String])
+  /// A node that does not know machines would sell a cluster as one, so a cluster's worker refuses it.
+  case control(nodeIDs: [String], knowsMachines: Bool = true)
   /// Opens a service of a lease. After the answer, both sides send the service's bytes.
   case stream(WorkerStream)
   /// A request from `p2pnode worker`. One line follows the answer.
@@ -22,7 +23,7 @@ public enum WorkerGreeting: Hashable, Sendable {
 
 extension WorkerGreeting: Codable {
   private enum CodingKeys: CodingKey {
-    case version, stream, nodeIds, request
+    case version, stream, nodeIds, request, knowsMachines
   }
 
   /// Tells the kind of message by the fields that it has.
@@ -36,7 +37,9 @@ extension WorkerGreeting: Codable {
     } else if let stream = try fields.decodeIfPresent(WorkerStream.self, forKey: .stream) {
       self = .stream(stream)
     } else {
-      self = .control(nodeIDs: try fields.decodeIfPresent([String].self, forKey: .nodeIds) ?? [])
+      self = .control(
+        nodeIDs: try fields.decodeIfPresent([String].self, forKey: .nodeIds) ?? [],
+        knowsMachines: try fields.decodeIfPresent(Bool.self, forKey: .knowsMachines) ?? false)
     }
   }
 
@@ -44,9 +47,10 @@ extension WorkerGreeting: Codable {
   public func encode(to encoder: any Encoder) throws {
     var fields = encoder.container(keyedBy: CodingKeys.self)
     switch self {
-    case .control(let nodeIDs):
+    case .control(let nodeIDs, let knowsMachines):
       try fields.encode(Self.currentVersion, forKey: .version)
       try fields.encode(nodeIDs, forKey: .nodeIds)
+      try fields.encode(knowsMachines, forKey: .knowsMachines)
     case .stream(let stream):
       try fields.encode(Self.currentVersion, forKey: .version)
       try fields.encode(stream, forKey: .stream)
@@ -81,6 +85,8 @@ public struct WorkerSummary: Codable, Hashable, Sendable {
   public var storage: String
   /// What the machine can sell.
   public var status: MachineStatus
+  /// The machines, if it runs a cluster.
+  public var cluster: [ClusterMachineReport]?
 
   /// A summary.
   public init(storage: String, status: MachineStatus) {

@@ -2,7 +2,7 @@
 public enum WorkerMessage: Hashable, Sendable {
   /// Sent once the worker knows its GPUs, and again after each change.
   case machine(MachineReport)
-  /// Sent every second, before the first report about the machine, and before a lease is reported as over.
+  /// Sent every second (by a large cluster less often), before the first report about the machine, and before a lease is reported as over.
   case meters(MeterReport)
   /// What became of the lease with this id.
   case lease(String, LeaseOutcome)
@@ -18,6 +18,8 @@ public struct MachineReport: Hashable, Sendable {
   public var running: [String: [String]]
   /// Nil from an older worker, which can sell all of ``gpus``.
   public var status: MachineStatus?
+  /// The machines, if the worker runs a cluster. ``status`` is then about the cluster as a whole.
+  public var cluster: [ClusterMachineReport]?
 
   /// A report.
   public init(gpus: [LeasedGPUDocument], running: [String: [String]], status: MachineStatus? = nil) {
@@ -31,13 +33,13 @@ public struct MachineReport: Hashable, Sendable {
 public struct MeterReport: Hashable, Sendable {
   /// The meters of the leases, by their ids.
   public var meters: [String: LeaseMeter]
-  /// The machine's name.
+  /// The machine's name; empty for a cluster.
   public var machine: String
-  /// What each GPU does.
-  public var uses: [GPUUseDocument]
+  /// What each GPU does; nil if that is as in the last report.
+  public var uses: [GPUUseDocument]?
 
   /// A report.
-  public init(meters: [String: LeaseMeter], machine: String, uses: [GPUUseDocument]) {
+  public init(meters: [String: LeaseMeter], machine: String, uses: [GPUUseDocument]?) {
     self.meters = meters
     self.machine = machine
     self.uses = uses
@@ -60,7 +62,7 @@ public enum LeaseOutcome: Hashable, Sendable {
 
 extension WorkerMessage: Codable {
   private enum CodingKeys: CodingKey {
-    case lease, outcome, reason, gpus, running, status, meters, machine, uses, mayBeRenter
+    case lease, outcome, reason, gpus, running, status, meters, machine, uses, mayBeRenter, cluster
   }
 
   private enum OutcomeName: String, Codable {
@@ -72,12 +74,14 @@ extension WorkerMessage: Codable {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
     if let meters = try fields.decodeIfPresent([String: LeaseMeter].self, forKey: .meters) {
       let machine = try fields.decodeIfPresent(String.self, forKey: .machine) ?? ""
-      let uses = try fields.decodeIfPresent([GPUUseDocument].self, forKey: .uses) ?? []
+      let uses = try fields.decodeIfPresent([GPUUseDocument].self, forKey: .uses)
       self = .meters(MeterReport(meters: meters, machine: machine, uses: uses))
     } else if let running = try fields.decodeIfPresent([String: [String]].self, forKey: .running) {
       let gpus = try fields.decode([LeasedGPUDocument].self, forKey: .gpus)
       let status = try fields.decodeIfPresent(MachineStatus.self, forKey: .status)
-      self = .machine(MachineReport(gpus: gpus, running: running, status: status))
+      var report = MachineReport(gpus: gpus, running: running, status: status)
+      report.cluster = try fields.decodeIfPresent([ClusterMachineReport].self, forKey: .cluster)
+      self = .machine(report)
     } else if let lease = try fields.decodeIfPresent(String.self, forKey: .lease) {
       self = try Self.outcome(in: fields).map { .lease(lease, $0) } ?? .unknown
     } else {
@@ -107,10 +111,11 @@ extension WorkerMessage: Codable {
       try fields.encode(report.gpus, forKey: .gpus)
       try fields.encode(report.running, forKey: .running)
       try fields.encodeIfPresent(report.status, forKey: .status)
+      try fields.encodeIfPresent(report.cluster, forKey: .cluster)
     case .meters(let report):
       try fields.encode(report.meters, forKey: .meters)
       try fields.encode(report.machine, forKey: .machine)
-      try fields.encode(report.uses, forKey: .uses)
+      try fields.encodeIfPresent(report.uses, forKey: .uses)
     case .lease(let lease, let outcome):
       try fields.encode(lease, forKey: .lease)
       try Self.encode(outcome, into: &fields)

@@ -85,6 +85,11 @@ public final class ChildProcess: Sendable {
   /// How the process ended; nil while it runs.
   public var exit: Exit? { state.withLock { $0.exit } }
 
+  /// Writes a line to the process's standard input.
+  public func write(line: String) throws {
+    try state.withLock { try $0.inputWriter?.write(contentsOf: Data((line + "\n").utf8)) }
+  }
+
   /// Ends the process's standard input.
   public func closeInput() {
     state.withLock { state in

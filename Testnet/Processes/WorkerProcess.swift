@@ -12,8 +12,7 @@ public final class WorkerProcess: Sendable {
   /// Its storage.
   public let storage: String
 
-  private let executable: String
-  private let arguments: [String]
+  private let command: [String]
   private let log: ProcessLog
   private let process = Mutex<ChildProcess?>(nil)
   private let cleaner: ChildProcess
@@ -26,7 +25,7 @@ public final class WorkerProcess: Sendable {
   /// Waits for the end of its input, which is a pipe from this process, and then until the worker has let go.
   private static let cleaning = """
     cat > /dev/null
-    flock "$1/worker.lock" true && exec "$0" worker --runtime \(runtime) --storage "$1" --clear
+    flock "$0/worker.lock" true && exec "$@" --clear
     """
 
   /// Why no worker can run here; nil where one can.
@@ -59,26 +58,30 @@ public final class WorkerProcess: Sendable {
 
   private static func standInFile(in directory: String) -> String { "\(directory)/stand-ins.json" }
 
-  /// A worker with its files in `directory`, not started yet.
-  public init(executable: String, directory: String, image: String, gpus: [LeasedGPUDocument], options: [String] = [])
-    throws(ProcessError)
-  {
-    // The node takes only an absolute path.
-    let directory = URL(fileURLWithPath: directory).path
-    (self.executable, socket, storage) = (executable, "\(directory)/worker.sock", "\(directory)/worker")
-    log = ProcessLog(path: "\(directory)/worker.log")
-    let standIns = Self.standInFile(in: directory)
+  /// A worker for this machine with its files in `directory`, not started yet.
+  public convenience init(
+    executable: String, directory: String, image: String, gpus: [LeasedGPUDocument], options: [String] = []
+  ) throws(ProcessError) {
+    let standIns = Self.standInFile(in: URL(fileURLWithPath: directory).path)
     do { try NodeJSON.encode(gpus).write(to: URL(fileURLWithPath: standIns), options: .atomic) } catch {
       throw .system("write", path: standIns, reason: error.localizedDescription)
     }
-    arguments =
-      [
-        "worker", "--stop-with-stdin", "--storage", storage, "--socket", socket, "--runtime", Self.runtime, "--image",
-        image,
-        "--stand-in", standIns, "--disk", "1",
-      ] + options
+    let own = ["--runtime", Self.runtime, "--image", image, "--stand-in", standIns, "--disk", "1"]
+    try self.init(command: [executable], directory: directory, options: own + options)
+  }
+
+  /// A worker with any options and its files in `directory`, not started yet.
+  ///
+  /// - Parameter command: the words that run `p2pnode`, the first of which is a path.
+  public init(command: [String], directory: String, options: [String]) throws(ProcessError) {
+    // The node takes only an absolute path.
+    let directory = URL(fileURLWithPath: directory).path
+    socket = "\(directory)/worker.sock"
+    storage = "\(directory)/worker"
+    log = ProcessLog(path: "\(directory)/worker.log")
+    self.command = command + ["worker", "--storage", storage] + options
     cleaner = try ChildProcess(
-      executable: "/bin/sh", arguments: ["-c", Self.cleaning, executable, storage],
+      executable: "/bin/sh", arguments: ["-c", Self.cleaning, storage] + self.command,
       environment: ProcessInfo.processInfo.environment, output: try log.open())
   }
 
@@ -94,7 +97,7 @@ public final class WorkerProcess: Sendable {
     let output = ProcessLog(path: log.path + ".ready")
     unlink(output.path)
     let child = try ChildProcess(
-      executable: executable, arguments: arguments,
+      executable: command[0], arguments: command.dropFirst() + ["--stop-with-stdin", "--socket", socket],
       environment: ProcessInfo.processInfo.environment.merging(environment) { $1 }, output: try output.open(),
       error: try log.open())
     process.withLock { $0 = child }

@@ -14,6 +14,7 @@ private let tiny = Scale(
   rebuiltOrders: 100, expiringOrders: 100, digestOrders: 40, digestChanges: 20, replayDays: 1,
   receipts: 100, ingestedEntries: 64, ingestedOperations: 16_384, settledTrades: 1, tradedBids: 6, shortHistory: 2,
   longHistory: 4, fetchedLeases: 2, furtherSales: 1, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
+  clusterMachines: 2, clusterSeconds: 1,
   streamedMiB: 2, keystrokes: 20)
 
 /// The report of the given arguments at the tiny size.
@@ -103,8 +104,12 @@ private func report(_ arguments: String...) async throws -> Report {
           "growth/entries/80", "growth/operations/20", "growth/operations/40", "growth/operations/80",
           "history/fetch/provider", "history/fetch/renter", "history/sale/provider", "history/sale/renter",
           "history/reading/provider", "history/reading/renter", "idle/processor", "idle/resident", "idle/network",
+          "cluster/processor", "cluster/processor/worker", "cluster/resident", "cluster/resident/worker",
+          "cluster/child-processes", "cluster/owner-page",
         ].map { "node/\($0)" })
-    for row in rows where !["trades/entries", "join/digest"].contains(row.name.dropFirst(5)) {
+    #expect(rows.first { $0.name == "node/cluster/child-processes" }?.isMet == true)
+    let compared = rows.filter { !$0.name.hasPrefix("node/cluster/") }
+    for row in compared where !["trades/entries", "join/digest"].contains(row.name.dropFirst(5)) {
       // An idle node may use nothing at all, and not every processor row has a floor.
       let isCounted = row.name.hasPrefix("node/idle/") || row.name.hasSuffix("/processor")
       #expect(isCounted || (row.ratio ?? 0) > 0, "\(row)")

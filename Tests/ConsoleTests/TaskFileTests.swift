@@ -70,7 +70,7 @@ struct TaskFileTests {
   @Test(
     "what cannot be done is refused by name",
     arguments: [
-      ("num_nodes: 4", "num_nodes in line 1 is \"4\""), ("file_mounts: {/a: 's3://b'}", "a local path"),
+      ("num_nodes: 33", "num_nodes in line 1 is \"33\""), ("file_mounts: {/a: 's3://b'}", "a local path"),
       ("volumes: {a: b}", "\"volumes\""),
       ("resources: {image_id: ami-1}", "docker:IMAGE"), ("resources: {accelerators: tpu-v2-8}", "none of the task's"),
       ("", "key: value"),

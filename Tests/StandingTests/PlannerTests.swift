@@ -88,7 +88,7 @@ struct PlannerTests {
         0, 6, 0, 6, 0,
       ])
     #expect(
-      seller.situation.week(of: seller.supply, devices: [:], at: seller.time)[0].hours.prefix(3).map(\.why) == [
+      seller.situation.week(of: [seller.supply], devices: [:], at: seller.time)[0].hours.prefix(3).map(\.why) == [
         "withdrawn for the power event", "raised to what idle work earns",
         "raised to what idle work earns; idle work does not pay",
       ])
@@ -96,12 +96,13 @@ struct PlannerTests {
 
   @Test("a dry run takes the past trades that it had GPUs and hours for, at its own price")
   func dryRun() throws {
-    var seller = try Seller("all at 2 hours 0-12")
+    let seller = try Seller("all at 2 hours 0-12")
     let trades: [(Int64, Int64, Range<Int64>)] = [
       (3, 6, 1..<3), (3, 4, 2..<4), (1, 1, 5..<6), (3, 1, 11..<13), (2, 1, 6..<7),
     ]
     let past = trades.map { (Seller.monday, Price(micros: $0 * 1_000_000), seller.sold($1, $2)) }
-    let run = seller.situation.dryRun(&seller.supply, at: Seller.monday + .day, on: past) { _, _ in nil }
+    var supplies = [MachineName.sole: seller.supply]
+    let run = seller.situation.dryRun(&supplies, at: Seller.monday + .day, on: past) { _, _ in nil }
     #expect((run.offers.count, run.marketTrades, run.trades, run.earnedMicros) == (7, 5, 2, 26_000_000))
   }
 

@@ -57,11 +57,20 @@ public struct Claim: Signable {
     public let period: Period
     /// The class of GPUs; nil for all.
     public let gpuClass: String?
+    /// The machine of the provider's cluster; nil for all. Only the provider knows on which machine a sale has run.
+    public let machine: MachineName?
 
     /// The earnings of a period.
-    public init(period: Period, gpuClass: String?) {
+    public init(period: Period, gpuClass: String?, machine: MachineName? = nil) {
       self.period = period
       self.gpuClass = gpuClass
+      self.machine = machine
+    }
+
+    /// Whether a provider's sale counts, at least in part.
+    func includes(_ charge: Charge) -> Bool {
+      let isOnMachine = machine == nil || machine == charge.gpu.map(MachineName.init(ofGPU:))
+      return isOnMachine && overlap(with: charge.sale.terms) > 0
     }
 
     /// How many milliseconds of a trade's window count.
@@ -160,6 +169,9 @@ public struct Claim: Signable {
       let length = earnings.period.until - earnings.period.since
       _ = try Field.number(length, "the period in milliseconds", 1...Earnings.longestMilliseconds)
       try Field.checkASCII(earnings.gpuClass ?? "", "gpu_class", 0...64)
+      if let machine = earnings.machine, !machine.isValid {
+        throw .field("machine", value: "a text of \(machine.description.utf8.count) bytes", allowed: "a machine's name")
+      }
     }
     guard hasShapeOfItsKind else {
       throw .field("the parties and amounts", value: "not those of a \(kind)", allowed: "those of its kind")
@@ -198,6 +210,7 @@ extension Claim: WireCoded {
       wire.earnings.startMs = earnings.period.since.wire
       wire.earnings.endMs = earnings.period.until.wire
       wire.earnings.gpuClass = earnings.gpuClass ?? ""
+      wire.earnings.machine = earnings.machine?.description ?? ""
     }
     if let loan {
       wire.loan.dueMs = loan.dueTime.wire
@@ -224,7 +237,9 @@ extension Claim: WireCoded {
     case .earnings(let earnings)?:
       let period = Period(
         since: try Field.time(earnings.startMs, "start_ms"), until: try Field.time(earnings.endMs, "end_ms"))
-      scope = .earnings(Earnings(period: period, gpuClass: earnings.gpuClass.isEmpty ? nil : earnings.gpuClass))
+      let gpuClass = earnings.gpuClass.isEmpty ? nil : earnings.gpuClass
+      let machine = earnings.machine.isEmpty ? nil : MachineName(earnings.machine)
+      scope = .earnings(Earnings(period: period, gpuClass: gpuClass, machine: machine))
     case nil: throw .field("scope", value: "missing", allowed: "hours or earnings")
     }
     if wire.hasLoan {

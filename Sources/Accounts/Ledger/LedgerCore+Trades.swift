@@ -105,14 +105,21 @@ extension LedgerCore {
 
   /// The setup of the one lease that a purchase extends; nil for a new machine.
   private func continuedSetup(for sale: Sale) -> Setup? {
-    let wanted = extensions[sale.terms.bid]
-    let candidates = leases.extendableLeases(into: sale).filter { wanted == nil || wanted?.lease == $0.sale.trade }
-    guard candidates.count == 1, let former = candidates.first, let setup = former.record.setup?.setup else {
-      return nil
-    }
+    guard let former = extendedLease(by: sale), let setup = former.record.setup?.setup else { return nil }
     return Setup(
       trade: sale.trade, revision: 1, image: setup.image, command: setup.command, environment: setup.environment,
-      keys: setup.keys, continues: former.sale.trade)
+      keys: setup.keys, continues: former.sale.trade, group: setup.group)
+  }
+
+  /// A bid that extends one lease of a group extends all of them, with one trade for each.
+  private func extendedLease(by sale: Sale) -> LeaseView? {
+    let candidates = leases.extendableLeases(into: sale)
+    guard let wanted = extensions[sale.terms.bid] else { return candidates.count == 1 ? candidates.first : nil }
+    guard let group = wanted.lease.flatMap(leases.lease)?.record.setup?.setup.group, !group.isEmpty else {
+      return candidates.first { $0.sale.trade == wanted.lease }
+    }
+    let members = candidates.filter { $0.record.setup?.setup.group == group }
+    return members.first { $0.sale.terms.offer == sale.terms.offer } ?? members.first
   }
 
   mutating func expireSales(now: Timestamp, into effects: inout [LedgerEffect]) {

@@ -76,6 +76,8 @@ public struct ClaimAudit {
 
   private func belongs(_ terms: Terms) -> Bool {
     guard let earnings = file.claim.earnings else { return file.status?.offers.contains(terms.offer) == true }
+    // The public trades do not say on which machine they have run.
+    guard earnings.machine == nil else { return false }
     return earnings.overlap(with: terms) > 0 && keys.contains(file.beneficiary(ofLeaseEnding: terms.end))
   }
 

@@ -97,7 +97,7 @@ extension AccountCore {
     let sales = journal.charges.values.filter(journal.isSold).compactMap { charge -> (Charge, [ClaimFile])? in
       let terms = charge.sale.terms
       let resale = claims.claim(selling: terms.offer).flatMap { provides($0.claim) ? $0 : nil }
-      let files = [resale].compactMap { $0 } + shares.filter { $0.claim.earnings?.overlap(with: terms) ?? 0 > 0 }
+      let files = [resale].compactMap { $0 } + shares.filter { $0.claim.earnings?.includes(charge) == true }
       return files.isEmpty ? nil : (charge, files)
     }
     let counted = sales.map { charge, files in

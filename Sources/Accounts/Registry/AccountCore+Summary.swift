@@ -24,13 +24,18 @@ extension AccountCore {
   public func promisedBasisPoints(of earnings: Claim.Earnings) -> Int64 {
     let shares = openShares.compactMap { file in file.claim.earnings.map { (part: file.claim.basisPoints, of: $0) } }
     let classes = earnings.gpuClass.map { [$0] } ?? Array(Set(shares.map(\.of.gpuClass)))
-    let peaks = classes.map { gpuClass in
-      let applicable = shares.filter { $0.of.gpuClass == nil || $0.of.gpuClass == gpuClass }
-      // The sum only rises where a share begins.
-      let moments = [earnings.period.since] + applicable.map(\.of.period.since).filter(earnings.period.contains)
-      return moments.map { moment in applicable.filter { $0.of.period.contains(moment) }.sum(\.part) }.max() ?? 0
+    let machines = earnings.machine.map { [$0] } ?? Array(Set(shares.map(\.of.machine)))
+    var peak: Int64 = 0
+    for gpuClass in classes {
+      let ofClass = shares.filter { $0.of.gpuClass == nil || $0.of.gpuClass == gpuClass }
+      for machine in machines {
+        let applicable = ofClass.filter { $0.of.machine == nil || $0.of.machine == machine }
+        // The sum only rises where a share begins.
+        let moments = [earnings.period.since] + applicable.map(\.of.period.since).filter(earnings.period.contains)
+        for moment in moments { peak = max(peak, applicable.filter { $0.of.period.contains(moment) }.sum(\.part)) }
+      }
     }
-    return peaks.max() ?? 0
+    return peak
   }
 
   /// What this node's profile has to say about its claims; nil if it has never recorded one.

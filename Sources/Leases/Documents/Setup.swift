@@ -15,6 +15,7 @@ public struct Setup: CosignedStatement {
   public static let maximumBytes = 16_384
   /// The longest name of an image in bytes.
   public static let maximumImageBytes = 256
+  private static let maximumGroupBytes = 63
 
   /// A variable of the environment.
   public struct Variable: Hashable, Sendable {
@@ -46,11 +47,13 @@ public struct Setup: CosignedStatement {
   public let problem: String
   /// The lease whose machine and files this one goes on with; nil for a new start.
   public let continues: TradeID?
+  /// The name of the group of leases that it belongs to; empty for none.
+  public let group: String
 
   /// A setup with the variables in any order.
   public init(
     trade: TradeID, revision: UInt64, image: String = "", command: String = "", environment: [Variable] = [],
-    keys: [String] = [], problem: String = "", continues: TradeID? = nil
+    keys: [String] = [], problem: String = "", continues: TradeID? = nil, group: String = ""
   ) {
     self.trade = trade
     self.revision = revision
@@ -60,6 +63,7 @@ public struct Setup: CosignedStatement {
     self.keys = keys
     self.problem = Field.ascii(problem, maximumBytes: End.maximumNoteBytes)
     self.continues = continues
+    self.group = group
   }
 
   /// The setup as a message.
@@ -77,6 +81,7 @@ public struct Setup: CosignedStatement {
     }
     wire.keys = keys
     wire.problem = problem
+    wire.group = group
     wire.continues = .init(continues?.bytes ?? [])
     return wire
   }
@@ -90,6 +95,7 @@ public struct Setup: CosignedStatement {
     environment = wire.environment.map { Variable(name: $0.name, value: $0.value) }
     keys = wire.keys
     problem = wire.problem
+    group = wire.group
     continues = wire.continues.isEmpty ? nil : try Field.identifier(wire.continues, "continues")
     try check()
   }
@@ -115,6 +121,7 @@ public struct Setup: CosignedStatement {
       try Self.checkValue(variable.value, "the value of \(variable.name)")
     }
     for key in keys { try Field.checkASCII(key, "a key", 1...Self.maximumBytes) }
+    try Field.checkASCII(group, "group", 0...Self.maximumGroupBytes)
     try Field.checkASCII(problem, "problem", 0...End.maximumNoteBytes)
     let count = encoded().count
     guard count <= Self.maximumBytes else { throw .tooLong(count, maximum: Self.maximumBytes) }
@@ -127,7 +134,8 @@ public struct Setup: CosignedStatement {
 
   /// Whether the setup wants the same to run as another one.
   public func runsSame(as other: Setup) -> Bool {
-    (image, command, keys) == (other.image, other.command, other.keys) && environment == other.environment
+    (image, command, keys, group) == (other.image, other.command, other.keys, other.group)
+      && environment == other.environment
   }
 
   private static func isName(_ name: String) -> Bool {

@@ -45,7 +45,8 @@ extension Lease {
       imageState.isPostponed = true
     }
     guard imageState.isPostponed else { return wanted }
-    return Setup(trade: sale.trade, revision: wanted.revision, keys: wanted.keys, continues: wanted.continues)
+    return Setup(
+      trade: sale.trade, revision: wanted.revision, keys: wanted.keys, continues: wanted.continues, group: wanted.group)
   }
 
   /// Notes the image of a setup that the worker is about to be given.

@@ -123,7 +123,7 @@ struct Lease: Hashable, Sendable {
     let setup = Setup(
       trade: sale.trade, revision: (known?.revision ?? 0) + 1, image: wanted.image, command: wanted.command,
       environment: wanted.environment, keys: wanted.keys, problem: wanted.problem,
-      continues: wanted.continues ?? known?.continues)
+      continues: wanted.continues ?? known?.continues, group: wanted.group)
     guard known?.saysSame(as: setup) != true else { return }
     if known?.runsSame(as: setup) == false {
       watch.setupChanged = now

@@ -232,7 +232,7 @@ public struct LeaseCore: Sendable {
     }
     guard now < lease.sale.terms.start else { return .free }
     guard lease.opening(rules) <= now else { return .taken }
-    return index.open.contains { held[$0]?.isOwed(rules, now: now) == true } ? .taken : .free
+    return index.unserved.contains { held[$0]?.isOwed(rules, now: now) == true } ? .taken : .free
   }
 
   /// Leases whose windows begin first come first.

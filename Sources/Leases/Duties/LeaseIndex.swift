@@ -16,6 +16,8 @@ struct LeaseIndex: Sendable {
   private(set) var untold = Multimap<NodeID, TradeID>()
   /// The sold leases between their opening and their end.
   private(set) var open: Set<TradeID> = []
+  /// Those of them that the worker does not run.
+  private(set) var unserved: Set<TradeID> = []
   /// The images that sold leases need and do not run yet.
   private(set) var images: [TradeID: String] = [:]
 
@@ -34,6 +36,11 @@ struct LeaseIndex: Sendable {
     } else {
       open.remove(trade)
     }
+    if open.contains(trade), !lease.work.isRunning {
+      unserved.insert(trade)
+    } else {
+      unserved.remove(trade)
+    }
   }
 
   /// Drops a lease from the list of a former lease that its setup no longer names.
@@ -48,6 +55,7 @@ struct LeaseIndex: Sendable {
     inUse.set(trade, under: lease.counterparty, isMember: false)
     untold.set(trade, under: lease.counterparty, isMember: false)
     open.remove(trade)
+    unserved.remove(trade)
     images[trade] = nil
   }
 }

@@ -56,8 +56,8 @@ public struct LeaseView: Sendable {
     return isShared && !mayGetReading
   }
 
-  /// Of a provider: the stage that the worker was last told to run.
-  public var givenStage: GPUBlock? { lease.givenStage }
+  /// Of a provider: the stage that the worker was last told to run, or else the present one.
+  public func stageToRun(now: Timestamp) -> GPUBlock { lease.givenStage ?? sale.stage(at: now) }
 
   /// How it has ended early; nil if it has not, or while its provider is checking why.
   public var earlyEnding: EarlyEnding? { lease.earlyEnding }

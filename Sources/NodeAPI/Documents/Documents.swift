@@ -170,6 +170,11 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   /// The id of a rented lease whose machine and files a bid's hours go on with. Only needed when several leases could go on
   /// in them.
   public var extends: String?
+  /// For a bid with `fok` and one provider: how many leases of `gpus` GPUs it buys for the same hours, all or none. With
+  /// ``extends`` it extends all leases of that lease's group.
+  public var machines: Int64?
+  /// The most ``machines``. All their trades have to fit one entry of the feed.
+  public static let maximumMachines: Int64 = 32
   /// The value of ``extends`` that asks for a new machine.
   public static let newMachine = "none"
 

@@ -52,6 +52,8 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   public var deadlineMs: Int64?
   /// The class of its GPUs; nil for a share of all classes.
   public var gpuClass: String?
+  /// Of a share: the machine of the provider's cluster whose earnings count; nil for all.
+  public var machine: String?
   /// The start of its hours or its period.
   public var startMs: Int64 = 0
   /// Their end.

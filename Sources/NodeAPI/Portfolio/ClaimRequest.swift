@@ -26,6 +26,8 @@ public struct ClaimRequest: Codable, Hashable, Sendable {
   public var basisPoints: Int64?
   /// Of a share: the class whose earnings it covers; nil for all.
   public var gpuClass: String?
+  /// Of a share: the machine of the provider's cluster whose earnings count; nil for all.
+  public var machine: String?
   /// `true` to see the claim without granting it.
   public var dryRun: Bool?
 

@@ -71,7 +71,8 @@ extension DocumentText {
   public func terms(of claim: ClaimDocument) -> String {
     guard let hours = claim.hours else {
       var text = "\(Decimal.percent(basisPoints: claim.basisPoints)) of \(Self.short(claim.provider))'s "
-      text += "\(claim.gpuClass.map { "\($0) " } ?? "")earnings until \(time.short(milliseconds: claim.endMs))"
+      text +=
+        "\(claim.gpuClass.map { "\($0) " } ?? "")earnings\(claim.machine.map { " of \($0)" } ?? "") until \(time.short(milliseconds: claim.endMs))"
       text += claim.capMicros.map { ", up to \(money($0))" } ?? ""
       return text + (claim.priceMicros > 0 ? ", for \(money(claim.priceMicros))" : "")
     }
@@ -151,7 +152,8 @@ extension DocumentText {
   }
 
   private func rows(ofShare claim: ClaimDocument) -> [(String, String?)] {
-    let earnings = claim.gpuClass.map { "its \($0) GPUs earn" } ?? "all its GPUs earn"
+    let gpus = claim.gpuClass.map { "its \($0) GPUs" } ?? "all its GPUs"
+    let earnings = gpus + (claim.machine.map { " in machine \($0)" } ?? "") + " earn"
     return [
       ("provider", Self.short(claim.provider)), ("holder", Self.short(claim.beneficiary)),
       ("offered to", claim.transferee.map(Self.short)),

@@ -138,7 +138,7 @@ struct PledgeDeclaration: CommandDeclaration {
 }
 
 struct ShareDeclaration: CommandDeclaration {
-  private static let keywords = ["of", "with", "for", "from", "up", "at"]
+  private static let keywords = ["of", "on", "with", "for", "from", "up", "at"]
 
   let name = "share"
   let usage = "share PERCENT of all|CLASS with NODE for DURATION [up to AMOUNT] [at AMOUNT]"
@@ -146,6 +146,7 @@ struct ShareDeclaration: CommandDeclaration {
   let details = """
     The other node accepts or declines with claim. The share is in force once it has paid the price.
     of all|CLASS   the earnings of all GPUs, or of one class
+    on MACHINE     only what one machine of your cluster earns
     for DURATION   such as 12 months, 2 years or 90d
     from TIME      when the period begins; without it, now
     up to AMOUNT   the most that the other node receives
@@ -163,6 +164,7 @@ struct ShareDeclaration: CommandDeclaration {
       case "of":
         guard !reader.accept("all") else { continue }
         clauses.request.gpuClass = try parser.gpuClass(try reader.next("all, or a GPU class"), reader)
+      case "on": clauses.request.machine = try reader.next("the machine")
       case "with": clauses.request.node = try parser.nodeID(&reader)
       case "for": clauses.end = try clauses.period(&reader)
       case "at": clauses.request.priceMicros = try parser.amount("price", &reader)

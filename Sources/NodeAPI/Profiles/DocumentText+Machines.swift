@@ -52,6 +52,8 @@ extension DocumentText {
     case .timeUsed: parts.append("ending early costs the time used")
     case nil: break
     }
+    if terms.pauseRestarts == true { parts.append("a pause or restart keeps only /workspace") }
+    if terms.connectsLeases == true { parts.append("sells groups of machines") }
     if let chain = terms.depositChain { parts.append("takes deposits on \(chain)") }
     if let fee = terms.resaleFeeBasisPoints {
       parts.append("resells for a fee of \(Decimal.percent(basisPoints: fee))")

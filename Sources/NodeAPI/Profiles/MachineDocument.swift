@@ -54,6 +54,10 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var resaleFeeBasisPoints: Int64?
   /// Whether it records pledges; nil if it does not resell.
   public var takesPledges: Bool?
+  /// `true` if a pause ends the container's processes instead of freezing them, and keeps only `/workspace`.
+  public var pauseRestarts: Bool?
+  /// `true` if it sells several machines that reach each other.
+  public var connectsLeases: Bool?
 
   /// A provider's terms.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEnd?, payments: [String]) {

@@ -4,6 +4,7 @@ import Market
 extension DocumentText {
   private static let cellMs: Int64 = 3 * 3_600_000
   private static let cellsPerDay = 8
+  private static let maximumBands: Int64 = 32
 
   /// The standing offers, the week of each GPU, and the day so far.
   public func standing(_ week: StandingDocument) -> String {
@@ -15,6 +16,7 @@ extension DocumentText {
     head += week.troubles.map { style($0, .red) }
     let parts = [
       head.joined(separator: "\n"), week.dryRun?.priceFile.map(priceFile) ?? "", chart(week.classes),
+      week.machines.map { machines($0, isBrief: true) } ?? "",
       week.dryRun.map(dryRun) ?? today(week.today),
     ]
     return parts.filter { !$0.isEmpty }.joined(separator: "\n\n")
@@ -40,10 +42,13 @@ extension DocumentText {
         let start = midnight.milliseconds + Int64(cell) * Self.cellMs
         return week.hours.filter { $0.startMs < start + Self.cellMs && start < $0.endMs }
       }
-      let rows = (0..<week.gpus).map { gpu in String(cells.map { Self.mark(ofGPU: gpu, in: $0) }) }
-      let starts = rows.indices.filter { $0 == 0 || rows[$0] != rows[$0 - 1] }
-      for (first, end) in zip(starts, starts.dropFirst() + [rows.count]) {
-        table.append([.init(end - first == 1 ? "\(end)" : "\(first + 1)-\(end)"), .init(rows[first])])
+      // In a large cluster, the first GPU of each band stands for the others.
+      let band = Int((week.gpus + Self.maximumBands - 1) / Self.maximumBands)
+      let firstGPUs = stride(from: 0, to: week.gpus, by: max(1, band))
+      let rows = firstGPUs.map { gpu in (gpu: gpu, marks: String(cells.map { Self.mark(ofGPU: gpu, in: $0) })) }
+      let starts = rows.indices.filter { $0 == 0 || rows[$0].marks != rows[$0 - 1].marks }.map { rows[$0] }
+      for (row, end) in zip(starts, starts.dropFirst().map(\.gpu) + [week.gpus]) {
+        table.append([.init(end - row.gpu == 1 ? "\(end)" : "\(row.gpu + 1)-\(end)"), .init(row.marks)])
       }
     }
     return table.render(colours: colours) + "\n"
@@ -128,8 +133,9 @@ extension DocumentText {
     let end =
       report.endMs.map { "ended \(moment($0))" }
       ?? "goes on until \(report.untilMs.map(moment) ?? (report.cause == "file" ? "its file is removed" : "shed off"))"
+    let place = report.machines.map { " on " + $0.joined(separator: ", ") } ?? ""
     var lines = [
-      "Power event from \(moment(report.startMs)), \(end)\(report.note.map { ": \($0)" } ?? "")",
+      "Power event\(place) from \(moment(report.startMs)), \(end)\(report.note.map { ": \($0)" } ?? "")",
       "  \(hundredths(Int128(report.withdrawnGpuSeconds) * 2500 / 9)) unsold GPU-hours withdrawn",
     ]
     if !report.gpus.isEmpty {

@@ -2,6 +2,8 @@
 public struct ShedRequest: Codable, Hashable, Sendable {
   /// For how long from now; nil until it is ended.
   public var durationMs: Int64?
+  /// The machines of a cluster that it concerns; nil for all.
+  public var machines: [String]?
   /// Who has asked for it, for the report.
   public var note: String?
 
@@ -21,6 +23,8 @@ public struct ShedReportDocument: Codable, Hashable, Sendable {
   public var cause: String
   /// Who has asked for it.
   public var note: String?
+  /// The machines of a cluster that it concerns; nil for all.
+  public var machines: [String]?
   /// When it began.
   public var startMs: Int64
   /// When it is to end.

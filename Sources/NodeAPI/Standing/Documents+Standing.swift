@@ -16,6 +16,8 @@ public struct StandingOfferDocument: Codable, Hashable, Sendable {
   public var shortest: String?
   /// Where the GPUs are, such as `EU-FR`.
   public var region: String?
+  /// The machines of a cluster that it sells, with commas between them; nil for all.
+  public var machines: String?
 
   /// One with the fields that are always there.
   public init(gpus: String, price: String) {
@@ -28,7 +30,7 @@ public struct StandingOfferDocument: Codable, Hashable, Sendable {
 public struct StandingRequest: Codable, Hashable, Sendable {
   /// All standing offers, in the place of those that there are.
   public var offers: [StandingOfferDocument]?
-  /// One more. It takes the place of `remove`, or of one for the same GPUs, hours and region.
+  /// One more. It takes the place of `remove`, or of one for the same GPUs, hours, region and machines.
   public var set: StandingOfferDocument?
   /// The number of one to remove, from 1.
   public var remove: Int?
@@ -59,6 +61,8 @@ public struct StandingDocument: Codable, Hashable, Sendable {
   public var troubles: [String]
   /// The power event that goes on.
   public var shed: ShedReportDocument?
+  /// The machines by name, if the worker runs a cluster.
+  public var machines: [ClusterMachineDocument]?
   /// The result of a dry run.
   public var dryRun: DryRunDocument?
 
@@ -79,7 +83,7 @@ public struct ClassWeekDocument: Codable, Hashable, Sendable {
   public var gpuClass: String
   /// How many there are.
   public var gpus: Int64
-  /// What each does now, the leased ones first; empty without a worker.
+  /// What each does now, the leased ones first; empty without a worker, and for a cluster.
   public var devices: [GPUUseDocument]
   /// The week without gaps.
   public var hours: [PlannedHoursDocument]

@@ -7,6 +7,8 @@ public enum StandingLine: Hashable, Sendable {
   case week(StandingRequest?)
   /// `standing why [CLASS]`.
   case why(gpuClass: String?)
+  /// `standing machines`.
+  case machines
   /// `shed now` or `shed for DURATION`.
   case shed(ShedRequest)
   /// `shed off`.
@@ -22,7 +24,7 @@ extension StandingOfferDocument {
   /// The keys in `config.yaml`, each with the word that begins its part of a line.
   package static let parts: [(key: String, word: String)] = [
     ("gpus", "gpus"), ("price", "at"), ("least", "least"), ("ahead", "ahead"), ("hours", "hours"),
-    ("shortest", "shortest"), ("region", "in"),
+    ("shortest", "shortest"), ("region", "in"), ("machines", "on"),
   ]
 
   /// One from its values by their keys.
@@ -33,6 +35,7 @@ extension StandingOfferDocument {
     self.init(gpus: values["gpus"] ?? "all", price: values["price"] ?? "")
     (least, ahead, hours) = (values["least"], values["ahead"], values["hours"])
     (shortest, region) = (values["shortest"], values["region"])
+    machines = values["machines"]
   }
 
   /// One from a line such as `all at 2.10 ahead 7d`.
@@ -53,7 +56,7 @@ extension StandingOfferDocument {
 
   /// What it states, in the order of ``parts``.
   package var values: [(key: String, word: String, text: String)] {
-    zip(Self.parts, [gpus, price, least, ahead, hours, shortest, region]).compactMap { part, text in
+    zip(Self.parts, [gpus, price, least, ahead, hours, shortest, region, machines]).compactMap { part, text in
       text.map { (part.key, part.word, $0) }
     }
   }

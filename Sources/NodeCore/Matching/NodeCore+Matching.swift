@@ -53,7 +53,7 @@ extension NodeCore {
     while builder.hasRoom {
       guard case .notSeveral = proposePurchase(id, &builder) else { return }
       guard isOpen(id, at: builder.time), machineAllowsTrading(id, at: builder.time),
-        let match = exchange.match(id, context: matchContext(for: id, joining: joined, at: builder.time)),
+        let match = nextMatch(for: id, context: matchContext(for: id, joining: joined, at: builder.time)),
         let terms = terms(for: match, at: builder.time)
       else {
         duties.matching.matched(id)

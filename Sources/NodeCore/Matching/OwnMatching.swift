@@ -31,6 +31,8 @@ struct OwnMatching: Sendable {
   private(set) var wholeBids: Set<OrderID> = []
   /// Own bids that have bought something since their windows were looked at.
   private(set) var bought: Set<OrderID> = []
+  /// What own bids ask of machines. A restart forgets it: a group's bid is immediate, and the rest is a preference.
+  var placements: [OrderID: OrderPlacement] = [:]
   /// When each pair may be tried again.
   private(set) var failures: [Pair: Timestamp] = [:]
 
@@ -55,6 +57,7 @@ struct OwnMatching: Sendable {
     recordBids.remove(id)
     wholeBids.remove(id)
     bought.remove(id)
+    placements[id] = nil
   }
 
   /// Notes that an own order is to be matched, unless it has had its only match.

@@ -10,7 +10,7 @@ extension NodeCore {
   mutating func take(
     _ command: OrderCommand, id: CommandID, now: Timestamp, into effects: inout [NodeEffect]
   ) {
-    let command = completed(command)
+    let command = completed(command, at: now)
     if let error = obstacle(now: now).map(CommandRefusal.waiting) ?? refusal(of: command, at: now) {
       effects.append(.reply(id, .failure(error)))
     } else {
@@ -21,16 +21,17 @@ extension NodeCore {
   /// Why a command would be refused now; nil if it would be carried out. Nothing is written.
   public mutating func refusal(ofTrying command: OrderCommand, now: Timestamp) -> CommandRefusal? {
     if let obstacle = obstacle(now: now) { return .waiting(obstacle) }
-    return refusal(of: completed(command), at: now)
+    return refusal(of: completed(command, at: now), at: now)
   }
 
   /// The command with what the owner's policy and the machine add to an offer.
-  private func completed(_ command: OrderCommand) -> OrderCommand {
-    guard case .place(let body, let isApart) = command, case .offer(var offer) = offerPolicy.completing(body) else {
-      return command
-    }
-    offer.attributes = machine.availability.addingDriver(to: offer.attributes)
-    return .place(.offer(offer), isApart: isApart)
+  private func completed(_ command: OrderCommand, at time: Timestamp) -> OrderCommand {
+    guard case .place(let body, let isApart, let placement) = command,
+      case .offer(var offer) = offerPolicy.completing(body)
+    else { return command }
+    let name = placement.machine ?? bestMachine(for: offer, at: time)
+    offer.attributes = stock(of: name).availability.addingDriver(to: offer.attributes)
+    return .place(.offer(offer), isApart: isApart, placement: OrderPlacement(machine: name))
   }
 
   private mutating func refusal(of command: OrderCommand, at time: Timestamp) -> CommandRefusal? {
@@ -38,10 +39,10 @@ extension NodeCore {
     guard state == .running || state == .recovering else { return .notWriting(state) }
     if let storeTrouble { return .storeFailing(storeTrouble) }
     switch command {
-    case .place(let body, _):
+    case .place(let body, _, let placement):
       do { try OrderRules.check(body, placedAt: time, genesis: genesis) } catch { return .order(error) }
       if let violation = violation(of: body, replacing: nil) { return .policy(violation) }
-      if let refusal = refusal(byMachineOf: body, replacing: nil, at: time) { return refusal }
+      if let refusal = refusal(by: placement.machine ?? .sole, of: body, replacing: nil, at: time) { return refusal }
       if let refusal = refusal(ofSize: body, replacing: nil, at: time) { return refusal }
       let position = nextPosition(at: time)
       return refusal(
@@ -64,7 +65,8 @@ extension NodeCore {
         try OrderRules.checkAmend(to: body, side: old.side, timeInForce: old.timeInForce)
       } catch { return .order(error) }
       if !isResale(id), let violation = violation(of: body, replacing: old) { return .policy(violation) }
-      if body.isLarger(than: old), let refusal = refusal(byMachineOf: body, replacing: id, at: time) {
+      let name = machine.machine(selling: id)
+      if body.isLarger(than: old), let refusal = refusal(by: name, of: body, replacing: id, at: time) {
         return refusal
       }
       if leavesBoughtHours(id, body, isApart: isApart) { return .otherHours(id) }
@@ -119,12 +121,13 @@ extension NodeCore {
       guard makeRoom(for: command, &builder) else { break }
       done += 1
       switch command {
-      case .place(let body, let isApart):
+      case .place(let body, let isApart, let placement):
         let order = builder.position.orderID(network: genesis.networkID)
         note(order, isApart: isApart && body.isSplit, into: &effects)
         builder.replies.append((id, order))
         effects.append(.places(id, order))
         if body.timeInForce.isImmediate, state == .running { duties.matching.expect(order) }
+        note(placement, of: order)
         write(.place(body), &builder)
       case .resell(let offer, let noticeMilliseconds):
         let order = builder.position.orderID(network: genesis.networkID)
@@ -144,16 +147,27 @@ extension NodeCore {
     outbox.commands.removeFirst(done)
   }
 
+  private mutating func note(_ placement: OrderPlacement, of order: OrderID) {
+    if let name = placement.machine {
+      if name != .sole { machine.placements.bind(order, to: name) }
+    } else if placement != OrderPlacement() {
+      duties.matching.placements[order] = placement
+    }
+  }
+
   /// Cancels the own bids that are bought if an order needs the room that they take.
   ///
   /// - Returns: whether the entry still has room for the order.
   private mutating func makeRoom(for command: OrderCommand, _ builder: inout EntryBuilder) -> Bool {
-    let (body, replaced): (OrderBody, OrderID?)
+    let body: OrderBody
+    var replaced: OrderID?
     switch command {
     case .cancel: return true
-    case .place(let placed, _): (body, replaced) = (placed, nil)
-    case .resell(let offer, _): (body, replaced) = (.offer(offer), nil)
-    case .amend(let id, let amended, _): (body, replaced) = (amended, id)
+    case .place(let placed, _, _): body = placed
+    case .resell(let offer, _): body = .offer(offer)
+    case .amend(let id, let amended, _):
+      body = amended
+      replaced = id
     }
     guard exchange.room(for: body, replacing: replaced, of: own, at: builder.time) != .enough else { return true }
     for id in boughtBids where id != replaced && builder.hasRoom { write(.cancel(id), &builder) }

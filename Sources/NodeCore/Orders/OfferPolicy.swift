@@ -25,6 +25,8 @@ public struct OfferPolicy: Hashable, Sendable {
   public var idlePrices: [GPUClassIndex: Price] = [:]
   /// The end of a power event, before which nothing is offered.
   public var shedUntil: Slot?
+  /// The same for each machine, during a power event that concerns only some machines of a cluster.
+  public var shedMachines: [MachineName: Slot] = [:]
   /// The most GPUs in open offers together; nil for any number.
   public var maximumOpenGPUs: Int64?
   /// What an offer says of the machine where it says nothing.

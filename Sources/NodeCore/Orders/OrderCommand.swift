@@ -7,7 +7,7 @@ public typealias CommandID = UInt64
 /// What a person or a program tells the node to do.
 public enum OrderCommand: Sendable {
   /// Place an order. The pieces of a split bid are bought for the same hours unless they may lie apart.
-  case place(OrderBody, isApart: Bool = false)
+  case place(OrderBody, isApart: Bool = false, placement: OrderPlacement = OrderPlacement())
   /// Place an offer for hours that a lease already holds, which sells only `noticeMilliseconds` or more ahead. The owner's
   /// policy does not apply to it.
   case resell(Offer, noticeMilliseconds: Int64)

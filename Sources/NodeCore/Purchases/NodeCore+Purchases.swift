@@ -212,7 +212,11 @@ extension NodeCore {
     }
     var matches: [Match] = []
     while true {
-      matches = exchange.book.purchase(id, context: matchContext(for: id, at: builder.time))
+      if let placement = duties.matching.placements[id], placement.leases > 1 {
+        matches = groupMatches(for: id, placement: placement, at: builder.time)
+      } else {
+        matches = exchange.book.purchase(id, context: matchContext(for: id, at: builder.time))
+      }
       let expired = matches.map(\.maker).filter { !isOpen($0, at: builder.time) }
       if expired.isEmpty { break }
       for maker in expired {

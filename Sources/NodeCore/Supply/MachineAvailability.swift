@@ -31,7 +31,7 @@ public struct MachineAvailability: Hashable, Sendable {
   }
 
   /// Whether the machine is out of service.
-  var isDown: Bool {
+  public var isDown: Bool {
     if case .down = state { true } else { false }
   }
 

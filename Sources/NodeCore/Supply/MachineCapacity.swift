@@ -2,50 +2,134 @@ import Market
 import NodeCrypto
 import OrderBook
 
-/// The GPUs that this node's machine has, and the sales that hold them, so that nothing is sold twice.
+/// The GPUs that this node's machines have, and the sales that hold them, so that nothing is sold twice.
 ///
 /// In the feeds a trade takes its hours out of its offer for good. When its lease ends early, the remaining hours are
 /// **released**: the offer still cannot sell them, but the machine can, under another offer.
+///
+/// In a cluster, each offer sells the GPUs of one machine. So the book shows only leases that fit a machine, and a sale
+/// has its place from the moment it is made.
 public struct MachineCapacity: Sendable {
-  /// A sale, and whether its lease has ended early.
-  private struct Booking {
+  /// A sale, where it is to run, and whether its lease has ended early.
+  struct Booking {
+    /// What ties a lease to its machine.
+    enum Tie {
+      case none
+      /// It takes over the container of a lease that runs there.
+      case extending
+      /// It has started there.
+      case started
+    }
+
     let sold: SoldGPUs
+    let buyer: NodeID?
+    var machine: MachineName
+    var tie = Tie.none
     /// The first slot that the lease no longer holds; nil unless it has ended early.
     var releasedFrom: Slot?
+
+    /// The slots that the lease holds.
+    var slots: SlotRange { SlotRange(start: sold.slots.start, end: releasedFrom ?? sold.slots.end) }
   }
 
   /// Sales that are over are not dropped while there are fewer than this many sales.
   private static let smallestPruningCount = 64
 
-  /// The GPUs of each class that can be sold; nil unless a worker has reported them.
-  public internal(set) var gpus: [GPUClassIndex: Int64]?
-  /// Whether and when the machine can sell.
-  public internal(set) var availability = MachineAvailability()
-  /// Whether the machine has changed, so that open offers may promise what it cannot deliver.
+  /// The node's only machine, or its cluster as a whole.
+  var whole = MachineStock()
+  /// The machines of the cluster; nil without a cluster.
+  var cluster: [MachineName: MachineStock]?
+  /// Whether a machine has changed, so that open offers may promise what it cannot deliver.
   var needsReview = false
   var resales = ResaleBookings()
-  /// The sales by trade. Only sums of them leave this type, so their order has no effect.
-  private var bookings: [TradeID: Booking] = [:]
+  /// Which machine each offer sells, and the leases that run elsewhere.
+  public internal(set) var placements = Placements()
+
+  /// The sales by trade. Their order has no effect.
+  private(set) var bookings: [TradeID: Booking] = [:]
+  private var tradesByMachine: [MachineName: Set<TradeID>] = [:]
+  private var tradesByOffer: [OrderID: Set<TradeID>] = [:]
   private var nextPruningCount = Self.smallestPruningCount
+
+  // MARK: Machines
+
+  /// What a machine can sell. Whatever stops the whole cluster stops each of its machines.
+  func stock(of name: MachineName) -> MachineStock {
+    guard let cluster else { return whole }
+    var stock = cluster[name] ?? .missing
+    if whole.availability.state != .selling { stock.availability.state = whole.availability.state }
+    return stock
+  }
+
+  /// The machine whose GPUs an offer sells.
+  public func machine(selling offer: OrderID) -> MachineName {
+    guard cluster != nil else { return .sole }
+    return resales.leases[offer].map(machine(running:)) ?? placements.offers[offer] ?? .sole
+  }
+
+  /// The machine on which a lease is to run.
+  public func machine(running trade: TradeID) -> MachineName {
+    guard cluster != nil else { return .sole }
+    return bookings[holder(of: trade)]?.machine ?? .sole
+  }
+
+  /// The sale that holds a lease's GPUs: the lease itself, or the one whose hours were resold to it.
+  func holder(of trade: TradeID) -> TradeID {
+    guard let resold = bookings[trade].flatMap({ resales.leases[$0.sold.offer] }) else { return trade }
+    return holder(of: resold)
+  }
+
+  /// The sales that hold GPUs of a machine.
+  func bookings(on name: MachineName) -> [(trade: TradeID, booking: Booking)] {
+    let trades = cluster == nil ? Array(bookings.keys) : Array(tradesByMachine[name] ?? [])
+    return trades.compactMap { trade in
+      guard let booking = bookings[trade], !resales.contains(booking.sold.offer) else { return nil }
+      return (trade, booking)
+    }
+  }
+
+  // MARK: Sales
 
   /// Records a sale. Recording it again changes nothing.
   ///
   /// - Parameter present: the current slot. Sales that have ended by then may be forgotten.
   /// - Complexity: O(1) amortized.
-  public mutating func book(_ sold: SoldGPUs, trade: TradeID, present: Slot) {
+  public mutating func book(_ sold: SoldGPUs, trade: TradeID, buyer: NodeID? = nil, present: Slot) {
     guard bookings[trade] == nil, present < sold.slots.end else { return }
-    if bookings.count >= nextPruningCount {
-      bookings = bookings.filter { present < $0.value.sold.slots.end }
-      nextPruningCount = max(Self.smallestPruningCount, 2 * bookings.count)
+    if bookings.count >= nextPruningCount { forgetSales(endedBy: present) }
+    let name = placements.movedLeases[trade] ?? placements.offers[sold.offer] ?? .sole
+    bookings[trade] = Booking(sold: sold, buyer: buyer, machine: name)
+    tradesByMachine[name, default: []].insert(trade)
+    tradesByOffer[sold.offer, default: []].insert(trade)
+  }
+
+  private mutating func forgetSales(endedBy present: Slot) {
+    for (trade, booking) in bookings where booking.sold.slots.end <= present {
+      bookings[trade] = nil
+      tradesByMachine[booking.machine]?.remove(trade)
+      tradesByOffer[booking.sold.offer]?.remove(trade)
     }
-    bookings[trade] = Booking(sold: sold)
+    tradesByOffer = tradesByOffer.filter { !$0.value.isEmpty }
+    nextPruningCount = max(Self.smallestPruningCount, 2 * bookings.count)
+  }
+
+  /// Gives a sale to a machine, which may be the one that it has.
+  mutating func move(_ trade: TradeID, to name: MachineName, tie: Booking.Tie) {
+    guard let former = bookings[trade]?.machine else { return }
+    bookings[trade]?.tie = tie
+    guard name != former else { return }
+    bookings[trade]?.machine = name
+    tradesByMachine[former]?.remove(trade)
+    tradesByMachine[name, default: []].insert(trade)
+    placements.move(trade, to: name)
+    needsReview = true
   }
 
   /// Releases a recorded sale's hours from `slot` on. Of several calls, the earliest slot counts.
   public mutating func release(_ trade: TradeID, from slot: Slot) {
     guard let booking = bookings[trade] else { return }
     let first = max(slot, booking.sold.slots.start)
-    guard first < booking.releasedFrom ?? booking.sold.slots.end else { return }
+    guard first < booking.slots.end else { return }
     bookings[trade]?.releasedFrom = first
   }
 
@@ -61,34 +145,49 @@ public struct MachineCapacity: Sendable {
     return released
   }
 
-  /// The most GPUs that would be promised at once in an offer's window, including the offer's own.
+  /// The hours that a sale holds: those of its lease, and after an early end those of the claims on it.
+  func heldHours(of trade: TradeID) -> [OfferBlock] {
+    guard let booking = bookings[trade] else { return [] }
+    let leased = booking.slots.isEmpty ? [] : [OfferBlock(gpus: booking.sold.gpus, slots: booking.slots)]
+    return leased + resales.committed(of: trade, from: booking.slots.end)
+  }
+
+  // MARK: Promises
+
+  /// The most GPUs of a machine that would be promised at once in an offer's window, including the offer's own.
   ///
   /// - Parameters:
   ///   - id: the offer's id, if it is placed.
-  ///   - others: the other open offers.
+  ///   - others: the machine's other open offers.
   ///   - first: the first slot that can still be sold. Earlier slots do not count.
-  /// - Complexity: O((offers + sales) × their distinct start and end times).
-  func promised(with offer: Offer, id: OrderID?, besides others: [OrderID: Offer], from first: Slot) -> Int64 {
+  /// - Complexity: O((offers + sales) × their distinct start and end times), of that machine.
+  func promised(
+    with offer: Offer, id: OrderID?, besides others: [OrderID: Offer], on name: MachineName, from first: Slot
+  ) -> Int64 {
     guard let remaining = offer.window.remainder(from: first) else { return Int64(offer.gpus) }
     var offers = others
     if let id { offers[id] = offer }
-    let promised = self.promised(offer.gpuClass, by: offers).mostUsed(in: remaining)
+    let promised = self.promised(offer.gpuClass, by: offers, on: name).mostUsed(in: remaining)
     return id == nil ? promised + Int64(offer.gpus) : promised
   }
 
-  /// The GPUs of a class that the sales and some open offers promise in each slot.
-  func promised(_ gpuClass: GPUClassIndex, by offers: [OrderID: Offer]) -> StepCalendar {
+  /// The GPUs of a class that a machine's sales and some of its open offers promise in each slot.
+  func promised(_ gpuClass: GPUClassIndex, by offers: [OrderID: Offer], on name: MachineName) -> StepCalendar {
     let offers = offers.filter { $0.value.gpuClass == gpuClass }
     var promised = StepCalendar()
     for offer in offers.values { promised.add(Int64(offer.gpus), offer.window) }
-    for (trade, booking) in bookings where booking.sold.gpuClass == gpuClass && !resales.contains(booking.sold.offer) {
-      let sold = booking.sold
-      for block in resales.committed(of: trade, from: booking.releasedFrom ?? sold.slots.end) {
-        promised.add(block.gpus, block.slots)
+
+    for (trade, booking) in bookings(on: name) where booking.sold.gpuClass == gpuClass {
+      for block in heldHours(of: trade) { promised.add(block.gpus, block.slots) }
+    }
+
+    // An open offer cannot sell again what it has sold, wherever that lease runs. An amend may have moved its window
+    // away from the sale.
+    for (id, offer) in offers {
+      for trade in tradesByOffer[id] ?? [] {
+        guard let sold = bookings[trade]?.sold, sold.gpuClass == gpuClass else { continue }
+        if let inside = offer.window.common(with: sold.slots) { promised.add(-sold.gpus, inside) }
       }
-      promised.add(sold.gpus, SlotRange(start: sold.slots.start, end: booking.releasedFrom ?? sold.slots.end))
-      // An open offer cannot sell again what it has sold. An amend may have moved its window away from the sale.
-      if let inside = offers[sold.offer]?.window.common(with: sold.slots) { promised.add(-sold.gpus, inside) }
     }
     return promised
   }

@@ -3,8 +3,8 @@ import NodeCrypto
 
 /// What to do about the hours that a lease has released.
 public enum Relisting: Equatable, Sendable {
-  /// Place this offer.
-  case place(Offer)
+  /// Place this offer for the machine that the lease has left.
+  case place(Offer, on: MachineName = .sole)
   /// Ask again later: the machine cannot sell them now, or a power event covers them.
   case postponed
   /// Nothing, for good: the hours have passed, or the owner has taken the original offer off the market.
@@ -26,25 +26,27 @@ extension NodeCore {
     let first = max(hours.start, genesis.slot(startingFrom: now))
     guard first < hours.end else { return .dropped }
     let start = max(first, offerPolicy.shedUntil ?? first)
-    let parts = hours.remainder(from: start).map(machine.availability.partsOutsideMaintenance) ?? []
-    guard machine.availability.state == .selling, let window = parts.max(by: { $0.count < $1.count }) else {
+    let name = machine.machine(running: trade)
+    let availability = stock(of: name).availability
+    let parts = hours.remainder(from: start).map(availability.partsOutsideMaintenance) ?? []
+    guard availability.state == .selling, let window = parts.max(by: { $0.count < $1.count }) else {
       return .postponed
     }
     offer.window = window
     offer.expiry = min(offer.expiry, genesis.start(of: window.end))
 
     offer.gpus = Int32(clamping: released.gpus)
-    offer.gpus = deliverableGPUs(of: offer, now: now)
+    offer.gpus = deliverableGPUs(of: offer, on: name, now: now)
     guard offer.gpus > 0 else { return .postponed }
     offer.minimumGPUs = min(offer.minimumGPUs, offer.gpus)
     offer.minimumSlots = min(offer.minimumSlots, offer.window.count)
-    return .place(offer)
+    return .place(offer, on: name)
   }
 
   /// How many of a new offer's GPUs the machine has room for, in whole lots.
-  private func deliverableGPUs(of offer: Offer, now: Timestamp) -> Int32 {
-    guard let installed = installedGPUs(of: offer.gpuClass) else { return offer.gpus }
-    let excess = max(0, promisedGPUs(with: offer, replacing: nil, at: now) - installed)
+  private func deliverableGPUs(of offer: Offer, on name: MachineName, now: Timestamp) -> Int32 {
+    guard let installed = stock(of: name).gpus(of: offer.gpuClass) else { return offer.gpus }
+    let excess = max(0, promisedGPUs(with: offer, replacing: nil, on: name, at: now) - installed)
     let gpus = Int32(clamping: max(0, Int64(offer.gpus) - excess))
     return gpus - gpus % genesis.limits.lotGPUs
   }

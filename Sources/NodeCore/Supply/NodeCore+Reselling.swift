@@ -13,7 +13,10 @@ extension NodeCore {
   public mutating func setResaleListings(_ listings: [ResaleListing]) {
     var resales = ResaleBookings()
     for listing in listings {
-      for offer in listing.offers { resales.notices[offer] = listing.noticeMilliseconds }
+      for offer in listing.offers {
+        resales.notices[offer] = listing.noticeMilliseconds
+        resales.leases[offer] = listing.lease
+      }
       resales.committed[listing.lease, default: []] += listing.committed
     }
     guard resales != machine.resales else { return }
@@ -25,11 +28,10 @@ extension NodeCore {
   /// Whether an own offer sells hours for somebody else.
   public func isResale(_ offer: OrderID) -> Bool { machine.resales.contains(offer) }
 
-  /// Whether a resale offer may trade now.
-  func mayResell(_ offer: Offer, id: OrderID, at time: Timestamp) -> Bool {
+  /// Whether a sale of a resale offer now would leave the renter its notice.
+  func hasNotice(forReselling offer: Offer, id: OrderID, at time: Timestamp) -> Bool {
     let notice = machine.resales.notices[id] ?? 0
-    return machine.availability.state == .selling
-      && (notice == 0 || time + notice <= genesis.start(of: offer.window.start))
+    return notice == 0 || time + notice <= genesis.start(of: offer.window.start)
   }
 
   /// What to do next about a listing. Carry it out and ask again, until there is nothing to do.
@@ -39,8 +41,10 @@ extension NodeCore {
       return own.isCancelled || offer.expiry <= now ? nil : (id, offer)
     }
     let open = live.filter { canStillSell($0.id, now: now) }
+    let name = machine.machine(running: listing.lease)
+    let availability = stock(of: name).availability
     guard let price = listing.price.map(validPrice), let gpuClass = genesis.gpuClass(named: listing.terms.gpuClass),
-      !machine.availability.isDown
+      !availability.isDown
     else { return open.first.map { .cancel($0.id) } ?? delisting(of: listing) }
     let lead = listing.noticeMilliseconds + (listing.noticeMilliseconds > 0 ? Self.noticeMarginMilliseconds : 0)
     let first = genesis.slot(startingFrom: now + lead)
@@ -56,7 +60,7 @@ extension NodeCore {
     guard repriced.isEmpty else { return .reprice(repriced) }
     guard let slots = genesis.slots(of: listing.terms)?.remainder(from: first) else { return .wait }
     var calendars = [sellableGPUs(of: listing), StepCalendar(listing.unsold)]
-    let undeliverable = undeliverableSlots(of: gpuClass, in: slots)
+    let undeliverable = undeliverableSlots(of: gpuClass, on: name, in: slots)
     if let conflicting = open.first(where: { offer in
       undeliverable.contains { $0.common(with: offer.offer.window) != nil }
     }) {
@@ -68,11 +72,11 @@ extension NodeCore {
     }
     let lot = Int64(genesis.limits.lotGPUs)
     let blocks = OfferBlock.covering(calendars, in: slots, minimumGPUs: lot, minimumSlots: 1, lotGPUs: lot)
-    guard listing.mayPlace, machine.availability.state == .selling, let block = blocks.first else { return .wait }
+    guard listing.mayPlace, availability.state == .selling, let block = blocks.first else { return .wait }
     return .place(
       Offer(
         gpuClass: gpuClass, gpus: Int32(clamping: block.gpus), window: block.slots, price: price,
-        minimumGPUs: genesis.limits.lotGPUs, attributes: attributes(for: listing),
+        minimumGPUs: genesis.limits.lotGPUs, attributes: availability.addingDriver(to: attributes(for: listing)),
         expiry: genesis.start(of: block.slots.end)))
   }
 
@@ -105,22 +109,24 @@ extension NodeCore {
   }
 
   /// The slots in which the machine is in maintenance, or has sold more GPUs than it has.
-  private func undeliverableSlots(of gpuClass: GPUClassIndex, in slots: SlotRange) -> [SlotRange] {
-    var ranges = machine.availability.maintenance
-    if let installed = installedGPUs(of: gpuClass) {
-      machine.promised(gpuClass, by: [:]).forEachRun { gpus, range in
+  private func undeliverableSlots(of gpuClass: GPUClassIndex, on name: MachineName, in slots: SlotRange) -> [SlotRange]
+  {
+    let stock = stock(of: name)
+    var ranges = stock.availability.maintenance
+    if let installed = stock.gpus(of: gpuClass) {
+      machine.promised(gpuClass, by: [:], on: name).forEachRun { gpus, range in
         if gpus > installed { ranges.append(range) }
       }
     }
     return ranges.compactMap(slots.common)
   }
 
-  /// What the offer that sold the lease said about the machine, with the driver that it has now.
+  /// What the offer that sold the lease said about the machine.
   private func attributes(for listing: ResaleListing) -> Attributes {
     guard case .offer(let original)? = exchange.ownOrders[listing.terms.offer]?.order.body else {
-      return machine.availability.addingDriver(to: offerPolicy.attributes)
+      return offerPolicy.attributes
     }
-    return machine.availability.addingDriver(to: original.attributes)
+    return original.attributes
   }
 }
 
@@ -128,6 +134,8 @@ extension NodeCore {
 struct ResaleBookings: Equatable, Sendable {
   /// The resale offers, each with the notice that it needs.
   var notices: [OrderID: Int64] = [:]
+  /// The lease whose hours each of them sells.
+  var leases: [OrderID: TradeID] = [:]
   /// The hours of each lease that claims hold.
   var committed: [TradeID: [OfferBlock]] = [:]
 

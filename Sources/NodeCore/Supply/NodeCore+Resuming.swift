@@ -18,7 +18,7 @@ extension NodeCore {
 
     /// Whether `blocks` put more on sale than the movable replacements do.
     func isImproved(by blocks: [OfferBlock]) -> Bool {
-      blocks.reduce(0) { $0 + $1.size } > movable.reduce(0) { $0 + $1.block.size }
+      blocks.totalSize > movable.map(\.block).totalSize
     }
   }
 
@@ -55,13 +55,11 @@ extension NodeCore {
     guard let unsold = unsold(of: offer, now: now) else { return .expired }
     // The node may have crashed between recording a withdrawal and cancelling the order.
     if let id = offer.withdrawn.first(where: { canStillSell($0, now: now) }) { return .withdraw(id) }
-    guard machine.availability.state == .selling else { return .wait }
+    guard machine.whole.availability.state == .selling,
+      let (name, planned) = bestPlan(for: unsold, standing: standing, now: now)
+    else { return .wait }
 
     let gpuClass = unsold.terms.gpuClass
-    let open = openOwnOffers(now: now)
-    let movable = Set(unsold.movable.map(\.id))
-    let fixed = open.filter { !standing.contains($0.id) && !movable.contains($0.id) }
-    let planned = blocks(of: unsold, limitedBy: freeGPUs(of: gpuClass, in: unsold.slots, besides: fixed))
     let onSale = unsold.movable.map(\.block)
     guard unsold.isImproved(by: planned), let next = planned.first(where: { !onSale.contains($0) }) else {
       return .wait
@@ -73,11 +71,33 @@ extension NodeCore {
       return .refused(violation)
     }
     if let outdated = unsold.movable.first(where: { !planned.contains($0.block) }) { return .withdraw(outdated.id) }
-    let competitor = open.last { id, other in
+    let competitor = openOwnOffers(on: name, now: now).last { id, other in
       standing.contains(id) && other.gpuClass == gpuClass && other.window.common(with: next.slots) != nil
     }
-    if let competitor, shortage(for: body, replacing: nil, at: now) != nil { return .displace(competitor.id) }
-    return .place(replacement)
+    if let competitor, shortage(for: replacement, replacing: nil, on: name, at: now) != nil {
+      return .displace(competitor.id)
+    }
+    return .place(replacement, on: name)
+  }
+
+  /// The machine that can sell the most of a suspended offer's hours, with the blocks for that; nil if none sells.
+  private func bestPlan(
+    for unsold: Unsold, standing: Set<OrderID>, now: Timestamp
+  ) -> (machine: MachineName, blocks: [OfferBlock])? {
+    let gpuClass = unsold.terms.gpuClass
+    let movable = Set(unsold.movable.map(\.id))
+    let everything = blocks(of: unsold, limitedBy: nil)
+    // An offer that is on sale in full needs no look at each machine of a cluster.
+    guard unsold.isImproved(by: everything) else { return nil }
+
+    var best: (machine: MachineName, blocks: [OfferBlock])?
+    for name in sellingMachines(of: gpuClass) {
+      let fixed = openOwnOffers(on: name, now: now).filter { !standing.contains($0.id) && !movable.contains($0.id) }
+      let planned = blocks(of: unsold, limitedBy: freeGPUs(of: gpuClass, on: name, in: unsold.slots, besides: fixed))
+      if planned == everything { return (name, planned) }
+      if planned.totalSize > best?.blocks.totalSize ?? -1 { best = (name, planned) }
+    }
+    return best
   }
 
   /// The offers that the node has placed by itself and that have to be suspended for a new offer of the owner's to fit the
@@ -85,12 +105,14 @@ extension NodeCore {
   ///
   /// - Parameter relisted: the offers for the hours of leases that ended early.
   public func offersGivingWay(to offer: Offer, relisted: Set<OrderID>, now: Timestamp) -> [OrderID] {
-    guard let installed = installedGPUs(of: offer.gpuClass), machine.availability.obstacle == nil,
-      promisedGPUs(with: offer, replacing: nil, at: now) > installed
+    let name = bestMachine(for: offer, at: now)
+    let stock = stock(of: name)
+    guard let installed = stock.gpus(of: offer.gpuClass), stock.availability.obstacle == nil,
+      promisedGPUs(with: offer, replacing: nil, on: name, at: now) > installed
     else { return [] }
     var yielding: [OrderID] = []
     var staying: [OrderID: Offer] = [:]
-    for (id, other) in openOwnOffers(now: now) {
+    for (id, other) in openOwnOffers(on: name, now: now) {
       let competes = other.gpuClass == offer.gpuClass && other.window.common(with: offer.window) != nil
       if competes, relisted.contains(id) || suspendedOfferIndex(of: id) != nil {
         yielding.append(id)
@@ -98,7 +120,8 @@ extension NodeCore {
         staying[id] = other
       }
     }
-    let promised = machine.promised(with: offer, id: nil, besides: staying, from: genesis.slot(startingFrom: now))
+    let promised = machine.promised(
+      with: offer, id: nil, besides: staying, on: name, from: genesis.slot(startingFrom: now))
     return promised <= installed ? yielding : []
   }
 
@@ -153,14 +176,15 @@ extension NodeCore {
 
   /// The GPUs that the machine can sell in each slot, besides its sales and some offers.
   private func freeGPUs(
-    of gpuClass: GPUClassIndex, in slots: SlotRange, besides offers: [(id: OrderID, offer: Offer)]
+    of gpuClass: GPUClassIndex, on name: MachineName, in slots: SlotRange, besides offers: [(id: OrderID, offer: Offer)]
   ) -> StepCalendar {
     var free = StepCalendar()
     guard let sellable = slots.remainder(from: offerPolicy.shedUntil ?? slots.start) else { return free }
-    let installed = installedGPUs(of: gpuClass) ?? Int64(Int32.max)
-    for part in machine.availability.partsOutsideMaintenance(of: sellable) { free.add(installed, part) }
+    let stock = stock(of: name)
+    let installed = stock.gpus(of: gpuClass) ?? Int64(Int32.max)
+    for part in stock.availability.partsOutsideMaintenance(of: sellable) { free.add(installed, part) }
     let byID = Dictionary(uniqueKeysWithValues: offers.map { ($0.id, $0.offer) })
-    machine.promised(gpuClass, by: byID).forEachRun { gpus, slots in free.add(-gpus, slots) }
+    machine.promised(gpuClass, by: byID, on: name).forEachRun { gpus, slots in free.add(-gpus, slots) }
     return free
   }
 

@@ -8,39 +8,39 @@ public struct OwnSupply: Sendable {
   public var offers: [(id: OrderID, offer: Offer)] = []
   /// The hours that are sold or reserved.
   public var sales: [SoldGPUs] = []
-  /// The hours that were sold and are free again, because their leases ended early.
+  /// The hours that were sold and are free again, because their leases ended early or moved to another machine.
   public var released: [SoldGPUs] = []
+
+  /// Nothing on sale, and nothing sold.
+  public init() {}
 }
 
 extension NodeCore {
-  /// What this node has on sale and has sold.
+  /// What each machine has on sale and has sold. Machines without either are left out.
   ///
   /// - Complexity: O(own orders and the trades of recent ones).
-  public func supply(now: Timestamp) -> OwnSupply {
+  public func supply(now: Timestamp) -> [MachineName: OwnSupply] {
     let recent = exchange.ownOrders.values.filter {
       $0.order.side == .offer && $0.order.body.expiry + genesis.limits.horizonMilliseconds > now
         && !isResale($0.order.id)
-    }.sorted { $0.placed < $1.placed }.map(\.order)
-    let offers = recent.compactMap { order -> (OrderID, Offer)? in
-      guard case .offer(let offer) = order.body, offer.expiry > now,
-        [.open, .reserved].contains(ownOrderState(order.id, now: now)?.state)
-      else { return nil }
-      return (order.id, offer)
     }
-    let trades = recent.flatMap { committedSales(of: $0.id) }.filter { $0.terms.end > now }
-    var supply = OwnSupply(offers: offers)
-    for trade in trades {
-      guard var sold = genesis.sold(by: trade.terms) else { continue }
-      if let released = machine.released(by: trade.id) {
-        if released.gpus > 0 { supply.released.append(released) }
-        var claimed = released
-        claimed.gpus = sold.gpus - released.gpus
-        if claimed.gpus > 0 { supply.sales.append(claimed) }
-        sold.slots = SlotRange(start: sold.slots.start, end: released.slots.start)
+
+    var supplies: [MachineName: OwnSupply] = [:]
+    for order in recent.sorted(by: { $0.placed < $1.placed }).map(\.order) {
+      let origin = machine.machine(selling: order.id)
+      if case .offer(let offer) = order.body, offer.expiry > now, canStillSell(order.id, now: now) {
+        supplies[origin, default: OwnSupply()].offers.append((order.id, offer))
       }
-      if !sold.slots.isEmpty { supply.sales.append(sold) }
+      for trade in committedSales(of: order.id) where trade.terms.end > now {
+        guard let sold = genesis.sold(by: trade.terms) else { continue }
+        let name = machine.bookings[trade.id] == nil ? origin : machine.machine(running: trade.id)
+        if name != origin { supplies[origin, default: OwnSupply()].released.append(sold) }
+        let released = machine.released(by: trade.id)
+        supplies[name, default: OwnSupply()].sales += sold.parts(without: released)
+        if name == origin, let released, released.gpus > 0 { supplies[name]?.released.append(released) }
+      }
     }
-    return supply
+    return supplies
   }
 
   /// The trades that have taken hours of an own offer, or still may.
@@ -50,5 +50,17 @@ extension NodeCore {
       $0.terms.provider == own
         && ($0.state == .settled || $0.state == .held || $0.state == .proposed && $0.terms.taker == own)
     }
+  }
+}
+
+extension SoldGPUs {
+  /// What is left of a sale when its last hours are released, apart from the GPUs that claims hold.
+  fileprivate func parts(without released: SoldGPUs?) -> [SoldGPUs] {
+    guard let released else { return [self] }
+    var claimed = released
+    claimed.gpus = gpus - released.gpus
+    var used = self
+    used.slots = SlotRange(start: slots.start, end: released.slots.start)
+    return [claimed, used].filter { $0.gpus > 0 && !$0.slots.isEmpty }
   }
 }

@@ -59,3 +59,8 @@ public struct OfferBlock: Equatable, Sendable {
     return OfferBlock(gpus: steps.map(\.gpus).min() ?? 0, slots: slots)
   }
 }
+
+extension [OfferBlock] {
+  /// GPUs times slots of all blocks.
+  var totalSize: Int64 { reduce(0) { $0 + $1.size } }
+}

@@ -54,8 +54,8 @@ public enum ResumptionStep: Equatable, Sendable {
   case withdraw(OrderID)
   /// Cancel this order of a standing offer. Offers placed by hand have priority.
   case displace(OrderID)
-  /// Place this replacement, and record it.
-  case place(Offer)
+  /// Place this replacement for a machine, and record it.
+  case place(Offer, on: MachineName = .sole)
   /// The owner's policy no longer allows the offer.
   case refused(PolicyViolation)
   /// Nothing more can go on sale now.

@@ -47,6 +47,8 @@ extension NodeCore {
       write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)
     case .accept where !machineAllowsTrading(trade.terms.makerOrder, at: builder.time):
       write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)
+    case .accept where wouldStrandExtension(trade.terms, at: builder.time):
+      write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)
     case .accept where trade.terms.leg != nil && isStale(trade.terms.taker, now: builder.time):
       // A buyer whose feed is silent may never confirm.
       write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)

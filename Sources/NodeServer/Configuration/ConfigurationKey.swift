@@ -101,6 +101,10 @@ extension ConfigurationKey {
   package static let worker = ConfigurationKey(
     name: "worker", kind: .path, standard: nil, allowed: "the path of a Unix socket, such as /run/p2pnode/worker.sock",
     summary: "The socket of `p2pnode worker`, which runs what renters rent; without it the owner delivers by hand")
+  /// Gossip takes 96 inbound connections, and the overlay needs some of them.
+  static let renters = ConfigurationKey(
+    name: "renters", kind: .number(32...80), standard: "32", allowed: "32 to 80",
+    summary: "How many renters can be connected to this node at once", hasFlag: false)
   package static let logLevel = ConfigurationKey(
     name: "log_level", kind: .choice(Logger.Level.allCases.map(\.rawValue)), standard: "notice",
     allowed: Logger.Level.allCases.map(\.rawValue).joined(separator: ", "), summary: "The least level that is logged",
@@ -144,7 +148,7 @@ extension ConfigurationKey {
   /// All settings, in the order in which they are shown.
   static let all =
     [
-      listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, logLevel, logFormat,
+      listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, renters, logLevel, logFormat,
       notify, acceptOffers, minimumPrice, maximumOpenGPUs,
     ] + Attribute.allCases.map(attribute) + ProfileSettings.keys + MoneySettings.keys + WalletSettings.keys
     + StandingSettings.keys + RelayLimits.keys

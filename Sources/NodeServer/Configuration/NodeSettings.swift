@@ -1,8 +1,10 @@
+import Gossip
 import Logging
 import Market
 import NodeAPI
 import NodeCore
 import Relaying
+import Transport
 
 /// A node's settings, checked.
 package struct NodeSettings: Equatable, Sendable {
@@ -22,6 +24,7 @@ package struct NodeSettings: Equatable, Sendable {
   var httpNames: [HostPort] = []
   /// The worker's socket; nil without a worker.
   var worker: String?
+  var renters = GossipParameters.standard.direct.maximumInbound
   package var logLevel = Logger.Level.notice
   /// Nil chooses the format that suits standard error.
   package var logFormat: LogFormat?
@@ -45,6 +48,7 @@ package struct NodeSettings: Equatable, Sendable {
     httpAllowsRemote = try layers.flag(.httpAllowRemote) ?? false
     httpNames = try layers.values(.httpNames) { HostPort($0) }
     worker = try layers.value(.worker) { Self.isSocketPath($0) ? $0 : nil }
+    renters = try layers.number(.renters).map { Int($0) } ?? renters
     logLevel = try layers.value(.logLevel) { Logger.Level(rawValue: $0) } ?? .notice
     logFormat = try layers.value(.logFormat) { ["auto", "human", "json"].contains($0) ? $0 : nil }
       .flatMap(LogFormat.init(rawValue:))
@@ -79,6 +83,21 @@ package struct NodeSettings: Equatable, Sendable {
 }
 
 extension NodeSettings {
+  /// The limits of gossip.
+  var gossip: GossipParameters {
+    var gossip = GossipParameters.standard
+    gossip.direct.maximumInbound = renters
+    return gossip
+  }
+
+  /// The limits of the transport. Each further renter adds streams for its shells and logs.
+  var transport: TransportConfiguration {
+    var transport = TransportConfiguration()
+    let furtherRenters = renters - GossipParameters.standard.direct.maximumInbound
+    transport.maximumStreams += furtherRenters * transport.maximumStreamsPerNode
+    return transport
+  }
+
   /// Whether a Unix socket can have the path: an absolute one that fits in its address.
   private static func isSocketPath(_ text: String) -> Bool {
     text.hasPrefix("/") && (2...NodeSocket.maximumPathBytes).contains(text.utf8.count)

@@ -97,7 +97,7 @@ extension VerifiedEvidence {
     let claim = file.claim
     let span = "\(Self.moment(claim.start)) to \(Self.moment(claim.end))"
     guard let hours = claim.hours else {
-      let earnings = claim.earnings?.gpuClass ?? "all"
+      let earnings = (claim.earnings?.gpuClass ?? "all") + (claim.earnings?.machine.map { " of machine \($0)'s" } ?? "")
       let cap = claim.capMicros.map { ", up to \(money($0))" } ?? ""
       return
         "\(Self.name(file.beneficiary)) gets \(Decimal.percent(basisPoints: claim.basisPoints)) of \(earnings) earnings, "

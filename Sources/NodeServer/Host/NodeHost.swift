@@ -95,7 +95,8 @@ package struct NodeHost {
     try await runtime.restore()
 
     let transport = Transport(
-      identity: identity, network: genesis.networkID, eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
+      identity: identity, network: genesis.networkID, configuration: settings.transport,
+      eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
       logger: logger, delegate: runtime)
     let plan = ListenPlan(
       listen: settings.listen, own: addresses.own, bootstrap: addresses.bootstrap(of: genesis),
@@ -257,11 +258,13 @@ package struct NodeHost {
       settings.peers.isEmpty
       ? addresses.bootstrap(of: genesis)
       : settings.peers.compactMap { PeerAddress($0.description) }
-    return NodeConfiguration(
+    var configuration = NodeConfiguration(
       genesis: genesis, identity: identity, agent: "p2pnode \(Version.current)", listenPort: 0,
       advertisedHost: settings.advertise ?? addresses.own?.host, bootstrap: bootstrap,
       seed: Sodium.randomNumber(), keepsHistory: settings.keepsHistory,
       store: store)
+    configuration.gossip = settings.gossip
+    return configuration
   }
 
   /// Listens on the first of the addresses that is free.

@@ -105,7 +105,11 @@ extension LeaseRuntime {
   /// A service of a lease: through the provider's node, or from this node's own worker.
   func open(_ service: WorkerStream.Service, of sale: Sale) async throws -> any Channel {
     guard let opener, let server else { preconditionFailure("a stream before the node has begun") }
-    guard sale.terms.provider == own else { return try await opener.open(service, of: sale.trade.hex) }
+    guard sale.terms.provider == own else {
+      return try await questionQuota.open(to: sale.terms.provider) {
+        try await opener.open(service, of: sale.trade.hex)
+      }
+    }
     return try await server.service(
       service.rawValue, of: sale.trade, for: sale.terms.buyer, on: MultiThreadedEventLoopGroup.singleton.any())
   }

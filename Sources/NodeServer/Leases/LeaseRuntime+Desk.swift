@@ -21,6 +21,11 @@ extension LeaseRuntime: LeaseDesk {
     guard length <= Setup.maximumBytes else {
       throw .notNow("the setup has \(length) bytes in all; allowed: at most \(Setup.maximumBytes)")
     }
+    // A provider of an earlier version would take a setup with a group for a forgery.
+    let traits = await onQueue { self.ledger.core.profile(of: lease)?.profile.terms?.traits ?? [] }
+    guard setup.group == nil || traits.contains(.connectsLeases) else {
+      throw .notNow("the provider of lease \(lease.short()) does not connect leases, so the setup cannot have a group")
+    }
     return try await change(lease, by: .renter) { leases in
       // Also for its extensions, or the container would go back to the old setup when they begin.
       var next = leases.core.lease(lease)

@@ -8,8 +8,9 @@ import WorkerProtocol
 /// Asks providers how far an image has been downloaded, and whether programs have run out of memory.
 extension LeaseRuntime {
   /// The time between two questions while the renter waits for a container, and while it does not, in milliseconds.
+  /// A running lease is also asked with each reading.
   private static let waitingPollMilliseconds: Int64 = 3000
-  private static let runningPollMilliseconds: Int64 = 20_000
+  private static let runningPollMilliseconds: Int64 = 300_000
   /// How long after a change of the setup a download is expected to begin, in milliseconds.
   private static let restartMilliseconds: Int64 = 30_000
 

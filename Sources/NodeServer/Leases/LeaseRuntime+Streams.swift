@@ -41,8 +41,13 @@ extension LeaseRuntime {
     guard let opener else { return }
     Task {
       var pause = Self.logPause
-      while await onQueue({ self.core.lease(trade)?.state(now: NodeRuntime.now).isOver == false }) {
-        if let stream = try? await opener.open(.log, of: trade.hex) {
+      while let lease = await onQueue({ self.core.lease(trade) }), !lease.state(now: NodeRuntime.now).isOver {
+        let provider = lease.sale.terms.provider
+        if lease.record.setup?.setup.writesLog != true {
+          pause = Self.logPause
+        } else if let stream = try? await logQuota.open(
+          to: provider, with: { try await opener.open(.log, of: trade.hex) })
+        {
           try? await copyLog(of: trade, from: stream)
           pause = Self.logPause
           stream.close(promise: nil)
@@ -173,4 +178,10 @@ extension LeaseState {
     case .failed: "failed"
     }
   }
+}
+
+extension Setup {
+  /// Whether the container's log can have anything in it: a command's output, or why the image does not run. A job tells
+  /// the latter by itself, and with a group it needs the streams for its shells.
+  fileprivate var writesLog: Bool { !command.isEmpty || (!image.isEmpty && group.isEmpty) }
 }

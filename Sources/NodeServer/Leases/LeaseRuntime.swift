@@ -24,6 +24,9 @@ final class LeaseRuntime: @unchecked Sendable {
   let supply: SupplyRuntime
   let keys: LeaseKeys
   let logs: LeaseLogs
+  /// The streams that follow logs, and those that ask a machine something.
+  let logQuota = StreamQuota(limit: 32)
+  let questionQuota = StreamQuota(limit: 16)
   let logger: Logger
   /// The connection to this machine's worker; nil without one.
   let worker: WorkerLink?
@@ -58,7 +61,7 @@ final class LeaseRuntime: @unchecked Sendable {
     worker = workerSocket.map { WorkerLink(path: $0, logger: logger) }
     ledger.leases = self
     // Before the node begins to trade, so that it accepts nothing until the worker has reported.
-    if worker != nil { supply.machineChanged(gpus: nil, availability: machine.availability) }
+    if worker != nil { supply.machineChanged(machine.sellable) }
   }
 
   var own: NodeID { node.own }
@@ -143,17 +146,8 @@ final class LeaseRuntime: @unchecked Sendable {
   func perform(_ effect: LeaseEffect) {
     switch effect {
     case .prepare(let sale, let ids, let setup, let former, let isPaused):
-      let stage = core.lease(sale.trade)?.givenStage ?? sale.stage(at: NodeRuntime.now)
-      let among = ids.isEmpty ? machine.ids(of: sale.terms.gpuClass) : ids
-      var lease = WorkerLease(
-        lease: sale.trade.hex, gpus: stage.gpus, among: among, endMs: stage.end.milliseconds,
-        setup: LeaseSetupDocument(setup), after: former?.hex)
-      // The files wait for the lease's next stage.
-      lease.fetchMs = sale.terms.end - stage.end + core.rules.fetchMilliseconds
-      lease.isPaused = isPaused ? true : nil
-      lease.minimumDiskBytes = core.lease(sale.trade)?.promise.diskBytes
-      worker?.send(.prepare(lease))
-    case .stop(let trade): worker?.send(.stop(lease: trade.hex))
+      prepare(sale, on: ids, setup, after: former, isPaused: isPaused)
+    case .stop(let trade): stop(trade)
     case .prefetch(let images): worker?.send(.prefetch(images: images))
     case .check(let ready, _): check(ready)
     case .look(let trade): look(at: trade)
@@ -178,53 +172,18 @@ final class LeaseRuntime: @unchecked Sendable {
   // MARK: The worker
 
   /// Changes what is known of the machine, and tells the core if that changes what can be sold.
-  private func changeMachine(_ change: (inout WorkerMachine) -> Void) {
+  func changeMachine(_ change: (inout WorkerMachine) -> Void) {
     let before = machine.sellable
     change(&machine)
     // Before offers go back on sale, so that they are not bought by an outdated profile.
     publishListing()
     let after = machine.sellable
-    if after != before { supply.machineChanged(gpus: after.gpus, availability: after.availability) }
+    if after != before { supply.machineChanged(after) }
   }
 
-  private func metered(_ meters: [String: LeaseMeter], machine name: String) {
-    let now = NodeRuntime.now
-    for time in ledger.service.note(machine.idsByClass, machine: name, nowMs: now.milliseconds) {
-      node.writer.keep(.service(time)) {}
-    }
-    for (id, meter) in meters.sorted(by: { $0.key < $1.key }) {
-      if let trade = TradeID(hex: id) { handle(.metered(trade, Usage(meter))) }
-    }
-  }
-
-  /// Takes what the worker says. On the queue only.
-  private func workerSaid(_ message: WorkerMessage, isFirst: Bool) {
-    switch message {
-    case .meters(let report):
-      machine.uses = report.uses
-      metered(report.meters, machine: report.machine)
-    case .machine(let report):
-      changeMachine { $0.update(report, now: NodeRuntime.now) }
-      guard isFirst else { return }
-      let leases = report.running.compactMap { id, gpus in TradeID(hex: id).map { ($0, machine.leased(gpus)) } }
-      handle(.workerConnected(running: Dictionary(leases) { $1 }))
-    case .lease(let id, let outcome):
-      guard let trade = TradeID(hex: id) else { return }
-      handle(.worker(trade, WorkerReport(outcome)))
-    case .unknown: break
-    }
-  }
-}
-
-extension WorkerReport {
-  fileprivate init(_ outcome: LeaseOutcome) {
-    switch outcome {
-    case .prepared(let gpus): self = .prepared(gpus.map(LeasedGPU.init))
-    case .busy: self = .busy
-    case .failed(let reason): self = .failed(reason)
-    case .unrunnable(let reason): self = .unrunnable(reason)
-    case .stopped: self = .stopped
-    }
+  /// Notes what the GPUs do; nil leaves that as it is.
+  func changeUses(to uses: [GPUUseDocument]?) {
+    if let uses { machine.uses = uses }
   }
 }
 

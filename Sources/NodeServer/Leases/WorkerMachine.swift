@@ -2,35 +2,44 @@ import Leases
 import Market
 import NodeAPI
 import NodeCore
-import NodeCrypto
 import WorkerProtocol
 
-/// This machine as its worker describes it: its GPUs with the class of each, and what it can sell.
+/// This node's machine or cluster as its worker describes it: the GPUs with the class of each, and what can be sold.
 struct WorkerMachine: Sendable {
-  /// What the machine can sell.
+  /// What can be sold.
   struct Sellable: Equatable, Sendable {
     /// The GPUs of each class that are not withheld; nil until the worker has reported them.
     var gpus: [GPUClassIndex: Int64]?
     var availability = MachineAvailability()
+    /// The same for each machine; nil without a cluster.
+    var cluster: [MachineName: MachineStock]?
+  }
+
+  private struct Model: Hashable {
+    let name: String
+    let memoryMiB: Int64
   }
 
   private let genesis: Genesis
   let classes: [NetworkDocument.GPUClassDocument]
-  /// All of them, free or not.
-  private var gpus: [LeasedGPUDocument] = []
+
+  /// All of them by id, free or not.
+  private var gpus: [String: LeasedGPUDocument] = [:]
+  private var withheldIDs: Set<String> = []
+  private var reported = Sellable()
   private(set) var idsByClass: [String: [String]] = [:]
   private(set) var gpusWithoutClass: [LeasedGPUDocument] = []
   /// The last status; nil before the first report, and from an older worker.
   private(set) var status: MachineStatus?
-  /// What leases get. It outlasts a restart of the worker, which reports it only after its first check.
+  /// The machines; nil unless the worker runs a cluster.
+  private(set) var cluster: [MachineName: ClusterMachine]?
+  /// What leases on a single machine get. It outlasts a restart of the worker, which reports it only after its first
+  /// check.
   private(set) var specification: MachineSpecification?
   /// Whether the worker is too old to report a specification.
   private(set) var isUnmeasured = false
   /// Nil without a worker.
   var health: MachineHealth?
-
-  /// Whether the worker has said what there is.
-  private(set) var isKnown = false
   /// What each GPU did at the last report.
   var uses: [GPUUseDocument] = []
 
@@ -40,39 +49,88 @@ struct WorkerMachine: Sendable {
     classes = genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init)
   }
 
-  /// Takes what the worker says of the machine. A GPU counts for one class, or it could be sold once for each.
+  /// Whether the worker has said what there is.
+  var isKnown: Bool { reported.gpus != nil }
+
+  /// Takes what the worker says.
   mutating func update(_ report: MachineReport, now: Timestamp) {
-    gpus = report.gpus
     status = report.status
-    isUnmeasured = status.map { $0.condition == .ready && $0.specification == nil } ?? true
-    specification = isUnmeasured ? nil : status?.specification ?? specification
     health?.handle(report, now: now)
-    isKnown = true
+    let lacksSpecification = status.map { $0.condition == .ready && $0.specification == nil } ?? true
+    isUnmeasured = report.cluster == nil && lacksSpecification
+    specification = isUnmeasured ? nil : status?.specification ?? specification
+
+    cluster = report.cluster.map { machines in
+      Dictionary(machines.map { (MachineName($0.name), ClusterMachine(status: $0.status)) }) { $1 }
+    }
+    let statuses = report.cluster?.map(\.status) ?? [status].compactMap { $0 }
+    withheldIDs = Set(statuses.flatMap(\.withheld).map(\.id))
+    classify(report.gpus)
+    reported = stocks()
+  }
+
+  /// A GPU counts for one class, or it could be sold once for each.
+  private mutating func classify(_ all: [LeasedGPUDocument]) {
+    gpus = Dictionary(all.map { ($0.id, $0) }) { $1 }
     idsByClass = [:]
     gpusWithoutClass = []
-    for gpu in gpus {
-      guard let gpuClass = GPUClassMatching.gpuClass(name: gpu.name, memoryMiB: gpu.memoryMib, among: classes) else {
+    var classByModel: [Model: String?] = [:]
+    for gpu in all {
+      let model = Model(name: gpu.name, memoryMiB: gpu.memoryMib)
+      let match =
+        classByModel[model] ?? GPUClassMatching.gpuClass(name: model.name, memoryMiB: model.memoryMiB, among: classes)
+      classByModel[model] = match
+      guard let gpuClass = match else {
         gpusWithoutClass.append(gpu)
         continue
       }
       idsByClass[gpuClass, default: []].append(gpu.id)
+      cluster?[MachineName(ofGPU: gpu.id)]?.idsByClass[gpuClass, default: []].append(gpu.id)
     }
   }
 
+  // MARK: What can be sold
+
   var sellable: Sellable {
-    let counts = ids(in: genesis).mapValues { ids in Int64(ids.count { !isWithheld($0) }) }
-    return Sellable(gpus: isKnown ? counts : nil, availability: availability)
+    var sellable = reported
+    sellable.availability = availability
+    return sellable
   }
 
   var availability: MachineAvailability {
-    var availability = MachineAvailability()
+    var availability = reported.availability
     availability.state = health?.availability ?? .selling
+    return availability
+  }
+
+  private func stocks() -> Sellable {
+    var sellable = Sellable(gpus: counts(of: idsByClass), availability: availability(of: status))
+    guard let cluster else { return sellable }
+    var stocks: [MachineName: MachineStock] = [:]
+    var totals = counts(of: idsByClass).mapValues { _ in Int64(0) }
+    for (name, machine) in cluster {
+      var stock = MachineStock(gpus: counts(of: machine.idsByClass), availability: availability(of: machine.status))
+      stock.availability.state = machine.state(named: name)
+      stocks[name] = stock
+      if machine.reason == nil { totals.merge(stock.gpus ?? [:], uniquingKeysWith: +) }
+    }
+    sellable.gpus = totals
+    sellable.cluster = stocks
+    return sellable
+  }
+
+  private func counts(of idsByClass: [String: [String]]) -> [GPUClassIndex: Int64] {
+    indexed(idsByClass).mapValues { ids in Int64(ids.count { !isWithheld($0) }) }
+  }
+
+  private func availability(of status: MachineStatus?) -> MachineAvailability {
+    var availability = MachineAvailability()
     availability.maintenance = (status?.maintenance ?? []).compactMap(slots)
     availability.driver = status?.driver.flatMap(Self.driverAttribute)
     return availability
   }
 
-  func isWithheld(_ id: String) -> Bool { status?.withheld.contains { $0.id == id } ?? false }
+  func isWithheld(_ id: String) -> Bool { withheldIDs.contains(id) }
 
   /// The slots that a window touches; nil if it is empty.
   private func slots(of window: MaintenanceWindow) -> SlotRange? {
@@ -90,75 +148,48 @@ struct WorkerMachine: Sendable {
     return isValid ? text : nil
   }
 
-  /// The ids of the GPUs that can deliver a class.
-  func ids(of gpuClass: String) -> [String] { idsByClass[gpuClass] ?? [] }
+  // MARK: GPUs
+
+  /// What every lease of a class gets; nil until the worker has said so. In a cluster, the weakest machine decides.
+  func specification(of gpuClass: String) -> MachineSpecification? {
+    guard let cluster else { return specification }
+    let all = cluster.values.filter { $0.idsByClass[gpuClass] != nil }.compactMap(\.status.specification)
+    return all.first.map { first in all.dropFirst().reduce(first) { $0.common(with: $1) } }
+  }
+
+  /// The most GPUs of a class in one machine.
+  func largestMachine(of gpuClass: String) -> Int {
+    let machines = cluster?.values.map(\.idsByClass) ?? [idsByClass]
+    return machines.map { $0[gpuClass]?.count ?? 0 }.max() ?? 0
+  }
+
+  /// The ids of a machine's GPUs that can deliver a class.
+  func ids(of gpuClass: String, on name: MachineName = .sole) -> [String] {
+    guard let cluster else { return idsByClass[gpuClass] ?? [] }
+    return cluster[name]?.idsByClass[gpuClass] ?? []
+  }
 
   /// The ids of the GPUs of each class.
-  func ids(in genesis: Genesis) -> [GPUClassIndex: [String]] {
+  var idsByClassIndex: [GPUClassIndex: [String]] { indexed(idsByClass) }
+
+  private func indexed(_ idsByClass: [String: [String]]) -> [GPUClassIndex: [String]] {
     Dictionary(
       uniqueKeysWithValues: idsByClass.compactMap { name, ids in genesis.gpuClass(named: name).map { ($0, ids) } })
   }
 
   /// What the GPUs of each class do.
-  func uses(in genesis: Genesis) -> [GPUClassIndex: [GPUUseDocument]] {
+  var usesByClass: [GPUClassIndex: [GPUUseDocument]] {
     let byID = Dictionary(uses.map { ($0.id, $0) }) { $1 }
-    return ids(in: genesis).mapValues { $0.compactMap { byID[$0] } }
+    return idsByClassIndex.mapValues { $0.compactMap { byID[$0] } }
+  }
+
+  /// The machines of the cluster by name; nil without a cluster.
+  var machineDocuments: [ClusterMachineDocument]? {
+    guard let cluster else { return nil }
+    let usesByMachine = Dictionary(grouping: uses) { MachineName(ofGPU: $0.id) }
+    return cluster.sorted { $0.key < $1.key }.map { $1.document(named: $0, uses: usesByMachine[$0] ?? []) }
   }
 
   /// The GPUs with these ids, those that are gone left out.
-  func leased(_ ids: [String]) -> [LeasedGPU] { gpus.filter { ids.contains($0.id) }.map(LeasedGPU.init) }
-}
-
-extension LeasedGPU {
-  /// A GPU as the worker names it.
-  init(_ document: LeasedGPUDocument) {
-    self.init(id: document.id, name: document.name, memoryMiB: UInt32(clamping: document.memoryMib))
-  }
-}
-
-extension LeasedGPUDocument {
-  /// A GPU as a ready names it.
-  init(_ gpu: LeasedGPU) { self.init(id: gpu.id, name: gpu.name, memoryMib: Int64(gpu.memoryMiB)) }
-}
-
-extension LeaseSetupDocument {
-  /// A setup without its signature.
-  init(_ setup: Setup) {
-    self.init(
-      image: setup.image.isEmpty ? nil : setup.image, command: setup.command.isEmpty ? nil : setup.command,
-      environment: setup.environment.isEmpty
-        ? nil : Dictionary(setup.environment.map { ($0.name, $0.value) }) { $1 },
-      keys: setup.keys)
-  }
-}
-
-extension Setup {
-  /// What a person wants, and says to be wrong. The core counts the revisions.
-  init(_ trade: TradeID, _ document: LeaseSetupDocument, problem: String) {
-    self.init(
-      trade: trade, revision: 1, image: document.image ?? "", command: document.command ?? "",
-      environment: (document.environment ?? [:]).map { Variable(name: $0.key, value: $0.value) }, keys: document.keys,
-      problem: problem)
-  }
-}
-
-extension LeaseResources {
-  /// What a worker reports.
-  init(_ document: ResourcesDocument) {
-    self.init(
-      milliCores: document.milliCpus, memoryBytes: document.memoryBytes, diskBytes: document.diskBytes,
-      driver: document.driver, cuda: document.cuda)
-  }
-}
-
-extension Usage {
-  /// What the worker's meter says.
-  init(_ meter: LeaseMeter) {
-    let evidence = meter.source.map {
-      Evidence(
-        source: $0, joules: meter.millijoules / 1000, loadPercent: meter.loadSum / max(1, meter.samples),
-        memoryMiB: meter.memoryMib)
-    }
-    self.init(since: .zero + meter.sinceMs, until: .zero + meter.untilMs, evidence: evidence)
-  }
+  func leased(_ ids: [String]) -> [LeasedGPU] { ids.compactMap { gpus[$0] }.map(LeasedGPU.init) }
 }

@@ -21,6 +21,7 @@ struct ServiceLog: Sendable {
 
   /// Notes the GPUs that are there now, by class.
   ///
+  /// - Parameter machine: the machine's name; empty for a cluster, whose GPUs name their machines.
   /// - Returns: the times to write.
   mutating func note(_ gpus: [String: [String]], machine: String, nowMs now: Int64) -> [GPUService] {
     var due: [GPUService] = []
@@ -31,7 +32,8 @@ struct ServiceLog: Sendable {
           if now / Self.interval > last / Self.interval { due.append(times[index]) }
         } else {
           latest[id] = times.count
-          times.append(GPUService(gpu: id, gpuClass: gpuClass, machine: machine, sinceMs: now, untilMs: now))
+          let name = machine.isEmpty ? MachineName(ofGPU: id).description : machine
+          times.append(GPUService(gpu: id, gpuClass: gpuClass, machine: name, sinceMs: now, untilMs: now))
           due += times.suffix(1)
         }
       }

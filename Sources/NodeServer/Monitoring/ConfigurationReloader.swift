@@ -94,7 +94,7 @@ extension NodeSettings {
       (.listen, listen != new.listen), (.advertise, advertise != new.advertise), (.peers, peers != new.peers),
       (.http, http != new.http), (.httpAllowRemote, httpAllowsRemote != new.httpAllowsRemote),
       (.httpNames, httpNames != new.httpNames), (.keepHistory, keepsHistory != new.keepsHistory),
-      (.logFormat, logFormat != new.logFormat),
+      (.logFormat, logFormat != new.logFormat), (.renters, renters != new.renters),
     ]
     return changes.filter(\.1).map(\.0.name)
   }

@@ -1,8 +1,10 @@
 import Accounts
 import Leases
 import Market
+import NodeCrypto
 import Records
 import Settlement
+import WorkerProtocol
 
 extension LeaseRuntime {
   /// What the machine and the ledger have to tell the owner.
@@ -34,10 +36,9 @@ extension LeaseRuntime {
     }
 
     let accounts = ledger.core.accounts
-    let maintenance = machine.status?.maintenance ?? []
     let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
     findings.problems = machine.problems
-    findings.problems += sold.compactMap { $0.conflictNotice(with: maintenance, now: now) }
+    findings.problems += sold.compactMap { $0.conflictNotice(with: maintenance(of: $0.trade), now: now) }
     if let specification = machine.specification {
       findings.problems += sold.compactMap { $0.shortfallNotice(on: specification) }
     }
@@ -47,6 +48,13 @@ extension LeaseRuntime {
     findings.problems += accounts.waitingPaymentNotices(datedUntil: latestPayment)
     findings.problems += ledger.wallet?.notices(accounts) ?? []
     return findings
+  }
+
+  /// The maintenance that concerns a lease. In a cluster, one that has not started moves away from a machine's own.
+  private func maintenance(of trade: TradeID) -> [MaintenanceWindow] {
+    let name = machine.cluster == nil ? nil : core.lease(trade).flatMap(Self.machine(of:))
+    let status = name.flatMap { machine.cluster?[$0]?.status } ?? machine.status
+    return status?.maintenance ?? []
   }
 
   private func soldLease(_ sale: Sale, now: Timestamp) -> SoldLease {

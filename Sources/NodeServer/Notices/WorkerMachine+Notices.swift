@@ -3,7 +3,7 @@ import WorkerProtocol
 
 extension WorkerMachine {
   /// What is wrong with the machine, the worst first.
-  var problems: [Notice] { outageNotices + withheldNotices + classNotices + warningNotices }
+  var problems: [Notice] { outageNotices + clusterNotices + withheldNotices + classNotices + warningNotices }
 
   private var outageNotices: [Notice] {
     guard let health, let outage = health.outage else { return [] }
@@ -15,6 +15,17 @@ extension WorkerMachine {
       case .broken(_, let fix): fix
       case .refused, .testing, .drained, .noGPUs: notice.message
       }
+    return [notice]
+  }
+
+  /// One notice for all machines that are down, since a cluster may lose hundreds at once.
+  private var clusterNotices: [Notice] {
+    let down = (cluster ?? [:]).filter { $0.value.isBroken }.sorted { $0.key < $1.key }
+    guard health?.outage == nil, let first = down.first else { return [] }
+    let others = down.count > 1 ? " \(down.count - 1) more are down; `standing machines` lists them." : ""
+    var notice = Notice(
+      .machineDown, subject: "cluster", "Machine \(first.key) is down: \(first.value.reason ?? "")\(others)")
+    notice.revision = "\(first.key) \(down.count)"
     return [notice]
   }
 

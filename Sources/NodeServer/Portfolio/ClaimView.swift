@@ -157,6 +157,7 @@ extension ClaimDocument {
     switch claim.scope {
     case .earnings(let earnings):
       gpuClass = earnings.gpuClass
+      machine = earnings.machine?.description
       startMs = earnings.period.since.milliseconds
       promisedBasisPoints = file.status?.promisedBasisPoints
     case .hours(let claimed):

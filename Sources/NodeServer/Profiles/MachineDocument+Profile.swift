@@ -36,5 +36,7 @@ extension ProviderTermsDocument {
     depositChain = terms.deposits.map { KnownChain.name(of: $0.asset.chainID) }
     resaleFeeBasisPoints = terms.resale?.feeBasisPoints
     takesPledges = terms.resale?.takesPledges
+    pauseRestarts = terms.traits.contains(.pauseRestarts) ? true : nil
+    connectsLeases = terms.traits.contains(.connectsLeases) ? true : nil
   }
 }

@@ -9,7 +9,7 @@ import Standing
 /// The owner's screen, and changes from it.
 extension StandingRuntime {
   func document() async throws -> StandingDocument {
-    var document = try await document(settings, situation, currentSupply())
+    var document = try await document(settings, situation, currentSupplies())
     document.troubles += Self.troubles((curve, earnings)) + (trouble.map { ["An offer was not changed: \($0)."] } ?? [])
     return document
   }
@@ -37,29 +37,34 @@ extension StandingRuntime {
       }
     }
     situation.follow(at: now) { index($0, now) }
-    var supply = await currentSupply()
-    let result = situation.dryRun(&supply, at: now, on: trades, index: index)
-    var document = try await document(settings, situation, supply)
+    var supplies = await currentSupplies()
+    let result = situation.dryRun(&supplies, at: now, on: trades, index: index)
+    var document = try await document(settings, situation, supplies)
     document.dryRun = result
     if polled.curve.trouble == nil { document.dryRun?.priceFile = polled.curve.value?.file }
     document.troubles += Self.troubles(polled)
     return document
   }
 
-  private func document(_ settings: StandingSettings, _ situation: Situation, _ supply: Supply) async throws
+  private func document(_ settings: StandingSettings, _ situation: Situation, _ supplies: [MachineName: Supply])
+    async throws
     -> StandingDocument
   {
     let midnight = calendar.midnight(before: NodeRuntime.now)
     let earned = await leases.ledger.snapshot.ownSales.sum { $0.netMicros(earnedSince: midnight) }
     let now = NodeRuntime.now
     var document = StandingDocument(
-      offers: settings.offers.map(\.document), classes: situation.week(of: supply, devices: devices, at: now),
+      offers: settings.offers.map(\.document),
+      classes: situation.week(of: Array(supplies.values), devices: devices, at: now),
       today: journal.meter.today(leaseMicros: earned),
       troubles: machineTroubles + (isWorkerAway ? [] : situation.troubles(at: now)))
     document.troubles += Set(devices.values.joined().compactMap(\.problem)).sorted().map {
       "Idle work \($0); the worker's log has its output."
     }
     (document.powerPrice, document.idleEarns) = (settings.priceText, settings.earnsText)
+    document.machines = machine.machineDocuments
+    // A cluster has too many GPUs to list, and its machines say the same.
+    for index in document.classes.indices where document.machines != nil { document.classes[index].devices = [] }
     document.shed = try journal.meter.event.map(signed)
     return document
   }

@@ -21,20 +21,35 @@ extension StandingRuntime {
     if let note = request.note, note.count > 200 {
       throw Problem.badRequest("note has \(note.count) characters; allowed: at most 200")
     }
-    var event = journal.meter.event ?? begin(cause: "request", now: now)
+    let machines = try request.machines.map(knownMachines)
+    if let current = journal.meter.event, current.machines != machines {
+      throw Problem.notNow("A power event for other machines goes on", "end it first with `shed off`")
+    }
+    var event = journal.meter.event ?? begin(cause: "request", machines: machines, now: now)
     (event.cause, event.untilMs, event.note) = (
       "request", request.durationMs.map { now.milliseconds + $0 }, request.note ?? event.note
     )
     journal.meter.event = event
     await step()
     try save()
-    guard await currentSupply().withdrawals(before: genesis.slot(startingFrom: shedUntil ?? now)).isEmpty else {
+    let end = genesis.slot(startingFrom: shedUntil ?? now)
+    guard await shedSupplies().values.allSatisfy({ $0.withdrawals(before: end).isEmpty }) else {
       throw Problem.notNow(
         "Hours are still on sale",
         "the power event has begun, but an offer was not withdrawn\(trouble.map { ": \($0)" } ?? ""); the node tries again"
       )
     }
     return try signed(journal.meter.event ?? event)
+  }
+
+  /// The names, each once and ascending.
+  private func knownMachines(_ names: [String]) throws -> [String] {
+    let unknown = names.first { machine.cluster?[MachineName($0)] == nil }
+    guard unknown == nil, !names.isEmpty else {
+      throw Problem.badRequest(
+        "the machine is \"\((unknown ?? "").excerpt)\"; allowed: one that `standing machines` lists")
+    }
+    return Set(names).sorted()
   }
 
   func endShed() async throws -> ShedReportDocument {
@@ -66,6 +81,8 @@ extension StandingRuntime {
     if let event = journal.meter.event, let until = shedUntil {
       if until <= now || event.cause == "file" && !hasShedFile { _ = try end(event, at: min(until, now)) }
     }
+    // The file concerns all machines, so it replaces an event for some of them.
+    if let event = journal.meter.event, event.machines != nil, hasShedFile { _ = try end(event, at: now) }
     if journal.meter.event == nil, hasShedFile { journal.meter.event = begin(cause: "file", now: now) }
   }
 
@@ -73,9 +90,9 @@ extension StandingRuntime {
     try report.signed(by: leases.ledger.identity, network: genesis.networkID)
   }
 
-  private func begin(cause: String, now: Timestamp) -> ShedReportDocument {
+  private func begin(cause: String, machines: [String]? = nil, now: Timestamp) -> ShedReportDocument {
     leases.logger.notice("a power event begins", metadata: ["cause": "\(cause)"])
-    return ShedReportDocument(cause: cause, devices, genesis: genesis, at: now)
+    return ShedReportDocument(cause: cause, machines: machines, devices, genesis: genesis, at: now)
   }
 
   private func end(_ event: ShedReportDocument, at time: Timestamp) throws -> ShedReportDocument {

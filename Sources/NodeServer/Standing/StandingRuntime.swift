@@ -28,7 +28,7 @@ actor StandingRuntime {
   var journal: StandingJournal
   var curve = PolledValue<PriceCurve>()
   var earnings = PolledValue<IdleEarnings>()
-  private(set) var supply = Supply()
+  var supplies: [MachineName: Supply] = [:]
   private(set) var machine: WorkerMachine
   /// Why the last changes were not all made.
   private(set) var trouble: String?
@@ -54,7 +54,7 @@ actor StandingRuntime {
   var genesis: Genesis { source.genesis }
   /// Whether there is a worker and nobody knows what it has now.
   var isWorkerAway: Bool { leases.worker.map { !$0.isConnected || !machine.isKnown } ?? false }
-  var devices: [GPUClassIndex: [GPUUseDocument]] { isWorkerAway ? [:] : machine.uses(in: genesis) }
+  var devices: [GPUClassIndex: [GPUUseDocument]] { isWorkerAway ? [:] : machine.usesByClass }
 
   /// What keeps the machine or some of its GPUs off the market, a sentence each.
   var machineTroubles: [String] {
@@ -66,13 +66,17 @@ actor StandingRuntime {
   /// Takes the owner's new settings, and returns when the offers follow them.
   func go(by new: StandingSettings, _ newPolicy: OfferPolicy? = nil) async {
     (curve, earnings) = await polled(for: new, isForced: true)
-    if new != settings { supply.forgetChanges() }
+    if new != settings { forgetChanges() }
     (settings, policy) = (new, newPolicy ?? policy)
     await step()
   }
 
+  private func forgetChanges() {
+    for name in supplies.keys { supplies[name]?.forgetChanges() }
+  }
+
   /// Whether a standing offer has placed an order.
-  func keeps(_ order: OrderID) -> Bool { supply.shareNumbers[order] != nil }
+  func keeps(_ order: OrderID) -> Bool { journal.offers[order.hex] != nil }
 
   /// Cancels an order for the owner, including a suspended offer.
   func cancel(_ order: OrderID) async throws {
@@ -86,7 +90,7 @@ actor StandingRuntime {
 
   /// The offers that the node has placed by itself, and that a new order of the owner's would displace.
   func offersGivingWay(to command: OrderCommand) async throws -> [OrderID] {
-    guard case .place(.offer(let offer), _) = command, leases.worker != nil else { return [] }
+    guard case .place(.offer(let offer), _, _) = command, leases.worker != nil else { return [] }
     let relisted = try leases.supply.relistedOffers()
     return await node.read { core, now in core.offersGivingWay(to: offer, relisted: relisted, now: now) }
   }
@@ -106,6 +110,9 @@ actor StandingRuntime {
   /// The end of the power event that goes on.
   var shedUntil: Timestamp? { journal.meter.event.map { $0.untilMs.map { .zero + $0 } ?? .maximum } }
 
+  /// The machines that the power event is limited to; nil if it concerns all, or there is none.
+  private var shedMachines: [MachineName]? { journal.meter.event?.machines?.map { MachineName($0) } }
+
   private func idleEarnings(_ settings: StandingSettings, polled: IdleEarnings?) -> IdleEarnings {
     let kept = settings.earningsSource == nil ? nil : journal.idleEarnings
     return polled ?? kept.flatMap { IdleEarnings($0, genesis: genesis) } ?? settings.earnings
@@ -115,7 +122,7 @@ actor StandingRuntime {
 
   func situation(_ settings: StandingSettings, curve: PriceCurve?, earnings: IdleEarnings?) -> Situation {
     var situation = Situation(genesis: genesis, calendar: calendar)
-    let gpus = machine.ids(in: genesis)
+    let gpus = machine.idsByClassIndex
     situation.offers = settings.offers
     situation.machine = leases.worker == nil ? nil : machine.sellable.gpus ?? [:]
     situation.tariff = settings.tariff
@@ -127,8 +134,19 @@ actor StandingRuntime {
     situation.minimumPrices = policy.minimumPrices
     situation.attributes = machine.availability.addingDriver(to: policy.attributes)
     situation.followed = journal.followed
-    if let shedUntil { situation.shedUntil = shedUntil }
+    if let shedUntil, shedMachines == nil { situation.shedUntil = shedUntil }
+    situation.cluster = machine.sellable.cluster.map(plannedMachines)
     return situation
+  }
+
+  private func plannedMachines(_ stocks: [MachineName: MachineStock]) -> [MachineName: PlannedMachine] {
+    var planned: [MachineName: PlannedMachine] = [:]
+    for (name, stock) in stocks where !stock.availability.isDown {
+      let attributes = stock.availability.addingDriver(to: policy.attributes)
+      planned[name] = PlannedMachine(gpus: stock.gpus ?? [:], attributes: attributes)
+    }
+    for name in shedMachines ?? [] { planned[name]?.shedUntil = shedUntil ?? .zero }
+    return planned
   }
 
   /// The spot index of some classes at any time since `start`.
@@ -145,17 +163,6 @@ actor StandingRuntime {
         of: genesis.gpuClass(at: $0).id, at: [SpotIndex.moment(atOrBefore: $1)], tape: tape, withheld: withheld)[0]
         .price
     }
-  }
-
-  /// The offers and sales as they are now.
-  func currentSupply() async -> Supply {
-    let found = await node.read { core, now in core.supply(now: now) }
-    var current = supply
-    current.offers = found.offers
-    current.sales = found.sales
-    current.maintenance = machine.availability.maintenance
-    current.update(released: found.released)
-    return current
   }
 
   func save() throws {
@@ -190,7 +197,7 @@ actor StandingRuntime {
     let sellableBefore = machine.sellable
     machine = await leases.onQueue { [leases] in leases.machine }
     let hasMachineChanged = machine.sellable != sellableBefore
-    if hasMachineChanged { supply.forgetChanges() }
+    if hasMachineChanged { forgetChanges() }
     let (now, before) = (NodeRuntime.now, shedUntil)
     journal.idleEarnings = settings.earningsSource == nil ? nil : earnings.text ?? journal.idleEarnings
     if leases.worker != nil { journal.meter.note(devices, in: situation, at: now) }
@@ -201,16 +208,19 @@ actor StandingRuntime {
     // Before anything is suspended or relisted, which must leave the hours under claims alone.
     let isSupplyReady = leases.supply.isReady
     if isSupplyReady { try await reseller.step() }
+    try await leases.supply.savePlacements()
     guard isUrgent || hasMachineChanged || shedUntil != before || abs(now - planned) >= Self.planningMilliseconds else {
       return
     }
     if let shedUntil { try await withdrawUnsold(until: shedUntil, now: now) }
     guard isSupplyReady else { return }
+    if machine.cluster != nil { await leases.supply.moveStrandedLeases() }
     try await followMachine()
     guard isInformed, leases.worker == nil || machine.isKnown else { return }
     planned = now
     let hasStandingOffers = !settings.offers.isEmpty || !journal.offers.isEmpty || !journal.placing.isEmpty
     if hasStandingOffers || leases.supply.hasHoursToRelist { try await plan() }
+    try await leases.supply.savePlacements()
     if journal.offers != saved.journal.offers || journal.followed != saved.journal.followed
       || journal.idleEarnings != saved.journal.idleEarnings || abs(now - saved.time) >= Self.savingMilliseconds
     {
@@ -232,7 +242,7 @@ actor StandingRuntime {
   }
 
   /// Finds the offers that were under way when the node stopped or its store failed.
-  private func adoptPlacedOffers() throws {
+  func adoptPlacedOffers() throws {
     for (key, number) in journal.placing {
       if let placed = try Digest(hex: key).flatMap({ try node.store.orderKey($0) }) {
         journal.offers[placed.order.hex] = number
@@ -243,14 +253,24 @@ actor StandingRuntime {
   private func allowIdleWork(now: Timestamp) {
     guard machine.uses.contains(where: \.hasIdleWork) else { return }
     let slot = genesis.slot(containing: now)
-    let isInMaintenance = machine.availability.maintenance.contains { $0.start <= slot && slot < $0.end }
-    let allowed = isInMaintenance ? [:] : situation.idleGPUs(at: now)
-    let gpus = devices.flatMap { gpuClass, gpus in
-      let count = Int(allowed[gpuClass] ?? 0) - gpus.count { $0.use == .lease }
-      let candidates = gpus.filter { $0.hasIdleWork && $0.use != .lease && !machine.isWithheld($0.id) }
-      return candidates.prefix(max(0, count)).map(\.id)
+    let stocks = machine.sellable.cluster
+    var allowed: [MachineName: [GPUClassIndex: Int64]] = [:]
+    for (situation, machines) in situation.machineGroups {
+      let counts = situation.idleGPUs(at: now)
+      for name in machines {
+        let maintenance = (stocks?[name]?.availability ?? machine.availability).maintenance
+        if !maintenance.contains(where: { $0.start <= slot && slot < $0.end }) { allowed[name] = counts }
+      }
     }
-    leases.worker?.send(.allowIdleWork(gpus: gpus))
+
+    let ids = devices.flatMap { gpuClass, all in
+      Dictionary(grouping: all) { MachineName(ofGPU: $0.id) }.flatMap { name, gpus in
+        let count = Int(allowed[name]?[gpuClass] ?? 0) - gpus.count { $0.use == .lease }
+        let candidates = gpus.filter { $0.hasIdleWork && $0.use != .lease && !machine.isWithheld($0.id) }
+        return candidates.prefix(max(0, count)).map(\.id)
+      }
+    }
+    leases.worker?.send(.allowIdleWork(gpus: ids))
   }
 
   /// Holds all offers to the owner's policy, to the floor of idle work and to the power event.
@@ -260,71 +280,29 @@ actor StandingRuntime {
     for gpuClass in genesis.gpuClassIndices {
       policy.idlePrices[gpuClass] = earnings[gpuClass].map(Price.init)
     }
-    policy.shedUntil = shedUntil.map { genesis.slot(startingFrom: $0) }
+    let shedEnd = shedUntil.map { genesis.slot(startingFrom: $0) }
+    policy.shedUntil = shedMachines == nil ? shedEnd : nil
+    for name in shedMachines ?? [] { policy.shedMachines[name] = shedEnd }
     guard policy != imposed else { return }
     imposed = policy
     await node.go(by: policy)
   }
 
   private func withdrawUnsold(until: Timestamp, now: Timestamp) async throws {
-    let (supply, start) = (await currentSupply(), genesis.slot(startingFrom: now))
+    let start = genesis.slot(startingFrom: now)
     let end = genesis.slot(startingFrom: until)
-    for change in supply.withdrawals(before: end) {
-      let unsold = try await supply.unsold(
-        of: node.submit(change.command).get(), in: SlotRange(start: min(start, end), end: end))
-      journal.meter.event?.withdrawnGpuSeconds += unsold * genesis.slotMilliseconds / 1000
+    for (name, supply) in await shedSupplies() {
+      for change in supply.withdrawals(before: end) {
+        let id = try await node.submit(change.command(on: name)).get()
+        let unsold = supply.unsold(of: id, in: SlotRange(start: min(start, end), end: end))
+        journal.meter.event?.withdrawnGpuSeconds += unsold * genesis.slotMilliseconds / 1000
+      }
     }
   }
 
-  private func plan() async throws {
-    // A node that still recovers its feed does not know what it has sold, and one whose disk fails not what it has placed.
-    let (state, storeTrouble) = await node.read { core, _ in (core.state, core.storeTrouble) }
-    if let storeTrouble { throw CommandRefusal.storeFailing(storeTrouble) }
-    guard state == .running else { throw CommandRefusal.notWriting(state) }
-    var following = situation
-    let (now, index) = (NodeRuntime.now, await index(of: following.soldClasses, since: NodeRuntime.now))
-    following.follow(at: now) { index($0, now) }
-    journal.followed = following.followed
-    try adoptPlacedOffers()
-    journal.placing = [:]
-    let isSelling = machine.availability.state == .selling
-    while true {
-      supply = await currentSupply()
-      let known = Set(supply.offers.map(\.id) + (supply.sales + supply.released).map(\.offer))
-      supply.shareNumbers = known.reduce(into: [:]) { $0[$1] = journal.offers[$1.hex] }
-      journal.offers = supply.shareNumbers.reduce(into: [:]) { $0[$1.key.hex] = $1.value }
-      // Hours that an offer placed by hand had sold go back on sale on its terms, before a standing offer takes them.
-      let standing = Set(supply.shareNumbers.keys)
-      if isSelling, try await leases.supply.relist(except: standing) { continue }
-      let changes = situation.changes(to: supply, at: NodeRuntime.now).filter { isSelling || $0.withdraws }
-      var failure: (any Error)?
-      for change in changes {
-        do { try await make(change) } catch { failure = failure ?? error }
-      }
-      if let failure { throw failure }
-      guard changes.contains(where: \.withdraws) else { return }
-    }
-  }
-
-  private func make(_ change: OfferChange) async throws {
-    if let refusal = await node.read({ core, now in core.refusal(ofTrying: change.command, now: now) }) {
-      // An offer that cannot get its higher price must not sell at the old one.
-      if case .amend(let id, let new) = change,
-        supply.offers.contains(where: { $0.id == id && $0.offer.price < new.price })
-      {
-        try await make(.cancel(id))
-      }
-      throw refusal
-    }
-    var key: IdempotencyKey?
-    if case .place(_, let number) = change {
-      let new = IdempotencyKey()
-      (key, journal.placing[new.digest.hex]) = (new, number)
-      try save()
-    }
-    let id = try await node.submit(change.command, under: key).get()
-    if let key { journal.offers[id.hex] = journal.placing.removeValue(forKey: key.digest.hex) }
-    supply.apply(change, to: id, at: NodeRuntime.now)
+  /// The supplies of the machines that the power event concerns.
+  func shedSupplies() async -> [MachineName: Supply] {
+    await currentSupplies().filter { journal.meter.event?.concerns($0.key) == true }
   }
 }
 
@@ -335,15 +313,5 @@ extension StandingRuntime: Service {
     await Periodic.run(every: .seconds(1)) { await self.step(isUrgent: false) }
     await polling
     try? save()
-  }
-}
-
-extension OfferChange {
-  fileprivate var command: OrderCommand {
-    switch self {
-    case .place(let offer, _): .place(.offer(offer))
-    case .amend(let id, let offer), .reduce(let id, let offer): .amend(id, .offer(offer))
-    case .cancel(let id): .cancel(id)
-    }
   }
 }

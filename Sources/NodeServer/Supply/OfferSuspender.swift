@@ -127,8 +127,9 @@ actor OfferSuspender {
       case .withdraw(let id):
         try await change { $0[index].withdraw(id) }
         try await cancelIfOpen(id)
-      case .place(let replacement):
-        switch await node.submit(.place(.offer(replacement)), under: IdempotencyKey(resuming: offer)) {
+      case .place(let replacement, let machine):
+        let command = OrderCommand.place(.offer(replacement), placement: OrderPlacement(machine: machine))
+        switch await node.submit(command, under: IdempotencyKey(resuming: offer)) {
         case .success(let id): try await record(id, as: .offer(replacement), at: index)
         case .failure(let refusal): return logRefusal(refusal, of: original)
         }

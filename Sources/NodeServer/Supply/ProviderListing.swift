@@ -11,12 +11,17 @@ struct ProviderListing: Sendable {
     /// Nil while the worker has not described the machine. The profile then keeps what it has.
     var machines: [MachineProfile]?
     var terms: ProfileTerms
+    /// Nil while the worker has not said what it runs. The profile then keeps what it has.
+    var traits: Set<ProfileTerms.Trait>?
     /// Whether the node is known to sell. One that only rents publishes no terms.
     var isProvider: Bool
 
     func apply(to profile: inout Profile) {
       if let machines { profile.machines = machines }
-      if isProvider || profile.terms != nil { profile.terms = terms }
+      guard isProvider || profile.terms != nil else { return }
+      let formerTraits = profile.terms?.traits ?? []
+      profile.terms = terms
+      profile.terms?.traits = traits ?? formerTraits
     }
   }
 
@@ -36,20 +41,25 @@ struct ProviderListing: Sendable {
     var terms = Self.terms(policy, strangers: strangers)
     terms.deposits = deposits
     terms.resale = policy.hasWorker ? policy.resale : nil
-    let change = Change(machines: machines, terms: terms, isProvider: hasOffered || machines?.isEmpty == false)
+    var change = Change(machines: machines, terms: terms, isProvider: hasOffered || machines?.isEmpty == false)
+    if machine.isKnown || !policy.hasWorker {
+      change.traits = machine.cluster == nil ? [] : [.pauseRestarts, .connectsLeases]
+    }
     guard change != last else { return nil }
     last = change
     return change
   }
 
   private func machines(of machine: WorkerMachine) -> [MachineProfile]? {
-    guard !machine.idsByClass.isEmpty, machine.specification != nil || machine.isUnmeasured else { return nil }
-    return machine.idsByClass.sorted { $0.key < $1.key }.map { gpuClass, ids in
+    let profiles = machine.idsByClass.keys.sorted().compactMap { gpuClass -> MachineProfile? in
+      let specification = machine.specification(of: gpuClass)
+      guard specification != nil || machine.isUnmeasured else { return nil }
       var profile = declared.machine(of: gpuClass)
-      profile.largestMachineGPUs = UInt32(clamping: ids.count)
-      if let specification = machine.specification { profile.overlay(specification) }
+      profile.largestMachineGPUs = UInt32(clamping: machine.largestMachine(of: gpuClass))
+      if let specification { profile.overlay(specification) }
       return profile
     }
+    return profiles.isEmpty ? nil : profiles
   }
 
   /// What is left of a nearly spent budget for strangers changes every minute, so it is stated as no credit.

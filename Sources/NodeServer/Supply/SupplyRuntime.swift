@@ -19,31 +19,50 @@ final class SupplyRuntime: Sendable {
     /// The sales among them for which a refusal has been logged.
     var refused: Set<TradeID> = []
     var journal: RelistingJournal
+    /// The revision of the placements that are on disk.
+    var savedRevision: Int
   }
 
   private let node: NodeRuntime
   private let logger: Logger
+  private let placementJournal: PlacementJournal
   private let state: Mutex<State>
 
   /// - Throws: when the journal in the data directory cannot be read.
   init(node: NodeRuntime, directory: DataDirectory, logger: Logger) throws {
     self.node = node
     self.logger = logger
-    state = Mutex(State(journal: try RelistingJournal(directory)))
+    placementJournal = PlacementJournal(directory)
+    var placements = Placements()
+    do { placements = try placementJournal.load() } catch {
+      logger.warning(
+        "the machines of offers are unknown, so the offers will be replaced",
+        metadata: ["file": "\(placementJournal.path)", "why": "\(error)"])
+    }
+    state = Mutex(State(journal: try RelistingJournal(directory), savedRevision: placements.revision))
+    node.queue.async { [placements] in node.core.restorePlacements(placements) }
   }
 
   // MARK: Reports, from any thread
 
   /// What the machine can sell has changed.
-  func machineChanged(gpus: [GPUClassIndex: Int64]?, availability: MachineAvailability) {
-    node.queue.async { [node] in node.core.updateMachine(gpus: gpus, availability: availability) }
+  func machineChanged(_ sellable: WorkerMachine.Sellable) {
+    node.queue.async { [node] in
+      node.core.updateMachine(gpus: sellable.gpus, availability: sellable.availability, cluster: sellable.cluster)
+    }
   }
 
   /// A trade has settled. Purchases and repeated reports are ignored.
   func sold(_ trade: TradeID, terms: Terms) {
     guard terms.buyer != node.own, let sold = node.genesis.sold(by: terms) else { return }
     let present = node.genesis.slot(containing: NodeRuntime.now)
-    updateMachine { $0.book(sold, trade: trade, present: present) }
+    updateMachine { $0.book(sold, trade: trade, buyer: terms.buyer, present: present) }
+  }
+
+  /// The lease of a sale has started on a machine of the cluster.
+  func started(_ trade: TradeID, terms: Terms, on machine: MachineName) {
+    sold(trade, terms: terms)
+    node.queue.async { [node] in node.core.noteStart(of: trade, on: machine) }
   }
 
   /// The lease of a sale that was reported to ``sold(_:terms:)`` has ended early, at `time`. Purchases and repeated
@@ -72,6 +91,28 @@ final class SupplyRuntime: Sendable {
 
   /// Whether offers may be changed: ``leasesRestored()`` has been called.
   var isReady: Bool { state.withLock { $0.areLeasesRestored } }
+
+  /// Gives another machine to the leases that have not started and cannot run on their own.
+  func moveStrandedLeases() async {
+    let moves = await node.read { core, now in
+      core.prunePlacements(now: now)
+      return core.moveStrandedLeases(now: now)
+    }
+    for move in moves {
+      logger.notice(
+        "a lease has moved to another machine", metadata: ["lease": "\(move.trade.short())", "to": "\(move.machine)"])
+    }
+  }
+
+  /// Writes down the machines of offers and leases, if they have changed.
+  func savePlacements() async throws {
+    let saved = state.withLock { $0.savedRevision }
+    let changed = await node.read { core, _ in core.machine.placements.revision == saved ? nil : core.machine.placements
+    }
+    guard let changed else { return }
+    try placementJournal.save(changed)
+    state.withLock { $0.savedRevision = changed.revision }
+  }
 
   /// Whether any released hours are still to be offered again.
   var hasHoursToRelist: Bool { state.withLock { !$0.awaitingRelisting.isEmpty } }
@@ -103,8 +144,8 @@ final class SupplyRuntime: Sendable {
       switch await node.read({ core, now in core.relisting(of: trade, now: now) }) {
       case .postponed: continue
       case .dropped: stopWaiting(for: trade)
-      case .place(let offer):
-        guard await place(offer, relisting: trade, under: key) else { continue }
+      case .place(let offer, let machine):
+        guard await place(offer, on: machine, relisting: trade, under: key) else { continue }
         hasPlaced = true
         try recordRelisted(trade, terms: terms)
       }
@@ -112,8 +153,10 @@ final class SupplyRuntime: Sendable {
     return hasPlaced
   }
 
-  private func place(_ offer: Offer, relisting trade: TradeID, under key: IdempotencyKey) async -> Bool {
-    switch await node.submit(.place(.offer(offer)), under: key) {
+  private func place(_ offer: Offer, on machine: MachineName, relisting trade: TradeID, under key: IdempotencyKey) async
+    -> Bool
+  {
+    switch await node.submit(.place(.offer(offer), placement: OrderPlacement(machine: machine)), under: key) {
     case .success(let id):
       logger.info(
         "the remaining hours of an ended lease are on sale again",

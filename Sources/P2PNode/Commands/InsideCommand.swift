@@ -19,7 +19,26 @@ struct InsideCommand: AsyncParsableCommand {
   @Option(help: "Look this name up instead.")
   var resolve: String?
 
+  @Flag(help: "Print what the GPUs are doing instead.")
+  var load = false
+
+  @Option(help: "Copy the programs that a lease needs below this folder instead, and print where they are.")
+  var collectTools: String?
+
+  @Option(help: "Print whether this address accepts a connection at --port instead.")
+  var connect: String?
+
+  @Flag(help: "Accept connections at --port instead.")
+  var listen = false
+
+  @Option(help: "The port for --connect and --listen.")
+  var port: UInt16 = 0
+
   func run() async throws {
+    if let collectTools { return print(try InsideView.collectTools(in: collectTools, program: SSHHosts.program)) }
+    if let connect { return print(try InsideNetwork.probe(connect, port: port).rawValue) }
+    if listen { return try InsideNetwork.listen(on: port) }
+    if load { return try FileHandle.standardOutput.write(contentsOf: try await InsideView.load()) }
     if ssh { return try InsideRelay.run() }
     if let resolve { return try InsideView.resolve(resolve) }
     let answer = devices ? try await InsideView.devices() : try await InsideView.check(seed: seed)

@@ -3,6 +3,7 @@ import Foundation
 import Logging
 import NodeAPI
 import NodeServer
+import Programs
 
 /// `p2pnode run`: runs the node of a data directory until it is told to stop.
 struct RunCommand: AsyncParsableCommand {
@@ -25,6 +26,7 @@ struct RunCommand: AsyncParsableCommand {
   var stopWithStdin = false
 
   func run() async throws {
+    OpenFileLimit.raise()
     // Only the node's user may read the files that it creates: store, socket, logs.
     umask(0o077)
     let instruments = NodeInstruments()

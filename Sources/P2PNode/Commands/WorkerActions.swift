@@ -45,6 +45,9 @@ struct WorkerActions: ParsableArguments {
   @Flag(help: "Stop and wipe all leases of a worker that is not running.")
   var clear = false
 
+  @Option(help: ArgumentHelp("Drain, resume or plan maintenance for one machine of a cluster.", valueName: "name"))
+  var machine: String?
+
   var chosen: [Action] {
     let flags: [(Bool, Action)] = [
       (check, .check), (status, .status), (resume, .resume), (cancelMaintenance, .cancelMaintenance),
@@ -60,15 +63,18 @@ struct WorkerActions: ParsableArguments {
   func validate() throws {
     guard chosen.count <= 1 else { throw ValidationError("several of the owner's commands are given; allowed: one") }
     guard duration == nil || maintenance != nil else { throw ValidationError("--for needs --maintenance") }
+    guard machine == nil || drain != nil || resume || maintenance != nil || cancelMaintenance else {
+      throw ValidationError("--machine needs --drain, --resume, --maintenance or --cancel-maintenance")
+    }
   }
 }
 
 extension WorkerCommand {
   /// - Parameter hasOwnOptions: whether the owner has typed options that a running worker may not have.
-  func perform(_ action: WorkerActions.Action, hasOwnOptions: Bool) throws {
+  func perform(_ action: WorkerActions.Action, hasOwnOptions: Bool) async throws {
     switch action {
-    case .check: try check(hasOwnOptions: hasOwnOptions)
-    case .status: try show(try control().status())
+    case .check: try await check(hasOwnOptions: hasOwnOptions)
+    case .status: try show(try control().summary())
     case .drain(let reason):
       try confirm("The machine is drained; --resume puts it back into service.") { try $0.setDrainReason(reason) }
     case .resume: try confirm("The machine is in service.") { try $0.setDrainReason(nil) }
@@ -82,7 +88,12 @@ extension WorkerCommand {
     case .discard(let lease): try confirm("The lease is being wiped.") { try $0.discard(lease) }
     case .clear:
       let storage = try control().storage
-      let count = try WorkerControl.clear(options.settings(socket: socket, storage: storage), log: Self.log)
+      let count =
+        if let cluster = options.clusterSettings(socket: socket, storage: storage) {
+          try await ClusterWorker.clear(cluster, log: Self.log)
+        } else {
+          try WorkerControl.clear(options.settings(socket: socket, storage: storage), log: Self.log)
+        }
       try say("Wiped \(count) \(count == 1 ? "lease" : "leases") in \(storage).")
     }
   }
@@ -97,11 +108,12 @@ extension WorkerCommand {
   }
 
   private func confirm(_ result: String, _ change: (WorkerControl) throws -> WorkerControl.Delivery) throws {
-    let control = try control()
+    var control = try control()
+    if let machine = actions.machine { try control.select(machine: machine) }
     switch try change(control) {
-    case .applied(let status):
+    case .applied(let summary):
       try say(result)
-      try show(status)
+      try show(summary)
     case .unconfirmed: try say("Saved in \(control.storage). The older worker that runs there reads it within seconds.")
     case .saved:
       try say("Saved in \(control.storage), but no worker runs there. Nothing changes until one starts.")
@@ -110,12 +122,14 @@ extension WorkerCommand {
     }
   }
 
-  private func check(hasOwnOptions: Bool) throws {
+  private func check(hasOwnOptions: Bool) async throws {
     let running = try? control()
     let findings: [CheckFinding]
     if let running, running.isReachable, !hasOwnOptions {
       try say("The worker on \(running.storage) is running a trial lease.")
-      findings = try running.check() + running.status().withheld.map { .inUse(gpu: $0.id, reason: $0.reason) }
+      findings = try running.check() + running.summary().status.withheld.map { .inUse(gpu: $0.id, reason: $0.reason) }
+    } else if let cluster = options.clusterSettings(socket: "", storage: "") {
+      findings = try await ClusterWorker.check(cluster, log: Self.log)
     } else {
       let storage = running?.storage ?? location.storage ?? WorkerLocation.defaultStorage
       findings = try MachineCheck.run(options.settings(socket: "", storage: storage), log: Self.log)
@@ -129,11 +143,18 @@ extension WorkerCommand {
     if findings.contains(where: { $0.verdict == .failed }) { throw ExitCode.failure }
   }
 
-  private func show(_ status: MachineStatus) throws {
+  private func show(_ summary: WorkerSummary) throws {
+    let status = summary.status
     try say("state        \(status.condition.sentence)")
     for window in status.maintenance { try say("maintenance  \(MaintenanceText.describe(window, in: .current))") }
     for gpu in status.withheld { try say("not offered  \(gpu.id): \(gpu.reason)") }
     for warning in status.warnings { try say("warning      \(warning)") }
+    for machine in summary.cluster ?? [] {
+      try say("machine      \(machine.name): \(machine.status.condition.sentence)")
+      for window in machine.status.maintenance where !status.maintenance.contains(window) {
+        try say("maintenance  \(machine.name): \(MaintenanceText.describe(window, in: .current))")
+      }
+    }
   }
 
   private func say(_ line: String) throws { try Terminal.put(TerminalText.clean(line), to: .output) }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import NodeAPI
+import Programs
 import Worker
 
 /// `p2pnode worker`: runs leases in containers for the node of this machine, or gives a command to such a worker.
@@ -9,7 +10,7 @@ struct WorkerCommand: AsyncParsableCommand {
     commandName: "worker",
     abstract: "Run the leases that this machine's node has sold, in containers.",
     discussion: """
-      The worker needs root; the node does not. Leases keep running while the worker is stopped. Start with \
+      On a single machine the worker needs root; the node does not. Leases keep running while the worker is stopped. Start with \
       p2pnode worker --check, which runs a trial lease. Without --socket or --storage, the owner's commands use the \
       service's options in \(ServiceOptions.path).
       """)
@@ -28,7 +29,7 @@ struct WorkerCommand: AsyncParsableCommand {
   func run() async throws {
     do {
       guard let action = actions.chosen.first else { return try await serve() }
-      try withServiceOptions().perform(action, hasOwnOptions: options.affectsCheck)
+      try await withServiceOptions().perform(action, hasOwnOptions: options.affectsCheck)
     } catch let code as ExitCode {
       throw code
     } catch {
@@ -48,15 +49,29 @@ struct WorkerCommand: AsyncParsableCommand {
   }
 
   private func serve() async throws {
-    let settings = options.settings(socket: socket, storage: location.storage ?? WorkerLocation.defaultStorage)
-    let worker = try WorkerHost(settings, log: Self.log)
-    try worker.start()
+    let storage = location.storage ?? WorkerLocation.defaultStorage
+    if let cluster = options.clusterSettings(socket: socket, storage: storage) {
+      OpenFileLimit.raise()
+      try await ClusterWorker(cluster, log: Self.log).start()
+    } else {
+      try WorkerHost(options.settings(socket: socket, storage: storage), log: Self.log).start()
+    }
     try Terminal.put("ready: \(socket)", to: .output)
-    if stopWithStdin { return Self.waitForEndOfInput() }
+    if stopWithStdin { return await Self.waitForEndOfInput() }
     try await Task.sleep(for: .seconds(1_000_000_000))
   }
 
-  private static func waitForEndOfInput() {
+  /// Reads on a thread of its own, since the tasks of a cluster's worker need all threads of their pool.
+  private static func waitForEndOfInput() async {
+    await withCheckedContinuation { continuation in
+      Thread.detachNewThread {
+        readToEndOfInput()
+        continuation.resume()
+      }
+    }
+  }
+
+  private static func readToEndOfInput() {
     var part = [UInt8](repeating: 0, count: 4096)
     while true {
       let count = read(STDIN_FILENO, &part, part.count)

@@ -25,9 +25,11 @@ struct WorkerOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp("What runs the containers (default: podman 4.3 or later, else docker).", valueName: "name"))
-  var engine: EngineKind?
+  var engine: EngineChoice?
 
-  @Option(help: ArgumentHelp("The OCI runtime: runc, runsc (gVisor), kata (default: the engine's).", valueName: "name"))
+  @Option(
+    help: ArgumentHelp("The OCI runtime: runc, runsc (gVisor), kata; in a cluster, a runtime class.", valueName: "name")
+  )
   var runtime: String?
 
   @Option(
@@ -76,6 +78,8 @@ struct WorkerOptions: ParsableArguments {
   @Option(help: ArgumentHelp("A GPU that does idle work (default: all that are for rent).", valueName: "id"))
   var idleGpu: [String] = []
 
+  @OptionGroup(title: "With --engine kubernetes") var cluster: ClusterOptions
+
   /// Whether any option is given that changes the result of a check.
   var affectsCheck: Bool {
     let single: [Any?] = [engine, runtime, network, keepCpus, keepMemory, disk, imageSpace, standIn]
@@ -83,6 +87,7 @@ struct WorkerOptions: ParsableArguments {
   }
 
   func validate() throws {
+    try validateEngine()
     for (name, size) in [("--disk", disk), ("--image-space", imageSpace), ("--keep-memory", keepMemory)] {
       guard let size, !(1...1_000_000).contains(size) else { continue }
       throw ValidationError("\(name) is \(size); allowed: 1 to 1000000")
@@ -97,7 +102,7 @@ struct WorkerOptions: ParsableArguments {
     let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
     // The owner's commands find the socket from any directory.
     let socket = URL(fileURLWithPath: socket).path
-    var settings = WorkerSettings(socket: socket, storage: storage, program: program, engine: engine)
+    var settings = WorkerSettings(socket: socket, storage: storage, program: program, engine: engine?.local)
     settings.group = group
     settings.runtime = runtime
     if !image.isEmpty { settings.images = image }
@@ -115,5 +120,3 @@ struct WorkerOptions: ParsableArguments {
     return settings
   }
 }
-
-extension EngineKind: ExpressibleByArgument {}

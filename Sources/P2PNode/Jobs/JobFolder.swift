@@ -124,7 +124,7 @@ struct JobDocument: Encodable {
     (token, host, status) = (job.token, job.machines.last?.leases.first?.host, job.status)
     (createdMs, spentMicros, budgetMicros) = (job.createdMs, job.spentMicros, job.budgetMicros)
     (providers, leases) = (
-      job.machines.compactMap(\.leases.first?.counterparty), job.machines.flatMap(\.leases).map(\.id)
+      job.machines.compactMap(\.leases.first?.counterparty), job.machines.flatMap(\.members).flatMap(\.leases).map(\.id)
     )
   }
 }

@@ -23,7 +23,7 @@ struct JobMarket {
   init(for job: Job, _ client: NodeClient) async throws {
     let data = try job.task.mounts.map { try LocalFiles($0.source, without: client.dataDirectory) }
     (files, bytes) = (data.reduce(0) { $0 + ($1.names?.count ?? 1) }, data.reduce(0) { $0 + $1.bytes })
-    placement = Placement(workMs: job.workLeftMs, dataBytes: bytes)
+    placement = Placement(workMs: job.workLeftMs, dataBytes: bytes * Int64(job.task.machineCount))
     network = try await client.network()
     token = client.token == nil ? nil : try await client.call(.tokens()).first
     var classes = Set(job.task.resources.flatMap(\.gpuClasses))
@@ -39,15 +39,19 @@ struct JobMarket {
       offers = try await Self.offers(of: classes, client)
     }
     shortfall = job.task.shortfall(among: offers)
-    let all = offers.flatMap { offer in
+    let machines = offers.flatMap { offer in
       job.task.resources.compactMap { Candidate(offer, $0, for: job, leases: leases, slotMs: slot, now: now) }
     }
+    let all = machines.groups(of: job.task.machineCount, now: now)
     var asked: Set<[String]> = []
     for one in placement.sorted(all) where candidates.count < Self.finalists && asked.count < Self.mostQuestions {
       guard asked.insert([one.offer.owner] + one.offer.gpuClasses).inserted else { continue }
       if let quoted = one.quoted(try await client.quote(one.question), now: now) { candidates.append(quoted) }
     }
     candidates = placement.sorted(candidates)
+    if candidates.isEmpty, job.task.machineCount > 1, shortfall == nil {
+      shortfall = "no provider has \(job.task.machineCount) such machines free at once that reach each other"
+    }
   }
 
   private static func offers(of classes: Set<String>, _ client: NodeClient) async throws -> [OrderDocument] {

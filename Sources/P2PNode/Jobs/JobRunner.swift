@@ -138,31 +138,40 @@ actor JobRunner {
   @discardableResult
   private func concludeBid() async throws -> Bool {
     guard let bid = job.bid else { return false }
-    var (lease, refusal): (LeaseDocument?, ProblemDocument?)
+    let count = Int(bid.machines ?? 1)
+    var leases: [LeaseDocument] = []
+    var refusal: ProblemDocument?
     do {
       var order = try await client.place(bid, key: "job-\(job.id)-\(job.bids)")
       // A provider that has died with the proposal may have accepted it. That matters until the step would be over.
-      while lease == nil, order.state == "open" || order.undecided != 0 || order.gpusTraded != 0,
+      while leases.count < count, order.state == "open" || order.undecided != 0 || order.gpusTraded != 0,
         try await client.status().timeMs < order.endMs
       {
         try await Task.sleep(for: .milliseconds(100))
-        lease = try await client.leases().first { $0.bid == order.id }
+        leases = try await client.leases().filter { $0.bid == order.id }
         order = try await client.order(order.id)
       }
-      if lease == nil, order.gpusTraded != 0 { lease = try await client.leases().first { $0.bid == order.id } }
+      if leases.count < count, order.gpusTraded != 0 {
+        leases = try await client.leases().filter { $0.bid == order.id }
+      }
     } catch NodeClientError.problem(let problem) where problem.status < 500 { refusal = problem }
+
+    let extended = leases.isEmpty || count == 1 ? [] : try await client.leases()
     job.bid = nil
-    guard var lease else {
+    guard let lease = leases.first else {
       if machine.leases.isEmpty { job.machines.removeLast() }
       try folder.save(job)
       // 422: its hours have passed meanwhile.
       if let refusal, refusal.status != 422 { throw NodeClientError.problem(refusal) }
       return false
     }
-    lease.setup = nil
-    machine.leases.append(lease)
+    machine.add(leases, successors: extended.reduce(into: [:]) { $0[$1.id] = $1.extendedBy })
+
+    let span = DurationText.format(milliseconds: lease.endMs - lease.startMs)
+    let cost = Market.Decimal.format(micros: leases.map(\.totalMicros).reduce(0, +))
+    let hosts = machine.members.compactMap(\.leases.last?.host).joined(separator: ", ")
     try tell(
-      "bought \(DurationText.format(milliseconds: lease.endMs - lease.startMs)) from \(DocumentText.short(lease.counterparty)) for \(Market.Decimal.format(micros: lease.totalMicros)) \(lease.currency): \(lease.host)",
+      "bought \(span) from \(DocumentText.short(lease.counterparty)) for \(cost) \(lease.currency): \(hosts)",
       job.state == .buying ? .starting : nil)
     return true
   }
@@ -181,7 +190,7 @@ actor JobRunner {
   private func release() async throws {
     guard job.machines.last?.isReleased == false else { return }
     let owner = NodeClient(dataDirectory: client.dataDirectory)
-    for lease in machine.leases.suffix(2).reversed() {
+    for lease in machine.members.flatMap({ $0.leases.suffix(2).reversed() }) {
       do throws(NodeClientError) {
         if let problem = machine.problem {
           _ = try await owner.report(lease.id, note: String(problem.unicodeScalars.filter(\.isASCII).prefix(200)))

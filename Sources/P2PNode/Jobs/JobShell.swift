@@ -3,48 +3,60 @@ import Jobs
 import NodeAPI
 import NodeServer
 import Programs
+import WorkerProtocol
 
 /// What a job does on its machine, by `ssh` and `rsync`. The task runs there by itself and needs no connection.
 struct JobShell: Sendable {
-  /// What the machine says of the task.
-  enum Phase: Equatable {
-    /// The container does not have the task's image yet, or is only there for fetching.
-    case early
-    /// The image does not run there.
-    case noImage
-    /// Neither the image nor the provider has rsync, so no file can be sent.
-    case noRsync
-    /// The task has not started in this container.
-    case new(diskBytes: Int64)
-    case running
-    case ended(status: Int32)
-  }
-
   /// The variable by which a container shows that it has the job's setup.
-  static let mark = "P2PNODE_JOB"
+  private static let markVariable = "P2PNODE_JOB"
   /// The most bytes of the log at a time.
   static let logBytes = 256 << 10
 
+  /// What the names of the folders with the outputs of ranks from 1 on begin with.
+  private static let rankFolder = "rank-"
   /// Where the worker puts an rsync for images that have none, or an old one.
   private static let tools = "/run/p2pnode/tools/bin"
 
   let folder: JobFolder
   let job: Job
-  let resources: JobTask.Resources
+  let machine: Job.Machine
+  let rank: Int
   let host: String
 
-  private var control: String { "/workspace/.job-\(job.id)" }
+  var resources: JobTask.Resources { machine.resources }
+  private var isInGroup: Bool { job.task.machineCount > 1 }
+  /// Tells this start of a group from its earlier ones on the same machines.
+  private var attempt: String { job.id + (machine.restarts.map { "-\($0)" } ?? "") }
+  /// The value of the mark; nil if the provider's own container will do.
+  private var mark: String? { resources.image == nil && !isInGroup ? nil : attempt }
+  /// The folder for this machine's outputs.
+  private var results: String { rank == 0 ? job.results : "\(job.results)/\(Self.rankFolder)\(rank)" }
+
+  private var control: String { "/workspace/.job-\(attempt)" }
   /// In memory, so that it goes with the container.
-  private var started: String { "/dev/shm/job-\(job.id)" }
+  private var started: String { "/dev/shm/job-\(attempt)" }
+
+  /// The setup that the job needs; nil if a lease's setup is that already.
+  func setup(from present: LeaseSetupDocument) -> LeaseSetupDocument? {
+    guard let mark else { return nil }
+    let hasMark = !isInGroup || present.environment?[Self.markVariable] == mark
+    guard present.image != resources.image || !hasMark else { return nil }
+    var setup = present
+    setup.image = resources.image
+    setup.environment = [Self.markVariable: mark]
+    // Each purchase is a group of its own, since a group fails as a whole.
+    setup.group = isInGroup ? "job-\(job.id)-\(job.machines.count)" : nil
+    return setup
+  }
 
   /// The phase, and the log from an offset on. While there is nothing new the answer takes a few seconds.
-  func look(logFrom offset: Int) async throws -> (Phase, ArraySlice<UInt8>) {
+  func look(logFrom offset: Int) async throws -> (TaskPhase, ArraySlice<UInt8>) {
     let script = """
       if [ ! -d \(started) ] && [ ! -s \(control)/status ]; then
-        [ -w /workspace ] && [ "$\(Self.mark)" = '\(resources.image == nil ? "" : job.id)' ] || exec echo early
+        [ -w /workspace ] && [ "$\(Self.markVariable)" = '\(mark ?? "")' ] || exec echo early
         if [ -f /run/p2pnode/lease/notice ]; then echo notice; exec cat /run/p2pnode/lease/notice; fi
         (PATH=\(Self.tools):$PATH; command -v rsync > /dev/null) || exec echo no-rsync
-        set -- $(df -Pk /workspace | tail -n 1); exec echo new "$2"
+        set -- $(df -Pk /workspace | tail -n 1); exec echo new "$2" $(ls -d /workspace/.job-\(job.id)* 2> /dev/null)
       fi
       cd \(control) || exec echo ended 1
       for turn in 1 2 3 4 5 6 7 8 9 10; do [ -s status ] || [ "$(wc -c < log)" -gt \(offset) ] || sleep 0.3; done
@@ -55,12 +67,12 @@ struct JobShell: Sendable {
     let line = output.prefix { $0 != 0x0A }
     let words = String(decoding: line, as: UTF8.self).split(separator: " ")
     let number = words.dropFirst().first.flatMap { Int64($0) }.map { max(0, min($0, 1 << 50)) }
-    let phase: Phase =
+    let phase: TaskPhase =
       switch (words.first, number) {
       case ("early", _): .early
       case ("notice", _): .noImage
       case ("no-rsync", _): .noRsync
-      case ("new", let size?): .new(diskBytes: size * 1024)
+      case ("new", let size?): .new(diskBytes: size * 1024, hasFiles: words.count > 2)
       case ("running", _): .running
       case ("ended", let status?): .ended(status: Int32(min(status, 255)))
       default: throw JobError("the machine's answer makes no sense")
@@ -68,8 +80,18 @@ struct JobShell: Sendable {
     return (phase, output.dropFirst(line.count + 1))
   }
 
-  /// Sends the files and what was fetched from earlier machines, and starts the task unless it runs.
-  func start(isFirstTime: Bool) async throws {
+  /// The address under which the other machines of the group reach this one.
+  func address() async throws -> String {
+    guard isInGroup else { return "127.0.0.1" }
+    let address = try await variable("P2PNODE_ADDRESS")
+    guard address.wholeMatch(of: /[0-9a-f.:]{3,45}/) != nil else { throw JobError("the machine has no address") }
+    return address
+  }
+
+  /// Sends the files, what was fetched from earlier machines, and the task's scripts.
+  ///
+  /// - Parameter addresses: those of all machines, by rank.
+  func sendFiles(isFirstTime: Bool, addresses: [String]) async throws {
     let home = try await home()
     // `/workspace` and the home outlive a container, and by now have newer outputs than this machine.
     for mount in job.task.mounts
@@ -83,13 +105,29 @@ struct JobShell: Sendable {
       try await send(
         ["--from0", "--files-from", folder.file("private/names"), mount.source + "/"], to: target + "/")
     }
-    if isFirstTime, job.machines.count > 1 {
-      try await send(["--recursive", "--ignore-times", job.results + "/"], to: JobTask.workdirPath + "/")
-    }
-    for (name, text) in ["setup": job.task.setup, "run": job.task.run, "main": try main()] {
+    if job.machines.count > 1 || machine.hasRun { try await sendOutputs(isFirstTime: isFirstTime) }
+
+    for (name, text) in ["setup": job.task.setup, "run": job.task.run, "main": try main(addresses: addresses)] {
       try PrivateFile.write(text + "\n", to: folder.file("private/sent/" + name))
     }
     try await send(["--recursive", folder.file("private/sent/")], to: control + "/")
+  }
+
+  /// Usually rank 0 writes the checkpoint that all ranks read. So each machine gets the outputs of rank 0, and on top of
+  /// them those of its own that are newer.
+  private func sendOutputs(isFirstTime: Bool) async throws {
+    let target = JobTask.workdirPath + "/"
+    if isFirstTime || rank > 0 {
+      let others = isInGroup ? ["--exclude=/\(Self.rankFolder)[0-9]*/"] : []
+      try await send(
+        ["--recursive", isFirstTime ? "--ignore-times" : "--update"] + others + [job.results + "/"], to: target)
+    }
+    guard rank > 0, isFirstTime, LocalFiles.status(results) != nil else { return }
+    try await send(["--recursive", "--update", results + "/"], to: target)
+  }
+
+  /// Starts the task, unless it runs.
+  func start() async throws {
     let script = """
       trap '' HUP; cd \(control) && mkdir \(started) || exit
       sh main >> log 2>&1 < /dev/null &
@@ -98,20 +136,26 @@ struct JobShell: Sendable {
     _ = try await ssh([host, script], within: .seconds(60))
   }
 
-  /// The home of the machine's user: `/root`, or `/workspace` with an earlier worker.
-  private func home() async throws -> String {
-    let output = try await ssh([host, #"printf '\n%s' "$HOME""#], within: .seconds(60))
-    let path = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""
-    guard path.hasPrefix("/") else { throw JobError("the machine's HOME is not an absolute path") }
-    return String(path)
+  /// The image's scripts may write something first.
+  private func variable(_ name: String) async throws -> String {
+    let output = try await ssh([host, #"printf '\n%s' "$\#(name)""#], within: .seconds(60))
+    let lines = String(decoding: output, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+    return String(lines.last ?? "")
   }
 
-  private func main() throws -> String {
-    let own = [
-      "TASK_ID": job.id, "NUM_NODES": "1", "NUM_GPUS_PER_NODE": "\(resources.gpus)", "NODE_RANK": "0",
-      "NODE_IPS": "127.0.0.1",
-      "SETUP_NODE_RANK": "0", "SETUP_NODE_IPS": "127.0.0.1", "SETUP_NUM_GPUS_PER_NODE": "\(resources.gpus)",
+  /// The home of the machine's user: `/root`, or `/workspace` with an earlier worker.
+  private func home() async throws -> String {
+    let path = try await variable("HOME")
+    guard path.hasPrefix("/") else { throw JobError("the machine's HOME is not an absolute path") }
+    return path
+  }
+
+  private func main(addresses: [String]) throws -> String {
+    let shared = [
+      "NUM_GPUS_PER_NODE": "\(resources.gpus)", "NODE_RANK": "\(rank)", "NODE_IPS": addresses.joined(separator: "\n"),
     ]
+    var own = shared.merging(["TASK_ID": job.id, "NUM_NODES": "\(addresses.count)"]) { $1 }
+    for (name, value) in shared { own["SETUP_" + name] = value }
     let variables = try own.map { ["SKYPILOT_" + $0, $1] } + [["PYTHONUNBUFFERED", "1"]] + folder.secrets().variables
     return TaskScript(job.task, control: control, workdir: JobTask.workdirPath, variables: variables).text
   }
@@ -122,10 +166,13 @@ struct JobShell: Sendable {
     let rules = job.task.outputs.flatMap { path in
       path.indices.filter { path[$0] == "/" }.map { "/\(path[...$0])" } + ["/\(path)", "/\(path)/**"]
     }
+    // Of the other ranks, only what differs from rank 0 is kept.
+    let differences = rank == 0 ? [] : ["--compare-dest", job.results, "--prune-empty-dirs"]
+    defer { if rank > 0 { rmdir(results) } }
     try await rsync(
-      ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"]
+      ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"] + differences
         + rules.map { "--include=" + $0 }
-        + ["--exclude=*", "\(host):\(JobTask.workdirPath)/", job.results + "/"], showsProgress: showsProgress)
+        + ["--exclude=*", "\(host):\(JobTask.workdirPath)/", results + "/"], showsProgress: showsProgress)
   }
 
   /// Forwards the ports for as long as the connection lasts.

@@ -9,7 +9,9 @@ extension LeaseTemplate: ExpressibleByArgument {}
 
 /// What can be said of a task beside its file, and wins over that.
 struct LaunchOptions: ParsableArguments {
-  @Option(help: "How many GPUs (default: 1).") var gpus: Int64?
+  @Option(help: "How many GPUs, in each machine (default: 1).") var gpus: Int64?
+  @Option(help: ArgumentHelp("How many machines, all of one provider (default: 1).", valueName: "count")) var nodes:
+    Int?
   @Option(name: .customLong("class"), help: "Classes or models that will do, with commas between them (default: any).")
   var classes: String?
   @Option(
@@ -65,6 +67,10 @@ struct LaunchOptions: ParsableArguments {
   func task(from file: TaskFile, environment: [String: String]) throws -> (JobTask, [String: String]) {
     var task = file.task
     let variables = try variables(of: file, environment: environment)
+    if let nodes, !JobTask.machineCounts.contains(nodes) {
+      throw JobError("--nodes", is: "\(nodes)", allowed: "1 to \(JobTask.machineCounts.upperBound)")
+    }
+    task.nodes = nodes ?? task.nodes
     // A shorter step could not be extended in time.
     task.workMs = try Self.span(work, "--for", atLeast: 30) ?? task.workMs
     task.stepMs = try Self.span(step, "--step", atLeast: 30) ?? task.stepMs

@@ -14,6 +14,8 @@ struct LaunchPlan {
     let provider, gpuClass, currency: String
     let gpus, priceMicros, expectedMicros, budgetMicros, stepMs, startMs, endMs, bytes: Int64
     let files: Int
+    /// How many machines, each with `gpus` GPUs.
+    let nodes: Int
     /// What comes with the GPUs; nil if the provider's profile does not state it.
     let machine: MachineDocument?
     let terms: ProviderTermsDocument?
@@ -76,7 +78,7 @@ struct LaunchPlan {
       expectedMicros: piece.totalMicros, budgetMicros: job.budgetMicros, stepMs: best.machine.stepMs,
       startMs: piece.startMs,
       endMs: piece.startMs + market.placement.preparationMs(on: best.machine) + task.workMs, bytes: market.bytes,
-      files: market.files, machine: piece.machine, terms: piece.terms,
+      files: market.files, nodes: task.machineCount, machine: piece.machine, terms: piece.terms,
       warnings: ignored + best.warnings + [piece].deliveryWarnings + [piece].creditWarnings)
   }
 
@@ -113,9 +115,10 @@ struct LaunchPlan {
     let (plan, words) = (
       document, DocumentText(network: network, now: .zero + job.createdMs, calendar: LocalCalendar(), colours: false)
     )
-    let step = Job.micros(hourly: plan.priceMicros * plan.gpus, for: plan.stepMs)
+    let step = Job.micros(hourly: plan.priceMicros * plan.gpus * Int64(plan.nodes), for: plan.stepMs)
+    let machines = plan.nodes == 1 ? "" : "\(plan.nodes) machines with "
     let lines = [
-      "buys     \(plan.gpus) x \(plan.gpuClass) from \(DocumentText.short(plan.provider)) at \(words.money(plan.priceMicros)) per GPU-hour",
+      "buys     \(machines)\(plan.gpus) x \(plan.gpuClass) from \(DocumentText.short(plan.provider)) at \(words.money(plan.priceMicros)) per GPU-hour",
       "machine  \(plan.machine.map { words.machine($0) } ?? "unknown")",
       "terms    \(plan.terms.map { words.terms($0) } ?? "unknown")",
       "starts   by \(words.time.short(milliseconds: plan.startMs)), and should end \(words.time.short(milliseconds: plan.endMs))",

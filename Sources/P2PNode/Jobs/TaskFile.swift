@@ -59,7 +59,10 @@ struct TaskFile {
       case "outputs": task.outputs = try list(value).map { try text($0, key) }
       case "near": task.near = try text(value, key)
       case "num_nodes":
-        guard value.int == 1 else { throw refusal(value, key, allowed: "1, since a job has one machine") }
+        guard let count = value.int, JobTask.machineCounts.contains(count) else {
+          throw refusal(value, key, allowed: "1 to \(JobTask.machineCounts.upperBound)")
+        }
+        task.nodes = count
       default: try skip(key, needless: Self.needless, known: Self.fields)
       }
     }

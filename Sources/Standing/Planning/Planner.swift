@@ -11,17 +11,52 @@ extension Situation {
   /// While anything has to be withdrawn, nothing else is returned: an offer can sell until it is gone, so its hours may
   /// be offered anew only after another look at what is sold.
   package func changes(to supply: Supply, at time: Timestamp) -> [OfferChange] {
+    changes(to: supply, selling: runs(at: time), at: time)
+  }
+
+  /// The same for each machine.
+  package func changes(
+    to supplies: [MachineName: Supply], at time: Timestamp
+  ) -> [(machine: MachineName, change: OfferChange)] {
+    machineGroups.flatMap { situation, machines in
+      let runs = situation.runs(at: time)
+      return machines.flatMap { name in
+        situation.changes(to: supplies[name] ?? Supply(), selling: runs, at: time).map { (name, $0) }
+      }
+    }
+  }
+
+  private func changes(to supply: Supply, selling runs: [(share: Share, runs: [Run])], at time: Timestamp)
+    -> [OfferChange]
+  {
     var planner = Planner(self, supply, time)
-    let changes = planner.plan()
+    let changes = planner.plan(runs)
     return changes.contains(where: \.withdraws) ? changes.filter(\.withdraws) : changes
   }
 
-  /// Makes all changes in `supply` alone, with ids that are made up.
+  /// Makes all changes in `supplies` alone, with ids that are made up.
+  func settle(_ supplies: inout [MachineName: Supply], at time: Timestamp, using generator: inout SplitMix64) {
+    for (situation, machines) in machineGroups {
+      let runs = situation.runs(at: time)
+      for name in machines {
+        situation.settle(&supplies[name, default: Supply()], selling: runs, at: time, using: &generator) { _, _ in }
+      }
+    }
+  }
+
+  /// The same for a single machine.
   package func settle(
     _ supply: inout Supply, at time: Timestamp, using generator: inout SplitMix64,
     each: (OrderID, OfferChange) -> Void = { _, _ in }
   ) {
-    while case let next = changes(to: supply, at: time), !next.isEmpty {
+    settle(&supply, selling: runs(at: time), at: time, using: &generator, each: each)
+  }
+
+  private func settle(
+    _ supply: inout Supply, selling runs: [(share: Share, runs: [Run])], at time: Timestamp,
+    using generator: inout SplitMix64, each: (OrderID, OfferChange) -> Void
+  ) {
+    while case let next = changes(to: supply, selling: runs, at: time), !next.isEmpty {
       for change in next {
         let id = change.id ?? .random(using: &generator)
         supply.apply(change, to: id, at: time)
@@ -66,12 +101,11 @@ private struct Planner {
     max(first, genesis.slot(containing: time + share.offer.aheadMilliseconds))
   }
 
-  mutating func plan() -> [OfferChange] {
+  mutating func plan(_ shares: [(share: Share, runs: [Run])]) -> [OfferChange] {
     for sale in supply.sales {
       promise(sale.gpus, sale.slots, sale.gpuClass, supply.share(of: sale.offer, sale.gpuClass))
     }
     let open = supply.offers.filter { $0.offer.window.end > first }
-    let shares = situation.runs(at: time)
     for (share, runs) in shares {
       for run in runs { together[share.id.gpuClass, default: StepCalendar()].add(run.gpus, run.slots) }
     }

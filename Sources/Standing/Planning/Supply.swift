@@ -1,7 +1,7 @@
 import Market
 import NodeCrypto
 
-/// What a node has on sale and has sold.
+/// What a machine has on sale and has sold.
 package struct Supply: Sendable {
   /// The open offers, the oldest first.
   package var offers: [(id: OrderID, offer: Offer)] = []
@@ -21,6 +21,8 @@ package struct Supply: Sendable {
   func share(of offer: OrderID, _ gpuClass: GPUClassIndex) -> Share.ID? {
     shareNumbers[offer].map { Share.ID(gpuClass: gpuClass, number: $0) }
   }
+
+  func hasMaintenance(in slots: SlotRange) -> Bool { maintenance.contains { $0.common(with: slots) != nil } }
 
   func changeCount(of share: Share.ID, at time: Timestamp) -> Int {
     changes.count { $0.share == share && time - $0.time < .hour }

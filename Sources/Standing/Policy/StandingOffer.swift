@@ -22,6 +22,8 @@ package struct StandingOffer: Equatable, Sendable {
   let hours: WeeklyHours
   let shortestSlots: Int64
   let region: String?
+  /// The machines of the cluster that it sells; nil for all.
+  let machines: Set<MachineName>?
 
   package init(_ document: StandingOfferDocument, genesis: Genesis) throws(ValueError) {
     self.document = document
@@ -57,6 +59,9 @@ package struct StandingOffer: Equatable, Sendable {
     let shortest = try Self.span("shortest", document.shortest, from: 1000, to: aheadMilliseconds / 2) ?? slot
     shortestSlots = (shortest + slot - 1) / slot
     hours = try Self.read("hours", document.hours ?? "always", allowed: WeeklyHours.allowed) { WeeklyHours($0) }
+    machines = try document.machines.map { text throws(ValueError) in
+      try Self.read("machines", text, allowed: MachineName.allowedList) { MachineName.list($0).map(Set.init) }
+    }
     region = try document.region.map { text throws(ValueError) in
       try Self.read("region", text, allowed: "a continent or a country, such as EU or EU-FR") {
         try? Attribute.region.value(named: $0.uppercased())
@@ -66,7 +71,7 @@ package struct StandingOffer: Equatable, Sendable {
 
   /// Whether both sell the same GPUs in the same hours.
   package func sellsTheSame(as other: StandingOffer) -> Bool {
-    (gpus, gpuClass, hours, region) == (other.gpus, other.gpuClass, other.hours, other.region)
+    (gpus, gpuClass, hours, region, machines) == (other.gpus, other.gpuClass, other.hours, other.region, other.machines)
   }
 
   private static func read<Value>(_ name: String, _ text: String, allowed: String, _ read: (String) -> Value?)

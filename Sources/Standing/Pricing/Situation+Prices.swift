@@ -55,7 +55,8 @@ extension Situation {
     let periods = periods(in: start..<start + (offers.map(\.aheadMilliseconds).max() ?? 0) + 2 * .day)
     return Dictionary(grouping: shares, by: \.id.gpuClass).sorted { $0.key < $1.key }.flatMap { _, shares in
       let gpus = periods.map { self.gpus(of: shares, in: $0) }
-      return shares.map { share in (share, runs(of: share, in: periods, gpus: gpus.map { $0[share.id.number] })) }
+      return shares.enumerated().map { rank, share in (share, runs(of: share, in: periods, gpus: gpus.map { $0[rank] }))
+      }
     }
   }
 

@@ -8,6 +8,10 @@ package struct Situation: Sendable {
   package var offers: [StandingOffer] = []
   /// The worker's GPUs; nil without a worker.
   package var machine: [GPUClassIndex: Int64]?
+  /// The machines of the cluster, whose sum is ``machine``; nil without a cluster.
+  package var cluster: [MachineName: PlannedMachine]?
+  /// Of one machine of a cluster: the positions of the standing offers that apply to it, in the order of their rank.
+  var applicableOffers: [Int]?
   /// Nil when the owner has given none.
   package var tariff: Tariff?
   /// The most that a GPU of a class was measured to draw under load.
@@ -31,15 +35,18 @@ package struct Situation: Sendable {
 
   /// What the standing offers have of each class, in their order.
   var shares: [Share] {
+    guard cluster == nil else { return clusterShares }
     var shares: [Share] = []
-    for offer in offers {
+    for position in applicableOffers ?? offers.indices.filter({ offers[$0].machines == nil }) {
+      let offer = offers[position]
       var rest = offer.gpus ?? .max
       for gpuClass in offer.gpuClass.map({ [$0] }) ?? machine?.keys.sorted() ?? [] {
         guard let there = machine.map({ $0[gpuClass] }) ?? offer.gpus, case let gpus = min(rest, there), gpus > 0 else {
           continue
         }
         rest -= gpus
-        let id = Share.ID(gpuClass: gpuClass, number: shares.count { $0.id.gpuClass == gpuClass })
+        let number = applicableOffers == nil ? shares.count { $0.id.gpuClass == gpuClass } : position
+        let id = Share.ID(gpuClass: gpuClass, number: number)
         shares.append(Share(id: id, offer: offer, gpus: gpus))
       }
     }
@@ -113,7 +120,8 @@ package struct Situation: Sendable {
 struct Share: Sendable {
   struct ID: Hashable {
     let gpuClass: GPUClassIndex
-    /// Its position among the shares of the class.
+    /// Its position among the shares of the class. In a cluster it is the position of its standing offer, which is the
+    /// same for all machines.
     let number: Int
   }
 

@@ -52,6 +52,7 @@ package struct PowerMeter: Codable, Equatable, Sendable {
     let span = time.milliseconds - lastMs
     lastMs = time.milliseconds
     guard (1...Self.longestSpan).contains(span), !devices.isEmpty else { return }
+    let shedIndexes = Dictionary((event?.gpus ?? []).enumerated().map { ($1.id, $0) }) { $1 }
     let price = situation.tariff?.price(at: time, calendar: situation.calendar) ?? 0
     for (gpuClass, gpus) in devices {
       for gpu in gpus {
@@ -70,12 +71,15 @@ package struct PowerMeter: Codable, Equatable, Sendable {
         sum.costNanos += Int64(clamping: Int128(millijoules) * Int128(price) / 3_600_000)
         if gpu.use == .idle { sum.earnedNanos += (situation.idleEarnings[gpuClass] ?? 0) * span / 3600 }
         day[gpu.use.rawValue] = sum
-        event?.observe(gpu.id, watts: watts, for: span, until: time)
+        if let index = shedIndexes[gpu.id] { event?.observe(at: index, watts: watts, for: span, until: time) }
       }
     }
-    if event?.idleEndedMs == nil, !devices.values.joined().contains(where: { $0.use == .idle }) {
-      event?.idleEndedMs = time.milliseconds
+    guard var report = event else { return }
+    report.addUp()
+    if report.idleEndedMs == nil, !devices.values.joined().contains(where: report.isShedding) {
+      report.idleEndedMs = time.milliseconds
     }
+    event = report
   }
 
   /// The day so far, with what the leases have earned in it.
@@ -95,24 +99,39 @@ package struct PowerMeter: Codable, Equatable, Sendable {
 
 extension ShedReportDocument {
   /// Begins a power event, with what idle work draws now as its baseline.
-  package init(cause: String, _ devices: [GPUClassIndex: [GPUUseDocument]], genesis: Genesis, at time: Timestamp) {
-    let gpus = devices.sorted { $0.key < $1.key }.flatMap { gpuClass, gpus in
-      gpus.filter { $0.use == .idle }.map { gpu in
+  package init(
+    cause: String, machines: [String]? = nil, _ devices: [GPUClassIndex: [GPUUseDocument]], genesis: Genesis,
+    at time: Timestamp
+  ) {
+    self.init(
+      format: ShedReportDocument.formatName, network: "", node: "", cause: cause, startMs: time.milliseconds,
+      withdrawnGpuSeconds: 0, gpus: [], watts: 0, joules: 0)
+    self.machines = machines
+    gpus = devices.sorted { $0.key < $1.key }.flatMap { gpuClass, gpus in
+      gpus.filter(isShedding).map { gpu in
         ShedGPUDocument(
           id: gpu.id, measuredBy: gpu.watts.flatMap { _ in gpu.source } ?? ShedReportDocument.estimate,
           wattsBefore: PowerMeter.watts(of: gpu, gpuClass, genesis), joules: 0, observedMs: 0)
       }
     }
-    self.init(
-      format: ShedReportDocument.formatName, network: "", node: "", cause: cause, startMs: time.milliseconds,
-      withdrawnGpuSeconds: 0, gpus: gpus, watts: 0, joules: 0)
   }
 
-  fileprivate mutating func observe(_ id: String, watts draw: Int64, for span: Int64, until time: Timestamp) {
+  /// Whether the event concerns a machine.
+  package func concerns(_ name: MachineName) -> Bool { machines?.contains(name.description) ?? true }
+
+  /// Whether a GPU does idle work that the event ends.
+  fileprivate func isShedding(_ gpu: GPUUseDocument) -> Bool {
+    gpu.use == .idle && concerns(MachineName(ofGPU: gpu.id))
+  }
+
+  fileprivate mutating func observe(at index: Int, watts draw: Int64, for span: Int64, until time: Timestamp) {
     let span = min(span, time.milliseconds - startMs)
-    guard span > 0, let index = gpus.firstIndex(where: { $0.id == id }) else { return }
+    guard span > 0 else { return }
     gpus[index].observedMs += span
     gpus[index].joules += (draw * span + 500) / 1000
+  }
+
+  fileprivate mutating func addUp() {
     watts = gpus.filter { $0.observedMs > 0 }.reduce(0) { $0 + $1.wattsBefore - $1.joules * 1000 / $1.observedMs }
     joules = gpus.reduce(0) { $0 + $1.wattsBefore * $1.observedMs / 1000 - $1.joules }
   }

@@ -9,17 +9,21 @@ extension Situation {
   /// How far a dry run looks back.
   package static let pastMilliseconds: Int64 = 7 * .day
 
-  /// Changes `supply` to what the standing offers want, and tries them on past trades.
+  /// Changes `supplies` to what the standing offers want, and tries them on past trades.
   ///
   /// They get each trade whose hours they had free at no higher price, at their own price. That is an upper estimate: the
   /// buyer may have had demands that no receipt shows.
   package func dryRun(
-    _ supply: inout Supply, at time: Timestamp, on trades: [PastTrade], index: (GPUClassIndex, Timestamp) -> Price?
+    _ supplies: inout [MachineName: Supply], at time: Timestamp, on trades: [PastTrade],
+    index: (GPUClassIndex, Timestamp) -> Price?
   ) -> DryRunDocument {
     var generator = SplitMix64(seed: 0)
-    supply.forgetChanges()
-    settle(&supply, at: time, using: &generator)
-    let offers = supply.offers.filter { supply.shareNumbers[$0.id] != nil }.map { _, offer in
+    for name in supplies.keys { supplies[name]?.forgetChanges() }
+    settle(&supplies, at: time, using: &generator)
+    let standing = supplies.sorted { $0.key < $1.key }.flatMap { _, supply in
+      supply.offers.filter { supply.shareNumbers[$0.id] != nil }
+    }
+    let offers = standing.map { _, offer in
       PlannedOfferDocument(
         gpuClass: genesis.gpuClass(at: offer.gpuClass).id, gpus: Int64(offer.gpus),
         startMs: max(time, genesis.start(of: offer.window.start)).milliseconds,

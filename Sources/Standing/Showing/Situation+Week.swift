@@ -5,20 +5,19 @@ import WorkerProtocol
 /// The owner's screen.
 extension Situation {
   /// The next week of each class that the machine or a standing offer has.
-  package func week(of supply: Supply, devices: [GPUClassIndex: [GPUUseDocument]], at time: Timestamp)
+  package func week(of supplies: [Supply], devices: [GPUClassIndex: [GPUUseDocument]], at time: Timestamp)
     -> [ClassWeekDocument]
   {
     let periods = periods(in: time..<time + 7 * .day)
     let shares = Dictionary(grouping: shares, by: \.id.gpuClass)
     return Set(shares.keys).union((machine ?? [:]).keys).sorted().map { gpuClass in
       let (shares, devices) = (shares[gpuClass] ?? [], devices[gpuClass] ?? [])
-      var own = supply
-      own.offers.removeAll { $0.offer.gpuClass != gpuClass }
-      own.sales.removeAll { $0.gpuClass != gpuClass }
+      let tally = SupplyTally(of: gpuClass, in: supplies)
+      let idleWorkers = Int64(devices.count(where: \.hasIdleWork))
       var week: [PlannedHoursDocument] = []
       for period in periods {
-        for var next in hours(of: gpuClass, shares, own, in: period, at: time) {
-          next.idle = min(next.idle, Int64(devices.count(where: \.hasIdleWork)))
+        for var next in hours(of: gpuClass, shares, tally, supplies, in: period, at: time) {
+          next.idle = min(next.idle, idleWorkers)
           var joined = next
           joined.startMs = week.last?.startMs ?? next.startMs
           var last = week.last
@@ -34,7 +33,8 @@ extension Situation {
   }
 
   private func hours(
-    of gpuClass: GPUClassIndex, _ shares: [Share], _ supply: Supply, in period: Period, at time: Timestamp
+    of gpuClass: GPUClassIndex, _ shares: [Share], _ tally: SupplyTally, _ supplies: [Supply], in period: Period,
+    at time: Timestamp
   )
     -> [PlannedHoursDocument]
   {
@@ -42,19 +42,15 @@ extension Situation {
       start: genesis.slot(startingFrom: period.times.lowerBound),
       end: genesis.slot(startingFrom: period.times.upperBound))
     let active = zip(shares, gpus(of: shares, in: period)).first { $1 > 0 }?.0
-    let edges = supply.offers.map(\.offer.window) + (supply.sales + supply.released).map(\.slots)
-    return whole.cut(by: edges).map { slots in
-      let sold = supply.sales.filter { $0.slots.contains(slots) }.map(\.gpus).reduce(0, +)
-      let open = supply.offers.filter { $0.offer.window.contains(slots) }
-        .map { (id: $0.id, price: $0.offer.price, gpus: supply.unsold(of: $0.id, in: slots) / slots.count) }.filter {
-          $0.gpus > 0
-        }
-      let cheapest = open.min { $0.price < $1.price }
+    return whole.cut(by: tally.edges).map { slots in
+      let sold = tally.soldGPUs(in: slots)
+      let open = tally.listings(in: slots)
+      let cheapest = open.first?.listing
       var why: String
       if let cheapest {
-        let share = shares.first { $0.id == supply.share(of: cheapest.id, gpuClass) }
+        let share = shares.first { $0.id == cheapest.share }
         why = share.map { explain($0, in: period, asked: cheapest.price) } ?? "offered by hand"
-      } else if supply.maintenance.contains(where: { $0.common(with: slots) != nil }) {
+      } else if !supplies.isEmpty, supplies.allSatisfy({ $0.hasMaintenance(in: slots) }) {
         why = "planned maintenance"
       } else if let active {
         let isFar = genesis.start(of: slots.end) - time > active.offer.aheadMilliseconds / 7 * 6
@@ -108,7 +104,12 @@ extension Situation {
         $0.slots.count >= offer.shortestSlots && genesis.start(of: $0.slots.end) > time
       }
       guard !isSelling else { return nil }
-      let missing = machine == nil ? "without a worker it needs a number and a class" : "the worker has no such GPUs"
+      let missing =
+        if machine == nil {
+          "without a worker it needs a number and a class"
+        } else {
+          offer.machines == nil ? "the worker has no such GPUs" : "none of its machines sells such GPUs now"
+        }
       let why = own.first.map {
         obstacle(to: $0.share, in: period) ?? "its hours are too few, or those before it take all GPUs"
       }

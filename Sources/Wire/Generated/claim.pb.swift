@@ -214,6 +214,9 @@ public nonisolated struct WireEarnings: Sendable {
   /// empty: all classes
   public var gpuClass: String = String()
 
+  /// of the provider's cluster; empty: all machines
+  public var machine: String = String()
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -865,7 +868,7 @@ nonisolated extension WireLeaseHours: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension WireEarnings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Earnings"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}start_ms\0\u{3}end_ms\0\u{3}gpu_class\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}start_ms\0\u{3}end_ms\0\u{3}gpu_class\0\u{1}machine\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -876,6 +879,7 @@ nonisolated extension WireEarnings: SwiftProtobuf.Message, SwiftProtobuf._Messag
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.startMs) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.endMs) }()
       case 3: try { try decoder.decodeSingularStringField(value: &self.gpuClass) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.machine) }()
       default: break
       }
     }
@@ -891,6 +895,9 @@ nonisolated extension WireEarnings: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if !self.gpuClass.isEmpty {
       try visitor.visitSingularStringField(value: self.gpuClass, fieldNumber: 3)
     }
+    if !self.machine.isEmpty {
+      try visitor.visitSingularStringField(value: self.machine, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -898,6 +905,7 @@ nonisolated extension WireEarnings: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if lhs.startMs != rhs.startMs {return false}
     if lhs.endMs != rhs.endMs {return false}
     if lhs.gpuClass != rhs.gpuClass {return false}
+    if lhs.machine != rhs.machine {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

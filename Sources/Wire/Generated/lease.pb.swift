@@ -327,6 +327,9 @@ public nonisolated struct WireSetup: Sendable {
   /// 32 bytes: the lease whose machine and files go on; or none
   public var continues: Data = Data()
 
+  /// the renter's leases with this name reach each other; empty: none
+  public var group: String = String()
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -844,7 +847,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension WireSetup: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Setup"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}revision\0\u{1}image\0\u{1}command\0\u{1}environment\0\u{1}keys\0\u{1}problem\0\u{1}continues\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}revision\0\u{1}image\0\u{1}command\0\u{1}environment\0\u{1}keys\0\u{1}problem\0\u{1}continues\0\u{1}group\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -860,6 +863,7 @@ nonisolated extension WireSetup: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 6: try { try decoder.decodeRepeatedStringField(value: &self.keys) }()
       case 7: try { try decoder.decodeSingularStringField(value: &self.problem) }()
       case 8: try { try decoder.decodeSingularBytesField(value: &self.continues) }()
+      case 9: try { try decoder.decodeSingularStringField(value: &self.group) }()
       default: break
       }
     }
@@ -890,6 +894,9 @@ nonisolated extension WireSetup: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if !self.continues.isEmpty {
       try visitor.visitSingularBytesField(value: self.continues, fieldNumber: 8)
     }
+    if !self.group.isEmpty {
+      try visitor.visitSingularStringField(value: self.group, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -902,6 +909,7 @@ nonisolated extension WireSetup: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.keys != rhs.keys {return false}
     if lhs.problem != rhs.problem {return false}
     if lhs.continues != rhs.continues {return false}
+    if lhs.group != rhs.group {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

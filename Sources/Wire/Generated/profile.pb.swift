@@ -188,6 +188,9 @@ public nonisolated struct WireProfileTerms: Sendable {
   /// Clears the value of `resale`. Subsequent reads from it will return its default value.
   public mutating func clearResale() {self._resale = nil}
 
+  /// bits from the lowest: a pause restarts the container, leases can form groups
+  public var traits: UInt32 = 0
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -495,7 +498,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".ProfileTerms"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}requires_cover\0\u{3}credit_micros\0\u{3}early_end\0\u{3}payment_kinds\0\u{1}deposits\0\u{1}resale\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}requires_cover\0\u{3}credit_micros\0\u{3}early_end\0\u{3}payment_kinds\0\u{1}deposits\0\u{1}resale\0\u{1}traits\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -509,6 +512,7 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.paymentKinds) }()
       case 5: try { try decoder.decodeSingularMessageField(value: &self._deposits) }()
       case 6: try { try decoder.decodeSingularMessageField(value: &self._resale) }()
+      case 7: try { try decoder.decodeSingularUInt32Field(value: &self.traits) }()
       default: break
       }
     }
@@ -537,6 +541,9 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
     try { if let v = self._resale {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
     } }()
+    if self.traits != 0 {
+      try visitor.visitSingularUInt32Field(value: self.traits, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -547,6 +554,7 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.paymentKinds != rhs.paymentKinds {return false}
     if lhs._deposits != rhs._deposits {return false}
     if lhs._resale != rhs._resale {return false}
+    if lhs.traits != rhs.traits {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

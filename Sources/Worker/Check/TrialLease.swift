@@ -86,16 +86,20 @@ struct TrialLease {
     let answer = try runner.checkGPUs(seed: seed)
     let line = answer.prefix { $0 != UInt8(ascii: "\n") }
     let found = try WorkerJSON.decode(GPUCheckDocument.self, from: line)
-    if let problem = found.problem { throw StorageError(problem) }
-    guard Set(found.gpus.map(\.id)) == Set(gpus.map(\.id)) else {
-      let seen = found.gpus.isEmpty ? "no GPU" : found.gpus.map(\.id).joined(separator: ", ")
-      throw StorageError("the container sees \(seen) instead of \(gpus.map(\.id).joined(separator: ", "))")
-    }
-    let products = answer.dropFirst(line.count + 1)
-    let wrong = CapacityCheck.wrongProducts(
-      in: products, gpus: gpus.count, seed: seed, secret: .random(in: .min ... .max))
-    guard wrong == 0 else { throw StorageError("wrong results from \(wrong) of \(gpus.count) GPUs") }
+    try Self.verify(found, products: answer.dropFirst(line.count + 1), of: gpus.map(\.id), seed: seed)
     return "the container sees \(gpus.count), and each passes the capacity check"
+  }
+
+  /// Checks that a container sees exactly these GPUs, and that each has computed its product.
+  static func verify(_ found: GPUCheckDocument, products: ArraySlice<UInt8>, of ids: [String], seed: UInt64) throws {
+    if let problem = found.problem { throw StorageError(problem) }
+    guard Set(found.gpus.map(\.id)) == Set(ids) else {
+      let seen = found.gpus.isEmpty ? "no GPU" : found.gpus.map(\.id).joined(separator: ", ")
+      throw StorageError("the container sees \(seen) instead of \(ids.joined(separator: ", "))")
+    }
+    let wrong = CapacityCheck.wrongProducts(
+      in: products, gpus: ids.count, seed: seed, secret: .random(in: .min ... .max))
+    guard wrong == 0 else { throw StorageError("wrong results from \(wrong) of \(ids.count) GPUs") }
   }
 
   private func logIn() throws -> String {

@@ -1,15 +1,20 @@
 import WorkerProtocol
 
 /// What a driver says of a GPU at a moment.
-struct GPUSample: Hashable, Sendable {
+struct GPUSample: Codable, Hashable, Sendable {
   var source: String
   var loadPercent: Int64?
   var watts: Int64?
   var usedMiB: Int64?
+
+  private enum CodingKeys: String, CodingKey {
+    case source, loadPercent, watts
+    case usedMiB = "usedMib"
+  }
 }
 
 /// The meters of all leases, as a value. They outlive their leases, since the node may be away at the end.
-struct LeaseMeters: Codable, Equatable {
+struct LeaseMeters: Codable, Equatable, Sendable {
   /// How long a meter is kept after its lease, in milliseconds: as long as the node keeps the lease.
   private static let memory: Int64 = 7 * 86_400_000
   /// A sample says nothing of a longer time than this.

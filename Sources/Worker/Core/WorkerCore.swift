@@ -9,7 +9,7 @@ import WorkerProtocol
 /// | starting | started with the setup that is wanted | running |
 /// | starting | start failed several times; another program uses its GPU | wiping |
 /// | running | `prepare` with another setup or a pause; its container has ended | starting |
-/// | starting, running | `stop`; its time is over; a GPU is missing for too long; the machine is drained | wiping |
+/// | starting, running | `stop`; its time is over; a GPU is missing for too long; the machine is drained; aborted | wiping |
 /// | wiping | wiped | closed, or nothing if `/workspace` is not to be fetched |
 /// | closed | `prepare` of the same lease, or of one after it | starting |
 /// | closed | the time to fetch is over; a lease needs the room | wiping |
@@ -82,6 +82,8 @@ struct WorkerCore: Sendable {
     case .started(let held): started(held, now: now, into: &effects)
     case .startFailed(let held, let failure): startFailed(held, failure, now: now, into: &effects)
     case .exited(let id): exited(id, now: now)
+    case .aborted(let id, let outcome):
+      if leases[id]?.isOver == false { end(id, as: outcome, now: now, into: &effects) }
     case .wiped(let id): wiped(id, into: &effects)
     case .timer:
       stopOverdue(now: now, into: &effects)

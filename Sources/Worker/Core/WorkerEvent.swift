@@ -26,6 +26,8 @@ enum WorkerEvent: Sendable {
   case startFailed(HeldLease, StartFailure)
   /// The lease's container has ended without being told to.
   case exited(String)
+  /// The lease with this folder cannot go on, for a reason outside of its own machine's worker.
+  case aborted(String, LeaseOutcome)
   /// Nothing of the lease is left on the machine, or after ``WorkerEffect/close(_:)`` only its `/workspace`.
   case wiped(String)
   /// Time has passed; due once a second.

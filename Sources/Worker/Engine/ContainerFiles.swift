@@ -1,4 +1,5 @@
 import Market
+import WorkerProtocol
 
 /// The files that a lease's container reads at its start. They run inside of it, with the image's own shell.
 enum ContainerFiles {
@@ -142,19 +143,46 @@ enum ContainerFiles {
       + "/dev/shm. Use smaller batches or fewer workers, or rent more GPUs, which come with more RAM]\n"
   }
 
+  static let fetchingNotice = "The lease is over. /workspace is read-only: copy what you need."
+  /// The `PATH` of an image that sets none.
+  static let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+  static let chooseShell = "SHELL=/bin/sh\n[ ! -x /bin/bash ] || SHELL=/bin/bash\nexport SHELL"
+
+  /// The files in ``folder`` by name, apart from the host key and the GPUs. One that is nil must not exist.
+  static func scripts(
+    for setup: LeaseSetupDocument, environment: String, directory: String, memoryBytes: Int64, notice: String?,
+    logsConnections: Bool
+  ) -> [String: String?] {
+    [
+      "start": start(logsConnections: logsConnections),
+      "shell": shell,
+      "environment": environment,
+      "profile": profile(setup: setup.environment ?? [:]),
+      "interactive": interactive,
+      "directory": directory,
+      "out-of-memory": outOfMemory(limitBytes: memoryBytes),
+      "notice": notice.map { $0 + "\n" },
+      "command": setup.command.map { $0 + "\n" },
+      "keys": keys(of: setup),
+    ]
+  }
+
+  /// Those of the files that are run, and not only read.
+  static let executables = ["start", "shell"]
+
+  static func keys(of setup: LeaseSetupDocument) -> String { setup.keys.map { $0 + "\n" }.joined() }
+
   /// A script that sets the variables of the image and then those of the setup.
   static func environment(image: [String: String], setup: [String: String], home: String) -> String {
     var variables = image.merging(setup) { $1 }
     variables["HOME"] = setup["HOME"] ?? home
-    let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
     variables["PATH"] = (variables["PATH"] ?? usualPath) + ":\(tools)/bin"
-    let shell = "SHELL=/bin/sh\n[ ! -x /bin/bash ] || SHELL=/bin/bash\nexport SHELL\n"
-    return shell + exports(variables)
+    return chooseShell + "\n" + exports(variables)
   }
 
   /// A shell cannot set a name such as `discovery.type`, so those are left out. `command` keeps a read-only name such as
   /// `UID` from ending the shell.
-  private static func exports(_ variables: [String: String]) -> String {
+  static func exports(_ variables: [String: String]) -> String {
     let valid = variables.filter { $0.key.wholeMatch(of: /[A-Za-z_][A-Za-z0-9_]*/) != nil }
     let lines = valid.sorted { $0.key < $1.key }.map { "command export \($0.key)=\($0.value.shellWord) 2> /dev/null\n" }
     return lines.joined()

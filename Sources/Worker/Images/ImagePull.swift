@@ -11,7 +11,7 @@ final class ImagePull: Sendable {
   /// The pauses before further attempts, in seconds.
   private static let pauses: [Int32] = [5, 20, 60]
   /// Words of the engines' errors after which another attempt can succeed.
-  private static let passingFaults = [
+  static let passingFaults = [
     "toomanyrequests", "too many requests", "unexpected eof", "connection reset", "handshake timeout", "bad gateway",
     "service unavailable", "gateway timeout",
   ]

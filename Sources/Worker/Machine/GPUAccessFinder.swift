@@ -18,10 +18,9 @@ struct GPUAccessFinder {
     observed.drivesDisplay = device.drivesDisplay
     observed.memoryNode = memoryNode(of: device)
     let (access, files) = access(to: device)
-    let sample = GPUSample(
-      source: device.source.rawValue, loadPercent: device.loadPercent, watts: device.drawWatts, usedMiB: device.usedMiB)
     return MachineGPU(
-      observed: observed, access: access, index: device.index, vendor: device.vendor, files: files, sample: sample)
+      observed: observed, access: access, index: device.index, vendor: device.vendor, files: files,
+      sample: GPUSample(device))
   }
 
   /// How a program uses the GPU; nil if none does. Drivers and small desktops take some memory, and servers such as vLLM

@@ -27,6 +27,17 @@ public enum InsideView {
   /// What the drivers report, as the worker reads it.
   public static func devices() async throws -> [UInt8] { try WorkerJSON.line(await HardwareProbe.read()) }
 
+  /// What the GPUs are doing, and how many programs were killed for lack of memory.
+  public static func load() async throws -> [UInt8] { try WorkerJSON.line(await InsideLoad.read()) }
+
+  /// Copies the programs that a lease needs into a new folder below `folder`.
+  ///
+  /// - Parameter program: the path of `p2pnode`.
+  /// - Returns: the new folder.
+  public static func collectTools(in folder: String, program: String) throws -> String {
+    try ContainerTools(in: folder, program: program).path()
+  }
+
   /// Looks a name up as a program in the container would.
   public static func resolve(_ name: String) throws {
     var addresses: UnsafeMutablePointer<addrinfo>?

@@ -25,7 +25,8 @@ public enum ServiceOptions {
     return unquoted.flatMap(words)
   }
 
-  private static func words(in text: some StringProtocol) -> [String]? {
+  /// Splits a text into words as a shell would; nil if a quote is never closed.
+  public static func words(in text: some StringProtocol) -> [String]? {
     var words: [String] = []
     var word: String?
     var quote: Character?

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import Programs
 import WorkerProtocol
 
@@ -6,8 +7,8 @@ import WorkerProtocol
 public struct WorkerControl {
   /// How a change has reached the worker.
   public enum Delivery {
-    /// The worker has applied it, and the machine now has this status.
-    case applied(MachineStatus)
+    /// The worker has applied it, and now describes itself like this.
+    case applied(WorkerSummary)
     /// No worker runs on the storage. The change applies when one starts.
     case saved
     /// An older worker runs on the storage, which cannot confirm anything.
@@ -18,7 +19,8 @@ public struct WorkerControl {
   public let storage: String
   private let holder: StorageLock.Holder
 
-  private var files: OwnerFiles { OwnerFiles(storage: storage) }
+  /// The files of the machine or the cluster, or of one machine of a cluster.
+  private var files: OwnerFiles
 
   /// Finds the worker.
   ///
@@ -26,17 +28,21 @@ public struct WorkerControl {
   ///   - storage: the storage that the owner has named; nil to ask the worker at `socket` for its own.
   ///   - isSocketNamed: whether the owner has named the socket, so that a worker there must match `storage`.
   public init(storage named: String?, socket: String, isSocketNamed: Bool) throws {
-    guard geteuid() == 0 else { throw StorageError("only root can change a worker; use sudo") }
     let named = named.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
     // An older worker refuses the question, and is then found by its storage alone.
     let listening = try? Self.ask(.status, at: socket, for: WorkerSummary.self).storage
     if let named, let listening, isSocketNamed, Self.realPath(named) != Self.realPath(listening) {
       throw StorageError("the worker at \(socket) uses \(listening), not \(named); nothing was changed")
     }
+    // The worker of a cluster may run as any user.
+    guard geteuid() == 0 || (named ?? listening).map({ access($0, W_OK) }) == 0 else {
+      throw StorageError("only root can change a worker; use sudo")
+    }
     guard let storage = named ?? listening else {
       throw StorageError("no worker answers at \(socket); name its --socket, or its --storage if it is stopped")
     }
     self.storage = storage
+    files = OwnerFiles(storage: storage)
     holder = try StorageLock.holder(of: storage)
     guard holder != .neverUsed else {
       throw StorageError("no worker has used \(storage); name the worker's --storage or --socket")
@@ -48,6 +54,18 @@ public struct WorkerControl {
   /// Whether a worker runs that answers its owner.
   public var isReachable: Bool {
     if case .worker(_?) = holder { true } else { false }
+  }
+
+  /// Makes the following changes concern one machine of a cluster.
+  public mutating func select(machine name: String) throws {
+    guard let machines = try summary().cluster else {
+      throw StorageError("--machine needs a worker that runs a cluster")
+    }
+    guard machines.contains(where: { $0.name == name }) else {
+      throw StorageError("--machine is \"\(name)\"; allowed: one that p2pnode worker --status lists")
+    }
+    files = ClusterStorage(path: storage).ownerFiles(of: MachineName(name))
+    try DurableFile.makeFolder(files.storage)
   }
 
   /// Drains the machine for a reason that renters will read, or with nil puts it back into service.
@@ -90,9 +108,9 @@ public struct WorkerControl {
     return try deliver()
   }
 
-  /// What the running worker says about the machine.
-  public func status() throws -> MachineStatus {
-    try Self.ask(.status, at: try socket(), for: WorkerSummary.self).status
+  /// What the running worker says about its machines.
+  public func summary() throws -> WorkerSummary {
+    try Self.ask(.status, at: try socket(), for: WorkerSummary.self)
   }
 
   /// Has the running worker check the machine now.
@@ -132,7 +150,7 @@ public struct WorkerControl {
     case .nobody, .neverUsed: return .saved
     case .worker(nil): return .unconfirmed
     case .worker:
-      do { return .applied(try status()) } catch {
+      do { return .applied(try summary()) } catch {
         throw StorageError("the change is saved, but the worker has not confirmed it: \(error)")
       }
     }

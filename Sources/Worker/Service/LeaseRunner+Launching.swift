@@ -149,22 +149,14 @@ extension LeaseRunner {
       image: imageVariables, setup: variables, home: container.home ?? "/workspace")
 
     try DurableFile.makeFolder(folder.files)
-    try folder.put(ContainerFiles.start(logsConnections: logsConnections), as: "start", mode: 0o755)
-    try folder.put(ContainerFiles.shell, as: "shell", mode: 0o755)
-    try folder.put(environment, as: "environment")
-    try folder.put(ContainerFiles.profile(setup: variables), as: "profile")
-    try folder.put(ContainerFiles.interactive, as: "interactive")
-    try folder.put(ContainerFiles.directory(image.workingDirectory), as: "directory")
-    try folder.put(ContainerFiles.outOfMemory(limitBytes: share.memoryBytes), as: "out-of-memory")
-    try folder.put(container.notice.map { $0 + "\n" }, as: "notice")
-    try folder.put(setup.command.map { $0 + "\n" }, as: "command")
-    try writeKeys(setup)
+    let scripts = ContainerFiles.scripts(
+      for: setup, environment: environment, directory: ContainerFiles.directory(image.workingDirectory),
+      memoryBytes: share.memoryBytes, notice: container.notice, logsConnections: logsConnections)
+    for (name, text) in scripts {
+      try folder.put(text, as: name, mode: ContainerFiles.executables.contains(name) ? 0o755 : 0o600)
+    }
     let key = folder.files + "/host-key"
     if access(key, F_OK) != 0 { try Program.run("dropbearkey", ["-t", "ed25519", "-f", key]) }
-  }
-
-  func writeKeys(_ setup: LeaseSetupDocument) throws {
-    try folder.put(setup.keys.map { $0 + "\n" }.joined(), as: "keys")
   }
 
   /// The home directory shows the same files as `/workspace`, so it lasts as long, and `~/data` and `data` are one file.

@@ -29,7 +29,7 @@ extension LeaseRunner {
     guard var made, made.setup == setup else { return try create(held, isFirst: former == nil, cancellation) }
     if let live, answers(live.network) {
       if former?.setup.keys != setup.keys {
-        try writeKeys(setup)
+        try folder.put(ContainerFiles.keys(of: setup), as: "keys")
         try engine.run(["exec", name, "/bin/sh", "-c", ContainerFiles.letKeysIn])
         try folder.madeWith.save(made)
       }
@@ -80,7 +80,7 @@ extension LeaseRunner {
     try engine.remove(name)
     let container = MadeContainer(
       setup: LeaseSetupDocument(keys: held.lease.setup.keys), image: surroundings.settings.images[0],
-      notice: "The lease is over. /workspace is read-only: copy what you need.")
+      notice: ContainerFiles.fetchingNotice)
     try launch(container, for: .fetching, on: [], Program.Cancellation())
   }
 

@@ -6,10 +6,13 @@ struct SocketFile {
   let path: String
   let descriptor: Int32
 
+  static let maximumPathBytes = MemoryLayout.size(ofValue: sockaddr_un().sun_path) - 1
+
   /// Listens at `path`, in the place of a socket that nobody answers on any more.
   ///
-  /// - Parameter group: the group whose members may connect; nil for root alone.
-  init(path: String, group: gid_t?) throws {
+  /// - Parameter group: the group whose members may connect; nil for this process's user alone.
+  init(path: String, group name: String?) throws {
+    let group = try name.map(Self.group)
     self.path = path
     if let other = try Self.connection(to: path) {
       close(other)
@@ -24,10 +27,15 @@ struct SocketFile {
     let mask = umask(0o177)
     let result = try Self.call(bind, descriptor, path)
     umask(mask)
-    guard result == 0, listen(descriptor, 128) == 0 else { throw StorageError(errno: errno, path) }
+    guard result == 0, listen(descriptor, SOMAXCONN) == 0 else { throw StorageError(errno: errno, path) }
     if let group {
-      guard chown(path, 0, group) == 0, chmod(path, 0o660) == 0 else { throw StorageError(errno: errno, path) }
+      guard chown(path, geteuid(), group) == 0, chmod(path, 0o660) == 0 else { throw StorageError(errno: errno, path) }
     }
+  }
+
+  private static func group(_ name: String) throws -> gid_t {
+    guard let group = getgrnam(name) else { throw StorageError("there is no group \"\(name)\"") }
+    return group.pointee.gr_gid
   }
 
   /// A connection to the socket at `path`; nil when nothing listens there.
@@ -46,9 +54,8 @@ struct SocketFile {
     var address = sockaddr_un()
     address.sun_family = sa_family_t(AF_UNIX)
     let bytes = Array(path.utf8)
-    let limit = MemoryLayout.size(ofValue: address.sun_path) - 1
-    guard bytes.count <= limit else {
-      throw StorageError("the socket's path has \(bytes.count) bytes; allowed: \(limit)")
+    guard bytes.count <= maximumPathBytes else {
+      throw StorageError("the socket's path has \(bytes.count) bytes; allowed: \(maximumPathBytes)")
     }
     withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: bytes) }
     return withUnsafePointer(to: &address) { pointer in

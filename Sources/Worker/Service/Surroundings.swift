@@ -18,6 +18,10 @@ struct Surroundings: Sendable {
       throw StorageError(
         "the leases in \(settings.storage) run under \(used); use --engine \(used) until they are over")
     }
+    guard try !ClusterStorage(path: settings.storage).hasLeases else {
+      throw StorageError(
+        "the leases in \(settings.storage) run in a cluster; use --engine kubernetes until they are over")
+    }
     self.settings = settings
     self.log = log
     images = try ImageStore(settings, log: log)

@@ -10,8 +10,6 @@ public final class WorkerHost: Sendable {
     var meters: MeterFile
     var core = WorkerCore()
     var runners: [String: LeaseRunner] = [:]
-    var node: ConnectedNode?
-    var clock = WorkerClock()
     /// Those who wait for the result of a trial.
     var owners: [@Sendable ([CheckFinding]) -> Void] = []
     /// What the log has last said about the machine.
@@ -20,8 +18,9 @@ public final class WorkerHost: Sendable {
 
   let surroundings: Surroundings
   let state: Mutex<State>
-  let queue = DispatchQueue(label: "p2pnode.worker")
+  private let gateway: NodeGateway
 
+  var queue: DispatchQueue { gateway.queue }
   var settings: WorkerSettings { surroundings.settings }
   var log: @Sendable (String) -> Void { surroundings.log }
 
@@ -32,6 +31,7 @@ public final class WorkerHost: Sendable {
   public init(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws {
     guard geteuid() == 0 else { throw StorageError("only root can run containers with GPUs; use sudo") }
     surroundings = try Surroundings(settings, log: log)
+    gateway = NodeGateway(storage: settings.storage, isCluster: false, log: log)
     state = Mutex(State(meters: try MeterFile(in: settings.storage, log: log)))
   }
 
@@ -39,22 +39,15 @@ public final class WorkerHost: Sendable {
   ///
   /// Returns after the first trial, so that a script can sell at once. A long download is not waited for.
   public func start() throws {
-    let socket = try SocketFile(path: settings.socket, group: try settings.group.map(Self.group))
+    let socket = try SocketFile(path: settings.socket, group: settings.group)
     try surroundings.idle.clear()
     let hasTried = DispatchSemaphore(value: 0)
     state.withLock { $0.owners.append { _ in hasTried.signal() } }
     try queue.sync { try takeUpLeases() }
     Thread.detachNewThread { self.watchGPUs() }
-    Thread.detachNewThread {
-      while let connection = socket.accept() { Thread.detachNewThread { self.serve(NodeConnection(connection)) } }
-    }
+    gateway.serve(socket, with: self)
     queue.async { self.tick() }
     _ = hasTried.wait(timeout: .now() + 30)
-  }
-
-  private static func group(_ name: String) throws -> gid_t {
-    guard let group = getgrnam(name) else { throw StorageError("there is no group \"\(name)\"") }
-    return group.pointee.gr_gid
   }
 
   private func tick() {
@@ -77,7 +70,7 @@ public final class WorkerHost: Sendable {
   private func watchGPUs() {
     var failures = 0
     while true {
-      let startedMs = state.withLock { $0.clock.nowMs }
+      let startedMs = gateway.nowMs
       let start = ContinuousClock.now
       let idleBefore = gpusWithIdleWork
       let inventory = surroundings.machine.look()
@@ -102,10 +95,10 @@ public final class WorkerHost: Sendable {
   /// Gives the core an event and carries out what it wants. On the queue only.
   func handle(_ event: WorkerEvent) {
     var effects: [WorkerEffect] = []
-    let (core, now) = state.withLock { state in
-      let now = state.clock.nowMs
+    let now = gateway.nowMs
+    let core = state.withLock { state in
       state.core.handle(event, now: now, into: &effects)
-      return (state.core, now)
+      return state.core
     }
     // Before a lease starts, which then waits for the work to leave.
     let idle = core.idleGPUs(now: now).subtracting(surroundings.trialClaim.gpus)
@@ -120,7 +113,7 @@ public final class WorkerHost: Sendable {
     switch effect {
     case .report(let message):
       if case .lease(let lease, let outcome) = message { log("lease \(lease.prefix(8)): \(outcome)") }
-      state.withLock { $0.node }?.connection.send(message)
+      gateway.send(message)
     case .keep(let held):
       do { try LeaseFolder(of: held.id, in: settings.storage).keep(held, log: log) } catch {
         // A running lease continues. A new one finds no room for its disk either, and fails for that.
@@ -176,8 +169,8 @@ public final class WorkerHost: Sendable {
   private func meter(after event: WorkerEvent) {
     var samples: [String: GPUSample] = [:]
     for gpu in surroundings.machine.gpus { samples[gpu.id] = gpu.sample }
+    let now = gateway.nowMs
     let meters: [String: LeaseMeter]? = state.withLock { state in
-      let now = state.clock.nowMs
       let (changed, hasSwitched) = state.meters.meters.advance(state.core.delivered, samples: samples, now: now)
       if !changed.isEmpty { state.meters.write(atOnce: hasSwitched, now: now) }
       switch event {
@@ -186,8 +179,8 @@ public final class WorkerHost: Sendable {
       default: return hasSwitched ? changed : nil
       }
     }
-    guard let meters, let node = state.withLock({ $0.node }) else { return }
-    node.connection.send(WorkerMessage.meters(MeterReport(meters: meters, machine: Self.machineName, uses: uses)))
+    guard let meters, gateway.isConnected else { return }
+    gateway.send(.meters(MeterReport(meters: meters, machine: Self.machineName, uses: uses)))
   }
 
   private var uses: [GPUUseDocument] {

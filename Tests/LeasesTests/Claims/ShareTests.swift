@@ -47,6 +47,22 @@ struct ShareTests {
     _ = try offer(6000)
   }
 
+  @Test("a share of one machine counts only that machine's sales, and leaves the others free to be promised")
+  mutating func oneMachine() throws {
+    let first = Claim.Earnings(period: year.period, gpuClass: nil, machine: MachineName("gpu1"))
+    let second = Claim.Earnings(period: year.period, gpuClass: nil, machine: MachineName("gpu2"))
+    let claim = try offer(8000, of: first)
+    #expect(try file(claim).claim.earnings == first)
+    _ = try offer(8000, of: second)
+    #expect(throws: ClaimRefusal.self) { try offer(2001) }
+    #expect(throws: ClaimRefusal.self) { try offer(2001, of: first) }
+
+    let sale = makeSale(from: 60 * minute, number: 1)
+    let record = LeaseRecord(sale.ready(on: [LeasedGPU(id: "gpu1/0", name: "Test GPU", memoryMiB: 79_000)]))
+    let charge = Charge(sale, receipt: Charge.lease(sale, agreed: 0).receipt, record: record)
+    #expect([first, second, year].map { $0.includes(charge) } == [true, false, true])
+  }
+
   @Test("a share is in force once its price is paid, and a price that is not paid in time is refunded")
   mutating func price() throws {
     let paid = try offer(1000, price: 40 * dollar)

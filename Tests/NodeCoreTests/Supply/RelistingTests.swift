@@ -52,7 +52,7 @@ struct RelistingTests {
   }
 
   private func relisted() -> Offer? {
-    guard case .place(let offer) = core.relisting(of: trade.id, now: now) else { return nil }
+    guard case .place(let offer, _) = core.relisting(of: trade.id, now: now) else { return nil }
     return offer
   }
 
@@ -78,7 +78,7 @@ struct RelistingTests {
   @Test("standing offers see them as released, and the rest as sold")
   mutating func supply() {
     endLease(atSecond: 700)
-    let supply = core.supply(now: now)
+    let supply = core.supply(now: now)[.sole] ?? OwnSupply()
     #expect(supply.sales.map(\.slots) == [genesis.slots(600, 700)])
     #expect(supply.released.map(\.slots) == [genesis.slots(700, 900)])
   }

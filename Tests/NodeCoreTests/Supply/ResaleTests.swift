@@ -82,15 +82,15 @@ struct ResaleTests {
   mutating func notice() throws {
     let (id, offer) = try list()
     now = trade.terms.start - 59_000
-    #expect(!core.mayResell(offer, id: id, at: now))
+    #expect(!core.hasNotice(forReselling: offer, id: id, at: now))
     guard case .shorten(id, let shorter) = step else { return try #require(nil, "the offer stays") }
-    #expect(shorter.window.end == offer.window.end && core.mayResell(shorter, id: id, at: now))
+    #expect(shorter.window.end == offer.window.end && core.hasNotice(forReselling: shorter, id: id, at: now))
   }
 
   @Test("when the lease ends early, the provider gets back only the GPUs that no claim holds")
   mutating func earlyEnd() {
     core.machine.release(trade.id, from: genesis.slot(containing: trade.terms.start))
-    guard case .place(let offer) = core.relisting(of: trade.id, now: now) else {
+    guard case .place(let offer, _) = core.relisting(of: trade.id, now: now) else {
       return _ = Issue.record("it is dropped")
     }
     #expect(offer.gpus == 4)

@@ -60,7 +60,7 @@ struct SuspensionTests {
         switch try provider.running().resumptionStep(for: offers[index], standing: standing, now: provider.time) {
         case .withdraw(let id): try withdraw(id)
         case .displace(let id): try network.cancel(id, on: provider)
-        case .place(let offer):
+        case .place(let offer, _):
           let id = try network.place(.offer(offer), on: provider)
           offers[index].replacements.append(.init(id: id, gpus: offer.gpus, window: offer.window))
         case .wait, .expired, .refused: break steps
@@ -72,7 +72,7 @@ struct SuspensionTests {
   }
 
   private func openOffers() throws -> [(id: OrderID, offer: Offer)] {
-    try provider.running().openOwnOffers(now: provider.time)
+    try provider.running().openOwnOffers(on: .sole, now: provider.time)
   }
 
   @discardableResult
@@ -196,7 +196,7 @@ struct SuspensionTests {
     #expect(try provider.running().relisting(of: trade, now: provider.time) == .postponed)
     try report(maintenance: [genesis.slots(720, 750)])
     try follow()
-    guard case .place(let relisted) = try provider.running().relisting(of: trade, now: provider.time) else {
+    guard case .place(let relisted, _) = try provider.running().relisting(of: trade, now: provider.time) else {
       Issue.record("the hours are not relisted")
       return
     }

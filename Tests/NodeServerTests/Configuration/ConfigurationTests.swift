@@ -61,6 +61,14 @@ struct ConfigurationTests {
       texts: [[], ["EU-FR"], ["NA"], []]),
   ]
 
+  @Test("more renters get links and streams, within the connections that gossip has")
+  func renters() throws {
+    let settings = try SettingsDirectory("renters: 80").settings()
+    let views = settings.gossip.views
+    #expect((settings.gossip.direct.maximumInbound, settings.transport.maximumStreams) == (80, 3328))
+    #expect(views.maximumConnections - views.reservedConnections > 80)
+  }
+
   @Test("a flag overrides a variable, a variable config.yaml, and that the default", arguments: layered)
   func precedence(_ layered: Layered) throws {
     let directory = try SettingsDirectory(layered.line)

@@ -13,8 +13,10 @@ struct Rental {
 
   /// - Parameter idle: the options for idle work. With any, the provider sells by its settings alone.
   /// - Parameter isProviderHidden: whether the provider is the one that dials, as behind NAT; otherwise the renter is.
+  /// - Parameter cluster: where the leases run; nil for podman on this machine.
   static func with(
-    isProviderHidden: Bool = false, price: Int = 2, settings: String = "", renterSettings: String = "",
+    in cluster: TestCluster? = nil, isProviderHidden: Bool = false, price: Int = 2, settings: String = "",
+    renterSettings: String = "",
     idle: [String] = [],
     _ body: (Rental) async throws -> Void
   ) async throws {
@@ -22,9 +24,14 @@ struct Rental {
       let (provider, renter) = (try market.node("provider"), try market.node("renter"))
       try provider.configure(settings)
       try renter.configure(renterSettings)
-      let worker = try WorkerProcess(
-        executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
-        gpus: WorkerProcess.standIns(2), options: idle)
+      let worker =
+        if let cluster {
+          try await cluster.worker(in: provider.directory, options: idle)
+        } else {
+          try WorkerProcess(
+            executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
+            gpus: WorkerProcess.standIns(2), options: idle)
+        }
       do {
         let rental = Rental(market: market, provider: provider, renter: renter, worker: worker, price: price)
         try await rental.start(isProviderHidden: isProviderHidden)

@@ -24,7 +24,7 @@ final class ScriptedWorker: Sendable {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
       // The greeting is one short write. Commands are ignored.
       let greeting = try? NodeJSON.decode(WorkerGreeting.self, from: unwrapInboundIn(data).readableBytesView)
-      guard case .control(let nodeIDs) = greeting else { return }
+      guard case .control(let nodeIDs, _) = greeting else { return }
       do {
         try worker.accept(context.channel, nodeIDs: nodeIDs)
       } catch {

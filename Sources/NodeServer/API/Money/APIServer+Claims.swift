@@ -70,6 +70,15 @@ extension APIServer {
 
   // MARK: Requests
 
+  /// A machine of this node's cluster; nil without a name.
+  private func machine(named text: String?) async throws -> MachineName? {
+    guard let text else { return nil }
+    guard await standing.machine.cluster?[MachineName(text)] != nil else {
+      throw Problem.badRequest("machine is \"\(text.excerpt)\"; allowed: one that `standing machines` lists")
+    }
+    return MachineName(text)
+  }
+
   private func draft(_ request: ClaimRequest, _ ledger: LedgerRuntime) async throws -> ClaimDraft {
     try request.checkFields()
     let start = try request.startMs.map { try time($0, "start_ms") }
@@ -82,7 +91,7 @@ extension APIServer {
           "the period is not possible; allowed: one that ends in the future, of at most ten years")
       }
       return .share(
-        Claim.Earnings(period: period, gpuClass: gpuClass),
+        Claim.Earnings(period: period, gpuClass: gpuClass, machine: try await machine(named: request.machine)),
         investor: try await party(required(request.node, "node"), ledger),
         basisPoints: try required(request.basisPoints, "basis_points"), capMicros: request.capMicros,
         priceMicros: request.priceMicros ?? 0)
@@ -190,6 +199,7 @@ extension ClaimRequest {
       ("price_micros", priceMicros != nil, [.share, .pledge]), ("cap_micros", capMicros != nil, [.share, .pledge]),
       ("due_ms", dueMs != nil, [.pledge]), ("warning_basis_points", warningBasisPoints != nil, [.pledge]),
       ("basis_points", basisPoints != nil, [.share]), ("gpu_class", gpuClass != nil, [.share]),
+      ("machine", machine != nil, [.share]),
     ]
     guard let misplaced = fields.first(where: { $0.isGiven && !$0.kinds.contains(kind) }) else { return }
     throw .badRequest("\(misplaced.name) has no meaning in a \(kind.rawValue)")

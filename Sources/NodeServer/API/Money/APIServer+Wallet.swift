@@ -53,7 +53,9 @@ extension APIServer {
   ///
   /// - Returns: the warnings for the order, and whether time has passed.
   func prepay(for command: OrderCommand) async throws(Problem) -> (warnings: [String], hasWaited: Bool) {
-    guard case .place(.bid(let bid), let isApart) = command, let wallet, wallet.view != nil else { return ([], false) }
+    guard case .place(.bid(let bid), let isApart, _) = command, let wallet, wallet.view != nil else {
+      return ([], false)
+    }
     if let refusal = await runtime.read({ core, now in core.refusal(ofTrying: command, now: now) }) {
       throw Problem(refusal)
     }
@@ -73,6 +75,6 @@ extension APIServer {
 
 extension OrderCommand {
   fileprivate var isImmediate: Bool {
-    if case .place(let body, _) = self { body.timeInForce.isImmediate } else { false }
+    if case .place(let body, _, _) = self { body.timeInForce.isImmediate } else { false }
   }
 }

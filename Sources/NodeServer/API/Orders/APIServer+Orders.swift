@@ -124,7 +124,7 @@ extension APIServer {
   /// What looks like a mistake in an order. It is worked out before the order is in the book, where it would be compared
   /// with itself.
   private func doubts(about command: OrderCommand) async -> DocumentBuilder.Doubts {
-    guard case .place(let body, _) = command else { return DocumentBuilder.Doubts() }
+    guard case .place(let body, _, _) = command else { return DocumentBuilder.Doubts() }
     return await runtime.read { core, now in DocumentBuilder(core: core, now: now).doubts(about: body) }
   }
 
@@ -143,7 +143,7 @@ extension APIServer {
     let refusal = await runtime.read { core, now in core.refusal(ofTrying: command, now: now) }
     if let refusal, displaced.isEmpty || !refusal.isAboutOpenGPUs { throw Problem(refusal) }
     var warnings = await doubts(about: command).warnings + Self.warnings(displacing: displaced)
-    if case .place(.bid(let bid), let isApart) = command {
+    if case .place(.bid(let bid), let isApart, _) = command {
       let pieces = await quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces
       warnings += pieces.deliveryWarnings + pieces.creditWarnings
     }
@@ -171,8 +171,10 @@ extension APIServer {
     if request.side == "offer" { await standing.leases.waitWhileMachineIsUndecided() }
     let resolver = await resolver(for: request.requirements)
     do {
-      let body = try await applying(MachineDemand(request.requirements), to: resolver.resolve(request))
-      return .success(.place(body, isApart: request.apart ?? false))
+      let placement = try await placement(for: request)
+      let lease = try await applying(MachineDemand(request.requirements), to: resolver.resolve(request))
+      let body = try lease.repeated(placement.leases, limits: runtime.genesis.limits)
+      return .success(.place(body, isApart: request.apart ?? false, placement: placement))
     } catch {
       return .failure(.badOrder(error.description))
     }

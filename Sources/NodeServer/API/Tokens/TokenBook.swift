@@ -136,7 +136,7 @@ package final class TokenBook: Sendable {
   /// Takes the most that a bid can cost out of a token's budget.
   func reserve(_ command: OrderCommand, ticket: String, for name: String) async throws(Problem) {
     // A bid that waits in the book would outlive its token and its period.
-    guard case .place(let body, _) = command, case .bid(let bid) = body, body.timeInForce.isImmediate else {
+    guard case .place(let body, _, _) = command, case .bid(let bid) = body, body.timeInForce.isImmediate else {
       throw .token(name, "cannot place this order; allowed: a bid with the time_in_force fok or ioc")
     }
     let genesis = runtime.genesis

@@ -48,6 +48,8 @@ export function providerTermsText(terms, currency) {
     EARLY_ENDS[terms.early_end],
     terms.payments.length > 0 && `accepts ${terms.payments.join(", ")}`,
     terms.deposit_chain && `takes deposits on ${terms.deposit_chain}`,
+    terms.pause_restarts && "a pause or restart keeps only /workspace",
+    terms.connects_leases && "sells groups of machines",
     terms.resale_fee_basis_points !== undefined && `resells for a fee of ${percent(terms.resale_fee_basis_points)}`,
   ].filter(Boolean).join("; ");
 }

@@ -8,6 +8,7 @@ import { refresh } from "../core/sync.js";
 import { formatMicros, micros, roundMicros } from "../lib/money.js";
 import { gpuHours, plural } from "../lib/text.js";
 import { HOUR, duration, moment, span } from "../lib/time.js";
+import { machinesPanel } from "../panels/machines.js";
 import { button, download, emptyLine, list, onView, panel } from "../panels/ui.js";
 import { ask, explainQuestion } from "../ticket/dialog.js";
 import { field, select, word } from "../ticket/fields.js";
@@ -19,12 +20,13 @@ const PARTS = [
   ["least", "Least price", "none", "1.50, cost, or 1.50 and cost"],
   ["hours", "Hours", "always", "22:00-08:00, Sat, Sun; the node's clock."],
   ["ahead", "Ahead", "7d", ""], ["shortest", "Shortest lease", "one slot", ""], ["region", "Region", "the node's", ""],
+  ["machines", "Machines", "all", "In a cluster: names with commas between them."],
 ];
 
 const kWh = (joules) => (joules / 3_600_000).toFixed(2);
 
 export const standingView = () => h("div", { class: "stack" },
-  offersPanel(), h("div", { class: "halves" }, todayPanel(), eventsPanel()), weekPanel());
+  offersPanel(), h("div", { class: "halves" }, todayPanel(), eventsPanel()), weekPanel(), machinesPanel());
 
 const follow = (draw) => onView("standing", ["standing"], () => state.standing && draw(state.standing));
 

@@ -1,0 +1,36 @@
+/// One machine of a provider's cluster, as its owner sees it.
+public struct ClusterMachineDocument: Codable, Hashable, Sendable {
+  /// Whether a machine sells.
+  public enum State: String, Codable, Hashable, Sendable, CaseIterable {
+    case selling
+    /// Its trial lease has no result yet.
+    case testing
+    /// The owner has drained or cordoned it.
+    case drained
+    /// It does not answer, or has failed its trial lease.
+    case down
+  }
+
+  /// Its name.
+  public var name: String
+  /// Whether it sells.
+  public var state: State
+  /// Why it does not sell, and what to do.
+  public var reason: String?
+  /// The class of its GPUs; nil if they have none in this market.
+  public var gpuClass: String?
+  /// How many GPUs it has.
+  public var gpus: Int64 = 0
+  /// Those that leases have now.
+  public var leased: Int64 = 0
+  /// Those that do idle work.
+  public var idle: Int64 = 0
+  /// Those that are not for sale, because the owner's own pods use them.
+  public var withheld: Int64 = 0
+
+  /// A machine without GPUs.
+  public init(name: String, state: State) {
+    self.name = name
+    self.state = state
+  }
+}

@@ -1,0 +1,116 @@
+import Market
+import NodeCrypto
+import OrderBook
+import Settlement
+
+/// Choosing the machine of a cluster for an offer, and moving leases that have not started.
+extension NodeCore {
+  /// The machines of the cluster that sell a class now, by name.
+  func sellingMachines(of gpuClass: GPUClassIndex) -> [MachineName] {
+    guard let cluster = machine.cluster else { return [.sole] }
+    return cluster.keys.filter { name in
+      let stock = machine.stock(of: name)
+      return stock.availability.state == .selling && stock.gpus?[gpuClass] != nil
+    }.sorted()
+  }
+
+  /// The machine for an offer that names none: the fullest one that has room, which keeps whole machines free for large
+  /// offers. If none has room, the one that comes closest.
+  func bestMachine(for offer: Offer, at time: Timestamp) -> MachineName {
+    guard machine.cluster != nil else { return .sole }
+    let first = genesis.slot(startingFrom: time)
+    let selling = sellingMachines(of: offer.gpuClass)
+    let available = selling.filter { stock(of: $0).availability.maintenance(in: offer.window, from: first) == nil }
+    let rooms = available.map { name in
+      let installed = stock(of: name).gpus(of: offer.gpuClass) ?? 0
+      return (name: name, spare: installed - promisedGPUs(with: offer, replacing: nil, on: name, at: time))
+    }
+    let tightest = rooms.filter { $0.spare >= 0 }.min { $0.spare < $1.spare }
+    let closest = rooms.max { $0.spare < $1.spare }
+    return (tightest ?? closest)?.name ?? selling.first ?? .sole
+  }
+
+  // MARK: What the node keeps
+
+  /// Takes the placements that were kept over a restart. Call it before any sale is booked.
+  public mutating func restorePlacements(_ placements: Placements) { machine.placements = placements }
+
+  /// Forgets the placements of offers and leases that are over.
+  public mutating func prunePlacements(now: Timestamp) {
+    // Until the own feed is back, an offer that looks unknown may be open.
+    guard state == .running else { return }
+    let offers = machine.placements.offers.keys.filter { id in
+      !canStillSell(id, now: now) && committedSales(of: id).allSatisfy { $0.terms.end <= now }
+    }
+    let present = genesis.slot(containing: now)
+    let leases = machine.placements.movedLeases.keys.filter { trade in
+      machine.bookings[trade].map { $0.sold.slots.end <= present } ?? true
+    }
+    machine.placements.forget(offers: offers, leases: leases)
+  }
+
+  // MARK: Leases
+
+  /// Notes that a lease has started on a machine. It stays there, whatever happens to the machine.
+  public mutating func noteStart(of trade: TradeID, on name: MachineName) {
+    guard machine.cluster != nil else { return }
+    machine.move(machine.holder(of: trade), to: name, tie: .started)
+  }
+
+  /// The machine on which a lease is to start now. That is another one than before if its own cannot run it, or if it
+  /// takes over the container of a lease elsewhere.
+  ///
+  /// - Parameter former: the lease that it extends, with the machine on which that has run.
+  public mutating func machineToStart(_ trade: TradeID, after former: MachineName?, now: Timestamp) -> MachineName {
+    let holder = machine.holder(of: trade)
+    guard machine.cluster != nil, let booking = machine.bookings[holder], booking.tie != .started else {
+      return machine.machine(running: trade)
+    }
+    var plan = MovePlan(self, now: now)
+    if let former, holder == trade, let moves = plan.moves(bringing: booking.sold, of: trade, to: former) {
+      for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }
+      machine.move(trade, to: former, tie: .extending)
+    } else if plan.isStranded(holder), let refuge = plan.refuge(for: holder) {
+      machine.move(holder, to: refuge, tie: .none)
+    }
+    return machine.machine(running: trade)
+  }
+
+  /// Moves the leases that have not started off machines that cannot run them, the largest first. Offers on the new
+  /// machines give way at the next review.
+  ///
+  /// - Returns: the moves. A lease for which no machine has room stays, and is tried again at the next call.
+  /// - Complexity: O(sales), and O(machines) for each lease that has to move.
+  @discardableResult
+  public mutating func moveStrandedLeases(now: Timestamp) -> [LeaseMove] {
+    guard machine.cluster != nil, machine.whole.availability.state == .selling else { return [] }
+    var plan = MovePlan(self, now: now)
+    let waiting = machine.bookings.filter { $0.value.tie != .started && !isResale($0.value.sold.offer) }
+    let largestFirst = waiting.sorted { ($1.value.sold.gpus, $0.key) < ($0.value.sold.gpus, $1.key) }
+    var moves: [LeaseMove] = []
+    for (trade, _) in largestFirst where plan.isStranded(trade) {
+      guard let refuge = plan.refuge(for: trade) else { continue }
+      plan.move(trade, to: refuge)
+      moves.append(LeaseMove(trade: trade, machine: refuge))
+    }
+    for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }
+    return moves
+  }
+
+  /// Whether a proposal looks like the extension of a lease whose machine has no room for it. It would start elsewhere,
+  /// without its files, so it is declined as on a single machine that is sold out.
+  func wouldStrandExtension(_ terms: Terms, at time: Timestamp) -> Bool {
+    guard machine.cluster != nil, terms.provider == own, !isResale(terms.offer), let sold = genesis.sold(by: terms)
+    else { return false }
+    let formers = machine.bookings.filter { _, booking in
+      booking.buyer == terms.buyer && booking.releasedFrom == nil && booking.sold.slots.end == sold.slots.start
+        && booking.sold.gpus == sold.gpus && booking.sold.gpuClass == sold.gpuClass
+    }
+    let machines = Set(formers.keys.map(machine.machine(running:)))
+    guard !machines.isEmpty, !machines.contains(machine.machine(selling: terms.offer)) else { return false }
+    return machines.allSatisfy { name in
+      var plan = MovePlan(self, now: time)
+      return plan.moves(bringing: sold, of: nil, to: name) == nil
+    }
+  }
+}

@@ -1,0 +1,128 @@
+import Leases
+import Market
+import NodeCore
+import NodeCrypto
+import Settlement
+import WorkerProtocol
+
+/// Commands to the worker, and its reports. On the queue only.
+extension LeaseRuntime {
+  /// Gives the worker a lease.
+  ///
+  /// - Parameters:
+  ///   - ids: the GPUs that it has to get; empty for any of its class on its machine.
+  ///   - former: the lease whose container it takes over.
+  func prepare(_ sale: Sale, on ids: [String], _ setup: Setup, after former: TradeID?, isPaused: Bool) {
+    let view = core.lease(sale.trade)
+    let stage = view?.stageToRun(now: NodeRuntime.now) ?? sale.stage(at: NodeRuntime.now)
+    var lease = WorkerLease(
+      lease: sale.trade.hex, gpus: stage.gpus, among: ids, endMs: stage.end.milliseconds,
+      setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former?.hex)
+    // The files wait for the lease's next stage.
+    lease.fetchMs = sale.terms.end - stage.end + core.rules.fetchMilliseconds
+    lease.isPaused = isPaused ? true : nil
+    lease.minimumDiskBytes = view?.promise.diskBytes
+
+    guard machine.cluster != nil else {
+      if ids.isEmpty { lease.among = machine.ids(of: sale.terms.gpuClass) }
+      worker?.send(.prepare(lease))
+      return
+    }
+    let formerMachine = former.flatMap(core.lease).flatMap(Self.machine(of:))
+    prepareInCluster(lease, of: sale, after: formerMachine)
+  }
+
+  /// Only the node's core knows which machine has room, so the command goes by way of its queue.
+  private func prepareInCluster(_ wanted: WorkerLease, of sale: Sale, after former: MachineName?) {
+    supply.sold(sale.trade, terms: sale.terms)
+    node.queue.async { [self, machine] in
+      let now = NodeRuntime.now
+      var lease = wanted
+      let given = lease.among.first.map(MachineName.init(ofGPU:))
+      let name = given ?? node.core.machineToStart(sale.trade, after: former, now: now)
+      lease.machine = name.description
+      if given == nil { lease.among = machine.ids(of: sale.terms.gpuClass, on: name) }
+
+      // Until its window begins, its machine may come back or another one may get room.
+      if given == nil, now < sale.terms.start, machine.cluster?[name]?.status.condition != .ready {
+        ledger.post(.lease(.worker(sale.trade, .busy)))
+      } else {
+        worker?.send(.prepare(lease))
+      }
+    }
+  }
+
+  func stop(_ trade: TradeID) {
+    let command = WorkerCommand.stop(lease: trade.hex)
+    guard machine.cluster != nil else { return worker?.send(command) ?? () }
+    // It must not overtake the lease's start.
+    node.queue.async { self.worker?.send(command) }
+  }
+
+  /// The machine that a lease's ready names.
+  static func machine(of lease: LeaseView) -> MachineName? {
+    lease.record.ready?.ready.gpus.first.map { MachineName(ofGPU: $0.id) }
+  }
+
+  // MARK: Reports
+
+  /// Takes what the worker says.
+  ///
+  /// - Parameter isFirst: whether the connection has not had a report about the machine before.
+  func workerSaid(_ message: WorkerMessage, isFirst: Bool) {
+    switch message {
+    case .meters(let report):
+      changeUses(to: report.uses)
+      metered(report.meters, machine: report.machine)
+    case .machine(let report):
+      changeMachine { $0.update(report, now: NodeRuntime.now) }
+      if isFirst { workerConnected(running: report.running) }
+    case .lease(let id, let outcome):
+      guard let trade = TradeID(hex: id) else { return }
+      if case .prepared(let gpus) = outcome, let gpu = gpus.first { noteStart(of: trade, on: .init(ofGPU: gpu.id)) }
+      handle(.worker(trade, WorkerReport(outcome)))
+    case .unknown: break
+    }
+  }
+
+  private func workerConnected(running: [String: [String]]) {
+    var leases: [TradeID: [LeasedGPU]] = [:]
+    for (id, gpus) in running {
+      guard let trade = TradeID(hex: id) else { continue }
+      leases[trade] = machine.leased(gpus)
+      if let gpu = gpus.first { noteStart(of: trade, on: MachineName(ofGPU: gpu)) }
+    }
+    // A lease that does not run at this moment still has its files on the machine where it has run.
+    for lease in machine.cluster == nil ? [] : core.leases where lease.own == .provider {
+      if let name = Self.machine(of: lease) { noteStart(of: lease.sale.trade, on: name) }
+    }
+    handle(.workerConnected(running: leases))
+  }
+
+  private func noteStart(of trade: TradeID, on name: MachineName) {
+    guard name != .sole, let sale = sales[trade] else { return }
+    supply.started(trade, terms: sale.terms, on: name)
+  }
+
+  private func metered(_ meters: [String: LeaseMeter], machine name: String) {
+    let now = NodeRuntime.now
+    for time in ledger.service.note(machine.idsByClass, machine: name, nowMs: now.milliseconds) {
+      node.writer.keep(.service(time)) {}
+    }
+    for (id, meter) in meters.sorted(by: { $0.key < $1.key }) {
+      if let trade = TradeID(hex: id) { handle(.metered(trade, Usage(meter))) }
+    }
+  }
+}
+
+extension WorkerReport {
+  fileprivate init(_ outcome: LeaseOutcome) {
+    switch outcome {
+    case .prepared(let gpus): self = .prepared(gpus.map(LeasedGPU.init))
+    case .busy: self = .busy
+    case .failed(let reason): self = .failed(reason)
+    case .unrunnable(let reason): self = .unrunnable(reason)
+    case .stopped: self = .stopped
+    }
+  }
+}

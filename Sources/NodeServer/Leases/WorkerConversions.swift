@@ -1,0 +1,72 @@
+import Leases
+import Market
+import NodeCrypto
+import WorkerProtocol
+
+// Conversions between what a worker says and what the parties of a lease sign.
+
+extension LeasedGPU {
+  /// A GPU as the worker names it.
+  init(_ document: LeasedGPUDocument) {
+    self.init(id: document.id, name: document.name, memoryMiB: UInt32(clamping: document.memoryMib))
+  }
+}
+
+extension LeasedGPUDocument {
+  /// A GPU as a ready names it.
+  init(_ gpu: LeasedGPU) { self.init(id: gpu.id, name: gpu.name, memoryMib: Int64(gpu.memoryMiB)) }
+}
+
+extension LeaseSetupDocument {
+  /// A setup without its signature.
+  init(_ setup: Setup) {
+    self.init(
+      image: setup.image.isEmpty ? nil : setup.image, command: setup.command.isEmpty ? nil : setup.command,
+      environment: setup.environment.isEmpty
+        ? nil : Dictionary(setup.environment.map { ($0.name, $0.value) }) { $1 },
+      keys: setup.keys)
+    group = setup.group.isEmpty ? nil : setup.group
+  }
+
+  /// The setup for the worker. A renter chooses the names of its groups, and must not get into another renter's by
+  /// guessing one.
+  func scoped(to renter: NodeID) -> LeaseSetupDocument {
+    var scoped = self
+    scoped.group = group.map { name in
+      let digest: Digest = Blake2b.hash(renter.bytes + name.utf8)
+      return digest.short(32)
+    }
+    return scoped
+  }
+}
+
+extension Setup {
+  /// What a person wants, and says to be wrong. The core counts the revisions.
+  init(_ trade: TradeID, _ document: LeaseSetupDocument, problem: String) {
+    self.init(
+      trade: trade, revision: 1, image: document.image ?? "", command: document.command ?? "",
+      environment: (document.environment ?? [:]).map { Variable(name: $0.key, value: $0.value) }, keys: document.keys,
+      problem: problem, group: document.group ?? "")
+  }
+}
+
+extension LeaseResources {
+  /// What a worker reports.
+  init(_ document: ResourcesDocument) {
+    self.init(
+      milliCores: document.milliCpus, memoryBytes: document.memoryBytes, diskBytes: document.diskBytes,
+      driver: document.driver, cuda: document.cuda)
+  }
+}
+
+extension Usage {
+  /// What the worker's meter says.
+  init(_ meter: LeaseMeter) {
+    let evidence = meter.source.map {
+      Evidence(
+        source: $0, joules: meter.millijoules / 1000, loadPercent: meter.loadSum / max(1, meter.samples),
+        memoryMiB: meter.memoryMib)
+    }
+    self.init(since: .zero + meter.sinceMs, until: .zero + meter.untilMs, evidence: evidence)
+  }
+}

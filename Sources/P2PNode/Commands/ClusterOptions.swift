@@ -1,0 +1,96 @@
+import ArgumentParser
+import Foundation
+import Market
+import Worker
+
+/// What runs a worker's leases.
+enum EngineChoice: String, CaseIterable, ExpressibleByArgument {
+  case podman, docker, kubernetes
+
+  /// The engine on this machine; nil for a cluster.
+  var local: EngineKind? { EngineKind(rawValue: rawValue) }
+}
+
+/// How a worker runs a Kubernetes cluster.
+struct ClusterOptions: ParsableArguments {
+  @Option(help: ArgumentHelp("The kubeconfig (default: kubectl's own).", valueName: "file"), completion: .file())
+  var kubeconfig: String?
+
+  @Option(
+    help: ArgumentHelp("The namespace for leases (default: \(ClusterSettings.defaultNamespace)).", valueName: "name"))
+  var namespace: String?
+
+  @Option(help: ArgumentHelp("The project's image, which brings the ssh server into each pod.", valueName: "name"))
+  var toolsImage: String?
+
+  @Option(help: ArgumentHelp("The storage class for /workspace (default: the cluster's).", valueName: "name"))
+  var storageClass: String?
+
+  @Flag(help: "Sell although leases can reach each other or the cluster.")
+  var acceptUnsafeNetwork = false
+
+  @Option(help: ArgumentHelp("A machine that does idle work (default: all that are for sale).", valueName: "name"))
+  var idleMachine: [String] = []
+
+  /// The names of the options that are given.
+  var given: [String] {
+    let options = [
+      "--kubeconfig": kubeconfig != nil, "--namespace": namespace != nil, "--tools-image": toolsImage != nil,
+      "--storage-class": storageClass != nil, "--accept-unsafe-network": acceptUnsafeNetwork,
+      "--idle-machine": !idleMachine.isEmpty,
+    ]
+    return options.filter(\.value).keys.sorted()
+  }
+}
+
+extension WorkerOptions {
+  /// Refuses the options that mean nothing for the engine.
+  func validateEngine() throws {
+    guard engine == .kubernetes else {
+      if let name = cluster.given.first { throw ValidationError("\(name) needs --engine kubernetes") }
+      return
+    }
+    let local = [
+      "--gpu": !gpu.isEmpty, "--image-space": imageSpace != nil, "--stand-in": standIn != nil,
+      "--idle-gpu": !idleGpu.isEmpty,
+    ]
+    if let name = local.filter(\.value).keys.min() {
+      throw ValidationError("\(name) is for a single machine, and has no meaning with --engine kubernetes")
+    }
+    guard cluster.toolsImage != nil else {
+      throw ValidationError("--engine kubernetes needs --tools-image, the image that scripts/cluster-image builds")
+    }
+    if let network, network != "none" {
+      throw ValidationError("--network is \"\(network)\"; allowed in a cluster: none")
+    }
+    if idle != nil, idleImage == nil { throw ValidationError("in a cluster, --idle needs --idle-image") }
+    if let idle, ServiceOptions.words(in: idle) == nil {
+      throw ValidationError("--idle has a quote that is never closed")
+    }
+    if let namespace = cluster.namespace, namespace.wholeMatch(of: /[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?/) == nil {
+      throw ValidationError("--namespace is \"\(namespace)\"; allowed: up to 63 of a-z, 0-9 and -")
+    }
+  }
+
+  /// The settings for a cluster; nil with an engine on this machine.
+  func clusterSettings(socket: String, storage: String) -> ClusterSettings? {
+    guard engine == .kubernetes, let toolsImage = cluster.toolsImage else { return nil }
+    var settings = ClusterSettings(socket: URL(fileURLWithPath: socket).path, storage: storage, toolsImage: toolsImage)
+    settings.group = group
+    settings.kubeconfig = cluster.kubeconfig
+    settings.namespace = cluster.namespace ?? settings.namespace
+    if !image.isEmpty { settings.images = image }
+    settings.runtimeClass = runtime
+    settings.storageClass = cluster.storageClass
+    settings.hasInternet = network == nil
+    if !dns.isEmpty { settings.nameServers = dns }
+    settings.diskGB = disk ?? settings.diskGB
+    settings.keptCPUs = keepCpus
+    settings.keptMemoryGB = keepMemory
+    settings.acceptsUnsafeNetwork = cluster.acceptUnsafeNetwork
+    settings.idleImage = idleImage
+    settings.idleArguments = idle
+    settings.idleMachines = cluster.idleMachine
+    return settings
+  }
+}

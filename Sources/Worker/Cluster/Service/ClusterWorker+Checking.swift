@@ -1,0 +1,101 @@
+import Foundation
+import Market
+import Programs
+import WorkerProtocol
+
+/// Trials, and the owner's commands that need the cluster.
+extension ClusterWorker {
+  /// What no cluster enforces as a worker on a single machine does, or what a pod cannot show.
+  private static let standingLimits = [
+    CheckFinding(
+      "processes", .warning,
+      "only the kubelet can limit how many processes a lease has, and a pod cannot see if it does",
+      fix: "set podPidsLimit in the kubelet's configuration"),
+    CheckFinding(
+      "other files", .warning,
+      "a lease that writes more than its share outside /workspace is restarted only a minute later"),
+    CheckFinding("pause", .warning, "a pod cannot be frozen, so a pause ends its processes; the profile says so"),
+  ]
+
+  /// Checks a cluster with the given settings, next to any worker that runs on it.
+  public static func check(_ settings: ClusterSettings, log: @escaping @Sendable (String) -> Void) async throws
+    -> [CheckFinding]
+  {
+    var own = settings
+    own.role = .check
+    own.storage = FileManager.default.temporaryDirectory.path + "/p2pnode-check-\(getpid())"
+    defer { try? Program.remove(own.storage) }
+    let worker = try ClusterWorker(own, log: log)
+    try worker.follow()
+    return await withCheckedContinuation { continuation in
+      worker.gateway.queue.async { worker.runTrial { continuation.resume(returning: $0) } }
+    }
+  }
+
+  /// Removes all leases of a storage on which no worker runs, with their volumes.
+  ///
+  /// - Returns: the number of leases.
+  public static func clear(_ settings: ClusterSettings, log: @escaping @Sendable (String) -> Void) async throws -> Int {
+    let worker = try ClusterWorker(settings, log: log)
+    let deadline = ContinuousClock.now + .seconds(10)
+    while access(worker.api.proxy.socket, F_OK) != 0, ContinuousClock.now < deadline {
+      try await Task.sleep(for: .milliseconds(50))
+    }
+    let names = try await worker.objects()
+    for name in names.sorted() { try await worker.remove(name) }
+    try worker.storage.removeLeases()
+    try OwnerFiles(storage: settings.storage).bind(to: nil)
+    return names.count { $0.hasPrefix("lease-") }
+  }
+
+  func runTrial(answering owner: @escaping @Sendable ([CheckFinding]) -> Void) {
+    state.withLock { $0.owners.append(owner) }
+    if let outage = state.withLock({ $0.watch.outage }) { return answerOwners([outage]) }
+    handle(.trialsRequested)
+  }
+
+  func answerOwners(_ findings: [CheckFinding]) {
+    let owners = state.withLock { exchange(&$0.owners, with: []) }
+    guard !owners.isEmpty else { return }
+    Task {
+      let isReachable = state.withLock { $0.watch.outage == nil }
+      let all = isReachable ? [await podSecurity()] + findings + Self.standingLimits : findings
+      for answer in owners { answer(all) }
+    }
+  }
+
+  func runTrial(on name: MachineName, _ facts: MachineFacts, gpus: [LeasedGPUDocument]) async {
+    let trial = PodTrial(on: facts, gpus: gpus, settings, launcher: launcher)
+    state.withLock { $0.trialObjects.formUnion(trial.objectNames) }
+    defer { state.withLock { $0.trialObjects.subtract(trial.objectNames) } }
+    do {
+      try await applyNetworkPolicy()
+      let findings = await trial.run { self.isLost(name) }
+      post(.tried(name, findings, gpus: gpus.map(\.id)))
+    } catch {
+      let fix = "create the namespace \(settings.namespace) and the worker's rights with the project's manifest"
+      post(.tried(name, [CheckFinding("network policy", .failed, "\(error)", fix: fix)], gpus: []))
+    }
+  }
+
+  func applyNetworkPolicy() async throws {
+    let addresses = state.withLock { $0.watch.machines.values.flatMap(\.addresses) }
+    let policy = NetworkPolicies.base(settings, machineAddresses: addresses)
+    try await api.apply(.networkPolicies, named: NetworkPolicies.name(for: settings.role), policy)
+  }
+
+  /// Whoever takes over the worker could take over the machines, unless the namespace refuses privileged pods.
+  private func podSecurity() async -> CheckFinding {
+    let name = "pod security"
+    let spec: [String: Any] = ["hostPID": true, "containers": [["name": "check", "image": settings.toolsImage]]]
+    let pod = Manifest(["apiVersion": "v1", "kind": "Pod", "metadata": ["name": "privileged"], "spec": spec])
+    do {
+      try await api.create(.pods, pod, isDryRun: true)
+    } catch {
+      guard "\(error)".contains("PodSecurity") else { return CheckFinding(name, .warning, "not known: \(error)") }
+      return CheckFinding(name, .ok, "the namespace refuses privileged pods")
+    }
+    let fix = "kubectl label namespace \(settings.namespace) pod-security.kubernetes.io/enforce=baseline"
+    return CheckFinding(name, .warning, "the worker's rights would let it start a privileged pod", fix: fix)
+  }
+}

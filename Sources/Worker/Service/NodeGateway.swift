@@ -1,0 +1,138 @@
+import Foundation
+import Synchronization
+import WorkerProtocol
+
+/// What serves the requests that arrive at a worker's socket.
+protocol WorkerBackend: Sendable {
+  /// The node's control connection has begun. An older node does not understand a ``MachineStatus``. On the queue only.
+  func nodeConnected(readsStatus: Bool)
+  /// On the queue only.
+  func obey(_ command: WorkerCommand)
+  /// Serves a stream, on the thread of its connection.
+  func serve(_ stream: WorkerStream, on connection: NodeConnection)
+  /// Applies the owner's files, and says what can be sold. On the queue only.
+  func summary() -> WorkerSummary
+  /// On the queue only.
+  func runTrial(answering owner: @escaping @Sendable ([CheckFinding]) -> Void)
+}
+
+/// A worker's socket: it admits one node, follows that node's clock, and passes requests on to the backend. Each
+/// connection has a thread of its own.
+final class NodeGateway: Sendable {
+  /// The node that has the control connection.
+  private struct ConnectedNode: Sendable {
+    var connection: NodeConnection
+    /// Nil for an older node, which does not name itself.
+    var id: String?
+    var process: pid_t?
+  }
+
+  private struct State {
+    var node: ConnectedNode?
+    var clock = WorkerClock()
+  }
+
+  /// The queue on which the backend decides.
+  let queue = DispatchQueue(label: "p2pnode.worker")
+  private let files: OwnerFiles
+  private let isCluster: Bool
+  private let log: @Sendable (String) -> Void
+  private let state = Mutex(State())
+
+  init(storage: String, isCluster: Bool, log: @escaping @Sendable (String) -> Void) {
+    files = OwnerFiles(storage: storage)
+    self.isCluster = isCluster
+    self.log = log
+  }
+
+  /// Milliseconds since 1970.
+  var nowMs: Int64 { state.withLock { $0.clock.nowMs } }
+
+  var isConnected: Bool { state.withLock { $0.node != nil } }
+
+  /// Tells the node, if it is connected.
+  func send(_ message: WorkerMessage) { state.withLock { $0.node }?.connection.send(message) }
+
+  /// Serves a socket for as long as the process runs.
+  func serve(_ socket: SocketFile, with backend: some WorkerBackend) {
+    Thread.detachNewThread {
+      while let connection = socket.accept() {
+        Thread.detachNewThread { self.serve(NodeConnection(connection), with: backend) }
+      }
+    }
+  }
+
+  private func serve(_ connection: NodeConnection, with backend: some WorkerBackend) {
+    var buffer: [UInt8] = []
+    guard let line = connection.line(isLast: true, from: &buffer) else { return }
+    let greeting: WorkerGreeting
+    do { greeting = try WorkerJSON.decode(from: line) } catch {
+      return connection.put(WorkerAnswer(error: "the first line is not a greeting"))
+    }
+
+    switch greeting {
+    case .unsupported(let version):
+      connection.put(WorkerAnswer(error: "version \(version); this worker speaks \(WorkerGreeting.currentVersion)"))
+    case .stream(let stream): backend.serve(stream, on: connection)
+    case .control(_, knowsMachines: false) where isCluster:
+      connection.put(WorkerAnswer(error: "this worker runs a cluster, which needs a newer version of the node"))
+    case .control(let nodeIDs, _): serveNode(nodeIDs, on: connection, with: backend)
+    case .owner(let request):
+      connection.put(WorkerAnswer())
+      queue.async {
+        switch request {
+        case .status: connection.send(backend.summary())
+        case .check: backend.runTrial { connection.send($0) }
+        }
+      }
+    }
+  }
+
+  private func serveNode(_ nodeIDs: [String], on connection: NodeConnection, with backend: some WorkerBackend) {
+    let node = ConnectedNode(connection: connection, id: nodeIDs.first, process: connection.peerProcess)
+    let isAdmitted = queue.sync {
+      do throws(StorageError) { try admit(node, nodeIDs: nodeIDs) } catch {
+        connection.put(WorkerAnswer(error: error.description))
+        return false
+      }
+      connection.put(WorkerAnswer())
+      state.withLock { exchange(&$0.node, with: node) }?.connection.end()
+      backend.nodeConnected(readsStatus: node.id != nil)
+      return true
+    }
+    guard isAdmitted else { return }
+
+    var buffer: [UInt8] = []
+    while let line = connection.line(isLast: false, from: &buffer) {
+      let timed: TimedCommand
+      do { timed = try WorkerJSON.decode(from: line) } catch {
+        log("the node has sent an unreadable command: \(error)")
+        break
+      }
+      queue.async {
+        if let nowMs = timed.nowMs { self.state.withLock { $0.clock = WorkerClock(nowMs: nowMs) } }
+        backend.obey(timed.command)
+      }
+    }
+    connection.end()
+    state.withLock { if $0.node?.connection === connection { $0.node = nil } }
+  }
+
+  /// Two nodes would sell the same GPUs. A node that is offline may have sold later hours, so the worker remembers the
+  /// first node that names itself.
+  private func admit(_ node: ConnectedNode, nodeIDs: [String]) throws(StorageError) {
+    let bound = try files.boundNode()
+    let isBoundNode = bound.map(nodeIDs.contains) ?? false
+    if let bound, node.id != nil, !isBoundNode {
+      throw StorageError(
+        "this worker serves node \(bound.prefix(10)); if that node is retired, run sudo p2pnode worker --forget-node")
+    }
+    if let current = state.withLock({ $0.node }), current.process != node.process {
+      let replacesUnnamedNode = isBoundNode && current.id == nil
+      guard replacesUnnamedNode else { throw StorageError("another node is connected to this worker") }
+    }
+    guard let id = node.id, id != bound else { return }
+    // A full disk must not keep the node from hearing about it.
+    do { try files.bind(to: id) } catch { log("the node's id cannot be saved: \(error)") }
+  }
+}

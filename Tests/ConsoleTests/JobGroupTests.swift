@@ -1,0 +1,33 @@
+import Jobs
+import Testing
+
+@Suite("A job on several machines")
+struct JobGroupTests {
+  private static let new = TaskPhase.new(diskBytes: 1, hasFiles: true)
+
+  @Test(
+    "what the machines say decides for all of them",
+    arguments: [
+      ([new, new], false, GroupVerdict.start(ranks: [0, 1])),
+      ([.running, new], false, .start(ranks: [1])),
+      ([.ended(status: 1), new], true, .restart),
+      ([new], true, .start(ranks: [0])),
+      ([.ended(status: 1), .early], true, .notReady),
+      ([.ended(status: 0), .running], true, .running),
+      ([.running, .ended(status: 3)], true, .ended(status: 3, rank: 1)),
+      ([.ended(status: 0), .ended(status: 0)], true, .ended(status: 0, rank: 0)),
+    ] as [([TaskPhase], Bool, GroupVerdict)])
+  func verdicts(phases: [TaskPhase], hasStarted: Bool, verdict: GroupVerdict) {
+    #expect(GroupVerdict(phases, hasStarted: hasStarted) == verdict)
+  }
+
+  @Test("a line gets its rank, and waits for its end")
+  func log() {
+    let bytes = Array("one\n\ntwo".utf8)[...]
+    let whole = RankLog.lines(of: bytes, rank: 1, takesAll: false)
+    #expect(String(decoding: whole.text, as: UTF8.self) == "(rank 1) one\n(rank 1) \n" && whole.byteCount == 5)
+    let rest = RankLog.lines(of: bytes[5...], rank: 1, takesAll: true)
+    #expect(String(decoding: rest.text, as: UTF8.self) == "(rank 1) two\n" && rest.byteCount == 3)
+    #expect(RankLog.lines(of: bytes[5...], rank: 1, takesAll: false).text.isEmpty)
+  }
+}

@@ -1,0 +1,89 @@
+import Foundation
+import Market
+import Testing
+import WorkerProtocol
+
+@testable import Worker
+
+@Suite("What the worker reads from Kubernetes and tells it")
+struct KubernetesObjectTests {
+  private static let settings = ClusterSettings(socket: "", storage: "/", toolsImage: "tools")
+
+  private static func facts(name: String = "gpu1", labels: String = "", spec: String = "") throws -> MachineFacts {
+    let text = """
+      {"metadata": {"name": "\(name)", "labels": {"p2pnode/for-sale": "true", \(labels)
+         "nvidia.com/gpu.product": "NVIDIA-H100-80GB-HBM3", "nvidia.com/gpu.memory": "81559"}},
+       "spec": {\(spec)},
+       "status": {"capacity": {"nvidia.com/gpu": "8"},
+         "allocatable": {"nvidia.com/gpu": "7", "cpu": "127610m", "memory": "1056561100Ki"},
+         "conditions": [{"type": "Ready", "status": "True"}],
+         "addresses": [{"type": "Hostname", "address": "gpu1"}, {"type": "InternalIP", "address": "192.0.2.7"}],
+         "daemonEndpoints": {"kubeletEndpoint": {"Port": 10250}}}}
+      """
+    return MachineFacts(try JSONDecoder().decode(MachineObject.self, from: Data(text.utf8)))
+  }
+
+  @Test("a machine's GPUs and each one's share come from its labels and its allocatable resources")
+  func machine() throws {
+    let facts = try Self.facts()
+    #expect(facts.takesLeases && facts.healthyGPUs == 7 && facts.kubelet == .init(address: "192.0.2.7", port: 10250))
+    #expect(facts.gpus.last == LeasedGPUDocument(id: "gpu1/7", name: "NVIDIA H100 80GB HBM3", memoryMib: 81_559))
+    let share = ResourcesDocument(milliCpus: 14_950, memoryBytes: 118 << 30, diskBytes: 50_000_000_000)
+    #expect(facts.share(Self.settings) == share)
+
+    let long = try Self.facts(name: String(repeating: "x", count: 200)).gpus[0].id
+    #expect(long.utf8.count <= 64 && MachineName(ofGPU: long).isValid)
+  }
+
+  @Test("a machine that is cordoned, has a foreign taint or shares its GPUs does not sell")
+  func closed() throws {
+    #expect(try Self.facts(spec: #""unschedulable": true"#).closure == "it is cordoned")
+    #expect(
+      try Self.facts(spec: #""taints": [{"key": "team", "effect": "NoSchedule"}]"#).closure == "it has the taint team")
+    #expect(try Self.facts(spec: #""taints": [{"key": "nvidia.com/gpu", "effect": "NoSchedule"}]"#).takesLeases)
+    let shared = try Self.facts(labels: #""nvidia.com/gpu.replicas": "4","#)
+    #expect(shared.prerequisites(Self.settings).map(\.verdict) == [.failed])
+  }
+
+  @Test(
+    "a pod's status says whose fault it is that it does not run",
+    arguments: [
+      (#"{"waiting": {"reason": "PodInitializing"}}"#, PodState.Phase.downloading),
+      (#"{"waiting": {"reason": "ErrImagePull", "message": "not found"}}"#, .badImage("not found")),
+      (#"{"waiting": {"reason": "ErrImagePull", "message": "429 Too Many Requests"}}"#, .downloading),
+      (#"{"terminated": {"exitCode": 128, "message": "no /bin/sh"}}"#, .badImage("no /bin/sh")),
+      (#"{"terminated": {"exitCode": 0}}"#, .running),
+    ])
+  func phases(seedState: String, phase: PodState.Phase) throws {
+    let text = """
+      {"metadata": {"name": "pod"}, "spec": {"containers": []}, "status": {
+        "initContainerStatuses": [{"name": "tools", "state": {"terminated": {"exitCode": 0}}}, {"name": "image", "state": \(seedState)}],
+        "containerStatuses": [{"name": "lease", "state": {"running": {}}}]}}
+      """
+    #expect(PodState(try JSONDecoder().decode(PodObject.self, from: Data(text.utf8))).phase == phase)
+  }
+
+  @Test("a renter's pod has no token and no secret in its description, and only its own container has GPUs")
+  func pod() throws {
+    let facts = try Self.facts()
+    let setup = LeaseSetupDocument(image: "example.org/team/model", environment: ["NVIDIA_VISIBLE_DEVICES": "secret"])
+    var plan = PodPlan("0123456789abcdef", on: facts, for: .lease, setup: setup, Self.settings)
+    plan.gpus = Array(facts.gpus.prefix(2))
+    let bytes = Data(plan.pod(start: 1).bytes)
+    let text = String(decoding: bytes, as: UTF8.self)
+    #expect(text.contains(#""automountServiceAccountToken":false"#) && !text.contains(#"secret'"#))
+    #expect(
+      text.ranges(of: #""value":"void""#).count == 2 && text.ranges(of: #""imagePullPolicy":"Always""#).count == 1)
+    #expect(text.contains("--connect 192.0.2.7 --port 10250"), "it waits for its network to be closed")
+    let pod = try JSONDecoder().decode(PodObject.self, from: bytes)
+    #expect(pod.spec.initContainers?.map(\.gpus) == [0, 0] && pod.spec.containers.map(\.gpus) == [2])
+  }
+
+  @Test("leases reach neither private networks nor the public addresses of the cluster's machines")
+  func policy() {
+    let policy = NetworkPolicies.base(Self.settings, machineAddresses: ["198.51.100.7", "2001:db8::7"])
+    let text = String(decoding: policy.bytes, as: UTF8.self)
+    #expect(["169.254.0.0/16", "10.0.0.0/8", "198.51.100.7/32", #""ingress":[]"#].allSatisfy(text.contains))
+    #expect(!text.contains("::"))
+  }
+}
