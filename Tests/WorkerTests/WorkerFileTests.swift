@@ -90,7 +90,8 @@ struct WorkerFileTests {
 
   @Test("greetings and commands of the release are understood, and those of the future skipped")
   func otherVersions() throws {
-    #expect(try WorkerJSON.decode(WorkerGreeting.self, from: #"{"version":1}"#.utf8) == .control(nodeIDs: []))
+    let greeting = try WorkerJSON.decode(WorkerGreeting.self, from: #"{"version":1}"#.utf8)
+    #expect(greeting == .control(nodeIDs: [], knowsMachines: false))
     let stop = try WorkerJSON.decode(TimedCommand.self, from: #"{"now_ms":5,"stop":"ab"}"#.utf8)
     #expect(stop == TimedCommand(.stop(lease: "ab"), nowMs: 5))
     #expect(try WorkerJSON.decode(TimedCommand.self, from: #"{"migrate":"ab"}"#.utf8).command == .unknown)
