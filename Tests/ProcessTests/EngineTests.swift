@@ -27,6 +27,10 @@ extension NodeProcessTests {
 
       await rental.worker.kill()
       try await rental.worker.start()
+      try await eventually("the offer is back after the worker's trial", within: .seconds(120)) {
+        try await !rental.provider.client.book(gpuClass: "h100-sxm-80g", limit: 10).offers.isEmpty
+      }
+      try await agreement(of: [rental.provider, rental.renter])
       try await runJob(in: rental)
 
       let next = try await eventually("the extension has begun", within: .seconds(240)) {
