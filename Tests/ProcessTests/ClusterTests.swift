@@ -123,9 +123,11 @@ extension NodeProcessTests {
         head=$(echo "$SKYPILOT_NODE_IPS" | head -n 1)
         echo "rank $SKYPILOT_NODE_RANK of $SKYPILOT_NUM_NODES has $(cat outputs/visits 2> /dev/null || echo no) visits"
         if [ "$SKYPILOT_NODE_RANK" = 0 ]; then
-          nc -l -p 7001 >> outputs/visits
+          receive='print(socket.create_server(("", 7001)).accept()[0].recv(1).decode(), end="")'
+          python -c "import socket; $receive" >> outputs/visits
         else
-          until echo -n I | nc "$head" 7001; do sleep 1; done 2> /dev/null
+          send='socket.create_connection((sys.argv[1], 7001), 5).sendall(b"I")'
+          until python -c "import socket, sys; $send" "$head"; do sleep 1; done 2> /dev/null
         fi
         [ -e outputs/resumed ] || { touch outputs/resumed; sleep 9999; }
       """
