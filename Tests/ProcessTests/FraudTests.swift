@@ -87,6 +87,8 @@ extension NodeProcessTests {
         try await eventually("the renter has its receipt") {
           try await !scene.renters[0].client.receipts(.mine).isEmpty
         }
+        // A node that got the second version first could prove a phantom accept from the renter's receipt instead.
+        try await agreement(of: scene.renters, trades: 1)
         scene.maker.push(scene.maker.write([], after: scene.first.head), to: [scene.ids[1]])
         try await scene.expectProven("fork", at: 2)
         #expect(try await scene.renters[0].client.receipts(.mine).map(\.decoded.bid) == [bid.id])
