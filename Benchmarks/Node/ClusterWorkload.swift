@@ -58,7 +58,11 @@ struct ClusterWorkload {
     let megabytes = after.map { Double($0.residentBytes) / 1e6 }
 
     let page = try await ContinuousClock().measure { _ = try await provider.client.call(.standing()) }
-    let running = try await provider.client.leases().count { $0.state == "ready" && $0.reading?.pauseReason == nil }
+    // The provider's list has only the latest thousand.
+    var running = 0
+    for renter in renters {
+      running += try await renter.client.leases().count { $0.state == "ready" && $0.reading?.pauseReason == nil }
+    }
     guard running == total else {
       throw NodeBenchmarkError.wrong(what: "only \(running) leases still run and have their readings signed")
     }
