@@ -68,6 +68,8 @@ public final class WorkerHost: Sendable {
 
   /// Looks at the GPUs for as long as the worker runs.
   private func watchGPUs() {
+    // Inside the loop, this would send the optimizer of Swift 6.3 into an endless loop of its own.
+    let pauseMs: Int32 = settings.standIns == nil ? 15_000 : 2000
     var failures = 0
     while true {
       let startedMs = gateway.nowMs
@@ -84,7 +86,7 @@ public final class WorkerHost: Sendable {
       let observation = GPUObservation(gpus: areLost ? [] : gpus, driver: inventory.driver, startedMs: startedMs)
       let event: WorkerEvent = failures == 0 || areLost ? .gpus(observation) : .gpusUnknown
       queue.async { self.handle(event) }
-      poll(nil, 0, settings.standIns == nil ? 15_000 : 2000)
+      poll(nil, 0, pauseMs)
     }
   }
 
