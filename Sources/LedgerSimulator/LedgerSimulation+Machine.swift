@@ -91,8 +91,8 @@ extension LedgerSimulation {
     case .look(let trade): answer { [self] in .looked(trade, answers: reach(trade, from: owner) != nil) }
     case .probe(let trade):
       answer { [self] in .entered(trade, reach(trade, from: owner) == nil ? .unreachable : .succeeded) }
-    // Simulated containers need no image.
-    case .prefetch: break
+    // Simulated containers need no image, and their work never ends.
+    case .prefetch, .askWhetherDone: break
     case .tell(let trade, _): noteRelease(of: trade, by: owner)
     case .keep, .send, .booked, .refuse: require(false, "the ledger carries out its own effects", "\(effect)")
     }
@@ -103,7 +103,7 @@ extension LedgerSimulation {
       let lease = owner.core?.leases.lease(trade), lease.endTime != nil
     else { return }
     deal.releasedAt = now
-    if lease.record.providerClaim?.end.reason == .unpaid, !lease.record.isCountersigned { count(.lapse) }
+    if lease.record.providerClaim?.end.reason == .unpaid, !lease.record.isAccepted { count(.lapse) }
   }
 
   /// The GPUs that a node finds on a lease's machine; nil when it cannot get there.

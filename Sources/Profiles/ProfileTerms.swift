@@ -21,6 +21,8 @@ public struct ProfileTerms: Hashable, Sendable {
 
   /// The allowed credit in micro-units: what every JSON reader takes exactly.
   public static let credits: ClosedRange<Int64> = 0...(1 << 53)
+  /// The longest time for which files are promised to be kept, in milliseconds. A node forgets a lease after a week.
+  public static let longestKeepMilliseconds: Int64 = 6 * 86_400_000
 
   /// Whether credit and advance payments must cover the whole lease.
   public var requiresCover: Bool
@@ -36,6 +38,8 @@ public struct ProfileTerms: Hashable, Sendable {
   public var resale: ResaleTerms?
   /// How its leases differ from containers on one machine.
   public var traits: Set<Trait> = []
+  /// For how long it keeps the files of an unattended lease after its end; nil if it runs no lease unattended.
+  public var unattendedKeepMilliseconds: Int64?
 
   /// Terms. The credit is clamped to ``credits``.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEndTerm?, paymentKinds: Set<PaymentKind>) {
@@ -51,6 +55,9 @@ public struct ProfileTerms: Hashable, Sendable {
     earlyEnd = UInt8(exactly: wire.earlyEnd).flatMap(EarlyEndTerm.init)
     paymentKinds = Set(bits: wire.paymentKinds)
     traits = Set(bits: wire.traits)
+    if wire.unattendedKeepMs > 0 {
+      unattendedKeepMilliseconds = min(Int64(clamping: wire.unattendedKeepMs), Self.longestKeepMilliseconds)
+    }
     deposits = wire.hasDeposits ? try ChannelTerms(wire: wire.deposits) : nil
     resale = wire.hasResale ? try ResaleTerms(wire: wire.resale) : nil
   }
@@ -62,6 +69,7 @@ public struct ProfileTerms: Hashable, Sendable {
     wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
     wire.paymentKinds = paymentKinds.bits
     wire.traits = traits.bits
+    wire.unattendedKeepMs = UInt64(clamping: unattendedKeepMilliseconds ?? 0)
     if let deposits { wire.deposits = deposits.wire }
     if let resale { wire.resale = resale.wire }
     return wire

@@ -11,6 +11,8 @@ public struct LeaseSetupDocument: Codable, Hashable, Sendable {
   /// A name that the renter chooses. Its leases with one provider that have the same name reach each other over the
   /// network, and fail together. Only a provider whose terms say `connects_leases` takes it.
   public var group: String?
+  /// `true` lets the lease run while the renter's node is off. Only a provider whose terms have `unattended_keep_ms` takes it.
+  public var unattended: Bool?
 
   /// A setup.
   public init(image: String? = nil, command: String? = nil, environment: [String: String]? = nil, keys: [String] = []) {

@@ -12,7 +12,12 @@ public struct WorkerStream: Codable, Hashable, Sendable {
     case load
     /// A ``LeaseProgress`` as a line. It is served at once, whether or not the container runs.
     case progress
+    /// A line with `true` if the container has the file ``WorkerStream/doneMarker``, and `false` if not.
+    case done
   }
+
+  /// The name of the file in `/workspace` by which a renter says that its work is done.
+  public static let doneMarker = ".p2pnode-done"
 
   /// The lease's id in hexadecimal.
   public var lease: String

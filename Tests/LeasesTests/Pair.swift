@@ -12,6 +12,8 @@ struct Pair {
   var (isConnected, isProviderUp, machineAnswers) = (true, true, true)
   var (since, step, rentersLag) = (start, 10 * second, Int64(0))
   var isRenterUp = true
+  /// Whether the renter has marked its work as done in the container.
+  var isWorkDone = false
   /// What the provider finds when it checks a reported machine.
   var review = CheckResult.found(makeGPUs(2))
   private(set) var isFrozen = false
@@ -48,6 +50,7 @@ struct Pair {
       case .refuse(_, let error): Issue.record(error)
       case .check(let ready, _): post(.checked(ready, review), to: side)
       case .probe(let trade): post(.entered(trade, isProviderUp && isConnected ? .succeeded : .unreachable), to: 1)
+      case .askWhetherDone(let trade): if isWorkDone { post(.done(trade), to: 0) }
       case .keep, .booked, .prefetch, .tell: break
       }
     }

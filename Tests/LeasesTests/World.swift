@@ -139,7 +139,7 @@ final class World {
       after(draw(second), on: side) {
         $0.post(.looked(trade, answers: $0.sides[0].isUp && $0.running[trade] != nil && !$0.fails(4)), to: side)
       }
-    case .probe, .prefetch, .booked: break
+    case .probe, .prefetch, .booked, .askWhetherDone: break
     case .tell(_, let notice): notices.append(notice)
     case .refuse(_, let error): violations.append("refused: \(error)")
     }

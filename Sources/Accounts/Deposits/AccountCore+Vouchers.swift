@@ -17,6 +17,7 @@ extension AccountCore {
 
   /// Signs what is due in an account's channels.
   func signChannelEntries(in account: inout Account, now: Timestamp) {
+    account.unattendedLeases = account.unattendedLeases.filter { now < $0.value.terms.end }
     // What is still being written has not lowered the debt yet.
     guard !wallets.reports.isEmpty, account.replica.isDurable else { return }
     let channels = account.journal.channels.active
@@ -35,7 +36,7 @@ extension AccountCore {
   /// Pays the debt from the oldest channels first, and announces new deposits.
   private func pay(from channels: [ChannelLedger], in account: inout Account, now: Timestamp) {
     guard !channels.isEmpty else { return }
-    var debt = payableDebt(in: account)
+    var debt = payableDebt(in: account, advanceMicros: advanceMicros(in: account))
     var allowance = debt > 0 ? allowanceOfNewChannels(in: account) : 0
     for ledger in channels {
       guard let status = ledger.status else { continue }
@@ -65,16 +66,39 @@ extension AccountCore {
   }
 
   /// What this node owes by both nodes' signatures, less the payments by hand that are on their way.
-  func payableDebt(in account: Account) -> Int64 {
+  func payableDebt(in account: Account) -> Int64 { payableDebt(in: account, advanceMicros: 0) }
+
+  private func payableDebt(in account: Account, advanceMicros: Int64) -> Int64 {
     guard doubt(about: account) != .notCompared else { return 0 }
     let journal = account.journal
     let agreed = journal.agreed
-    let owed = -agreed.net - journal.claimed.paid
+    let owed = advanceMicros - agreed.net - journal.claimed.paid
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros)
     let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - journal.claimed.paid
-    return max(0, min(owed - needed, incurred))
+    return max(0, min(owed - needed, incurred + advanceMicros))
+  }
+
+  /// Notes whether a rented lease has to be paid in advance, because it runs unattended on a machine that was checked.
+  mutating func noteAttendance(of lease: LeaseView) {
+    let record = lease.record
+    let provider = presentKey(of: lease.sale.terms.provider)
+    if record.isUnattended, record.isAccepted || record.isUnattendedExtension, !record.hasEnd {
+      accounts[provider]?.unattendedLeases[lease.sale.trade] = lease.sale
+    } else {
+      accounts[provider]?.unattendedLeases[lease.sale.trade] = nil
+    }
+  }
+
+  /// What the unattended leases will still cost beyond the provider's credit. A deposit counts as cover only while
+  /// vouchers keep coming, so a node that may go offline signs for this amount beforehand.
+  private func advanceMicros(in account: Account) -> Int64 {
+    let remaining = account.unattendedLeases.values.sum {
+      $0.keptMicros - (account.journal.charges[$0.trade]?.agreedMicros ?? 0)
+    }
+    let credit = account.record.conditions[account.node]?.statement.limitMicros ?? 0
+    return max(0, remaining - credit)
   }
 
   /// The nodes to which the wallet has to pay something for a claim, ascending. It deposits only with nodes that it reaches.

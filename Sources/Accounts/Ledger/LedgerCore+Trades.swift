@@ -108,7 +108,7 @@ extension LedgerCore {
     guard let former = extendedLease(by: sale), let setup = former.record.setup?.setup else { return nil }
     return Setup(
       trade: sale.trade, revision: 1, image: setup.image, command: setup.command, environment: setup.environment,
-      keys: setup.keys, continues: former.sale.trade, group: setup.group)
+      keys: setup.keys, continues: former.sale.trade, group: setup.group, isUnattended: setup.isUnattended)
   }
 
   /// A bid that extends one lease of a group extends all of them, with one trade for each.

@@ -154,6 +154,7 @@ public struct LedgerCore: Sendable {
   private mutating func didWrite(_ token: WriteToken, now: Timestamp, into effects: inout [LedgerEffect]) {
     switch token.subject {
     case .lease(let trade, let charge):
+      if let lease = leases.lease(trade), lease.own == .renter { accounts.noteAttendance(of: lease) }
       if let charge { post(.charged(charge), now: now, into: &effects) }
       if let proof = charge?.brokenLease { effects.append(.publish(proof)) }
       post(.kept(trade, revision: token.revision), now: now, into: &effects)
@@ -208,7 +209,7 @@ public struct LedgerCore: Sendable {
         effects.append(.send(.lease(message.limited(to: accounts.versions[node] ?? .payments).encoded()), to: node))
       case .refuse(let node, let error): effects.append(.refuse(node, error))
       case .booked(let booking): bookings.append(booking)
-      case .prepare, .stop, .prefetch, .check, .look, .probe, .tell: effects.append(.lease(effect))
+      case .prepare, .stop, .prefetch, .check, .look, .probe, .askWhetherDone, .tell: effects.append(.lease(effect))
       }
     }
     // Last, because what follows from a booking must not overtake the effects that were decided before it.

@@ -32,7 +32,9 @@ struct TradeProfiles: Sendable {
   func promise(for sale: Sale) -> Promise? {
     guard let resources = kept[sale.trade]?.map({ $0.profile.resources(for: sale.terms) }), let first = resources.first
     else { return nil }
-    return Promise(first, superseded: Array(resources.dropFirst()))
+    var promise = Promise(first, superseded: Array(resources.dropFirst()))
+    promise.keptMilliseconds = self[sale.trade]?.profile.terms?.unattendedKeepMilliseconds ?? 0
+    return promise
   }
 
   /// Notes that a sale needs a profile, unless it has one.

@@ -17,7 +17,7 @@ extension Lease {
     guard let fundsEnd else { return false }
     // The last reading before a pause leaves a little over. That must not restart the machine.
     if record.isPaused { return fundsEnd < now + rules.readingMilliseconds }
-    if record.isCountersigned { return fundsEnd <= now }
+    if record.isAccepted { return fundsEnd <= now }
     guard let since = meteredUntil else { return fundsEnd <= max(now, sale.terms.start) }
     // However small its funds are, a renter gets the time to check the machine.
     return max(fundsEnd, since + Self.checkMilliseconds) <= now
@@ -26,7 +26,7 @@ extension Lease {
   /// Whether the renter may be given a machine that it does not have yet.
   func isAdmitted(_ rules: LeaseRules, now: Timestamp) -> Bool {
     guard let cover else { return false }
-    if record.isCountersigned || cover.extent == .full { return true }
+    if record.isAccepted || cover.extent == .full { return true }
     return !(cover.isRequiredInFull && notes.mayLapse) && !isOutOfFunds(rules, now: now)
   }
 
@@ -48,14 +48,14 @@ extension Lease {
     guard let cover, !record.hasEnd, now < sale.terms.end, !awaitsComparison else { return }
     let isJustSold = origin == .new
     origin = .stored
-    let isUncovered = notes.mayLapse && !record.isCountersigned && cover.extent != .full
+    let isUncovered = notes.mayLapse && !record.isAccepted && cover.extent != .full
     if cover.isRevoked, isUncovered || record.isPaused {
       end(.unpaid, fault: .renter, note: "the provider's credit for strangers is used up", signer, now: now)
       return
     }
     let isAdmitted = isAdmitted(rules, now: now)
     guard isUncovered, !(isExtension && isAdmitted) else {
-      if !record.isCountersigned { notes.uncovered = nil }
+      if !record.isAccepted { notes.uncovered = nil }
       return
     }
     // A purchase of the next free hours is paid as it goes.
@@ -78,7 +78,7 @@ extension Lease {
   /// time until then counts against its funds too.
   private var meteredUntil: Timestamp? {
     guard let ready = record.ready?.ready, !record.isPaused else { return nil }
-    return record.isCountersigned ? (record.reading ?? zeroReading).time : max(sale.terms.start, ready.time)
+    return record.isAccepted ? (record.reading ?? zeroReading).time : max(sale.terms.start, ready.time)
   }
 
   /// From when on the accounts have to know the moment at which the renter's funds run out.
@@ -108,7 +108,7 @@ extension Lease {
   private func unbilledGPUSeconds(_ rules: LeaseRules, now: Timestamp) -> Int64 {
     let start = sale.terms.start
     var billed = record.reading?.gpuSeconds ?? 0
-    var until = record.isCountersigned && now < sale.terms.end ? meteredUntil ?? now : now
+    var until = record.isAccepted && now < sale.terms.end ? meteredUntil ?? now : now
     if let stop = notes.stop {
       guard record.ends.allSatisfy({ $0.end.reason != .givenUp || $0.end.fault == .renter }) || stop.cause != .provider
       else { return 0 }
@@ -125,12 +125,12 @@ extension Lease {
   /// When the lease's cover or cost next changes by itself.
   func coverWakes(_ rules: LeaseRules, now: Timestamp) -> [Timestamp?] {
     guard own == .provider, !record.hasEnd, now < sale.terms.end else { return [] }
-    let isWaiting = now >= sale.terms.start ? meteredUntil == nil || !record.isCountersigned : cover?.extent != .full
+    let isWaiting = now >= sale.terms.start ? meteredUntil == nil || !record.isAccepted : cover?.extent != .full
     let nextInterval = now + (rules.readingMilliseconds - now.milliseconds % rules.readingMilliseconds)
     return [
       dueTime(rules), entryTime(rules), notes.uncovered?.until, fundsEnd,
       fundsEnd.map { $0 - rules.pauseAfterMilliseconds }, isWaiting ? nextInterval : nil,
-      record.isCountersigned ? nil : meteredUntil.map { $0 + Self.checkMilliseconds },
+      record.isAccepted ? nil : meteredUntil.map { $0 + Self.checkMilliseconds },
     ]
   }
 }

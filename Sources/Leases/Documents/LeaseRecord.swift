@@ -28,6 +28,13 @@ public struct LeaseRecord: Hashable, Sendable {
 
   /// Whether both parties have signed that the machine could be used.
   public var isCountersigned: Bool { ready?.countersignature != nil }
+  /// Whether the renter has authorized the lease to run while its node is off.
+  public var isUnattended: Bool { setup?.setup.isUnattended == true }
+  /// Whether the lease continues another one, and may begin while the renter's node is off.
+  public var isUnattendedExtension: Bool { isUnattended && setup?.setup.continues != nil }
+  /// Whether the renter has accepted the machine, so that it is let in and billed. It does so by signing the ready, or
+  /// in advance for an unattended extension.
+  public var isAccepted: Bool { isCountersigned || (isUnattendedExtension && ready != nil) }
   /// Whether a party has ended the lease before the end of its window.
   public var hasEnd: Bool { agreedEnd != nil || providerClaim != nil || renterClaim != nil }
 

@@ -5,7 +5,7 @@ import Market
 ///
 /// The first row that applies gives the state. An end by one party is enough: a lease needs both of them.
 ///
-/// | what is known | not countersigned | countersigned ready |
+/// | what is known | not accepted | accepted by the renter |
 /// |---|---|---|
 /// | an end | failed | ended |
 /// | the window is over | failed | ended |
@@ -33,10 +33,10 @@ public enum LeaseState: Hashable, Sendable {
   public init(of sale: Sale, record: LeaseRecord, now: Timestamp) {
     if let ending = LeaseEnding(record) ?? (now >= sale.terms.end ? .windowOver : nil) {
       let hadNothingToDeliver = !sale.withheld.isEmpty && sale.keptHours.isEmpty
-      self = record.isCountersigned || hadNothingToDeliver ? .ended(ending) : .failed(ending)
+      self = record.isAccepted || hadNothingToDeliver ? .ended(ending) : .failed(ending)
     } else if now >= sale.terms.start, sale.stage(at: now).gpus == 0 {
       self = .withheld
-    } else if record.isCountersigned {
+    } else if record.isAccepted {
       self = record.isPaused ? .paused : .ready
     } else {
       self = record.ready != nil || now >= sale.terms.start ? .preparing : .scheduled

@@ -49,11 +49,14 @@ public struct Setup: CosignedStatement {
   public let continues: TradeID?
   /// The name of the group of leases that it belongs to; empty for none.
   public let group: String
+  /// Whether the lease may run while the renter's node is off and signs no readings.
+  public let isUnattended: Bool
 
   /// A setup with the variables in any order.
   public init(
     trade: TradeID, revision: UInt64, image: String = "", command: String = "", environment: [Variable] = [],
-    keys: [String] = [], problem: String = "", continues: TradeID? = nil, group: String = ""
+    keys: [String] = [], problem: String = "", continues: TradeID? = nil, group: String = "",
+    isUnattended: Bool = false
   ) {
     self.trade = trade
     self.revision = revision
@@ -64,6 +67,7 @@ public struct Setup: CosignedStatement {
     self.problem = Field.ascii(problem, maximumBytes: End.maximumNoteBytes)
     self.continues = continues
     self.group = group
+    self.isUnattended = isUnattended
   }
 
   /// The setup as a message.
@@ -82,6 +86,7 @@ public struct Setup: CosignedStatement {
     wire.keys = keys
     wire.problem = problem
     wire.group = group
+    wire.unattended = isUnattended
     wire.continues = .init(continues?.bytes ?? [])
     return wire
   }
@@ -96,6 +101,7 @@ public struct Setup: CosignedStatement {
     keys = wire.keys
     problem = wire.problem
     group = wire.group
+    isUnattended = wire.unattended
     continues = wire.continues.isEmpty ? nil : try Field.identifier(wire.continues, "continues")
     try check()
   }
@@ -130,6 +136,7 @@ public struct Setup: CosignedStatement {
   /// Whether the setup says the same as another one, whatever their revisions.
   func saysSame(as other: Setup) -> Bool {
     runsSame(as: other) && problem == other.problem && continues == other.continues
+      && isUnattended == other.isUnattended
   }
 
   /// Whether the setup wants the same to run as another one.

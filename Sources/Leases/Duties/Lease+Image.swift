@@ -33,14 +33,14 @@ extension Lease {
 
   /// Until when the provider waits for the renter's image without being paid; nil when it does not wait.
   func freeDownloadEnd(_ rules: LeaseRules) -> Timestamp? {
-    guard let requestedAt = imageState.requestedAt, !record.isCountersigned else { return nil }
+    guard let requestedAt = imageState.requestedAt, !record.isAccepted else { return nil }
     return max(sale.terms.start, requestedAt) + patienceMilliseconds(rules)
   }
 
   /// The setup that the worker should run now; nil until the renter has sent one.
   mutating func setupToRun(_ rules: LeaseRules, now: Timestamp) -> Setup? {
     guard let wanted = record.setup?.setup else { return nil }
-    guard !record.isCountersigned else { return wanted }
+    guard !record.isAccepted else { return wanted }
     if let image = rentersImage, !runs(image), let end = freeDownloadEnd(rules), end <= now {
       imageState.isPostponed = true
     }
@@ -54,7 +54,7 @@ extension Lease {
     if imageState.nextReport == .toBeRequested { imageState.nextReport = .reliable }
     guard setup.image != givenSetup?.image ?? "" else { return }
     let awaitsReport = givenSetup != nil && (!work.isRunning || imageState.isPending)
-    if awaitsReport, !setup.image.isEmpty, !record.isCountersigned { imageState.nextReport = .ambiguous }
+    if awaitsReport, !setup.image.isEmpty, !record.isAccepted { imageState.nextReport = .ambiguous }
     imageState.isPending = true
     imageState.requestedAt = imageState.requestedAt ?? now
   }

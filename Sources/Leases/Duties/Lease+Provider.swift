@@ -30,6 +30,8 @@ extension Lease {
     let isExtension: Bool
     /// Whether it continues a lease whose container it cannot take over, because hours at the change are withheld.
     let isDetached: Bool
+    /// Whether it extends a lease that the renter has accepted, even if that has ended since.
+    let extendsAcceptedLease: Bool
   }
 
   /// Whether there are GPUs for a lease.
@@ -67,7 +69,7 @@ extension Lease {
       imageState.nextReport = .toBeRequested
     case .prepared(let gpus):
       // A renter that keeps restarting its container gains no time to come.
-      if !work.isRunning || imageState.isPending || record.isCountersigned { runsSince = now }
+      if !work.isRunning || imageState.isPending || record.isAccepted { runsSince = now }
       work = .running(gpus)
       imageState.isPending = false
     case .busy, .stopped:
@@ -90,7 +92,7 @@ extension Lease {
 
   /// Until when the renter has to come; nil unless the provider waits for it.
   func patienceEnd(_ rules: LeaseRules, now: Timestamp) -> Timestamp? {
-    guard own == .provider, hasWorker, !record.isCountersigned, !record.hasEnd, !awaitsComparison else { return nil }
+    guard own == .provider, hasWorker, !record.isAccepted, !record.hasEnd, !awaitsComparison else { return nil }
     let stage = sale.stage(at: now)
     guard stage.gpus > 0 else { return nil }
     if record.setup != nil {
@@ -108,7 +110,7 @@ extension Lease {
       return self.end(.renterAbsent, fault: .renter, signer, now: now)
     }
     let isReadyOutdated = record.ready.map { !sale.isDescribed(by: $0.ready, at: now) } ?? true
-    guard isReadyOutdated, !record.isCountersigned, !hasOutdatedStage(now: now), case .running(let gpus) = work else {
+    guard isReadyOutdated, !record.isAccepted, !hasOutdatedStage(now: now), case .running(let gpus) = work else {
       return
     }
     let ready = Ready(trade: sale.trade, time: now, gpus: gpus)
@@ -154,7 +156,7 @@ extension Lease {
     let stage = sale.stage(at: now)
     guard !record.hasEnd, now >= nextTry, stage.gpus > 0 else { return }
     // Before the renter's check there is no reading that could pause the container.
-    let isUnfunded = !record.isCountersigned && now >= sale.terms.start && isOutOfFunds(rules, now: now)
+    let isUnfunded = !record.isAccepted && now >= sale.terms.start && isOutOfFunds(rules, now: now)
     let isPaused = record.isPaused || isUnfunded
     let hasChanged =
       givenSetup != setup || givenPause != isPaused || givenStage != stage || imageState.nextReport == .toBeRequested

@@ -37,6 +37,8 @@ struct Lease: Hashable, Sendable {
   var consigned = Timetable()
   /// Of a restored provider: whether hours may be withheld or on sale without its knowing.
   var mayLackClaims = false
+  /// Whether it extends a lease that the renter has accepted, directly or through other extensions.
+  private(set) var extendsAcceptedLease = false
   /// Whether the machine is being checked.
   var isChecking = false
   /// When the worker or the machine is tried again.
@@ -86,7 +88,7 @@ struct Lease: Hashable, Sendable {
   /// Whether everything that is known is on disk.
   var isKept: Bool { replica.isDurable }
   /// Whether it was ended before it could be used.
-  var hasFailed: Bool { record.hasEnd && !record.isCountersigned }
+  var hasFailed: Bool { record.hasEnd && !record.isAccepted }
   /// Whether a restored node has yet to hear what it has lost. Until then it blames the renter for nothing.
   var awaitsComparison: Bool { origin == .restored || mayLackClaims }
 
@@ -123,7 +125,7 @@ struct Lease: Hashable, Sendable {
     let setup = Setup(
       trade: sale.trade, revision: (known?.revision ?? 0) + 1, image: wanted.image, command: wanted.command,
       environment: wanted.environment, keys: wanted.keys, problem: wanted.problem,
-      continues: wanted.continues ?? known?.continues, group: wanted.group)
+      continues: wanted.continues ?? known?.continues, group: wanted.group, isUnattended: wanted.isUnattended)
     guard known?.saysSame(as: setup) != true else { return }
     if known?.runsSame(as: setup) == false {
       watch.setupChanged = now
@@ -164,6 +166,7 @@ struct Lease: Hashable, Sendable {
     _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
     hasWorker = context.availability != .unknown
+    extendsAcceptedLease = context.extendsAcceptedLease
     agreeToEnd(signer, rules)
     switch own {
     case .provider: actAsProvider(signer, rules, context: context, now: now, into: &effects)
@@ -172,7 +175,7 @@ struct Lease: Hashable, Sendable {
     write(into: &effects)
     if own == .provider { reportBooking(rules, now: now, into: &effects) }
     guard isKept else { return }
-    isOpened = record.isCountersigned
+    isOpened = record.isAccepted
     compare(rules, now: now, into: &effects)
     tell(rules, now: now, into: &effects)
   }
@@ -186,6 +189,7 @@ struct Lease: Hashable, Sendable {
     review(now: now, into: &effects)
     // While the disk takes nothing, readings would pile up unsent and count against the renter.
     if isKept, !mayLackClaims { read(signer, rules, now: now) }
+    askWhetherDone(into: &effects)
     stopIfOver(context: context, now: now, into: &effects)
     if isKept, !mayLackClaims { prepare(rules, availability: context.availability, now: now, into: &effects) }
   }

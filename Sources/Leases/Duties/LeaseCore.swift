@@ -104,7 +104,8 @@ public struct LeaseCore: Sendable {
       return [ready.trade]
     case .promised(let trade, let promise):
       held[trade]?.promise = promise
-      return []
+      // How long its files are kept decides when it has to be looked at again.
+      return held[trade]?.record.isUnattended == true ? [trade] : []
     case .allocated(let trade, let resources):
       guard let promise = held[trade].map(bindingPromise) else { return [] }
       held[trade]?.reviewed(allocation: resources, against: promise, signer)
@@ -120,6 +121,12 @@ public struct LeaseCore: Sendable {
       if held[trade] == nil { earlyUsage[trade] = usage }
       held[trade]?.meter.usage = usage
       return [trade]
+    case .done(let trade):
+      let extensions = sequence(first: trade) { [self] in held[$0].flatMap { successor(of: $0.sale) }?.sale.trade }
+      // The last one first, so that the worker hands the container to none of them.
+      let trades = Array(extensions.reversed())
+      for trade in trades { held[trade]?.endBecauseDone(signer, now: now) }
+      return trades
     case .looked(let trade, let answers):
       held[trade]?.looked(answers: answers, rules, now: now)
       return [trade]
@@ -192,7 +199,8 @@ public struct LeaseCore: Sendable {
     }
     let context = Lease.Context(
       availability: availability(for: lease, now: now), isExtension: extendsRunningLease(lease, now: now),
-      isDetached: former(of: lease).map { !$0.runsInto(lease, now: now) } ?? false)
+      isDetached: former(of: lease).map { !$0.runsInto(lease, now: now) } ?? false,
+      extendsAcceptedLease: extendsAcceptedLease(lease))
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease
     index.update(lease, rules, now: now)
@@ -200,15 +208,24 @@ public struct LeaseCore: Sendable {
 
   /// The lease whose machine a lease continues. It has to be the same renter's, whatever the setup says.
   private func former(of lease: Lease) -> Lease? {
+    extended(by: lease).flatMap { $0.record.hasEnd ? nil : $0 }
+  }
+
+  /// The same, even if it has been ended.
+  private func extended(by lease: Lease) -> Lease? {
     guard let trade = lease.record.setup?.setup.continues, let former = held[trade] else { return nil }
-    return former.sale.canGoOn(in: lease.sale) && !former.record.hasEnd ? former : nil
+    return former.sale.canGoOn(in: lease.sale) ? former : nil
+  }
+
+  private func extendsAcceptedLease(_ lease: Lease) -> Bool {
+    sequence(first: lease, next: extended).dropFirst().contains(where: \.record.isAccepted)
   }
 
   /// What a lease's machine is held to. An extension keeps the container and the disk that the renter has already accepted,
   /// so it is not held to a profile that has grown since.
   private func bindingPromise(of lease: Lease) -> Promise {
     guard lease.record.setup?.setup.continues != nil else { return lease.keptPromise }
-    let isAccepted = lease.record.isCountersigned || former(of: lease)?.record.isCountersigned == true
+    let isAccepted = lease.record.isAccepted || former(of: lease)?.record.isAccepted == true
     return isAccepted ? Promise() : lease.keptPromise
   }
 
@@ -299,7 +316,7 @@ extension LeaseCore {
     switch LeaseState(of: lease.sale, record: lease.record, now: now) {
     case .ready: return .shell
     case .preparing where lease.record.ready != nil: return .check
-    case .withheld where lease.record.isCountersigned: return .fetch
+    case .withheld where lease.record.isAccepted: return .fetch
     case .ended where now < lease.fetchEnd(rules): return .fetch
     default: return .none
     }

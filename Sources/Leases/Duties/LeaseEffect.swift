@@ -25,6 +25,8 @@ public enum LeaseEffect: Equatable, Sendable {
   case look(TradeID)
   /// Try to get into a rented machine; always comes back as ``LeaseEvent/entered(_:_:)``.
   case probe(TradeID)
+  /// Ask the worker whether the renter has marked its work as done. If so, ``LeaseEvent/done(_:)`` follows.
+  case askWhetherDone(TradeID)
   /// Tell the accounts what a sold lease costs. They answer with ``LeaseEvent/covered(_:_:)`` when its cover changes.
   case booked(Booking)
   /// Tell the user. After a restart the last notice may come again.

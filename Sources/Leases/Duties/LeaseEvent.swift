@@ -33,6 +33,8 @@ public enum LeaseEvent: Sendable {
   case givenUp(TradeID, note: String)
   /// The worker says for how long a lease's machine has been there.
   case metered(TradeID, Usage)
+  /// The worker says that the renter of an unattended lease has marked its work as done.
+  case done(TradeID)
   /// The look at a rented machine has ended.
   case looked(TradeID, answers: Bool)
   /// The provider's worker has reported on a rented lease's container; nil when it was asked and did not.

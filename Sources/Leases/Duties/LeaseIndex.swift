@@ -31,12 +31,13 @@ struct LeaseIndex: Sendable {
     inUse.set(trade, under: lease.counterparty, isMember: hasOpened && now < lease.fetchEnd(rules))
     untold.set(trade, under: lease.counterparty, isMember: lease.hasUrgentNews || lease.hasUnsentImage(now: now))
     images[trade] = lease.imageToPrefetch(rules, now: now)
-    if lease.own == .provider, hasOpened, now < lease.sale.terms.end, !lease.record.hasEnd {
+    let isOpen = lease.own == .provider && hasOpened && now < lease.sale.terms.end && !lease.record.hasEnd
+    if isOpen {
       open.insert(trade)
     } else {
       open.remove(trade)
     }
-    if open.contains(trade), !lease.work.isRunning {
+    if isOpen, !lease.work.isRunning {
       unserved.insert(trade)
     } else {
       unserved.remove(trade)

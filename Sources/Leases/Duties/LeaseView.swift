@@ -12,6 +12,8 @@ public struct LeaseView: Sendable {
 
   /// Until when the renter can fetch `/workspace`, once the lease has ended.
   public let fetchEnd: Timestamp
+  /// For how many milliseconds after the end that is.
+  public let fetchMilliseconds: Int64
   /// Of a renter: why its node does not sign the last reading.
   public let objection: Objection?
   /// When the booking lapses unless it is covered.
@@ -34,6 +36,7 @@ public struct LeaseView: Sendable {
     own = lease.own
     record = lease.record
     fetchEnd = lease.fetchEnd(rules)
+    fetchMilliseconds = lease.fetchMilliseconds(rules)
     objection = lease.watch.objection
     coverDeadline = lease.coverDeadline
     earlyEnd = lease.notes.earlyEnd

@@ -14,7 +14,7 @@ extension Lease {
   var stopTime: Timestamp { max(sale.terms.start, endTime ?? sale.terms.end) }
 
   /// Until when the renter can fetch `/workspace`.
-  func fetchEnd(_ rules: LeaseRules) -> Timestamp { (endTime ?? sale.terms.end) + rules.fetchMilliseconds }
+  func fetchEnd(_ rules: LeaseRules) -> Timestamp { (endTime ?? sale.terms.end) + fetchMilliseconds(rules) }
 
   /// Whether the provider is checking a machine that the renter has reported.
   var isUnderReview: Bool { notes.stop?.cause == .underReview }
@@ -28,7 +28,9 @@ extension Lease {
 
   /// Whether the renter has to pay for the rest of the window.
   var owesRest: Bool {
-    let hasStarted = record.isCountersigned || (endTime ?? sale.terms.end) >= sale.terms.start
+    // The hours that were bought ahead for an absence are one purchase with the lease that they extend.
+    let isPartOfStartedLease = record.isUnattendedExtension && extendsAcceptedLease
+    let hasStarted = record.isAccepted || isPartOfStartedLease || (endTime ?? sale.terms.end) >= sale.terms.start
     return hasRenterLeft && !(notes.earlyEnd == .timeUsed && hasStarted)
   }
 

@@ -5,6 +5,8 @@ public struct Promise: Hashable, Sendable {
   /// Of a provider: what the profiles say that it replaced shortly before the trade. The renter may have bought by one of
   /// them, since a profile takes time to reach every node.
   public var superseded: [LeaseResources]
+  /// For how many milliseconds after its end the files of an unattended lease are kept.
+  public var keptMilliseconds: Int64 = 0
 
   /// A promise.
   public init(_ resources: LeaseResources = LeaseResources(), superseded: [LeaseResources] = []) {

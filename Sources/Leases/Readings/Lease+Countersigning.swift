@@ -25,6 +25,8 @@ extension Lease {
     var hasAnswered = false
     /// The GPU-seconds that were signed since it last answered.
     var unseen: Int64 = 0
+    /// The numbers of the readings at which it has not answered since then.
+    var unansweredReadings: Set<Int64> = []
     var objection: Objection?
     /// The reading that waits for this node's clock, or for the look. A later one does not replace it, or with clocks
     /// that are far apart none would ever be signed.
@@ -74,6 +76,7 @@ extension Lease {
     if reading.gpuSeconds > ceiling(at: reading.time, countingLockout: true) { return .tooMuch }
     if reading.gpuSeconds > ceiling(at: reading.time) { return .lockedOut }
     if added > 0, isDownloadOverdue(at: min(reading.time, stopTime)) { return .overdueDownload }
+    if signsUnseenTime { return nil }
     let unseenLimit = sale.gpuSeconds(from: .zero, to: .zero + rules.unseenMilliseconds)
     return added > 0 && watch.unseen + added > unseenLimit ? .unseen : nil
   }
@@ -87,6 +90,7 @@ extension Lease {
   mutating func looked(answers: Bool, _ rules: LeaseRules, now: Timestamp) {
     watch.isLooking = false
     watch.hasAnswered = answers
+    noteAnswer(answers)
     guard !answers else { return }
     watch.objection = .noAnswer
     nextTry = now + rules.retryMilliseconds

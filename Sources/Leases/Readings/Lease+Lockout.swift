@@ -37,7 +37,9 @@ extension Lease {
     let hasNewSetup = watch.setupChanged.map { now < $0 + rules.unseenMilliseconds } ?? false
     let mayBeRestarting = hasNewSetup || (isDownloading && !isDownloadOverdue(at: now))
     if outcome == .succeeded { watch.downloadClock = nil }
-    guard outcome == .unreachable || (outcome == .refused && !mayBeRestarting) else {
+    // A renter that has said that it may go offline cannot tell the provider's outage from its own.
+    let isProviderDown = outcome == .unreachable && !record.isUnattended
+    guard isProviderDown || (outcome == .refused && !mayBeRestarting) else {
       endLockout(at: now)
       return
     }

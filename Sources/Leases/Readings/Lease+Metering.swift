@@ -10,10 +10,17 @@ extension Lease {
     var usage: Usage?
     /// The time that was taken off the meter on the renter's word alone.
     var goodwillMilliseconds: Int64 = 0
+    /// The reading at which the worker was last asked whether the renter's work is done.
+    var lastAskedReading: Int64?
   }
 
   /// So many readings without an answer bring the notice of a pause.
   private static let maximumUnsigned: Int64 = 2
+
+  /// Whether the renter has stopped signing readings.
+  var isRenterAbsent: Bool {
+    (record.reading?.number ?? 0) - (record.agreedReading?.reading.number ?? 0) >= Self.maximumUnsigned
+  }
 
   /// The meter before the first reading. Money runs from the renter's check; in an extension the machine has run on.
   var zeroReading: Reading {
@@ -25,7 +32,7 @@ extension Lease {
   func ceiling(at time: Timestamp, countingLockout: Bool = false) -> Int64 {
     let agreed = record.agreedReading?.reading ?? zeroReading
     var total = agreed.gpuSeconds
-    if record.isCountersigned, !agreed.isPaused {
+    if record.isAccepted, !agreed.isPaused {
       let until = min(time, stopTime)
       total += sale.gpuSeconds(from: agreed.time, to: until)
       if !countingLockout { total -= lockedOutGPUSeconds(from: agreed.time, to: until) }
@@ -48,7 +55,7 @@ extension Lease {
   private mutating func nextReading(after last: Reading, _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp)
     -> Reading?
   {
-    guard record.isCountersigned, now >= sale.terms.start else { return nil }
+    guard record.isAccepted, now >= sale.terms.start else { return nil }
     var next = metered(after: last)
     next.pause = pause(after: last, rules, now: now)
     // A node that was away gives the renter a moment to reach it.
@@ -81,7 +88,7 @@ extension Lease {
     if owedRest > 0, last.time < sale.terms.end {
       next.time = sale.terms.end
       next.gpuSeconds = min(next.gpuSeconds + owedRest, ceiling(at: next.time))
-    } else if record.providerClaim?.end.reason == .renterAbsent, !record.isCountersigned {
+    } else if record.providerClaim?.end.reason == .renterAbsent, !record.isAccepted {
       next.time = stopTime
       next.gpuSeconds = sale.gpuSeconds(from: max(sale.terms.start, record.ready?.ready.time ?? .zero), to: stopTime)
     }
@@ -92,7 +99,7 @@ extension Lease {
   private func metered(after last: Reading) -> Reading {
     var next = last
     next.number = (record.readings.map(\.reading.number).max() ?? 0) + 1
-    guard record.isCountersigned, let usage = meter.usage else { return next }
+    guard record.isAccepted, let usage = meter.usage else { return next }
     next.time = max(last.time, min(usage.until, stopTime))
     if !last.isPaused { next.gpuSeconds += sale.gpuSeconds(from: max(last.time, usage.since), to: next.time) }
     next.gpuSeconds = min(next.gpuSeconds, ceiling(at: next.time))
@@ -111,7 +118,7 @@ extension Lease {
       return Pause(reason: reason, hasBegun: true, deadline: deadline)
     }
     if isOutOfFunds(rules, now: now) { return begun(.credit) }
-    let isUnsigned = last.number - (record.agreedReading?.reading.number ?? 0) >= Self.maximumUnsigned
+    let isUnsigned = isRenterAbsent && !record.isUnattended
     if isUnsigned, let current, current.hasBegun || current.reason == .unsigned {
       return current.hasBegun || now >= current.deadline ? begun(.unsigned) : current
     }

@@ -2,6 +2,40 @@ import WorkerProtocol
 
 /// A lease, which is what a settled trade gives: the element of `GET /v1/leases`.
 public struct LeaseDocument: Codable, Hashable, Sendable {
+  /// How a lease was ended before the end of its window.
+  public struct Ending: Codable, Hashable, Sendable {
+    /// One side of a lease.
+    public enum Party: String, Codable, Sendable {
+      case provider, renter
+    }
+
+    /// Why a lease was ended.
+    public enum Reason: String, Codable, Sendable {
+      case renterAbsent = "renter_absent"
+      case notAsSold = "not_as_sold"
+      case notPrepared = "not_prepared"
+      case givenUp = "given_up"
+      case unpaid
+    }
+
+    /// When it was ended.
+    public var timeMs: Int64
+    /// Who ended it.
+    public var by: Party
+    /// Who caused the end, according to that party.
+    public var fault: Party
+    /// Why.
+    public var reason: Reason
+
+    /// An early end.
+    public init(timeMs: Int64, by: Party, fault: Party, reason: Reason) {
+      self.timeMs = timeMs
+      self.by = by
+      self.fault = fault
+      self.reason = reason
+    }
+  }
+
   /// The trade's id, which is also the lease's, in hexadecimal.
   public var id: String
   /// The name under which ssh reaches it, such as `lease-52c1`.
@@ -16,6 +50,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var state: String
   /// Why it is over before its end, or what it waits for; nil when there is nothing to say.
   public var reason: String?
+  /// How it was ended early; nil if it was not.
+  public var ending: Ending?
   /// Whether both parties have signed the reason.
   public var isAgreed: Bool?
   /// `true` when the renter has ended it and owes the rest.

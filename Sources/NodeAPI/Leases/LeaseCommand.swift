@@ -62,15 +62,16 @@ struct LeaseDeclaration: CommandDeclaration {
   let usage = "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | load | check | sign | report TEXT"
   let summary = "Show a lease and how to use it, change what it runs, or show its log."
   let details = """
-    \(leaseIDHelp) What stands behind it changes what the lease runs; the rest stays.
-    If it runs already, its container starts anew, and /workspace is kept.
+    \(leaseIDHelp) The words after it change the lease.
+    A new image, command or variable restarts its container; /workspace is kept.
 
       template NAME          pytorch, cuda, vllm (with env MODEL=NAME) or jupyter; they need NVIDIA driver \(LeaseTemplate.pytorch.minimumDriver) or later
       image NAME             an image of any registry
       command TEXT           the start command, quoted
       env NAME=VALUE         a variable for the start command and for shells; several times for several
       key LINE               one more public key that may come in, as a .pub file has it, quoted
-      without PART[,PART]    take something out: image, command, env or the name of a variable
+      unattended             keep it running while your node is off; your node then signs for time that it has not seen
+      without PART[,PART]    take something out: image, command, env, unattended or the name of a variable
       log                    show the end of what the start command has written
       load                   show how busy the GPUs are
       check                  count, name and try the GPUs again
@@ -108,6 +109,7 @@ struct LeaseDeclaration: CommandDeclaration {
     switch SetupDraft.Part(rawValue: last) {
     case .template: return LeaseTemplate.allCases.map(\.rawValue)
     case .without: return SetupDraft.removable
+    case .unattended: return parts
     case .some: return []
     case nil: return Action(rawValue: arguments[1]) == nil ? parts : []
     }
@@ -146,6 +148,8 @@ struct LeaseDeclaration: CommandDeclaration {
           throw reader.failure(.notAllowed(name: "key", value: line, allowed: "\(SSHPublicKey.allowed), quoted"))
         }
         draft.keys.append(key)
+      case .unattended:
+        draft.becomesUnattended = true
       case .without:
         try reader.list("what to take out") { part, _ in draft.removed.append(part) }
       }

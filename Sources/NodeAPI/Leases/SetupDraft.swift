@@ -14,12 +14,14 @@ public struct SetupDraft: Hashable, Sendable {
     case env
     /// A further public key.
     case key
+    /// Permission to run while the renter's node is off.
+    case unattended
     /// Something to take out.
     case without
   }
 
   /// What `without` can take out, besides single variables.
-  static let removable = [Part.image, .command, .env].map(\.rawValue)
+  static let removable = [Part.image, .command, .env, .unattended].map(\.rawValue)
 
   /// Replaces image and start command, unless the line states them too.
   public var template: LeaseTemplate?
@@ -31,6 +33,8 @@ public struct SetupDraft: Hashable, Sendable {
   public var environment: [String: String] = [:]
   /// Public keys to add.
   public var keys: [SSHPublicKey] = []
+  /// Whether to let the lease run while the renter's node is off.
+  public var becomesUnattended = false
   /// What to take out: ``removable`` parts and names of variables.
   public var removed: [String] = []
 
@@ -46,10 +50,12 @@ public struct SetupDraft: Hashable, Sendable {
       case .image: setup.image = nil
       case .command: setup.command = nil
       case .env: variables = [:]
+      case .unattended: setup.unattended = nil
       case .template, .key, .without, nil: variables[part] = nil
       }
     }
     if let template { (setup.image, setup.command) = (template.image, template.command) }
+    if becomesUnattended { setup.unattended = true }
     setup.image = image ?? setup.image
     setup.command = command ?? setup.command
     variables.merge(environment) { $1 }

@@ -11,16 +11,14 @@ extension [QuoteDocument.Piece] {
     guard let piece = first, let account = piece.account else { return [] }
     let provider = DocumentText.short(account.node)
     let aboutDeposit = piece.deposit?.warning(provider: provider, currency: account.currency).map { [$0] } ?? []
-    let isPaidByWallet = piece.deposit != nil && piece.deposit?.problem == nil
-    return isPaidByWallet ? aboutDeposit : aboutDeposit + warningsAboutCredit(account)
+    return piece.isPaidByWallet ? aboutDeposit : aboutDeposit + warningsAboutCredit(account)
   }
 
   private func warningsAboutCredit(_ account: AccountDocument) -> [String] {
     guard let credit = account.credit else { return [] }
     let provider = DocumentText.short(account.node)
     guard credit.admission != .refused else { return ["Provider \(provider) does not sell to this node."] }
-    let committed = account.claimed.boughtMicros + (account.bookedMicros ?? 0)
-    let cover = Swift.max(0, credit.limitMicros + (account.depositMicros ?? 0) + account.agreed.netMicros - committed)
+    let cover = account.spareCoverMicros
     let lacking = reduce(Int128(0)) { $0 + Int128($1.totalMicros) } - Int128(cover)
     guard lacking > 0 else { return [] }
     let payment = "pay \(provider) \(Decimal.format(micros: lacking))"
@@ -35,6 +33,24 @@ extension [QuoteDocument.Piece] {
     }
     let span = DurationText.format(milliseconds: hold)
     return ["Provider \(provider) cancels this booking unless it has confirmed your payment within \(span): \(payment)"]
+  }
+}
+
+extension QuoteDocument.Piece {
+  /// Whether the wallet would cover it with a deposit.
+  public var isPaidByWallet: Bool { deposit != nil && deposit?.problem == nil }
+}
+
+extension AccountDocument {
+  /// What is left of this node's credit, advance payments and deposits with a provider, after its open leases.
+  public var spareCoverMicros: Int64 { max(0, coverBalanceMicros) }
+
+  /// What this node would have to pay a provider to cover its open leases.
+  public var lackingCoverMicros: Int64 { max(0, -coverBalanceMicros) }
+
+  private var coverBalanceMicros: Int64 {
+    let committed = claimed.boughtMicros + (bookedMicros ?? 0)
+    return (credit?.limitMicros ?? 0) + (depositMicros ?? 0) + agreed.netMicros - committed
   }
 }
 

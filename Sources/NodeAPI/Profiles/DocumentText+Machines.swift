@@ -52,6 +52,9 @@ extension DocumentText {
     case .timeUsed: parts.append("ending early costs the time used")
     case nil: break
     }
+    if let span = terms.unattendedKeepMs {
+      parts.append("keeps the files of an unattended lease for \(DurationText.format(milliseconds: span))")
+    }
     if terms.pauseRestarts == true { parts.append("a pause or restart keeps only /workspace") }
     if terms.connectsLeases == true { parts.append("sells groups of machines") }
     if let chain = terms.depositChain { parts.append("takes deposits on \(chain)") }

@@ -58,6 +58,8 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var pauseRestarts: Bool?
   /// `true` if it sells several machines that reach each other.
   public var connectsLeases: Bool?
+  /// For how long it keeps `/workspace` after the end of an unattended lease; nil if it runs no lease unattended.
+  public var unattendedKeepMs: Int64?
 
   /// A provider's terms.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEnd?, payments: [String]) {

@@ -48,6 +48,7 @@ extension DocumentText {
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
     if let reading = lease.reading { rows += meter(reading) }
     if let setup = lease.setup { rows += Self.rows(setup) }
+    if lease.setup?.unattended == true { rows.append(("unattended", "runs while the renter's node is off")) }
     var table = TextTable([.init(""), .init("")])
     for (name, value) in rows { table.append([.init(name, .dim), .init(value)]) }
     var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(money(lease.totalMicros))"]

@@ -83,8 +83,9 @@ extension DocumentText {
         "sold and not over: you still owe these hours, and renters need the node to get in."
       ),
       (
-        running.count { $0.role == "renter" && $0.byHand != true }, "lease",
-        "rented: a provider pauses a machine while this node does not sign for it."
+        running.count { $0.role == "renter" && $0.byHand != true && $0.setup?.unattended != true }, "lease",
+        "rented: a provider pauses a machine while this node does not sign for it, unless you first run "
+          + "`lease LEASE unattended`."
       ),
     ].filter { $0.0 > 0 }.map { "\(count($0, $1)) \($0 == 1 ? "is" : "are") \($2)" }
   }

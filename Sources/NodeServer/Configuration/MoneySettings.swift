@@ -43,6 +43,9 @@ extension MoneySettings {
     policy.rules.pauseAfterMilliseconds = try span(Self.pauseAfter)
     policy.rules.endAfterMilliseconds = try span(Self.endAfter)
     policy.rules.unseenMilliseconds = try span(Self.unseen)
+    policy.keepFilesMilliseconds = try layers.required(Self.keepFiles) { text in
+      DurationText.parse(text).flatMap { Self.keepFilesSpans.contains($0) ? $0 : nil }
+    }
     policy.rules.earlyMilliseconds = min(policy.rules.earlyMilliseconds, genesis.slotMilliseconds)
     policy.rules.readingMilliseconds = min(policy.rules.readingMilliseconds, max(1000, genesis.slotMilliseconds / 2))
     policy.resale = try Self.resaleTerms(layers)
@@ -102,6 +105,10 @@ extension MoneySettings {
   private static let unseen = ConfigurationKey.live(
     "credit.unseen", standard: "1h", allowed: aSpan,
     "How much of a rented lease the node signs for without having seen the machine")
+  private static let keepFilesSpans = LeaseRules().fetchMilliseconds...ProfileTerms.longestKeepMilliseconds
+  private static let keepFiles = ConfigurationKey.live(
+    "credit.keep_files", standard: "1d", allowed: "1h to 6d",
+    "How long the files of an unattended lease are kept after its end")
   private static let resaleFee = ConfigurationKey.live(
     "resale.fee", standard: "5%", allowed: "0% to 50%",
     "What the node keeps of the proceeds when it resells a renter's hours")
@@ -115,7 +122,7 @@ extension MoneySettings {
 
   static let keys: [ConfigurationKey] =
     [stranger, strangers, known, nodes, allow, block, coverWithin, earlyEnd, pauseAfter, endAfter, unseen]
-    + [resaleFee, resaleAllow] + PaymentMethodSettings.keys + [rateGrace, confirm] + InvoiceSettings.Keys.all
+    + [keepFiles, resaleFee, resaleAllow] + PaymentMethodSettings.keys + [rateGrace, confirm] + InvoiceSettings.Keys.all
 }
 
 extension ConfigurationLayers {

@@ -13,9 +13,9 @@ extension LeaseRuntime {
     guard let lease = core.lease(ready.trade) else { return }
     // In an extension the renter's own programs may have all the memory of GPUs that were tried before.
     let former = lease.record.setup?.setup.continues.flatMap(core.lease)?.record
-    let isTried = former?.isCountersigned == true && former?.ready?.ready.gpus == ready.gpus
+    let isTried = former?.isAccepted == true && former?.ready?.ready.gpus == ready.gpus
     // So may those of a renter that reports a machine which it has used.
-    let computes = lease.isUnderReview ? !lease.record.isCountersigned : !isTried
+    let computes = lease.isUnderReview ? !lease.record.isAccepted : !isTried
     Task {
       // First, since the result of the check ends the review.
       if lease.isUnderReview, let allocation = try? await workerProgress(of: lease.sale).allocation {
@@ -72,6 +72,18 @@ extension LeaseRuntime {
     Task {
       let answers = (try? await load(of: trade)) != nil
       queue.async { self.handle(.looked(trade, answers: answers)) }
+    }
+  }
+
+  /// Asks this node's worker whether the renter of a sold lease has marked its work as done. On the queue only.
+  func askWhetherDone(_ trade: TradeID) {
+    guard let sale = sales[trade] else { return }
+    Task {
+      // The next reading brings the question again.
+      guard let stream = try? await open(.done, of: sale) else { return }
+      defer { stream.close(promise: nil) }
+      let isDone = try? await stream.line(Bool.self, within: StreamServer.workerSeconds)
+      if isDone == true { queue.async { self.handle(.done(trade)) } }
     }
   }
 

@@ -21,9 +21,12 @@ extension LeaseRuntime: LeaseDesk {
     guard length <= Setup.maximumBytes else {
       throw .notNow("the setup has \(length) bytes in all; allowed: at most \(Setup.maximumBytes)")
     }
-    // A provider of an earlier version would take a setup with a group for a forgery.
-    let traits = await onQueue { self.ledger.core.profile(of: lease)?.profile.terms?.traits ?? [] }
-    guard setup.group == nil || traits.contains(.connectsLeases) else {
+    // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
+    let terms = await onQueue { self.ledger.core.profile(of: lease)?.profile.terms }
+    guard setup.unattended != true || terms?.unattendedKeepMilliseconds != nil else {
+      throw .notNow("the provider of lease \(lease.short()) does not run leases unattended, so keep your node running")
+    }
+    guard setup.group == nil || terms?.traits.contains(.connectsLeases) == true else {
       throw .notNow("the provider of lease \(lease.short()) does not connect leases, so the setup cannot have a group")
     }
     return try await change(lease, by: .renter) { leases in
@@ -144,6 +147,7 @@ extension LeaseRuntime: LeaseDesk {
     if lease.record.ends.contains(where: { $0.end.reason == .givenUp && $0.end.fault == .renter }) {
       document.isGivenBack = true
     }
+    document.ending = LeaseDocument.Ending(lease)
     document.reading = ReadingDocument(lease, claimedMicros: ledger.core.claim(for: lease), isOver: state.isOver)
     document.earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
     document.coverDeadlineMs = state.isOver ? nil : lease.coverDeadline?.milliseconds
@@ -209,4 +213,29 @@ extension LeaseRuntime: LeaseDesk {
       }
     return end.note.isEmpty ? reason : "\(reason): \(end.note)"
   }
+}
+
+extension LeaseDocument.Ending {
+  /// Nil unless the lease was ended early. If the two parties disagree, this is what this node has signed.
+  fileprivate init?(_ lease: LeaseView) {
+    let record = lease.record
+    guard let time = lease.endTime,
+      let signed = record.agreedEnd ?? record.claim(of: lease.own) ?? record.claim(of: lease.own.other)
+    else { return nil }
+    // An end is agreed when one party takes the blame and the other countersigns.
+    let author: Leases.Party = signed.isAgreed ? signed.end.fault : signed.isSigned(by: .provider) ? .provider : .renter
+    let reason: Reason =
+      switch signed.end.reason {
+      case .renterAbsent: .renterAbsent
+      case .notAsSold: .notAsSold
+      case .notPrepared: .notPrepared
+      case .givenUp: .givenUp
+      case .unpaid: .unpaid
+      }
+    self.init(timeMs: time.milliseconds, by: .init(author), fault: .init(signed.end.fault), reason: reason)
+  }
+}
+
+extension LeaseDocument.Ending.Party {
+  fileprivate init(_ party: Leases.Party) { self = party == .provider ? .provider : .renter }
 }

@@ -32,7 +32,7 @@ extension LeaseRuntime {
     var revision: UInt64?
     while let lease = await onQueue({ self.core.lease(trade) }), !lease.state(now: NodeRuntime.now).isOver {
       let now = NodeRuntime.now
-      if lease.record.setup?.setup.revision != revision || !lease.record.isCountersigned {
+      if lease.record.setup?.setup.revision != revision || !lease.record.isAccepted {
         revision = lease.record.setup?.setup.revision
         changedAt = now
       }

@@ -19,7 +19,7 @@ extension LeaseRuntime {
       lease: sale.trade.hex, gpus: stage.gpus, among: ids, endMs: stage.end.milliseconds,
       setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former?.hex)
     // The files wait for the lease's next stage.
-    lease.fetchMs = sale.terms.end - stage.end + core.rules.fetchMilliseconds
+    lease.fetchMs = sale.terms.end - stage.end + (view?.fetchMilliseconds ?? core.rules.fetchMilliseconds)
     lease.isPaused = isPaused ? true : nil
     lease.minimumDiskBytes = view?.promise.diskBytes
 

@@ -152,6 +152,7 @@ final class LeaseRuntime: @unchecked Sendable {
     case .check(let ready, _): check(ready)
     case .look(let trade): look(at: trade)
     case .probe(let trade): probe(trade)
+    case .askWhetherDone(let trade): askWhetherDone(trade)
     case .tell(let trade, let notice): tell(trade, notice)
     case .keep, .send, .booked, .refuse: preconditionFailure("the ledger carries these out itself")
     }

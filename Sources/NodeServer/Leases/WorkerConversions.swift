@@ -26,12 +26,15 @@ extension LeaseSetupDocument {
         ? nil : Dictionary(setup.environment.map { ($0.name, $0.value) }) { $1 },
       keys: setup.keys)
     group = setup.group.isEmpty ? nil : setup.group
+    unattended = setup.isUnattended ? true : nil
   }
 
   /// The setup for the worker. A renter chooses the names of its groups, and must not get into another renter's by
   /// guessing one.
   func scoped(to renter: NodeID) -> LeaseSetupDocument {
     var scoped = self
+    // The worker would restart the container for any change.
+    scoped.unattended = nil
     scoped.group = group.map { name in
       let digest: Digest = Blake2b.hash(renter.bytes + name.utf8)
       return digest.short(32)
@@ -46,7 +49,7 @@ extension Setup {
     self.init(
       trade: trade, revision: 1, image: document.image ?? "", command: document.command ?? "",
       environment: (document.environment ?? [:]).map { Variable(name: $0.key, value: $0.value) }, keys: document.keys,
-      problem: problem, group: document.group ?? "")
+      problem: problem, group: document.group ?? "", isUnattended: document.unattended == true)
   }
 }
 

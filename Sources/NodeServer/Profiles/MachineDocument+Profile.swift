@@ -38,5 +38,6 @@ extension ProviderTermsDocument {
     takesPledges = terms.resale?.takesPledges
     pauseRestarts = terms.traits.contains(.pauseRestarts) ? true : nil
     connectsLeases = terms.traits.contains(.connectsLeases) ? true : nil
+    unattendedKeepMs = terms.unattendedKeepMilliseconds
   }
 }

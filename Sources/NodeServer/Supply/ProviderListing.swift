@@ -41,6 +41,7 @@ struct ProviderListing: Sendable {
     var terms = Self.terms(policy, strangers: strangers)
     terms.deposits = deposits
     terms.resale = policy.hasWorker ? policy.resale : nil
+    terms.unattendedKeepMilliseconds = policy.hasWorker ? policy.keepFilesMilliseconds : nil
     var change = Change(machines: machines, terms: terms, isProvider: hasOffered || machines?.isEmpty == false)
     if machine.isKnown || !policy.hasWorker {
       change.traits = machine.cluster == nil ? [] : [.pauseRestarts, .connectsLeases]

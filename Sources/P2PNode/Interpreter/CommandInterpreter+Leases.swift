@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeClient
 import WorkerProtocol
@@ -40,8 +41,29 @@ extension CommandInterpreter {
       warnings = try await self.warnings(about: template, on: lease)
     }
     var result = show(try await client.setUp(lease.id, setup), text)
+    if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: lease, text) }
     result.warnings = labelled(warnings)
     return result
+  }
+
+  /// What a renter entrusts to the provider of an unattended lease, and whether its cover lasts.
+  private func warnings(aboutLeaving lease: LeaseDocument, _ text: DocumentText) async throws(NodeClientError)
+    -> [String]
+  {
+    var last = lease
+    var micros = lease.totalMicros - (lease.reading?.agreedMicros ?? 0)
+    while let next = last.extendedBy {
+      last = try await client.lease(next)
+      micros += last.totalMicros
+    }
+    var warnings = ["Your node will sign for up to \(text.money(micros)) of time in which it has not seen the machine."]
+    if lease.readyMs == nil { warnings.append("Keep your node running until the lease is ready.") }
+    let lacking = try await client.call(.account(lease.counterparty)).account.lackingCoverMicros
+    if lacking > 0 {
+      let payment = "pay \(DocumentText.short(lease.counterparty)) \(Decimal.format(micros: lacking))"
+      warnings.append("The provider pauses the lease when your cover runs out. To cover all of it: \(payment)")
+    }
+    return warnings
   }
 
   /// Why a template may not work on the machine of a lease.

@@ -330,6 +330,9 @@ public nonisolated struct WireSetup: Sendable {
   /// the renter's leases with this name reach each other; empty: none
   public var group: String = String()
 
+  /// the lease may run without signed readings
+  public var unattended: Bool = false
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -847,7 +850,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension WireSetup: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Setup"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}revision\0\u{1}image\0\u{1}command\0\u{1}environment\0\u{1}keys\0\u{1}problem\0\u{1}continues\0\u{1}group\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}revision\0\u{1}image\0\u{1}command\0\u{1}environment\0\u{1}keys\0\u{1}problem\0\u{1}continues\0\u{1}group\0\u{1}unattended\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -864,6 +867,7 @@ nonisolated extension WireSetup: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 7: try { try decoder.decodeSingularStringField(value: &self.problem) }()
       case 8: try { try decoder.decodeSingularBytesField(value: &self.continues) }()
       case 9: try { try decoder.decodeSingularStringField(value: &self.group) }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.unattended) }()
       default: break
       }
     }
@@ -897,6 +901,9 @@ nonisolated extension WireSetup: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if !self.group.isEmpty {
       try visitor.visitSingularStringField(value: self.group, fieldNumber: 9)
     }
+    if self.unattended != false {
+      try visitor.visitSingularBoolField(value: self.unattended, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -910,6 +917,7 @@ nonisolated extension WireSetup: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.problem != rhs.problem {return false}
     if lhs.continues != rhs.continues {return false}
     if lhs.group != rhs.group {return false}
+    if lhs.unattended != rhs.unattended {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -191,6 +191,9 @@ public nonisolated struct WireProfileTerms: Sendable {
   /// bits from the lowest: a pause restarts the container, leases can form groups
   public var traits: UInt32 = 0
 
+  /// how long the files of an unattended lease are kept; 0: no lease runs unattended
+  public var unattendedKeepMs: UInt64 = 0
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -498,7 +501,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".ProfileTerms"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}requires_cover\0\u{3}credit_micros\0\u{3}early_end\0\u{3}payment_kinds\0\u{1}deposits\0\u{1}resale\0\u{1}traits\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}requires_cover\0\u{3}credit_micros\0\u{3}early_end\0\u{3}payment_kinds\0\u{1}deposits\0\u{1}resale\0\u{1}traits\0\u{3}unattended_keep_ms\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -513,6 +516,7 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 5: try { try decoder.decodeSingularMessageField(value: &self._deposits) }()
       case 6: try { try decoder.decodeSingularMessageField(value: &self._resale) }()
       case 7: try { try decoder.decodeSingularUInt32Field(value: &self.traits) }()
+      case 8: try { try decoder.decodeSingularUInt64Field(value: &self.unattendedKeepMs) }()
       default: break
       }
     }
@@ -544,6 +548,9 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.traits != 0 {
       try visitor.visitSingularUInt32Field(value: self.traits, fieldNumber: 7)
     }
+    if self.unattendedKeepMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.unattendedKeepMs, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -555,6 +562,7 @@ nonisolated extension WireProfileTerms: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs._deposits != rhs._deposits {return false}
     if lhs._resale != rhs._resale {return false}
     if lhs.traits != rhs.traits {return false}
+    if lhs.unattendedKeepMs != rhs.unattendedKeepMs {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -1,18 +1,23 @@
 import Foundation
 import Hardware
+import WorkerProtocol
 
 /// What the programs in a container are doing, for a worker that cannot look from outside.
 struct InsideLoad: Codable {
   /// One for each GPU, in the drivers' order.
   var samples: [GPUSample]
   var outOfMemoryKills: Int64
+  /// Whether the renter has marked its work as done; nil from the tools of an earlier version.
+  var isDone: Bool?
 
   /// What this process sees now.
   static func read() async -> InsideLoad {
     let samples = await HardwareProbe.read().devices.map(GPUSample.init)
     let events = ["/sys/fs/cgroup/memory.events", "/sys/fs/cgroup/memory/memory.oom_control"]
     let kills = events.lazy.compactMap(DurableFile.kernelText).first?.firstMatch(of: /oom_kill ([0-9]+)/)
-    return InsideLoad(samples: samples, outOfMemoryKills: kills.flatMap { Int64($0.1) } ?? 0)
+    return InsideLoad(
+      samples: samples, outOfMemoryKills: kills.flatMap { Int64($0.1) } ?? 0,
+      isDone: access("/workspace/\(WorkerStream.doneMarker)", F_OK) == 0)
   }
 
   // A renter can influence what a program in its container writes, so the figures must not overflow any sum.

@@ -29,6 +29,7 @@ struct LeaseServices {
     case (.ssh, let live?): serveShell(live)
     case (.check, let live?): serveCheck(live)
     case (.log, _?): serveLog()
+    case (.done, _?): serveDone()
     }
     return true
   }
@@ -72,6 +73,13 @@ struct LeaseServices {
       held.gpus.map { gpu in
         GPULoadDocument(id: gpu.id, loadPercent: machine.first { $0.document.id == gpu.id }?.sample?.loadPercent)
       })
+  }
+
+  /// A link is not followed, since the renter could point it at a file of the machine.
+  private func serveDone() {
+    connection.put(WorkerAnswer())
+    var status = stat()
+    connection.put(lstat("\(runner.folder.workspace)/\(WorkerStream.doneMarker)", &status) == 0)
   }
 
   private func serveLog() {

@@ -75,6 +75,22 @@ struct DepositTests {
     #expect(books.balances == [0, 0] && books.journal(1).agreed.paid == 4 * dollar && cover == 6 * dollar)
   }
 
+  @Test("an unattended lease is paid ahead, and only once")
+  mutating func unattended() {
+    _ = funded()
+    let sale = makeSale()
+    books.sides[1].core.accounts.accounts[provider.nodeID]?.unattendedLeases[sale.trade] = sale
+    for minutes: Int64 in [15, 30] {
+      books.now = start + minutes * minute
+      books.receive(.charge(Charge.lease(sale, agreed: minutes)), from: provider, on: 1)
+      books.settle()
+      #expect(books.journal(0).agreed.received == 4 * dollar)
+    }
+    #expect(books.balances == [-2 * dollar, 2 * dollar])
+    rentAnHour(number: 1)
+    #expect(books.journal(0).agreed.received == 6 * dollar, "what was not used pays for the next lease")
+  }
+
   @Test("a notice ends the cover although the channel is topped up, and a voucher that is withdrawn is a debt again")
   mutating func withdrawing() {
     let channel = funded()

@@ -25,6 +25,7 @@ struct PodServices: Sendable {
     case (.ssh, _?): try await serveShell()
     case (.check, let live?): try await serveCheck(live)
     case (.log, let live?): try await serveLog(live)
+    case (.done, _?): try await answer(with: try await insideLoad().isDone == true)
     }
     return true
   }
@@ -72,8 +73,12 @@ struct PodServices: Sendable {
     }
   }
 
+  private func insideLoad() async throws -> InsideLoad {
+    try WorkerJSON.decode(from: try await launcher.inside(pod, ["--load"]))
+  }
+
   private func sample() async throws -> [GPUSample] {
-    let load = try WorkerJSON.decode(InsideLoad.self, from: try await launcher.inside(pod, ["--load"]))
+    let load = try await insideLoad()
     worker.runners.change(pod) { container in
       container.kills = load.boundedKills
       container.hasHadShell = container.shells > 0

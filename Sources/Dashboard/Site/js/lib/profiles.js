@@ -3,6 +3,7 @@
 import { percent } from "./claims.js";
 import { formatMicros, micros } from "./money.js";
 import { plural } from "./text.js";
+import { duration } from "./time.js";
 
 /** An amount of MiB in decimal units. It is rounded down, so that requiring what is shown always finds the machine. */
 export function sizeText(mebibytes) {
@@ -48,6 +49,7 @@ export function providerTermsText(terms, currency) {
     EARLY_ENDS[terms.early_end],
     terms.payments.length > 0 && `accepts ${terms.payments.join(", ")}`,
     terms.deposit_chain && `takes deposits on ${terms.deposit_chain}`,
+    terms.unattended_keep_ms && `keeps the files of an unattended lease for ${duration(terms.unattended_keep_ms)}`,
     terms.pause_restarts && "a pause or restart keeps only /workspace",
     terms.connects_leases && "sells groups of machines",
     terms.resale_fee_basis_points !== undefined && `resells for a fee of ${percent(terms.resale_fee_basis_points)}`,
