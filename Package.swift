@@ -134,7 +134,7 @@ let package = Package(
     .target(name: "ChainClient", dependencies: ["CHTTP", "NodeCrypto", "Market", "EVM", "Channels"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "NodeAPI", dependencies: ["NodeCrypto", "Market", "Settlement", "WorkerProtocol"]),
-    .target(name: "Jobs", dependencies: ["Market", "NodeAPI"]),
+    .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "WorkerProtocol"]),
     .target(name: "Standing", dependencies: ["NodeCrypto", "Market", "OrderBook", "NodeAPI", "WorkerProtocol"]),
     .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
@@ -327,7 +327,7 @@ let package = Package(
     .testTarget(
       name: "ConsoleTests",
       dependencies: [
-        "P2PNode", "NodeServer", "Jobs", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market",
+        "P2PNode", "NodeServer", "Jobs", "Programs", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market",
         .product(name: "NIOCore", package: "swift-nio"),
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOPosix", package: "swift-nio"),

@@ -7,6 +7,7 @@ template, near, outputs, and what the machine must have: cores, ram, disk, bandw
 import json
 import os
 import pathlib
+import shlex
 import subprocess
 
 
@@ -29,10 +30,15 @@ class Node:
         return json.loads(self._call("quote", command=command, **arguments))
 
     def launch(self, command=None, **arguments):
-        """Starts a task in a copy of the present directory. The job goes on when this program ends."""
+        """Starts a task in a copy of the present directory. The job goes on when this program ends.
+
+        `command` is a line for the shell, or a list of arguments.
+        """
         return Job(self, json.loads(self._call("launch", command=command, **arguments))["id"])
 
     def _call(self, tool, **arguments):
+        if isinstance(arguments.get("command"), (list, tuple)):
+            arguments["command"] = shlex.join(map(str, arguments["command"]))
         request = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": tool, "arguments": arguments}}
         done = subprocess.run(
             self._command, input=json.dumps(request), env=os.environ | self._variables, capture_output=True, encoding="utf-8")

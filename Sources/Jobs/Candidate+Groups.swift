@@ -10,7 +10,7 @@ private struct Kind: Hashable {
 extension [Candidate] {
   /// The ways to get several machines at once from one provider: for each provider and kind of machine, the soonest.
   ///
-  /// Each offer of a cluster is one machine. A group is represented by its dearest offer, so that a bid at that price
+  /// Each offer of a cluster is one machine. A group is represented by its most expensive offer, so that a bid at that price
   /// reaches all of them.
   package func groups(of count: Int, now: Int64) -> [Candidate] {
     guard count > 1 else { return self }

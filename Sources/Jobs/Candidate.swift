@@ -1,8 +1,8 @@
 import NodeAPI
 
-/// An offer on which a job could go on.
+/// An offer on which a job could continue.
 package struct Candidate: Sendable {
-  /// Several machines of the offer's provider, of which the offer is the dearest.
+  /// Several machines of the offer's provider, of which the offer is the most expensive.
   struct Group: Sendable {
     let count: Int
     /// When all of them are free.

@@ -1,17 +1,3 @@
-/// What a machine says of a task.
-package enum TaskPhase: Equatable, Sendable {
-  /// The container does not have the task's setup yet, or is only there for fetching.
-  case early
-  /// The image does not run there.
-  case noImage
-  /// Neither the image nor the provider has rsync, so no file can be sent.
-  case noRsync
-  /// The task has not started in this container. It has the job's files if an earlier container had them.
-  case new(diskBytes: Int64, hasFiles: Bool)
-  case running
-  case ended(status: Int32)
-}
-
 /// What to do about a task, given what each of its machines says. A task on one machine is a group of one.
 package enum GroupVerdict: Equatable, Sendable {
   /// A container does not have the task's setup yet.
@@ -20,26 +6,40 @@ package enum GroupVerdict: Equatable, Sendable {
   case noRsync
   /// Start the task on the machines with these ranks.
   case start(ranks: [Int])
-  /// A container was replaced while the task ran. The others cannot go on without it, so all start again.
+  /// The provider has restarted a machine. The others cannot continue without it, so all start again.
   case restart
   case running
   /// The task has succeeded on all machines, or has failed on the machine with this rank.
   case ended(status: Int32, rank: Int)
+  /// The task was stopped with SIGTERM.
+  case interrupted
+  /// The task has vanished from the machine with this rank, and may have caused that itself.
+  case lost(TaskLoss, rank: Int)
 
+  /// A task is started again only if the provider is known to have stopped it. A task that kills its own container would
+  /// otherwise run again and again.
+  ///
   /// - Parameters:
   ///   - phases: by rank.
-  ///   - hasStarted: whether the task was started on all machines since the last restart.
-  package init(_ phases: [TaskPhase], hasStarted: Bool) {
+  ///   - wasSuspended: whether the provider has paused the machines since the task started.
+  package init(_ phases: [TaskPhase], wasSuspended: Bool) {
     let new = phases.indices.filter { if case .new = phases[$0] { true } else { false } }
     let statuses = phases.map { phase -> Int32? in if case .ended(let status) = phase { status } else { nil } }
+    let losses = phases.map { phase -> TaskLoss? in if case .lost(let loss) = phase { loss } else { nil } }
     if phases.contains(.noImage) {
       self = .noImage
     } else if phases.contains(.noRsync) {
       self = .noRsync
     } else if phases.contains(.early) {
       self = .notReady
+    } else if losses.contains(.rebooted) || (wasSuspended && losses.contains(.containerRestarted)) {
+      self = .restart
+    } else if let rank = losses.firstIndex(where: { $0 != nil }), let loss = losses[rank] {
+      self = .lost(loss, rank: rank)
     } else if !new.isEmpty {
-      self = hasStarted && phases.count > 1 ? .restart : .start(ranks: new)
+      self = .start(ranks: new)
+    } else if phases.contains(.interrupted) {
+      self = phases.contains(.running) ? .running : .interrupted
     } else if let rank = statuses.firstIndex(where: { $0 != nil && $0 != 0 }), let status = statuses[rank] {
       self = .ended(status: status, rank: rank)
     } else {

@@ -23,12 +23,30 @@ package struct JobTask: Codable, Hashable, Sendable {
     package var hourlyMicros: Int64?
     /// Ports of the machine that are reached under the same numbers on this one.
     package var ports: [Int] = []
+    /// Ports of the machine that are reached under other numbers.
+    package var mappedPorts: [PortForward]?
+    /// What has to fit on the disk: the files and buckets that are sent.
+    package var dataBytes: Int64?
     /// How long the machine is kept after the task, as far as it is paid for.
     package var idleMs: Int64 = 0
     /// A higher rank is taken only when no machine of a lower one is for sale.
     package var rank = 0
 
     package init() {}
+
+    /// All ports that are forwarded.
+    package var forwards: [PortForward] { ports.map { PortForward(local: $0, remote: $0) } + (mappedPorts ?? []) }
+  }
+
+  /// A port on this machine that leads to one on the rented machine.
+  package struct PortForward: Codable, Hashable, Sendable {
+    package let local: Int
+    package let remote: Int
+
+    package init(local: Int, remote: Int) {
+      self.local = local
+      self.remote = remote
+    }
   }
 
   /// A local file or folder, and where it is on the machine.
@@ -39,6 +57,12 @@ package struct JobTask: Codable, Hashable, Sendable {
     package init(source: String, target: String) {
       self.source = source
       self.target = target
+    }
+
+    /// A destination as a task's file writes it, in the form of ``target``.
+    package static func target(from destination: String) -> String {
+      let isPlaced = destination == JobTask.workdir || destination.hasPrefix("/") || destination.hasPrefix("~")
+      return isPlaced ? destination.replacing(/^~/, with: ".") : "\(JobTask.workdir)/\(destination)"
     }
 
     /// The absolute path on a machine. A target that begins with a dot is below `home`; other relative ones, and the
@@ -59,11 +83,15 @@ package struct JobTask: Codable, Hashable, Sendable {
   /// Where the task runs. Only `/workspace` can be read after the end of a lease.
   package static let workdirPath = "/workspace/\(workdir)"
 
+  private static let usualGraceMs: Int64 = 60_000
+
   package var name = ""
   package var resources = [Resources()]
   /// How many machines it runs on at once; nil for one, as in the files of earlier versions.
   package var nodes: Int?
   package var mounts: [Mount] = []
+  /// Nil for none, as in the files of earlier versions.
+  package var buckets: [Bucket]?
   package var setup = ""
   package var run = ""
   /// What is fetched, as paths below the working directory.
@@ -75,9 +103,24 @@ package struct JobTask: Codable, Hashable, Sendable {
   package var stepMs = Placement.usualStepMs
   /// After how long a machine that does not answer is given up.
   package var patienceMs: Int64 = 120_000
+  /// How much work is bought ahead, so that it continues while the renter's node is off. Nil if the job needs its node.
+  package var unattendedMs: Int64?
+  /// The time between SIGTERM and SIGKILL; nil for the default.
+  package var statedGraceMs: Int64?
+  /// The width of the terminal from which it was launched; nil without one.
+  package var terminalColumns: Int?
 
   package init() {}
 
   /// How many machines it runs on at once.
   package var machineCount: Int { nodes ?? 1 }
+
+  /// The longest grace period. It has to begin after the next step is due.
+  package var longestGraceMs: Int64 { min(stepMs, workMs) / 6 }
+
+  /// The time between SIGTERM and SIGKILL.
+  package var graceMs: Int64 { statedGraceMs ?? min(Self.usualGraceMs, longestGraceMs) / 1000 * 1000 }
+
+  /// The local folder that becomes the working directory.
+  package var workdirSource: String? { mounts.first { $0.target == Self.workdir }?.source }
 }

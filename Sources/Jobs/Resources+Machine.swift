@@ -18,9 +18,21 @@ extension JobTask.Resources {
     return demand
   }
 
-  /// Everything that the options, the task's file and the template ask for.
+  /// What follows from the data and the image's name. A driver runs the programs of any CUDA with the same major version.
+  private var impliedDemand: MachineDemand {
+    var demand = MachineDemand()
+    demand.diskMib = dataBytes.flatMap { $0 >= Self.negligibleBytes ? MemoryText.mebibytes(bytes: $0) : nil }
+    let major = image?.firstMatch(of: /(?:cuda[:-]?|[:-]cu)(1[0-9])\.?[0-9]/)?.1
+    demand.cuda = major.flatMap { DriverVersion("\($0).0") }
+    return demand
+  }
+
+  /// Data that fits on any lease's disk.
+  private static let negligibleBytes: Int64 = 100_000_000
+
+  /// Everything that the options, the task's file, its data and its image ask for.
   package var demand: MachineDemand {
-    strictDemand.combined(with: sizes).combined(with: template?.demand ?? MachineDemand())
+    [sizes, impliedDemand, template?.demand ?? MachineDemand()].reduce(strictDemand) { $0.combined(with: $1) }
   }
 
   /// Whether a lease with these figures will do. What only the file or the template asks for may be unknown.

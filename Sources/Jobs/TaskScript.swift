@@ -1,6 +1,9 @@
 import Market
 
-/// The shell script that runs a task's `setup` and `run` on its machine, and writes down their exit status.
+/// The scripts that run a task on its machine. They need no connection to the renter.
+///
+/// `main` gives the task a terminal, `supervise` enforces its deadline and records how it ended, and `task` runs each of
+/// its steps through `step`.
 package struct TaskScript {
   /// Runs one step as SkyPilot does: after `~/.bashrc` and conda's shell functions, with the task's variables on top.
   ///
@@ -17,6 +20,7 @@ package struct TaskScript {
     [ ! -f "$p2pnode_conda" ] || . "$p2pnode_conda"
     set +a
     eval "$P2PNODE_EXPORTS"
+    PATH=$PATH:$3
     unset P2PNODE_EXPORTS
     p2pnode_step=$1
     cd "$2" || exit
@@ -24,35 +28,90 @@ package struct TaskScript {
     (. "$p2pnode_step")
     """
 
-  /// The script. It contains the secrets, so it deletes itself.
-  package let text: String
+  let task: JobTask
+  let places: TaskPlaces
+  private let idleMs: Int64
+  private let variables: [[String]]
 
   /// - Parameters:
-  ///   - control: the folder with this script, `setup` and `run`; the status is written there.
+  ///   - idleMs: for how long the machine is to stay after the task.
   ///   - variables: each a name and a value.
-  package init(_ task: JobTask, control: String, workdir: String, variables: [[String]]) {
-    let exports = variables.map { "export \($0[0])=\($0[1].shellWord)" }.joined(separator: "\n")
+  package init(_ task: JobTask, places: TaskPlaces, idleMs: Int64 = 0, variables: [[String]]) {
+    self.task = task
+    self.places = places
+    self.idleMs = idleMs
+    self.variables = variables
+  }
+
+  /// The files for ``TaskPlaces/control``, by name.
+  package var files: [String: String] {
+    let scripts = [
+      "main": main, "supervise": supervisor, "task": steps, "step": Self.bashStep, "variables": exports(variables),
+      "tools": TaskTools(task).installation, "setup": task.setup, "run": task.run, "bin/sudo": TaskTools.sudo,
+    ]
+    return scripts.mapValues { $0 + "\n" }
+  }
+
+  var control: String { places.control.shellWord }
+  var memory: String { places.memory.shellWord }
+
+  private func exports(_ variables: [[String]]) -> String {
+    variables.map { "export \($0[0])=\($0[1].shellWord)" }.joined(separator: "\n")
+  }
+
+  /// A provider that bills by use ends an unattended lease when it finds the marker. A task that was interrupted may be
+  /// started again, so it leaves none.
+  private var main: String {
+    let idleSeconds = min(idleMs / 1000, Int64(Int32.max))
+    let markDone = "sleep \(idleSeconds); touch \(places.doneMarker.shellWord)"
+    return """
+      \(supervisorInTerminal)
+      mkdir -p \(control)
+      [ -f \(control)/log ] || cat /proc/self/fd/3 3>&1 > \(control)/log
+      grep -qs interrupted \(memory)/status || \(TaskPlaces.tagVariable)=idle sh -c \(markDone.shellWord) &
+      """
+  }
+
+  /// Most programs show colors and progress bars only on a terminal. The lines of several machines are mixed, and a
+  /// server that `setup` starts would lose its terminal, so those get none.
+  private var supervisorInTerminal: String {
+    let plain = "sh \(control)/supervise"
+    guard let columns = task.terminalColumns, task.machineCount == 1, !task.run.isEmpty else { return plain }
+    let command = "stty -onlcr cols \(columns) rows 24 2> /dev/null; exec \(plain) < /dev/null"
+    return """
+      if script -qc true /dev/null > /dev/null 2>&1; then
+        TERM=xterm-256color PAGER=cat GIT_PAGER=cat script -qfc \(command.shellWord) /dev/null
+      else
+        \(plain)
+      fi
+      """
+  }
+
+  /// The task's variables also go to the profile, except for those that could break the shell of ssh.
+  private var steps: String {
+    let workdir = places.workdir.shellWord
     let link = "\"$HOME\"/\(JobTask.workdir)"
-    let folder = control.shellWord
-    let directory = workdir.shellWord
-    text = """
-      rm \(folder)/main
-      mkdir -p \(directory)
-      cd \(directory)
-      [ -e \(link) ] || ln -s \(directory) \(link)
+    let profile = places.profile.shellWord
+    let harmless = variables.filter { $0[0].wholeMatch(of: /PATH|HOME|SHELL|LD_.*/) == nil }
+    return """
+      mkdir -p \(workdir)
+      cd \(workdir)
+      [ -e \(link) ] || ln -s \(workdir) \(link)
       \(task.outputs == JobTask().outputs ? "mkdir -p outputs" : "")
-      printf '%s\\n' \(Self.bashStep.shellWord) > \(folder)/step
-      p2pnode_exports=\(exports.shellWord)
+      mkdir -p "$(dirname \(profile))" && printf '%s\\n' \(exports(harmless).shellWord) > \(profile)
+      p2pnode_exports=$(cat \(control)/variables)
+      # Both have the secrets, and the workspace outlives the lease.
+      rm \(control)/task \(control)/variables
       step() {
         case $SHELL in
           */bash)
-            P2PNODE_EXPORTS=$p2pnode_exports "$SHELL" --norc -i \(folder)/step "$1" \(directory) 3>&2 2> /dev/null
+            P2PNODE_EXPORTS=$p2pnode_exports "$SHELL" --norc -i \(control)/step "$1" \(workdir) \(control)/bin 3>&2 2> /dev/null
             ;;
-          *) (set -- "$SHELL" "$1"; eval "$p2pnode_exports"; exec "$@") ;;
+          *) (set -- "$SHELL" "$1"; eval "$p2pnode_exports"; PATH=$PATH:\(control)/bin; exec "$@") ;;
         esac
       }
-      step \(folder)/setup && step \(folder)/run
-      echo $? > \(folder)/status
+      \(TaskTools(task).installation.isEmpty ? "" : "step \(control)/tools")
+      step \(control)/setup && step \(control)/run
       """
   }
 }

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("What a job buys")
 struct JobTests {
-  private let hour: Int64 = 3_600_000
+  let hour: Int64 = 3_600_000
 
   @Test("a slightly cheaper machine loses by waiting, distance, its record, a missing image or too little time")
   func wholeCost() {
@@ -41,7 +41,7 @@ struct JobTests {
     let lease = FakeNode.lease("ready")
     job.machines = [Job.Machine(resources: JobTask.Resources(), stepMs: hour)]
     job.machines[0].leases = [lease]
-    #expect([301_000, 300_000, 0].map { job.extending(now: lease.endMs - $0)?.startMs } == [nil, lease.endMs, nil])
+    #expect([301_000, 300_000, 0].map { job.isNextStepDue(now: lease.endMs - $0) } == [false, true, false])
     (job.machines[0].leftMs, job.machines[0].hasRun) = (lease.startMs + hour / 4, true)
     #expect(job.spentMicros == 8_400_000 && job.avoided.isEmpty)
     job.machines[0].problem = "gone"

@@ -1,5 +1,6 @@
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import Testing
 
@@ -7,7 +8,7 @@ import Testing
 
 @Suite("Tasks as SkyPilot has them")
 struct TaskFileTests {
-  private func read(_ bytes: some Sequence<UInt8>) throws -> TaskFile {
+  func read(_ bytes: some Sequence<UInt8>) throws -> TaskFile {
     var file = TaskFile(
       classes: [("h100-sxm-80g", 81_559), ("a100-sxm-80g", 81_920), ("a100-sxm-40g", 40_960)].map {
         .init(
@@ -23,6 +24,11 @@ struct TaskFileTests {
       ("accelerators: H100:8", ["0: 8 h100-sxm-80g"]), ("accelerators: {A100-80GB: 2}", ["0: 2 a100-sxm-80g"]),
       ("accelerators: {H100:1, L4:1, A100-40GB:4}", ["0: 1 h100-sxm-80g", "0: 4 a100-sxm-40g"]),
       ("accelerators: ['H100:0.5', A100]", ["0: 1 h100-sxm-80g", "1: 1 a100-sxm-80g a100-sxm-40g"]),
+      ("accelerators: nvidia-a100-SXM4-80GB:8", ["0: 8 a100-sxm-80g"]),
+      ("accelerators: H100-MEGA:8", ["0: 8 h100-sxm-80g"]),
+      ("accelerators: NVIDIA:40GB:2", ["0: 2 a100-sxm-40g"]),
+      ("accelerators: L40S:4", ["0: 4 h100-sxm-80g a100-sxm-80g"]),
+      ("<<: {accelerators: T4}", ["0: 1 h100-sxm-80g a100-sxm-80g a100-sxm-40g"]),
       ("accelerators: 80GB+", ["0: 1 h100-sxm-80g a100-sxm-80g"]),
       (
         "any_of: [{infra: aws}, {accelerators: 'A100-40GB:2'}]\n  accelerators: H100",
@@ -35,6 +41,31 @@ struct TaskFileTests {
       try read("resources:\n  \(line)".utf8).task.resources.map {
         "\($0.rank): \($0.gpus) \($0.gpuClasses.joined(separator: " "))"
       } == kinds)
+  }
+
+  @Test(
+    "GPUs are named as people say them",
+    arguments: [
+      ("4090", "rtx4090-48g rtx4090-24g"), ("RTX 4090 24GB", "rtx4090-24g"), ("A6000", "rtxa6000-48g"),
+      ("A10", "a10-24g"),
+      ("A10G", "a10g-24g"), ("V100-32GB", "v100-sxm-32g"), ("RTX6000-Ada", "rtx6000ada-48g"), ("MI300", "mi300x-192g"),
+      ("H100_NVL", "h100-nvl-94g"), ("GeForce RTX 3060 Ti", "rtx3060ti-8g"), ("-", ""),
+    ])
+  func names(name: String, ids: String) {
+    let classes = GPUCatalogue.classes.map {
+      AcceleratorName.GPUClass(
+        id: $0.id, vendor: $0.vendor, model: $0.model, interface: $0.interface, vramMib: $0.vramMiB, boardPowerWatts: 1)
+    }
+    #expect(AcceleratorName(name).matches(among: classes).joined(separator: " ") == ids)
+  }
+
+  @Test("options name GPUs and ports as SkyPilot's do, and a virtual machine's image is replaced with a warning")
+  func options() throws {
+    let file = try read("resources: {accelerators: tpu-v2-8, ports: 80, image_id: ami-1}".utf8)
+    let one = try LaunchOptions.parse(["--gpus", "H100:8", "--serve", "8080:80"]).task(from: file, environment: [:]).0
+      .resources[0]
+    #expect(one.gpus == 8 && one.gpuClasses == ["h100-sxm-80g"] && one.forwards == [.init(local: 8080, remote: 80)])
+    #expect(one.image == nil && file.warnings.first?.contains("virtual machine") == true)
   }
 
   @Test("a whole task is read, also in UTF-16 with CRLF, and what means nothing is named once")
@@ -70,13 +101,15 @@ struct TaskFileTests {
   @Test(
     "what cannot be done is refused by name",
     arguments: [
-      ("num_nodes: 33", "num_nodes in line 1 is \"33\""), ("file_mounts: {/a: 's3://b'}", "a local path"),
-      ("volumes: {a: b}", "\"volumes\""),
-      ("resources: {image_id: ami-1}", "docker:IMAGE"), ("resources: {accelerators: tpu-v2-8}", "none of the task's"),
+      ("num_nodes: 33", "num_nodes in line 1 is \"33\""), ("file_mounts: {/a: {mode: COPY}}", "source or name"),
+      ("file_mounts: {/a: {name: b, store: tape}}", "gcs"), ("rnu: date", "\"rnu\""),
+      ("resources: {accelerators: MI300}", "none of the task's"),
+      ("resources: {accelerators: tpu-v2-8}", "none of the task's"),
       ("", "key: value"),
       ("resources: {accelerators: 'H100:nan'}", "1 to 4096"), ("resources: {ports: 9-1}", "ports"),
-      ("a: 1\n---\nb: 2", "one document"),
-      ("outputs: ../x", "below the working directory"), ("envs: {'A;B': 1}", "A;B"), ("name: x", "nothing to run"),
+      ("a: 1\n---\nb: 2", "pipeline of 2 tasks"),
+      ("outputs: ../x", "below the working directory"), ("envs: {'A;B': 1}", "A;B"),
+      ("secrets: ['secrets:KEY']", "KEY has no value"),
     ])
   func refused(text: String, words: String) {
     let error = #expect(throws: (any Error).self) {
@@ -94,6 +127,10 @@ struct TaskFileTests {
     }
     #expect(
       try LocalFiles(directory.path, without: directory.path + "/node").names == [".gitignore", "a b.py", "keep.log"])
+    try FileManager.default.createSymbolicLink(atPath: directory.path + "/data", withDestinationPath: "../data")
+    try FileManager.default.createSymbolicLink(atPath: directory.path + "/hosts", withDestinationPath: "/etc/hosts")
+    let files = try LocalFiles(directory.path, without: directory.path + "/node")
+    #expect(try files.leftOut() == ["a.log", "node/"] && files.brokenLinks == ["data", "hosts"])
     #expect(throws: JobError.self) {
       try LocalFiles(directory.path + "/node/identity.key", without: directory.path + "/node")
     }

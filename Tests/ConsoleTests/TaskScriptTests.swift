@@ -1,53 +1,116 @@
 import Foundation
 import Jobs
+import Market
 import NodeAPI
+import Programs
 import Testing
 
 @testable import P2PNode
 
-@Suite("A task on its machine")
+@Suite("A task on its machine", .serialized, .timeLimit(.minutes(5)))
 struct TaskScriptTests {
-  /// Runs the script with a home whose `.bashrc` begins like Debian's, and a conda that only has its shell function.
-  private func perform(setup: String, run: String, shell: String) throws -> (log: String, status: String) {
-    let top = try TemporaryDirectory()
-    for name in ["home", "control", "conda/etc/profile.d"] {
-      try FileManager.default.createDirectory(atPath: top.file(name), withIntermediateDirectories: true)
-    }
-    _ = try top.write("case $- in *i*) ;; *) return ;; esac\nexport SECRET=lost\ncd /\n", to: "home/.bashrc")
-    _ = try top.write("#!/bin/sh\necho \(top.file("conda"))\n", to: "conda/conda", mode: 0o700)
-    _ = try top.write("conda() { echo \"function $1\"; }\n", to: "conda/etc/profile.d/conda.sh")
-    _ = try top.write(setup, to: "control/setup")
-    _ = try top.write(run, to: "control/run")
-    let script = TaskScript(
-      JobTask(), control: top.file("control"), workdir: top.file("work dir"), variables: [["SECRET", "it's $5!"]])
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/setsid")
-    let main = try top.write(script.text, to: "control/main")
-    process.arguments = ["--wait", "sh", "-c", #"sh "$0" > "$1" 2>&1 < /dev/null"#, main, top.file("log")]
-    process.environment = ["HOME": top.file("home"), "SHELL": shell, "PATH": top.file("conda") + ":/usr/bin:/bin"]
-    try process.run()
-    process.waitUntilExit()
-    #expect(!FileManager.default.fileExists(atPath: main))
-    return try (
-      String(contentsOfFile: top.file("log"), encoding: .utf8),
-      String(contentsOfFile: top.file("control/status"), encoding: .utf8)
-    )
-  }
+  /// An installer whose conda has only `info`, `init` and its shell function.
+  private static let condaInstaller = """
+    mkdir -p "$4/bin" "$4/etc/profile.d"
+    echo 'conda() { echo "function $1"; }' > "$4/etc/profile.d/conda.sh"
+    printf '%s\\n' '#!/bin/sh' "case \\$1 in info) echo $4 ;; init) echo 'PATH=$4/bin:\\$PATH' >> ~/.bashrc ;; esac" > "$4/bin/conda"
+    chmod +x "$4/bin/conda"
+    """
 
-  @Test("run has what setup added to .bashrc, conda's function and the task's variables, in the working directory")
+  /// It saves on SIGTERM, which takes a moment and needs its child.
+  private static let training = """
+    import signal, subprocess, sys, time
+    loader = subprocess.Popen(["sleep", "999"])
+    def save(*_):
+        time.sleep(1.5)
+        print("saved" if loader.poll() is None else "lost its loader")
+        sys.exit(0)
+    signal.signal(signal.SIGTERM, save)
+    print("training", flush=True)
+    time.sleep(999)
+    """
+
+  @Test("run has what setup added to .bashrc, conda, sudo and the task's variables, in the working directory")
   func bash() throws {
-    let result = try perform(
-      setup: "echo 'greet() { echo hello; }' >> ~/.bashrc; conda create; echo kept > outputs/file",
-      run: #"greet; bash -c 'conda activate'; echo "$SECRET" >&2; cat outputs/file ~/sky_workdir/outputs/file; exit 3"#,
-      shell: "/bin/bash")
-    #expect(result.log == "function create\nhello\nfunction activate\nit's $5!\nkept\nkept\n")
-    #expect(result.status == "3\n")
+    let machine = try LocalMachine()
+    var task = JobTask()
+    task.setup = "echo 'greet() { echo hello; }' >> ~/.bashrc; conda create; echo kept > outputs/file"
+    task.run =
+      #"greet; bash -c 'conda activate'; sudo -E A=1 sh -c 'echo "$A $SECRET"' >&2; cat ~/sky_workdir/outputs/file; exit 3"#
+    let installer = try machine.top.write(Self.condaInstaller, to: "installer")
+    try machine.start(task, variables: [["SECRET", "it's $5!"], ["P2PNODE_CONDA_INSTALLER", "file://" + installer]])
+    let result = try machine.follow()
+    let installing = "[the image has no conda; installing Miniforge]\n"
+    #expect(result.log == installing + "function create\nhello\nfunction activate\n1 it's $5!\nkept\n")
+    #expect(result.phase == .ended(status: 3))
+    #expect(throws: Program.Failure.self, "no secret stays in the workspace") {
+      try machine.run("grep -r 'it.*5!' \(machine.places.control.shellWord) --exclude log")
+    }
   }
 
   @Test("a failing setup ends the task, with either shell", arguments: ["/bin/bash", "/bin/sh"])
   func failing(shell: String) throws {
-    let result = try perform(setup: "set -e\necho \"$SECRET\"\nno-such-program\necho on", run: "echo run", shell: shell)
-    #expect(result.log.hasPrefix("it's $5!\n") && result.log.hasSuffix("not found\n") && result.status == "127\n")
+    let setup = "set -e\necho \"$SECRET\"\nno-such-program\necho on"
+    let result = try LocalMachine(shell: shell).perform(setup: setup, run: "echo run")
+    #expect(result.log.hasPrefix("it's $5!\n") && result.log.hasSuffix("not found\n"))
+    #expect(result.phase == .ended(status: 127))
+  }
+
+  @Test("a task that is launched from a terminal gets one of the same width, and no input")
+  func terminal() throws {
+    let result = try LocalMachine().perform(run: "stty size <&1; read line || echo no input", columns: 91)
+    #expect(result.log == "24 91\nno input\n" && result.phase == .ended(status: 0))
+  }
+
+  @Test("at its deadline a program can save before its children get the signal", arguments: [nil, 80])
+  func deadline(columns: Int?) throws {
+    let machine = try LocalMachine()
+    var task = JobTask()
+    task.run = "python3 -c \(Self.training.shellWord) | tee copy; echo continued"
+    task.terminalColumns = columns
+    try machine.start(task)
+    _ = try machine.follow(until: "training")
+    let result = try machine.follow(signalInSeconds: 0)
+    #expect(result.phase == .interrupted && result.log == "training\nsaved\n", "\(result)")
+    #expect(!machine.has(".p2pnode-done"))
+  }
+
+  @Test("a task that ignores SIGTERM is killed after its grace period")
+  func stubborn() throws {
+    let machine = try LocalMachine()
+    var task = JobTask()
+    task.run = "trap '' TERM; echo waiting; sleep 999"
+    task.statedGraceMs = 1000
+    try machine.start(task)
+    _ = try machine.follow(until: "waiting")
+    #expect(try machine.follow(signalInSeconds: 0).phase == .interrupted)
+  }
+
+  @Test("a task that deletes its own records keeps its status and its log")
+  func cleaningUp() throws {
+    let machine = try LocalMachine()
+    let folders = [machine.places.control, machine.top.file("a machine/dev")].map(\.shellWord).joined(separator: " ")
+    let result = try machine.perform(run: "echo before; sleep 1; rm -rf \(folders); sleep 1; echo after; kill 0")
+    #expect(result.log.hasPrefix("before\nafter\n") && result.phase == .ended(status: 143), "\(result)")
+  }
+
+  @Test(
+    "a machine that reaches its buckets itself reads them first and writes them last",
+    .enabled(if: Program.find("rclone") != nil))
+  func directBuckets() throws {
+    let machine = try LocalMachine()
+    try FileManager.default.createDirectory(atPath: machine.top.file("bucket"), withIntermediateDirectories: true)
+    _ = try machine.top.write("rings", to: "bucket/data")
+    var bucket = Bucket(
+      url: "", location: machine.top.file("bucket"), route: .direct, target: "./sets", isWritable: true)
+    bucket.bytes = 5
+    var task = JobTask()
+    task.buckets = [bucket]
+    task.run = "cp ~/sets/data ~/sets/copy"
+    try machine.run(machine.scripts.link([bucket], home: machine.top.file("home")))
+    try machine.start(task)
+    #expect(try machine.follow().phase == .ended(status: 0))
+    #expect(try String(contentsOfFile: machine.top.file("bucket/copy"), encoding: .utf8) == "rings")
   }
 
   @Test("files go to the machine's home or to /workspace, wherever the home is")
@@ -60,14 +123,17 @@ struct TaskScriptTests {
       ])
   }
 
-  @Test("a missing command and a lack of memory are explained, and a success is not")
+  @Test("a missing command, a lack of memory and a full disk are explained, and a success is not")
   func hints() {
-    let resources = JobTask.Resources()
+    func advice(_ status: Int32, in lease: LeaseDocument? = nil, isDiskFull: Bool = false) -> String? {
+      FailureAdvice(image: nil, lease: lease, isDiskFull: isDiskFull).advice(forStatus: status)
+    }
     let killed = FakeNode.lease("ready") { $0.outOfMemoryKills = 1 }
-    #expect(resources.hint(forStatus: 127, in: nil)?.contains("--image") == true)
-    #expect(resources.hint(forStatus: 1, in: killed)?.contains("ran out of RAM") == true)
-    #expect(resources.hint(forStatus: 0, in: killed) == nil)
-    #expect(resources.hint(forStatus: 137, in: FakeNode.lease("ready")) == nil)
+    #expect(advice(127)?.contains("--image") == true)
+    #expect(advice(1, in: killed)?.contains("ran out of RAM") == true)
+    #expect(advice(1, isDiskFull: true)?.contains("--disk") == true)
+    #expect(advice(0, in: killed) == nil)
+    #expect(advice(137, in: FakeNode.lease("ready")) == nil)
   }
 
   @Test("--driver needs an offer that states one; a template leaves out only what is known not to work")
@@ -85,6 +151,10 @@ struct TaskScriptTests {
     }
     #expect(try offered.map(resources("--driver", "570").accepts) == [false, true, false])
     #expect(try offered.map(resources("--template", "vllm").accepts) == [false, true, true])
+    var oldCUDA = MachineDocument(gpus: 1)
+    oldCUDA.cuda = "12.2"
+    let images = ["nvidia/cuda:13.0.0-base", "pytorch/pytorch:2.8.0-cuda12.8-cudnn9", "rapids:25-cu130", "python:3.13"]
+    #expect(try images.map { try resources("--image", $0).accepts(oldCUDA) } == [false, true, false, true])
     #expect(try offered.map(resources().accepts) == [true, true, true])
     #expect(try resources("--template", "vllm").gpuClasses == ["h100"])
     #expect(throws: JobError.self) { try resources("--template", "vllm", "--class", "v100") }

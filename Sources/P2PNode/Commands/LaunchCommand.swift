@@ -12,8 +12,8 @@ struct LaunchCommand: ReportingCommand {
     commandName: "launch", abstract: "Buy GPUs, run a task on them, and bring its outputs back.",
     usage: "p2pnode launch [<options>] [TASK.yaml] [-- COMMAND …]",
     discussion: """
-      TASK.yaml is a SkyPilot task. Without one, this directory is sent, but for what .gitignore leaves out. ^C only ends \
-      the watching: p2pnode job ID stop ends the job. The exit status is the task's.
+      TASK.yaml is a SkyPilot task. Without one, this directory is sent, except for the files in .gitignore. ^C only \
+      stops showing the log; p2pnode job ID stop ends the job. The exit status is the task's.
 
       Example: p2pnode launch --gpus 4 --class h100 --for 3h --at-most 30 -- python train.py
       """)
@@ -31,16 +31,17 @@ struct LaunchCommand: ReportingCommand {
     // One word is a line for the shell, as with ssh.
     let line = command.count > 1 ? command.map(\.shellWord).joined(separator: " ") : command.first
     let yaml = try task.map { try InputFile.read($0, limit: TaskFile.maximumBytes) }
-    let plan = try await LaunchPlan(yaml: yaml, command: line, options, data.tokenClient(), isConfined: false)
+    let plan = try await LaunchPlan(
+      yaml: yaml, command: line, options, data.tokenClient(), for: .user(isDryRun: dryRun))
     guard !dryRun else { return try show(plan.document, asJSON: json, plan.text) }
     Terminal.write(plan.text, to: .error)
     if !yes {
-      guard Terminal.isInteractive, await TerminalQuestion.ask("Go on?") else {
-        throw JobError("nothing was bought; --yes goes on without a question")
+      guard Terminal.isInteractive, await TerminalQuestion.ask("Launch it?") else {
+        throw JobError("nothing was bought; --yes launches without asking")
       }
     }
     let folder = try plan.launch()
-    Terminal.write("Job \(folder.id) goes on without this terminal: p2pnode job \(folder.id) logs | stop", to: .error)
+    Terminal.write("Job \(folder.id) does not need this terminal: p2pnode job \(folder.id) logs | stop", to: .error)
     var log = JobLog(folder)
     while !detach, try !folder.job().state.isOver {
       try await json ? folder.wait(seconds: 10) : log.show(follows: true)
@@ -87,24 +88,71 @@ struct JobsCommand: ReportingCommand {
 /// `p2pnode job ID`.
 struct JobCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
-    commandName: "job", abstract: "Show a job or its log, or stop it.",
-    discussion: "run is the job's runner, which launch starts by itself.\n\nExample: p2pnode job 3fa2 logs --follow")
+    commandName: "job", abstract: "Show a job or its log, change its budget, or stop it.",
+    discussion: """
+      budget AMOUNT sets the most that the job may cost. unattended SPAN buys that much time from now on, so that the job \
+      survives while your node is off. stop sends the task SIGTERM and fetches its outputs; for a job that is over, it \
+      gives back the machine. run is the job's runner, which launch starts by itself.
 
-  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, stop, run }
+      Example: p2pnode job 3fa2 logs --follow
+      Example: p2pnode job 3fa2 budget 50
+      """)
+
+  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, budget, unattended, stop, run }
 
   @OptionGroup var data: DataOption
   @Argument(help: "The job's id, or its first digits.") var id: String
   @Argument(help: "What to do.") var action = Action.show
+  @Argument(help: "The amount for budget, or the span for unattended.") var value: String?
   @Flag(name: .shortAndLong, help: "Show the log until the job is over.") var follow = false
   @Flag(help: "Print the job as one JSON document.") var json = false
 
   func perform() async throws {
     let folder = try JobFolder(named: id, in: data.directory)
-    guard action != .run else { return try await JobRunner.run(folder) }
-    if action == .stop { try await folder.stop() } else { try folder.resume() }
-    var log = JobLog(folder)
-    guard action != .logs else { return try await log.show(follows: follow) }
+    guard (value != nil) == [.budget, .unattended].contains(action) else {
+      throw JobError(value == nil ? "\(action) needs a value; see: p2pnode job --help" : "\(action) takes no value")
+    }
+    switch action {
+    case .run: return try await JobRunner.run(folder)
+    case .logs:
+      try folder.resume()
+      var log = JobLog(folder)
+      return try await log.show(follows: follow)
+    case .show: try folder.resume()
+    case .stop: try await folder.stop()
+    case .budget: try await changeBudget(of: folder)
+    case .unattended: try await leaveUnattended(folder)
+    }
     let job = JobDocument(try folder.job())
     try show(job, asJSON: json, JobsCommand.table([job]) + "\n" + TerminalText.clean(job.note))
+  }
+
+  private func changeBudget(of folder: JobFolder) async throws {
+    let job = try runningJob(in: folder)
+    let micros = try LaunchOptions.amount(value ?? "", "the budget")
+    guard micros >= job.spentMicros else {
+      let spent = Market.Decimal.format(micros: job.spentMicros)
+      throw JobError("the budget", is: value ?? "", allowed: "\(spent) or more, which is bought already")
+    }
+    try await folder.wish { $0.budgetMicros = micros }
+  }
+
+  private func leaveUnattended(_ folder: JobFolder) async throws {
+    let job = try runningJob(in: folder)
+    guard job.machines.last?.canRunUnattended != false else {
+      throw JobError("the job's provider runs nothing unattended, so keep your node running")
+    }
+    let spanMs = try LaunchOptions.span(value, "the span") ?? 0
+    let untilMs = try await data.tokenClient().status().timeMs + spanMs + job.task.graceMs
+    try await folder.wish { $0.unattendedUntilMs = untilMs }
+    try await folder.wait(seconds: 20) { $0.state.isOver || $0.note.hasPrefix(JobRunner.unattendedNote) }
+  }
+
+  private func runningJob(in folder: JobFolder) throws -> Job {
+    let job = try folder.job()
+    guard !job.state.isOver else {
+      throw JobError("job \(job.id) is over. To continue from its outputs, launch it again with --resume \(job.id).")
+    }
+    return job
   }
 }

@@ -12,7 +12,18 @@ struct JobFolder: Sendable {
     let token: String?
     /// Each a name and a value.
     let variables: [[String]]
+    /// Those with which rclone reaches the job's buckets. They are never sent.
+    var storageVariables: [[String]]?
   }
+
+  /// What the user has changed since the launch. Only the runner writes `job.json`, so this has a file of its own.
+  struct Wishes: Codable, Sendable {
+    var budgetMicros: Int64?
+    var unattendedUntilMs: Int64?
+  }
+
+  /// How long a runner may take to stop a job, beyond the task's grace period.
+  private static let stopSeconds = 45
 
   /// The folder for the outputs of all jobs that are launched in one directory.
   static let results = "p2pnode-results"
@@ -41,7 +52,7 @@ struct JobFolder: Sendable {
   }
 
   func file(_ name: String) -> String { "\(directory.path)/jobs/\(id)/\(name)" }
-  private func has(_ name: String) -> Bool { access(file(name), F_OK) == 0 }
+  private func has(_ name: String) -> Bool { LocalFiles.status(file(name)) != nil }
 
   func job() throws -> Job { try NodeJSON.decode(from: InputFile.read(file("job.json"), limit: 64 << 20)) }
   func secrets() throws -> Secrets {
@@ -67,16 +78,53 @@ struct JobFolder: Sendable {
 
   var isToStop: Bool { has("stop") }
 
-  /// Tells the runner to stop, and waits for a while until it has.
+  var isToRelease: Bool { has("release") }
+
+  /// Tells the runner to stop the job, or to give back the machine of one that is over, and waits a while until it has.
   func stop() async throws {
-    try PrivateFile.write("", to: file("stop"))
-    try await wait(seconds: 45)
+    let job = try job()
+    guard job.state.isOver else {
+      try PrivateFile.write("", to: file("stop"))
+      return try await wait(seconds: Self.stopSeconds + Int(job.task.graceMs / 1000))
+    }
+    try PrivateFile.write("", to: file("release"))
+    try await wait(seconds: Self.stopSeconds) { _ in isDone }
   }
 
-  /// Waits until the job is over, or the time.
-  func wait(seconds: Int) async throws {
+  func wishes() throws -> Wishes {
+    has("wishes.json") ? try NodeJSON.decode(from: InputFile.read(file("wishes.json"), limit: 4096)) : Wishes()
+  }
+
+  /// Changes the wishes, and waits a while until the runner has followed them.
+  func wish(_ change: (inout Wishes) -> Void) async throws {
+    var wishes = try wishes()
+    change(&wishes)
+    try PrivateFile.write(NodeJSON.text(wishes), to: file("wishes.json"))
+    try await wait(seconds: Self.stopSeconds) { job in
+      let hasBudget = wishes.budgetMicros ?? job.budgetMicros == job.budgetMicros
+      return job.state.isOver || (hasBudget && wishes.unattendedUntilMs == job.unattendedUntilMs)
+    }
+  }
+
+  /// Whether the machine that the job has kept is being given back, or has passed to another job.
+  var isMachineClaimed: Bool { has("claim") }
+
+  /// Takes the right to the machine that the job has kept. Its own runner and a new job may both want it.
+  ///
+  /// - Returns: whether the job with this id has that right.
+  func claimMachine(for id: String) throws -> Bool {
+    // A link is created with its content in one step, or not at all.
+    _ = symlink(id, file("claim"))
+    return try FileManager.default.destinationOfSymbolicLink(atPath: file("claim")) == id
+  }
+
+  /// Waits until the job is over or something else holds, but no longer than the given time.
+  func wait(seconds: Int, until holds: (Job) -> Bool = \.state.isOver) async throws {
     try resume()
-    for _ in 0..<seconds * 10 where try !job().state.isOver { try await Task.sleep(for: .milliseconds(100)) }
+    for _ in 0..<seconds * 10 {
+      if try holds(job()) { return }
+      try await Task.sleep(for: .milliseconds(100))
+    }
   }
 
   /// Starts the runner, unless one runs or none is needed. It belongs to no terminal.
@@ -117,10 +165,15 @@ struct JobDocument: Encodable {
   /// The providers of its machines, one after the other.
   let providers: [String]
   let leases: [String]
+  /// Until when its machine is bought; nil without one.
+  let boughtUntilMs: Int64?
 
   init(_ job: Job) {
     (id, state, note, currency, results) = (job.id, job.state.rawValue, job.note, job.currency, job.results)
-    name = job.task.name.isEmpty ? String(job.task.run.prefix { !$0.isNewline }) : job.task.name
+    // The lines before the last usually only prepare the shell.
+    let lastCommand = job.task.run.replacing("\\\n", with: "").split(whereSeparator: \.isNewline).last
+    name = job.task.name.isEmpty ? String(lastCommand ?? "") : job.task.name
+    boughtUntilMs = job.machines.last.flatMap { $0.isReleased || $0.leases.isEmpty ? nil : $0.endMs }
     (token, host, status) = (job.token, job.machines.last?.leases.first?.host, job.status)
     (createdMs, spentMicros, budgetMicros) = (job.createdMs, job.spentMicros, job.budgetMicros)
     (providers, leases) = (

@@ -7,35 +7,29 @@ struct JobLog {
   let folder: JobFolder
   private var offset = 0
   private var hasBar = false
+  private var filter = LogFilter(keepsStyles: Terminal.showsColours(.output))
 
   init(_ folder: JobFolder) { self.folder = folder }
 
-  /// - Parameter follows: whether to go on until the job is over.
+  /// - Parameter follows: whether to continue until the job is over.
   mutating func show(follows: Bool) async throws {
     for turn in 0... {
       let isLast = try !follows || folder.job().state.isOver
-      while try showMore(isLast: isLast) {}
-      if isLast { return }
+      while try showMore() {}
+      if isLast { break }
       showBar()
       if turn % 100 == 99 { try folder.resume() }
       try await Task.sleep(for: .milliseconds(100))
     }
+    if filter.isStyled { try write(LogFilter.reset) }
   }
 
-  /// A stranger's machine has written it, so nothing but text and the ends of lines reaches the terminal.
-  private mutating func showMore(isLast: Bool) throws -> Bool {
+  /// - Returns: whether there was more.
+  private mutating func showMore() throws -> Bool {
     let bytes = try JobFolder.read(folder.file("log"), from: offset)
-    let whole =
-      bytes.lastIndex { $0 == 0x0A || $0 == 0x0D }.map { bytes[...$0] }
-      ?? (isLast || bytes.count > 4096 ? bytes : Data())
-    guard !whole.isEmpty else { return false }
-    offset += whole.count
-    let text = whole.split(separator: 0x0A, omittingEmptySubsequences: false).map { line in
-      line.split(separator: 0x0D, omittingEmptySubsequences: false).map {
-        TerminalText.clean(String(decoding: $0, as: UTF8.self).replacing("\t", with: "  "))
-      }.joined(separator: "\r")
-    }.joined(separator: "\n")
-    try FileHandle.standardOutput.write(contentsOf: Data(((hasBar ? "\r\u{1B}[K" : "") + text).utf8))
+    guard !bytes.isEmpty else { return false }
+    offset += bytes.count
+    try write((hasBar ? "\r\u{1B}[K" : "") + filter.text(of: bytes))
     hasBar = false
     return true
   }
@@ -46,7 +40,9 @@ struct JobLog {
       let percent = Int(last.1)
     else { return }
     let bar = String((0..<40).map { $0 * 100 < percent * 40 ? "#" : "." })
-    try? FileHandle.standardOutput.write(contentsOf: Data("\r\(bar) \(percent) %  \(last.2)\u{1B}[K".utf8))
+    try? write("\r\(bar) \(percent) %  \(last.2)\u{1B}[K")
     hasBar = true
   }
+
+  private func write(_ text: String) throws { try FileHandle.standardOutput.write(contentsOf: Data(text.utf8)) }
 }

@@ -2,7 +2,7 @@ import Jobs
 import NodeAPI
 import NodeClient
 
-/// Looks through the node's book for the machine on which a job should go on.
+/// Looks through the node's book for the machine on which a job should continue.
 struct JobMarket {
   /// The node dials each provider that it is asked about, so only the best few are compared in full.
   private static let finalists = 3
@@ -11,8 +11,6 @@ struct JobMarket {
 
   let network: NetworkDocument
   let placement: Placement
-  let files: Int
-  let bytes: Int64
   /// The API token under which the client asks.
   let token: TokenDocument?
   /// The best first, each with its quote.
@@ -21,8 +19,7 @@ struct JobMarket {
   private(set) var shortfall: String?
 
   init(for job: Job, _ client: NodeClient) async throws {
-    let data = try job.task.mounts.map { try LocalFiles($0.source, without: client.dataDirectory) }
-    (files, bytes) = (data.reduce(0) { $0 + ($1.names?.count ?? 1) }, data.reduce(0) { $0 + $1.bytes })
+    let bytes = job.task.resources.first?.dataBytes ?? 0
     placement = Placement(workMs: job.workLeftMs, dataBytes: bytes * Int64(job.task.machineCount))
     network = try await client.network()
     token = client.token == nil ? nil : try await client.call(.tokens()).first
@@ -74,6 +71,34 @@ struct JobMarket {
       }
       return await group.reduce(false) { $0 || $1 }
     }
+  }
+
+  /// How much time the job should hold in advance there.
+  func plannedMs(_ candidate: Candidate, for job: Job) -> Int64 {
+    job.plannedMs(stepMs: candidate.machine.stepMs, preparationMs: placement.preparationMs(on: candidate.machine))
+  }
+
+  /// A quote for more than one step, if the job buys its planned time at once: because the provider bills only what is
+  /// used, or because it is too short for a trial period.
+  func longerFirstPurchase(of candidate: Candidate, for job: Job, _ client: NodeClient) async throws
+    -> QuoteDocument.Piece?
+  {
+    let plannedMs = plannedMs(candidate, for: job)
+    guard let step = candidate.piece, step.terms?.unattendedKeepMs != nil,
+      step.terms?.earlyEnd == .timeUsed || !job.needsTrial(plannedMs: plannedMs)
+    else { return nil }
+    let stepMs = candidate.machine.stepMs
+    let spanMs = job.coveredMs(of: min(plannedMs, candidate.machine.freeMs), like: step, stepMs: stepMs)
+    guard spanMs > stepMs else { return nil }
+    var question = candidate.question
+    question.durationMs = spanMs
+    question.withinMs = question.withinMs.map { $0 + spanMs }
+    guard var piece = try await client.quote(question).soonest.pieces.first,
+      piece.startMs <= step.startMs + network.slotMs
+    else { return nil }
+    // A group's bid has to reach its most expensive machine.
+    piece.priceMicros = max(piece.priceMicros, step.priceMicros)
+    return piece
   }
 
   /// What the rest of the work should cost there.

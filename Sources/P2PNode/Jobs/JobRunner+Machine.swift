@@ -5,167 +5,148 @@ import NodeClient
 
 /// A job's time on one machine, or on one group of machines.
 extension JobRunner {
-  enum Outcome: Sendable {
-    /// The task has ended. If it has failed, that was on the machine with this rank.
-    case ended(status: Int32, rank: Int)
-    case stopped
-    /// The job goes on elsewhere. A problem is the provider's fault.
-    case left(String, isProblem: Bool)
-  }
-
   /// How long a provider that reports no progress may take to fetch an image.
   private static let imagePatience = Duration.seconds(1800)
   /// The time between two lines about a download, in milliseconds.
   private static let progressMs: Int64 = 30_000
+  /// After so many failures in a row, the user is told that the outputs do not arrive.
+  private static let reportedFetchFailures = 3
 
   func useMachine() async throws {
-    trouble = nil
-    let outcome = try await withThrowingTaskGroup(of: Outcome.self) { group in
+    observed.trouble = nil
+    observed.isTerminating = false
+    let outcome = try await withThrowingTaskGroup(of: MachineOutcome.self) { group in
       group.addTask { try await self.watchLeases() }
       group.addTask { try await self.runTask() }
-      for rank in machine.members.indices {
-        group.addTask {
-          try await self.again(on: rank, every: .seconds(5)) {
-            if $0.job.state == .running { try await $0.fetch(showsProgress: false) }
-          }
-        }
-      }
-      group.addTask {
-        try await self.again(on: 0, every: .seconds(1), spares: 0) {
-          if !$0.resources.ports.isEmpty { try await $0.forward() }
-        }
-      }
+      group.addTask { try await self.keepFetching() }
+      group.addTask { try await self.keepForwarding() }
       group.addTask { try await self.keepExtending() }
       defer { group.cancelAll() }
       return try await group.next() ?? .stopped
     }
-    let failure = await fetchAtLast(after: outcome)
-    let now = try await client.status().timeMs
-    machine.leftMs = now
-    let cost = "\(Decimal.format(micros: job.spentMicros)) \(job.currency)"
-    switch (outcome, failure) {
-    case (.ended(let status, let rank), nil):
-      job.status = status
-      let hint = await hint(forStatus: status, on: rank, now: now).map { ". \($0)" } ?? ""
-      let place = status != 0 && machine.members.count > 1 ? " on rank \(rank)" : ""
-      try tell(
-        "ended with status \(status)\(place) for \(cost); outputs: \(job.results)\(hint)",
-        status == 0 ? .succeeded : .failed)
-    case (.ended(let status, _), let why?):
-      try tell(
-        "ended with status \(status), but not all outputs have come: \(why). \(shells.map(\.host).joined(separator: " or ")) has them for an hour",
-        .failed)
-    case (.stopped, _): try tell("stopped after \(cost); outputs: \(job.results)", .stopped)
-    case (.left(let why, let isProblem), _):
-      if isProblem { machine.problem = why }
-      try tell("leaving the machine: \(why)", .buying)
-    }
+    try await conclude(outcome)
   }
 
-  private func hint(forStatus status: Int32, on rank: Int, now: Int64) async -> String? {
-    guard status != 0, let id = machine.members[rank].lease(at: now)?.id else { return nil }
-    // Asking for the load makes the node refresh what it knows of killed programs.
-    let owner = NodeClient(dataDirectory: client.dataDirectory)
-    _ = try? await owner.load(ofLease: id)
-    let lease = try? await owner.lease(id)
-    return machine.resources.hint(forStatus: status, in: lease)
-  }
-
-  /// `/workspace` can be read after the end of a lease too.
-  ///
-  /// - Returns: why the outputs have not come.
-  private func fetchAtLast(after outcome: Outcome) async -> String? {
-    guard machine.hasRun else { return nil }
-    var deadline = SuspendingClock.now
-    if case .ended = outcome { deadline += .milliseconds(job.task.patienceMs) }
-    var failure: String?
-    for shell in shells {
-      while true {
-        do {
-          try await shell.fetch(showsProgress: true)
-          break
-        } catch  where SuspendingClock.now >= deadline {
-          failure = failure ?? "\(error)"
-          break
-        } catch {
-          try? await Task.sleep(for: .seconds(2))
-        }
-      }
-    }
-    return failure
-  }
-
-  /// Repeats something that may fail. The pause is at least `spares` times as long as it took.
-  private func again(
-    on rank: Int, every pause: Duration, spares: Int = 4, _ body: @Sendable (JobShell) async throws -> Void
-  )
-    async throws -> Outcome
-  {
+  /// The pause is at least four times as long as a fetch takes.
+  private func keepFetching() async throws -> MachineOutcome {
+    var failures = 0
     while true {
       let start = SuspendingClock.now
-      try? await body(shells[rank])
-      try await Task.sleep(for: max(pause, start.duration(to: .now) * spares))
+      do {
+        if job.state == .running { try await fetchOutputs(showsProgress: false) }
+        if failures >= Self.reportedFetchFailures { try tell("the outputs are being fetched again") }
+        failures = 0
+      } catch let error as JobError {
+        try Task.checkCancellation()
+        // A machine that does not answer at all is reported as that.
+        if observed.trouble == nil { failures += 1 }
+        if failures == Self.reportedFetchFailures { try tell("the outputs cannot be fetched: \(error)") }
+      }
+      try await Task.sleep(for: max(.seconds(5), start.duration(to: .now) * 4))
     }
   }
 
-  private func keepExtending() async throws -> Outcome {
+  /// Fetches from all machines, and passes on what the task has written to its buckets.
+  func fetchOutputs(showsProgress: Bool) async throws {
+    var failure: JobError?
+    for shell in shells {
+      do { try await shell.fetch(showsProgress: showsProgress) } catch let error as JobError {
+        failure = failure ?? error
+      }
+    }
+    for bucket in job.task.buckets ?? [] {
+      for outbox in job.outboxes(of: bucket) { try await bucket.upload(from: outbox) }
+    }
+    if let failure { throw failure }
+  }
+
+  private func keepForwarding() async throws -> MachineOutcome {
     while true {
-      try await Task.sleep(for: .seconds(3))
-      if job.state != .paused, trouble == nil || !machine.hasRun { try await extend(now: client.status().timeMs) }
+      if !machine.resources.forwards.isEmpty { try? await shells[0].forward() }
+      try await Task.sleep(for: .seconds(1))
     }
   }
 
-  private func watchLeases() async throws -> Outcome {
-    var toldInterval: Int64?
+  private func keepExtending() async throws -> MachineOutcome {
+    while true {
+      try await Task.sleep(for: .seconds(1))
+      try followWishes()
+      if job.state != .paused, observed.trouble == nil || !machine.hasRun { try await extend() }
+    }
+  }
+
+  // MARK: The leases
+
+  private func watchLeases() async throws -> MachineOutcome {
     while !folder.isToStop {
       let status = try await client.status()
-      for member in machine.members {
-        if let outcome = try await watch(member, status, toldInterval: &toldInterval) { return outcome }
+      for rank in machine.members.indices {
+        if let outcome = try await watchLease(of: rank, status) { return outcome }
       }
-      let patience =
-        machine.hasRun || machine.resources.image == nil ? .milliseconds(job.task.patienceMs) : Self.imagePatience
-      if let trouble, trouble.since.duration(to: .now) > patience {
-        return .left("it does not answer (\(trouble.why))", isProblem: true)
+      let hasImage = machine.hasRun || machine.resources.image == nil
+      let patience = hasImage ? .milliseconds(job.task.patienceMs) : Self.imagePatience
+      if let trouble = observed.trouble, trouble.since.duration(to: .now) > patience {
+        return await outcome(ofSilence: trouble.why, now: status.timeMs)
       }
       try await Task.sleep(for: .seconds(1))
     }
     return .stopped
   }
 
+  /// If the provider serves the container and only its shell fails, the task or its image has broken that.
+  private func outcome(ofSilence why: String, now: Int64) async -> MachineOutcome {
+    var isServed = machine.hasTask || machine.resources.image != nil
+    for lease in machine.members.compactMap({ $0.lease(at: now) }) where isServed {
+      isServed = (try? await owner.load(ofLease: lease.id)) != nil
+    }
+    guard isServed else { return .left("it does not answer (\(why))", .provider) }
+    return .failed(
+      "the container runs, but its shell does not work (\(why)). Check that the image has /bin/sh and the usual "
+        + "commands, and that the task leaves them and ~/.ssh alone")
+  }
+
   /// Gives one machine's lease the job's setup, and tells what has happened to it.
   ///
   /// - Returns: nil while the job can stay.
-  private func watch(_ member: Job.Member, _ status: StatusDocument, toldInterval: inout Int64?) async throws
-    -> Outcome?
-  {
-    guard let held = member.lease(at: status.timeMs), status.timeMs < held.endMs else {
-      return try await lastWord() ?? .left("its time is over", isProblem: false)
-    }
-    let lease = try await client.lease(held.id)
-    if lease.isOver, let reason = lease.reason {
-      if lease.isGivenBack == true { return .stopped }
-      return try await lastWord() ?? .left(reason, isProblem: true)
-    }
+  private func watchLease(of rank: Int, _ status: StatusDocument) async throws -> MachineOutcome? {
+    guard let held = machine.members[rank].lease(at: status.timeMs) else { return .timeOver }
+    let lease = try await owner.lease(held.id)
+    machine.update(lease)
+    guard status.timeMs < lease.endMs, !lease.isOver else { return try await outcome(afterEndOf: lease, rank: rank) }
 
-    if let setup = lease.setup, let wanted = shells[0].setup(from: setup) {
-      _ = try await client.setUp(lease.id, wanted)
-      if let image = wanted.image, image != setup.image { try tell("the provider fetches \(image)") }
-    }
-    if let reason = lease.reading?.pauseReason, reason == "credit" || lease.state == "paused" {
-      let remedy = reason == "credit" ? "pay \(DocumentText.short(lease.counterparty))" : "lease \(lease.name)"
-      try tell(
-        "\(lease.state == "paused" ? "paused" : "the credit runs out"); see: p2pnode \(remedy)",
-        lease.state == "paused" ? .paused : nil)
-    }
+    try await setUp(lease, isUnattended: machine.hasRun && job.isReadyToRunUnattended(now: status.timeMs))
+    try notePause(of: lease)
     if let download = lease.download {
-      guard !download.isOverdue else { return .left(download.text, isProblem: true) }
-      trouble = nil
+      guard !download.isOverdue else { return .left(download.text, .provider) }
+      observed.trouble = nil
       let interval = download.elapsedMs / Self.progressMs
-      if interval != toldInterval { try tell(download.text) }
-      toldInterval = interval
+      if interval != observed.downloadInterval { try tell(download.text) }
+      observed.downloadInterval = interval
     }
     // Without any peer it is this node that is cut off.
-    if lease.state == "paused" || status.timeMs < lease.startMs || status.peers == 0 { trouble = nil }
+    if lease.state == "paused" || status.timeMs < lease.startMs || status.peers == 0 { observed.trouble = nil }
     return nil
+  }
+
+  /// Gives a lease the job's image, and authorizes it to run unattended if its provider can do that.
+  func setUp(_ lease: LeaseDocument, isUnattended: Bool) async throws {
+    guard let present = lease.setup else { return }
+    var wanted = shells[0].setup(from: present)
+    if isUnattended, lease.terms?.unattendedKeepMs != nil { wanted.unattended = true }
+    if job.task.unattendedMs == nil, job.unattendedUntilMs == nil, machine.inheritance != nil {
+      wanted.unattended = nil
+    }
+    guard wanted != present else { return }
+    _ = try await client.setUp(lease.id, wanted)
+    if let image = wanted.image, image != present.image { try tell("the provider fetches \(image)") }
+  }
+
+  private func notePause(of lease: LeaseDocument) throws {
+    let isPaused = lease.state == "paused"
+    if isPaused || lease.stages != nil { machine.wasSuspended = true }
+    observed.fatalPauseMs = lease.terms?.pauseRestarts == true && !isPaused ? lease.reading?.deadlineMs : nil
+    guard let reason = lease.reading?.pauseReason, reason == "credit" || isPaused else { return }
+    let remedy = reason == "credit" ? "pay \(DocumentText.short(lease.counterparty))" : "lease \(lease.name)"
+    try tell("\(isPaused ? "paused" : "the credit runs out"); see: p2pnode \(remedy)", isPaused ? .paused : nil)
   }
 }

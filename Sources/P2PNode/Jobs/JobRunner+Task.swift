@@ -1,93 +1,117 @@
 import Jobs
 import NodeAPI
+import NodeClient
 
 /// Starting a job's task on its machines, and following it there.
 extension JobRunner {
-  /// What one machine says, and whether all of its log is here.
-  private typealias Answer = (rank: Int, phase: TaskPhase, isAll: Bool)
+  /// What the machines say, by rank, and whether all of their logs is here.
+  typealias Answers = (phases: [TaskPhase], isAll: Bool)
 
-  /// How often a group may start again on the same machines. A task that kills its own container would never end.
+  /// What the line begins with that tells the user that it is safe to leave.
+  static let unattendedNote = "the job can run without your node until"
+  /// How often a task may start again on the same machines.
   private static let maximumRestarts = 5
+  /// For how long after its end the node certainly knows a lease, in milliseconds.
+  private static let leaseMemoryMs: Int64 = 156 * 3_600_000
 
   /// One for each machine, by rank.
   var shells: [JobShell] {
-    machine.members.enumerated().map { rank, member in
-      // The node follows a lease into its extensions, and forgets it a week after its end.
-      let lease = member.leases.suffix(2).first?.id.prefix(16) ?? ""
+    let now = CommandInterpreter.systemClock().milliseconds
+    return machine.members.enumerated().map { rank, member in
+      // The node follows a lease into its extensions.
+      let lease = member.lease(at: now - Self.leaseMemoryMs)?.id.prefix(16) ?? ""
       return JobShell(folder: folder, job: job, machine: machine, rank: rank, host: LeaseDocument.hostPrefix + lease)
     }
   }
 
-  func runTask() async throws -> Outcome {
+  func runTask() async throws -> MachineOutcome {
     var lastVerdict: GroupVerdict?
     while true {
       do {
+        let endMs = machine.endMs
         let (phases, isAll) = try await look()
-        let verdict = GroupVerdict(phases, hasStarted: machine.hasStarted == true)
+        let verdict = GroupVerdict(phases, wasSuspended: machine.wasSuspended == true)
         // One machine may have died just after it answered, and have taken the others' work with it.
-        let isCertain = phases.count == 1 || verdict == lastVerdict
+        let isCertain = isAll && (phases.count == 1 || verdict == lastVerdict)
         lastVerdict = verdict
-        switch verdict {
-        case .notReady: throw JobError("the image is not there")
-        case .noImage: return .ended(status: 125, rank: 0)
-        case .noRsync:
-          return .left(
-            "neither the image nor the provider has rsync, which sends your files; choose an image that has it",
-            isProblem: false)
-        case .start(let ranks):
-          if let size = tooSmallDisk(in: phases) {
-            return .left("its disk has \(size / 1_000_000_000) GB", isProblem: false)
-          }
-          try await start(ranks, phases: phases)
-          continue
-        case .restart: try await restart()
-        case .ended(let status, let rank) where isAll && isCertain:
-          machine.hasRun = true
-          return .ended(status: status, rank: rank)
-        case .ended, .running:
-          trouble = nil
-          if job.state != .running { try running() }
-          if !isAll { continue }
-        }
+        if let outcome = try await act(on: verdict, phases, isCertain: isCertain) { return outcome }
+        if verdict == .running { try await announceUnattended(until: endMs) }
+        if !isAll || verdict == .running { continue }
       } catch let error as JobError {
+        try Task.checkCancellation()
+        if error.isRentersFault { return .failed(error.description) }
         lastVerdict = nil
-        guard machine.restarts ?? 0 <= Self.maximumRestarts else { throw error }
-        trouble = (trouble?.since ?? .now, error.description)
+        observed.trouble = (observed.trouble?.since ?? .now, error.description)
       }
-      try await Task.sleep(for: .milliseconds(500))
+      try await Task.sleep(for: .milliseconds(250))
     }
   }
 
-  /// The task may have ended while no runner was there to see it.
-  func lastWord() async throws -> Outcome? {
-    while machine.hasRun, let (phases, isAll) = try? await look() {
-      guard isAll else { continue }
-      guard case .ended(let status, let rank) = GroupVerdict(phases, hasStarted: true) else { return nil }
+  /// - Returns: nil while the job stays on the machine.
+  private func act(on verdict: GroupVerdict, _ phases: [TaskPhase], isCertain: Bool) async throws -> MachineOutcome? {
+    switch verdict {
+    case .notReady: throw JobError("the image is not there")
+    case .noImage: return .ended(status: FailureAdvice.noImageStatus, rank: 0)
+    case .noRsync:
+      return .left(
+        "neither the image nor the provider has rsync, which sends your files; choose an image that has it", .nobody)
+    case .start(let ranks):
+      if let size = tooSmallDisk(in: phases) { return .left("its disk has \(size / 1_000_000_000) GB", .nobody) }
+      try await start(ranks, phases: phases)
+    case .running:
+      observed.trouble = nil
+      if job.state != .running { try await noteRunning() }
+      // The look itself waits only while the log is silent.
+      try await Task.sleep(for: .milliseconds(isCertain ? 250 : 0))
+    case .restart:
+      return try await restart(because: "the provider has restarted a machine")
+    case .interrupted where isCertain:
+      return try await continueAfterInterruption()
+    case .ended(let status, let rank) where isCertain:
+      machine.hasRun = true
       return .ended(status: status, rank: rank)
+    case .lost(let loss, let rank) where isCertain:
+      return .lost(loss, rank: rank)
+    case .interrupted, .ended, .lost:
+      observed.trouble = nil
     }
     return nil
   }
 
-  /// Asks all machines at once, and adds what they have written to the job's log.
-  ///
-  /// - Returns: the phases by rank, and whether all of the logs is here.
-  private func look() async throws -> (phases: [TaskPhase], isAll: Bool) {
-    let answers = try await withThrowingTaskGroup(of: Answer.self) { group in
-      for shell in shells { group.addTask { try await self.look(at: shell) } }
-      var answers: [Answer] = []
+  // MARK: Looking
+
+  /// In how many seconds the task gets SIGTERM.
+  private func signalInSeconds(now: Int64) -> Int64 {
+    guard !observed.isTerminating else { return 0 }
+    let endMs = min(machine.endMs, observed.fatalPauseMs ?? .max)
+    return max(0, (job.signalMs(forEndAt: endMs) - now) / 1000)
+  }
+
+  /// Asks all machines at once, gives them the present deadline, and adds what they have written to the job's log.
+  func look() async throws -> Answers {
+    let now = try await now()
+    let seconds = signalInSeconds(now: now)
+    let answers = try await withThrowingTaskGroup(of: (rank: Int, phase: TaskPhase, isAll: Bool).self) { group in
+      for shell in shells { group.addTask { try await self.look(at: shell, signalInSeconds: seconds) } }
+      var answers: [(rank: Int, phase: TaskPhase, isAll: Bool)] = []
       for try await answer in group { answers.append(answer) }
       return answers
     }
+    observed.lastAnswerMs = now
     return (answers.sorted { $0.rank < $1.rank }.map(\.phase), answers.allSatisfy(\.isAll))
   }
 
-  private func look(at shell: JobShell) async throws -> Answer {
+  private func look(at shell: JobShell, signalInSeconds: Int64) async throws
+    -> (rank: Int, phase: TaskPhase, isAll: Bool)
+  {
     let rank = shell.rank
     let offset = machine.members[rank].logBytes
-    let (phase, log) = try await shell.look(logFrom: offset)
+    let (report, log) = try await shell.look(logFrom: offset, signalInSeconds: signalInSeconds)
+    let phase = report.phase(start: shell.machine.members[rank].start)
     guard offset == machine.members[rank].logBytes else { return (rank, phase, false) }
+    if phase != .running, report.isDiskFull { machine.isDiskFull = true }
 
-    let isFull = log.count >= JobShell.logBytes
+    let isFull = log.count >= MachineScripts.logBytes
     let (text, byteCount) =
       machine.members.count == 1
       ? (Array(log), log.count) : RankLog.lines(of: log, rank: rank, takesAll: isFull || phase != .running)
@@ -99,6 +123,8 @@ extension JobRunner {
     return (rank, phase, !isFull)
   }
 
+  // MARK: Starting
+
   /// A file system keeps a part of the stated size for itself, so only an unstated disk is judged by what df says.
   private func tooSmallDisk(in phases: [TaskPhase]) -> Int64? {
     guard machine.hasStatedDisk != true else { return nil }
@@ -109,7 +135,7 @@ extension JobRunner {
   private func start(_ ranks: [Int], phases: [TaskPhase]) async throws {
     try tell("sending the files", .starting)
     // A long copy does not count as silence; one that keeps failing does.
-    let before = trouble.take()
+    let before = observed.trouble.take()
     do {
       var addresses: [String] = []
       for shell in shells { addresses.append(try await shell.address()) }
@@ -118,31 +144,76 @@ extension JobRunner {
         guard case .new(_, let hasFiles) = phases[rank] else { continue }
         try await shells[rank].sendFiles(isFirstTime: !machine.hasRun || !hasFiles, addresses: addresses)
       }
-      for rank in ranks { try await shells[rank].start() }
+      let now = try await now()
+      if job.isReadyToRunUnattended(now: now) {
+        for lease in machine.members.compactMap({ $0.lease(at: now) }) {
+          try await setUp(client.lease(lease.id), isUnattended: true)
+        }
+      }
+      for rank in ranks {
+        let start = try await shells[rank].start(signalInSeconds: signalInSeconds(now: now))
+        machine.members[rank].start = start
+      }
     } catch {
-      trouble = before
+      observed.trouble = before
       throw error
     }
-    try running()
+    try await noteRunning()
   }
 
-  /// Gives all machines of a group new containers, which ``watchLeases()`` does for a new mark.
-  private func restart() async throws {
-    try tell("a container has restarted, so the task starts again on all machines", .starting)
-    for shell in shells { try? await shell.fetch(showsProgress: true) }
-    machine.restarts = (machine.restarts ?? 0) + 1
-    machine.hasStarted = false
-    for rank in machine.members.indices { machine.members[rank].logBytes = 0 }
-    try folder.save(job)
-    guard machine.restarts ?? 0 <= Self.maximumRestarts else {
-      throw JobError(
-        "its containers have restarted \(Self.maximumRestarts) times; the outputs so far are in \(job.results)")
-    }
-  }
-
-  private func running() throws {
+  private func noteRunning() async throws {
     machine.hasRun = true
     machine.hasStarted = true
-    try tell("running" + machine.resources.ports.map { ", at 127.0.0.1:\($0)" }.joined(), .running)
+    let now = try await now()
+    machine.startedMs = machine.startedMs ?? now
+    try tell("running" + machine.resources.forwards.map { ", at 127.0.0.1:\($0.local)" }.joined(), .running)
+  }
+
+  /// Says for how long the job no longer needs this node, once the machine has been given that deadline.
+  private func announceUnattended(until endMs: Int64) async throws {
+    let newsFromMs = observed.announcedEndMs.map { $0 + machine.stepMs } ?? 0
+    guard endMs == machine.endMs, endMs > newsFromMs else { return }
+    let now = try await now()
+    let isBuying = job.missingMs(now: now) > 0 && observed.nextPurchaseAheadMs == nil
+    guard job.isReadyToRunUnattended(now: now), !isBuying, let lease = machine.members[0].lease(at: now),
+      try await client.lease(lease.id).setup?.unattended == true
+    else { return }
+    let account = try await owner.call(.account(lease.counterparty)).account
+    let coveredEndMs = min(endMs, job.coveredEndMs(by: account))
+    let untilMs = min(coveredEndMs, job.signalMs(forEndAt: endMs))
+    guard coveredEndMs > newsFromMs, untilMs > now else { return }
+
+    let isFirst = observed.announcedEndMs == nil
+    observed.announcedEndMs = coveredEndMs
+    // A job that lives from step to step says so only once.
+    guard isFirst || untilMs - now > 2 * machine.stepMs else { return }
+    let isShort = job.missingMs(now: now) > 0 || coveredEndMs < endMs
+    let reason = isShort ? "; more is not for sale, or beyond your budget or credit" : ""
+    try await tell("\(Self.unattendedNote) \(time(untilMs))\(reason)")
+  }
+
+  // MARK: Starting again
+
+  /// The task has got SIGTERM at its deadline. More time may have been bought since, or a pause may have been averted.
+  private func continueAfterInterruption() async throws -> MachineOutcome? {
+    observed.trouble = nil
+    let now = try await now()
+    guard job.signalMs(forEndAt: machine.endMs) - now > job.task.graceMs else { return .timeOver }
+    guard signalInSeconds(now: now) > job.task.graceMs / 1000 else { return nil }
+    return try await restart(because: "the machine has more time")
+  }
+
+  /// - Returns: an outcome if the task has been started too often.
+  private func restart(because reason: String) async throws -> MachineOutcome? {
+    guard machine.restarts ?? 0 < Self.maximumRestarts else {
+      return .left("the task has started again \(Self.maximumRestarts) times on it", .nobody)
+    }
+    try tell("\(reason), so the task starts again from its outputs", .starting)
+    do { try await fetchOutputs(showsProgress: true) } catch let error as JobError {
+      try log("the latest outputs were not fetched: \(error)")
+    }
+    machine.beginNextAttempt()
+    try folder.save(job)
+    return nil
   }
 }

@@ -3,13 +3,15 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import NodeServer
 import WorkerProtocol
 
 extension LeaseTemplate: ExpressibleByArgument {}
 
 /// What can be said of a task beside its file, and wins over that.
 struct LaunchOptions: ParsableArguments {
-  @Option(help: "How many GPUs, in each machine (default: 1).") var gpus: Int64?
+  @Option(help: "How many GPUs in each machine, with or without a model, such as 2 or H100:8 (default: 1).")
+  var gpus: String?
   @Option(help: ArgumentHelp("How many machines, all of one provider (default: 1).", valueName: "count")) var nodes:
     Int?
   @Option(name: .customLong("class"), help: "Classes or models that will do, with commas between them (default: any).")
@@ -20,6 +22,17 @@ struct LaunchOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The most that it may cost (default: twice what is expected).", valueName: "amount"))
   var atMost: String?
   @Option(help: ArgumentHelp("How much is bought at a time (default: 30m).", valueName: "span")) var step: String?
+  @Option(
+    help: ArgumentHelp(
+      "How long it has to survive while your node is off; 0 for not at all (default: --for, or one step).",
+      valueName: "span"))
+  var unattended: String?
+  @Option(help: ArgumentHelp("The time between SIGTERM and SIGKILL (default: 1m).", valueName: "span"))
+  var grace: String?
+  @Option(help: ArgumentHelp("Start with the outputs of an earlier job.", valueName: "job")) var resume: String?
+  @Flag(help: "Buy a machine even if an earlier job has left one that is paid for.") var newMachine = false
+  @Flag(help: "Let the machine reach the task's buckets itself, with the credentials that you give it with --env.")
+  var directBuckets = false
   @Option(help: ArgumentHelp("After how long a silent machine is given up (default: 2m).", valueName: "span"))
   var patience: String?
   @Option(help: ArgumentHelp("Prefer machines in or near it, such as EU or FR.", valueName: "region")) var near: String?
@@ -45,8 +58,10 @@ struct LaunchOptions: ParsableArguments {
     name: [.long, .customLong("secret")],
     help: ArgumentHelp("A variable; without a value, that of this shell.", valueName: "name[=value]")) var env:
     [String] = []
-  @Option(help: ArgumentHelp("Reach this port of the machine at 127.0.0.1.", valueName: "port")) var serve: [UInt16] =
-    []
+  @Option(help: ArgumentHelp("A file with lines of NAME=VALUE. --env wins over it.", valueName: "file"))
+  var envFile: String?
+  @Option(help: ArgumentHelp("Reach this port of the machine at 127.0.0.1.", valueName: "[local:]port"))
+  var serve: [String] = []
 
   static func span(_ text: String?, _ name: String, atLeast seconds: Int64 = 1) throws -> Int64? {
     guard let text else { return nil }
@@ -75,8 +90,19 @@ struct LaunchOptions: ParsableArguments {
     task.workMs = try Self.span(work, "--for", atLeast: 30) ?? task.workMs
     task.stepMs = try Self.span(step, "--step", atLeast: 30) ?? task.stepMs
     task.patienceMs = try Self.span(patience, "--patience") ?? task.patienceMs
+    task.unattendedMs = try unattendedMs(of: task)
+    task.statedGraceMs = try graceMs(of: task)
     task.near = try (near ?? task.near).map(Region.named)
     task.resources = try task.resources.map { try resources($0, file) }
+    task.resources.removeAll(where: \.gpuClasses.isEmpty)
+    guard !task.resources.isEmpty else {
+      throw JobError(
+        "this market has none of the task's accelerators. Choose another with --class; `p2pnode classes` lists them.")
+    }
+    // A task without `run` only prepares its machine, which then stays for a shell.
+    for index in task.resources.indices where task.run.isEmpty && task.resources[index].idleMs == 0 {
+      task.resources[index].idleMs = .max
+    }
     if let template { task.resources = try applying(template, to: task.resources, classes: file.classes) }
     task.outputs = try (outputs.isEmpty ? task.outputs : outputs).map { path in
       let parts = path.split(separator: "/").filter { $0 != "." }
@@ -85,44 +111,67 @@ struct LaunchOptions: ParsableArguments {
       }
       return parts.joined(separator: "/")
     }
-    func filled(_ path: String) -> String {
-      path.replacing(/\$\{?(\w+)\}?/) { variables[String($0.1)] ?? String($0.0) }
-    }
     task.mounts = try task.mounts.map { mount in
-      guard let source = LocalFiles.realPath(filled(mount.source).replacing(/^~/, with: UserHome.path)) else {
+      let path = mount.source.filled(with: variables).replacing(/^~/, with: UserHome.path)
+      guard let source = LocalFiles.realPath(path) else {
         throw JobError("a path to send", is: mount.source, allowed: "a file or a folder that exists")
       }
-      let target = filled(mount.target)
-      let isPlaced = target == JobTask.workdir || target.hasPrefix("/") || target.hasPrefix("~")
-      return JobTask.Mount(
-        source: source, target: isPlaced ? target.replacing(/^~/, with: ".") : "\(JobTask.workdir)/\(target)")
-    }
-    guard !task.run.isEmpty else {
-      throw JobError("there is nothing to run; allowed: a task with `run`, or -- COMMAND")
+      return JobTask.Mount(source: source, target: JobTask.Mount.target(from: mount.target.filled(with: variables)))
     }
     return (task, variables)
   }
 
+  /// Without `--for`, nothing is known of the task's length, so no more than a step is bought ahead.
+  private func unattendedMs(of task: JobTask) throws -> Int64? {
+    guard unattended != "0" else { return nil }
+    return try Self.span(unattended, "--unattended") ?? (work == nil ? task.stepMs : task.workMs)
+  }
+
+  private func graceMs(of task: JobTask) throws -> Int64? {
+    guard let span = try Self.span(grace, "--grace") else { return nil }
+    guard span <= task.longestGraceMs else {
+      let longest = DurationText.format(milliseconds: task.longestGraceMs / 1000 * 1000)
+      throw JobError("--grace", is: grace ?? "", allowed: "1s to \(longest), a sixth of --step and of --for")
+    }
+    return span
+  }
+
   private func resources(_ stated: JobTask.Resources, _ file: TaskFile) throws -> JobTask.Resources {
+    let request = try gpus.map { try GPURequest($0, name: "--gpus") }
+    let forwards = try serve.map(Self.forward)
+    let mapped = forwards.filter { $0.local != $0.remote }
+    let samePorts = stated.ports + forwards.filter { $0.local == $0.remote }.map(\.local)
     var one = stated
-    (one.gpus, one.image, one.ports) = (
-      gpus ?? one.gpus, image ?? one.image, Set(one.ports + serve.map(Int.init)).sorted()
-    )
-    guard (1...4096).contains(one.gpus) else { throw JobError("--gpus", is: "\(one.gpus)", allowed: "1 to 4096") }
+    one.gpus = request?.count ?? one.gpus
+    one.image = image ?? one.image
+    one.ports = Set(samePorts).subtracting(mapped.map(\.remote)).sorted()
+    one.mappedPorts = mapped.isEmpty ? nil : mapped
     try LeaseSetupDocument(image: one.image).check()
     one.required = try demand()
     if cores != nil { one.millicores = nil }
     if ram != nil { one.memoryBytes = nil }
     if disk != nil { one.diskBytes = 0 }
-    guard let classes, classes != OrderRequest.anyClass else { return one }
-    one.gpuClasses = try classes.components(separatedBy: ",").flatMap { name in
-      let found = file.gpuClasses(named: name)
+
+    guard request?.model == nil || classes == nil else {
+      throw JobError("--gpus and --class both name a model; use one of them")
+    }
+    guard let names = classes ?? request?.model, names != OrderRequest.anyClass else { return one }
+    one.gpuClasses = try names.components(separatedBy: ",").flatMap { name in
+      let found = AcceleratorName(name).matches(among: file.classes)
       guard !found.isEmpty else {
-        throw JobError("--class", is: name, allowed: file.classes.map(\.id).joined(separator: ", "))
+        throw JobError("the GPU", is: name, allowed: file.classes.map(\.id).joined(separator: ", "))
       }
       return found
     }
     return one
+  }
+
+  private static func forward(_ text: String) throws -> JobTask.PortForward {
+    let ports = text.components(separatedBy: ":").map { Int(UInt16($0) ?? 0) }
+    guard ports.count <= 2, !ports.contains(0), let local = ports.first, let remote = ports.last else {
+      throw JobError("--serve", is: text, allowed: "a port, or LOCAL:REMOTE such as 8080:80")
+    }
+    return JobTask.PortForward(local: local, remote: remote)
   }
 
   /// What the options require of a machine.
@@ -164,6 +213,7 @@ struct LaunchOptions: ParsableArguments {
   /// A file gets a variable of this shell only when the command line names it, since a stranger will see the value.
   private func variables(of file: TaskFile, environment: [String: String]) throws -> [String: String] {
     var all = file.variables
+    if let envFile { all.merge(try EnvironmentFile.read(envFile)) { $1 } }
     for word in env {
       let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       all[parts[0]] = .some(parts.count == 2 ? parts[1] : environment[word])

@@ -6,9 +6,13 @@ struct LocalFiles {
   /// Below the folder; nil when the source is one file.
   private(set) var names: [String]?
   private(set) var bytes: Int64 = 0
+  /// The symbolic links that lead out of the folder. Their targets are not sent.
+  private(set) var brokenLinks: [String] = []
+  private let source: String
 
   /// - Parameter secret: a folder of which nothing is sent: the node's own.
   init(_ source: String, without secret: String) throws {
+    self.source = source
     let secret = Self.realPath(secret) ?? secret
     guard !Self.isPath(source, in: secret) else {
       throw JobError("a path to send", is: source, allowed: "one outside of the node's directory")
@@ -27,6 +31,32 @@ struct LocalFiles {
         // Git lists a repository inside of another as one name.
         if status.isFolder { folders.append(name.hasSuffix("/") ? name : name + "/") } else { names?.append(name) }
         bytes += status.bytes
+        if leadsOutside(name) { brokenLinks.append(name) }
+      }
+    }
+  }
+
+  private func leadsOutside(_ name: String) -> Bool {
+    guard let target = try? FileManager.default.destinationOfSymbolicLink(atPath: "\(source)/\(name)") else {
+      return false
+    }
+    var depth = name.count { $0 == "/" }
+    for part in target.split(separator: "/") where part != "." && depth >= 0 { depth += part == ".." ? -1 : 1 }
+    return target.hasPrefix("/") || depth < 0
+  }
+
+  /// The files and the whole folders that are not sent, apart from git's own and the results of jobs.
+  func leftOut() throws -> [String] {
+    guard let names else { return [] }
+    let sent = Set(names)
+    let sentFolders = Set(names.flatMap { name in name.indices.filter { name[$0] == "/" }.map { String(name[...$0]) } })
+    return try ([""] + sentFolders.sorted()).flatMap { folder in
+      let entries = try FileManager.default.contentsOfDirectory(atPath: "\(source)/\(folder)").sorted()
+      return entries.filter { $0 != ".git" && $0 != JobFolder.results }.compactMap { entry -> String? in
+        let path = "\(source)/\(folder)\(entry)"
+        guard Self.status(path)?.isFolder == true else { return sent.contains(folder + entry) ? nil : folder + entry }
+        let isEmpty = (try? FileManager.default.contentsOfDirectory(atPath: path).isEmpty) ?? false
+        return isEmpty || sentFolders.contains("\(folder)\(entry)/") ? nil : "\(folder)\(entry)/"
       }
     }
   }

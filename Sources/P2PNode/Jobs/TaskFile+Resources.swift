@@ -12,29 +12,28 @@ extension TaskFile {
   ]
   /// What chooses among clouds.
   private static let needlessResources = [
-    "infra", "cloud", "region", "zone", "instance_type", "use_spot", "disk_tier", "network_tier",
-    "labels",
-    "job_recovery", "spot_recovery", "accelerator_args", "local_disk", "priority",
+    "infra", "cloud", "region", "zone", "instance_type", "use_spot", "disk_tier", "network_tier", "labels",
+    "job_recovery", "spot_recovery", "accelerator_args", "local_disk", "priority", "priority_class", "volumes",
   ]
 
   /// All kinds of machines that a section allows. What it does not say is as in `base`.
   mutating func resources(_ node: Node, over base: JobTask.Resources, accelerators inherited: Node? = nil) throws
     -> [JobTask.Resources]
   {
-    var (one, accelerators) = (base, inherited)
+    var one = base
+    var accelerators = inherited
     var choices: (nodes: [Node], isOrdered: Bool)?
     for (key, field) in try pairs(node, "resources") where field.null == nil {
       switch key {
       case "accelerators", "gpus": accelerators = field
-      case "any_of", "ordered": choices = (list(field), key == "ordered")
+      // Earlier versions of SkyPilot had `candidates`.
+      case "any_of", "ordered", "candidates": choices = (list(field), key == "ordered")
       case "cpus": one.millicores = try value(field, key, allowed: "a number, such as 8 or 8+", Self.millicores)
       case "memory" where field.scalar?.string.hasSuffix("x") == true: ignored.insert("memory per CPU")
       case "memory": one.memoryBytes = try value(field, key, allowed: "gigabytes, such as 64 or 64+", Self.memoryBytes)
-      case "disk_size": one.diskBytes = try value(field, key, allowed: "gigabytes, such as 256 or 1TB", Self.bytes)
-      case "image_id":
-        one.image = try value(field, key, allowed: "docker:IMAGE") {
-          $0.hasPrefix("docker:") ? String($0.dropFirst(7)) : nil
-        }
+      case "disk_size", "ephemeral_storage":
+        one.diskBytes = try value(field, key, allowed: "gigabytes, such as 256 or 1TB", Self.bytes)
+      case "image_id": one.image = try image(field)
       case "ports":
         one.ports = try list(field).flatMap {
           try value($0, key, allowed: "a port, or up to 100 such as 8000-8010", Self.ports)
@@ -54,6 +53,20 @@ extension TaskFile {
     return all
   }
 
+  /// A container image; nil for the image of a virtual machine. A mapping has one for each region, or for `docker`.
+  private mutating func image(_ node: Node) throws -> String? {
+    guard node.mapping != nil else {
+      let name = try text(node, "image_id")
+      if name.hasPrefix("docker:") { return String(name.trimmingPrefix("docker:")) }
+      // On Kubernetes, SkyPilot takes a container image without the prefix.
+      if name.contains(/^(?!skypilot:|projects\/|\/|ocid1\.)[^:]*(\/|:[A-Za-z0-9._-]+$)/) { return name }
+      warnings.append("\(name) is the image of a virtual machine. The task runs in the provider's default container.")
+      return nil
+    }
+    if let container = node["docker"] { return try text(container, "image_id") }
+    return try pairs(node, "image_id").first.flatMap { try image($0.1) }
+  }
+
   /// A list is in the order of preference; a set or a mapping has none.
   private mutating func accelerators(_ node: Node, over base: JobTask.Resources) throws -> [JobTask.Resources] {
     let name = "accelerators"
@@ -61,32 +74,34 @@ extension TaskFile {
       try node.mapping == nil
       ? list(node).map { try text($0, name) }
       : pairs(node, name).map { $1.null == nil ? "\($0):\(try text($1, name))" : $0 }
-    return try words.enumerated().compactMap { index, word in
-      let parts = word.split(separator: ":", maxSplits: 1)
-      guard let model = parts.first, let count = parts.count == 1 ? 1 : Double(parts[1]), count > 0, count <= 4096
-      else {
-        throw JobError(name, is: word, allowed: "a model and 1 to 4096 GPUs, such as H100:8")
-      }
+    return try words.enumerated().map { index, word in
+      let request = try GPURequest(word, name: name)
       var one = base
-      (one.gpuClasses, one.gpus) = (gpuClasses(named: String(model)), Int64(count.rounded(.up)))
+      one.gpuClasses = AcceleratorName(request.model ?? "").matches(among: classes)
+      one.gpus = request.count
       if node.sequence != nil { one.rank += index }
-      if one.gpuClasses.isEmpty { ignored.insert("accelerator \(model)") }
-      return one.gpuClasses.isEmpty ? nil : one
+      accelerators.append(request.model ?? word)
+      return one
     }
   }
 
-  /// The classes that `h100-sxm-80g`, `H100`, `A100-80GB` or `40GB+` stands for.
-  func gpuClasses(named name: String) -> [String] {
-    let name = name.lowercased()
-    if classes.contains(where: { $0.id == name }) { return [name] }
-    let least = name.hasSuffix("+") ? Self.bytes(String(name.dropLast())) : nil
-    let wanted = Set(name.replacing("gb", with: "g").components(separatedBy: "-"))
-    return classes.filter { one in
-      // Drivers keep a part of a board's memory.
-      if let least { return one.vramMib >= least / 1_050_000 }
-      return wanted.isSubset(
-        of: one.id.components(separatedBy: "-") + [one.model.lowercased().replacing(" ", with: "")])
-    }.map(\.id)
+  /// Drops the accelerators that the market lacks. If it lacks all of them, GPUs with as much memory take their place.
+  mutating func replaceMissingAccelerators() {
+    let named = zip(task.resources, accelerators)
+    guard accelerators.count == task.resources.count, task.resources.allSatisfy(\.gpuClasses.isEmpty) else {
+      task.resources.removeAll(where: \.gpuClasses.isEmpty)
+      let missing = accelerators.filter { AcceleratorName($0).matches(among: classes).isEmpty }
+      ignored.formUnion(missing.map { "accelerator \($0)" })
+      return
+    }
+    task.resources = named.map { stated, name in
+      var one = stated
+      one.gpuClasses = AcceleratorName(name).substitutes(among: classes)
+      return one
+    }
+    guard task.resources.contains(where: { !$0.gpuClasses.isEmpty }) else { return }
+    let names = Set(accelerators).sorted().joined(separator: " or ")
+    warnings.append("This market has no \(names), so the task gets a GPU with at least as much memory.")
   }
 
   private mutating func idle(_ node: Node) throws -> Int64 {
@@ -127,5 +142,25 @@ extension TaskFile {
     let ends = text.components(separatedBy: "-").map { Int(UInt16($0) ?? 0) }
     guard ends.count <= 2, let last = ends.last, ends[0] > 0, (0..<100).contains(last - ends[0]) else { return nil }
     return Array(ends[0]...last)
+  }
+}
+
+/// A number of GPUs with or without a model: `8`, `H100` or `H100:8`. A fraction of a GPU is rounded up.
+struct GPURequest {
+  private static let maximumCount = 4096.0
+
+  let model: String?
+  let count: Int64
+
+  /// - Parameter name: where the text is from, for the error.
+  init(_ text: String, name: String) throws {
+    var parts = text.split(separator: ":").map { $0.trimmingCharacters(in: .whitespaces) }
+    let number = parts.count > 1 || name.hasPrefix("--") ? parts.last.flatMap(Double.init) : nil
+    if number != nil { parts.removeLast() }
+    guard number ?? 1 > 0, number ?? 1 <= Self.maximumCount, number != nil || !parts.isEmpty else {
+      throw JobError(name, is: text, allowed: "1 to 4096 GPUs, with or without a model, such as H100:8")
+    }
+    model = parts.isEmpty ? nil : parts.joined(separator: ":")
+    count = Int64((number ?? 1).rounded(.up))
   }
 }

@@ -4,30 +4,37 @@ import Market
 import NodeAPI
 import Yams
 
-/// Why a job is not launched or cannot go on.
-struct JobError: Error, CustomStringConvertible {
-  let description: String
-
-  init(_ description: String) { self.description = description }
-  init(_ name: String, is value: String, allowed: String) {
-    description = "\(name) is \"\(value.excerpt)\"; allowed: \(allowed)"
-  }
-}
-
 /// A task in SkyPilot's YAML.
 struct TaskFile {
+  /// A `workdir` that is a git repository.
+  struct Repository: Equatable {
+    let url: String
+    let reference: String?
+  }
+
   static let maximumBytes = 256 << 10
   private static let fields = [
-    "name", "resources", "workdir", "file_mounts", "envs", "secrets", "setup", "run", "num_nodes", "outputs", "near",
+    "name", "resources", "workdir", "file_mounts", "volumes", "envs", "secrets", "setup", "run", "num_nodes", "outputs",
+    "near",
   ]
-  private static let needless = ["config", "experimental", "service", "pool", "event_callback", "inputs"]
+  /// What only SkyPilot's own servers act on.
+  private static let needless = [
+    "config", "experimental", "service", "pool", "event_callback", "inputs", "api_server_access", "file_mounts_mapping",
+    "volume_mounts", "_metadata",
+  ]
 
   let classes: [NetworkDocument.GPUClassDocument]
   var task = JobTask()
   /// `envs` and `secrets`; nil where the file leaves the value to whoever launches it.
   var variables: [String: String?] = [:]
-  /// What means nothing here.
+  var repository: Repository?
+  var storages: [Storage] = []
+  /// What has no meaning here.
   var ignored: Set<String> = []
+  /// The accelerators that it names, as it writes them.
+  var accelerators: [String] = []
+  /// Sentences about what is done differently than the file says.
+  var warnings: [String] = []
 
   /// A task that takes one GPU of any class.
   init(classes: [NetworkDocument.GPUClassDocument]) {
@@ -36,26 +43,18 @@ struct TaskFile {
   }
 
   mutating func read(_ bytes: [UInt8]) throws {
-    let yaml = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
-    // A few lines of aliases can stand for gigabytes.
-    let aliases = yaml.contains(/&\w/) ? yaml.matches(of: /[:,?\[{-]\s*\*\w/).count : 0
-    guard aliases <= 24 else { throw JobError("the task has \(aliases) aliases; allowed: 24") }
-    let root: Node?
-    do { root = try Yams.compose(yaml: yaml) } catch {
-      throw JobError("the task is not one document of YAML: " + "\(error)".prefix(300))
-    }
-    for (key, value) in try pairs(root ?? "", "the task") where value.null == nil {
+    for (key, value) in try pairs(Self.root(of: bytes), "the task") where value.null == nil {
       switch key {
       case "name": task.name = try text(value, key)
       case "resources": task.resources = try resources(value, over: task.resources[0])
-      case "workdir": task.mounts.insert(try mount(value, at: JobTask.workdir, key), at: 0)
-      case "file_mounts": task.mounts += try pairs(value, key).map { try mount($1, at: $0, "\(key).\($0)") }
-      case "envs", "secrets":
-        for (name, value) in try pairs(value, key) {
-          variables[name] = .some(value.null == nil ? try text(value, name) : nil)
-        }
+      case "workdir": try readWorkdir(value)
+      case "file_mounts": for (target, source) in try pairs(value, key) { try readMount(source, at: target) }
+      case "volumes": for (target, volume) in try pairs(value, key) { try readVolume(volume, at: target) }
+      case "envs", "secrets", "managed_secrets": try readVariables(value, key)
       case "setup": task.setup = try text(value, key)
       case "run": task.run = try text(value, key)
+      // SkyPilot's own `outputs` estimates the size of the result.
+      case "outputs" where value.mapping != nil: ignored.insert(key)
       case "outputs": task.outputs = try list(value).map { try text($0, key) }
       case "near": task.near = try text(value, key)
       case "num_nodes":
@@ -66,26 +65,86 @@ struct TaskFile {
       default: try skip(key, needless: Self.needless, known: Self.fields)
       }
     }
-    guard !task.resources.isEmpty else {
-      throw JobError("this market has none of the task's accelerators; `p2pnode classes` lists what it has")
+    replaceMissingAccelerators()
+  }
+
+  private static func root(of bytes: [UInt8]) throws -> Node {
+    let yaml = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
+    // A few lines of aliases can stand for gigabytes.
+    let aliases = yaml.contains(/&\w/) ? yaml.matches(of: /[:,?\[{-]\s*\*\w/).count : 0
+    guard aliases <= 24 else { throw JobError("the task has \(aliases) aliases; allowed: 24") }
+    var documents: [Node] = []
+    do {
+      let parser = try Parser(yaml: yaml)
+      while let document = try parser.nextRoot() { documents.append(document) }
+    } catch {
+      throw JobError("the task is not valid YAML: " + "\(error)".prefix(300))
+    }
+    documents.removeAll { $0.null != nil }
+    // A pipeline begins with a document that only has its name.
+    if documents.count > 1,
+      documents[0].mapping?.keys.allSatisfy({ ["name", "execution"].contains($0.string) }) == true
+    {
+      documents.removeFirst()
+    }
+    guard documents.count <= 1 else {
+      throw JobError(
+        "the file is a pipeline of \(documents.count) tasks. Put each in a file of its own, and launch them in turn.")
+    }
+    return documents.first ?? ""
+  }
+
+  private mutating func readWorkdir(_ node: Node) throws {
+    guard node.mapping != nil else {
+      let source = try text(node, "workdir")
+      if source.contains("://") || source.hasPrefix("git@") {
+        repository = Repository(url: source, reference: nil)
+      } else {
+        task.mounts.insert(JobTask.Mount(source: source, target: JobTask.workdir), at: 0)
+      }
+      return
+    }
+    let fields = try section(node, "workdir", known: ["url", "ref"])
+    guard let url = fields["url"] else { throw refusal(node, "workdir", allowed: "a folder, or a section with url") }
+    repository = Repository(url: try text(url, "workdir.url"), reference: try fields["ref"].map { try text($0, "ref") })
+  }
+
+  /// A list names secrets that SkyPilot's server would supply. Here their values come from the command line.
+  private mutating func readVariables(_ node: Node, _ key: String) throws {
+    for entry in node.sequence ?? [] {
+      let name = try text(entry.mapping?.keys.first ?? entry, key)
+      variables[String(name.split { ":.".contains($0) }.last ?? "")] = .some(nil)
+    }
+    guard node.sequence == nil else { return }
+    for (name, value) in try pairs(node, key) {
+      variables[String(name.trimmingPrefix("secrets:"))] = .some(value.null == nil ? try text(value, name) : nil)
     }
   }
 
-  private func mount(_ node: Node, at target: String, _ name: String) throws -> JobTask.Mount {
-    guard let source = node.scalar?.string, !source.contains("://") else {
-      throw refusal(node, name, allowed: "a local path; fetch buckets and repositories in setup")
-    }
-    return JobTask.Mount(source: source, target: target)
-  }
+  // MARK: YAML
 
   mutating func skip(_ key: String, needless: [String], known: [String]) throws {
     guard needless.contains(key) else { throw JobError("a field", is: key, allowed: known.joined(separator: ", ")) }
     ignored.insert(key)
   }
 
+  /// The fields of a section that have values.
+  mutating func section(_ node: Node, _ name: String, known: [String], needless: [String] = []) throws -> [String: Node]
+  {
+    var fields: [String: Node] = [:]
+    for (key, value) in try pairs(node, name) where value.null == nil {
+      if known.contains(key) { fields[key] = value } else { try skip(key, needless: needless, known: known) }
+    }
+    return fields
+  }
+
+  /// The entries of a mapping. Those that it merges in with `<<` come first, so that its own replace them.
   func pairs(_ node: Node, _ name: String) throws -> [(String, Node)] {
     guard let mapping = node.mapping else { throw refusal(node, name, allowed: "lines of \"key: value\"") }
-    return try mapping.map { (try text($0.key, name), $0.value) }
+    let all = try mapping.map { (try text($0.key, name), $0.value) }
+    let own = all.filter { $0.0 != "<<" }
+    let merged = try all.filter { $0.0 == "<<" }.flatMap { list($0.1) }.flatMap { try pairs($0, name) }
+    return merged.filter { entry in !own.contains { $0.0 == entry.0 } } + own
   }
 
   func list(_ node: Node) -> [Node] { node.sequence.map(Array.init) ?? [node] }
@@ -97,7 +156,7 @@ struct TaskFile {
     return value
   }
 
-  private func refusal(_ node: Node, _ name: String, allowed: String) -> JobError {
+  func refusal(_ node: Node, _ name: String, allowed: String) -> JobError {
     JobError(
       name + (node.mark.map { " in line \($0.line)" } ?? ""), is: node.scalar?.string ?? "a list or a section",
       allowed: allowed)

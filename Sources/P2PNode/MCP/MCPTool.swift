@@ -21,7 +21,7 @@ enum MCPTool: String, CaseIterable {
     case .status: "The state of a job. Without one: all jobs, and what is left of the budget."
     case .logs: "The end of what a job has printed."
     case .results: "Lists the outputs that were fetched, or gives the first 64 KiB of one as text."
-    case .stop: "Fetches a job's outputs and ends it. Time that is bought stays owed."
+    case .stop: "Sends the task SIGTERM, fetches its outputs and ends the job. Time that is bought stays owed."
     }
   }
 
@@ -33,7 +33,10 @@ enum MCPTool: String, CaseIterable {
         ("command", "string", "A line for the shell. Without a task, it runs in a copy of the present directory."),
         ("task", "string", "The text of a SkyPilot task in YAML."), ("gpus", "integer", "How many GPUs; 1 by default."),
         ("gpu_class", "string", "Classes or models with commas between them, such as h100,a100-80g."),
-        ("duration", "string", "How long it should take, such as 20m; 1h by default."),
+        (
+          "duration", "string",
+          "How long it should take, such as 20m; 1h by default. A stated time is bought in advance."
+        ),
         ("at_most", "number", "The most that it may cost; twice the expected cost by default."),
         ("image", "string", "A container image."), ("near", "string", "A region to prefer, such as EU."),
         ("template", "string", "Instead of an image: pytorch, cuda, vllm or jupyter. Too old drivers are left out."),
@@ -99,7 +102,7 @@ enum MCPTool: String, CaseIterable {
         arguments.map { "--\(["gpu_class": "class", "duration": "for", "at_most": "at-most"][$0] ?? $0)=\($1)" })
       options.probed = isProbed
       let plan = try await LaunchPlan(
-        yaml: yaml.map { Array($0.utf8) }, command: command, options, client, isConfined: true)
+        yaml: yaml.map { Array($0.utf8) }, command: command, options, client, for: .agent)
       // The client would never learn of a job that is launched after it has cancelled the call.
       try Task.checkCancellation()
       return try self == .quote ? NodeJSON.text(plan.document) : NodeJSON.text(JobDocument(plan.launch().job()))
@@ -115,7 +118,9 @@ enum MCPTool: String, CaseIterable {
       throw JobError("job", is: arguments["job"] ?? "", allowed: "the id of one that status lists")
     }
     switch self {
-    case .logs: return String(decoding: try JobFolder.read(folder.file("log"), from: -16_384), as: UTF8.self)
+    case .logs:
+      var filter = LogFilter(keepsStyles: false)
+      return filter.text(of: try JobFolder.read(folder.file("log"), from: -16_384))
     case .results: return try Self.results(of: folder.job(), file: arguments["file"])
     case .stop: try await folder.stop()
     case .status, .quote, .launch:

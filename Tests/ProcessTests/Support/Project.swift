@@ -4,7 +4,9 @@ import NodeProcesses
 /// A copy of the example, and the jobs that are launched in it.
 final class Project {
   struct Job: Decodable {
-    let state, results: String
+    let state, note, results: String
+    let status: Int32?
+    let budgetMicros: Int64
     let providers, leases: [String]
   }
 
@@ -27,6 +29,18 @@ final class Project {
     try await FinishedCommand.run(
       "/usr/bin/env", ["-C", path] + words, environment: environment.merging(["P2PNODE_DATA": renter.directory]) { $1 },
       within: .seconds(400))
+  }
+
+  /// Launches a job without a question, and waits for its end.
+  func launch(_ words: String..., environment: [String: String] = [:]) async throws -> FinishedCommand {
+    try await run([NodeBinary.path, "launch", "--yes"] + words, environment: environment)
+  }
+
+  /// Launches a job without a question, and does not wait.
+  func detach(_ words: String...) async throws -> (id: String, plan: String) {
+    let result = try await run([NodeBinary.path, "launch", "--yes", "--detach"] + words)
+    guard result.exit == .status(0) else { throw UnexpectedResult(command: words, result: result) }
+    return (String(result.output.dropLast()), result.error)
   }
 
   func killRunners() {

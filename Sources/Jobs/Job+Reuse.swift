@@ -1,0 +1,82 @@
+import NodeAPI
+
+/// Keeping a machine after its job, so that the next launch needs no purchase, no download and no full upload.
+extension Job {
+  /// What a job has taken over with an earlier job's machine.
+  package struct Inheritance: Codable, Hashable, Sendable {
+    /// The image that the container runs, and its ``Job/mark(on:)``.
+    let image: String?
+    let mark: String?
+    let group: String?
+    package let sinceMs: Int64
+    /// How many of each member's leases the earlier job had bought.
+    let leaseCount: Int
+    /// What to delete first, relative to the working directory. An old checkpoint must not pass for this job's.
+    package let stalePaths: [String]
+    /// How many programs of earlier tasks the kernel has killed in the container for lack of memory.
+    package var outOfMemoryKills: Int64?
+  }
+
+  /// The longest that a machine which is billed by use waits for a corrected task.
+  private static let longestRetryMs: Int64 = 300_000
+  /// The time that a new job needs on a machine to buy its next step, beyond the grace period.
+  private static let handoverMs: Int64 = 15_000
+
+  /// Until when the last machine is kept, now that the task is over; nil if it is given back at once.
+  package func keepingEndMs(after state: State, now: Int64, slotMs: Int64) -> Int64? {
+    guard let machine = machines.last, now < machine.endMs else { return nil }
+    let remainingMs = machine.endMs - now
+    let keptMs: Int64
+    if state == .stopped {
+      // Stopping a job in order to correct it must not throw away hours that were bought ahead.
+      keptMs = !machine.isBilledByUse && remainingMs > 2 * machine.stepMs ? remainingMs : 0
+    } else if machine.resources.idleMs > 0 {
+      keptMs = machine.resources.idleMs
+    } else if machine.isBilledByUse {
+      keptMs = state == .failed ? min(Self.longestRetryMs, slotMs / 2) : 0
+    } else {
+      keptMs = remainingMs
+    }
+    return keptMs > 0 ? now + min(keptMs, remainingMs) : nil
+  }
+
+  /// What the expected work costs on a machine that was taken over.
+  package func expectedMicros(onInherited machine: Machine) -> Int64 {
+    let missingMs = max(0, machine.sinceMs + task.workMs - machine.endMs).roundedUp(to: machine.stepMs)
+    return Self.micros(hourly: machine.hourlyMicros, for: machine.isBilledByUse ? task.workMs : missingMs)
+  }
+
+  /// The machine that an earlier job keeps, as this job would have it; nil if there is none that suits the task.
+  package func inheritedMachine(from earlier: Job, now: Int64) -> Machine? {
+    guard let kept = earlier.machines.last, !kept.isReleased, now < kept.keptUntilMs ?? 0, earlier.token == token,
+      kept.members.count == task.machineCount, kept.endMs - now > task.graceMs + Self.handoverMs,
+      let lease = kept.leases.last
+    else { return nil }
+    let figures = lease.machine ?? MachineDocument(gpus: lease.gpus)
+    let suitable = task.resources.filter { kind in
+      kind.gpuClasses.contains(lease.gpuClass) && kind.gpus == lease.gpus && kind.accepts(figures)
+        && kind.unknownSizes(of: figures).isEmpty && lease.priceMicros * lease.gpus <= kind.hourlyMicros ?? .max
+    }
+    guard let resources = suitable.min(by: { $0.rank < $1.rank }) else { return nil }
+
+    var machine = Machine(resources: resources, stepMs: kept.stepMs)
+    machine.members = kept.members.map { former in
+      var member = Member()
+      member.leases = former.leases.filter { now < $0.endMs }
+      return member
+    }
+    machine.hasStatedDisk = true
+    let keepsWorkdir = earlier.task.workdirSource == task.workdirSource && kept.isDiskFull != true
+    machine.inheritance = Inheritance(
+      image: kept.resources.image, mark: earlier.mark(on: kept), group: earlier.groupName, sinceMs: now,
+      leaseCount: machine.leases.count,
+      stalePaths: keepsWorkdir ? Set(earlier.task.outputs + task.outputs).sorted() : ["."])
+    if task.unattendedMs != nil {
+      let plannedMs = plannedMs(stepMs: kept.stepMs, preparationMs: 0)
+      // What is left of a step will do for a job that plans no more than one.
+      machine.plannedMs = plannedMs > kept.stepMs ? plannedMs : 0
+    }
+    // With a provider that bills by use, the hours that are left become this job's.
+    return machine.costMicros <= budgetMicros ? machine : nil
+  }
+}

@@ -1,0 +1,137 @@
+import Market
+
+/// The commands by which a job's runner prepares, starts, follows and stops a task over ssh.
+package struct MachineScripts: Sendable {
+  /// The most bytes of the log at a time.
+  package static let logBytes = 1 << 20
+
+  /// This close to the deadline a look hardly waits, since the next one may have to move it.
+  private static let urgentSeconds: Int64 = 30
+
+  /// The image or the task may have set a `PATH` without the usual commands.
+  private static let preamble = """
+    PATH=/usr/bin:/bin:$PATH
+    container=$(cat /proc/sys/kernel/random/boot_id)/$(cut -d ' ' -f 22 /proc/1/stat)
+    """
+
+  private let places: TaskPlaces
+  private let jobID: String
+  private let mark: String?
+  private let known: TaskStart?
+
+  /// - Parameters:
+  ///   - mark: see ``Job/mark(on:)``.
+  ///   - known: what the renter has noted of the task's start.
+  package init(places: TaskPlaces, jobID: String, mark: String?, known: TaskStart?) {
+    self.places = places
+    self.jobID = jobID
+    self.mark = mark
+    self.known = known
+  }
+
+  private var control: String { places.control.shellWord }
+  private var memory: String { places.memory.shellWord }
+  private var workspace: String { places.workspace.shellWord }
+
+  /// Writes a ``TaskReport`` as a line, and then the log from an offset on. While the task runs and has written nothing
+  /// new, it waits for up to three seconds.
+  ///
+  /// - Parameter signalInSeconds: when the task gets SIGTERM unless a later look moves that.
+  package func look(logFrom offset: Int, signalInSeconds: Int64) -> String {
+    """
+    \(Self.preamble)
+    pid=$(cat \(memory)/pid 2> /dev/null)
+    [ "$container" != \((known?.container ?? "").shellWord) ] || pid=${pid:-\(known?.process.map(String.init) ?? "")}
+    is_alive() { [ -n "$pid" ] && grep -qs '^State:.[^Z]' "/proc/$pid/status"; }
+    log=\(control)/log
+    if is_alive; then
+      \(setDeadline(inSeconds: signalInSeconds))
+      [ -f "$log" ] || log=/proc/$pid/fd/1
+      for turn in \(signalInSeconds < Self.urgentSeconds ? "1 2" : "1 2 3 4 5 6 7 8 9 10"); do
+        is_alive && [ "$(wc -c < "$log")" -le \(offset) ] && sleep 0.3 || break
+      done
+    fi
+    is_alive || { pid=; log=\(control)/log; }
+    yes_if() { ! "$@" > /dev/null 2>&1 || echo yes; }
+    set -- $(df -Pk \(workspace) | tail -n 1)
+    echo "container=$container" "alive=$pid" "disk=$2" "free=$4" \\
+      "status=$(cat \(memory)/status \(control)/status 2> /dev/null | head -n 1)" \\
+      "started=$(cat \(control)/started 2> /dev/null)" \\
+      "writable=$(yes_if test -w \(workspace))" \\
+      "marked=$(yes_if test "$\(TaskPlaces.markVariable)" = \((mark ?? "").shellWord))" \\
+      "notice=$(yes_if test -f /run/p2pnode/lease/notice)" \\
+      "rsync=$(PATH=\(TaskPlaces.tools):$PATH; yes_if command -v rsync)" \\
+      "files=$(yes_if ls -d \(workspace)/.job-\(jobID)*)"
+    if [ -f "$log" ]; then
+      tail -c +\(offset + 1) "$log" | head -c \(Self.logBytes)
+    elif [ -w \(workspace) ] && [ "$\(TaskPlaces.markVariable)" = \((mark ?? "").shellWord) ]; then
+      cat /run/p2pnode/lease/notice 2> /dev/null
+    fi
+    true
+    """
+  }
+
+  /// The machine's clock may differ from the renter's, so the deadline is sent as a span.
+  private func setDeadline(inSeconds seconds: Int64) -> String {
+    "mkdir -p \(memory) && echo $(($(date +%s) + \(seconds))) > \(memory)/deadline"
+  }
+
+  /// Ends what earlier tasks have left running, and deletes their outputs and their variables.
+  ///
+  /// - Parameter stalePaths: relative to the working directory.
+  package func prepare(stalePaths: [String]) -> String {
+    let stale = stalePaths.map { ($0 == "." ? places.workdir : "\(places.workdir)/\($0)").shellWord }
+    // This script is in the environment of ssh's own shell. With the brackets, the pattern does not match itself.
+    return """
+      \(Self.preamble)
+      for file in $(grep -ls '\(TaskPlaces.tagVariable)[=]' /proc/[0-9]*/environ); do
+        kill -KILL "$(echo "$file" | cut -d / -f 3)" 2> /dev/null
+      done
+      rm -rf \(([places.doneMarker.shellWord, places.profile.shellWord] + stale).joined(separator: " "))
+      """
+  }
+
+  /// Makes each bucket appear at its target. What the image has there is moved aside, as a mount would hide it.
+  package func link(_ buckets: [Bucket], home: String) -> String {
+    let commands = buckets.map { bucket in
+      let source = places.folder(of: bucket).shellWord
+      let path = JobTask.Mount(source: "", target: bucket.target).path(home: home)
+      let target = String(path.dropLast(path.hasSuffix("/") ? 1 : 0)).shellWord
+      return (bucket.isFile ? "" : "mkdir -p \(source); ") + "link \(source) \(target)"
+    }
+    return """
+      \(Self.preamble)
+      set -e
+      link() {
+        mkdir -p "$(dirname "$2")"
+        [ -L "$2" ] || [ ! -e "$2" ] || mv "$2" "$2.replaced"
+        ln -sfn "$1" "$2"
+      }
+      \(commands.joined(separator: "\n"))
+      """
+  }
+
+  /// Starts the task unless it has been started, and writes a ``TaskReport`` with its container and process.
+  package func start(signalInSeconds: Int64) -> String {
+    """
+    \(Self.preamble)
+    trap '' HUP
+    cd \(control) || exit
+    (set -C; echo "$container" > started) || exit
+    \(setDeadline(inSeconds: signalInSeconds))
+    : > log
+    sh main >> log 2>&1 < /dev/null &
+    echo $! > \(memory)/pid
+    echo "container=$container alive=$!"
+    """
+  }
+
+  /// Writes the names of a few files that the task has written in its working directory, a line each.
+  package var listWrittenFiles: String {
+    """
+    \(Self.preamble)
+    cd \(places.workdir.shellWord) || exit 0
+    find . -type f -newer \(control)/started ! -path '*/.*' ! -name '*.pyc' 2> /dev/null | head -n 3 | cut -c 3-200
+    """
+  }
+}

@@ -1,0 +1,35 @@
+import WorkerProtocol
+
+/// Where one attempt of a task has its files on the machine.
+package struct TaskPlaces: Sendable {
+  /// The variable that all of a task's processes inherit, with the attempt as its value.
+  static let tagVariable = "P2PNODE_TASK"
+  /// The variable by which a container shows that it has the job's setup.
+  package static let markVariable = "P2PNODE_JOB"
+  /// Where the worker puts an rsync for images that have none, or an old one.
+  package static let tools = "/run/p2pnode/tools/bin"
+
+  let attempt: String
+  /// The folder that outlives the container.
+  let workspace: String
+  /// The folder in memory, which can be written when the disk is full, and which goes with the container.
+  let memory: String
+  /// The script that gives every shell the task's variables.
+  let profile: String
+
+  /// - Parameter root: what the machine's paths begin with; empty except in tests.
+  package init(attempt: String, root: String = "") {
+    self.attempt = attempt
+    workspace = root + "/workspace"
+    memory = root + "/dev/shm/job-\(attempt)"
+    profile = root + "/etc/profile.d/p2pnode-job.sh"
+  }
+
+  /// The folder with the task's scripts, its log and its exit status.
+  package var control: String { "\(workspace)/.job-\(attempt)" }
+  package var workdir: String { "\(workspace)/\(JobTask.workdir)" }
+  var doneMarker: String { "\(workspace)/\(WorkerStream.doneMarker)" }
+
+  /// The folder that stands for a bucket. It is in the workspace, so that it can be read after the end of the lease.
+  package func folder(of bucket: Bucket) -> String { "\(workspace)/.buckets/\(bucket.key)" }
+}

@@ -1,0 +1,96 @@
+import Market
+
+/// The script that runs beside a task: it stops the task at its deadline, copies buckets, and records the exit status.
+extension TaskScript {
+  /// The seconds between two uploads to a bucket that the machine writes itself.
+  private static let uploadSeconds = 60
+
+  /// The task gets a session of its own, so that `kill 0` does not reach this script and a prompt on `/dev/tty` fails
+  /// instead of waiting. The watcher ignores SIGTERM once it has begun to stop the task, so its exit status tells
+  /// whether it has.
+  var supervisor: String {
+    """
+    \(watcher)
+    \(bucketCommands)
+    \(keyRestoration)
+    watch_deadline 2> /dev/null &
+    watcher=$!
+    run_task() (\(TaskPlaces.tagVariable)=\(places.attempt) exec $(command -v setsid) sh \(control)/task 2>&1)
+    download_buckets && run_task 2> /dev/null
+    status=$?
+    kill $watcher $uploader 2> /dev/null
+    ! wait $watcher 2> /dev/null || status=interrupted
+    restore_keys 2> /dev/null
+    upload_buckets || [ $status != 0 ] || status=1
+    for folder in \(memory) \(control); do
+      mkdir -p "$folder" && echo $status > "$folder/status"
+    done 2> /dev/null
+    """
+  }
+
+  /// SIGTERM goes to the task's shells and to the programs that they have started. A program's own children get it only
+  /// once it has exited: PyTorch, for one, aborts a checkpoint when a worker of its data loader dies. `tee` gets none,
+  /// since the program before it still writes.
+  private var watcher: String {
+    """
+    processes() { grep -ls \(TaskPlaces.tagVariable)=\(places.attempt) /proc/[0-9]*/environ | cut -d / -f 3 | tr '\\n' ' '; }
+    program() { basename "$(readlink "/proc/$1/exe")"; }
+    has_program_as_parent() {
+      parent=$(sed -n 's/^PPid:.//p' "/proc/$1/status")
+      case " $running" in *" $parent "*) ;; *) return 1 ;; esac
+      case $(program "$parent") in sh | bash | dash | zsh | busybox) return 1 ;; esac
+    }
+    watch_deadline() {
+      deadline=
+      until [ -n "$deadline" ] && [ "$(date +%s)" -ge "$deadline" ]; do
+        sleep 1
+        restore_keys
+        ! read -r written < \(memory)/deadline || deadline=$written
+      done
+      trap '' TERM
+      end=$(($(date +%s) + \(task.graceMs / 1000)))
+      waiting=$(processes)
+      while running=$(processes); [ -n "$running" ] && [ "$(date +%s)" -le $end ]; do
+        due= later=
+        for pid in $waiting; do
+          if has_program_as_parent $pid || [ "$(cat /proc/$pid/comm)" = tee ]; then later="$later $pid"; else due="$due $pid"; fi
+        done
+        waiting=$later
+        [ -z "$due" ] || kill -TERM $due
+        sleep 0.5
+      done
+      [ -z "$running" ] || kill -KILL $running
+      return 0
+    }
+    """
+  }
+
+  /// A task that cleans up its home directory would lock the renter out of its outputs.
+  private var keyRestoration: String {
+    let folder = "\(places.workspace)/.ssh".shellWord
+    return """
+      restore_keys() {
+        [ -s \(folder)/authorized_keys ] || { mkdir -p -m 700 \(folder) && cp /run/p2pnode/lease/keys \(folder)/authorized_keys; }
+      }
+      """
+  }
+
+  /// For the buckets that the machine reaches itself. rclone finds the credentials in the task's variables.
+  private var bucketCommands: String {
+    let direct = (task.buckets ?? []).filter(\.isDirect)
+    func commands(_ buckets: [Bucket], _ arguments: (_ remote: String, _ folder: String) -> String) -> String {
+      let lines = buckets.map { "copy " + arguments($0.location.shellWord, places.folder(of: $0).shellWord) }
+      return (["true"] + lines).joined(separator: " && ")
+    }
+    let download = commands(direct.filter { $0.bytes > 0 }) { "\($0) \($1)" }
+    let written = direct.filter(\.isWritable)
+    let repeated = "while sleep \(Self.uploadSeconds); do upload_buckets; done & uploader=$!"
+    return """
+      exports=$(cat \(control)/variables)
+      uploader=
+      copy() { (eval "$exports"; PATH=$PATH:\(control)/bin; exec rclone copyto --quiet "$@"); }
+      upload_buckets() { \(commands(written) { "\($1) \($0)" }); }
+      download_buckets() { \(download) || return; \(written.isEmpty ? "true" : repeated); }
+      """
+  }
+}

@@ -1,0 +1,20 @@
+import Market
+
+/// Why a job is not launched or cannot continue.
+struct JobError: Error, CustomStringConvertible {
+  let description: String
+  /// Whether the task or its files have caused it, so that neither waiting nor another machine would help.
+  private(set) var isRentersFault = false
+
+  init(_ description: String) { self.description = description }
+
+  init(_ name: String, is value: String, allowed: String) {
+    description = "\(name) is \"\(value.excerpt)\"; allowed: \(allowed)"
+  }
+
+  static func rentersFault(_ description: String) -> JobError {
+    var error = JobError(description)
+    error.isRentersFault = true
+    return error
+  }
+}

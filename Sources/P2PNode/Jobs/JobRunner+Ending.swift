@@ -1,0 +1,185 @@
+import Foundation
+import Jobs
+import Market
+import NodeAPI
+import NodeClient
+import Programs
+
+/// The end of a job's time on a machine: stopping the task, fetching what it has left, and saying what has happened.
+extension JobRunner {
+  /// How long a machine may take to close a lease and open it for fetching, in milliseconds.
+  private static let reopeningMs: Int64 = 10_000
+
+  /// What became of the task in a lease that is over. It may have ended while this node was off.
+  ///
+  /// - Returns: nil if only this rank is finished, and the others still run.
+  func outcome(afterEndOf lease: LeaseDocument, rank: Int) async throws -> MachineOutcome? {
+    let unfinished = MachineOutcome(unfinishedIn: lease)
+    guard machine.hasTask else { return unfinished }
+    let endMs = lease.ending?.timeMs ?? lease.endMs
+    // The machine may have a night's work, which is worth waiting for. Otherwise the outputs here are recent.
+    let wasAway = observed.lastAnswerMs.map { endMs - $0 > 2 * job.task.patienceMs } ?? true
+    let keepMs = lease.setup?.unattended == true ? lease.terms?.unattendedKeepMs : nil
+    let isWorthWaiting = wasAway && keepMs != nil && lease.ending?.fault != .provider
+    let deadlineMs = isWorthWaiting ? endMs + (keepMs ?? 0) : try await now() + Self.reopeningMs
+
+    while !folder.isToStop {
+      do {
+        let (phases, isAll) = try await look()
+        guard isAll else { continue }
+        switch GroupVerdict(phases, wasSuspended: false) {
+        case .ended(let status, let failedRank)
+        where status == 0 || lease.ending?.fault != .provider || phases.count == 1:
+          return .ended(status: status, rank: failedRank)
+        case .running where phases[rank] == .ended(status: 0): return nil
+        default: return unfinished
+        }
+      } catch let error as JobError {
+        try Task.checkCancellation()
+        guard try await now() < deadlineMs else { break }
+        if isWorthWaiting {
+          try await tell("waiting for the provider, who keeps the outputs until \(time(deadlineMs))")
+        }
+        observed.trouble = (.now, error.description)
+        try await Task.sleep(for: .seconds(1))
+      }
+    }
+    guard !folder.isToStop else { return .stopped }
+    guard isWorthWaiting else { return unfinished }
+    return .failed("the provider no longer keeps the task's files, so its result is unknown. \(resumeAdvice)")
+  }
+
+  /// Stops what still runs, fetches the outputs, and tells the user.
+  func conclude(_ outcome: MachineOutcome) async throws {
+    let isMachineBroken = if case .left(_, .provider) = outcome { true } else { false }
+    let isFinished = if case .ended = outcome { machine.members.count == 1 } else { false }
+    if !isMachineBroken, !isFinished { try await terminate() }
+    let fetchFailure = try await fetchAtLast(isPatient: !isMachineBroken && outcome != .stopped)
+    for held in machine.members.flatMap({ $0.leases.suffix(8) }) {
+      if let lease = try? await owner.lease(held.id) { machine.update(lease) }
+    }
+
+    let now = try await now()
+    switch outcome {
+    case .left(let why, let blame):
+      if let fetchFailure { try log("the latest outputs were not fetched: \(fetchFailure)") }
+      machine.leftMs = now
+      if blame == .provider { machine.problem = why }
+      if blame == .absentRenter { machine.wasRenterAbsent = true }
+      try tell("leaving the machine: \(why)", .buying)
+    case .ended(let status, let rank):
+      let advice = status == 0 ? nil : await advice(on: rank, now: now).advice(forStatus: status)
+      let place = status != 0 && machine.members.count > 1 ? " on rank \(rank)" : ""
+      let imageAdvice = status == FailureAdvice.noImageStatus && !machine.hasRun ? "Check the image's name." : nil
+      try await finish(
+        "ended with status \(status)\(place)", status == 0 ? .succeeded : .failed, status: status,
+        advice: imageAdvice ?? advice, fetchFailure: fetchFailure)
+    case .lost(let loss, let rank):
+      let what = loss == .killed ? "the task was killed" : "the task's container was restarted"
+      try await finish(
+        what + (machine.members.count > 1 ? " on rank \(rank)" : ""), .failed, status: FailureAdvice.lostStatus,
+        advice: await advice(on: rank, now: now).advice(for: loss), fetchFailure: fetchFailure)
+    case .failed(let why):
+      if let fetchFailure { try log("the latest outputs were not fetched: \(fetchFailure)") }
+      machine.leftMs = now
+      try tell(why, .failed)
+    case .stopped:
+      try await finish("stopped", .stopped, status: nil, advice: nil, fetchFailure: fetchFailure)
+    }
+  }
+
+  /// Sends SIGTERM, and follows the log until the task has ended or its grace period is over.
+  private func terminate() async throws {
+    guard machine.hasTask else { return }
+    observed.isTerminating = true
+    let deadline = SuspendingClock.now + .milliseconds(job.task.graceMs) + .seconds(5)
+    var hasAnnounced = false
+    while SuspendingClock.now < deadline, let (phases, isAll) = try? await look() {
+      guard phases.contains(.running) || !isAll else { return }
+      if !hasAnnounced, phases.contains(.running) {
+        try log("the task gets SIGTERM, and has \(DurationText.format(milliseconds: job.task.graceMs)) to exit")
+        hasAnnounced = true
+      }
+    }
+  }
+
+  /// `/workspace` can be read after the end of a lease too.
+  ///
+  /// - Returns: why the outputs have not arrived.
+  private func fetchAtLast(isPatient: Bool) async throws -> JobError? {
+    guard machine.hasRun else { return nil }
+    let deadline = SuspendingClock.now + .milliseconds(isPatient ? job.task.patienceMs : 0)
+    while true {
+      do {
+        try await fetchOutputs(showsProgress: true)
+        return nil
+      } catch let error as JobError {
+        // While the node is off nothing can be fetched, and that must not end the job.
+        _ = try await now()
+        guard SuspendingClock.now < deadline, !folder.isToStop else { return error }
+        try await Task.sleep(for: .seconds(2))
+      }
+    }
+  }
+
+  private func advice(on rank: Int, now: Int64) async -> FailureAdvice {
+    var lease: LeaseDocument?
+    if let id = machine.members[rank].lease(at: now)?.id {
+      // Asking for the load makes the node refresh what it knows of killed programs.
+      _ = try? await owner.load(ofLease: id)
+      lease = try? await owner.lease(id)
+    }
+    if lease?.outOfMemoryKills == machine.inheritance?.outOfMemoryKills { lease?.outOfMemoryKills = nil }
+    return FailureAdvice(image: machine.resources.image, lease: lease, isDiskFull: machine.isDiskFull == true)
+  }
+
+  /// Ends the job with a line that has its cost and its outputs.
+  private func finish(_ what: String, _ state: Job.State, status: Int32?, advice: String?, fetchFailure: JobError?)
+    async throws
+  {
+    let now = try await now()
+    var sentences: [String] = []
+    var keptUntilMs: Int64?
+    if let fetchFailure {
+      sentences.append("Not all outputs have arrived: \(fetchFailure). Copy the rest from \(hosts) within an hour.")
+      if job.task.buckets?.isEmpty == false { sentences.append("Files for buckets are kept in \(job.outbox).") }
+    } else {
+      try Program.remove(job.outbox)
+      if state == .succeeded, let missing = await missingOutputs() { sentences.append(missing) }
+      if machine.members.allSatisfy({ $0.leases.last?.ending == nil }) {
+        keptUntilMs = try await job.keepingEndMs(after: state, now: now, slotMs: client.network().slotMs)
+      }
+    }
+    if let keptUntilMs {
+      try await log(
+        "\(hosts) is kept until \(time(keptUntilMs)) for a shell or your next launch. "
+          + "To give it back: p2pnode job \(job.id) stop")
+    }
+    machine.leftMs = now
+    machine.keptUntilMs = keptUntilMs
+    job.status = fetchFailure != nil && status == 0 ? nil : status
+
+    let cost = "\(state == .stopped ? "after" : "for") \(money(job.spentMicros))"
+    let summary = "\(what) \(cost)" + (job.hasResults ? "; outputs: \(job.results)" : "")
+    let note = ([summary + (advice == nil && sentences.isEmpty ? "" : ".")] + [advice].compactMap { $0 } + sentences)
+    try tell(note.joined(separator: " "), fetchFailure != nil && state == .succeeded ? .failed : state)
+  }
+
+  /// What to say about a task that has succeeded without a result; nil if it has one.
+  private func missingOutputs() async -> String? {
+    let writesToBucket = job.task.buckets?.contains(where: \.isWritable) == true
+    guard !job.hasResults, !writesToBucket, !job.task.run.isEmpty else { return nil }
+    let nothing = "It wrote nothing to \(job.task.outputs.joined(separator: " or ")), so there are no outputs."
+    guard let written = try? await shells[0].writtenFiles(), !written.isEmpty else { return nothing }
+    return "\(nothing) It did write \(written.joined(separator: ", ")) in ~/\(JobTask.workdir) on \(hosts). "
+      + "Name what to fetch with --outputs."
+  }
+}
+
+extension Job {
+  /// Whether any file has been fetched.
+  fileprivate var hasResults: Bool {
+    let names = (try? FileManager.default.subpathsOfDirectory(atPath: results)) ?? []
+    return names.contains { LocalFiles.status("\(results)/\($0)")?.isFolder == false }
+  }
+}

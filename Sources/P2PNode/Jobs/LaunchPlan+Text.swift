@@ -1,0 +1,91 @@
+import Jobs
+import Market
+import NodeAPI
+
+/// The plan for a person.
+extension LaunchPlan {
+  private typealias Row = (label: String, text: String)
+
+  var text: String {
+    let rows = purchaseRows + absenceRows + fileRows
+    let lines = rows.map { $0.label + String(repeating: " ", count: 9 - $0.label.count) + $0.text }
+    return (lines + document.warnings).map(TerminalText.clean).joined(separator: "\n")
+  }
+
+  private var words: DocumentText {
+    DocumentText(network: network, now: .zero + job.createdMs, calendar: LocalCalendar(), colours: false)
+  }
+
+  private func span(_ milliseconds: Int64) -> String { DurationText.format(milliseconds: milliseconds) }
+
+  private var purchaseRows: [Row] {
+    let plan = document
+    let words = words
+    let machines = plan.nodes == 1 ? "" : "\(plan.nodes) machines with "
+    let what =
+      "\(machines)\(plan.gpus) x \(plan.gpuClass) from \(DocumentText.short(plan.provider)) "
+      + "at \(words.money(plan.priceMicros)) per GPU-hour"
+    let stepMicros = Job.micros(hourly: plan.priceMicros * plan.gpus * Int64(plan.nodes), for: plan.stepMs)
+    let billing = plan.terms?.earlyEnd == .timeUsed ? "only the time used is owed" : "what is bought is owed in full"
+    let start = words.time.short(milliseconds: plan.startMs)
+    return [
+      plan.reusedJob.map { ("reuses", "the machine of job \($0): \(what)") } ?? ("buys", what),
+      ("machine", plan.machine.map { words.machine($0) } ?? "unknown"),
+      ("image", image),
+      ("terms", plan.terms.map { words.terms($0) } ?? "unknown"),
+      ("starts", "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),
+      ("costs", "about \(words.money(plan.expectedMicros)), at most \(words.money(plan.budgetMicros))"),
+      ("steps", "of \(span(plan.stepMs)) for \(words.money(stepMicros)); \(billing)"),
+    ]
+  }
+
+  private var image: String {
+    let isDefault = job.task.resources.allSatisfy { $0.image == nil }
+    let name = isDefault ? "the provider's default" + (document.image.map { ", \($0)" } ?? "") : document.image
+    let tools = TaskTools(job.task).names
+    let installed = tools.isEmpty ? "" : "; \(tools.joined(separator: " and ")) will be installed if missing"
+    return (name ?? "the provider's default") + installed
+  }
+
+  /// What happens while the renter's node is off, and at the end.
+  private var absenceRows: [Row] {
+    let plan = document
+    let stop: Row = ("stops", "with SIGTERM, \(span(plan.graceMs)) before its time or budget runs out")
+    guard plan.unattendedMs > 0, let keepMs = plan.terms?.unattendedKeepMs else {
+      let reason = job.task.unattendedMs == nil ? "" : ", since this provider runs nothing unattended for you"
+      return [("alone", "not at all\(reason): keep your node running"), stop]
+    }
+    let trial = plan.trialMs > 0 ? ", once the task has run for \(span(plan.trialMs))" : ""
+    let isShort = plan.unattendedMs < job.task.workMs
+    let advice = job.task.unattendedMs ?? 0 < job.task.workMs ? "--for plans more" : "more is not free or not covered"
+    let payment = isPaidByWallet ? "; the wallet pays ahead what your credit does not cover" : ""
+    return [
+      ("alone", "runs for \(span(plan.unattendedMs)) without your node\(trial)" + (isShort ? "; \(advice)" : "")),
+      ("entrusts", "\(words.money(plan.entrustedMicros)) for time that your node cannot check\(payment)"),
+      stop,
+      ("keeps", "its outputs and its log for \(span(keepMs)) after the end, while the provider has room"),
+    ]
+  }
+
+  private var fileRows: [Row] {
+    let plan = document
+    let files = "\(plan.files) file\(plan.files == 1 ? "" : "s"), \(ByteText.format(plan.bytes))"
+    let changes = plan.reusedJob == nil ? "" : "; only changes are copied"
+    var rows: [Row] = [("sends", "\(files), which the provider can read\(changes)")]
+    rows += job.task.mounts.map { ("from", $0.source) }
+    if !plan.leftOut.isEmpty { rows.append(("ignores", plan.leftOut.excerpt)) }
+    rows += (job.task.buckets ?? []).map { ("bucket", Self.text(of: $0)) }
+    return rows + [("fetches", job.task.outputs.joined(separator: ", "))]
+  }
+
+  private static func text(of bucket: Bucket) -> String {
+    let route =
+      switch bucket.route {
+      case .throughRenter: "through this computer"
+      case .direct: "directly, with the credentials in --env"
+      case .localFolder: "from a folder here, since the task names no store"
+      }
+    return
+      "\(bucket.url), \(ByteText.format(bucket.bytes)), \(bucket.isWritable ? "read and written" : "read") \(route)"
+  }
+}

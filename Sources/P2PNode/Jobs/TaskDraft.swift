@@ -1,0 +1,116 @@
+import Foundation
+import Jobs
+import NodeAPI
+import NodeClient
+import NodeServer
+
+/// A task from its file and the options of `launch`, checked as far as that is possible without a machine.
+struct TaskDraft {
+  private(set) var task: JobTask
+  let variables: [String: String]
+  private(set) var warnings: [String] = []
+  /// What is sent from this computer, without the buckets.
+  private(set) var fileCount = 0
+  private(set) var bytes: Int64 = 0
+  private(set) var leftOut: [String] = []
+
+  init(
+    yaml: [UInt8]?, command: String?, _ options: LaunchOptions, _ client: NodeClient,
+    for requester: LaunchPlan.Requester
+  ) async throws {
+    var file = TaskFile(classes: try await client.network().gpuClasses)
+    try file.read(yaml ?? Array("workdir: .".utf8))
+    file.task.run = command ?? file.task.run
+    guard yaml != nil || !file.task.run.isEmpty else {
+      throw JobError("there is nothing to run. Name a task's file, or add: -- COMMAND")
+    }
+    switch requester {
+    case .agent:
+      (task, variables) = try options.task(from: file, environment: [:])
+      guard file.repository == nil, file.storages.isEmpty else {
+        throw JobError("an agent's task cannot have buckets, volumes or a repository, since they use your credentials")
+      }
+      try checkSources(below: FileManager.default.currentDirectoryPath)
+    case .user(let isDryRun):
+      (task, variables) = try options.task(from: file, environment: ProcessInfo.processInfo.environment)
+      task.terminalColumns = Terminal.width
+      try checkSources(below: "/")
+      var sources = TaskSources(variables: variables, isDirect: options.directBuckets, isDryRun: isDryRun)
+      try await sources.add(from: file, to: &task)
+      warnings = sources.warnings
+    }
+    try checkPorts()
+    try measure(without: client.dataDirectory)
+    warnings = Self.warnings(about: file, isFromUser: yaml != nil, options) + warnings
+  }
+
+  private static func warnings(about file: TaskFile, isFromUser: Bool, _ options: LaunchOptions) -> [String] {
+    var warnings = file.warnings
+    if !file.ignored.isEmpty {
+      warnings.append("These have no meaning here, and are ignored: \(file.ignored.sorted().joined(separator: ", ")).")
+    }
+    if isFromUser, file.accelerators.isEmpty, options.gpus == nil, options.classes == nil {
+      warnings.append("The task asks for no GPU. This market only sells machines with GPUs, so you pay for one anyway.")
+    }
+    return warnings
+  }
+
+  /// Lists the files, and requires a disk that has room for them.
+  private mutating func measure(without secret: String) throws {
+    var workdir: [String]?
+    for mount in task.mounts {
+      let files = try LocalFiles(mount.source, without: secret)
+      fileCount += files.names?.count ?? 1
+      bytes += files.bytes
+      leftOut += try files.leftOut()
+      if mount.target == JobTask.workdir { workdir = files.names }
+      guard !files.brokenLinks.isEmpty else { continue }
+      warnings.append(
+        "These links lead out of \(mount.source), and will be broken on the machine: \(files.brokenLinks.excerpt). "
+          + "Add their targets to `file_mounts`.")
+    }
+    warnings += TaskWarnings.all(for: task, workdir: workdir)
+    let dataBytes = bytes + (task.buckets ?? []).map(\.bytes).reduce(0, +)
+    for index in task.resources.indices { task.resources[index].dataBytes = dataBytes }
+  }
+
+  private func checkSources(below folder: String) throws {
+    for mount in task.mounts {
+      guard LocalFiles.isPath(mount.source, in: folder) else {
+        throw JobError("a path to send", is: mount.source, allowed: "one in \(folder)")
+      }
+      guard !LocalFiles.isPath(LocalFiles.realPath(UserHome.path) ?? "/", in: mount.source) else {
+        throw JobError("a path to send", is: mount.source, allowed: "a project's folder, and not your whole home")
+      }
+    }
+  }
+
+  private func checkPorts() throws {
+    for port in Set(task.resources.flatMap(\.forwards).map(\.local)).sorted() where !Self.isFree(port) {
+      throw JobError("port \(port) of this computer is not free. Choose another one with --serve LOCAL:REMOTE.")
+    }
+  }
+
+  private static func isFree(_ port: Int) -> Bool {
+    let probe = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+    defer { close(probe) }
+    var yes: Int32 = 1
+    setsockopt(probe, SOL_SOCKET, SO_REUSEADDR, &yes, 4)
+    var address = sockaddr_in()
+    address.sin_family = sa_family_t(AF_INET)
+    address.sin_port = UInt16(port).bigEndian
+    address.sin_addr.s_addr = INADDR_LOOPBACK.bigEndian
+    let result = withUnsafeBytes(of: address) {
+      bind(probe, $0.assumingMemoryBound(to: sockaddr.self).baseAddress, socklen_t($0.count))
+    }
+    return result == 0
+  }
+}
+
+extension [String] {
+  /// The first few names, and how many more there are.
+  var excerpt: String {
+    let shown = 6
+    return prefix(shown).joined(separator: ", ") + (count > shown ? " and \(count - shown) more" : "")
+  }
+}

@@ -1,0 +1,80 @@
+import Foundation
+import Jobs
+import Yams
+
+/// The sections `file_mounts` and `volumes` of a task.
+extension TaskFile {
+  /// A bucket or a volume, as the file names it. Variables in it have not been filled in.
+  struct Storage: Equatable {
+    enum Place: Equatable {
+      case url(String)
+      /// One that SkyPilot would create in whichever cloud it runs on.
+      case named(String)
+    }
+
+    let target: String
+    let place: Place
+    let isWritable: Bool
+  }
+
+  private static let modes = ["MOUNT", "MOUNT_CACHED", "COPY"]
+
+  mutating func readMount(_ node: Node, at target: String) throws {
+    let name = "file_mounts.\(target)"
+    guard node.mapping != nil else { return add(source: try text(node, name), at: target, isWritable: false) }
+    let fields = try section(
+      node, name, known: ["name", "source", "store", "mode", "config"], needless: ["persistent", "type"])
+    let mode = try fields["mode"].map { mode in
+      try value(mode, "mode", allowed: Self.modes.joined(separator: ", ")) { text in
+        Self.modes.first { $0 == text.uppercased() }
+      }
+    }
+    let isReadOnly = ["mount", "mount_cached"].contains { fields["config"]?[$0]?["read_only"]?.bool == true }
+    let isWritable = mode != "COPY" && !isReadOnly
+
+    if let source = fields["source"] {
+      try readSources(source, at: target, isWritable: isWritable)
+    } else if let bucket = try fields["name"].map({ try text($0, "name") }) {
+      storages.append(
+        Storage(target: target, place: try place(of: bucket, store: fields["store"]), isWritable: isWritable))
+    } else {
+      throw refusal(node, name, allowed: "a path, a bucket's URL, or a section with source or name")
+    }
+  }
+
+  /// A volume without a name lasts only as long as the machine, like any folder there.
+  mutating func readVolume(_ node: Node, at target: String) throws {
+    guard let name = node.mapping == nil ? node : node["name"] else {
+      ignored.insert("volumes.\(target)")
+      return
+    }
+    storages.append(Storage(target: target, place: .named(try text(name, "volumes.\(target)")), isWritable: true))
+  }
+
+  /// SkyPilot puts each file or folder of a list into the bucket under its own name.
+  private mutating func readSources(_ node: Node, at target: String, isWritable: Bool) throws {
+    for entry in list(node) {
+      let source = try text(entry, "source")
+      let name = source.split(separator: "/").last ?? ""
+      add(source: source, at: node.sequence == nil ? target : "\(target)/\(name)", isWritable: isWritable)
+      if isWritable, task.mounts.last?.source == source {
+        warnings.append("\(source) is sent from this computer, and what the task writes to \(target) is not kept.")
+      }
+    }
+  }
+
+  private mutating func add(source: String, at target: String, isWritable: Bool) {
+    if source.contains("://") {
+      storages.append(Storage(target: target, place: .url(source), isWritable: isWritable))
+    } else {
+      task.mounts.append(JobTask.Mount(source: source, target: target))
+    }
+  }
+
+  private func place(of bucket: String, store: Node?) throws -> Storage.Place {
+    guard let store, try text(store, "store").lowercased() != "volume" else { return .named(bucket) }
+    let allowed = BucketAddress.schemes.keys.sorted().joined(separator: ", ")
+    let scheme = try value(store, "store", allowed: allowed) { BucketAddress.schemes[$0.lowercased()] }
+    return .url(scheme == "cos" ? "cos://any/\(bucket)" : "\(scheme)://\(bucket)")
+  }
+}

@@ -1,0 +1,115 @@
+import Jobs
+import NodeAPI
+import Testing
+
+extension JobTests {
+  private static let minute: Int64 = 60_000
+  private var start: Int64 { FakeNode.lease("ready").startMs }
+
+  /// A job that has started on an hour of four GPUs at 8.40 in all.
+  private func running(id: String = "a", plannedHours: Int64 = 8, earlyEnd: EarlyEndDocument = .window) -> Job {
+    var task = JobTask()
+    task.resources[0].gpuClasses = ["h100-sxm-80g"]
+    task.resources[0].gpus = 4
+    task.workMs = plannedHours * hour
+    task.unattendedMs = task.workMs
+    var job = Job(id: id, task: task, createdMs: 0, results: "")
+    var machine = Job.Machine(resources: task.resources[0], stepMs: hour / 2)
+    machine.leases = [FakeNode.lease("ready") { $0.earlyEnd = earlyEnd }]
+    machine.plannedMs = job.plannedMs(stepMs: hour / 2, preparationMs: 0)
+    machine.hasRun = true
+    machine.startedMs = start
+    job.machines = [machine]
+    return job
+  }
+
+  @Test("a long planned time is bought after a minute, and a short one at once")
+  func trial() {
+    let job = running()
+    #expect([59_000, 60_000].map { job.missingMs(now: start + $0) } == [0, 7 * hour])
+    #expect(!job.needsTrial(plannedMs: hour / 2))
+    #expect(
+      Job.spans(upTo: 7 * hour, stepMs: hour) == [7 * hour, 3 * hour, hour] && Job.spans(upTo: 0, stepMs: 1).isEmpty)
+  }
+
+  @Test("no more is bought ahead than the cover and the budget allow")
+  func cover() {
+    var job = running()
+    var piece = QuoteDocument.Piece(
+      offer: "", provider: "", providerRecord: RecordDocument(), gpuClass: "", gpus: 4, startMs: 0, endMs: hour,
+      priceMicros: 2_000_000, totalMicros: 0)
+    piece.terms = ProviderTermsDocument(requiresCover: false, creditMicros: 20_000_000, earlyEnd: nil, payments: [])
+    #expect(job.coveredMs(of: 7 * hour, like: piece, stepMs: hour) == 2 * hour)
+    piece.deposit = DepositDocument(noticeMs: 1)
+    #expect(job.coveredMs(of: 7 * hour, like: piece, stepMs: hour) == 7 * hour)
+    job.budgetMicros = job.spentMicros + 33_000_000
+    #expect(job.coveredMs(of: 7 * hour, like: piece, stepMs: hour) == 4 * hour)
+  }
+
+  @Test("the user is warned half an hour before the budget stops the task, and no longer once it is raised")
+  func budgetWarning() {
+    var job = running()
+    job.budgetMicros = job.spentMicros
+    let stopMs = job.signalMs(forEndAt: start + hour)
+    #expect(start + hour - stopMs > job.task.graceMs)
+    #expect([31, 30].map { job.budgetWarningMs(now: stopMs - $0 * Self.minute, slotMs: 1000) } == [nil, stopMs])
+    job.budgetMicros *= 2
+    #expect(job.budgetWarningMs(now: stopMs - Self.minute, slotMs: 1000) == nil)
+  }
+
+  @Test("a machine that is paid for is kept, and one that is billed by use for less than a slot")
+  func keeping() {
+    func kept(_ earlyEnd: EarlyEndDocument, _ state: Job.State) -> Int64? {
+      running(earlyEnd: earlyEnd).keepingEndMs(after: state, now: start, slotMs: 4 * Self.minute).map { $0 - start }
+    }
+    #expect([Job.State.failed, .succeeded, .stopped].map { kept(.window, $0) } == [hour, hour, nil])
+    #expect([Job.State.failed, .succeeded, .stopped].map { kept(.used, $0) } == [2 * Self.minute, nil, nil])
+  }
+
+  @Test(
+    "the next job takes over a kept machine that suits it, and no minute is counted twice", arguments: [true, false])
+  func reuse(isBilledByUse: Bool) throws {
+    let now = start + hour / 4
+    var earlier = running(earlyEnd: isBilledByUse ? .used : .window)
+    earlier.machines[0].leftMs = now
+    earlier.machines[0].keptUntilMs = start + hour
+    var job = running(id: "b")
+    job.machines = []
+    let machine = try #require(job.inheritedMachine(from: earlier, now: now))
+    #expect(machine.inheritance?.stalePaths == ["outputs"] && job.mark(on: machine) == nil)
+    job.machines = [machine]
+    #expect([earlier.spentMicros, job.spentMicros] == (isBilledByUse ? [2_100_000, 6_300_000] : [8_400_000, 0]))
+
+    let changes: [(inout Job) -> Void] = [
+      { $0.token = "agent" }, { $0.task.nodes = 2 }, { $0.task.resources[0].gpus = 2 },
+      { $0.task.resources[0].gpuClasses = ["v100-16g"] }, { $0.task.resources[0].diskBytes = 1 << 40 },
+    ]
+    for change in changes {
+      var other = job
+      change(&other)
+      #expect(other.inheritedMachine(from: earlier, now: now) == nil)
+    }
+    job.task.resources[0].image = "other"
+    #expect(job.inheritedMachine(from: earlier, now: now).map(job.mark) == "b", "another image needs a new container")
+  }
+
+  @Test("only a provider's own failure counts against it")
+  func blame() {
+    func outcome(
+      _ by: LeaseDocument.Ending.Party, _ fault: LeaseDocument.Ending.Party, _ reason: LeaseDocument.Ending.Reason
+    )
+      -> MachineOutcome
+    {
+      MachineOutcome(
+        unfinishedIn: FakeNode.lease("ended") {
+          $0.reason = "why"
+          $0.ending = .init(timeMs: 0, by: by, fault: fault, reason: reason)
+        })
+    }
+    #expect(outcome(.provider, .provider, .notPrepared) == .left("why", .provider))
+    #expect(outcome(.provider, .renter, .renterAbsent) == .left("why", .absentRenter))
+    #expect(outcome(.renter, .renter, .givenUp) == .stopped)
+    #expect(outcome(.provider, .renter, .unpaid) == .failed("why. See what you owe with: p2pnode accounts aaaaaaaaaa"))
+    #expect(MachineOutcome(unfinishedIn: FakeNode.lease("ended")) == .timeOver)
+  }
+}
