@@ -59,12 +59,9 @@ struct ClusterWorkload {
 
     let page = try await ContinuousClock().measure { _ = try await provider.client.call(.standing()) }
     // The provider's list has only the latest thousand.
-    var running = 0
+    var signed = 0
     for renter in renters {
-      running += try await renter.client.leases().count { $0.state == "ready" && $0.reading?.pauseReason == nil }
-    }
-    guard running == total else {
-      throw NodeBenchmarkError.wrong(what: "only \(running) leases still run and have their readings signed")
+      signed += try await renter.client.leases().count { $0.state == "ready" && $0.reading?.pauseReason == nil }
     }
     let children = try Self.childCount(of: worker.identifier)
     try await cluster.stop()
@@ -73,6 +70,7 @@ struct ClusterWorkload {
       Row("cluster/processor/worker", loads[1], "% of core"),
       Row("cluster/resident", megabytes[0] + megabytes[1], "MB", goal: .atMost(1000)),
       Row("cluster/resident/worker", megabytes[1], "MB"),
+      Row("cluster/leases-behind", Double(total - signed), "count", goal: .atMost(0)),
       Row("cluster/child-processes", Double(children), "count", goal: .atMost(1)),
       Row("cluster/owner-page", page.seconds * 1000, "ms"),
     ]

@@ -105,9 +105,10 @@ private func report(_ arguments: String...) async throws -> Report {
           "history/fetch/provider", "history/fetch/renter", "history/sale/provider", "history/sale/renter",
           "history/reading/provider", "history/reading/renter", "idle/processor", "idle/resident", "idle/network",
           "cluster/processor", "cluster/processor/worker", "cluster/resident", "cluster/resident/worker",
-          "cluster/child-processes", "cluster/owner-page",
+          "cluster/leases-behind", "cluster/child-processes", "cluster/owner-page",
         ].map { "node/\($0)" })
     #expect(rows.first { $0.name == "node/cluster/child-processes" }?.isMet == true)
+    #expect(rows.first { $0.name == "node/cluster/leases-behind" }?.isMet == true)
     let compared = rows.filter { !$0.name.hasPrefix("node/cluster/") }
     for row in compared where !["trades/entries", "join/digest"].contains(row.name.dropFirst(5)) {
       // An idle node may use nothing at all, and not every processor row has a floor.

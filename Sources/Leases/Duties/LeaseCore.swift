@@ -283,9 +283,9 @@ extension LeaseCore {
   /// The rented leases that are being prepared or used, in the order of their starts. An extension is left out until the
   /// machine has passed to it.
   public func activeRentals(now: Timestamp) -> [LeaseView] {
-    inOrder(index.inUse.keys.flatMap { index.inUse[$0] }).compactMap(lease).filter { lease in
+    inOrder(index.rentalsInUse).compactMap(lease).filter { lease in
       let awaitsMachine = lease.record.setup?.setup.continues != nil && now < lease.sale.terms.start
-      return lease.own == .renter && !awaitsMachine && !lease.state(now: now).isOver
+      return !awaitsMachine && !lease.state(now: now).isOver
     }
   }
 

@@ -12,6 +12,8 @@ struct LeaseIndex: Sendable {
   private(set) var byFormer = Multimap<TradeID, TradeID>()
   /// The leases that can be used or fetched from.
   private(set) var inUse = Multimap<NodeID, TradeID>()
+  /// Those of them that this node rents.
+  private(set) var rentalsInUse: Set<TradeID> = []
   /// The leases of which the other node may lack something urgent.
   private(set) var untold = Multimap<NodeID, TradeID>()
   /// The sold leases between their opening and their end.
@@ -28,7 +30,13 @@ struct LeaseIndex: Sendable {
     byEnd.set(trade, under: lease.sale.terms.end, isMember: true)
     if let former = lease.record.setup?.setup.continues { byFormer.set(trade, under: former, isMember: true) }
     let hasOpened = lease.opening(rules) <= now
-    inUse.set(trade, under: lease.counterparty, isMember: hasOpened && now < lease.fetchEnd(rules))
+    let isInUse = hasOpened && now < lease.fetchEnd(rules)
+    inUse.set(trade, under: lease.counterparty, isMember: isInUse)
+    if isInUse, lease.own == .renter {
+      rentalsInUse.insert(trade)
+    } else {
+      rentalsInUse.remove(trade)
+    }
     untold.set(trade, under: lease.counterparty, isMember: lease.hasUrgentNews || lease.hasUnsentImage(now: now))
     images[trade] = lease.imageToPrefetch(rules, now: now)
     let isOpen = lease.own == .provider && hasOpened && now < lease.sale.terms.end && !lease.record.hasEnd
@@ -55,6 +63,7 @@ struct LeaseIndex: Sendable {
     if let former = lease.record.setup?.setup.continues { unlink(trade, from: former) }
     inUse.set(trade, under: lease.counterparty, isMember: false)
     untold.set(trade, under: lease.counterparty, isMember: false)
+    rentalsInUse.remove(trade)
     open.remove(trade)
     unserved.remove(trade)
     images[trade] = nil

@@ -51,8 +51,12 @@ extension LeaseRuntime {
 
   func load(of trade: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] {
     let (lease, ready) = try await usable(trade)
-    // A worker also serves the load while it downloads, so its answer alone does not show that a container runs.
+    // Whoever asks about a machine should also learn of programs that have just been killed.
     if lease.own == .renter { await refreshProgress(of: lease.sale) }
+    return try await load(of: lease, ready)
+  }
+
+  private func load(of lease: LeaseView, _ ready: Ready) async throws(LeaseRefusal) -> [GPULoadDocument] {
     do {
       let stream = try await open(.load, of: lease.sale)
       defer { stream.close(promise: nil) }
@@ -64,14 +68,15 @@ extension LeaseRuntime {
         GPULoadDocument(
           id: id, loadPercent: said.first { $0.id == id }?.loadPercent.map { max(0, min($0, 100)) })
       }
-    } catch { throw .notNow("the machine of lease \(trade.short()) does not answer: \(error)") }
+    } catch { throw .notNow("the machine of lease \(lease.sale.trade.short()) does not answer: \(error)") }
   }
 
   /// Sees whether the container of a rented lease runs or waits for its image: only then is its load served.
   func look(at trade: TradeID) {
     Task {
-      let answers = (try? await load(of: trade)) != nil
-      queue.async { self.handle(.looked(trade, answers: answers)) }
+      var answers = false
+      if let (lease, ready) = try? await usable(trade) { answers = (try? await load(of: lease, ready)) != nil }
+      queue.async { [answers] in self.handle(.looked(trade, answers: answers)) }
     }
   }
 

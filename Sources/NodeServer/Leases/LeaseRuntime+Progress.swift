@@ -5,44 +5,50 @@ import NodeAPI
 import NodeCrypto
 import WorkerProtocol
 
-/// Asks providers how far an image has been downloaded, and whether programs have run out of memory.
-extension LeaseRuntime {
+/// When a rented lease's provider is asked for its progress.
+private struct ProgressSchedule {
   /// The time between two questions while the renter waits for a container, and while it does not, in milliseconds.
-  /// A running lease is also asked with each reading.
-  private static let waitingPollMilliseconds: Int64 = 3000
-  private static let runningPollMilliseconds: Int64 = 300_000
+  private static let waitingMilliseconds: Int64 = 3000
+  private static let runningMilliseconds: Int64 = 120_000
   /// How long after a change of the setup a download is expected to begin, in milliseconds.
   private static let restartMilliseconds: Int64 = 30_000
 
+  private var askedAt = Timestamp.zero
+  private var changedAt = Timestamp.zero
+  private var revision: UInt64?
+
+  /// Whether a question is due; it counts as asked then.
+  mutating func takeTurn(for lease: LeaseView, now: Timestamp) -> Bool {
+    if lease.record.setup?.setup.revision != revision || !lease.record.isAccepted {
+      revision = lease.record.setup?.setup.revision
+      changedAt = now
+    }
+    let isWaiting = lease.progress?.download != nil || now < changedAt + Self.restartMilliseconds
+    // The clock may have been set back.
+    guard abs(now - askedAt) >= (isWaiting ? Self.waitingMilliseconds : Self.runningMilliseconds) else { return false }
+    askedAt = now
+    return true
+  }
+}
+
+/// Asks providers how far an image has been downloaded, and whether programs have run out of memory.
+extension LeaseRuntime {
   /// Follows each rented lease from its opening to its end, for as long as this runtime exists.
   func followProgress() {
     Task { [weak self] in
-      var followed: Set<TradeID> = []
+      var schedules: [TradeID: ProgressSchedule] = [:]
+      let questions = LeaseTasks()
       while (try? await Task.sleep(for: .seconds(1))) != nil, let self {
-        let trades = await onQueue { Set(self.core.activeRentals(now: NodeRuntime.now).map(\.sale.trade)) }
-        for trade in trades.subtracting(followed) { Task { await self.followProgress(of: trade) } }
-        followed = trades
+        let leases = await onQueue { self.core.activeRentals(now: NodeRuntime.now) }
+        let trades = Set(leases.map(\.sale.trade))
+        schedules = schedules.filter { trades.contains($0.key) }
+        for lease in leases {
+          guard schedules[lease.sale.trade, default: ProgressSchedule()].takeTurn(for: lease, now: NodeRuntime.now)
+          else { continue }
+          questions.start(for: lease.sale.trade) { await self.refreshProgress(of: lease.sale) }
+        }
+        for lease in leases where lease.state(now: NodeRuntime.now) == .ready { keepLog(of: lease) }
       }
-    }
-  }
-
-  private func followProgress(of trade: TradeID) async {
-    var askedAt = Timestamp.zero
-    var changedAt = Timestamp.zero
-    var revision: UInt64?
-    while let lease = await onQueue({ self.core.lease(trade) }), !lease.state(now: NodeRuntime.now).isOver {
-      let now = NodeRuntime.now
-      if lease.record.setup?.setup.revision != revision || !lease.record.isAccepted {
-        revision = lease.record.setup?.setup.revision
-        changedAt = now
-      }
-      let isWaiting = lease.progress?.download != nil || now < changedAt + Self.restartMilliseconds
-      // The clock may have been set back.
-      if abs(now - askedAt) >= (isWaiting ? Self.waitingPollMilliseconds : Self.runningPollMilliseconds) {
-        await refreshProgress(of: lease.sale)
-        askedAt = NodeRuntime.now
-      }
-      guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
     }
   }
 

@@ -36,18 +36,19 @@ extension LeaseRuntime {
       path: try NodeSocket.streamPath(inDataDirectory: directory.path), opener: opener, logger: logger)
   }
 
-  /// Keeps what the start command writes, as long as the lease can be used.
-  func keepLog(of trade: TradeID) {
-    guard let opener else { return }
-    Task {
+  /// Keeps what a lease's start command writes, for as long as it has one and can be used.
+  func keepLog(of lease: LeaseView) {
+    guard let opener, lease.record.setup?.setup.writesLog == true else { return }
+    let trade = lease.sale.trade
+    logFollowers.start(for: trade) { [self] in
       var pause = Self.logPause
-      while let lease = await onQueue({ self.core.lease(trade) }), !lease.state(now: NodeRuntime.now).isOver {
-        let provider = lease.sale.terms.provider
-        if lease.record.setup?.setup.writesLog != true {
-          pause = Self.logPause
-        } else if let stream = try? await logQuota.open(
-          to: provider, with: { try await opener.open(.log, of: trade.hex) })
-        {
+      while let lease = await onQueue({ self.core.lease(trade) }), !lease.state(now: NodeRuntime.now).isOver,
+        lease.record.setup?.setup.writesLog == true
+      {
+        let stream = try? await logQuota.open(to: lease.sale.terms.provider) {
+          try await opener.open(.log, of: trade.hex)
+        }
+        if let stream {
           try? await copyLog(of: trade, from: stream)
           pause = Self.logPause
           stream.close(promise: nil)

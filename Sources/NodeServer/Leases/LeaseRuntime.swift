@@ -27,6 +27,7 @@ final class LeaseRuntime: @unchecked Sendable {
   /// The streams that follow logs, and those that ask a machine something.
   let logQuota = StreamQuota(limit: 32)
   let questionQuota = StreamQuota(limit: 16)
+  let logFollowers = LeaseTasks()
   let logger: Logger
   /// The connection to this machine's worker; nil without one.
   let worker: WorkerLink?
@@ -162,7 +163,7 @@ final class LeaseRuntime: @unchecked Sendable {
     guard let lease = core.lease(trade) else { return }
     if notice == .ready, lease.own == .renter {
       logs.forget(olderThan: core.rules.memoryMilliseconds, except: sales.trades)
-      keepLog(of: trade)
+      keepLog(of: lease)
     }
     if lease.own == .provider, let time = lease.endTime {
       supply.leaseEnded(trade, terms: lease.sale.terms, at: min(time, NodeRuntime.now))
