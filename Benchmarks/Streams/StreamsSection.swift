@@ -116,6 +116,8 @@ struct StreamsSection: Section {
     let milliseconds = Double(Stopwatch.now() - start) / 1e6
     _ = try await provider.client.cancel(offer.id)
     for lease in Set(try await renter.client.leases().map(\.id)).subtracting(known) {
+      // The job would keep its machine for the next launch.
+      _ = try await renter.client.end(lease, note: nil)
       try await waitForEnd(of: lease, provider, worker)
     }
     return milliseconds

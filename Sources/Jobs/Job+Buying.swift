@@ -32,6 +32,13 @@ extension Job {
     return (preparationMs + unattendedMs - workDoneMs).roundedUp(to: stepMs)
   }
 
+  /// Whether the job lets a machine run unattended. A wallet pays for that in advance, and gets nothing back from a
+  /// provider that bills by use. So there the user has to plan more than a step.
+  package func runsUnattended(on piece: QuoteDocument.Piece) -> Bool {
+    guard let unattendedMs = task.unattendedMs else { return false }
+    return unattendedMs > task.stepMs || !(piece.isPaidByWallet && piece.terms?.earlyEnd == .timeUsed)
+  }
+
   /// Whether so much planned time waits for the trial period. A task without `run` is over before it needs its time.
   package func needsTrial(plannedMs: Int64) -> Bool {
     let onlyPrepares = task.run.isEmpty && task.resources.allSatisfy { $0.idleMs > 0 }

@@ -71,7 +71,7 @@ extension Job {
       image: kept.resources.image, mark: earlier.mark(on: kept), group: earlier.groupName, sinceMs: now,
       leaseCount: machine.leases.count,
       stalePaths: keepsWorkdir ? Set(earlier.task.outputs + task.outputs).sorted() : ["."])
-    if task.unattendedMs != nil {
+    if let unattendedMs = task.unattendedMs, unattendedMs > task.stepMs || kept.plannedMs != nil {
       let plannedMs = plannedMs(stepMs: kept.stepMs, preparationMs: 0)
       // What is left of a step will do for a job that plans no more than one.
       machine.plannedMs = plannedMs > kept.stepMs ? plannedMs : 0

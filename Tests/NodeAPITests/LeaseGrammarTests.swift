@@ -39,7 +39,7 @@ struct LeaseGrammarTests {
       ("lease 52", "the lease's name is \"52\"; allowed: its 64 hexadecimal digits, or the first 4 or more"),
       (
         "lease 52c1 images x",
-        "\"images\" is not understood; did you mean image? allowed here is one of: template, image, command, env, key, without"
+        "\"images\" is not understood; did you mean image? allowed here is one of: template, image, command, env, key, unattended, without"
       ),
       ("lease 52c1 image", "after \"image\", an image's name is missing"),
       ("lease 52c1 image a image b", "\"image\" stands twice; allowed: once"),
@@ -76,11 +76,11 @@ struct LeaseGrammarTests {
     #expect(completion.candidates(before: "end 5").words == ["52c1"])
     #expect(
       completion.candidates(before: "lease 52c1 ").words == [
-        "template", "image", "command", "env", "key", "without", "log", "load", "check", "sign", "report",
+        "template", "image", "command", "env", "key", "unattended", "without", "log", "load", "check", "sign", "report",
       ])
     #expect(completion.candidates(before: "lease 52c1 image ").words == [])
     #expect(completion.candidates(before: "lease 52c1 image x c").words == ["command"])
-    #expect(completion.candidates(before: "lease 52c1 without ").words == ["image", "command", "env"])
+    #expect(completion.candidates(before: "lease 52c1 without ").words == ["image", "command", "env", "unattended"])
     completion.note(lease("failed"))
     #expect(completion.leases == [])
   }

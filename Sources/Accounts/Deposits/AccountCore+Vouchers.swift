@@ -17,7 +17,7 @@ extension AccountCore {
 
   /// Signs what is due in an account's channels.
   func signChannelEntries(in account: inout Account, now: Timestamp) {
-    account.unattendedLeases = account.unattendedLeases.filter { now < $0.value.terms.end }
+    account.unattendedLeases = account.unattendedLeases.filter { now < $0.value.end }
     // What is still being written has not lowered the debt yet.
     guard !wallets.reports.isEmpty, account.replica.isDurable else { return }
     let channels = account.journal.channels.active
@@ -85,7 +85,7 @@ extension AccountCore {
     let record = lease.record
     let provider = presentKey(of: lease.sale.terms.provider)
     if record.isUnattended, record.isAccepted || record.isUnattendedExtension, !record.hasEnd {
-      accounts[provider]?.unattendedLeases[lease.sale.trade] = lease.sale
+      accounts[provider]?.unattendedLeases[lease.sale.trade] = (lease.sale.terms.end, lease.finalMicros)
     } else {
       accounts[provider]?.unattendedLeases[lease.sale.trade] = nil
     }
@@ -94,8 +94,8 @@ extension AccountCore {
   /// What the unattended leases will still cost beyond the provider's credit. A deposit counts as cover only while
   /// vouchers keep coming, so a node that may go offline signs for this amount beforehand.
   private func advanceMicros(in account: Account) -> Int64 {
-    let remaining = account.unattendedLeases.values.sum {
-      $0.keptMicros - (account.journal.charges[$0.trade]?.agreedMicros ?? 0)
+    let remaining = account.unattendedLeases.sum { trade, lease in
+      lease.micros - (account.journal.charges[trade]?.agreedMicros ?? 0)
     }
     let credit = account.record.conditions[account.node]?.statement.limitMicros ?? 0
     return max(0, remaining - credit)

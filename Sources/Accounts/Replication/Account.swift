@@ -33,8 +33,9 @@ struct Account: Sendable {
   var arrears = Arrears()
   /// How much of the other node's deposits counted as cover when its credit was last reviewed, in micro-units.
   var coverMicros: Int64 = 0
-  /// The leases from the other node that run unattended. A restart forgets them until their next reading.
-  var unattendedLeases: [TradeID: Sale] = [:]
+  /// The leases from the other node that run unattended, with what each costs if it runs to its end. A restart forgets
+  /// them until their next reading.
+  var unattendedLeases: [TradeID: (end: Timestamp, micros: Int64)] = [:]
   /// When the other node last sent a message or the owner asked about it.
   var lastUse = Timestamp.zero
   /// When the other node is dialled next for a comparison.

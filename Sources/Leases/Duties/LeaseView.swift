@@ -62,6 +62,12 @@ public struct LeaseView: Sendable {
   /// Of a provider: the stage that the worker was last told to run, or else the present one.
   public func stageToRun(now: Timestamp) -> GPUBlock { lease.givenStage ?? sale.stage(at: now) }
 
+  /// What it costs if it runs to the end of its window. Time before the renter's check and in pauses is not billed.
+  public var finalMicros: Int64 {
+    let agreed = record.agreedReading?.reading ?? lease.zeroReading
+    return sale.micros(gpuSeconds: agreed.gpuSeconds + sale.gpuSeconds(from: agreed.time, to: sale.terms.end))
+  }
+
   /// How it has ended early; nil if it has not, or while its provider is checking why.
   public var earlyEnding: EarlyEnding? { lease.earlyEnding }
 

@@ -52,7 +52,7 @@ extension LaunchPlan {
     let plan = document
     let stop: Row = ("stops", "with SIGTERM, \(span(plan.graceMs)) before its time or budget runs out")
     guard plan.unattendedMs > 0, let keepMs = plan.terms?.unattendedKeepMs else {
-      let reason = job.task.unattendedMs == nil ? "" : ", since this provider runs nothing unattended for you"
+      let reason = plan.terms?.unattendedKeepMs == nil ? ", since this provider cannot do that" : ""
       return [("alone", "not at all\(reason): keep your node running"), stop]
     }
     let trial = plan.trialMs > 0 ? ", once the task has run for \(span(plan.trialMs))" : ""

@@ -176,7 +176,7 @@ extension LaunchPlan.Document {
       machine: piece.machine, terms: piece.terms, image: candidate.resources.image ?? piece.machine?.images.first,
       expectedMicros: piece.totalMicros)
     warnings = candidate.warnings + [piece].deliveryWarnings + [piece].creditWarnings
-    guard job.task.unattendedMs != nil, piece.terms?.unattendedKeepMs != nil else { return }
+    guard job.runsUnattended(on: piece), piece.terms?.unattendedKeepMs != nil else { return }
 
     let plannedMs = market.plannedMs(candidate, for: job)
     let coveredMs = job.coveredMs(of: min(plannedMs, candidate.machine.freeMs), like: piece, stepMs: stepMs)

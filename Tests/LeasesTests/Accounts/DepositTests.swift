@@ -79,7 +79,7 @@ struct DepositTests {
   mutating func unattended() {
     _ = funded()
     let sale = makeSale()
-    books.sides[1].core.accounts.accounts[provider.nodeID]?.unattendedLeases[sale.trade] = sale
+    books.sides[1].core.accounts.accounts[provider.nodeID]?.unattendedLeases[sale.trade] = (sale.terms.end, 4 * dollar)
     for minutes: Int64 in [15, 30] {
       books.now = start + minutes * minute
       books.receive(.charge(Charge.lease(sale, agreed: minutes)), from: provider, on: 1)
