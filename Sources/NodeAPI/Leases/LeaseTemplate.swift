@@ -29,6 +29,15 @@ public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
     }
   }
 
+  /// The port on which the start command's server listens; nil without one.
+  public var port: Int? {
+    switch self {
+    case .pytorch, .cuda: nil
+    case .vllm: 8000
+    case .jupyter: 8888
+    }
+  }
+
   /// The oldest NVIDIA driver that fully supports the image's CUDA, which is 12.8 in all of them.
   public var minimumDriver: DriverVersion { DriverVersion(numbers: [570]) }
 

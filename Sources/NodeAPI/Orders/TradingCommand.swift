@@ -77,6 +77,7 @@ struct BidDeclaration: CommandDeclaration {
 
     \(OrderHelp.words) Instead of classes, any stands for all of the network.
 
+    A bid that names no time gets the soonest hours within its price. With from, within or by, it gets the cheapest.
     On a terminal, a price far from the market's is asked about once more; a script gets a warning.
 
     Example: bid 4 h100-sxm-80g,h200-sxm-141g at 2.40 for 3h within 24h in EU,NA

@@ -9,25 +9,31 @@ struct P2PNode: AsyncParsableCommand {
     commandName: "p2pnode",
     abstract: "A node of a peer-to-peer exchange for GPU time.",
     discussion: """
-      A first trade: join creates a node, run runs it, and from another terminal console trades on it. The other \
-      commands do one thing each and leave; they take the same words as the console, such as
-        p2pnode offer 8 h100-sxm-80g at 2.10 for 12h
+      To rent a GPU, join a market and name the GPU:
+        p2pnode join INVITATION
+        p2pnode rent 4090 --for 2h
       """,
     version: Version.text,
     groupedSubcommands: HelpSection.groups(sections))
 
   private static let sections = [
     HelpSection(
+      "Getting started",
+      [
+        .command(JoinCommand.self), .command(RentCommand.self), .command(LaunchCommand.self), .declared("leases"),
+        .command(SSHCommand.self), .declared("status"),
+      ]),
+    HelpSection(
       "Node",
       [
-        .command(JoinCommand.self), .command(NetworkCommand.self), .command(InitCommand.self),
+        .command(NetworkCommand.self), .command(InitCommand.self),
         .command(RunCommand.self), .command(ConfigCommand.self), .declared("stop"),
         .command(DashboardCommand.self), .command(KeyCommand.self), .command(WorkerCommand.self),
       ]),
     HelpSection(
       "Running a task",
       [
-        .command(LaunchCommand.self), .command(JobsCommand.self), .command(JobCommand.self),
+        .command(JobsCommand.self), .command(JobCommand.self),
         .command(TokenCommand.self), .command(MCPCommand.self),
       ]),
     HelpSection(
@@ -40,7 +46,7 @@ struct P2PNode: AsyncParsableCommand {
     HelpSection(
       "Using what was bought",
       [
-        .declared("leases"), .declared("lease"), .command(SSHCommand.self), .command(SSHConfigCommand.self),
+        .declared("lease"), .command(SSHConfigCommand.self),
         .command(ConnectCommand.self), .topic(.leases),
       ]),
     HelpSection("Money", [.topic(.money), .command(InvoiceCommand.self)]),
@@ -49,7 +55,7 @@ struct P2PNode: AsyncParsableCommand {
       "Checking",
       [
         .declared("verify"), .command(ExportCommand.self), .declared("record"), .declared("proofs"),
-        .declared("status"), .topic(.inspection), .command(InsideCommand.self),
+        .topic(.inspection), .command(InsideCommand.self),
       ]),
   ]
 }

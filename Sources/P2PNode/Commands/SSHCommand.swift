@@ -1,12 +1,10 @@
 import ArgumentParser
 import Foundation
 import NodeAPI
-import NodeClient
 import NodeServer
 import Programs
 
-/// `p2pnode ssh`: a shell in a lease, or one command. The system's `ssh` takes this process's place, so that terminal,
-/// signals and exit status are its own.
+/// `p2pnode ssh`: a shell in a lease, or one command.
 struct SSHCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ssh", abstract: "Open a shell in a lease, or run one command in it.",
@@ -26,18 +24,19 @@ struct SSHCommand: AsyncParsableCommand {
   var words: [String] = []
 
   func run() async throws {
+    // Everything after the command's name is captured, its own flags too.
+    if ["-h", "--help"].contains(words.first) { throw CleanExit.helpRequest(self) }
     guard let name = words.first, !name.hasPrefix("-") else {
       throw ValidationError("the lease is missing; allowed: the name of one that `p2pnode leases` shows")
     }
     do {
       let (directory, rest) = try place(words.dropFirst())
       guard Program.isInstalled("ssh") else { throw SSHError.missing }
-      let client = NodeClient(dataDirectory: directory.path)
-      let lease = try await LeaseEntry.wait(for: name, client) { Terminal.write(TerminalText.clean($0), to: .error) }
-      // The options below turn forwarding off in any case. This only spares `connect` a refusal.
-      try? SSHUserFiles(home: UserHome.path).disableForwarding()
-      let options = try SSHHosts(directory).options.flatMap { ["-o", "\($0.name)=\($0.value)"] }
-      throw SSHError.system(Program.become("ssh", options + [lease.host] + rest))
+      let hosts = try SSHHosts(directory)
+      let lease = try await LeaseEntry.wait(for: name, hosts.client) {
+        Terminal.write(TerminalText.clean($0), to: .error)
+      }
+      throw hosts.become(sshTo: lease, rest)
     } catch {
       Terminal.write("error: \(TerminalText.clean("\(error)"))", to: .error)
       // That of ssh itself when it does not connect.
@@ -58,7 +57,7 @@ struct SSHCommand: AsyncParsableCommand {
 }
 
 /// Why `ssh` was not started.
-private enum SSHError: Error, CustomStringConvertible {
+enum SSHError: Error, CustomStringConvertible {
   case missing
   case noDirectory
   case system(Int32)

@@ -5,11 +5,34 @@ import NodeClient
 extension CommandInterpreter {
   func perform(_ command: TradingCommand) async throws(CommandFailure) -> CommandResult {
     switch command {
-    case .place(let request): try await onNode(request, place)
+    case .place(let request): try await onNode(await startingSoonest(request), place)
     case .offerHardware(let offer): try await onNode(try await complete(offer), place)
     case .amend(let id, let draft): try await amend(id, draft)
     case .cancel(let id): try await onNode(id, cancel)
     }
+  }
+
+  /// A bid that names no time, with a window that ends right after the soonest hours within its price. The market fills
+  /// a bid with the cheapest hours of its window, which may be tomorrow's.
+  private func startingSoonest(_ request: OrderRequest) async -> OrderRequest {
+    let namesTime = request.startMs != nil || request.endMs != nil || request.withinMs != nil
+    guard request.side == "bid", !namesTime, request.postOnly != true, request.apart != true else { return request }
+    var question = QuoteRequest(gpuClasses: request.gpuClasses, gpus: request.gpus)
+    question.durationMs = request.durationMs
+    question.priceMicros = request.priceMicros
+    question.minimumGpus = request.minimumGpus
+    question.allOrNone = request.allOrNone
+    question.split = request.split
+    question.requirements = request.requirements
+    // If the bid is invalid or the node is down, placing it says so.
+    guard let quote = try? await client.quote(question), let slotMs = try? await network().slotMs,
+      quote.soonest.gpus == request.gpus, let soonestMs = quote.soonest.startMs,
+      soonestMs < quote.cheapest.startMs ?? soonestMs
+    else { return request }
+    var narrowed = request
+    // The start may slip by a slot while the bid is on its way.
+    narrowed.withinMs = soonestMs - quote.startMs + quote.durationMs + slotMs
+    return narrowed
   }
 
   /// Completes an offer with the machine's hardware.
@@ -31,14 +54,15 @@ extension CommandInterpreter {
 
   /// Places an order. Of a bid, waits for the trades that it has under way, if somebody is there to read the outcome.
   func place(_ request: OrderRequest, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
-    if let question {
-      let doubts = try await self.doubts { () async throws(NodeClientError) in
-        try await self.client.check(request)
-      }
-      guard await isWanted(doubts, "Place it?", question) else { return declined("The order was not placed.") }
+    var doubts: [String] = []
+    // Only the check knows about a bid's credit and whether its provider can be reached.
+    if question != nil || request.side == "bid" {
+      doubts = try await self.doubts { () async throws(NodeClientError) in try await self.client.check(request) }
     }
+    if let question, await !isWanted(doubts, "Place it?", question) { return declined("The order was not placed.") }
     var order = try await client.place(request)
-    let warnings = self.warnings(about: order)
+    let unasked = question == nil ? doubts.filter { order.warnings?.contains($0) != true } : []
+    let warnings = self.warnings(about: order) + labelled(unasked)
     if let patience, order.side == "bid" {
       let start = ContinuousClock.now
       while order.undecided ?? 0 > 0, .now - start < patience {

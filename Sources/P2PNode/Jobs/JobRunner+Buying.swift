@@ -73,7 +73,7 @@ extension JobRunner {
           bid.durationMs ?? 0 >= shortestMs
         else { continue }
         isBudgetUsedUp = false
-        if job.task.unattendedMs != nil { machine.plannedMs = market.plannedMs(candidate, for: job) }
+        if job.runsUnattended(on: piece) { machine.plannedMs = market.plannedMs(candidate, for: job) }
         job.machines.append(machine)
         guard try await place(bid) else { continue }
         for warning in candidate.warnings { try tell(warning) }
@@ -169,7 +169,9 @@ extension JobRunner {
     guard let bid = job.bid else { return false }
     var leases: [LeaseDocument] = []
     var refusal: ProblemDocument?
-    do { leases = try await boughtLeases(bid) } catch NodeClientError.problem(let problem) where problem.status < 500 {
+    do {
+      leases = try await client.leases(boughtWith: bid, key: "job-\(job.id)-\(job.bids)")
+    } catch NodeClientError.problem(let problem) where problem.status < 500 {
       refusal = problem
     }
 
@@ -190,22 +192,6 @@ extension JobRunner {
       "bought \(span) from \(DocumentText.short(lease.counterparty)) for \(cost): \(hosts)",
       job.state == .buying ? .starting : nil)
     return true
-  }
-
-  private func boughtLeases(_ bid: OrderRequest) async throws -> [LeaseDocument] {
-    let count = Int(bid.machines ?? 1)
-    var leases: [LeaseDocument] = []
-    var order = try await client.place(bid, key: "job-\(job.id)-\(job.bids)")
-    // A provider that has died with the proposal may have accepted it. That matters until the step would be over.
-    while leases.count < count, order.state == "open" || order.undecided != 0 || order.gpusTraded != 0,
-      try await now() < order.endMs
-    {
-      try await Task.sleep(for: .milliseconds(100))
-      leases = try await client.leases().filter { $0.bid == order.id }
-      order = try await client.order(order.id)
-    }
-    guard leases.count < count, order.gpusTraded != 0 else { return leases }
-    return try await client.leases().filter { $0.bid == order.id }
   }
 
   /// The names under which `ssh` reaches the machines.

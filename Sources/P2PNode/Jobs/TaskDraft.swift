@@ -86,24 +86,9 @@ struct TaskDraft {
   }
 
   private func checkPorts() throws {
-    for port in Set(task.resources.flatMap(\.forwards).map(\.local)).sorted() where !Self.isFree(port) {
+    for port in Set(task.resources.flatMap(\.forwards).map(\.local)).sorted() where !LocalPort.isFree(port) {
       throw JobError("port \(port) of this computer is not free. Choose another one with --serve LOCAL:REMOTE.")
     }
-  }
-
-  private static func isFree(_ port: Int) -> Bool {
-    let probe = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    defer { close(probe) }
-    var yes: Int32 = 1
-    setsockopt(probe, SOL_SOCKET, SO_REUSEADDR, &yes, 4)
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = UInt16(port).bigEndian
-    address.sin_addr.s_addr = INADDR_LOOPBACK.bigEndian
-    let result = withUnsafeBytes(of: address) {
-      bind(probe, $0.assumingMemoryBound(to: sockaddr.self).baseAddress, socklen_t($0.count))
-    }
-    return result == 0
   }
 }
 

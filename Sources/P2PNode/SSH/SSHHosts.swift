@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeClient
 import NodeServer
 import Programs
 import WorkerProtocol
@@ -11,6 +12,8 @@ import WorkerProtocol
 struct SSHHosts {
   /// The options, by their names in `ssh_config`.
   let options: [(name: String, value: String)]
+  /// A client of their node.
+  let client: NodeClient
   private let identity: String
 
   /// The hosts of the node in `directory`.
@@ -23,6 +26,7 @@ struct SSHHosts {
     where path.contains(where: { $0.isNewline || "\"\\".contains($0) }) || path.contains("${") {
       throw .path(path)
     }
+    client = NodeClient(dataDirectory: directory.path)
     self.identity = "\"\(Self.literal(identity))\""
     let words = [program, "connect", "%n", "--data", path]
     let command = words.map { $0 == "%n" ? $0 : Self.literal($0.shellWord) }.joined(separator: " ")
@@ -32,6 +36,18 @@ struct SSHHosts {
         ("StrictHostKeyChecking", "no"), ("UserKnownHostsFile", "/dev/null"), ("LogLevel", "ERROR"),
         ("ServerAliveInterval", "15"),
       ] + Self.noForwarding
+  }
+
+  /// The options as arguments of `ssh`.
+  var arguments: [String] { options.flatMap { ["-o", "\($0.name)=\($0.value)"] } }
+
+  /// Replaces this process with `ssh`, so that the terminal, signals and the exit status are its own.
+  ///
+  /// - Returns: why that has failed.
+  func become(sshTo lease: LeaseDocument, _ words: [String]) -> SSHError {
+    // The options turn forwarding off in any case. This only spares `connect` a refusal.
+    try? SSHUserFiles(home: UserHome.path).disableForwarding()
+    return .system(Program.become("ssh", arguments + [lease.host] + words))
   }
 
   /// Overrides a user's `Host *`: a provider that got the agent could log in wherever the user can.

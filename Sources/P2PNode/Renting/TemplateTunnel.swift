@@ -1,0 +1,65 @@
+import Foundation
+import Market
+import NodeAPI
+import NodeCrypto
+
+/// Makes the server of a template reachable on this computer.
+struct TemplateTunnel {
+  /// The variable from which JupyterLab takes its token.
+  private static let tokenVariable = "JUPYTER_TOKEN"
+  /// How many ports from the server's own on are tried here.
+  private static let triedPorts = 100
+
+  private let template: LeaseTemplate
+  private let remotePort: Int
+  private let localPort: Int
+  private let token = Hex.encode(Sodium.randomBytes(count: 24))
+
+  /// Nil for a template without a server.
+  init?(_ template: LeaseTemplate) throws {
+    guard let port = template.port else { return nil }
+    guard let free = (port..<port + Self.triedPorts).first(where: LocalPort.isFree) else {
+      throw JobError("no port from \(port) on is free on this computer")
+    }
+    self.template = template
+    remotePort = port
+    localPort = free
+  }
+
+  /// What the server needs besides the user's variables.
+  var variables: [String: String] { template == .jupyter ? [Self.tokenVariable: token] : [:] }
+
+  private var url: String {
+    "http://127.0.0.1:\(localPort)" + (template == .jupyter ? "/lab?token=\(token)" : "/v1")
+  }
+
+  /// Waits until the server listens, prints its address, and becomes the `ssh` that forwards it.
+  func open(to lease: LeaseDocument, _ hosts: SSHHosts) async throws -> Never {
+    Terminal.write("Waiting for \(template.rawValue) to start. Its log: p2pnode lease \(lease.name) log", to: .error)
+    try await waitForServer(on: lease, hosts)
+    let forward = "-L127.0.0.1:\(localPort):127.0.0.1:\(remotePort)"
+    Terminal.write(
+      "^C closes the address below; the lease continues. To reopen it: p2pnode ssh \(lease.name) -N \(forward)",
+      to: .error)
+    // ssh runs this command once it listens.
+    let announcement = ["-oPermitLocalCommand=yes", "-oLocalCommand=echo \(url.shellWord)"]
+    throw hosts.become(sshTo: lease, ["-N", "-oExitOnForwardFailure=yes", forward] + announcement)
+  }
+
+  /// The container restarts with the template's image, so a connection that fails is tried again.
+  private func waitForServer(on lease: LeaseDocument, _ hosts: SSHHosts) async throws {
+    let client = hosts.client
+    while true {
+      let current = try await LeaseEntry.wait(for: lease.id, client) {
+        Terminal.write(TerminalText.clean($0), to: .error)
+      }
+      let probe = ["ssh"] + hosts.arguments + ["-W", "127.0.0.1:\(remotePort)", lease.host]
+      if (try? await BackgroundProgram.run(probe, within: .seconds(60))) != nil { return }
+      let log = try await client.log(ofLease: lease.id)
+      guard !current.isOver, !log.contains("[the start command has ended") else {
+        throw JobError("\(template.rawValue) has not started. To see why: p2pnode lease \(lease.name) log")
+      }
+      try await Task.sleep(for: .seconds(1))
+    }
+  }
+}
