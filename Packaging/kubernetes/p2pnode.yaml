@@ -1,4 +1,4 @@
-# A node and its worker inside the cluster whose GPUs they sell: docs/CLUSTER.md.
+# A node and its worker inside the cluster whose GPUs they sell: docs/guides/CLUSTER.md.
 #
 # Replace each P2PNODE_IMAGE with the image that scripts/cluster-image has built. The pod starts once there is a secret
 # named p2pnode with a passphrase, and with an invitation or a network.json.
