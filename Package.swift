@@ -9,7 +9,7 @@ let strictness: [SwiftSetting] =
 let commit: [CSetting] =
   Context.environment["P2PNODE_COMMIT"].map { [.define("P2PNODE_COMMIT", to: "\"\($0)\"")] } ?? []
 
-/// Targets in the order of their imports: a target imports only targets above it. `docs/ARCHITECTURE.md` gives the
+/// Targets in the order of their imports: a target imports only targets above it. `docs/internals/ARCHITECTURE.md` gives the
 /// reason for each, and `Tests/StyleTests` checks what the compiler does not.
 let package = Package(
   name: "p2pnode",
@@ -24,20 +24,20 @@ let package = Package(
     .executable(name: "simulate", targets: ["Simulate"]),
   ],
   dependencies: [
-    .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-    .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-    .package(url: "https://github.com/apple/swift-configuration", from: "1.4.0", traits: ["YAML"]),
-    .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
-    .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-    .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
-    .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-    .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.2"),
-    .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0"),
-    .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
-    .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1"),
-    .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
-    .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
-    .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
+    .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+    .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
+    .package(url: "https://github.com/apple/swift-configuration", exact: "1.4.0", traits: ["YAML"]),
+    .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0"),
+    .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
+    .package(url: "https://github.com/apple/swift-metrics", exact: "2.13.0"),
+    .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
+    .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
+    .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0"),
+    .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
+    .package(url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1"),
+    .package(url: "https://github.com/jpsim/Yams", exact: "6.2.2"),
+    .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
+    .package(url: "https://github.com/swiftlang/swift-subprocess", exact: "1.0.2"),
   ],
   targets: [
     .systemLibrary(
@@ -45,7 +45,7 @@ let package = Package(
     .systemLibrary(
       name: "CLibedit", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
     .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
-    .systemLibrary(name: "CSecp256k1", pkgConfig: "libsecp256k1", providers: [.apt(["libsecp256k1-dev"])]),
+    .systemLibrary(name: "CSecp256k1"),
     .systemLibrary(name: "CFiles"),
     .systemLibrary(name: "CLinux"),
     .systemLibrary(name: "CMalloc"),
@@ -386,6 +386,31 @@ let package = Package(
   ],
   swiftLanguageModes: [.v6]
 )
+
+/// The dependencies of our dependencies, at the versions that are tested, each with one of its products.
+let indirectDependencies: [(owner: String, name: String, version: Version, product: String)] = [
+  ("apple", "swift-algorithms", "1.2.1", "Algorithms"),
+  ("apple", "swift-asn1", "1.7.4", "SwiftASN1"),
+  ("apple", "swift-async-algorithms", "1.1.4", "AsyncAlgorithms"),
+  ("apple", "swift-atomics", "1.3.0", "Atomics"),
+  ("apple", "swift-certificates", "1.21.1", "X509"),
+  ("apple", "swift-crypto", "4.5.2", "Crypto"),
+  ("apple", "swift-distributed-tracing", "1.7.3", "Tracing"),
+  ("apple", "swift-http-structured-headers", "1.7.0", "RawStructuredFieldValues"),
+  ("apple", "swift-nio-http2", "1.46.0", "NIOHTTP2"),
+  ("apple", "swift-nio-ssl", "2.37.6", "NIOSSL"),
+  ("apple", "swift-nio-transport-services", "1.28.0", "NIOTransportServices"),
+  ("apple", "swift-numerics", "1.1.1", "RealModule"),
+  ("apple", "swift-service-context", "1.5.1", "ServiceContextModule"),
+  ("apple", "swift-system", "1.8.1", "SystemPackage"),
+  ("swift-server", "async-http-client", "1.37.0", "AsyncHTTPClient"),
+]
+for (owner, name, version, product) in indirectDependencies {
+  package.dependencies.append(.package(url: "https://github.com/\(owner)/\(name)", exact: version))
+  // SwiftPM warns about a package that no target uses. A use under a condition that never holds builds nothing.
+  let use = Target.Dependency.product(name: product, package: name, condition: .when(platforms: [.custom("none")]))
+  package.targets.first { $0.name == "P2PNode" }?.dependencies.append(use)
+}
 
 for target in package.targets where target.type != .system {
   target.swiftSettings = (target.swiftSettings ?? []) + strictness

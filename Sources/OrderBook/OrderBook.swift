@@ -16,7 +16,7 @@ import NodeCrypto
 /// An order's id names the operation that placed it: two orders with different ids have different priorities.
 ///
 /// A copy shares its memory with the original until one of the two changes, which then costs O(n) once.
-/// `docs/ARCHITECTURE.md` explains the structures. With `n` orders a change costs O(log n) and the steps of the one calendar
+/// `docs/internals/ARCHITECTURE.md` explains the structures. With `n` orders a change costs O(log n) and the steps of the one calendar
 /// that it changes.
 public struct OrderBook: Sendable {
   /// Shared by copies until one of them changes.
@@ -213,7 +213,7 @@ public struct OrderBook: Sendable {
   /// taken.
   ///
   /// It is a ``SetHash``: each element is a statement about one order, so that a change removes and adds at most a few.
-  /// `docs/PROTOCOL.md` has their bytes.
+  /// `docs/internals/PROTOCOL.md` has their bytes.
   ///
   /// - Complexity: for each order that changed since the last call one element, and of its calendar the steps that
   ///   differ; O(n) besides when more than an eighth of all changed.

@@ -6,7 +6,7 @@ struct NamesTests {
   @Test("what the glossary says is in the code is there")
   func glossary() throws {
     let known = Self.words(in: try Self.sources())
-    let names = Self.codeNames(inLastCellsOf: try Repository.text("docs/GLOSSARY.md"))
+    let names = Self.codeNames(inLastCellsOf: try Repository.text("docs/reference/GLOSSARY.md"))
     #expect(names.count > 80)
     for name in names where !Self.words(in: name).isSubset(of: known) { Issue.record("\(name) is not in the sources") }
   }
@@ -21,7 +21,7 @@ struct NamesTests {
 
   @Test("the messages in the protocol's document are those of the proto files")
   func messages() throws {
-    let blocks = Markdown(try Repository.text("docs/PROTOCOL.md")).blocks("proto")
+    let blocks = Markdown(try Repository.text("docs/internals/PROTOCOL.md")).blocks("proto")
     let shown = Self.declarations(in: blocks.map(\.text).joined())
     let names = try FileManager.default.contentsOfDirectory(atPath: Repository.url("proto").path)
     let files = try names.filter { $0.hasSuffix(".proto") }.map { try Repository.text("proto/\($0)") }

@@ -6,7 +6,7 @@ import NodeCrypto
 import Settlement
 import Wire
 
-/// The inputs from which the fuzzer starts, made of the vectors of `docs/PROTOCOL.md`, each in the form that its target
+/// The inputs from which the fuzzer starts, made of the vectors of `docs/internals/PROTOCOL.md`, each in the form that its target
 /// takes.
 struct GoldenInputs {
   private let vectors: [String: [UInt8]]

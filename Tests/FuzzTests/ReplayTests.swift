@@ -3,7 +3,7 @@ import FuzzTargets
 import Testing
 import Wire
 
-/// Runs the fuzzer's starting inputs and its findings through the same checks; see docs/TESTING.md.
+/// Runs the fuzzer's starting inputs and its findings through the same checks; see docs/internals/TESTING.md.
 @Suite("The kept inputs of the fuzzer")
 struct ReplayTests {
   private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
@@ -40,7 +40,7 @@ struct ReplayTests {
     #expect(verdicts.contains(.refused))
   }
 
-  @Test("the golden inputs are what the code makes of the vectors of docs/PROTOCOL.md", arguments: FuzzTarget.allCases)
+  @Test("the golden inputs are what the code makes of the vectors of docs/internals/PROTOCOL.md", arguments: FuzzTarget.allCases)
   func golden(_ target: FuzzTarget) throws {
     let made = try GoldenInputs().inputs(of: target)
     let folder = Self.root.appendingPathComponent(target.rawValue)

@@ -3,7 +3,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  /// The steps in `docs/OPERATIONS.md`.
+  /// The steps in `docs/guides/OPERATIONS.md`.
   @Suite("Backup, restore and move", .serialized, .inTurns, .timeLimit(.minutes(5)))
   struct BackupTests {
     private static let isRoot = geteuid() == 0

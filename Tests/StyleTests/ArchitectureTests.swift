@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Holds `docs/ARCHITECTURE.md` to the manifest and the folders.
+/// Holds `docs/internals/ARCHITECTURE.md` to the manifest and the folders.
 @Suite("The architecture's page")
 struct ArchitectureTests {
   private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
@@ -12,7 +12,7 @@ struct ArchitectureTests {
 
   init() throws {
     manifest = Manifest(try String(contentsOf: Self.root.appendingPathComponent("Package.swift"), encoding: .utf8))
-    page = try String(contentsOf: Self.root.appendingPathComponent("docs/ARCHITECTURE.md"), encoding: .utf8)
+    page = try String(contentsOf: Self.root.appendingPathComponent("docs/internals/ARCHITECTURE.md"), encoding: .utf8)
   }
 
   /// The lines between a heading and the next one.

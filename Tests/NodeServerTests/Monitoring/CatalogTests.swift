@@ -10,9 +10,9 @@ import Transport
 
 @testable import NodeServer
 
-@Suite("The tables of docs/OPERATIONS.md, and the dashboard")
+@Suite("The tables of docs/guides/OPERATIONS.md, and the dashboard")
 struct CatalogTests {
-  private static let document = "docs/OPERATIONS.md"
+  private static let document = "docs/guides/OPERATIONS.md"
 
   @Test("the table of metrics matches the node's")
   func metrics() throws {
