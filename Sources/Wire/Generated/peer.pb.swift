@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// What two connected peers say to each other: one PeerMessage a frame. docs/PROTOCOL.md has the rules.
+/// What two connected peers say to each other: one PeerMessage a frame. docs/internals/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials
@@ -502,7 +502,7 @@ public nonisolated struct WireTree: Sendable {
   public init() {}
 }
 
-/// What the sender holds of the feeds, in parts of the space of authors; docs/PROTOCOL.md has the form of `parts`.
+/// What the sender holds of the feeds, in parts of the space of authors; docs/internals/PROTOCOL.md has the form of `parts`.
 public nonisolated struct WireCompare: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -521,7 +521,7 @@ public nonisolated struct WireCompare: Sendable {
   public init() {}
 }
 
-/// Asks for ranges of feeds: by full names, or by the first bits of them; docs/PROTOCOL.md has the form of `short_ranges`.
+/// Asks for ranges of feeds: by full names, or by the first bits of them; docs/internals/PROTOCOL.md has the form of `short_ranges`.
 public nonisolated struct WireFetch: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for

@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// What nodes publish outside of their feeds: profiles, and proofs of broken leases. docs/PROTOCOL.md has the rules.
+/// What nodes publish outside of their feeds: profiles, and proofs of broken leases. docs/internals/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials
