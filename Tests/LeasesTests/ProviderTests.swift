@@ -45,6 +45,17 @@ struct ProviderTests {
     #expect(desk.wait(until: start + 20 * second).acts == [.prepare(next, on: [])])
   }
 
+  @Test("a busy worker is asked again within a second at the start of a lease, and less often later")
+  func busy() {
+    for (elapsed, pause) in [(0, second), (20 * second, 5 * second), (5 * minute, 10 * second)] {
+      var desk = desk(at: elapsed)
+      _ = desk.post(.sold(sale))
+      _ = desk.post(.worker(sale.trade, .busy))
+      #expect(desk.wait(until: start + elapsed + pause - 1).acts == [])
+      #expect(desk.wait(until: start + elapsed + pause).acts == [.prepare(sale, on: [])])
+    }
+  }
+
   @Test("there is no shell before the ready is countersigned, and after the end only the files, for an hour")
   func shell() {
     var desk = desk(at: 0)

@@ -57,10 +57,27 @@ struct WorkerCoreTests {
     #expect(Self.outcomes(machine(.started(changed))) == [.prepared])
   }
 
-  @Test("a lease holds its GPUs until it is wiped")
+  @Test("the next lease gets the GPUs once the container is gone, and waits for room without discarding any files")
+  func handoverDuringCleaning() throws {
+    var former = Self.lease(gpus: 4)
+    former.fetchMs = 60_000
+    let next = Self.held(Self.lease("bbbbbbbb", among: ["GPU-1"]), 1)
+    var machine = try Machine.running(former)
+    _ = machine(.command(.stop(lease: "aaaaaaaa")))
+    #expect(Self.outcomes(machine(.command(.prepare(next.lease)))) == [.busy])
+
+    #expect(Self.outcomes(machine(.containerRemoved("aaaaaaaa"))).isEmpty)
+    #expect(machine(.command(.prepare(next.lease))) == [.keep(next), .start(next)])
+    #expect(machine(.startFailed(next, .noRoom)).isEmpty)
+    #expect(Self.outcomes(machine(.wiped("aaaaaaaa"))) == [.stopped])
+    #expect(machine(.timer, after: WorkerCore.firstWait) == [.start(next)])
+  }
+
+  @Test("a lease whose record does not say that it is over holds its GPUs until it is wiped")
   func stop() throws {
     var machine = try Machine.running(Self.lease(gpus: 4))
     #expect(machine(.command(.stop(lease: "aaaaaaaa"))) == [.wipe("aaaaaaaa")])
+    _ = machine(.containerRemoved("aaaaaaaa"))
     #expect(Self.outcomes(machine(.command(.prepare(Self.lease("bbbbbbbb"))))) == [.busy])
     #expect(Self.outcomes(machine(.wiped("aaaaaaaa"))) == [.stopped])
     #expect(machine(.command(.prepare(Self.lease("bbbbbbbb")))).count == 2)

@@ -78,7 +78,7 @@ extension Lease {
       imageState = ImageState(isPostponed: imageState.isPostponed)
       work = .nothing
       let isNextStage = givenStage.map { $0.end <= now && now < sale.terms.end } ?? false
-      nextTry = isNextStage ? now : now + rules.retryMilliseconds
+      nextTry = isNextStage ? now : rules.nextAttempt(forHoursFrom: sale.stage(at: now).start, now: now)
       givenStage = nil
     case .failed(let reason):
       work = .nothing
@@ -175,7 +175,7 @@ extension Lease {
       guard former != nil || entryTime(rules) <= now else { return }
       guard work == .asked || isAdmitted(rules, now: now) else { return }
       guard availability != .taken else {
-        nextTry = now + rules.retryMilliseconds
+        nextTry = rules.nextAttempt(forHoursFrom: stage.start, now: now)
         return
       }
       work = .asked

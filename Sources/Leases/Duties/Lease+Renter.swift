@@ -29,7 +29,7 @@ extension Lease {
       sale.useTimes.contains(now), sale.isDescribed(by: ready, at: now)
     else { return }
     switch result {
-    case .unreachable: nextTry = now + rules.retryMilliseconds
+    case .unreachable: nextTry = rules.nextAttempt(forHoursFrom: sale.stage(at: now).start, now: now)
     case .broken(let what): end(.notAsSold, fault: .provider, note: what, signer, now: now)
     case .found(let gpus, let milliseconds, let resources):
       if let fault = sale.fault(of: gpus, against: ready, at: now) ?? promise.shortfall(of: resources) {

@@ -48,6 +48,13 @@ public struct LeaseRules: Hashable, Sendable {
   /// than a minute compresses time for testing, so there it is one slot.
   public var resaleNoticeMilliseconds: Int64 { slotMilliseconds < 60_000 ? slotMilliseconds : noticeMilliseconds }
 
+  /// When to try again to start or check a machine. Around the start of its hours, the obstacle is usually the previous
+  /// lease on its way out and waiting costs the renter time, so attempts are as little as a second apart.
+  func nextAttempt(forHoursFrom start: Timestamp, now: Timestamp) -> Timestamp {
+    let distance = abs(now - start)
+    return now + min(retryMilliseconds, max(1000, distance / 4))
+  }
+
   /// The first start of a slot that is at least the notice after a moment. A lease's GPUs change no earlier.
   public func earliestChange(after time: Timestamp) -> Timestamp {
     let slots = (time.milliseconds + resaleNoticeMilliseconds + slotMilliseconds - 1) / slotMilliseconds

@@ -127,6 +127,14 @@ extension WorkerCore {
     effects.append(.wipe(id))
   }
 
+  /// The next lease must not wait while this one's files are deleted, which can take minutes.
+  mutating func releaseGPUs(of id: String) {
+    guard let entry = leases[id], case .wiping = entry.phase else { return }
+    // Only this field records that the lease is over. Without it, a restarted worker would run the lease again.
+    guard entry.held.fetchEndMs != nil else { return }
+    leases[id]?.held.gpus = []
+  }
+
   mutating func wiped(_ id: String, into effects: inout [WorkerEffect]) {
     guard var entry = leases[id], case .wiping(let outcome) = entry.phase else { return }
     effects.append(.report(.lease(entry.lease, outcome)))

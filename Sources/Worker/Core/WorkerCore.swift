@@ -14,13 +14,13 @@ import WorkerProtocol
 /// | closed | `prepare` of the same lease, or of one after it | starting |
 /// | closed | the time to fetch is over; a lease needs the room | wiping |
 ///
-/// A lease holds its GPUs until it is wiped. One that has a successor is not wiped: the successor takes it over.
+/// A lease holds its GPUs until its container is gone. One that has a successor is not wiped: the successor takes it over.
 struct WorkerCore: Sendable {
   enum Phase: Equatable {
     /// Its container is being started, or waits until the given time for the next attempt.
     case starting(notBefore: Int64?)
     case running
-    /// It is over. The node gets this outcome when its GPUs are free.
+    /// It is over. The node gets this outcome when it is wiped.
     case wiping(LeaseOutcome)
     /// Only `/workspace` is left.
     case closed
@@ -84,6 +84,7 @@ struct WorkerCore: Sendable {
     case .exited(let id): exited(id, now: now)
     case .aborted(let id, let outcome):
       if leases[id]?.isOver == false { end(id, as: outcome, now: now, into: &effects) }
+    case .containerRemoved(let id): releaseGPUs(of: id)
     case .wiped(let id): wiped(id, into: &effects)
     case .timer:
       stopOverdue(now: now, into: &effects)

@@ -28,6 +28,8 @@ enum WorkerEvent: Sendable {
   case exited(String)
   /// The lease with this folder cannot go on, for a reason outside of its own machine's worker.
   case aborted(String, LeaseOutcome)
+  /// The container of a lease that is over is gone. Its disk may take much longer to clean.
+  case containerRemoved(String)
   /// Nothing of the lease is left on the machine, or after ``WorkerEffect/close(_:)`` only its `/workspace`.
   case wiped(String)
   /// Time has passed; due once a second.

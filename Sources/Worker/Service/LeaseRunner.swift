@@ -149,7 +149,9 @@ final class LeaseRunner: Sendable {
   }
 
   /// Kills everything and removes what there is of the lease; tries again until that succeeds.
-  func wipe(keepsWorkspace: Bool, done: @escaping @Sendable () -> Void) {
+  ///
+  /// - Parameter containerRemoved: called in each attempt, once nothing of the lease uses its GPUs.
+  func wipe(keepsWorkspace: Bool, containerRemoved: @escaping @Sendable () -> Void, done: @escaping @Sendable () -> Void) {
     state.withLock { state in
       state.cancellation.cancel()
       state.live = nil
@@ -158,7 +160,7 @@ final class LeaseRunner: Sendable {
       var lastProblem = ""
       while true {
         do {
-          try self.wipeNow(keepsWorkspace: keepsWorkspace)
+          try self.wipeNow(keepsWorkspace: keepsWorkspace, containerRemoved: containerRemoved)
           break
         } catch {
           if "\(error)" != lastProblem {
@@ -173,8 +175,9 @@ final class LeaseRunner: Sendable {
   }
 
   /// One attempt to wipe the lease, on the calling thread.
-  func wipeNow(keepsWorkspace: Bool) throws {
+  func wipeNow(keepsWorkspace: Bool, containerRemoved: () -> Void = {}) throws {
     try engine.remove(name)
+    containerRemoved()
     try folder.madeWith.remove()
     let disk = LeaseDisk(folder: folder)
     try disk.detachRoot()

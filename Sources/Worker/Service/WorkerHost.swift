@@ -140,6 +140,8 @@ public final class WorkerHost: Sendable {
 
   func wipe(_ lease: String, keepsWorkspace: Bool) {
     runner(lease).wipe(keepsWorkspace: keepsWorkspace) {
+      self.queue.async { self.handle(.containerRemoved(lease)) }
+    } done: {
       self.queue.async {
         // The node may have asked again for a lease whose leftovers were being wiped.
         let isStartingAgain = self.state.withLock { $0.core.leases[lease]?.isStarting } == true
