@@ -39,6 +39,10 @@ extension LedgerSimulation {
       "owner \(customer.number): \(own.claimed) and \(other.claimed)")
     let claims = own.charges.values.reduce(0) { $0 + own.claim(for: $1) }
     require(own.claimed.sold == claims, "the claims add up", "\(own.claimed.sold); recomputed: \(claims)")
+    // One of the two may have just begun a routine comparison.
+    let isCompared = accounts.isShared(with: customer.key) || theirs.isShared(with: provider.key)
+    let isConnected = customer.links.contains(provider.number)
+    require(isCompared || !isConnected, "connected nodes finish comparing their account", "owner \(customer.number)")
     let hasTraded = deals.contains { $0.renter === customer }
     require(
       !hasTraded || ![accounts.doubt(about: customer.key), theirs.doubt(about: provider.key)].contains(.notCompared),

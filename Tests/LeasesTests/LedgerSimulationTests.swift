@@ -19,6 +19,11 @@ struct LedgerSimulationTests {
     #expect(Set(LedgerSimulation.Occurrence.allCases).subtracting(seen) == [], "the runs are too easy")
   }
 
+  @Test("corrections from customers who have not traded yet stall no account")
+  func correctionsWithoutTrades() {
+    #expect(LedgerSimulation(seed: 1012, scenario: .credit).violations == [])
+  }
+
   @Test("every short sequence of resales, pledges, shares, ends, crashes and restores keeps the rules")
   func smallCasesOfClaims() {
     let (count, broken) = ClaimScript.explore(depth: TestLength.isFull ? 2 : 1)

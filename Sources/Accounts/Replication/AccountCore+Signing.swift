@@ -32,6 +32,10 @@ extension AccountCore {
       throw .cannotSign(
         "the reference \(payment.reference) is already used by a \(known.kind) of \(amount) \(currency); use a new one")
     }
+    // The other node would refuse it, and the two would never finish comparing their records.
+    if payment.kind == .correction, accounts[node]?.record.hasDealings != true {
+      throw .cannotSign("there is nothing to correct: you have no trade or confirmed payment with \(node.short())")
+    }
     let waiting = accounts[node]?.record.waitingPayments.values.count { $0.author == own } ?? 0
     guard waiting < Self.maximumWaitingPayments else {
       throw .cannotSign("too many unconfirmed payments: the limit is \(Self.maximumWaitingPayments)")
@@ -74,7 +78,8 @@ extension AccountCore {
   {
     guard let charge = waivableClaims(against: node, now: now).first(where: { $0.sale.trade == trade }) else {
       throw .cannotSign(
-        "lease \(trade.short()) has no claim to waive; you can only waive unsigned time of a sold lease that has ended")
+        "lease \(trade.short()) has nothing to waive; only unconfirmed time of a sold lease that has ended can be waived"
+      )
     }
     // Only the open part is waived. What a correction has settled must not become free for another claim.
     let waived = accounts[node]?.journal.waived[trade] ?? 0

@@ -51,6 +51,9 @@ struct AccountRecord: Sendable {
 
   subscript(key: Digest) -> AccountEntry? { groups[key.bytes[0]]?[key] }
 
+  /// Whether the two have traded or paid each other. Until then there is nothing to correct or to bill.
+  var hasDealings: Bool { chargeCount > 0 || hasAgreedPayment }
+
   /// All entries, by ascending keys.
   var entries: [AccountEntry] { groups.keys.sorted().flatMap(sortedEntries(in:)).map(\.value) }
 
