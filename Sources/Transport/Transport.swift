@@ -119,38 +119,32 @@ public final class Transport: Sendable {
       if case .tooManyConnections(let limit) = error { throw .tooManyConnections(limit: limit) }
       throw .shutDown
     }
-    let channel: any Channel
-    do {
-      // Reading starts with the handshake handler, which is added only to the address that answered first.
-      channel = try await ClientBootstrap(group: group)
-        .connectTimeout(services.configuration.dialTimeout)
-        .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-        .channelOption(.maxMessagesPerRead, value: 1)
-        .channelOption(.recvAllocator, value: Self.readAllocator)
-        .channelOption(.autoRead, value: false)
-        .connect(host: host, port: port).get()
-    } catch {
-      services.registry.release(id)
-      throw .dialing(endpoint, failedWith: error)
-    }
-    do throws(DisconnectReason) {
-      try services.registry.attach(channel, to: id)
-    } catch {
-      channel.close(promise: nil)
-      throw .shutDown
-    }
-    let completion = channel.eventLoop.makePromise(of: Result.self)
-    channel.eventLoop.execute {
+    let registry = services.registry
+    // Reading starts with the handshake handler, which is added only to the address that answered first.
+    let connecting = ClientBootstrap(group: group)
+      .connectTimeout(services.configuration.dialTimeout)
+      .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .channelOption(.maxMessagesPerRead, value: 1)
+      .channelOption(.recvAllocator, value: Self.readAllocator)
+      .channelOption(.autoRead, value: false)
+      .connect(host: host, port: port)
+    connecting.whenFailure { _ in registry.release(id) }
+    // The other node's handshake deadline is already running. Staying on the event loop meets it even when this task
+    // has to wait for a thread.
+    let established = connecting.flatMap { channel in
+      let completion = channel.eventLoop.makePromise(of: Result.self)
       do {
+        try registry.attach(channel, to: id)
         try channel.pipeline.syncOperations.addHandler(makeHandler(id, completion))
+        channel.setOption(.autoRead, value: true).whenFailure { _ in channel.close(promise: nil) }
       } catch {
         completion.fail(DisconnectReason(error))
-        return
+        channel.close(promise: nil)
       }
-      channel.setOption(.autoRead, value: true).whenFailure { _ in channel.close(promise: nil) }
+      return completion.futureResult.map { (result: $0, channel: channel) }
     }
     do {
-      return (try await completion.futureResult.get(), channel)
+      return try await established.get()
     } catch {
       throw .dialing(endpoint, failedWith: error)
     }
