@@ -26,12 +26,12 @@ struct MixedWorkload: Workload {
   var rows: [Row] {
     let marks = bids.percentiles(0.5, 0.99)
     return [
-      Row("mixed/bid", bids.mean / 1000, "us", floor: walk.minimum / 1000, goal: .atMost(2.5)),
-      Row("mixed/p50", marks[0] / 1000, "us", goal: .atMost(2.5)),
-      Row("mixed/p99", marks[1] / 1000, "us", goal: .atMost(15)),
-      Row("mixed/speedup", walk.minimum / max(1, bids.mean), "x", goal: .atLeast(40)),
+      Row("mixed/bid", bids.mean / 1000, "us", floor: walk.minimum / 1000, goal: .atMost(1.0 / 40)),
+      Row("mixed/p50", marks[0] / 1000, "us"),
+      Row("mixed/p99", marks[1] / 1000, "us"),
+      Row("mixed/speedup", walk.minimum / max(1, bids.mean), "x"),
       Row("mixed/operation", perOperation.scaled(by: 0.001), "us"),
-      Row("mixed/max", all.percentiles(1)[0] / 1000, "us", goal: .atMost(1000)),
+      Row("mixed/max", all.percentiles(1)[0] / 1000, "us"),
       Row("mixed/add", adds.mean, "ns"),
       Row("mixed/cancel", cancels.mean, "ns"),
       Row("mixed/amend", amends.mean, "ns"),

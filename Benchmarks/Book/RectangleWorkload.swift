@@ -41,12 +41,11 @@ struct RectangleWorkload: Workload {
     return [
       Row(
         "\(name)/bid", perBid.scaled(by: 0.001), "us", floor: walk.scaled(by: 0.001),
-        goal: isTarget ? .atMost(2.5) : nil),
-      Row("\(name)/p50", marks[0] / 1000, "us", goal: isTarget ? .atMost(2.5) : nil),
-      Row("\(name)/p99", marks[1] / 1000, "us", goal: isTarget ? .atMost(15) : nil),
-      Row("\(name)/max", marks[2] / 1000, "us", goal: isTarget ? .atMost(1000) : nil),
-      Row(
-        "\(name)/speedup", walk.minimum / max(1, perBid.minimum), "x", goal: isTarget ? .atLeast(40) : nil),
+        goal: isTarget ? .atMost(1.0 / 40) : nil),
+      Row("\(name)/p50", marks[0] / 1000, "us"),
+      Row("\(name)/p99", marks[1] / 1000, "us"),
+      Row("\(name)/max", marks[2] / 1000, "us"),
+      Row("\(name)/speedup", walk.minimum / max(1, perBid.minimum), "x"),
       Row("\(name)/filled", filled.minimum, "share"),
     ]
   }

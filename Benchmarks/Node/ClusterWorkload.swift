@@ -66,12 +66,12 @@ struct ClusterWorkload {
     let children = try Self.childCount(of: worker.identifier)
     try await cluster.stop()
     return [
-      Row("cluster/processor", loads[0] + loads[1], "% of core", goal: .atMost(100)),
+      Row("cluster/processor", loads[0] + loads[1], "% of core"),
       Row("cluster/processor/worker", loads[1], "% of core"),
-      Row("cluster/resident", megabytes[0] + megabytes[1], "MB", goal: .atMost(1000)),
+      Row("cluster/resident", megabytes[0] + megabytes[1], "MB"),
       Row("cluster/resident/worker", megabytes[1], "MB"),
-      Row("cluster/leases-behind", Double(total - signed), "count", goal: .atMost(0)),
-      Row("cluster/child-processes", Double(children), "count", goal: .atMost(1)),
+      Row("cluster/leases-behind", Double(total - signed), "count"),
+      Row("cluster/child-processes", Double(children), "count"),
       Row("cluster/owner-page", page.seconds * 1000, "ms"),
     ]
   }

@@ -58,11 +58,11 @@ struct GrowingWorkload {
     let scan = (first + (try StoreReader(path: subject.storeFile).scan())) / 2
     let memory = 125e-6 * Double(orders) + 40
     return [
-      Row("join", join.node.wall, "s", floor: join.bare.wall, goal: .atMost(1.5 * join.bare.wall)),
+      Row("join", join.node.wall, "s", floor: join.bare.wall, goal: .atMost(1.5)),
       Row("join/processor", join.node.processor, "s", floor: join.bare.processor),
       Row("join/digest", digest, "s"),
-      Row("restart", restart, "s", floor: scan, goal: .atMost(3 * scan)),
-      Row("memory", resident, "MB", floor: memory, goal: .atMost(1.5 * memory)),
+      Row("restart", restart, "s", floor: scan, goal: .atMost(3)),
+      Row("memory", resident, "MB", floor: memory, goal: .atMost(1.5)),
     ]
   }
 
@@ -79,7 +79,7 @@ struct GrowingWorkload {
   private static func rows(_ columns: [(live: Int, entries: Double, operations: Double)]) -> [Row] {
     guard let first = columns.first else { return [] }
     func row(_ kind: String, _ live: Int, _ value: Double, _ floor: Double) -> Row {
-      Row("growth/\(kind)/\(live)", value, "of verify", floor: floor, goal: .atLeast(0.8 * floor))
+      Row("growth/\(kind)/\(live)", value, "of verify", floor: floor, goal: .atLeast(0.8))
     }
     return columns.map { row("entries", $0.live, $0.entries, first.entries) }
       + columns.map { row("operations", $0.live, $0.operations, first.operations) }

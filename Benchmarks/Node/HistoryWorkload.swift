@@ -50,7 +50,7 @@ struct HistoryWorkload {
     }
     return [("provider", providers), ("renter", renters)].map { party, costs in
       let (short, long) = (costs[0], costs[1])
-      return Row("history/\(name)/\(party)", long, "ms", floor: short, goal: .atMost(Self.allowedRatio * short.minimum))
+      return Row("history/\(name)/\(party)", long, "ms", floor: short, goal: .atMost(Self.allowedRatio))
     }
   }
 }

@@ -36,11 +36,9 @@ struct IdleWorkload {
     let after = (try ProcessUse(subject), try ProcessUse.transferredBytes(subject))
     let span = Double(seconds)
     return [
-      Row(
-        "idle/processor", 100 * (after.0.processorSeconds - before.0.processorSeconds) / span, "% of core",
-        goal: .atMost(1)),
-      Row("idle/resident", Double(after.0.residentBytes) / 1e6, "MB", goal: .atMost(60)),
-      Row("idle/network", Double(after.1 - before.1) / span, "byte/s", goal: .atMost(2000)),
+      Row("idle/processor", 100 * (after.0.processorSeconds - before.0.processorSeconds) / span, "% of core"),
+      Row("idle/resident", Double(after.0.residentBytes) / 1e6, "MB"),
+      Row("idle/network", Double(after.1 - before.1) / span, "byte/s"),
     ]
   }
 }

@@ -91,7 +91,7 @@ struct IngestWorkload {
     let median = count * Double(operations) / walls.median
     // One verification an operation is what the entries would cost that are not grouped.
     let verifications = count / floors.minimum
-    let goal = operations == 1 ? 0.9 * verifications : max(25 * verifications, 500_000)
+    let goal = operations == 1 ? 0.9 : 25
     let each = 1e6 / (count * Double(operations))
     return [
       Row(name, rate, "1/s", median: median, floor: verifications, goal: .atLeast(goal)),

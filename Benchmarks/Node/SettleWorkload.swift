@@ -42,7 +42,7 @@ struct SettleWorkload {
     floors.sort()
     func row(_ name: String, _ part: Int, _ goal: Double) -> Row {
       let (place, floor) = (spans.count * part / 100, floors[floors.count / 2])
-      return Row("settle/\(name)", spans[place], "ms", floor: floor, goal: .atMost(goal * floor))
+      return Row("settle/\(name)", spans[place], "ms", floor: floor, goal: .atMost(goal))
     }
     return [row("p50", 50, 1.3), row("p99", 99, 3)]
   }

@@ -41,7 +41,7 @@ struct TradesWorkload {
     let bare = try work.bareSeconds(trades: each * nodes.count, after: nodes, in: laboratory)
     let count = Double(each * nodes.count)
     return [
-      Row("trades/rate", count / seconds, "1/s", floor: count / bare, goal: .atLeast(0.6 * count / bare)),
+      Row("trades/rate", count / seconds, "1/s", floor: count / bare, goal: .atLeast(0.6)),
       Row("trades/entries", Double(try work.entryCount(after: nodes)) / count, "a trade"),
     ]
   }

@@ -8,7 +8,7 @@ struct Report: Sendable {
   let footer: String
 
   /// One document: `{"rows":[{"name","value","unit","floor","ratio","target","met"}]}`, null where a row lacks
-  /// something.
+  /// something. `target` is in the row's unit: the target ratio times this run's floor.
   func json() throws -> String {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
@@ -33,7 +33,7 @@ struct Report: Sendable {
         try container.encode(row.unit, forKey: .unit)
         try container.encode(row.floor, forKey: .floor)
         try container.encode(row.ratio, forKey: .ratio)
-        try container.encode(row.goal?.target, forKey: .target)
+        try container.encode(row.targetValue, forKey: .target)
         try container.encode(row.isMet, forKey: .met)
       }
     }
@@ -63,8 +63,8 @@ struct Report: Sendable {
   private static func goal(_ goal: Row.Goal?) -> String {
     switch goal {
     case nil: ""
-    case .atMost(let target)?: "<= \(format(target))"
-    case .atLeast(let target)?: ">= \(format(target))"
+    case .atMost(let target)?: "<= \(format(target)) x floor"
+    case .atLeast(let target)?: ">= \(format(target)) x floor"
     }
   }
 

@@ -1,22 +1,22 @@
 /// One number of the report.
 struct Row: Hashable, Sendable {
-  /// A target, as an upper or a lower bound.
+  /// A target: a bound on the ratio to the floor. A bound on the value itself would hold for one machine only.
   enum Goal: Hashable, Sendable {
     case atMost(Double)
     case atLeast(Double)
 
-    /// The target itself.
-    var target: Double {
+    /// The bound itself.
+    var ratio: Double {
       switch self {
-      case .atMost(let target), .atLeast(let target): target
+      case .atMost(let bound), .atLeast(let bound): bound
       }
     }
 
-    /// Whether `value` meets the target.
-    func isMet(by value: Double) -> Bool {
+    /// Whether `ratio` meets the target.
+    func isMet(by ratio: Double) -> Bool {
       switch self {
-      case .atMost(let target): value <= target
-      case .atLeast(let target): value >= target
+      case .atMost(let bound): ratio <= bound
+      case .atLeast(let bound): ratio >= bound
       }
     }
   }
@@ -38,6 +38,7 @@ struct Row: Hashable, Sendable {
   init(
     _ name: String, _ value: Double, _ unit: String, median: Double? = nil, floor: Double? = nil, goal: Goal? = nil
   ) {
+    precondition(goal == nil || floor != nil, "\(name) has a target but no floor")
     self.name = name
     self.value = value
     self.unit = unit
@@ -57,6 +58,12 @@ struct Row: Hashable, Sendable {
     return value / floor
   }
 
+  /// The value that just meets the target in this run; nil without one.
+  var targetValue: Double? {
+    guard let goal, let floor else { return nil }
+    return goal.ratio * floor
+  }
+
   /// Whether the target is met; nil without one.
-  var isMet: Bool? { goal?.isMet(by: value) }
+  var isMet: Bool? { ratio.flatMap { goal?.isMet(by: $0) } }
 }

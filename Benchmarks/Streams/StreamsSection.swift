@@ -57,13 +57,11 @@ struct StreamsSection: Section {
     let relayed = try await timeThroughRelay(provider, renter, worker, in: laboratory)
     let deposit = try await measureDeposit(provider, worker, in: laboratory)
     return [
-      Row("\(name)/copy", nodes.copy, "us/MiB", floor: direct.copy, goal: .atMost(2 * direct.copy.minimum)),
-      Row(
-        "\(name)/keystroke", nodes.keystroke, "us", floor: direct.keystroke,
-        goal: .atMost(direct.keystroke.minimum + 1000)),
-      Row("\(name)/start", nodes.start, "ms", floor: direct.start, goal: .atMost(3000)),
+      Row("\(name)/copy", nodes.copy, "us/MiB", floor: direct.copy, goal: .atMost(2)),
+      Row("\(name)/keystroke", nodes.keystroke, "us", floor: direct.keystroke, goal: .atMost(13)),
+      Row("\(name)/start", nodes.start, "ms", floor: direct.start, goal: .atMost(23)),
       Row("\(name)/launch", launches, "ms", floor: nodes.start),
-      Row("\(name)/relayed", nodes.copy.minimum / relayed.copy.minimum, "of direct", goal: .atLeast(0.5)),
+      Row("\(name)/relayed", nodes.copy.minimum / relayed.copy.minimum, "of direct", floor: 1, goal: .atLeast(0.5)),
     ] + deposit
   }
 

@@ -55,12 +55,7 @@ private func report(_ arguments: String...) async throws -> Report {
       }
     }
     let targets = rows.filter { !($0["target"] is NSNull) }.compactMap { $0["name"] as? String }
-    #expect(
-      targets == [
-        "book/rectangle/bid", "book/rectangle/p50", "book/rectangle/p99", "book/rectangle/max",
-        "book/rectangle/speedup", "book/mixed/bid", "book/mixed/p50", "book/mixed/p99", "book/mixed/speedup",
-        "book/mixed/max", "book/rebuild/all",
-      ])
+    #expect(targets == ["book/rectangle/bid", "book/mixed/bid"])
   }
 
   @Test("a replay of the real data sells something, at no more than the limits and no less than the cheapest ask")
@@ -107,14 +102,14 @@ private func report(_ arguments: String...) async throws -> Report {
           "cluster/processor", "cluster/processor/worker", "cluster/resident", "cluster/resident/worker",
           "cluster/leases-behind", "cluster/child-processes", "cluster/owner-page",
         ].map { "node/\($0)" })
-    #expect(rows.first { $0.name == "node/cluster/child-processes" }?.isMet == true)
-    #expect(rows.first { $0.name == "node/cluster/leases-behind" }?.isMet == true)
+    #expect(rows.first { $0.name == "node/cluster/child-processes" }?.value == 1)
+    #expect(rows.first { $0.name == "node/cluster/leases-behind" }?.value == 0)
     let compared = rows.filter { !$0.name.hasPrefix("node/cluster/") }
     for row in compared where !["trades/entries", "join/digest"].contains(row.name.dropFirst(5)) {
       // An idle node may use nothing at all, and not every processor row has a floor.
       let isCounted = row.name.hasPrefix("node/idle/") || row.name.hasSuffix("/processor")
       #expect(isCounted || (row.ratio ?? 0) > 0, "\(row)")
-      #expect(row.name.hasSuffix("/processor") || row.isMet != nil, "\(row)")
+      #expect(isCounted || row.isMet != nil, "\(row)")
     }
   }
 
@@ -147,12 +142,14 @@ private func report(_ arguments: String...) async throws -> Report {
   @Test("the table says whether a target is met, and in which direction it lies")
   func table() {
     let rows = [
-      Row("a", 30, "ns", floor: 60, goal: .atMost(32)), Row("b", 49, "x", goal: .atLeast(50)), Row("c", 1, "ns"),
+      Row("a", 30, "ns", floor: 60, goal: .atMost(0.6)), Row("b", 98, "1/s", floor: 2, goal: .atLeast(50)),
+      Row("c", 1, "ns"),
     ]
     let lines = Report(rows: rows, footer: "seed 1").table().split(separator: "\n", omittingEmptySubsequences: false)
     #expect(lines.count == 6)
-    #expect(lines[1].contains("0.5   <= 32  yes"))
-    #expect(lines[2].contains(">= 50  NO"))
+    #expect(lines[1].contains("0.5  <= 0.6 x floor  yes"))
+    #expect(lines[2].contains(">= 50 x floor  NO"))
+    #expect(rows.map(\.targetValue) == [36, 100, nil])
     #expect(lines.last == "seed 1")
   }
 }
