@@ -14,7 +14,7 @@ struct TestnetCommand: AsyncParsableCommand {
     discussion: """
       Half of the nodes are providers, which offer machines from real listings. The other half are renters, which \
       place the first jobs of a real demand trace as bids. One slot of this network represents 900 s, and durations \
-      are scaled down to match. If you are root and this machine can run containers, providers run each lease in a \
+      are scaled down to match. If this machine can run containers, providers run each lease in a \
       container with simulated GPUs. After the replay, a console opens on a renter's node; without a terminal, the \
       nodes run until SIGINT or SIGTERM. With --exit, the command waits until all trades are decided and all books \
       are equal, prints a summary and stops the nodes. It exits with status 0 only if both sides of every trade hold \
@@ -134,7 +134,7 @@ struct TestnetCommand: AsyncParsableCommand {
     do {
       return try await WorkerProcess.makeImage()
     } catch {
-      output.say("The providers run without workers: \(error).")
+      output.say("The market runs without workers, so you can trade but not open a shell: \(error)")
       return nil
     }
   }

@@ -24,14 +24,28 @@ public final class WorkerProcess: Sendable {
   /// How long a worker may take until it is ready, and until all its leases are wiped.
   private static let patience = Duration.seconds(120)
 
-  /// Waits for the end of its input, which is a pipe from this process, and then until the worker has let go.
+  /// Waits for the end of its input, which is a pipe from this process, and then until the worker has let go. The storage
+  /// is removed here because it belongs to root.
   private static let cleaning = """
     cat > /dev/null
-    flock "$0/worker.lock" true && exec "$@" --clear
+    flock "$0/worker.lock" true && "$@" --clear && rm -rf --one-file-system "$0"
     """
 
-  /// Why no worker can run here; nil where one can.
+  /// Whether workers start through sudo. `scripts/testnet` sets the variable once it has asked the user and tried them.
+  private static let usesSudo = ProcessInfo.processInfo.environment["P2PNODE_SUDO_WORKERS"] != nil
+  /// What precedes a command that needs root. A child in the background cannot ask for a password.
+  private static let asRoot = usesSudo ? ["/usr/bin/env", "sudo", "--non-interactive"] : []
+
+  /// The options that let this user's node connect to a worker that runs as root.
+  private static var accessOptions: [String] {
+    guard usesSudo, let group = getgrgid(getegid()) else { return [] }
+    return ["--group", String(cString: group.pointee.gr_name)]
+  }
+
+  /// Why no worker can run here; nil where one can. The variable has the verdict of `scripts/prepare-containers`.
   public static var obstacle: String? {
+    if let reason = ProcessInfo.processInfo.environment["P2PNODE_NO_CONTAINERS"] { return reason }
+    if usesSudo { return nil }
     var settings = WorkerSettings(socket: "", storage: "/", program: "", engine: .podman)
     settings.runtime = runtime
     return MachineCheck.obstacle(settings)
@@ -81,10 +95,12 @@ public final class WorkerProcess: Sendable {
     socket = "\(directory)/worker.sock"
     storage = "\(directory)/worker"
     log = ProcessLog(path: "\(directory)/worker.log")
-    self.options = ["--storage", storage] + options
-    self.command = command + ["worker"] + self.options
+    self.options = ["--storage", storage] + Self.accessOptions + options
+    let worker = command + ["worker"] + self.options
+    self.command = Self.asRoot + worker
+    let cleaning = Self.asRoot + ["/bin/sh", "-c", Self.cleaning, storage] + worker
     cleaner = try ChildProcess(
-      executable: "/bin/sh", arguments: ["-c", Self.cleaning, storage] + self.command,
+      executable: cleaning[0], arguments: Array(cleaning.dropFirst()),
       environment: ProcessInfo.processInfo.environment, output: try log.open())
   }
 
