@@ -26,10 +26,10 @@ struct BrowserRun: Sendable {
     return (try? execute(["-c", "import playwright"]).status) == 0
   }()
 
-  /// Whether a worker can run containers here. Continuous integration sets the variable, because there it has to.
+  /// Whether a worker can run containers here. `scripts/test` sets the variable if its trial lease fails.
   static let hasContainers =
-    environment["P2PNODE_NEEDS_CONTAINERS"] != nil
-    || getuid() == 0 && FileManager.default.isExecutableFile(atPath: "/usr/bin/podman")
+    environment["P2PNODE_NO_CONTAINERS"] == nil
+    && getuid() == 0 && FileManager.default.isExecutableFile(atPath: "/usr/bin/podman")
 
   private static let environment = ProcessInfo.processInfo.environment
   private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()

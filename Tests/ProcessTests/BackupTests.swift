@@ -4,7 +4,7 @@ import Testing
 
 extension NodeProcessTests {
   /// The steps in `docs/guides/OPERATIONS.md`.
-  @Suite("Backup, restore and move", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Backup, restore and move", .serialized, .timeLimit(.minutes(5)))
   struct BackupTests {
     private static let isRoot = geteuid() == 0
 

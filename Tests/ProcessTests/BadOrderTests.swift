@@ -4,7 +4,7 @@ import NodeClient
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Orders that are refused", .serialized, .inTurns, .sharedMarket, .timeLimit(.minutes(5)))
+  @Suite("Orders that are refused", .serialized, .sharedMarket, .timeLimit(.minutes(5)))
   struct BadOrderTests {
     private let node: TestNode
 

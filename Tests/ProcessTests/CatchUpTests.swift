@@ -3,7 +3,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Catching up", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Catching up", .serialized, .timeLimit(.minutes(5)))
   struct CatchUpTests {
     /// Makes one trade between `provider` and `renter`, and waits until all of `nodes` know it.
     private func trade(_ provider: TestNode, _ renter: TestNode, known nodes: [TestNode]) async throws {

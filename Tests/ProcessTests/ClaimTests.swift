@@ -5,10 +5,10 @@ import NodeClient
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite(
     "Resales, shares and pledges", .serialized, .timeLimit(.minutes(15)),
-    .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
+    .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct ClaimTests {
     @Test("hours are shared, resold, pledged and foreclosed while each party loses its store, and the sums are exact")
     func financing() async throws {
@@ -115,18 +115,22 @@ private struct Financing {
       rental.renter.document("pledge", "\(lease.name) to \(lender.id()) until +75s for 0.01 repay 0.011"))
   }
 
-  /// Buys some seconds of a GPU, and finds nothing of the renter's on the machine.
+  /// Buys a minute of a GPU, and finds nothing of the renter's on the machine.
   ///
   /// - Returns: what the buyer has signed for them, once the provider has reported that as paid.
   func buy(_ claim: ClaimDocument, at price: String) async throws -> Int64 {
     let known = try await buyer.client.leases().map(\.id)
-    let _: OrderDocument = try await buyer.document("bid", "1 h100-sxm-80g at \(price) for 30s within 10m")
+    // The renter's container restarts first, which can take half a minute on a busy machine.
+    let _: OrderDocument = try await buyer.document("bid", "1 h100-sxm-80g at \(price) for 1m within 10m")
     let lease = try await rental.lease(at: buyer, "ready") { $0.state == "ready" && !known.contains($0.id) }
     #expect(try await !rental.shell(lease, "ls /workspace", as: buyer).contains("secret"))
     return try await eventually("the sale is reported as paid", within: .seconds(120)) {
       let signed = try await buyer.client.lease(lease.id).reading?.agreedMicros ?? 0
       let reported = try await rental.provider.client.call(.claim(claim.id)).sales?.first { $0.trade == lease.id }
-      return signed > 0 && reported?.paidMicros == signed ? signed : nil
+      // A sale can be reported before the buyer has signed the final reading, which then raises the amount.
+      let meter = try await rental.provider.client.lease(lease.id).reading
+      let isFinal = meter?.claimedMicros == 0 && meter?.agreedMicros == signed
+      return signed > 0 && isFinal && reported?.paidMicros == signed ? signed : nil
     }
   }
 

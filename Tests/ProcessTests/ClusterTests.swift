@@ -3,7 +3,7 @@ import NodeAPI
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite("One node for a cluster", .serialized, .timeLimit(.minutes(25)), .enabled(if: TestCluster.isWanted))
   struct ClusterTests {
     @Test("one node sells both machines of a real cluster, and a job runs on both")

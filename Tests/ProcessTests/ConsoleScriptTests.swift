@@ -2,7 +2,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  @Suite("A script piped into the console", .serialized, .inTurns, .sharedMarket, .timeLimit(.minutes(5)))
+  @Suite("A script piped into the console", .serialized, .sharedMarket, .timeLimit(.minutes(5)))
   struct ConsoleScriptTests {
     private let node: TestNode
 

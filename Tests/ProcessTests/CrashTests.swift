@@ -4,7 +4,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  @Suite("kill -9", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("kill -9", .serialized, .timeLimit(.minutes(5)))
   struct CrashTests {
     /// Rounds in which nodes are killed.
     private static let rounds = 10

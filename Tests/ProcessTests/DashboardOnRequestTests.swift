@@ -6,7 +6,7 @@ import NodeClient
 import Testing
 
 extension NodeProcessTests {
-  @Suite("The dashboard of a node that was started without --http", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("The dashboard of a node that was started without --http", .serialized, .timeLimit(.minutes(5)))
   struct DashboardOnRequestTests {
     /// Answers every request like a node that does not know the route.
     private final class OlderNode: ChannelInboundHandler, Sendable {

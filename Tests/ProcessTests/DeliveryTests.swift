@@ -3,10 +3,8 @@ import NodeAPI
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
-  @Suite(
-    "Delivery", .serialized, .timeLimit(.minutes(10)),
-    .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
+extension ContainerTests {
+  @Suite("Delivery", .serialized, .timeLimit(.minutes(10)))
   struct DeliveryTests {
     @Test("what was bought is a machine with the GPUs, also after all processes were killed, until the renter ends it")
     func delivery() async throws {
@@ -117,8 +115,10 @@ extension NodeProcessTests {
       }
     }
   }
+}
 
-  @Suite("Before buying", .inTurns)
+extension NodeProcessTests {
+  @Suite("Before buying")
   struct OutlookTests {
     @Test("a buyer learns that a provider delivers by hand, or has no relay, and pings it once it has one")
     func outlooks() async throws {

@@ -2,7 +2,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  @Suite("A bid that demands a driver", .inTurns, .timeLimit(.minutes(5)))
+  @Suite("A bid that demands a driver", .timeLimit(.minutes(5)))
   struct DriverBidTests {
     @Test("it passes over a cheaper machine with an older driver, and is refused when nobody has the driver")
     func demanded() async throws {

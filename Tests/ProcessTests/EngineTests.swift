@@ -4,10 +4,10 @@ import NodeProcesses
 import TestLength
 import Testing
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite("A renter gets the same on each engine", .serialized, .timeLimit(.minutes(20)))
   struct EngineTests {
-    @Test(.enabled(if: TestLength.isFull && WorkerProcess.obstacle == nil))
+    @Test(.enabled(if: TestLength.isFull))
     func podman() async throws {
       try await Rental.with(rentAndUse)
     }

@@ -3,7 +3,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Events", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Events", .serialized, .timeLimit(.minutes(5)))
   struct EventTests {
     private static let http = ["--http", "127.0.0.1:0"]
 

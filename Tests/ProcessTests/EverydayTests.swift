@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@Suite("In a shell, as people use it", .serialized, .inTurns)
+@Suite("In a shell, as people use it", .serialized)
 struct EverydayTests {
   /// What a script prints that runs in a new home with a `network.json`, and with `p2pnode` on its path.
   private func output(of script: String) async throws -> String {
@@ -41,6 +41,24 @@ struct EverydayTests {
       #expect(text.contains(part))
     }
     #expect(!text.contains("WIDE"))
+  }
+
+  @Test("in a container that stays, the node outlives its shells, and the laptop gets hosts that lead through Docker")
+  func backgroundContainer() async throws {
+    let text = try await output(
+      of: #"""
+        CONTAINER_OUTLIVES_SHELL=true bash "$SOURCES/Packaging/container/rent" < /dev/null
+        echo 'echo "no passphrase needed"' | env -u P2PNODE_PASSPHRASE bash "$SOURCES/Packaging/container/rent"
+        cat laptop/p2pnode_docker_hosts
+        stat -c '%a %n' laptop/*
+        echo "afterwards: $(p2pnode stop)"
+        """#)
+    for part in [
+      "no passphrase needed", "ProxyCommand docker exec -i p2pnode p2pnode connect %n", "ForwardAgent no",
+      "IdentityFile ~/.ssh/p2pnode_docker_key", "600 laptop/p2pnode_docker_key", "afterwards: The node has stopped.",
+    ] {
+      #expect(text.contains(part))
+    }
   }
 
   @Test(

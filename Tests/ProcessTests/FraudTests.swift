@@ -7,7 +7,7 @@ import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
-  @Suite("A provider that cheats two honest nodes", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("A provider that cheats two honest nodes", .serialized, .timeLimit(.minutes(5)))
   struct FraudTests {
     /// Two honest renters that are connected, and a hostile maker connected with both that has published an offer.
     private struct Scene {

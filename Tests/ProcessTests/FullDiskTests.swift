@@ -5,7 +5,7 @@ import Testing
 
 extension NodeProcessTests {
   @Suite(
-    "A full disk", .serialized, .inTurns, .enabled(if: SmallDisk.isAvailable, "only root may mount a small disk"),
+    "A full disk", .serialized, .enabled(if: SmallDisk.isAvailable, "only root may mount a small disk"),
     .timeLimit(.minutes(5)))
   struct FullDiskTests {
     @Test("orders are refused while the disk is full; with room again the node trades, and nothing is lost")

@@ -4,7 +4,7 @@ import NodeClient
 import Testing
 
 extension NodeProcessTests {
-  @Suite("The API over TCP", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("The API over TCP", .serialized, .timeLimit(.minutes(5)))
   struct HTTPAccessTests {
     private static let json = "Content-Type: application/json"
     private static let quote =

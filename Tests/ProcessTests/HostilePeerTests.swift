@@ -5,7 +5,7 @@ import Testing
 import Wire
 
 extension NodeProcessTests {
-  @Suite("Peers that break the protocol", .serialized, .inTurns, .sharedMarket, .timeLimit(.minutes(5)))
+  @Suite("Peers that break the protocol", .serialized, .sharedMarket, .timeLimit(.minutes(5)))
   struct HostilePeerTests {
     private let market: TestMarket
     private let node: TestNode

@@ -5,7 +5,7 @@ import NodeClient
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Idempotency keys", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Idempotency keys", .serialized, .timeLimit(.minutes(5)))
   struct IdempotencyTests {
     private static let rounds = 8
     private static let ordersPerRound = 5

@@ -92,7 +92,7 @@ private struct SellerAndCustomer {
 }
 
 extension NodeProcessTests {
-  @Suite("Invoices", .serialized, .inTurns, .timeLimit(.minutes(10)))
+  @Suite("Invoices", .serialized, .timeLimit(.minutes(10)))
   struct InvoiceTests {
     @Test("the customer receives an invoice, and a seller restored from its key shows the same one and numbers on")
     func restore() async throws {

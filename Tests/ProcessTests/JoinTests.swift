@@ -4,7 +4,7 @@ import NodeProcesses
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Creating and joining a market", .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Creating and joining a market", .timeLimit(.minutes(5)))
   struct JoinTests {
     private struct Created: Decodable {
       let network: String

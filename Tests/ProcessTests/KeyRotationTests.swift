@@ -4,7 +4,7 @@ import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
-  @Suite("key rotate", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("key rotate", .serialized, .timeLimit(.minutes(5)))
   struct KeyRotationTests {
     /// A provider that has sold to a renter and handed over to a new key, but still runs with the old one.
     private func rotated(

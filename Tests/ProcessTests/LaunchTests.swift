@@ -4,10 +4,10 @@ import NodeClient
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite(
     "Launching", .timeLimit(.minutes(10)),
-    .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
+    .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct LaunchTests {
     @Test(
       "a task outlives a restart of the renter and the death of its provider, behind one address, and its result comes back"
@@ -71,8 +71,10 @@ extension NodeProcessTests {
       }
     }
   }
+}
 
-  @Suite("API tokens", .serialized, .inTurns, .timeLimit(.minutes(10)))
+extension NodeProcessTests {
+  @Suite("API tokens", .serialized, .timeLimit(.minutes(10)))
   struct TokenTests {
     private func refusal<Answer>(_ request: () async throws -> Answer) async -> String {
       do { return "done: \(type(of: try await request()))" } catch { return "\(error)" }

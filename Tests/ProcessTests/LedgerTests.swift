@@ -4,10 +4,8 @@ import NodeClient
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
-  @Suite(
-    "Credit and restores with real leases", .serialized, .timeLimit(.minutes(10)),
-    .enabled(if: WorkerProcess.obstacle == nil, "needs containers"))
+extension ContainerTests {
+  @Suite("Credit and restores with real leases", .serialized, .timeLimit(.minutes(10)))
   struct LedgerTests {
     @Test("a provider that strangers pay first gets its account back from the key alone, after a rotation")
     func payFirstAndRestore() async throws {

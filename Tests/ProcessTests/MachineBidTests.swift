@@ -8,7 +8,7 @@ import Testing
 @testable import NodeServer
 
 extension NodeProcessTests {
-  @Suite("Buying by a provider's profile", .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Buying by a provider's profile", .timeLimit(.minutes(5)))
   struct MachineBidTests {
     private static let gpuClass = "h100-sxm-80g"
 

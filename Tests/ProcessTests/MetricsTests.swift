@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Metrics of a running node", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Metrics of a running node", .serialized, .timeLimit(.minutes(5)))
   struct MetricsTests {
     /// Parses the text with Prometheus' own Python client, and prints the families, their faults and the samples.
     private static let program = """

@@ -46,10 +46,10 @@ extension TestNode {
   }
 }
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite(
     "Money for leases", .serialized, .timeLimit(.minutes(10)),
-    .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
+    .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct MoneyTests {
     @Test(
       "a lease is paused at its limit, paid on a chain and by hand, and both accounts are what the documents add up to")
@@ -167,8 +167,10 @@ extension NodeProcessTests {
       }
     }
   }
+}
 
-  @Suite("Payments", .serialized, .inTurns, .timeLimit(.minutes(10)))
+extension NodeProcessTests {
+  @Suite("Payments", .serialized, .timeLimit(.minutes(10)))
   struct PaymentTests {
     private func bank(_ iban: String) -> String {
       "pay: {bank: {iban: \(iban), holder: Example Ltd, rate: 1.25 from ECB}}\ninvoice: {name: '=1+1; <b>'}"
@@ -242,7 +244,7 @@ extension NodeProcessTests {
           ("csv", "-10.00", "\"'=1+1; <b>\""), ("csv-de", "-10,00", "\"'=1+1"), ("html", "-10.00", "&#60;b"),
           ("json", "-10000000", "=1+1"),
         ] {
-          let file = try await payer.command("invoice", "--format", format).output
+          let file = try await payer.command("statement", "--format", format).output
           for (text, isValid) in [
             ("\u{FEFF}" + file.replacing("\n", with: "\r\n"), true), (file.replacing(amount, with: "-11"), false),
             (file.replacing(name, with: "x"), false),
@@ -251,7 +253,7 @@ extension NodeProcessTests {
             #expect(result.output.hasPrefix(isValid ? "valid" : "invalid"), "\(format): \(result)")
           }
         }
-        #expect(try await payer.command("invoice", "--month", "2026-13").error.contains("allowed: a month such as"))
+        #expect(try await payer.command("statement", "--month", "2026-13").error.contains("allowed: a month such as"))
       }
     }
   }

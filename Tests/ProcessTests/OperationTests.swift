@@ -3,7 +3,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Running a node", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Running a node", .serialized, .timeLimit(.minutes(5)))
   struct OperationTests {
     @Test("SIGHUP reloads the log's level and the offers' policy; an invalid file changes nothing and is reported")
     func reload() async throws {

@@ -2,7 +2,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Orders of every kind", .serialized, .inTurns, .sharedMarket, .timeLimit(.minutes(10)))
+  @Suite("Orders of every kind", .serialized, .sharedMarket, .timeLimit(.minutes(10)))
   struct OrderKindTests {
     private let provider: TestNode
     private let renter: TestNode

@@ -4,7 +4,7 @@ import Testing
 
 extension NodeProcessTests {
   @Suite(
-    "A partition", .serialized, .inTurns,
+    "A partition", .serialized,
     .enabled(if: NetworkLab.obstacle == nil, Comment(rawValue: NetworkLab.obstacle ?? "")), .timeLimit(.minutes(5)))
   struct PartitionTests {
     /// Starts each node on its own host, with the address of the first node.

@@ -3,10 +3,8 @@ import NodeAPI
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
-  @Suite(
-    "Selling with one command", .timeLimit(.minutes(10)),
-    .enabled(if: WorkerProcess.obstacle == nil, "needs containers"))
+extension ContainerTests {
+  @Suite("Selling with one command", .timeLimit(.minutes(10)))
   struct ProvideTests {
     private static let iban = "DE89370400440532013000"
 

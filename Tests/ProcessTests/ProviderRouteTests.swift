@@ -4,7 +4,7 @@ import NodeClient
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Suggested prices and payment methods over the API", .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Suggested prices and payment methods over the API", .timeLimit(.minutes(5)))
   struct ProviderRouteTests {
     private static let bank = PaymentMethodsDocument.Bank(
       iban: "DE89370400440532013000", holder: "Example GmbH", rate: "1.08 from ECB")

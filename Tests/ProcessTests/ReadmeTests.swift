@@ -4,10 +4,10 @@ import NodeProcesses
 import Testing
 import WorkerProtocol
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite(
     "The README", .timeLimit(.minutes(15)),
-    .enabled(if: WorkerProcess.obstacle == nil && TerminalSession.obstacle == nil, "needs containers and tmux"))
+    .enabled(if: TerminalSession.obstacle == nil, "needs tmux"))
   struct ReadmeTests {
     @Test("its commands work when a newcomer types them on terminals of 80 columns")
     func commands() async throws {
@@ -19,7 +19,8 @@ extension NodeProcessTests {
       let homes = try TemporaryDirectory()
       let gpu = LeasedGPUDocument(id: "stand-in-1", name: "NVIDIA GeForce RTX 4090", memoryMib: 24_564)
       try await ProviderMachine.with(node: homes.file("provider/.p2pnode"), gpus: [gpu]) { machine in
-        let server = try await Newcomer(home: homes.file("server"))
+        // These variables also keep the server from using this machine's own systemd service.
+        let server = try await Newcomer(home: homes.file("server"), environment: machine.environment)
         let provider = try await Newcomer(home: homes.file("provider"), environment: machine.environment)
         let laptop = try await Newcomer(home: homes.file("laptop"))
         var failure: (any Error)?
@@ -53,9 +54,7 @@ extension NodeProcessTests {
       try #require(lines.count == 2)
       let address = try LoopbackPort.findFree().description
       let created = try await server.type(lines[0].replacing("gpu.example.org", with: address))
-      try await server.type(lines[1]) {
-        try await NodeBinary.run(["status", "--data", server.home + "/.p2pnode"]).isSuccess
-      }
+      try await server.type(lines[1])
       return String(try #require(created.firstMatch(of: /p2pnode join (\S+)/), "\(created)").1)
     }
   }

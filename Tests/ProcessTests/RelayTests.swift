@@ -4,11 +4,10 @@ import NodeClient
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite(
     "Behind NAT", .serialized, .timeLimit(.minutes(10)),
-    .enabled(if: NATLab.obstacle == nil, Comment(rawValue: NATLab.obstacle ?? "")),
-    .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
+    .enabled(if: NATLab.obstacle == nil, Comment(rawValue: NATLab.obstacle ?? "")))
   struct RelayTests {
     @Test(
       "two strangers behind NAT pay first and get a shell through a relay, keep it when the relay is replaced, and pay after restarts"

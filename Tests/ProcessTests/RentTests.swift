@@ -3,10 +3,8 @@ import NodeAPI
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
-  @Suite(
-    "Renting with one command", .timeLimit(.minutes(10)),
-    .enabled(if: WorkerProcess.obstacle == nil, "needs containers"))
+extension ContainerTests {
+  @Suite("Renting with one command", .timeLimit(.minutes(10)))
   struct RentTests {
     @Test("rent starts the node, shows the price, buys only when it is told to, and opens a shell")
     func rent() async throws {

@@ -5,7 +5,7 @@ import NodeClient
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Jobs, templates and the ssh command over the API", .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Jobs, templates and the ssh command over the API", .timeLimit(.minutes(5)))
   struct RenterRouteTests {
     /// Writes the folder of a job that has ended.
     private func addJob(_ id: String, createdMs: Int64, log: String, to node: TestNode) throws {

@@ -3,7 +3,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  @Suite("The smallest client of docs/internals/PROTOCOL.md", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("The smallest client of docs/internals/PROTOCOL.md", .serialized, .timeLimit(.minutes(5)))
   struct SmallestClientTests {
     private static let program = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
       .deletingLastPathComponent().appendingPathComponent("Client/client.py").path

@@ -21,7 +21,7 @@ extension TestNode {
   }
 }
 
-@Suite("A machine that sells itself", .serialized, .inTurns)
+@Suite("A machine that sells itself", .serialized)
 struct StandingOfferTests {
   @Test("standing offers come from the file and the console, outlive a crash, and follow the owner's commands")
   func policy() async throws {
@@ -107,47 +107,52 @@ struct StandingOfferTests {
       #expect(reloaded.classes.first?.hours.first?.costMicros == 14_000)
     }
   }
+}
 
-  @Test(
-    "idle work leaves before a lease; a power event ends it and empties the book, while the lease goes on",
-    .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"), arguments: [false, true])
-  func idle(isImage: Bool) async throws {
-    // It ignores the request to end, and leaves its process group.
-    let mark = "\(UInt32.random(in: 1_000_000...(.max)))"
-    let work = ["--idle", "sh -c \"trap '' TERM; setsid sleep \(mark) & wait\""]
-    func running() -> Int {
-      ((try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []).count {
-        (try? FileHandle(forReadingAtPath: "/proc/\($0)/cmdline")?.readToEnd()) == Data("sleep\0\(mark)\0".utf8)
+extension ContainerTests {
+  @Suite("Idle work")
+  struct IdleWorkTests {
+    @Test(
+      "idle work leaves before a lease; a power event ends it and empties the book, while the lease goes on",
+      arguments: [false, true])
+    func idle(isImage: Bool) async throws {
+      // It ignores the request to end, and leaves its process group.
+      let mark = "\(UInt32.random(in: 1_000_000...(.max)))"
+      let work = ["--idle", "sh -c \"trap '' TERM; setsid sleep \(mark) & wait\""]
+      func running() -> Int {
+        ((try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []).count {
+          (try? FileHandle(forReadingAtPath: "/proc/\($0)/cmdline")?.readToEnd()) == Data("sleep\0\(mark)\0".utf8)
+        }
       }
-    }
-    let image = isImage ? ["--idle-image", try await WorkerProcess.makeImage()] : []
-    try await Rental.with(settings: "standing: [{price: 2}]\nidle: {earns: 0.5}\n", idle: work + image) { rental in
-      let provider = rental.provider
-      try await eventually("both GPUs work") { running() == 2 }
-      let lease = try await rental.buy()
-      #expect(running() == 1)
-      try await provider.uses("lease", "idle")
-      try Data().write(to: URL(fileURLWithPath: provider.file("shed")))
-      try await provider.offers()
-      try await provider.uses("lease", "off")
-      #expect(running() == 0)
-      #expect(try await rental.shell(lease, "echo on") == "on\n")
-      unlink(provider.file("shed"))
-      try await eventually("the work is back") { running() == 1 }
-      try await eventually("the free GPU is on sale") {
-        try await provider.client.call(.standing()).classes[0].hours.contains { ($0.sold, $0.onSale) == (1, 1) }
+      let image = isImage ? ["--idle-image", try await WorkerProcess.makeImage()] : []
+      try await Rental.with(settings: "standing: [{price: 2}]\nidle: {earns: 0.5}\n", idle: work + image) { rental in
+        let provider = rental.provider
+        try await eventually("both GPUs work") { running() == 2 }
+        let lease = try await rental.buy()
+        #expect(running() == 1)
+        try await provider.uses("lease", "idle")
+        try Data().write(to: URL(fileURLWithPath: provider.file("shed")))
+        try await provider.offers()
+        try await provider.uses("lease", "off")
+        #expect(running() == 0)
+        #expect(try await rental.shell(lease, "echo on") == "on\n")
+        unlink(provider.file("shed"))
+        try await eventually("the work is back") { running() == 1 }
+        try await eventually("the free GPU is on sale") {
+          try await provider.client.call(.standing()).classes[0].hours.contains { ($0.sold, $0.onSale) == (1, 1) }
+        }
+        var report = try await provider.client.call(.shedReports())[0]
+        #expect(report.gpus.map(\.wattsBefore) == [700] && report.watts > 0 && report.endMs != nil)
+        #expect(try await provider.command("verify", provider.file("shed-reports")).isSuccess)
+        report.watts += 1
+        #expect(try await !provider.command("verify", "-", input: NodeJSON.text(report)).isSuccess)
+        if isImage {
+          #expect(try await provider.command("standing", "power", "0.80").isSuccess)
+        } else {
+          await rental.worker.kill()
+        }
+        try await eventually("work that does not pay, or has no worker, ends") { running() == 0 }
       }
-      var report = try await provider.client.call(.shedReports())[0]
-      #expect(report.gpus.map(\.wattsBefore) == [700] && report.watts > 0 && report.endMs != nil)
-      #expect(try await provider.command("verify", provider.file("shed-reports")).isSuccess)
-      report.watts += 1
-      #expect(try await !provider.command("verify", "-", input: NodeJSON.text(report)).isSuccess)
-      if isImage {
-        #expect(try await provider.command("standing", "power", "0.80").isSuccess)
-      } else {
-        await rental.worker.kill()
-      }
-      try await eventually("work that does not pay, or has no worker, ends") { running() == 0 }
     }
   }
 }

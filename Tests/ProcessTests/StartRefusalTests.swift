@@ -5,7 +5,7 @@ import Store
 import Testing
 
 extension NodeProcessTests {
-  @Suite("What init and run refuse", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("What init and run refuse", .serialized, .timeLimit(.minutes(5)))
   struct StartRefusalTests {
     /// The result of a `run` that is expected to fail.
     private func run(

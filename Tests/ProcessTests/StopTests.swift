@@ -4,7 +4,7 @@ import Store
 import Testing
 
 extension NodeProcessTests {
-  @Suite("Stopping", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("Stopping", .serialized, .timeLimit(.minutes(5)))
   struct StopTests {
     /// The ways to stop a node.
     enum Way: String, CaseIterable, Sendable {

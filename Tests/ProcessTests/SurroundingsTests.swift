@@ -4,7 +4,7 @@ import Testing
 
 extension NodeProcessTests {
   /// What a node makes of the machine and the files that it finds.
-  @Suite("What a node finds around it", .serialized, .inTurns, .timeLimit(.minutes(5)))
+  @Suite("What a node finds around it", .serialized, .timeLimit(.minutes(5)))
   struct SurroundingsTests {
     @Test("12:00 is local time, in each form of TZ that the C library takes")
     func timeZones() async throws {
@@ -41,7 +41,7 @@ extension NodeProcessTests {
 
         try stranger.launch(peers: [try await node.address()])
         try await eventually("the node says why it is alone") {
-          try await stranger.command("peers").output.contains("it belongs to a different network")
+          try await stranger.command("peers").output.contains("it belongs to a different market")
         }
         let status = try await stranger.client.status()
         #expect(status.unreached?.count == 1 && made.output.contains(status.network))

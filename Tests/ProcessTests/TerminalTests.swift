@@ -4,7 +4,7 @@ import Testing
 
 extension NodeProcessTests {
   @Suite(
-    "The console on a terminal", .serialized, .inTurns, .sharedMarket,
+    "The console on a terminal", .serialized, .sharedMarket,
     .enabled(if: TerminalSession.obstacle == nil, Comment(rawValue: TerminalSession.obstacle ?? "")),
     .timeLimit(.minutes(5)))
   struct TerminalTests {

@@ -4,7 +4,7 @@ import Testing
 
 extension NodeProcessTests {
   @Suite(
-    "Paying in tokens", .serialized, .inTurns, .timeLimit(.minutes(10)),
+    "Paying in tokens", .serialized, .timeLimit(.minutes(10)),
     .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct TokenPaymentTests {
     /// A payee that takes a token, and a payer that is connected to it.

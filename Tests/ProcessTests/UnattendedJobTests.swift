@@ -4,10 +4,10 @@ import NodeClient
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite(
     "Jobs that are left alone, or tried again", .serialized, .timeLimit(.minutes(10)),
-    .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
+    .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct UnattendedJobTests {
     /// It counts for as long as the provider would have waited for a signature, and then some.
     private static let overnight = "for n in $(seq 40); do echo \"line $n\"; sleep 1; done; echo 42 > outputs/answer"
@@ -18,7 +18,7 @@ extension NodeProcessTests {
         let renter = rental.renter
         let project = try Project(renter)
         let (id, plan) = try await project.detach("--for", "10m", "--step", "30s", "--", Self.overnight)
-        #expect(plan.contains("runs for 10m without your node") && plan.contains("entrusts 0.50 USD"), "\(plan)")
+        #expect(plan.contains("for 10m without your node") && plan.contains("risks    0.50 USD"), "\(plan)")
         #expect(plan.contains("its outputs and its log for 1d after the end"), "\(plan)")
         try await project.job(id, "runs unattended") { $0.note.contains("without your node") }
         project.killRunners()

@@ -5,16 +5,16 @@ import NodeClient
 import NodeProcesses
 import Testing
 
-extension NodeProcessTests {
+extension ContainerTests {
   @Suite(
     "Paying from deposits", .serialized, .timeLimit(.minutes(10)),
-    .enabled(if: WorkerProcess.obstacle == nil && TestPython.isInstalled, "needs containers and scripts/setup --tests"))
+    .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct DepositTests {
     @Test(
       "an agent with one dollar pays a stranger exactly the bill, and the rest comes back to the identity file alone")
     func agent() async throws {
       let chain = try await LocalChain.forTest()
-      try await Rental.with(price: 36, settings: chain.providerSettings, renterSettings: chain.settings()) { rental in
+      try await Rental.with(price: 18, settings: chain.providerSettings, renterSettings: chain.settings()) { rental in
         let (provider, renter) = (rental.provider, rental.renter)
         try await chain.fund(provider, micros: 0)
         let address = try await chain.fund(renter, micros: 20_000_000)
@@ -78,9 +78,11 @@ extension NodeProcessTests {
       #expect(raised.output.contains("it does not match what was signed"), "\(raised)")
     }
   }
+}
 
+extension NodeProcessTests {
   @Suite(
-    "The wallet", .serialized, .inTurns, .timeLimit(.minutes(10)),
+    "The wallet", .serialized, .timeLimit(.minutes(10)),
     .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct WalletTests {
     @Test("a waiting bid makes its deposit, both nodes replace their keys with money in the channel, and none is lost")

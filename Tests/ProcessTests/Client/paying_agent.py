@@ -17,7 +17,8 @@ async def main(program, data):
             assert not result.is_error, result
             return json.loads(result.content[0].text)
 
-        task = {"command": "echo 42 > outputs/answer", "gpus": 1, "duration": "30s"}
+        # On a busy machine, the container can take half a minute to become ready.
+        task = {"command": "echo 42 > outputs/answer", "gpus": 1, "duration": "1m"}
         plan = await call("quote", **task)
         assert any("Your wallet will deposit 5.00 USD" in warning for warning in plan["warnings"]), plan
         job = (await call("launch", **task))["id"]

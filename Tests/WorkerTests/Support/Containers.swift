@@ -1,4 +1,5 @@
 import Foundation
+import NodeProcesses
 import TestLength
 
 @testable import Worker
@@ -11,9 +12,7 @@ enum Containers {
   /// Why there are none here; nil where they can run. Continuous integration sets the variable: there they have to.
   static let obstacle: String? = {
     if ProcessInfo.processInfo.environment["P2PNODE_NEEDS_CONTAINERS"] != nil { return nil }
-    var settings = WorkerSettings(socket: "", storage: "/tmp", program: "")
-    settings.runtime = runtime
-    return MachineCheck.obstacle(settings).map { "no containers: \($0)" }
+    return WorkerProcess.obstacle.map { "no containers: \($0)" }
   }()
 
   /// The engines that are tried. Docker needs a daemon, so it is among those that take longer.
