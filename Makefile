@@ -1,8 +1,8 @@
 # The project's tasks. `make help` lists them; scripts/build explains CONFIG and QUICK.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-book \
-  attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+.PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-release \
+  test-docker test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 # One debug build serves every task. The targets that decide are optimized in it (see Package.swift).
 export P2PNODE_OPTIMIZE = 1
@@ -17,7 +17,9 @@ help:
 	@echo
 	@echo 'make deb           Build a Debian package in dist/.'
 	@echo 'make image         Build a root file system for a container in dist/.'
-	@echo 'make test-package  Build both, and try them in a new Debian. Needs root.'
+	@echo 'make test-package  Build both, and try them in Debian 12 and 13. Needs root.'
+	@echo 'make test-release  Try the package in a virtual machine. Needs root.'
+	@echo 'make test-docker   Rent through compose.yaml, as from a laptop. Needs root.'
 	@echo
 	@echo 'make simulate      Run simulated networks of real nodes.'
 	@echo 'make explore       Check every reachable state of small markets.'
@@ -80,6 +82,15 @@ test-long: build-tests
 test-package:
 	@scripts/setup --test-package
 	@image=$$(scripts/package image | tail -n 1) && scripts/test-package "$${image%.tar.gz}.deb" "$$image"
+
+test-release:
+	@scripts/setup --test-release
+	@package=$$(scripts/package deb) && scripts/test-release "$$package"
+
+test-docker:
+	@scripts/setup --testnet
+	@scripts/setup --test-docker
+	@folder=$$(scripts/build product p2pnode) && scripts/test-docker "$$folder"
 
 test-book: OPERATIONS ?= 10000000
 test-book:
