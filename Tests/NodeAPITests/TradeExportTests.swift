@@ -155,7 +155,7 @@ struct TradeExportTests {
       ("a,b", "\"a,b\""), ("say \"x\"", "\"say \"\"x\"\"\""), ("one\ntwo", "\"one\ntwo\""), ("=1+1", "\"'=1+1\""),
       ("plain text", "plain text"), ("", ""),
     ])
-  func quoting(value: String, field: String) { #expect(TradeExport.field(value) == field) }
+  func quoting(value: String, field: String) { #expect(IssuedText.csvField(value) == field) }
 
   @Test("an export reads back as JSON")
   func json() throws {

@@ -3,12 +3,14 @@ import Testing
 
 @Suite("The style rules, on this repository")
 struct RepositoryStyleTests {
+  private let root: URL
   private let manifest: Manifest
   private let files: [(path: String, source: String)]
 
   init() throws {
     let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
       .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+    self.root = root
     manifest = Manifest(try String(contentsOf: root.appendingPathComponent("Package.swift"), encoding: .utf8))
     files = try ["Benchmarks", "Sources", "Testnet", "Tests"].flatMap { folder in
       let names = FileManager.default.enumerator(atPath: root.appendingPathComponent(folder).path)
@@ -49,6 +51,26 @@ struct RepositoryStyleTests {
     expectNone(where: { $0.hasPrefix(target.path + "/") && !StyleRules.impureFiles.contains($0) }) { source, _ in
       StyleRules.impurities(in: source)
     }
+  }
+
+  @Test("the text that `verify` compares uses no display helper, so rewording one invalidates no issued file")
+  func issuedTextStandsAlone() {
+    let helpers: Set<Substring> = ["Decimal", "short", "excerpt", "description"]
+    let allowed: Set<Substring> = ["IssuedText", "PlainText", "reasonText"]
+    expectNone(where: { $0.contains("/Issued/") }) { source, _ in
+      let used = SwiftCode(source).words.filter { helpers.contains($0.text) || $0.text.hasSuffix("Text") }
+      return used.filter { !allowed.contains($0.text) }.map { "\($0.line): use IssuedText instead of \($0.text)" }
+    }
+  }
+
+  /// This also covers the rare sentences that no export in `Tests/Fixtures` contains.
+  @Test("the text that `verify` compares is worded as it was released")
+  func issuedWording() throws {
+    let list = try Data(contentsOf: root.appendingPathComponent("Tests/Fixtures/issued-wording.json"))
+    let released = try JSONDecoder().decode([String].self, from: list)
+    let present = files.filter { $0.path.contains("/Issued/") }.flatMap { SwiftCode($0.source).literalParts }
+    let changes = Array(present.filter { $0.contains(where: \.isLetter) }.sorted().difference(from: released.sorted()))
+    #expect(changes.isEmpty, "Issued files would no longer verify. Add a new format, and keep the text of the old one.")
   }
 
   @Test("the exceptions of the rules exist")

@@ -14,11 +14,14 @@ struct SwiftCode {
 
   /// What is left of the source.
   let text: String
+  /// The text of the literals as it is written, split at line breaks and interpolations.
+  let literalParts: [String]
 
   init(_ source: String) {
     var blanker = Blanker(bytes: Array(source.utf8))
     blanker.scanCode(insideInterpolation: false)
     text = String(decoding: blanker.output, as: UTF8.self)
+    literalParts = blanker.literals.split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
   }
 
   /// The identifiers and keywords, in order.
@@ -64,6 +67,8 @@ struct SwiftCode {
 private struct Blanker {
   let bytes: [UInt8]
   var output: [UInt8] = []
+  /// The text of the literals, with a line break between its parts.
+  var literals: [UInt8] = []
   private var position = 0
 
   init(bytes: [UInt8]) { self.bytes = bytes }
@@ -139,8 +144,10 @@ private struct Blanker {
       } else if isEnd(quoteCount: quoteCount, hashCount: hashCount) {
         position += quoteCount + hashCount
         output.append(UInt8(ascii: "\""))
+        literals.append(UInt8(ascii: "\n"))
         return
       } else {
+        literals.append(bytes[position])
         skipText()
       }
     }
@@ -149,9 +156,13 @@ private struct Blanker {
   private mutating func skipEscape(hashCount: Int) {
     position += 1 + hashCount
     guard position < bytes.count, bytes[position] == UInt8(ascii: "(") else {
-      if position < bytes.count { skipText() }
+      if position < bytes.count {
+        literals += [UInt8(ascii: "\\"), bytes[position]]
+        skipText()
+      }
       return
     }
+    literals.append(UInt8(ascii: "\n"))
     position += 1
     output += Array("( ".utf8)
     scanCode(insideInterpolation: true)

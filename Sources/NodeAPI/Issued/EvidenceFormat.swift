@@ -33,8 +33,8 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
   }
 
   private static func escaped(_ text: String) -> String {
-    TerminalText.clean(text).unicodeScalars.map { "<>&\"".unicodeScalars.contains($0) ? "&#\($0.value);" : String($0) }
-      .joined()
+    let printable: [Unicode.Scalar] = text.unicodeScalars.map { $0.isUnprintable ? "\u{FFFD}" : $0 }
+    return printable.map { "<>&\"".unicodeScalars.contains($0) ? "&#\($0.value);" : String($0) }.joined()
   }
 
   private static func page(_ evidence: EvidenceDocument) throws -> String {
@@ -70,8 +70,7 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
 
   /// A moment in UTC, to the minute.
   public static func moment(_ milliseconds: Int64) -> String {
-    let time = Timestamp(milliseconds: max(0, min(milliseconds, Timestamp.maximum.milliseconds)))
-    return UTCText.format(time).prefix(16).replacing("T", with: " ") + " UTC"
+    "\(IssuedText.date(milliseconds)) \(IssuedText.timeOfDay(milliseconds)) UTC"
   }
 
   // MARK: Charts
@@ -89,7 +88,7 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
       return Int64(clamping: min(10_000, Int128(interval.gpuSeconds) * 10_000 / Int128(interval.availableGpuSeconds)))
     }
     return [
-      chart("Utilisation", style: "stated", summary, utilisation, Decimal.percent),
+      chart("Utilisation", style: "stated", summary, utilisation, IssuedText.percent),
       chart("Energy", style: "stated", summary, \.joules) { "\(EvidenceSummary.quantity($0, per: 3_600_000)) kWh" },
     ].compactMap { $0 }
   }

@@ -1,6 +1,4 @@
-import Market
-
-/// An evidence file's figures as rows of text, for the terminal and the page.
+/// An evidence file's figures as rows of text, which are part of the page's format. The terminal shows them too.
 extension EvidenceSummary {
   /// A heading with its rows.
   typealias Section = (title: String, rows: [(name: String, value: String)])
@@ -16,16 +14,16 @@ extension EvidenceSummary {
     return filled.filter { !$0.1.isEmpty }
   }
 
-  func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
+  func money(_ micros: Int64) -> String { "\(IssuedText.amount(micros: micros)) \(currency)" }
 
   /// A quantity with two decimals, rounded down.
   static func quantity(_ amount: Int64, per unit: Int64) -> String {
-    Decimal.format(micros: Int128(amount) * 100 / Int128(unit) * 10_000)
+    IssuedText.amount(micros: Int128(amount) * 100 / Int128(unit) * 10_000)
   }
 
   private var signedRows: [(String, String?)] {
     guard signed.leases > 0 else { return [("leases", "none")] }
-    let largest = Decimal.percent(basisPoints: signed.largestBuyerBasisPoints)
+    let largest = IssuedText.percent(basisPoints: signed.largestBuyerBasisPoints)
     let concentration =
       signed.buyers > 1 && signed.revenueMicros > 0 ? "; the largest has \(largest) of the revenue" : ""
     return [
@@ -42,12 +40,12 @@ extension EvidenceSummary {
     [
       ("paid by buyers", stated.paidMicros.map(money)),
       ("in service", stated.availableGpuSeconds.map { "\(Self.quantity($0, per: 3600)) GPU-hours" }),
-      ("utilisation", stated.utilisationBasisPoints.map(Decimal.percent)),
+      ("utilisation", stated.utilisationBasisPoints.map(IssuedText.percent)),
       ("load in leases", stated.loadPercent.map { "\($0)%" }),
       ("energy", stated.joules.map { "\(Self.quantity($0, per: 3_600_000)) kWh" }),
       ("revenue per kWh", stated.perKwhMicros.map(money)),
       ("claims in its profile", stated.publishedClaims.map { "\($0)" }),
-      ("earnings promised", stated.promisedBasisPoints.map(Decimal.percent)),
+      ("earnings promised", stated.promisedBasisPoints.map(IssuedText.percent)),
     ]
   }
 
@@ -62,20 +60,5 @@ extension EvidenceSummary {
     }
   }
 
-  private func name(of claim: Claim) -> String { "\(claim.kind.rawValue) \(DocumentText.short(claim.id))" }
-}
-
-extension DocumentText {
-  /// What an evidence file shows.
-  public static func evidence(_ summary: EvidenceSummary, colours: Bool) -> String {
-    var lines = [TerminalText.clean(summary.title)]
-    for section in summary.sections {
-      var table = TextTable([.init(""), .init("")])
-      for row in section.rows { table.append([.init(row.name, .dim), .init(row.value)]) }
-      lines += [
-        "", TextStyle.bold.apply(to: section.title, colours: colours), table.render(colours: colours, width: 80),
-      ]
-    }
-    return (lines + [""] + summary.cautions.map(TerminalText.clean)).joined(separator: "\n")
-  }
+  private func name(of claim: Claim) -> String { "\(claim.kind.rawValue) \(IssuedText.id(claim.id))" }
 }

@@ -51,9 +51,9 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
   /// There is no row of sums, which a spreadsheet would add to the others. The first row names the issuer.
   private func table(_ invoice: InvoiceDocument, _ parts: [String]) -> String {
     func amount(_ micros: some SignedInteger) -> String {
-      Decimal.format(micros: micros).replacing(".", with: self == .csv ? "." : ",")
+      IssuedText.amount(micros: micros).replacing(".", with: self == .csv ? "." : ",")
     }
-    func field(_ text: String) -> String { TradeExport.field(text, separators: ",;") }
+    func field(_ text: String) -> String { IssuedText.csvField(text, separators: ",;") }
     func names(_ party: InvoicePartyDocument?) -> [String] {
       [party?.keys.first, party?.name, party?.address, party?.taxId].map { field($0 ?? "") }
     }
@@ -65,7 +65,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
       [invoice.month, "", "issuer"] + names(invoice.issuer) + Array(repeating: "", count: 8) + [parts[0]],
     ]
     for (line, part) in zip(invoice.lines, parts.dropFirst()) {
-      var row = [invoice.month, line.date, line.kind] + names(invoice.party(line.counterparty))
+      var row = [invoice.month, IssuedText.date(line.timeMs), line.kind] + names(invoice.party(line.counterparty))
       row += [field(line.text), amount(Int128(line.gpuSeconds) * 1_000_000 / 3600)]
       row += Self.amounts(line.grossMicros, line.taxMicros, line.paidMicros).map(amount)
       rows.append(row + [field(invoice.currency), line.id, part])
@@ -84,18 +84,19 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
     func block(_ party: InvoicePartyDocument) -> String {
       let tax =
         party.taxBasisPoints > 0
-        ? "Prices include \(Decimal.format(micros: Int128(party.taxBasisPoints) * 10_000)) % tax" : ""
+        ? "Prices include \(IssuedText.amount(micros: Int128(party.taxBasisPoints) * 10_000)) % tax" : ""
       let lines = [party.name, party.address, party.taxId, tax, "Node \(party.keys.first ?? "")"]
       return "<p>\(lines.filter { !$0.isEmpty }.map(escaped).joined(separator: "<br>"))</p>"
     }
     func row(_ texts: [String], _ amounts: [Int128] = [], cell: String = "td") -> String {
-      "<tr>" + (texts + amounts.map { Decimal.format(micros: $0) }).map { "<\(cell)>\(escaped($0))</\(cell)>" }.joined()
+      "<tr>"
+        + (texts + amounts.map { IssuedText.amount(micros: $0) }).map { "<\(cell)>\(escaped($0))</\(cell)>" }.joined()
         + "</tr>"
     }
-    let rows = invoice.lines.map {
-      row(
-        [$0.date, DocumentText.short($0.counterparty), "\($0.kind) \(DocumentText.short($0.id)): \($0.text)"],
-        amounts($0.grossMicros, $0.taxMicros, $0.paidMicros))
+    let rows = invoice.lines.map { line in
+      let what = "\(line.kind) \(IssuedText.id(line.id)): \(line.text)"
+      let texts = [IssuedText.date(line.timeMs), IssuedText.id(line.counterparty), what]
+      return row(texts, amounts(line.grossMicros, line.taxMicros, line.paidMicros))
     }
     let title = escaped("Invoice \(invoice.month)-\(invoice.signature?.prefix(8) ?? "")")
     return """
@@ -123,10 +124,4 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
 extension InvoiceDocument {
   /// The other party that has or had a key.
   public func party(_ key: String) -> InvoicePartyDocument? { parties.first { $0.keys.contains(key) } }
-}
-
-extension InvoiceLineDocument {
-  fileprivate var date: String {
-    String(UTCText.format(Timestamp(milliseconds: max(0, min(timeMs, Timestamp.maximum.milliseconds)))).prefix(10))
-  }
 }

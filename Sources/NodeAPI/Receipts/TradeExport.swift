@@ -120,18 +120,9 @@ public struct TradeExport: Codable, Hashable, Sendable {
         row.receipt.confirmation ?? "", row.receipt.confirmationSignature ?? "", "\(Month(of: .zero + row.finalMs))",
       ]
     }
-    return ([header] + lines).map { $0.map { Self.field($0, separators: separator) }.joined(separator: separator) }
-      .joined(separator: "\n")
-  }
-
-  /// A value as a field: in quotes when it contains a separator, and with an apostrophe in front when a spreadsheet
-  /// would take it for a formula.
-  static func field(_ value: String, separators: String = ",") -> String {
-    let isFormula = value.first.map { "=+-@".contains($0) } ?? false
-    guard isFormula || value.utf8.contains(where: { (separators + "\"").utf8.contains($0) || $0 == 0x0A || $0 == 0x0D })
-    else {
-      return value
+    return ([header] + lines).map {
+      $0.map { IssuedText.csvField($0, separators: separator) }.joined(separator: separator)
     }
-    return "\"\((isFormula ? "'" : "") + value.replacing("\"", with: "\"\""))\""
+    .joined(separator: "\n")
   }
 }

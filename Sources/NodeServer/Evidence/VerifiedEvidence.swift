@@ -39,7 +39,7 @@ struct VerifiedEvidence {
     guard document.format == EvidenceDocument.formatName, let network = NetworkID(hex: document.network),
       let provider = NodeID(hex: document.provider), Field.isLine(document.currency, atMost: 16),
       0 <= document.startMs, document.startMs < document.endMs, document.endMs <= Timestamp.maximum.milliseconds
-    else { throw EvidenceError("the format, the network, the provider or the period is malformed") }
+    else { throw EvidenceError("the format, the market, the provider or the period is malformed") }
     self.document = document
     self.network = network
     self.provider = provider
@@ -69,7 +69,7 @@ struct VerifiedEvidence {
 
   private mutating func add(_ lease: EvidenceDocument.Lease) throws {
     guard lease.receipt.network == document.network else {
-      throw EvidenceError("the receipt belongs to another network")
+      throw EvidenceError("the receipt belongs to another market")
     }
     let sale = Sale(try lease.receipt.verify().terms, memoryMiB: 0)
     let record = try LeaseMessage(decoding: Self.bytes(lease.proof)).record

@@ -23,7 +23,7 @@ extension VerifiedEvidence {
   }
 
   private var title: String {
-    let subject = DocumentText.short(document.subject ?? "")
+    let subject = IssuedText.id(document.subject ?? "")
     let what =
       switch document.kind {
       case .lease: "lease \(subject) from"
@@ -33,11 +33,11 @@ extension VerifiedEvidence {
     return "Evidence for \(what) \(Self.name(provider)), \(Self.moment(period.since)) to \(Self.moment(period.until))"
   }
 
-  private static func name(_ node: NodeID) -> String { DocumentText.short(node.hex) }
+  private static func name(_ node: NodeID) -> String { IssuedText.id(node.hex) }
 
   private static func moment(_ time: Timestamp) -> String { EvidenceFormat.moment(time.milliseconds) }
 
-  private func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(document.currency)" }
+  private func money(_ micros: Int64) -> String { "\(IssuedText.amount(micros: micros)) \(document.currency)" }
 
   private var signed: EvidenceSummary.Signed {
     var signed = EvidenceSummary.Signed()
@@ -100,12 +100,12 @@ extension VerifiedEvidence {
       let earnings = (claim.earnings?.gpuClass ?? "all") + (claim.earnings?.machine.map { " of machine \($0)'s" } ?? "")
       let cap = claim.capMicros.map { ", up to \(money($0))" } ?? ""
       return
-        "\(Self.name(file.beneficiary)) gets \(Decimal.percent(basisPoints: claim.basisPoints)) of \(earnings) earnings, "
+        "\(Self.name(file.beneficiary)) gets \(IssuedText.percent(basisPoints: claim.basisPoints)) of \(earnings) earnings, "
         + "\(span)\(cap), for \(money(claim.priceMicros))"
     }
-    let gpuHours = Decimal.format(
+    let gpuHours = IssuedText.amount(
       micros: hours.timetable.gpuSeconds.scaled(by: 100, over: 3600).scaled(by: 10_000, over: 1))
-    let what = "\(gpuHours) GPU-hours of lease \(DocumentText.short(hours.lease.hex)), \(span)"
+    let what = "\(gpuHours) GPU-hours of lease \(IssuedText.id(hours.lease.hex)), \(span)"
     guard let loan = claim.loan else { return "\(Self.name(claim.grantor)) resells \(what)" }
     return
       "\(Self.name(claim.grantor)) borrows \(money(claim.priceMicros)) from \(Self.name(claim.beneficiary)) against "

@@ -34,23 +34,3 @@ extension InvoiceDocument {
     return signed
   }
 }
-
-extension ClaimPosting {
-  /// The kind of its lines in accounts and statements.
-  static let lineKind = "claim"
-
-  /// `verify` compares this text, so it is part of the statement's format.
-  var text: String {
-    let what =
-      switch kind {
-      case .hours: "resold or pledged hours of lease \(lease?.short() ?? "")"
-      case .price: "price or loan"
-      case .repayment: "repayment"
-      case .proceeds: "proceeds of lease \(sale?.trade.short() ?? "")"
-      case .loan: "loan, passed on"
-      case .repaid: "repayment, passed on"
-      case .refund: "refund"
-      }
-    return "\(what), claim \(claim.short())"
-  }
-}

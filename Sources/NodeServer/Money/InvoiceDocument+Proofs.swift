@@ -67,7 +67,7 @@ extension InvoiceDocument {
     guard format == requiredFormat, let network = NetworkID(hex: network), let times = Month(month)?.times,
       let author = issuer.keys.first.flatMap({ NodeID(hex: $0) }),
       ([issuer] + parties).allSatisfy({ (0...10_000).contains($0.taxBasisPoints) })
-    else { throw InvoiceError("the format, the network, the month or a party is malformed") }
+    else { throw InvoiceError("the format, the market, the month or a party is malformed") }
     var seen: Set<String> = []
     for (index, shown) in lines.enumerated() {
       do {
@@ -112,7 +112,7 @@ extension InvoiceDocument {
       guard signed.state == .agreed else { throw InvoiceError("only one party has signed it") }
       return (try line(signed, taxBasisPoints: rate), signed.payment.key.hex)
     }
-    guard receipt.network == self.network else { throw InvoiceError("the receipt belongs to another network") }
+    guard receipt.network == self.network else { throw InvoiceError("the receipt belongs to another market") }
     let (sale, record) = (
       Sale(try receipt.verify().terms, memoryMiB: 0), try LeaseMessage(decoding: Array(proof)).record
     )
@@ -161,7 +161,7 @@ extension InvoiceDocument {
     let side = try side(seller: payment.payee, buyer: payment.payer, currency: payment.currency)
     let (waived, paid) = payment.kind == .correction ? (payment.micros, 0) : (0, payment.micros)
     var line = InvoiceLineDocument(
-      id: payment.id.hex, kind: "\(payment.kind)", timeMs: payment.time.milliseconds, counterparty: side.other,
+      id: payment.id.hex, kind: payment.lineKind, timeMs: payment.time.milliseconds, counterparty: side.other,
       text: payment.text, gpuSeconds: 0,
       grossMicros: -side.sign * waived, taxMicros: 0,
       paidMicros: side.sign * paid, proof: Data(signed.encoded()).base64EncodedString())
@@ -215,28 +215,5 @@ private struct SalesTaxRates {
       case .withheldHours(let posting), .resale(let posting): postings[posting.id] = entry.taxBasisPoints
       }
     }
-  }
-}
-
-// `verify` compares these texts, so they are part of the invoice's format.
-
-extension Charge {
-  var text: String {
-    let terms = sale.terms
-    let seconds = (reading?.gpuSeconds ?? 0) / Int64(terms.gpus)
-    let faults = [Party.provider, .renter].compactMap { party in
-      blame(of: party).map { "; the \(party)'s fault, as \($0.isAgreed ? "both have" : "one has") signed" }
-    }
-    return
-      "\(terms.gpus) x \(terms.gpuClass) for \(seconds > 0 ? DurationText.format(milliseconds: seconds * 1000) : "0s") at \(Market.Decimal.format(micros: terms.price.micros))"
-      + faults.joined()
-  }
-}
-
-extension Payment {
-  var text: String {
-    let rate = method?.rate.map { "rate \(Market.Decimal.format(micros: $0.micros)) from \($0.source)" }
-    return [reference, method.map { "\(sentText) \($0.currency) by \($0.kind)" }, rate, note.isEmpty ? nil : note]
-      .compactMap { $0 }.joined(separator: ", ")
   }
 }

@@ -37,14 +37,3 @@ extension InvoiceDocument {
     return payment
   }
 }
-
-extension ChannelPayment {
-  /// The kind of its lines in accounts and statements.
-  static let kind = "voucher"
-
-  /// `verify` compares this text, so it is part of the statement's format.
-  var text: String {
-    let channel = voucher.statement.channel
-    return "channel \(channel.id) on chain \(channel.terms.asset.chainID)"
-  }
-}

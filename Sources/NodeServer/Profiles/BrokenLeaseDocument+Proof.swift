@@ -34,16 +34,9 @@ extension BrokenLeaseDocument {
 extension BrokenLeaseDocument.Decoded {
   fileprivate init(_ proof: BrokenLease) {
     let end = proof.signedEnd.end
-    // The wording is part of the file's format, since `verify` compares it.
-    let cause =
-      switch end.reason {
-      case .notAsSold: "the machine was not as sold"
-      case .notPrepared: "the provider could not deliver"
-      case .givenUp, .renterAbsent, .unpaid: "the provider ended it"
-      }
     self.init(
       trade: end.trade.hex, provider: proof.terms.provider.hex, renter: proof.terms.buyer.hex,
       gpuClass: proof.terms.gpuClass, gpus: Int64(proof.terms.gpus), endedMs: end.time.milliseconds,
-      reason: end.note.isEmpty ? cause : "\(cause): \(end.note)")
+      reason: proof.reasonText)
   }
 }
