@@ -38,6 +38,25 @@ struct WorkerFileTests {
     #expect(try folder.record.load() == held)
   }
 
+  @Test("the leases, meters and owner's decisions that the release 7efc3c9 wrote load")
+  func versionedRelease() throws {
+    let storage = Containers.fixtures + "/../7efc3c9/worker"
+    let running = LeaseFolder(of: "9db9dcee50180851018fe9735d47e6181aca34bd0d98a1fe67f82fbaa76eb79b", in: storage)
+    #expect(try running.record.load()?.gpus.map(\.id) == ["stand-in-1", "stand-in-2"])
+    #expect(try running.madeWith.load()?.image == "localhost/p2pnode-testnet")
+    let ended = LeaseFolder(of: "7b13379d8be8ce155b9e06a13aa7ce4b28ca8bf8d94260ec9b3bf4b69aecbc63", in: storage)
+    #expect(try ended.record.load()?.fetchEndMs == 1_798_532_047_545)
+
+    // A copy, because meters that do not load are moved aside.
+    try Program.run("cp", [storage + "/meters.json", scratch.path])
+    #expect(try MeterFile(in: scratch.path) { Issue.record("\($0)") }.meters.meters.count == 4)
+
+    let owner = OwnerFiles(storage: storage)
+    #expect(owner.wishes.drainReason == "replacing the fans")
+    #expect(owner.wishes.maintenance.map(\.startMs) == [1_799_107_200_000])
+    #expect(try owner.boundNode()?.prefix(10) == "5051b2b86d")
+  }
+
   @Test("a record that is damaged, newer or missing is not a lease that is gone")
   func unreadable() throws {
     let text = try String(contentsOfFile: folder.record.path, encoding: .utf8)

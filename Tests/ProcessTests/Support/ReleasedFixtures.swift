@@ -1,0 +1,62 @@
+import Foundation
+
+/// What the release 7efc3c9 wrote and answered. The folder's README describes it.
+enum ReleasedFixtures {
+  static func path(_ name: String) -> String { "\(TestPython.root)/Tests/Fixtures/7efc3c9/\(name)" }
+
+  static func names(in folder: String) throws -> [String] {
+    try FileManager.default.contentsOfDirectory(atPath: path(folder)).sorted()
+  }
+
+  static func text(_ name: String) throws -> String {
+    String(decoding: try Data(contentsOf: URL(fileURLWithPath: path(name))), as: UTF8.self)
+  }
+
+  /// The release's answers in `answers/NAME.json`, by what it was asked.
+  static func answers(_ name: String) throws -> [String: JSONValue] {
+    try JSONDecoder().decode([String: JSONValue].self, from: Data(text("answers/\(name).json").utf8))
+  }
+}
+
+/// JSON without the program's own types, which would hide a field that they have lost.
+enum JSONValue: Decodable, Equatable, Sendable {
+  case null
+  case boolean(Bool)
+  case number(Decimal)
+  case string(String)
+  case array([JSONValue])
+  case object([String: JSONValue])
+
+  init(parsing text: String) throws { self = try JSONDecoder().decode(Self.self, from: Data(text.utf8)) }
+
+  init(from decoder: any Decoder) throws {
+    let container = try decoder.singleValueContainer()
+    if container.decodeNil() {
+      self = .null
+    } else if let string = try? container.decode(String.self) {
+      self = .string(string)
+    } else if let boolean = try? container.decode(Bool.self) {
+      self = .boolean(boolean)
+    } else if let number = try? container.decode(Decimal.self) {
+      self = .number(number)
+    } else if let array = try? container.decode([JSONValue].self) {
+      self = .array(array)
+    } else {
+      self = .object(try container.decode([String: JSONValue].self))
+    }
+  }
+
+  /// What is missing or changed since an earlier value. Objects may have gained fields.
+  func changes(since earlier: JSONValue, at path: String) -> [String] {
+    switch (self, earlier) {
+    case (.object(let fields), .object(let earlierFields)):
+      earlierFields.flatMap { name, value in
+        fields[name]?.changes(since: value, at: "\(path).\(name)") ?? ["\(path).\(name) is missing"]
+      }
+    case (.array(let elements), .array(let earlierElements)) where elements.count == earlierElements.count:
+      elements.indices.flatMap { elements[$0].changes(since: earlierElements[$0], at: "\(path)[\($0)]") }
+    default:
+      self == earlier ? [] : ["\(path) is \(self), but was \(earlier)"]
+    }
+  }
+}
