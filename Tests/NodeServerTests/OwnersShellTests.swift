@@ -16,6 +16,13 @@ struct OwnersShellTests {
     #expect(command(account, data: "/srv/a node", isInSearchPath: false) == "/opt/p2pnode ssh --data '/srv/a node'")
   }
 
+  @Test("a container names the command that works outside it")
+  func outsideContainer() {
+    let directory = DataDirectory(path: "/srv/n")
+    #expect(OwnersShell(environment: ["P2PNODE_SSH_COMMAND": "ssh"]).sshCommand(for: directory) == "ssh")
+    #expect(OwnersShell(environment: ["P2PNODE_SSH_COMMAND": ""]).sshCommand(for: directory).hasSuffix("/srv/n"))
+  }
+
   @Test("it becomes the node's user, with a shell if that user has none")
   func otherAccount() {
     #expect(command(.sudo(user: "root"), data: "/srv/n") == "sudo -u root /opt/p2pnode ssh --data /srv/n")

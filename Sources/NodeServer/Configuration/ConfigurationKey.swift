@@ -85,7 +85,7 @@ extension ConfigurationKey {
     summary: "The public host name or address of this node, if it is behind NAT")
   package static let peers = ConfigurationKey(
     name: "peers", kind: .list, standard: nil, allowed: "a list of HOST:PORT",
-    summary: "The nodes to connect to first, instead of the network's bootstrap addresses")
+    summary: "The nodes to connect to first, instead of the market's bootstrap addresses")
   package static let keepHistory = ConfigurationKey(
     name: "keep_history", kind: .flag, standard: "false", allowed: "true or false",
     summary: "Keep and serve the full history of other nodes' feeds instead of pruning it at checkpoints")
@@ -157,7 +157,8 @@ extension ConfigurationKey {
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.
   static let otherVariables = [
-    "P2PNODE_CATALOGUE_SIZE", "P2PNODE_DATA", "P2PNODE_PASSPHRASE", "P2PNODE_TOKEN", "P2PNODE_WORKER_CONFIG",
+    "P2PNODE_CATALOGUE_SIZE", "P2PNODE_DATA", "P2PNODE_PASSPHRASE", "P2PNODE_PUBLISHED_PORTS", "P2PNODE_SSH_COMMAND",
+    "P2PNODE_TOKEN", "P2PNODE_WORKER_CONFIG",
   ]
 
   /// All settings of a market with these GPU classes.

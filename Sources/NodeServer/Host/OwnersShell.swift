@@ -12,6 +12,8 @@ struct OwnersShell {
     case sudo(user: String)
     /// It is a service's account, which has no login shell.
     case service(user: String)
+    /// The owner works outside the node's container, and reaches leases with this command.
+    case outside(sshCommand: String)
   }
 
   let account: Account
@@ -32,6 +34,7 @@ struct OwnersShell {
       case .sudo(let user): ["sudo", "-u", user, program, "ssh"] + data
       // ssh runs its ProxyCommand with $SHELL, which sudo would set to nologin.
       case .service(let user): ["sudo", "-u", user, "env", "SHELL=/bin/sh", program, "ssh"] + data
+      case .outside(let command): command.split(separator: " ").map(String.init)
       }
     return words.map(\.shellWord).joined(separator: " ")
   }
@@ -46,6 +49,7 @@ extension OwnersShell {
   }
 
   private static func account(environment: [String: String]) -> Account {
+    if let command = environment["P2PNODE_SSH_COMMAND"], !command.isEmpty { return .outside(sshCommand: command) }
     let own = Account.own(home: environment["HOME"])
     var entry = passwd()
     var result: UnsafeMutablePointer<passwd>?

@@ -80,7 +80,8 @@ struct JobShell: Sendable {
 
   /// Forwards the ports for as long as the connection lasts.
   func forward() async throws {
-    let forwards = resources.forwards.map { "-L127.0.0.1:\($0.local):127.0.0.1:\($0.remote)" }
+    let ports = try TunnelPorts()
+    let forwards = resources.forwards.map { ports.sshArgument(local: $0.local, remote: $0.remote) }
     _ = try await ssh(["-N", "-oExitOnForwardFailure=yes"] + forwards + [host], within: nil)
   }
 

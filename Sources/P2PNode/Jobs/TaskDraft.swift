@@ -86,8 +86,11 @@ struct TaskDraft {
     }
   }
 
-  private func checkPorts() throws {
-    for port in Set(task.resources.flatMap(\.forwards).map(\.local)).sorted() where !LocalPort.isFree(port) {
+  private mutating func checkPorts() throws {
+    let localPorts = Set(task.resources.flatMap(\.forwards).map(\.local)).sorted()
+    let tunnelPorts = try TunnelPorts()
+    warnings += localPorts.compactMap(tunnelPorts.warning(aboutServing:))
+    for port in localPorts where !LocalPort.isFree(port) {
       throw JobError("local port \(port) is in use. Choose another one with --serve LOCAL:REMOTE.")
     }
   }

@@ -7,10 +7,9 @@ import NodeCrypto
 struct TemplateTunnel {
   /// The variable from which JupyterLab takes its token.
   private static let tokenVariable = "JUPYTER_TOKEN"
-  /// How many ports from the server's own on are tried here.
-  private static let triedPorts = 100
 
   private let template: LeaseTemplate
+  private let ports: TunnelPorts
   private let remotePort: Int
   private let localPort: Int
   private let token = Hex.encode(Sodium.randomBytes(count: 24))
@@ -18,8 +17,10 @@ struct TemplateTunnel {
   /// Nil for a template without a server.
   init?(_ template: LeaseTemplate) throws {
     guard let port = template.port else { return nil }
-    guard let free = (port..<port + Self.triedPorts).first(where: LocalPort.isFree) else {
-      throw JobError("no port from \(port) on is free on this computer")
+    ports = try TunnelPorts()
+    let candidates = ports.candidates(for: port)
+    guard let free = candidates.first(where: LocalPort.isFree) else {
+      throw JobError("no port from \(candidates.lowerBound) to \(candidates.upperBound) is free on this computer")
     }
     self.template = template
     remotePort = port
@@ -37,7 +38,7 @@ struct TemplateTunnel {
 
   /// Waits until the server listens, prints its address, and becomes the `ssh` that forwards it.
   func open(to lease: LeaseDocument, _ hosts: SSHHosts) async throws -> Never {
-    let forward = "-L127.0.0.1:\(localPort):127.0.0.1:\(remotePort)"
+    let forward = ports.sshArgument(local: localPort, remote: remotePort)
     // This comes before the wait, so that a user who interrupts a long download still has the address and its token.
     let advice = """
       Ctrl-C closes the tunnel and keeps the lease. To reopen the tunnel, run the command and open the address:

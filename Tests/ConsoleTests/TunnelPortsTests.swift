@@ -1,0 +1,29 @@
+import Testing
+
+@testable import P2PNode
+
+@Suite("Where tunnels to leases listen")
+struct TunnelPortsTests {
+  @Test("outside a container, a tunnel prefers the server's own port and stays on the loopback address")
+  func outsideContainer() throws {
+    let ports = try TunnelPorts(environment: [:])
+    #expect(ports.candidates(for: 8888) == 8888...8987)
+    #expect(ports.sshArgument(local: 18800, remote: 8888) == "-L127.0.0.1:18800:127.0.0.1:8888")
+    #expect(ports.warning(aboutServing: 8000) == nil)
+  }
+
+  @Test("in a container, only published ports listen on all addresses, and the others get a warning")
+  func inContainer() throws {
+    let ports = try TunnelPorts(environment: ["P2PNODE_PUBLISHED_PORTS": "18800-18809"])
+    #expect(ports.candidates(for: 8888) == 18800...18809)
+    #expect(ports.sshArgument(local: 18809, remote: 80) == "-L0.0.0.0:18809:127.0.0.1:80")
+    #expect(ports.warning(aboutServing: 18809) == nil)
+    #expect(ports.sshArgument(local: 18810, remote: 80) == "-L127.0.0.1:18810:127.0.0.1:80")
+    #expect(ports.warning(aboutServing: 18810)?.contains("18800 to 18809") == true)
+  }
+
+  @Test("anything but a range of ports is refused", arguments: ["8888", "9-8", "0-9", "1-65536", "1-2-3", "all"])
+  func badRange(text: String) {
+    #expect(throws: JobError.self) { try TunnelPorts(environment: ["P2PNODE_PUBLISHED_PORTS": text]) }
+  }
+}
