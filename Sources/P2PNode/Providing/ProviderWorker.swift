@@ -57,14 +57,24 @@ struct ProviderWorker {
 
   /// Without apt, the check names what is missing.
   private func installMissingPackages(_ dialog: SetupDialog) async throws {
-    guard command.options.engine != .kubernetes, let apt = Program.find("apt-get") else { return }
-    let packages = MachineCheck.missingPackages(command.options.settings(socket: socket, storage: "/"))
-    guard !packages.isEmpty else { return }
+    guard command.options.engine != .kubernetes, Program.find("apt-get") != nil else { return }
+    guard !missingPackages.isEmpty else { return }
+    // Which engine can be installed depends on apt's lists, and those of a new machine are empty or old.
+    dialog.say("Some packages are missing. Updating apt's package lists.")
+    try Self.apt(["update"])
+    let packages = missingPackages
     dialog.say("To run renters' containers, this machine needs these packages: \(packages.joined(separator: " "))")
     guard await dialog.confirm("Install them with apt?") else { return }
-    let commands = [["update"], ["install", "--yes", "--no-install-recommends"] + packages]
-    for arguments in commands {
-      try Program.run("env", ["DEBIAN_FRONTEND=noninteractive", apt] + arguments, within: .seconds(1800))
-    }
+    try Self.apt(["install", "--yes", "--no-install-recommends"] + packages)
+  }
+
+  private var missingPackages: [String] {
+    var settings = command.options.settings(socket: socket, storage: "/")
+    if command.options.engine == nil { settings.engine = .installable }
+    return MachineCheck.missingPackages(settings)
+  }
+
+  private static func apt(_ arguments: [String]) throws {
+    try Program.run("env", ["DEBIAN_FRONTEND=noninteractive", "apt-get"] + arguments, within: .seconds(1800))
   }
 }
