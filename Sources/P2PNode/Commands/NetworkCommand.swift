@@ -7,8 +7,8 @@ import NodeServer
 /// `p2pnode network`: starting a market, and inviting others to it.
 struct NetworkCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "network", abstract: "Create a market, or print its invitation.",
-    subcommands: [Create.self, Invite.self])
+    commandName: "network", abstract: "Create a market, serve it, or print its invitation.",
+    subcommands: [Create.self, NetworkServeCommand.self, Invite.self])
 
   /// `p2pnode network create`.
   struct Create: AsyncParsableCommand {

@@ -51,9 +51,7 @@ struct ProvideCommand: ReportingCommand {
     let dialog = SetupDialog(acceptsDefaults: yes)
     let node = try ProviderNode.find(named: data.named)
     let worker = try ProviderWorker(options: workerOptions)
-    let services: any ProviderServices =
-      SystemdServices.isAvailable
-      ? try SystemdServices(node: node, worker: worker) : DetachedServices(node: node, worker: worker)
+    let services = try node.services(worker: worker)
     if undo {
       try await ProviderRemoval(node: node, services: services, dialog: dialog).run(passphrase: passphrase.source)
     } else {

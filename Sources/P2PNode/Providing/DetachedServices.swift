@@ -6,13 +6,14 @@ import Worker
 /// The node and the worker as detached processes, on a machine without the package's systemd services.
 struct DetachedServices: ProviderServices {
   let node: ProviderNode
-  let worker: ProviderWorker
+  let worker: ProviderWorker?
 
   var advice: String {
-    """
-    The node and the worker run in the background, and log to \(node.process.log) and \(worker.log). After a reboot, \
-    run this command again. With the Debian package on a machine with systemd, they start by themselves.
-    """
+    let workerAdvice = worker.map { " The worker logs to \($0.log)." } ?? ""
+    return """
+      The node runs in the background, and logs to \(node.process.log).\(workerAdvice) After a reboot, run this \
+      command again. That is not needed with the Debian package on a machine with systemd.
+      """
   }
 
   func start(with settings: ProviderNode.Settings, passphrase: PassphraseSource) async throws {
@@ -21,22 +22,22 @@ struct DetachedServices: ProviderServices {
     // Read first, so that a wrong passphrase leaves a running node alone.
     let secret = needsStart ? try passphrase.readVerified(opening: node.directory, as: node.owner) : nil
     try node.save(settings)
-    try worker.saveOptions()
-
-    if worker.hasNewOptions { try await WorkerListener(socket: worker.socket).stop() }
-    try await startWorker()
+    if let worker { try await start(worker) }
     guard let secret else { return }
     try await node.process.stop()
     try await node.process.startDetached(passphrase: secret)
   }
 
-  func remove() async throws {
-    try await node.process.stop()
-    try await WorkerListener(socket: worker.socket).stop()
+  func removeNode() async throws { try await node.process.stop() }
+
+  func removeWorker() async throws {
+    if let worker { try await WorkerListener(socket: worker.socket).stop() }
   }
 
-  private func startWorker() async throws {
+  private func start(_ worker: ProviderWorker) async throws {
+    try worker.saveOptions()
     let listener = WorkerListener(socket: worker.socket)
+    if worker.hasNewOptions { try await listener.stop() }
     guard try listener.processID == nil else { return }
     let group = node.owner.userID == 0 ? nil : node.owner.groupName
     let arguments = ["worker"] + (group.map { ["--group", $0] } ?? []) + worker.options

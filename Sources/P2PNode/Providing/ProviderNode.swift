@@ -3,8 +3,8 @@ import Market
 import NodeClient
 import NodeServer
 
-/// The node that `provide` sets up. It stays where `join` has put it and keeps its owner, so that all other commands
-/// reach it without `sudo`.
+/// The node that `provide` or `network serve` sets up. It stays where it was created and keeps its owner, so that all
+/// other commands reach it without `sudo`.
 struct ProviderNode {
   /// Changes to `config.yaml`, by the settings' names.
   typealias Settings = [String: String]
@@ -44,6 +44,22 @@ struct ProviderNode {
     let sudo = isOwn || userID == 0 ? "" : "sudo "
     return sudo + "p2pnode \(words)" + (isStandard ? "" : " --data \(directory.path.shellWord)")
   }
+
+  // MARK: Roles
+
+  /// Whether `provide` needs the node to keep running.
+  var isProviding: Bool {
+    get throws { try statedSettings()[ConfigurationKey.worker.name] != nil }
+  }
+
+  /// Whether `network serve` needs the node to keep running.
+  var isServing: Bool { access(servingMarker, F_OK) == 0 }
+
+  func markAsServing() throws { try owner.acting { try PrivateFile.write("", to: servingMarker) } }
+
+  func unmarkAsServing() throws { try owner.acting { try FileManager.default.removeItem(atPath: servingMarker) } }
+
+  private var servingMarker: String { directory.path + "/serving" }
 
   // MARK: Settings
 

@@ -10,7 +10,7 @@ struct ProviderRemoval {
   let dialog: SetupDialog
 
   func run(passphrase: PassphraseSource) async throws {
-    guard try node.statedSettings()[ConfigurationKey.worker.name] != nil else {
+    guard try node.isProviding else {
       return dialog.say("This machine was not set up with `p2pnode provide`, so there is nothing to undo.")
     }
     guard await dialog.confirm("Stop selling this machine's GPUs?") else { throw JobError("nothing was changed") }
@@ -27,12 +27,21 @@ struct ProviderRemoval {
         Afterwards, run this again: sudo p2pnode provide --undo
         """)
     }
-    try await services.remove()
-    try node.save([ConfigurationKey.worker.name: ""])
+    try await services.removeWorker()
+    let withoutWorker = [ConfigurationKey.worker.name: ""]
+    let outcome: String
+    if node.isServing {
+      try await node.services(worker: nil).start(with: withoutWorker, passphrase: passphrase)
+      outcome = "the worker is stopped. The node keeps serving the market"
+    } else {
+      try await services.removeNode()
+      try node.save(withoutWorker)
+      outcome = "the node and the worker are stopped"
+    }
     dialog.say(
       """
-      Your offers are withdrawn, and the node and the worker are stopped. Your key, records and payment settings \
-      remain in \(node.directory.path).
+      Your offers are withdrawn, and \(outcome). Your key, records and payment settings remain in \
+      \(node.directory.path).
       To delete the images and files that renters have left: sudo p2pnode worker --clear
       """)
   }

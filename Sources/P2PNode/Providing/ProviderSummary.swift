@@ -50,7 +50,7 @@ struct ProviderSummary {
       return sentence
     }
     return """
-      \(sentence) Your node cannot collect USDC until it can pay the network's fees. Send about five dollars' worth of \
+      \(sentence) Your node cannot collect USDC until it can pay gas fees. Send about five dollars' worth of \
       \(chain.gasSymbol) on \(chain.name) to \(address).
       """
   }

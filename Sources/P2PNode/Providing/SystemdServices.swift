@@ -25,15 +25,23 @@ struct SystemdServices: ProviderServices {
     return (try? Program.run("systemctl", ["cat", nodeUnit, workerUnit])) != nil
   }
 
-  private let node: ProviderNode
-  private let worker: ProviderWorker
+  /// The node that the service is set up for, if that node exists.
+  private static var configuredNode: DataDirectory? {
+    let text = try? String(contentsOfFile: dropIn, encoding: .utf8)
+    let named = text?.firstMatch(of: /--data "([^"]+)"/).map { DataDirectory(path: String($0.1)) }
+    let directory = named ?? ProviderNode.packageDirectory
+    return access(directory.identityFile, F_OK) == 0 ? directory : nil
+  }
 
-  init(node: ProviderNode, worker: ProviderWorker) throws {
+  private let node: ProviderNode
+  private let worker: ProviderWorker?
+
+  init(node: ProviderNode, worker: ProviderWorker?) throws {
     self.node = node
     self.worker = worker
-    let packaged = ProviderNode.packageDirectory
-    guard isPackagedNode || access(packaged.identityFile, F_OK) != 0 else {
-      throw JobError("the service already runs the node in \(packaged.path). To sell with that one, leave out --data.")
+    if let other = Self.configuredNode, other != node.directory {
+      throw JobError(
+        "the service p2pnode already belongs to another node. To use that one, pass --data \(other.path.shellWord)")
     }
     let path = node.directory.path
     guard !path.contains(where: { $0.isNewline || "\"\\%$".contains($0) }) else {
@@ -42,10 +50,11 @@ struct SystemdServices: ProviderServices {
   }
 
   private var isPackagedNode: Bool { node.directory == ProviderNode.packageDirectory }
+  private var units: [String] { worker == nil ? [Self.nodeUnit] : [Self.nodeUnit, Self.workerUnit] }
 
   var advice: String {
     """
-    The services p2pnode and p2pnode-worker also start after a reboot. For that, your passphrase is stored in \
+    After a reboot, systemd starts \(units.joined(separator: " and ")) again. For that, your passphrase is stored in \
     \(Self.passphraseFile), which only root and the user "\(node.owner.name)" can read.
     """
   }
@@ -54,26 +63,33 @@ struct SystemdServices: ProviderServices {
     try storePassphrase(from: passphrase)
     let hasNewSettings = try node.check(settings)
     try node.save(settings)
-    try worker.saveOptions()
+    try worker?.saveOptions()
     let hasNewDropIn = try writeDropIn()
     try Self.systemctl("daemon-reload")
-    try Self.systemctl("enable", Self.workerUnit, Self.nodeUnit)
+    for unit in units { try Self.systemctl("enable", unit) }
 
     // A worker or node that was started by hand makes way for its service. Leases keep running meanwhile.
-    if !Self.isActive(Self.workerUnit) { try await WorkerListener(socket: worker.socket).stop() }
     if !Self.isActive(Self.nodeUnit) { try await node.process.stop() }
-    try Self.start(Self.workerUnit, restarting: worker.hasNewOptions)
+    if let worker {
+      if !Self.isActive(Self.workerUnit) { try await WorkerListener(socket: worker.socket).stop() }
+      try Self.start(Self.workerUnit, restarting: worker.hasNewOptions)
+    }
     try Self.start(Self.nodeUnit, restarting: hasNewSettings || hasNewDropIn)
     try await node.client.waitUntilRunning {
-      let failed = [Self.nodeUnit, Self.workerUnit].first { !Self.isActive($0) }
+      let failed = units.first { !Self.isActive($0) }
       return failed.map { "\($0) has stopped. To see why: sudo journalctl -u \($0)" }
     }
   }
 
-  func remove() async throws {
-    try Self.systemctl("disable", "--now", Self.workerUnit)
+  func removeWorker() async throws { try Self.systemctl("disable", "--now", Self.workerUnit) }
+
+  func removeNode() async throws {
     try Self.systemctl("stop", Self.nodeUnit)
-    guard !isPackagedNode else { return }
+    guard !isPackagedNode else {
+      // An administrator may have set this node up before `provide`, so only `network serve --undo` disables it.
+      if worker == nil { try Self.systemctl("disable", Self.nodeUnit) }
+      return
+    }
     for path in [Self.dropIn, Self.passphraseFile] where access(path, F_OK) == 0 {
       try FileManager.default.removeItem(atPath: path)
     }
@@ -98,7 +114,7 @@ struct SystemdServices: ProviderServices {
   private func writeDropIn() throws -> Bool {
     guard !isPackagedNode else { return false }
     let text = """
-      # Written by `p2pnode provide`, and removed by `p2pnode provide --undo`.
+      # Written by `p2pnode provide` or `p2pnode network serve`, and removed by their --undo.
       [Unit]
       ConditionPathExists=
       ConditionPathExists=\(node.directory.identityFile)
