@@ -66,7 +66,8 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
   }
 
   func channelActive(context: ChannelHandlerContext) {
-    start(context: context)
+    // NIO completes a connect before it sends this event, so the handshake of a dial has already started.
+    if isRunning, deadline == nil { start(context: context) }
     context.fireChannelActive()
   }
 
