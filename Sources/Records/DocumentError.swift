@@ -9,7 +9,7 @@ public enum DocumentError: Error, Equatable, CustomStringConvertible {
   case malformed(WireError)
   /// A field has a value that is not allowed.
   case field(String, value: String, allowed: String)
-  /// The node did not sign this statement on this network.
+  /// The node did not sign this statement on this market.
   case signature(role: String, NodeID, purpose: SigningDomain)
   /// The node that sent the document is not the other party.
   case stranger(NodeID, allowed: NodeID)
@@ -23,7 +23,7 @@ public enum DocumentError: Error, Equatable, CustomStringConvertible {
     case .malformed(let error): error.description
     case .field(let name, let value, let allowed): "\(name) is \(value); allowed: \(allowed)"
     case .signature(let role, let node, let purpose):
-      "the \(role)'s signature is not valid for node \(node), this \(purpose) and this network"
+      "the \(role)'s signature is not valid for node \(node), this \(purpose) and this market"
     case .stranger(let node, let allowed): "the sender is \(node), but the other party is \(allowed)"
     case .cannotSign(let reason): reason
     }

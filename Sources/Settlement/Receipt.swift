@@ -92,9 +92,9 @@ public enum ReceiptError: Error, Equatable, CustomStringConvertible {
   case otherTerms(accepted: TradeID, terms: TradeID)
   /// The maker accepted too late.
   case afterDeadline(time: Timestamp, deadline: Timestamp)
-  /// The taker did not sign these terms on this network.
+  /// The taker did not sign these terms in this market.
   case takerSignature(NodeID)
-  /// The maker did not sign this acceptance on this network.
+  /// The maker did not sign this acceptance in this market.
   case makerSignature(NodeID)
   /// The terms are a leg of a purchase, and the confirmation is missing.
   case missingConfirmation(PurchaseID)
@@ -106,7 +106,7 @@ public enum ReceiptError: Error, Equatable, CustomStringConvertible {
   case otherPurchase(confirmed: PurchaseID, terms: PurchaseID)
   /// The taker confirmed too late.
   case confirmedLate(time: Timestamp, latest: Timestamp)
-  /// The taker did not sign this confirmation on this network.
+  /// The taker did not sign this confirmation in this market.
   case confirmationSignature(NodeID)
 
   /// What was wrong, and with what value.
@@ -118,9 +118,9 @@ public enum ReceiptError: Error, Equatable, CustomStringConvertible {
       "the acceptance is for trade \(accepted), but the terms are for trade \(terms)"
     case .afterDeadline(let time, let deadline):
       "accepted at \(time.milliseconds); allowed: at most the deadline \(deadline.milliseconds)"
-    case .takerSignature(let node): "the taker's signature is not valid for node \(node), these terms and this network"
+    case .takerSignature(let node): "the taker's signature is not valid for node \(node), these terms and this market"
     case .makerSignature(let node):
-      "the maker's signature is not valid for node \(node), this acceptance and this network"
+      "the maker's signature is not valid for node \(node), this acceptance and this market"
     case .missingConfirmation(let purchase):
       "the terms are part of purchase \(purchase), but its confirmation is missing, so the receipt proves no trade"
     case .needlessConfirmation: "the receipt has a confirmation, but its terms are not part of a purchase"
@@ -130,7 +130,7 @@ public enum ReceiptError: Error, Equatable, CustomStringConvertible {
     case .confirmedLate(let time, let latest):
       "confirmed at \(time.milliseconds); allowed: at most \(latest.milliseconds)"
     case .confirmationSignature(let node):
-      "the confirmation's signature is not valid for node \(node) on this network"
+      "the confirmation's signature is not valid for node \(node) in this market"
     }
   }
 }

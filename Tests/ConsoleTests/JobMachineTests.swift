@@ -56,6 +56,7 @@ struct JobMachineTests {
     #expect(try owners(task("cpus: 4.5"), offers) == ["unknown"])
     #expect(try owners(task("memory: 33"), offers) == ["unknown"])
     #expect(try owners(task("memory: 4x"), offers) == ["unknown", "small", "large"])
+    #expect(try owners(task("cpus: 1", "--measured"), offers) == [])
     #expect(try owners(task("cpus: 1", "--probed"), offers) == [])
     #expect(try candidates(task("disk_size: 256"), offers).map(\.warnings.count) == [0, 2])
   }

@@ -27,7 +27,7 @@ struct DocumentTests {
     #expect(verify(record, makeSale(number: 1))?.hasPrefix("trade is ") == true)
     let other = verify(record, network: NetworkID(word0: 9, word1: 9, word2: 9, word3: 9))
     #expect(
-      other == "the provider's signature is not valid for node \(provider.nodeID), this ready and this network")
+      other == "the provider's signature is not valid for node \(provider.nodeID), this ready and this market")
   }
 
   @Test("an error names the field, its value and what is allowed")

@@ -100,8 +100,8 @@ struct AmendGrammarTests {
       message("lease 1h", of: "bid").hasPrefix(
         "\"lease\" cannot be used in an amendment to a bid; allowed here: gpus, class, at, for, "))
     #expect(
-      message("without probed", of: "offer")
-        == "\"without probed\" cannot be used in an amendment to an offer, which has no such setting")
+      message("without measured", of: "offer")
+        == "\"without measured\" cannot be used in an amendment to an offer, which has no such setting")
     #expect(
       message("without driver", of: "bid")
         == "\"without driver\" cannot be used in an amendment to a bid, which has no such setting")

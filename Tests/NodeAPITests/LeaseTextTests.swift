@@ -18,7 +18,7 @@ struct LeaseTextTests {
     #expect(lines.prefix(3).allSatisfy { $0.count <= 80 }, "\(table)")
     #expect(lines[0].split(separator: " ") == ["LEASE", "STATE", "YOU", "CLASS", "GPUS", "FROM", "TO"])
     #expect(lines[1].hasPrefix("52c1   preparing  rent  rtxpro6000s-96g"))
-    #expect(lines[3] == "7b: GPU 1 is gone (according to one party only)")
+    #expect(lines[3] == "7b: GPU 1 is gone (not signed by both sides)")
     #expect(text().leases([], isAll: false).contains("leases all"))
   }
 

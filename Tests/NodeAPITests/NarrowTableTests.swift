@@ -9,6 +9,6 @@ struct NarrowTableTests {
     table.append(["a1", "09:00", "10:00", "in EU"])
     #expect(table.render(colours: false) == "ID  FROM   TO     DETAILS\na1  09:00  10:00  in EU")
     #expect(table.render(colours: false, width: 16) == "ID  FROM   TO\na1  09:00  10:00\n  in EU")
-    #expect(table.render(colours: false, width: 15) == "ID  FROM\na1  09:00\n  in EU\nNo room for TO.")
+    #expect(table.render(colours: false, width: 15) == "ID  FROM\na1  09:00\n  in EU\nWiden the terminal to see TO.")
   }
 }

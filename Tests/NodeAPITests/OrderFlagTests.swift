@@ -77,7 +77,7 @@ struct OrderFlagTests {
     try expectDemand("vram 80gib") { $0.minimumVramMib = 81_920 }
     #expect(try order("\(Self.offer) vram 80gib").attributes?.vramMib == 81_920)
     #expect(MemoryText.format(mebibytes: 76_294) == "80 GB (76294 MiB)")
-    #expect(MemoryText.format(mebibytes: 81_559) == "85.5 GB (81559 MiB)")
+    #expect(MemoryText.format(mebibytes: 81_559) == "81559 MiB")
     #expect(MemoryText.format(mebibytes: .max) == "9223372036854775807 MiB")
   }
 
@@ -90,6 +90,7 @@ struct OrderFlagTests {
 
   @Test("a bid's demands on the provider")
   func provider() throws {
+    try expectDemand("measured") { $0.probedOnly = true }
     try expectDemand("probed") { $0.probedOnly = true }
     try expectDemand("providers 3F2A,77bc01") { $0.providers = ["3f2a", "77bc01"] }
     try expectDemand("not-providers 3f2a, 77bc01") { $0.excludedProviders = ["3f2a", "77bc01"] }
@@ -178,7 +179,8 @@ struct OrderFlagTests {
     #expect(message("\(Self.bid) \(words)").hasPrefix(expected))
   }
 
-  @Test("an offer has no demands", arguments: ["split", "apart", "co-located", "probed", "providers 3f2a", "trades 5"])
+  @Test(
+    "an offer has no demands", arguments: ["split", "apart", "co-located", "measured", "providers 3f2a", "trades 5"])
   func notOfAnOffer(words: String) {
     let name = words.split(separator: " ")[0]
     #expect(message("\(Self.offer) \(words)").hasPrefix("\"\(name)\" is not understood; "))

@@ -15,7 +15,7 @@ struct OrderTextTests {
         $0.timeInForce = "ioc"
         $0.state = state
       }
-      #expect(text().order(ioc).contains(", ioc: whatever is not filled at once is cancelled; costs"))
+      #expect(text().order(ioc).contains(", whatever is not filled at once is cancelled; costs"))
       #expect(!text().order(ioc).contains("open until"))
     }
     let fok = orderDocument(side: "bid") {
@@ -23,7 +23,7 @@ struct OrderTextTests {
       $0.minimumGpus = 8
       $0.allOrNone = true
     }
-    #expect(text().order(fok).contains(", all 8 in one piece, fok: filled completely at once, or not at all; costs"))
+    #expect(text().order(fok).contains(", all 8 in one piece, filled completely at once, or not at all; costs"))
     let whole = orderDocument(side: "bid") {
       $0.minimumGpus = 2
       $0.allOrNone = true
@@ -77,11 +77,11 @@ struct OrderTextTests {
     #expect(
       shown.contains(
         "in EU, VRAM at least 80 GB (76294 MiB), interconnect nvlink, at most 700 W per GPU, at most 120 gCO2/kWh, "
-          + "probed, not declared, only from ababababab or cdcdcdcdcd, not from efefefefef, "
+          + "measured, not declared, only from ababababab or cdcdcdcdcd, not from efefefefef, "
           + "providers with 1 settled trade or more, providers with a failure rate of at most 0%, gtc: "))
   }
 
-  @Test("what was probed is told from what is declared")
+  @Test("what was measured is told from what is declared")
   func probed() {
     let order = orderDocument {
       var attributes = AttributesDocument()
@@ -92,7 +92,7 @@ struct OrderTextTests {
       $0.attributes = attributes
     }
     #expect(
-      text().order(order).contains("in EU-FR, VRAM 85.8 GB (81920 MiB) (probed), driver 550.54 (probed), gtc"))
+      text().order(order).contains("in EU-FR, VRAM 81920 MiB (measured), driver 550.54 (measured), gtc"))
   }
 
   @Test("an amend says whether the order kept its priority")
@@ -136,7 +136,7 @@ struct OrderTextTests {
     #expect(
       lines.map { $0.replacing("1  ruled out by ", with: "") } == [
         "the GPU class", "being your own", "the price", "the region", "too little video memory", "the interconnect",
-        "the power draw", "the carbon intensity", "attributes that are declared, not probed",
+        "the power draw", "the carbon intensity", "attributes that are declared, not measured",
         "your list of providers", "the provider's public record", "the delivery window",
         "too few GPUs free for the whole duration", "a silent owner", "a recent failed attempt",
         "being newer, so its owner must propose the trade", "being post-only",

@@ -61,7 +61,7 @@ extension NodeProcessTests.TradeMade {
           == FinishedCommand(
             exit: .status(1),
             output:
-              "invalid  receipt 1: the \(side)'s signature is not valid for node \(signer), \(what) and this network\n",
+              "invalid  receipt 1: the \(side)'s signature is not valid for node \(signer), \(what) and this market\n",
             error: ""))
     }
 

@@ -29,12 +29,13 @@ public enum MemoryText {
     bytes / bytesPerMebibyte + (bytes % bytesPerMebibyte == 0 ? 0 : 1)
   }
 
-  /// `80 GB (76294 MiB)`: decimal units, rounded down to a tenth, and the exact amount.
+  /// `80 GB (76294 MiB)` for a whole number of gigabytes, as a person types it, and otherwise `24564 MiB`, as a driver
+  /// reports it. In decimal units, a card that is sold with 24 GB would appear to have 25.7.
   public static func format(mebibytes: Int64) -> String {
     let (bytes, overflow) = mebibytes.multipliedReportingOverflow(by: bytesPerMebibyte)
     guard !overflow, bytes >= 0 else { return "\(mebibytes) MiB" }
-    let tenths = bytes / 100_000_000
-    let fraction = tenths % 10 == 0 ? "" : ".\(tenths % 10)"
-    return "\(tenths / 10)\(fraction) GB (\(mebibytes) MiB)"
+    let gigabytes = bytes / 1_000_000_000
+    let isWhole = Self.mebibytes(bytes: gigabytes * 1_000_000_000) == mebibytes
+    return isWhole ? "\(gigabytes) GB (\(mebibytes) MiB)" : "\(mebibytes) MiB"
   }
 }

@@ -8,7 +8,7 @@ extension DocumentText {
     guard !accounts.isEmpty else {
       return (["No accounts yet. Your first lease opens one."] + notes).joined(separator: "\n")
     }
-    let titles = ["CHARGED", "PAID", "BALANCE", "CLAIMED"]
+    let titles = ["CHARGED", "PAID", "BALANCE", "UNCONFIRMED"]
     var table = TextTable([.init("NODE")] + titles.map { .init($0, .decimal) } + [.init("NAME")], spare: ["NAME"])
     for account in accounts {
       let (net, paid) = (account.agreed.netMicros, account.agreed.receivedMicros - account.agreed.paidMicros)
@@ -67,7 +67,9 @@ extension DocumentText {
     }
     if let doubt = account.doubt { lines.insert(style("Caution: \(doubt).", .yellow), at: 1) }
     lines += history.lines.map(line)
-    if account.claimed.soldMicros > 0 { lines.append("To waive the claimed amount: waive \(Self.short(account.node))") }
+    if account.claimed.soldMicros > 0 {
+      lines.append("To waive the unconfirmed amount: waive \(Self.short(account.node))")
+    }
     for line in history.lines
     where line.state == "claimed" && line.amountMicros < 0 && ["payment", "refund"].contains(line.kind) {
       lines.append("Once you have received \(line.reference ?? ""): confirm \(Self.short(line.id))")
@@ -77,8 +79,10 @@ extension DocumentText {
 
   /// A lease or a payment, in two lines, and its warnings.
   public func line(_ line: AccountLineDocument) -> String {
-    "\(time.short(milliseconds: line.timeMs))  \(line.kind) \(style(Self.short(line.id), .cyan))  \(money(line.amountMicros))  "
-      + "\(style(line.state, line.state == "agreed" ? .green : .yellow))\n  \(style(line.text, .dim))"
+    let state = line.state == "claimed" ? "unconfirmed" : line.state
+    let name = "\(line.kind) \(style(Self.short(line.id), .cyan))"
+    return "\(time.short(milliseconds: line.timeMs))  \(name)  \(money(line.amountMicros))  "
+      + "\(style(state, line.state == "agreed" ? .green : .yellow))\n  \(style(line.text, .dim))"
       + warningLines(line.warnings).map { "\n  " + $0 }.joined()
       + (line.claims ?? []).map { "\n  " + transaction($0).replacing("\n", with: "\n  ") }.joined()
   }
@@ -169,9 +173,9 @@ extension DocumentText {
   /// The table that `earnings` shows.
   public func earnings(_ rows: [EarningsDocument]) -> String {
     guard !rows.isEmpty else { return "No earnings yet. A sale counts once both nodes have signed for its amount." }
-    let figures = ["SOLD", "IDLE", "EARNED", "TAX", "CLAIMED", "PER kWh"].map { TextTable.Column($0, .decimal) }
+    let figures = ["SOLD", "IDLE", "EARNED", "TAX", "UNCONFIRMED", "PER kWh"].map { TextTable.Column($0, .decimal) }
     var table = TextTable(
-      [.init("MONTH"), .init("CLASS"), .init("MACHINE")] + figures, spare: ["CLAIMED", "MACHINE", "IDLE"])
+      [.init("MONTH"), .init("CLASS"), .init("MACHINE")] + figures, spare: ["UNCONFIRMED", "MACHINE", "IDLE"])
     let hasTax = rows.contains { $0.taxMicros != 0 }
     for row in rows {
       let isMetered = row.source == .leases
@@ -191,7 +195,7 @@ extension DocumentText {
   /// The rows of `lease ID` about its meter.
   func meter(_ reading: ReadingDocument) -> [(String, String)] {
     var rows = [("charged", "\(money(reading.agreedMicros)) for \(gpuHours(reading.gpuSeconds)) GPU-hours")]
-    if reading.claimedMicros > 0 { rows.append(("claimed", "\(money(reading.claimedMicros)) more")) }
+    if reading.claimedMicros > 0 { rows.append(("unconfirmed", "\(money(reading.claimedMicros)) more")) }
     guard let source = reading.source else { return rows }
     let memory = MemoryText.format(mebibytes: reading.memoryMib ?? 0)
     return rows + [

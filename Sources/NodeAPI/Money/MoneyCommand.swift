@@ -40,7 +40,7 @@ struct AccountsDeclaration: CommandDeclaration {
   let summary = "Show balances, or your history with one node."
   let details = """
     A balance includes only amounts that both nodes have signed. An amount that
-    only one of them has signed is shown as claimed.
+    only one of them has signed is shown as unconfirmed.
 
     Example: accounts 7f3a
     """
@@ -132,8 +132,8 @@ struct WaiveDeclaration: CommandDeclaration {
   let usage = "waive NODE [LEASE]"
   let summary = "Waive charges that a renter has not signed for."
   let details = """
-    Without LEASE, it waives your claims for all of the renter's leases that have
-    ended. This cannot be undone.
+    Without LEASE, it waives the unconfirmed charges of all of the renter's leases
+    that have ended. This cannot be undone.
 
     Example: waive 7f3a 52c1
     """

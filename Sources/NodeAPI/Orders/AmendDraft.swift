@@ -11,7 +11,7 @@ public struct AmendDraft: Hashable, Sendable {
   static let removable: [(word: String, clause: OrderClause, part: AmendRequest.Removable?)] =
     Attribute.inCheckingOrder.map { ($0.name, .attribute($0), .attribute($0)) }
     + [
-      ("probed", .probed, .probed), ("providers", .providers, .providers),
+      ("measured", .probed, .probed), ("providers", .providers, .providers),
       ("not-providers", .notProviders, .excludedProviders), ("trades", .trades, .trades),
       ("failures", .failures, .failures), ("post-only", .postOnly, nil),
     ]

@@ -160,7 +160,7 @@ extension CommandParser {
     let allowed = AmendDraft.removable.map(\.word)
     var removals: [String] = []
     try reader.list("the option to remove") { (word, reader) throws(CommandError) in
-      let name = word.lowercased()
+      let name = OrderClause.canonical(word.lowercased())
       guard allowed.contains(name) else { throw reader.failure(.unknownWord(word, allowed: allowed)) }
       guard !removals.contains(name) else { throw reader.failure(.repeated(word)) }
       removals.append(name)

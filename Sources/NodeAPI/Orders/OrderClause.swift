@@ -35,7 +35,7 @@ enum OrderClause: Hashable {
       (.apart, "apart"), (.coLocated, "co-located"), (.allOrNone, "all-or-none"), (.lease, "lease"),
     ] + Attribute.inLineOrder.filter { $0 != .region }.map { (.attribute($0), $0.name) } + figureWords
     + [
-      (.probed, "probed"), (.providers, "providers"), (.notProviders, "not-providers"), (.trades, "trades"),
+      (.probed, "measured"), (.providers, "providers"), (.notProviders, "not-providers"), (.trades, "trades"),
       (.failures, "failures"), (.gtc, "gtc"), (.ioc, "ioc"), (.fok, "fok"), (.postOnly, "post-only"),
       (.expires, "expires"), (.without, "without"),
     ]
@@ -43,9 +43,14 @@ enum OrderClause: Hashable {
   private static let figureWords: [(clause: OrderClause, word: String)] =
     MachineDemand.Figure.allCases.filter { $0 != .driver }.map { (.figure($0), $0.word) }
 
+  /// The word that `word` stands for. `probed` is accepted for `measured`, but never suggested.
+  static func canonical(_ word: String) -> String {
+    word == "probed" ? "measured" : word
+  }
+
   /// The part that `word` begins; nil when it begins none.
   init?(word: String) {
-    guard let found = Self.words.first(where: { $0.word == word }) else { return nil }
+    guard let found = Self.words.first(where: { $0.word == Self.canonical(word) }) else { return nil }
     self = found.clause
   }
 

@@ -42,7 +42,7 @@ enum OrderHelp {
                              The last six limit the bid to the \(OrderRules.maximumProviders) cheapest
                              providers that qualify now. To refresh that list,
                              amend the bid without providers and repeat them.
-      probed                 accept only measured values, not declared ones
+      measured               accept only measured values, not declared ones
       providers ID[,ID]      buy only from these nodes (ids or first digits); or:
       not-providers ID[,ID]  never buy from these nodes
       trades at least NUMBER settled trades in the provider's public record

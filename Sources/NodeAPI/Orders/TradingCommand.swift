@@ -45,7 +45,7 @@ struct OfferDeclaration: CommandDeclaration {
     instead.
 
     from-hardware reads the class, number of GPUs, memory, interconnect, driver and
-    power limit from this machine, and marks them as probed. Values that you type
+    power limit from this machine, and marks them as measured. Values that you type
     take precedence and are marked as declared. Give GPUS to offer only some of the
     GPUs, and CLASS if the machine has several classes. Run `devices` to list them.
 

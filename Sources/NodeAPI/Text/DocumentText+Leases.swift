@@ -118,7 +118,7 @@ extension DocumentText {
 
   /// Why a lease is over or what it waits for, and whether the other party says the same.
   private func reason(_ lease: LeaseDocument) -> String? {
-    let reason = lease.reason.map { lease.isAgreed == false ? "\($0) (according to one party only)" : $0 }
+    let reason = lease.reason.map { lease.isAgreed == false ? "\($0) (not signed by both sides)" : $0 }
     let all = [reason, pause(lease)].compactMap { $0 }
     return all.isEmpty ? nil : all.joined(separator: "; ")
   }

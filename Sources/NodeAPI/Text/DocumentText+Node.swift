@@ -9,7 +9,7 @@ extension DocumentText {
     }
     line("node", status.node, .cyan)
     for key in status.predecessors ?? [] { line("before", key) }
-    line("network", "\(status.networkName) (\(Self.short(status.network)))")
+    line("market", "\(status.networkName) (\(Self.short(status.network)))")
     let uptime = DurationText.brief(milliseconds: status.uptimeMs)
     line("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
     // An older node sends only the joined text.
@@ -19,7 +19,9 @@ extension DocumentText {
     line("peers", String(status.peers), status.peers == 0 ? .yellow : .plain)
     for peer in status.unreached ?? [] { line("", "\(peer.address) is unreachable: \(peer.why)", .yellow) }
     line("book", status.bookDigest)
-    line("", "\(Self.count(status.orders, "open order")) as of \(time.short(milliseconds: status.bookTimeMs))")
+    // The book of a new market has no time until the first entry arrives.
+    let bookTime = status.bookTimeMs > 0 ? " as of \(time.short(milliseconds: status.bookTimeMs))" : ""
+    line("", Self.count(status.orders, "open order") + bookTime)
     if let count = status.unknownClasses { line("", Self.updateAdvice(unknownClasses: count), .yellow) }
     let frozen = status.frozenFeeds == 0 ? "" : ", \(Self.count(status.frozenFeeds, "feed")) frozen for fraud"
     let pruned = status.prunedEntries == 0 ? "" : " (\(status.prunedEntries) of them pruned)"

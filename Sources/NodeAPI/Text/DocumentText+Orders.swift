@@ -128,8 +128,8 @@ extension DocumentText {
     var parts: [String] = []
     if order.postOnly { parts.append("post-only: waits in the book") }
     switch order.timeInForce {
-    case "ioc": parts.append("ioc: whatever is not filled at once is cancelled")
-    case "fok": parts.append("fok: filled completely at once, or not at all")
+    case "ioc": parts.append("whatever is not filled at once is cancelled")
+    case "fok": parts.append("filled completely at once, or not at all")
     default:
       let until = time.short(milliseconds: order.expiryMs)
       if order.state == "open" { parts.append("\(TerminalText.clean(order.timeInForce)): open until \(until)") }
@@ -155,7 +155,7 @@ extension DocumentText {
         case .number(let number): attributes[number].map { words(number, $0) }
         }
       let isProbed = attributes.probed?.contains(attribute.name) == true
-      return text.map { TerminalText.clean($0) + (isProbed ? " (probed)" : "") }
+      return text.map { TerminalText.clean($0) + (isProbed ? " (measured)" : "") }
     }
   }
 
@@ -181,7 +181,7 @@ extension DocumentText {
       }
     }
     let ofProvider = [
-      requirements.probedOnly == true ? "probed, not declared" : nil,
+      requirements.probedOnly == true ? "measured, not declared" : nil,
       requirements.providers.map { "only from \(nodes($0))" },
       requirements.excludedProviders.map { "not from \(nodes($0))" },
       requirements.minimumSettledTrades.map { "providers with \(Self.count($0, "settled trade")) or more" },
@@ -309,7 +309,7 @@ extension DocumentText {
     case "gpu_class": "the GPU class"
     case "own_order": "being your own"
     case "price": "the price"
-    case "probed": "attributes that are declared, not probed"
+    case "probed": "attributes that are declared, not measured"
     case "provider": "your list of providers"
     case "record": "the provider's public record"
     case "window": "the delivery window"

@@ -120,7 +120,8 @@ public struct TextTable: Sendable {
       }
     }
     if !leftOut.isEmpty {
-      lines.append(TextStyle.dim.apply(to: "No room for \(leftOut.joined(separator: ", ")).", colours: colours))
+      let advice = "Widen the terminal to see \(leftOut.joined(separator: ", "))."
+      lines.append(TextStyle.dim.apply(to: advice, colours: colours))
     }
     return lines.joined(separator: "\n")
   }

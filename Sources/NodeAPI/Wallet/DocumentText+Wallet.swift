@@ -38,9 +38,9 @@ extension DocumentText {
 
   private func channelTable(_ channels: [ChannelDocument]) -> [String] {
     guard !channels.isEmpty else { return [] }
-    let figures = ["DEPOSIT", "SPENT", "CLAIMED", "LOCKED"].map { TextTable.Column($0, .decimal) }
+    let figures = ["DEPOSIT", "SPENT", "COLLECTED", "LOCKED"].map { TextTable.Column($0, .decimal) }
     var table = TextTable(
-      [.init("CHANNEL"), .init("STATE")] + figures + [.init("BACK BY")], spare: ["CLAIMED", "SPENT"])
+      [.init("CHANNEL"), .init("STATE")] + figures + [.init("BACK BY")], spare: ["COLLECTED", "SPENT"])
     for channel in channels {
       let direction = channel.role == .renter ? "to" : "from"
       let amounts = [
@@ -57,7 +57,7 @@ extension DocumentText {
   /// A transaction in two lines, with its link or hash.
   func transaction(_ transaction: TransactionDocument) -> String {
     let amount = transaction.kind == .gasTransfer ? "" : " of \(money(transaction.amountMicros))"
-    let kind = transaction.kind.rawValue.replacing("_", with: " ")
+    let kind = transaction.kind == .claim ? "collection" : transaction.kind.rawValue.replacing("_", with: " ")
     let state = style(transaction.state.rawValue, transaction.state == .confirmed ? .green : .yellow)
     let reference = style(TerminalText.clean(transaction.link ?? transaction.hash), .dim)
     return "\(time.short(milliseconds: transaction.timeMs))  \(kind)\(amount)  \(state)\n  \(reference)"

@@ -30,7 +30,7 @@ struct Problem: Error, HTTPResponseError {
     Problem(
       status: .unauthorized, kind: "unauthorized", title: "The token is missing or wrong",
       detail:
-        "send the current token in an Authorization: Bearer header, or open the page with `p2pnode dashboard`. The "
+        "send the current token in an Authorization: Bearer header, or use the link from `p2pnode dashboard`. The "
         + "token changes each time the node starts")
   }
 

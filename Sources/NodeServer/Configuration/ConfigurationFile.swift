@@ -37,7 +37,7 @@ struct ConfigurationFile: Sendable {
     let text = PlainText.withHyphens(text)
     try Self.checkAliases(in: text, path: path)
     let root: Node?
-    do { root = try Yams.compose(yaml: text) } catch { throw .notYAML(path: path, why: Self.text(error)) }
+    do { root = try Yams.compose(yaml: text) } catch { throw .notYAML(path: path, why: YAMLErrorText.format(error)) }
     guard let root, root.null == nil else { return nil }
     guard var mapping = root.mapping else {
       throw .notYAML(path: path, why: "it has to be lines of \"key: value\"")
@@ -55,7 +55,7 @@ struct ConfigurationFile: Sendable {
       let utf8 = Array((isRewritten ? try Yams.serialize(node: .mapping(mapping)) : text).utf8)
       values = try YAMLSnapshot(data: utf8.span.bytes, providerName: path, parsingOptions: .default)
     } catch {
-      throw .notYAML(path: path, why: Self.text(error))
+      throw .notYAML(path: path, why: YAMLErrorText.format(error))
     }
   }
 
@@ -140,10 +140,6 @@ struct ConfigurationFile: Sendable {
 
   private static func canBeginName(_ byte: UInt8) -> Bool {
     byte.isDigit || (byte | 0x20).isLowercaseLetter || byte == UInt8(ascii: "-") || byte == UInt8(ascii: "_")
-  }
-
-  private static func text(_ error: any Error) -> String {
-    "\(error)".split(separator: "\n").map { $0.trimmingCharacters(in: .whitespaces).excerpt }.joined(separator: " ")
   }
 }
 

@@ -210,7 +210,7 @@ package struct NodeHost {
     options.announce(
       """
       node       \(runtime.own)
-      network    \(TerminalText.clean(genesis.name)) (\(genesis.networkID.short()))
+      market     \(TerminalText.clean(genesis.name)) (\(genesis.networkID.short()))
       listening  \(listening)
       data       \(options.directory.path)
       Running. Trade on it with: p2pnode console --data \(options.directory.path.shellWord)

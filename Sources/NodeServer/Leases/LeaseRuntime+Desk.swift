@@ -68,12 +68,12 @@ extension LeaseRuntime: LeaseDesk {
         claimed == lease.sale.micros(for: claim.reading) - lease.sale.micros(for: lease.record.agreedReading?.reading)
       else {
         return .notNow(
-          "the claim for lease \(trade.short()) is already settled or waived, at least in part; use `correct` to "
+          "the charge for lease \(trade.short()) is already settled or waived, at least in part; use `correct` to "
             + "accept the remainder")
       }
       guard claimed <= micros else {
         return .notNow(
-          "the claim has grown to \(Decimal.format(micros: claimed)) \(lease.sale.terms.currency); review it again")
+          "the charge has grown to \(Decimal.format(micros: claimed)) \(lease.sale.terms.currency); review it again")
       }
       self.handle(.accepted(claim.reading))
       return nil

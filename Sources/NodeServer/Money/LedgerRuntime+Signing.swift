@@ -90,7 +90,7 @@ extension LedgerRuntime {
         .filter { $0.hex.hasPrefix(digits?.lowercased() ?? "") }
       guard !trades.isEmpty else {
         let which = digits.map { "no lease \($0.excerpt)" } ?? "no lease"
-        throw Problem.notNow("Nothing to waive", "\(renter.short()) has \(which) that has ended with an open claim")
+        throw Problem.notNow("Nothing to waive", "\(renter.short()) has \(which) that has ended with unconfirmed time")
       }
       guard digits == nil || trades.count == 1 else {
         throw Problem.badRequest("\(trades.count) leases start with these digits; type more digits")

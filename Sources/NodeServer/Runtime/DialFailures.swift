@@ -48,7 +48,7 @@ final class DialFailures: Sendable {
 
   private func reason(_ error: TransportError) -> String {
     guard case .handshakeFailed(_, .handshakeRefused(.authenticationFailed)) = error else { return Self.reason(error) }
-    return "it belongs to a different network; this node's network id is \(network)"
+    return "it belongs to a different market; this node's market id is \(network)"
   }
 
   /// Why a dial failed, without the address.

@@ -38,7 +38,7 @@ struct WalletText {
       return Notice(.walletChain, subject: "search", message)
     case .lowGas(let transactions):
       let message =
-        "The wallet has gas for about \(transactions) more transactions. Without gas, it cannot claim earnings or "
+        "The wallet has gas for about \(transactions) more transactions. Without gas, it cannot collect earnings or "
         + "withdraw deposits. \(gasAdvice)"
       return Notice(.walletGas, subject: wallet.description, message)
     case .blocked(let kind, let cause):

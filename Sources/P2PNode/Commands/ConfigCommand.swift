@@ -9,8 +9,8 @@ struct ConfigCommand: AsyncParsableCommand {
     commandName: "config", abstract: "Show each setting and where its value comes from.",
     discussion: """
       Flags of run take precedence over environment variables (such as P2PNODE_LISTEN), which take precedence over \
-      config.yaml in the data directory. This command validates the settings as run does. docs/guides/OPERATIONS.md \
-      describes each one.
+      config.yaml in the data directory. This command validates the settings as run does. \
+      docs/reference/SETTINGS.md describes each one.
       """)
 
   @OptionGroup var data: DataOption

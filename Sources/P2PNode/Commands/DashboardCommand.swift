@@ -5,13 +5,13 @@ import NodeClient
 import NodeServer
 import Programs
 
-/// `p2pnode dashboard`: prints the link to the node's web page.
+/// `p2pnode dashboard`: prints the link to the node's dashboard.
 struct DashboardCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
     commandName: "dashboard",
-    abstract: "Print the link to your node's web page.",
+    abstract: "Print the link to your node's dashboard.",
     discussion: """
-      The node starts serving the page on 127.0.0.1, at port 8080 or the next free one, unless it already serves it \
+      The node starts serving it on 127.0.0.1, at port 8080 or the next free one, unless it already serves it \
       because of --http. Anyone who has the link can act as your node until the node restarts, so keep it private. \
       In a terminal, this command also starts the node if it is not running.
       """)

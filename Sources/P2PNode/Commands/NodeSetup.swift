@@ -50,7 +50,7 @@ struct NodeSetup: ParsableArguments {
     if let peculiarity = created.peculiarity {
       Terminal.write(
         """
-        warning: \(TerminalText.clean(source)) has \(peculiarity). A network's id depends on the file's exact \
+        warning: \(TerminalText.clean(source)) has \(peculiarity). A market's id depends on the file's exact \
         bytes, so nodes with a different file are in another market. Compare your id with theirs.
         """, to: .error)
     }
@@ -60,7 +60,7 @@ struct NodeSetup: ParsableArguments {
         + "trades again."
       : "Back up \(directory.identityFile), and remember its passphrase. If you lose either, you lose the node."
     // A node with a public address is a market's server, which others are waiting for.
-    let next = addresses.own == nil ? memberAdvice : runAdvice
+    let next = addresses.own == nil ? memberAdvice : "Next: sudo p2pnode network serve\(dataOption)"
     try report(node: created.node, in: genesis, addresses: addresses, advice: [advice, next])
   }
 
@@ -92,7 +92,7 @@ struct NodeSetup: ParsableArguments {
     let separator = Terminal.width(of: .output) == nil ? ", " : "\n         "
     var lines = [
       "node     \(node)",
-      "network  \(TerminalText.clean(genesis.name))\(separator)\(genesis.networkID)",
+      "market   \(TerminalText.clean(genesis.name))\(separator)\(genesis.networkID)",
       "data     \(path)",
       "",
     ]

@@ -3,17 +3,18 @@ import Glibc
 import NodeAPI
 
 extension P2PNode {
-  /// The names of all commands.
-  private static var names: [String] {
+  private static var commands: [CommandConfiguration] {
     let groups = configuration.groupedSubcommands.flatMap(\.subcommands) + configuration.ungroupedSubcommands
-    return groups.compactMap { $0.configuration.commandName } + ["help"]
+    return groups.map { $0.configuration }
   }
 
   /// What is wrong with the first word of a command line; nil when it is a command or an option.
   static func complaint(about words: some Collection<String>) -> String? {
-    guard let word = words.first, !word.hasPrefix("-"), !names.contains(word),
-      CommandCatalog.command(for: word).map({ !names.contains($0.name) }) ?? true
-    else { return nil }
+    let names = commands.compactMap(\.commandName) + ["help"]
+    let aliases = commands.flatMap(\.aliases)
+    guard let word = words.first, !word.hasPrefix("-"), !names.contains(word), !aliases.contains(word) else {
+      return nil
+    }
     let near = NearestWord.question(for: word, among: names.sorted()).map { $0 + " " } ?? ""
     return "error: \"\(TerminalText.clean(word))\" is not a command; \(near)p2pnode --help lists the commands"
   }

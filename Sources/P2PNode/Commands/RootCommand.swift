@@ -51,7 +51,7 @@ struct P2PNode: AsyncParsableCommand {
         .declared("lease"), .command(SSHConfigCommand.self),
         .command(ConnectCommand.self), .topic(.leases),
       ]),
-    HelpSection("Money", [.topic(.money), .command(InvoiceCommand.self)]),
+    HelpSection("Money", [.topic(.money), .command(StatementCommand.self)]),
     HelpSection("Reselling and financing", [.topic(.portfolio)]),
     HelpSection(
       "Checking",

@@ -161,7 +161,7 @@ extension CommandInterpreter {
     if lease.earlyEnd == .used { return " \(EarlyEndDocument.used.text)" }
     return lease.problem == nil
       ? " You still owe the full price, unless the machine has failed and you report that first."
-      : " If the provider finds that the machine works, it will claim the rest of the price."
+      : " If the provider finds that the machine works, it will charge the rest of the price."
   }
 
   /// Checks a rented machine again; fails when it is not what was bought.

@@ -41,7 +41,7 @@ extension CommandInterpreter {
     let lease = try await client.lease(id)
     let claimed = lease.reading?.claimedMicros ?? 0
     if let question, claimed > 0,
-      await !question("\(text.lease(lease, login: login(lease)))\nAgree to pay the claimed amount?")
+      await !question("\(text.lease(lease, login: login(lease)))\nAgree to pay the unconfirmed amount?")
     {
       return CommandResult(failure: "Nothing was signed.", isSuccess: false)
     }

@@ -54,7 +54,8 @@ struct LaunchOptions: ParsableArguments {
   var disk: String?
   @Option(help: ArgumentHelp("The provider's minimum download speed, in Mbit/s.", valueName: "speed"))
   var bandwidth: String?
-  @Flag(help: "Accept only measured figures, not those that a provider declares.") var probed = false
+  @Flag(name: [.customLong("measured"), .long], help: "Accept only measured figures, not declared ones.")
+  var probed = false
   @Option(
     help: ArgumentHelp("A path to download, relative to the working directory (default: outputs).", valueName: "path"))
   var outputs: [String] = []

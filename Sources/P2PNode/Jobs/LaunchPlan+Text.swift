@@ -53,7 +53,7 @@ extension LaunchPlan {
     let stop: Row = ("stops", "with SIGTERM, \(span(plan.graceMs)) before its time or budget runs out")
     guard plan.unattendedMs > 0, let keepMs = plan.terms?.unattendedKeepMs else {
       let reason = plan.terms?.unattendedKeepMs == nil ? " (this provider does not support it)" : ""
-      return [("alone", "cannot run unattended\(reason), so keep your node running"), stop]
+      return [("needs", "your node running, because it cannot run unattended\(reason)"), stop]
     }
     let trial = plan.trialMs > 0 ? ", once the task has run for \(span(plan.trialMs))" : ""
     let isShort = plan.unattendedMs < job.task.workMs
@@ -61,8 +61,8 @@ extension LaunchPlan {
     let advice = isLimitedByFlags ? "use --for to plan for longer" : "more time is not available or not covered"
     let payment = isPaidByWallet ? "; your wallet prepays what your credit does not cover" : ""
     return [
-      ("alone", "runs for \(span(plan.unattendedMs)) without your node\(trial)" + (isShort ? "; \(advice)" : "")),
-      ("entrusts", "\(words.money(plan.entrustedMicros)) for time that your node cannot check\(payment)"),
+      ("runs", "for \(span(plan.unattendedMs)) without your node\(trial)" + (isShort ? "; \(advice)" : "")),
+      ("risks", "\(words.money(plan.entrustedMicros)) for time that your node cannot check\(payment)"),
       stop,
       ("keeps", "its outputs and its log for \(span(keepMs)) after the end, if the provider has space"),
     ]

@@ -2,6 +2,7 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import NodeServer
 import Yams
 
 /// A task in SkyPilot's YAML.
@@ -78,7 +79,7 @@ struct TaskFile {
       let parser = try Parser(yaml: yaml)
       while let document = try parser.nextRoot() { documents.append(document) }
     } catch {
-      throw JobError("the task is not valid YAML: " + "\(error)".prefix(300))
+      throw JobError("the task is not valid YAML: \(YAMLErrorText.format(error))")
     }
     documents.removeAll { $0.null != nil }
     // A pipeline begins with a document that only has its name.

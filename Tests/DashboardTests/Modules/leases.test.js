@@ -20,7 +20,7 @@ test("a lease's state has its reason, and says when only one side claims it", ()
     { state: "failed", reason: "the renter did not come", is_agreed: false },
     { state: "ended", reason: "given up", is_agreed: true }, { state: "paused" }, { state: "scheduled", by_hand: true },
   ].map(leaseState), [
-    "ready", "preparing: its GPUs are not free yet", "failed: the renter did not come (according to one side only)",
+    "ready", "preparing: its GPUs are not free yet", "failed: the renter did not come (not signed by both sides)",
     "ended: given up", "paused",
     "scheduled: the provider hands over this machine manually",
   ]);
@@ -93,7 +93,7 @@ test("an event changes a lease in the page, and text from others stays text", as
     const reason = "<img src=x onerror=alert(1)>";
     takeEvent({ type: "leases", data: JSON.stringify({ ...preparing, state: "failed", reason, is_agreed: false }) });
     const text = await drawn();
-    holds(text.includes(`${reason} (according to one side only)`), `the reason is missing in: ${text}`);
+    holds(text.includes(`${reason} (not signed by both sides)`), `the reason is missing in: ${text}`);
     holds(element.querySelector(".connection").hidden, "the line is still there");
     equal(element.querySelectorAll("img").length, 0, "the number of images");
   } finally {

@@ -50,7 +50,7 @@ test("a voucher line lists its claims as text and links", () => {
   const claim = { hash, state: "confirmed", amount_micros: 2_000_000, link: "https://explorer.example/tx/1" };
   const element = claimList({ claims: [claim, { ...claim, hash: "<img src=x>", link: undefined }] });
   equal([...element.children].map((item) => item.textContent),
-    ["Claim of 2.00, confirmed: 0xabababab…abab", "Claim of 2.00, confirmed: <img src=x>"]);
+    ["Collection of 2.00, confirmed: 0xabababab…abab", "Collection of 2.00, confirmed: <img src=x>"]);
   equal(element.querySelectorAll("a, img").length, 1, "the number of links and images");
 });
 

@@ -217,7 +217,8 @@ struct ConfigurationTests {
       ", line 3: offers.attributes.gco2_per_kwh is \"0\"; allowed: 1 to 4294967295"
     ),
     ("- listen", " is not a valid configuration file: it has to be lines of \"key: value\""),
-    ("listen: \"127", " is not a valid configuration file: "),
+    ("listen: \"127", " is not a valid configuration file: line "),
+    ("listen: a: b", " is not a valid configuration file: line 1, column 10: mapping values are not allowed"),
   ]
 
   @Test("an error in a file names the line, the nearest key and the allowed values", arguments: badFiles)

@@ -64,7 +64,7 @@ enum FraudFileError: Error, Equatable, CustomStringConvertible {
   case genesis(GenesisError)
   /// Invalid bytes in `proof`.
   case proof(FraudProofError)
-  /// A signature is not the author's on this network.
+  /// A signature is not the author's in this market.
   case signature(NodeID)
   /// The signatures are valid, but the entries show no fraud.
   case showsNothing(FraudKind)
@@ -74,7 +74,7 @@ enum FraudFileError: Error, Equatable, CustomStringConvertible {
     case .field(let name, let value, let allowed): "\(name) is \(value.excerpt); allowed: \(allowed)"
     case .genesis(let error): "genesis: \(error)"
     case .proof(let error): error.description
-    case .signature(let node): "a signature is not valid for node \(node) on this network"
+    case .signature(let node): "a signature is not valid for node \(node) in this market"
     case .showsNothing(let kind): "the signed entries do not prove fraud of the kind \(kind.name)"
     }
   }

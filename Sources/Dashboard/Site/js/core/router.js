@@ -10,7 +10,7 @@ export const groups = [
   ["Sell", [["overview", "Overview", "o"], ["standing", "Standing offers", "9"], ["capacity", "Capacity", "4"]]],
   ["Trade", [["market", "Market", "1"], ["orders", "Orders", "2"], ["portfolio", "Portfolio", "p"]]],
   ["Money", [["money", "Accounts", "8"], ["wallet", "Wallet", "0"], ["receipts", "Receipts", "5"]]],
-  ["Node", [["node", "Status", "7"], ["network", "Network", "6"]]],
+  ["Node", [["node", "Status", "7"], ["network", "Peers", "6"]]],
 ];
 
 /** The views, in the order of the navigation. */

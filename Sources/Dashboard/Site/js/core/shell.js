@@ -127,7 +127,7 @@ const messages = {
   ],
   stopping: () => [h("b", { text: "The node is stopping. " }), "Start it again with p2pnode run."],
   frozen: () => [h("b", { text: "This node can no longer trade. " }),
-    "There is a proof of fraud against its key, so its feed is frozen. See Node > Network."],
+    "There is a proof of fraud against its key, so its feed is frozen. See Node > Peers."],
   rotated: () => [h("b", { text: "This node's key has been replaced. " }), "Run the node with the new key to trade."],
   trouble: () => [h("b", { text: "The node reports a problem: " }), nodeTroubles(state.status).join("; ")],
 };

@@ -24,7 +24,7 @@ export const stateName = (state) => states[state] ?? state;
 /** Why a lease is in its state; "" without a reason. A reason that only one side has signed is marked. */
 export function leaseReason({ reason, is_agreed: isAgreed, by_hand: isByHand }) {
   if (!reason) return isByHand ? "the provider hands over this machine manually" : "";
-  return `${reason}${isAgreed === false ? " (according to one side only)" : ""}`;
+  return `${reason}${isAgreed === false ? " (not signed by both sides)" : ""}`;
 }
 
 /** A lease's state, and the reason if there is one. */

@@ -15,7 +15,7 @@ const TRANSACTION_KINDS = {
   deposit: "Deposit",
   notice: "Withdrawal notice",
   withdrawal: "Deposit withdrawn",
-  claim: "Claim",
+  claim: "Collection",
   payout: "Payout",
   refund: "Refund",
   transfer: "Transfer",

@@ -104,7 +104,7 @@ function emptyStates(clearFilters) {
     [Emptiness.FILTERED]: emptyState("No machines match these filters", "Try fewer GPUs, a shorter duration or another region.",
       button("Clear filters", null, clearFilters)),
     [Emptiness.NO_PEERS]: emptyState("Your node is not connected to the market yet",
-      "Machines appear here as soon as it reaches another node.", linkTo("network", "Check the network")),
+      "Machines appear here as soon as it reaches another node.", linkTo("network", "Check your peers")),
     [Emptiness.NO_OFFERS]: emptyState("No machines are for rent right now",
       "New offers appear here automatically. You can also place a bid, which buys as soon as a provider matches it.",
       linkTo("market", "Place a bid"), linkTo("overview", "Rent out your GPUs")),

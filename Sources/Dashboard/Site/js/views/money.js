@@ -73,7 +73,8 @@ function historyPanel() {
   const rows = list("History", lineKey, [
     ["When", "", (line) => moment(line.time_ms, now())],
     ["Kind", "", ({ kind }) => ` ${kind}`, ({ kind, id }) => (kind === "lease" ? idButton("trade", id) : shortID(id))],
-    ["Amount", "number", (line) => roundMicros(line.amount_micros)], ["State", "strong", (line) => line.state],
+    ["Amount", "number", (line) => roundMicros(line.amount_micros)],
+    ["State", "strong", (line) => (line.state === "claimed" ? "unconfirmed" : line.state)],
     ["Details", "what", ({ text, warnings = [] }) => [text, ...warnings].join(" — ")],
   ], (line) => [answers(line), claimList(line)]);
   const element = panel("History", { tools: statementTools(() => ({ node: chosen })) }, rows, follow(rows, async () => {
@@ -146,7 +147,7 @@ function statementTools(parameters) {
   });
   const save = (format) => month.reportValidity() && h("a", {
     href: `/v1/invoices/${month.value}?${new URLSearchParams({ format, ...parameters() })}`,
-    download: `invoice-${month.value}.${format.replace("-de", "")}`,
+    download: `statement-${month.value}.${format.replace("-de", "")}`,
   }).click();
   return [h("span", { class: "note", text: "Statement" }), month,
     ["csv", "csv-de", "html", "json"].map((format) => button(format.toUpperCase(), `Statement as ${format}`, () => save(format)))];

@@ -32,7 +32,7 @@ function factsOf(status) {
       ["Listens on", status.listen ?? "nothing (outgoing connections only)"],
       ["Peers", count(status.peers)],
       ["Node ID", status.node.slice(0, 24).replace(/(.{4})(?=.)/g, "$1 "), status.node],
-      ["Network ID", status.network.slice(0, 24).replace(/(.{4})(?=.)/g, "$1 "), status.network],
+      ["Market ID", status.network.slice(0, 24).replace(/(.{4})(?=.)/g, "$1 "), status.network],
       ["Replaces", (status.predecessors ?? []).length ? plural(status.predecessors.length, "earlier key")
         : "no earlier key"],
     ],
@@ -98,7 +98,7 @@ export function nodeView() {
     panel("Queues", {}, queues, noQueues));
 }
 
-const DIGESTS = new Set(["Book digest", "Node ID", "Network ID"]);
+const DIGESTS = new Set(["Book digest", "Node ID", "Market ID"]);
 
 function factList() {
   const element = h("dl", { class: "facts wide" });

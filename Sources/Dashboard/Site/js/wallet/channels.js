@@ -24,7 +24,7 @@ export function channelsPanel() {
     ["State", "strong", (channel) => channel.state],
     ["Deposit", "number", (channel) => formatMicros(channel.deposit_micros)],
     ["Spent", "number", (channel) => formatMicros(channel.spent_micros)],
-    ["Claimed", "number", (channel) => formatMicros(channel.claimed_micros)],
+    ["Collected", "number", (channel) => formatMicros(channel.claimed_micros)],
     ["Unspent part returns", "", (channel) => returnText(channel, now())],
   ]);
   const note = h("p", {

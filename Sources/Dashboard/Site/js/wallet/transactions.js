@@ -18,7 +18,7 @@ export function transactionLink({ hash, link }) {
 export function claimList({ claims = [] }) {
   if (claims.length === 0) return null;
   return h("ul", { class: "claims" }, claims.map((claim) => {
-    const text = `Claim of ${formatMicros(claim.amount_micros)}, ${claim.state}: `;
+    const text = `Collection of ${formatMicros(claim.amount_micros)}, ${claim.state}: `;
     return h("li", {}, text, transactionLink(claim));
   }));
 }

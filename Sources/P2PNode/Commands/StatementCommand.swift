@@ -4,16 +4,17 @@ import NodeAPI
 import NodeClient
 import NodeServer
 
-/// `p2pnode invoice`: the statement of account, which has a month's leases and payments with their proofs.
-struct InvoiceCommand: ReportingCommand {
+/// `p2pnode statement`: the statement of account, which has a month's leases and payments with their proofs.
+struct StatementCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
-    commandName: "invoice", abstract: "Print a month's statement of account, with proofs.",
+    commandName: "statement", abstract: "Print a month's statement of account, with proofs.",
     discussion: """
       The statement lists the amounts that both sides have signed. You can check it in any format with p2pnode \
       verify. Use csv-de for a spreadsheet with German settings. To bill a customer, use p2pnode invoices.
 
-      Example: p2pnode invoice --month 2026-12 --node 7f3a --format html > december.html
-      """)
+      Example: p2pnode statement --month 2026-12 --node 7f3a --format html > december.html
+      """,
+    aliases: ["invoice"])
 
   @OptionGroup var data: DataOption
   @Option(help: "The month, in UTC (default: this month).")
