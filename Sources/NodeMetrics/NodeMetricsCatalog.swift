@@ -1,4 +1,4 @@
-/// Every metric of the node. `docs/guides/OPERATIONS.md` has them as a table, which a test compares.
+/// Every metric of the node. `docs/reference/METRICS.md` has them as a table, which a test compares.
 public enum NodeMetricsCatalog {
   /// All of them.
   public static let all: [MetricDefinition] =

@@ -11,7 +11,7 @@ extension PriceCurve {
   /// No-break and thin spaces, which spreadsheets put into numbers, times and names.
   private static let specialSpaces = ["\u{A0}", "\u{202F}", "\u{2009}"]
 
-  /// Reads day-ahead prices from CSV, JSON or a single number (`docs/guides/POWER.md`).
+  /// Reads day-ahead prices from CSV, JSON or a single number (`docs/reference/PRICE_FILES.md`).
   ///
   /// - Throws: if the file can be read in more than one way and `format` does not say which, or if the two disagree.
   package init(file: [UInt8], format: PriceFormat) throws(PriceFileError) {

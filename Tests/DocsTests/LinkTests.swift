@@ -13,6 +13,13 @@ struct LinkTests {
     }
   }
 
+  @Test("the README lists every page of the manual")
+  func contents() throws {
+    let links = Markdown(try Repository.text("README.md")).links
+    let listed = links.filter { $0.hasPrefix("docs/") && $0.hasSuffix(".md") }
+    #expect(Set(listed) == Set(try Repository.documents().filter { $0.hasPrefix("docs/") }))
+  }
+
   @Test("every command in a fenced block is one of p2pnode's")
   func commands() throws {
     let known = try Self.subcommands()
@@ -49,7 +56,7 @@ struct LinkTests {
     #expect(try !Self.exists("NOWHERE.md", from: "docs/internals/PROTOCOL.md"))
     #expect(try !Self.exists("PROTOCOL.md#no-such-heading", from: "docs/internals/PROTOCOL.md"))
     #expect(try !Self.exists("#no-such-heading", from: "docs/internals/PROTOCOL.md"))
-    #expect(try Self.exists("../LICENSE", from: "docs/internals/PROTOCOL.md"))
+    #expect(try Self.exists("../../LICENSE", from: "docs/internals/PROTOCOL.md"))
   }
 
   @Test("a command's name is the first word behind p2pnode")
@@ -83,7 +90,8 @@ struct LinkTests {
   /// The words behind `p2pnode` where it is the command of a line.
   private static func commands(in block: String) -> [String] {
     block.split(separator: "\n").filter { !$0.drop { $0 == " " }.hasPrefix("#") }.compactMap { line in
-      let words = line.split(separator: " ")
+      // The Docker guide's container has the same name as the program.
+      let words = line.trimmingPrefix("docker exec -it p2pnode ").split(separator: " ")
       guard let position = words.firstIndex(where: { $0 == "p2pnode" || $0.hasSuffix("/p2pnode") }) else { return nil }
       let name = words.dropFirst(position + 1).first ?? ""
       return !name.isEmpty && name.allSatisfy(\.isLetter) ? String(name) : nil

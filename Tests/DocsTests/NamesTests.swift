@@ -3,10 +3,10 @@ import Testing
 
 @Suite("Names in the documents")
 struct NamesTests {
-  @Test("what the glossary says is in the code is there")
-  func glossary() throws {
+  @Test("the declarations that are listed for the manual's terms exist")
+  func terms() throws {
     let known = Self.words(in: try Self.sources())
-    let names = Self.codeNames(inLastCellsOf: try Repository.text("docs/reference/GLOSSARY.md"))
+    let names = Self.codeNames(inLastCellsOf: try Repository.text("docs/internals/NAMES.md"))
     #expect(names.count > 80)
     for name in names where !Self.words(in: name).isSubset(of: known) { Issue.record("\(name) is not in the sources") }
   }

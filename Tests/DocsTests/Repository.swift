@@ -14,9 +14,10 @@ enum Repository {
     try String(contentsOf: url(path), encoding: .utf8)
   }
 
-  /// The documents for people: the README and everything in `docs`, ascending.
+  /// The documents for people: those in the root, and everything under `docs`.
   static func documents() throws -> [String] {
-    let names = try FileManager.default.contentsOfDirectory(atPath: url("docs").path)
-    return ["README.md"] + names.filter { $0.hasSuffix(".md") }.sorted().map { "docs/\($0)" }
+    let names = try FileManager.default.subpathsOfDirectory(atPath: url("docs").path)
+    let pages = names.filter { $0.hasSuffix(".md") }.sorted().map { "docs/\($0)" }
+    return ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"] + pages
   }
 }

@@ -10,13 +10,13 @@ import Transport
 
 @testable import NodeServer
 
-@Suite("The tables of docs/guides/OPERATIONS.md, and the dashboard")
+@Suite("The manual's tables of settings and metrics, and the Grafana dashboard")
 struct CatalogTests {
-  private static let document = "docs/guides/OPERATIONS.md"
+  private static let metricsPage = "docs/reference/METRICS.md"
 
   @Test("the table of metrics matches the node's")
   func metrics() throws {
-    let rows = try Repository.table("| metric | type | labels | what it tells |", in: Self.document)
+    let rows = try Repository.table("| metric | type | labels | what it tells |", in: Self.metricsPage)
     let known = NodeMetricsCatalog.all.sorted { $0.name < $1.name }.map { metric in
       [
         "`\(metric.name)`", metric.kind.name, metric.labels.map { "`\($0.name)`" }.joined(separator: ", "),
@@ -29,7 +29,7 @@ struct CatalogTests {
 
   @Test("the table of settings matches the node's")
   func settings() throws {
-    let rows = try Repository.table("| key | default | allowed | what it does |", in: Self.document)
+    let rows = try Repository.table("| key | default | allowed | what it does |", in: "docs/reference/SETTINGS.md")
     let known = ConfigurationKey.all.map { key in
       ["`\(key.name)`", key.standard.map { "`\($0)`" } ?? "-", key.allowed, key.summary]
     }
@@ -53,7 +53,7 @@ struct CatalogTests {
   func expressions() throws {
     let dashboard = try JSONSerialization.jsonObject(with: Repository.data("Packaging/grafana/p2pnode.json"))
     let shown = Self.strings(named: ["expr", "definition"], in: dashboard)
-    let alerts = try Repository.table("| alert | expression | why |", in: Self.document).map { $0[1] }
+    let alerts = try Repository.table("| alert | expression | why |", in: Self.metricsPage).map { $0[1] }
     #expect(shown.count > 30)
     #expect(alerts.count > 5)
     let known = Set(

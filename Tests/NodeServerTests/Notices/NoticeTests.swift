@@ -100,7 +100,7 @@ struct NoticeTests {
     let kinds = Notice.Kind.allCases
     #expect(kinds.filter(\.isTrouble).map(\.rawValue) == NodeMetricsCatalog.problemNotices)
     #expect(kinds.filter { !$0.isTrouble }.map(\.rawValue) == NodeMetricsCatalog.eventNotices)
-    let rows = try Repository.table("| kind | when | trouble until |", in: "docs/guides/OPERATIONS.md")
+    let rows = try Repository.table("| kind | when | trouble until |", in: "docs/reference/NOTICES.md")
     #expect(rows.map { $0[0] } == kinds.map { "`\($0.rawValue)`" })
   }
 }

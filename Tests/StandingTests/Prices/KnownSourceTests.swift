@@ -169,7 +169,8 @@ struct KnownSourceTests {
 
   /// The rows of the manual's table: each source with its settings.
   private static func documented() throws -> [String: [String]] {
-    let manual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../docs/guides/POWER.md").standardized
+    let manual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../docs/reference/PRICE_FILES.md")
+      .standardized
     let lines = try String(contentsOf: manual, encoding: .utf8).components(separatedBy: "\n")
     let rows = lines.drop { $0 != "| source | settings |" }.dropFirst(2).prefix { $0.hasPrefix("|") }
     return rows.reduce(into: [:]) { settings, row in
