@@ -61,8 +61,11 @@ struct LeaseStreamTests {
     for (question, part) in [("{\"lease\":\"52\",\"service\":\"vnc\"}", "vnc"), ("hello", "JSON")] {
       let program = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
         .localStream().connect(unixDomainSocketPath: path).get()
-      try await program.writeAndFlush(ByteBuffer(string: question + "\n"))
-      let answer = try await program.line(WorkerAnswer.self, within: 60)
+      // The reader has to be in place first, because the node ends the connection right after its answer.
+      let line = try await program.head(within: 60, after: ByteBuffer(string: question + "\n")) { bytes in
+        bytes.readableBytesView.last == UInt8(ascii: "\n") ? Array(bytes.readableBytesView) : nil
+      }
+      let answer = try NodeJSON.decode(WorkerAnswer.self, from: line)
       #expect(answer.error?.contains(part) == true, "\(answer)")
       try await program.close()
     }
