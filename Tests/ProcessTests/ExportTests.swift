@@ -25,7 +25,8 @@ extension NodeProcessTests.TradeMade {
     func table() async throws {
       let all = try await renter.command("export", "--from", "2026-01-01", "--format", "csv")
       #expect(all.isSuccess && all.output.count(where: \.isNewline) == 2, "\(all.output)")
-      let before = Calendar.current.dateComponents([.hour, .minute], from: Date() - 600)
+      let startedAt = try #require(FirstTrade.shared).startedAt
+      let before = Calendar.current.dateComponents([.hour, .minute], from: startedAt - 600)
       let clock = "\(before.hour ?? 0):\((before.minute ?? 0) < 10 ? "0" : "")\(before.minute ?? 0)"
       let recent = try await renter.command("export", "--from", clock)
       #expect(recent.isSuccess && recent.output.count(where: \.isNewline) == 2, "\(clock) is the last one")

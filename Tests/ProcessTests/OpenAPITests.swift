@@ -4,7 +4,7 @@ import TestLength
 import Testing
 
 extension NodeProcessTests {
-  @Suite("The API and its description", .serialized, .timeLimit(.minutes(10)))
+  @Suite("The API and its description", .serialized, .timeLimit(.minutes(45)))
   struct OpenAPITests {
     private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
       .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
@@ -12,6 +12,10 @@ extension NodeProcessTests {
     private static let tools = root.appendingPathComponent("Tests/ProcessTests/API")
     /// The programs that `scripts/setup --tests` installs from PyPI.
     private static let programs = root.appendingPathComponent(".build-python/bin")
+
+    /// The tools compute for minutes, and several times as long on a busy machine. This limit only ends one that hangs:
+    /// a node that does not answer runs into the timeout of a single request.
+    private static let toolLimit = Duration.seconds(1800)
 
     private static let hasSchemathesis =
       FileManager.default.isExecutableFile(atPath: programs.appendingPathComponent("schemathesis").path)
@@ -55,7 +59,7 @@ extension NodeProcessTests {
         let generated = try await FinishedCommand.run(
           Self.programs.appendingPathComponent("python3").path,
           [Self.tools.appendingPathComponent("generated.py").path, address, listener.token, reports.path],
-          within: .seconds(400))
+          within: Self.toolLimit)
         #expect(generated.exit == .status(0), "\(generated)")
 
         // A few requests of each kind; `make test-all` asks for as many as the configuration file says.
@@ -65,7 +69,7 @@ extension NodeProcessTests {
             "--config-file", Self.tools.appendingPathComponent("schemathesis.toml").path, "run", Self.description.path,
             "--url", address, "--header", "Authorization: Bearer \(listener.token)", "--report-dir", reports.path,
           ] + (TestLength.isFull ? [] : ["--max-examples", "3"]), environment: ["NO_COLOR": "1", "HOME": reports.path],
-          within: .seconds(400))
+          within: Self.toolLimit)
         #expect(found.exit == .status(0), "\(found.output.suffix(6000))\n\(found.error.suffix(2000))")
         #expect(try await provider.client.status().state == "running")
         #expect(!provider.log.contains("a request failed"))

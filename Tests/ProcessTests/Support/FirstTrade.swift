@@ -1,3 +1,4 @@
+import Foundation
 import NodeAPI
 import Testing
 
@@ -12,6 +13,8 @@ struct FirstTrade: Sendable {
   let offer: OrderDocument
   /// What `bid --json` printed.
   let bid: OrderDocument
+  /// A moment before the trade. A test may get its turn much later.
+  let startedAt = Date()
 
   /// The trade that the tests of the suite share.
   @TaskLocal static var shared: FirstTrade?
