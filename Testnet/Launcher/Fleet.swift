@@ -21,6 +21,14 @@ final class Fleet: Sendable {
   /// How long a node may take to find a peer, in seconds.
   static let peerSeconds: Int64 = 30
 
+  /// Without a chain, nobody pays. The replay would use up the usual credit, and a lease bought at the console would be
+  /// paused within minutes.
+  private static let playMoneySettings = [
+    "P2PNODE_PAY_OTHER": "nothing: the testnet's money is only counted",
+    "P2PNODE_CREDIT_STRANGER": "1000000",
+    "P2PNODE_CREDIT_KNOWN": "1000000",
+  ]
+
   /// A fleet of `count` nodes that are not started yet.
   ///
   /// - Parameters:
@@ -117,7 +125,7 @@ final class Fleet: Sendable {
     let role: TestnetNode.Role = number <= count / 2 ? .provider : .renter
     try Treasury.configure(path, with: treasury?.settings(of: number, role: role) ?? [])
     environment["P2PNODE_HTTP"] = "127.0.0.1:0"
-    if treasury == nil { environment["P2PNODE_PAY_OTHER"] = "nothing: the testnet's money is only counted" }
+    if treasury == nil { environment.merge(Self.playMoneySettings) { chosen, _ in chosen } }
     if role == .provider { environment["P2PNODE_WORKER"] = try await startWorker(of: number) }
     let node = try TestnetNode(
       number: number, role: role, directory: path,
