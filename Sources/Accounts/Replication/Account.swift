@@ -66,7 +66,7 @@ struct Account: Sendable {
     let hasOwnClaim = record.waitingPayments.values.contains { journal.ownKeys.contains($0.author) }
     let hasDeposit =
       record.receiptCount > 0 || record.channels.values.contains { $0.salt.hasRenter(among: journal.ownKeys) }
-    return !record.hasDealings && !hasOwnClaim && !isWanted && !hasDeposit && !hasClaims
+    return record.chargeCount == 0 && !record.hasAgreedPayment && !hasOwnClaim && !isWanted && !hasDeposit && !hasClaims
   }
 
   // MARK: Changes

@@ -96,7 +96,7 @@ extension AccountCore {
       guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return true }
       guard payment.time <= now + policy.rules.skewMilliseconds else { return false }
       // A correction replaces no payment, and is not for a stranger.
-      if payment.kind == .correction, !isNew || !account.record.hasDealings { return false }
+      if payment.kind == .correction, !isNew || !account.record.allowsCorrections { return false }
       let waiting = account.record.waitingPayments.values.count { !ownKeys.contains($0.author) }
       return !isNew || waiting < Self.maximumWaitingPayments
     }
@@ -104,7 +104,7 @@ extension AccountCore {
 
   /// The other node signs its invoices alone, so the room for them grows only with what there is to bill.
   private func acceptsInvoice(_ signed: Signed<Invoice>, in record: AccountRecord, now: Timestamp) -> Bool {
-    guard record.hasDealings else { return false }
+    guard record.chargeCount > 0 || record.hasAgreedPayment else { return false }
     guard signed.statement.issueDate <= CalendarDate(of: now + policy.rules.skewMilliseconds) else { return false }
     let usedBytes = record.invoiceBytes.filter { !ownKeys.contains($0.key) }.values.reduce(0, +)
     let billableCount = record.chargeCount + record.correctionCount

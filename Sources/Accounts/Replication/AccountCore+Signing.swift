@@ -33,8 +33,8 @@ extension AccountCore {
         "the reference \(payment.reference) is already used by a \(known.kind) of \(amount) \(currency); use a new one")
     }
     // The other node would refuse it, and the two would never finish comparing their records.
-    if payment.kind == .correction, accounts[node]?.record.hasDealings != true {
-      throw .cannotSign("there is nothing to correct: you have no trade or confirmed payment with \(node.short())")
+    if payment.kind == .correction, accounts[node]?.record.allowsCorrections != true {
+      throw .cannotSign("there is nothing to correct: you have not traded with \(node.short())")
     }
     let waiting = accounts[node]?.record.waitingPayments.values.count { $0.author == own } ?? 0
     guard waiting < Self.maximumWaitingPayments else {

@@ -51,8 +51,8 @@ struct AccountRecord: Sendable {
 
   subscript(key: Digest) -> AccountEntry? { groups[key.bytes[0]]?[key] }
 
-  /// Whether the two have traded or paid each other. Until then there is nothing to correct or to bill.
-  var hasDealings: Bool { chargeCount > 0 || hasAgreedPayment }
+  /// Whether the two have traded, so that there is something to correct. Signer and receiver must agree on this rule.
+  var allowsCorrections: Bool { chargeCount > 0 }
 
   /// All entries, by ascending keys.
   var entries: [AccountEntry] { groups.keys.sorted().flatMap(sortedEntries(in:)).map(\.value) }

@@ -44,6 +44,17 @@ struct AccountTests {
     #expect(books.balances == [-2 * dollar, 2 * dollar])
   }
 
+  @Test("a correction is refused until the two have traded, even after a payment")
+  func nothingToCorrect() throws {
+    var books = Books()
+    let payment = books.payment(5 * dollar)
+    try books.note(payment)
+    try books.answer(payment)
+    let discount = correction(dollar, by: 0, in: books)
+    #expect(throws: DocumentError.self) { try books.note(discount, by: 0) }
+    #expect(books.accounts(0).waitingPayments.isEmpty)
+  }
+
   @Test("a reference counts once, whoever uses it again and in whatever case")
   func reference() throws {
     var books = Books()
