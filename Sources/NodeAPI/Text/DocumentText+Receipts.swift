@@ -44,7 +44,7 @@ extension DocumentText {
     let file = verdict.file.map { "\(TerminalText.clean($0)) " } ?? ""
     if let invoice = verdict.invoice {
       let text =
-        "invoice \(invoice.month) of \(short(invoice.issuer)): \(count(invoice.lines, "line")), "
+        "statement \(invoice.month) of \(short(invoice.issuer)): \(count(invoice.lines, "line")), "
         + "\(Decimal.format(micros: invoice.grossMicros)) \(invoice.currency) charged, \(Decimal.format(micros: invoice.paidMicros)) paid"
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"
     }

@@ -48,7 +48,8 @@ struct NetworkServeCommand: ReportingCommand {
     }
     if try node.isProviding {
       try node.unmarkAsServing()
-      try Terminal.say("The node keeps running, because it sells GPUs. To stop it: sudo p2pnode provide --undo")
+      try Terminal.say(
+        "Serving is undone. The node keeps running for its worker until `sudo p2pnode provide --undo` has finished.")
     } else {
       try await node.services(worker: nil).removeNode()
       try node.unmarkAsServing()

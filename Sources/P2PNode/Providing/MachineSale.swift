@@ -52,7 +52,10 @@ struct MachineSale {
       let amount = Decimal.format(micros: suggestion.priceMicros)
       dialog.say("The suggested price for \(name) is \(amount) \(currency) per GPU-hour, \(suggestion.basis.phrase).")
     }
-    if let micros = typed.micros(for: name) { return micros }
+    if let micros = typed.micros(for: name) {
+      dialog.say("Your price for \(name) is \(Decimal.format(micros: micros)) \(currency) per GPU-hour.")
+      return micros
+    }
     let proposed = current?.price ?? suggestion.map { Decimal.format(micros: $0.priceMicros) }
     guard proposed != nil || !dialog.acceptsDefaults else {
       throw JobError("there is no price to suggest for \(name). Name one with --price.")

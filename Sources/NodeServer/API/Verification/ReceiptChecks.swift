@@ -47,7 +47,7 @@ package enum ReceiptChecks {
       guard isUnchanged else { throw InvoiceError("the visible content does not match the signed proofs") }
       (verdict.invoice, verdict.valid, verdict.error) = (sum, true, nil)
     } catch {
-      verdict.error = "in this invoice, \(error)"
+      verdict.error = "in this statement, \(error)"
     }
     return true
   }
