@@ -40,7 +40,9 @@ struct ReplayTests {
     #expect(verdicts.contains(.refused))
   }
 
-  @Test("the golden inputs are what the code makes of the vectors of docs/internals/PROTOCOL.md", arguments: FuzzTarget.allCases)
+  @Test(
+    "the golden inputs are what the code makes of the vectors of docs/internals/PROTOCOL.md",
+    arguments: FuzzTarget.allCases)
   func golden(_ target: FuzzTarget) throws {
     let made = try GoldenInputs().inputs(of: target)
     let folder = Self.root.appendingPathComponent(target.rawValue)

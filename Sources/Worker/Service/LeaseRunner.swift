@@ -151,7 +151,9 @@ final class LeaseRunner: Sendable {
   /// Kills everything and removes what there is of the lease; tries again until that succeeds.
   ///
   /// - Parameter containerRemoved: called in each attempt, once nothing of the lease uses its GPUs.
-  func wipe(keepsWorkspace: Bool, containerRemoved: @escaping @Sendable () -> Void, done: @escaping @Sendable () -> Void) {
+  func wipe(
+    keepsWorkspace: Bool, containerRemoved: @escaping @Sendable () -> Void, done: @escaping @Sendable () -> Void
+  ) {
     state.withLock { state in
       state.cancellation.cancel()
       state.live = nil
