@@ -20,19 +20,45 @@ extension OrderRequest {
   }
 }
 
-/// Waits until no trade is undecided on any of the nodes, and all have the same entries and the same book.
+/// Waits until no trade is undecided on any of the nodes, and all have the same book and have caught up on entries.
+///
+/// A node with an open order publishes a tick every second. On a busy machine one of those is always on its way, so the
+/// nodes' counts may never be equal. Instead, each has to reach the highest count seen when their books first agreed.
 ///
 /// - Parameter trades: the fewest settled trades to wait for.
 /// - Returns: the statuses at that moment, in the order of the nodes.
 @discardableResult
 func agreement(of nodes: [TestNode], trades: Int = 0) async throws -> [StatusDocument] {
   let names = nodes.map(\.name).joined(separator: ", ")
+  var agreed: (contents: Set<String>, entries: Int64)?
   return try await eventually("\(names) agree on \(trades) trades or more", within: .seconds(90)) {
     var statuses: [StatusDocument] = []
     for node in nodes { statuses.append(try await node.client.status()) }
     let isSettled = statuses.allSatisfy { $0.state == "running" && $0.undecided == 0 && $0.trades >= trades }
-    let contents = Set(statuses.map { "\($0.bookDigest) \($0.entries) \($0.trades)" })
-    return isSettled && contents.count == 1 ? statuses : nil
+    let contents = Set(statuses.map { "\($0.bookDigest) \($0.trades)" })
+    guard isSettled, contents.count == 1 else {
+      agreed = nil
+      throw Disagreement(statuses: statuses)
+    }
+    let mostEntries = statuses.map(\.entries).max() ?? 0
+    if agreed?.contents != contents { agreed = (contents, mostEntries) }
+    // The counts fall when a feed is pruned or frozen.
+    let wantedEntries = min(agreed?.entries ?? 0, mostEntries)
+    guard statuses.allSatisfy({ $0.entries >= wantedEntries }) else { throw Disagreement(statuses: statuses) }
+    return statuses
+  }
+}
+
+/// What the nodes last reported, for the message of a timeout.
+private struct Disagreement: Error, CustomStringConvertible {
+  let statuses: [StatusDocument]
+
+  var description: String {
+    let lines = statuses.map { status in
+      "\(status.state), book \(status.bookDigest.prefix(8)), \(status.entries) entries, \(status.trades) trades, "
+        + "\(status.undecided) undecided, \(status.peers) peers"
+    }
+    return lines.joined(separator: "; ")
   }
 }
 
