@@ -60,17 +60,22 @@ extension NodeProcessTests {
       }
     }
 
+    /// A stopped node that has written to its feed, and whose directory was then replaced with a copy.
+    private func restoredNode(in market: TestMarket) async throws -> TestNode {
+      let node = try market.node("node")
+      try await node.start()
+      _ = try await node.client.place(.offer(gpus: 2, priceMicros: 1_000_000))
+      #expect(try await node.stop() == .status(0))
+      try await copy(node.directory, to: node.directory + ".copy")
+      try FileManager.default.removeItem(atPath: node.directory)
+      try FileManager.default.moveItem(atPath: node.directory + ".copy", toPath: node.directory)
+      return node
+    }
+
     @Test("a copy without a peer says what it waits for, refuses orders, and goes on at its owner's word")
     func alone() async throws {
       try await TestMarket.with { market in
-        let node = try market.node("node")
-        try await node.start()
-        _ = try await node.client.place(.offer(gpus: 2, priceMicros: 1_000_000))
-        #expect(try await node.stop() == .status(0))
-        try await copy(node.directory, to: node.directory + ".copy")
-        try FileManager.default.removeItem(atPath: node.directory)
-        try FileManager.default.moveItem(atPath: node.directory + ".copy", toPath: node.directory)
-
+        let node = try await restoredNode(in: market)
         try node.launch()
         let status = try await eventually("the node answers") { try await node.client.status() }
         #expect(status.state == "recovering" && status.waitsFor == "feed-end")
@@ -81,6 +86,24 @@ extension NodeProcessTests {
         #expect(resumed.isSuccess, "\(resumed)")
         try await eventually("the node runs") { try await node.client.status().state == "running" }
         _ = try await node.client.place(.offer(gpus: 2, priceMicros: 1_000_000))
+      }
+    }
+
+    @Test("network serve starts a restored server that has no peer yet", .enabled(if: isRoot, "needs root"))
+    func serveAlone() async throws {
+      try await TestMarket.with { market in
+        let node = try await restoredNode(in: market)
+        // A folder of its own keeps the command away from this machine's systemd.
+        let environment = TestNode.environment.merging(["P2PNODE_WORKER_CONFIG": node.file("services")]) { $1 }
+        let serve = ["network", "serve", "--data", node.directory]
+        let served = try await FinishedCommand.run(
+          NodeBinary.path, serve, environment: environment, within: .seconds(300))
+        let status = try? await node.client.status()
+        let stopped = try await NodeBinary.run(serve + ["--undo"], environment: environment)
+
+        #expect(served.isSuccess && served.error.contains("as soon as another node connects"), "\(served)")
+        #expect(status?.waitsFor == "feed-end")
+        #expect(stopped.isSuccess, "\(stopped)")
       }
     }
 

@@ -31,6 +31,7 @@ struct ProviderSummary {
     while true {
       let orders = try await node.client.orders(.mine)
       if orders.contains(where: \.isOpenOffer) { return [] }
+      if try await node.client.status().isWaitingForPeer { return ["Selling starts when another node connects."] }
       guard ContinuousClock.now < deadline else {
         return try await node.client.call(.standing()).troubles + ["For details: \(node.command("status"))"]
       }

@@ -18,12 +18,17 @@ extension NodeClient {
     }
   }
 
-  /// Waits until a node that has just been started can trade.
+  /// Waits until a node that has just been started can trade, or lacks only a peer.
   ///
   /// - Parameter failure: returns why the node's process has ended, or nil while it runs.
   func waitUntilRunning(unless failure: () -> String?) async throws {
     let deadline = ContinuousClock.now + Self.longestStart
-    while try await statusIfRunning()?.state != "running" {
+    while true {
+      let status = try await statusIfRunning()
+      if status?.state == "running" { return }
+      if let status, status.isWaitingForPeer {
+        return Terminal.write("Your node has started. It can trade as soon as another node connects.", to: .error)
+      }
       if let reason = failure() { throw JobError("the node did not start: \(reason)") }
       guard ContinuousClock.now < deadline else {
         throw JobError("the node has started, but cannot trade yet. To see why: p2pnode status")
@@ -31,6 +36,14 @@ extension NodeClient {
       try await Task.sleep(for: Self.pause)
     }
   }
+}
+
+extension StatusDocument {
+  /// How long a node gets to reach the peers that it knows.
+  private static let dialingMilliseconds: Int64 = 15_000
+
+  /// After a reboot, a node needs a peer to confirm where its feed ends. A market's server may have none for hours.
+  var isWaitingForPeer: Bool { waitsFor == "feed-end" && peers == 0 && uptimeMs >= Self.dialingMilliseconds }
 }
 
 extension NodeAPIClient {
