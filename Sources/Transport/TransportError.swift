@@ -49,6 +49,8 @@ extension TransportError {
     switch error {
     case let error as TransportError:
       return error
+    case DisconnectReason.shutdown:
+      return .shutDown
     case let error as DisconnectReason:
       return .handshakeFailed(endpoint, error)
     case ChannelError.connectTimeout(let limit):
