@@ -9,8 +9,298 @@ let strictness: [SwiftSetting] =
 let commit: [CSetting] =
   Context.environment["P2PNODE_COMMIT"].map { [.define("P2PNODE_COMMIT", to: "\"\($0)\"")] } ?? []
 
-/// Targets in the order of their imports: a target imports only targets above it. `docs/internals/ARCHITECTURE.md` gives the
-/// reason for each, and `Tests/StyleTests` checks what the compiler does not.
+/// Places targets in a folder of `Sources`.
+func group(_ folder: String, _ targets: [Target]) -> [Target] {
+  for target in targets { target.path = "Sources/\(folder)/\(target.name)" }
+  return targets
+}
+
+// A dependency is the name of a module. `make test` checks that each target lists what it imports.
+
+/// The program, and the three modules that the exchange is built on.
+let topLevel: [Target] = [
+  // Named NodeCrypto because a module named Crypto would clash with swift-crypto's.
+  .target(name: "NodeCrypto", dependencies: ["CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto"),
+  .target(name: "OrderBook", dependencies: ["CMemory", "Market", "NodeCrypto"]),
+  .target(name: "Gossip", dependencies: ["DequeModule", "Market", "NodeCrypto", "Wire"]),
+  .executableTarget(
+    name: "P2PNode",
+    dependencies: [
+      "ArgumentParser", "CLibedit", "Gossip", "Hardware", "Jobs", "Logging", "Market", "NodeAPI", "NodeClient",
+      "NodeCrypto", "NodeServer", "Programs", "Settlement", "Store", "Worker", "WorkerProtocol", "Yams",
+    ]),
+]
+
+/// C libraries and the operating system.
+let systemLibraries = group(
+  "System",
+  [
+    .systemLibrary(
+      name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
+    .systemLibrary(
+      name: "CLibedit", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
+    .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
+    .systemLibrary(name: "CSecp256k1"),
+    .systemLibrary(name: "CFiles"),
+    .systemLibrary(name: "CLinux"),
+    .systemLibrary(name: "CMalloc"),
+    .systemLibrary(name: "CMemory"),
+    .systemLibrary(name: "CNVML"),
+    .systemLibrary(name: "COpenCL"),
+    .target(name: "CVersion", cSettings: commit),
+    .target(name: "CHTTP"),
+    .target(name: "Programs", dependencies: ["CLinux"]),
+  ])
+
+/// Messages, and the connections that carry them.
+let networking = group(
+  "Networking",
+  [
+    .target(name: "Wire", dependencies: ["SwiftProtobuf"]),
+    .target(name: "Transport", dependencies: ["Logging", "NIOCore", "NIOPosix", "NodeCrypto"]),
+    .target(name: "Relaying", dependencies: ["Gossip", "Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+  ])
+
+/// Orders, trades and prices.
+let trading = group(
+  "Trading",
+  [
+    .target(name: "Market", dependencies: ["NodeCrypto"]),
+    .target(name: "MarketData", dependencies: ["Market", "NodeCrypto"]),
+    .target(name: "Settlement", dependencies: ["Market", "MarketData", "NodeCrypto", "Wire"]),
+    .target(
+      name: "Profiles",
+      dependencies: ["Channels", "Gossip", "Leases", "Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+    .target(
+      name: "NodeCore",
+      dependencies: [
+        "DequeModule", "Gossip", "HeapModule", "Market", "NodeCrypto", "OrderBook", "Profiles", "Settlement", "Wire",
+      ]),
+    .target(name: "Standing", dependencies: ["Market", "NodeAPI", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
+    .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
+  ])
+
+/// Accounts, invoices and payments.
+let money = group(
+  "Money",
+  [
+    .target(name: "Records", dependencies: ["HeapModule", "Market", "NodeCrypto", "Settlement", "Wire"]),
+    .target(name: "Invoicing", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+    .target(name: "EVM", dependencies: ["NodeCrypto"]),
+    .target(name: "Channels", dependencies: ["EVM", "Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+    .target(
+      name: "Accounts",
+      dependencies: [
+        "Channels", "EVM", "Gossip", "Invoicing", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles", "Records",
+        "Settlement", "Wire",
+      ]),
+    .target(name: "ChainClient", dependencies: ["CHTTP", "Channels", "EVM", "Market", "NodeCrypto"]),
+  ])
+
+/// Leases, and the worker that runs them.
+let machines = group(
+  "Machines",
+  [
+    .target(name: "Leases", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+    .target(name: "WorkerProtocol", dependencies: ["Market"]),
+    .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "WorkerProtocol"]),
+    .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
+    .target(
+      name: "Worker",
+      dependencies: [
+        "CLinux", "Hardware", "Leases", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "Programs",
+        "WorkerProtocol", "Yams",
+      ]),
+  ])
+
+/// The running node, its API and its clients.
+let node = group(
+  "Node",
+  [
+    .target(name: "Store", dependencies: ["GRDB", "GRDBSQLite", "Market", "NodeCrypto"]),
+    .target(name: "NodeAPI", dependencies: ["Market", "NodeCrypto", "Settlement", "WorkerProtocol"]),
+    .target(
+      name: "NodeClient", dependencies: ["Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
+    // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
+    .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),
+    // The page is served as it stands: no build step, no dependency.
+    .target(name: "Dashboard", dependencies: ["NodeCrypto"], resources: [.copy("Site")]),
+    .target(
+      name: "NodeServer",
+      dependencies: [
+        "Accounts", "CQREncode", "CVersion", "ChainClient", "Channels", "Configuration", "Dashboard", "EVM", "Gossip",
+        "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Leases", "Logging", "Market", "MarketData",
+        "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto", "NodeMetrics",
+        "OrderBook", "PriceFiles", "Profiles", "Programs", "Records", "Relaying", "ServiceLifecycle", "Settlement",
+        "Standing", "Store", "Transport", "UnixSignals", "WorkerProtocol", "Yams", "var",
+      ]),
+  ])
+
+/// Whole markets in one process.
+let simulation = group(
+  "Simulation",
+  [
+    .target(
+      name: "Simulator",
+      dependencies: [
+        "DequeModule", "Gossip", "Market", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Settlement", "Wire",
+      ]),
+    .target(
+      name: "LedgerSimulator",
+      dependencies: [
+        "Accounts", "Channels", "EVM", "Gossip", "HeapModule", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles",
+        "Records", "Settlement", "Wire",
+      ]),
+    .executableTarget(name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),
+  ])
+
+/// Programs that start real nodes.
+let tools: [Target] = [
+  .target(name: "MarketFiles", dependencies: ["Market"], path: "Testnet/MarketFiles"),
+  .target(
+    name: "NodeProcesses",
+    dependencies: ["ChainClient", "NodeAPI", "Programs", "Subprocess", "Worker", "WorkerProtocol"],
+    path: "Testnet/Processes"),
+  .executableTarget(
+    name: "Testnet",
+    dependencies: [
+      "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "Subprocess",
+      "WorkerProtocol",
+    ],
+    path: "Testnet/Launcher"),
+  // Preloaded into a node, never linked: it stands in front of the C library.
+  .target(name: "CFaults", path: "Testnet/Faults"),
+  .executableTarget(
+    name: "Torture",
+    dependencies: [
+      "ArgumentParser", "GRDB", "Market", "NodeAPI", "NodeClient", "NodeCrypto", "NodeProcesses", "Store",
+    ],
+    path: "Testnet/Torture"),
+  .executableTarget(
+    name: "Benchmarks",
+    dependencies: [
+      "CMalloc", "CSodium", "GRDB", "Gossip", "Jobs", "Leases", "Logging", "Market", "MarketFiles", "NIOCore",
+      "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeProcesses",
+      "OrderBook", "PriceFiles", "Settlement", "Standing", "Store", "Transport", "WorkerProtocol",
+    ],
+    path: "Benchmarks"),
+]
+
+let tests: [Target] = [
+  // Loaded by a command of a test in the place of NVIDIA's library, never linked.
+  .target(name: "CFakeNVML", path: "Tests/FakeNVML"),
+  // Stands in front of the C library's allocator in the program that it is linked into.
+  .target(name: "CCounters", path: "Tests/CCounters"),
+  .executableTarget(
+    name: "Regressions",
+    dependencies: ["CCounters", "Gossip", "Market", "NodeCore", "NodeCrypto", "OrderBook", "Wire"],
+    path: "Tests/Regressions", exclude: ["thresholds.json"]),
+  .target(name: "TestLength", path: "Tests/TestLength"),
+  .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
+  .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto"]),
+  // The plain reference that the order book is checked against, and a program that does it at length.
+  .target(name: "BookChecking", dependencies: ["Market", "NodeCrypto", "OrderBook"], path: "Tests/BookChecking"),
+  .executableTarget(name: "BookCheck", dependencies: ["BookChecking", "OrderBook"], path: "Tests/BookCheck"),
+  .testTarget(
+    name: "OrderBookTests", dependencies: ["BookChecking", "Market", "NodeCrypto", "OrderBook"],
+    exclude: ["Fixtures"]),
+  // One check for each parser of bytes that strangers write: run by a test on the kept inputs, and by libFuzzer.
+  .target(
+    name: "FuzzTargets",
+    dependencies: [
+      "Accounts", "Gossip", "Invoicing", "Leases", "Market", "NIOCore", "NodeAPI", "NodeCore", "NodeCrypto", "Profiles",
+      "Records", "Relaying", "Settlement", "Transport", "Wire",
+    ],
+    path: "Tests/FuzzTargets"),
+  .testTarget(
+    name: "FuzzTests",
+    dependencies: [
+      "Accounts", "Channels", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Market", "NodeAPI", "NodeCrypto",
+      "Profiles", "Records", "Relaying", "Settlement", "Wire",
+    ]),
+  .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestLength", "Wire"]),
+  .testTarget(
+    name: "RelayingTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Relaying", "Settlement", "TestLength"]),
+  .testTarget(name: "MarketDataTests", dependencies: ["Market", "MarketData", "NodeCrypto"]),
+  .testTarget(name: "SettlementTests", dependencies: ["Market", "NodeCrypto", "Settlement", "Wire"]),
+  .testTarget(
+    name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "Wire"],
+    exclude: ["Validator"]),
+  .testTarget(
+    name: "ChannelsTests", dependencies: ["ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses"],
+    exclude: ["x402_opinion.py"]),
+  .testTarget(
+    name: "LeasesTests",
+    dependencies: [
+      "Accounts", "Channels", "EVM", "Gossip", "Invoicing", "Leases", "LedgerSimulator", "Market", "NodeCore",
+      "NodeCrypto", "Profiles", "Records", "Settlement", "TestLength", "Wire",
+    ]),
+  .testTarget(
+    name: "NodeCoreTests",
+    dependencies: [
+      "Gossip", "Leases", "Market", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Records", "Settlement",
+      "Simulator", "TestLength", "Wire",
+    ]),
+  .testTarget(
+    name: "SimulatorTests",
+    dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength"]),
+  .testTarget(name: "StoreTests", dependencies: ["GRDB", "NodeCrypto", "Store"]),
+  .testTarget(
+    name: "TransportTests", dependencies: ["Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "NodeCrypto", "Transport"]),
+  .testTarget(name: "NodeAPITests", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Settlement", "WorkerProtocol"]),
+  .testTarget(
+    name: "StandingTests",
+    dependencies: [
+      "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "Standing", "WorkerProtocol",
+    ]),
+  .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
+  .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
+  .testTarget(
+    name: "WorkerTests",
+    dependencies: [
+      "Hardware", "Leases", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestLength", "Worker", "WorkerProtocol",
+    ],
+    exclude: ["Client"]),
+  .testTarget(
+    name: "ConsoleTests",
+    dependencies: [
+      "Jobs", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeCrypto", "NodeServer",
+      "P2PNode", "Programs", "WorkerProtocol",
+    ]),
+  .testTarget(
+    name: "NodeServerTests",
+    dependencies: [
+      "Accounts", "Gossip", "Invoicing", "Leases", "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI",
+      "NodeClient", "NodeCore", "NodeCrypto", "NodeMetrics", "NodeServer", "Profiles", "Records", "Relaying",
+      "Settlement", "Store", "Transport", "WorkerProtocol",
+    ]),
+  .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
+  .testTarget(
+    name: "TestnetTests",
+    dependencies: [
+      "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "Testnet", "WorkerProtocol",
+    ]),
+  .testTarget(name: "TortureTests", dependencies: ["ArgumentParser", "NodeAPI", "NodeProcesses", "Torture"]),
+  .testTarget(
+    name: "BenchmarksTests", dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses"]),
+  .testTarget(
+    name: "DocsTests",
+    dependencies: [
+      "Gossip", "Leases", "Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Records",
+      "Settlement", "Wire",
+    ],
+    exclude: ["vectors"]),
+  .testTarget(name: "StyleTests"),
+  .testTarget(
+    name: "ProcessTests",
+    dependencies: [
+      "Accounts", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient",
+      "NodeCore", "NodeCrypto", "NodeProcesses", "NodeServer", "OrderBook", "Profiles", "Programs", "Records",
+      "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire", "Worker", "WorkerProtocol",
+    ],
+    exclude: ["API", "Client"]),
+]
+
 let package = Package(
   name: "p2pnode",
   products: [
@@ -39,353 +329,35 @@ let package = Package(
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
     .package(url: "https://github.com/swiftlang/swift-subprocess", exact: "1.0.2"),
   ],
-  targets: [
-    .systemLibrary(
-      name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
-    .systemLibrary(
-      name: "CLibedit", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
-    .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
-    .systemLibrary(name: "CSecp256k1"),
-    .systemLibrary(name: "CFiles"),
-    .systemLibrary(name: "CLinux"),
-    .systemLibrary(name: "CMalloc"),
-    .systemLibrary(name: "CMemory"),
-    .systemLibrary(name: "CNVML"),
-    .systemLibrary(name: "COpenCL"),
-    .target(name: "CVersion", cSettings: commit),
-    .target(name: "CHTTP"),
-
-    // Named NodeCrypto because a module named Crypto would clash with swift-crypto's.
-    .target(name: "NodeCrypto", dependencies: ["CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto"),
-    .target(name: "Market", dependencies: ["NodeCrypto"]),
-    .target(
-      name: "Wire",
-      dependencies: [.product(name: "SwiftProtobuf", package: "swift-protobuf")]),
-    .target(name: "OrderBook", dependencies: ["CMemory", "NodeCrypto", "Market"]),
-    .target(
-      name: "Gossip",
-      dependencies: [
-        "NodeCrypto", "Market", "Wire", .product(name: "DequeModule", package: "swift-collections"),
-      ]),
-    .target(name: "MarketData", dependencies: ["NodeCrypto", "Market"]),
-    .target(name: "Settlement", dependencies: ["NodeCrypto", "Market", "Wire", "MarketData"]),
-    .target(
-      name: "Records",
-      dependencies: [
-        "NodeCrypto", "Market", "Wire", "Settlement", .product(name: "HeapModule", package: "swift-collections"),
-      ]),
-    .target(name: "Relaying", dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records"]),
-    .target(name: "Invoicing", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
-    .target(name: "Leases", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records"]),
-    .target(name: "EVM", dependencies: ["NodeCrypto"]),
-    .target(name: "Channels", dependencies: ["NodeCrypto", "Market", "Wire", "Settlement", "Records", "EVM"]),
-    .target(
-      name: "Profiles",
-      dependencies: ["NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases", "Channels"]),
-    .target(
-      name: "NodeCore",
-      dependencies: [
-        "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "Settlement", "Profiles",
-        .product(name: "DequeModule", package: "swift-collections"),
-        .product(name: "HeapModule", package: "swift-collections"),
-      ]),
-    .target(
-      name: "Accounts",
-      dependencies: [
-        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Invoicing", "Leases", "Profiles",
-        "NodeCore", "EVM", "Channels",
-      ]),
-
-    .target(
-      name: "Simulator",
-      dependencies: [
-        "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "Settlement", "Records", "Leases", "Profiles",
-        "NodeCore",
-        .product(name: "DequeModule", package: "swift-collections"),
-      ]),
-    .target(
-      name: "LedgerSimulator",
-      dependencies: [
-        "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Records", "Leases", "NodeCore", "Accounts",
-        "EVM", "Channels", "Profiles",
-        .product(name: "HeapModule", package: "swift-collections"),
-      ]),
-    .executableTarget(
-      name: "Simulate",
-      dependencies: [
-        "Gossip", "Simulator", "LedgerSimulator",
-        .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ]),
-
-    .target(
-      name: "Store",
-      dependencies: [
-        "NodeCrypto", "Market", .product(name: "GRDB", package: "GRDB.swift"),
-        .product(name: "GRDBSQLite", package: "GRDB.swift"),
-      ]),
-    .target(
-      name: "Transport",
-      dependencies: [
-        "NodeCrypto",
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-        .product(name: "Logging", package: "swift-log"),
-      ]),
-    .target(name: "ChainClient", dependencies: ["CHTTP", "NodeCrypto", "Market", "EVM", "Channels"]),
-    .target(name: "WorkerProtocol", dependencies: ["Market"]),
-    .target(name: "NodeAPI", dependencies: ["NodeCrypto", "Market", "Settlement", "WorkerProtocol"]),
-    .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "WorkerProtocol"]),
-    .target(name: "Standing", dependencies: ["NodeCrypto", "Market", "OrderBook", "NodeAPI", "WorkerProtocol"]),
-    .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
-    // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
-    .target(name: "NodeMetrics", dependencies: [.product(name: "CoreMetrics", package: "swift-metrics")]),
-    .target(
-      name: "NodeClient",
-      dependencies: [
-        "Market", "NodeAPI", "WorkerProtocol",
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOHTTP1", package: "swift-nio"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-      ]),
-    // The page is served as it stands: no build step, no dependency.
-    .target(name: "Dashboard", dependencies: ["NodeCrypto"], resources: [.copy("Site")]),
-    .target(name: "Programs", dependencies: ["CLinux"]),
-    .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
-    .target(
-      name: "Worker",
-      dependencies: [
-        "Programs", "CLinux", "Hardware", "Leases", "Market", "WorkerProtocol",
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOHTTP1", package: "swift-nio"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-        .product(name: "NIOWebSocket", package: "swift-nio"),
-        .product(name: "Yams", package: "Yams"),
-      ]),
-    .target(
-      name: "NodeServer",
-      dependencies: [
-        "Accounts", "CQREncode", "Standing", "Programs", "CVersion", "Dashboard", "NodeCrypto", "Market", "OrderBook",
-        "Gossip", "MarketData", "Settlement", "Records", "Leases", "NodeCore", "Store", "Transport", "NodeAPI",
-        "WorkerProtocol", "Jobs",
-        "NodeMetrics", "Invoicing", "PriceFiles", "Profiles", "Relaying", "EVM", "Channels", "ChainClient",
-        .product(name: "Configuration", package: "swift-configuration"),
-        .product(name: "HTTPTypes", package: "swift-http-types"),
-        .product(name: "Hummingbird", package: "hummingbird"),
-        .product(name: "HummingbirdCore", package: "hummingbird"),
-        .product(name: "Logging", package: "swift-log"),
-        .product(name: "Metrics", package: "swift-metrics"),
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOHTTPTypes", package: "swift-nio-extras"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-        .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-        .product(name: "UnixSignals", package: "swift-service-lifecycle"),
-        .product(name: "Yams", package: "Yams"),
-      ]),
-    .executableTarget(
-      name: "P2PNode",
-      dependencies: [
-        "CLibedit", "NodeCrypto", "Market", "Gossip", "Settlement", "NodeAPI", "WorkerProtocol", "NodeClient",
-        "NodeServer",
-        "Hardware", "Worker",
-        "Jobs", "Programs", "Store",
-        .product(name: "Yams", package: "Yams"),
-        .product(name: "ArgumentParser", package: "swift-argument-parser"),
-        .product(name: "Logging", package: "swift-log"),
-      ]),
-    .target(name: "MarketFiles", dependencies: ["Market"], path: "Testnet/MarketFiles"),
-    .target(
-      name: "NodeProcesses",
-      dependencies: [
-        "NodeAPI", "WorkerProtocol", "Programs", "Worker", "ChainClient",
-        .product(name: "Subprocess", package: "swift-subprocess"),
-      ],
-      path: "Testnet/Processes"),
-    .executableTarget(
-      name: "Testnet",
-      dependencies: [
-        "Market", "MarketFiles", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeProcesses",
-        .product(name: "ArgumentParser", package: "swift-argument-parser"),
-        .product(name: "Subprocess", package: "swift-subprocess"),
-      ],
-      path: "Testnet/Launcher"),
-    // Preloaded into a node, never linked: it stands in front of the C library.
-    .target(name: "CFaults", path: "Testnet/Faults"),
-    // Loaded by a command of a test in the place of NVIDIA's library, never linked.
-    .target(name: "CFakeNVML", path: "Tests/FakeNVML"),
-    .executableTarget(
-      name: "Torture",
-      dependencies: [
-        "NodeCrypto", "Market", "Store", "NodeAPI", "NodeClient", "NodeProcesses",
-        .product(name: "ArgumentParser", package: "swift-argument-parser"),
-        .product(name: "GRDB", package: "GRDB.swift"),
-      ],
-      path: "Testnet/Torture"),
-    .executableTarget(
-      name: "Benchmarks",
-      dependencies: [
-        "CMalloc", "CSodium", "Jobs", "Standing", "NodeCrypto", "Market", "MarketFiles", "OrderBook", "Settlement",
-        "NodeAPI", "WorkerProtocol", "Gossip", "Leases", "NodeCore", "Store", "NodeClient", "NodeProcesses",
-        "Transport", "PriceFiles",
-        .product(name: "GRDB", package: "GRDB.swift"),
-        .product(name: "Logging", package: "swift-log"),
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOHTTP1", package: "swift-nio"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-        .product(name: "NIOWebSocket", package: "swift-nio"),
-      ],
-      path: "Benchmarks"),
-
-    // Stands in front of the C library's allocator in the program that it is linked into.
-    .target(name: "CCounters", path: "Tests/CCounters"),
-    .executableTarget(
-      name: "Regressions",
-      dependencies: ["CCounters", "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "NodeCore"],
-      path: "Tests/Regressions", exclude: ["thresholds.json"]),
-
-    .target(name: "TestLength", path: "Tests/TestLength"),
-    .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
-    .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto"]),
-    // The plain reference that the order book is checked against, and a program that does it at length.
-    .target(
-      name: "BookChecking", dependencies: ["OrderBook", "Market", "NodeCrypto"], path: "Tests/BookChecking"),
-    .executableTarget(name: "BookCheck", dependencies: ["BookChecking", "OrderBook"], path: "Tests/BookCheck"),
-    .testTarget(
-      name: "OrderBookTests", dependencies: ["BookChecking", "OrderBook", "Market", "NodeCrypto"],
-      exclude: ["Fixtures"]),
-    // One check for each parser of bytes that strangers write: run by a test on the kept inputs, and by libFuzzer.
-    .target(
-      name: "FuzzTargets",
-      dependencies: [
-        "Profiles", "NodeCrypto", "Market", "Wire", "Gossip", "Settlement", "Invoicing", "NodeCore", "Records",
-        "Leases",
-        "Accounts", "Transport", "NodeAPI", "Relaying",
-        .product(name: "NIOCore", package: "swift-nio"),
-      ],
-      path: "Tests/FuzzTargets"),
-    .testTarget(
-      name: "FuzzTests",
-      dependencies: [
-        "FuzzTargets", "Channels", "EVM", "Gossip", "Profiles", "Relaying", "Records", "Leases", "Accounts",
-        "Invoicing", "NodeCrypto",
-        "Market",
-        "NodeAPI", "Settlement",
-        "Wire",
-      ]),
-    .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Wire", "TestLength"]),
-    .testTarget(
-      name: "RelayingTests",
-      dependencies: ["Relaying", "Gossip", "Records", "Settlement", "Market", "NodeCrypto", "TestLength"]),
-    .testTarget(name: "MarketDataTests", dependencies: ["MarketData", "Market", "NodeCrypto"]),
-    .testTarget(name: "SettlementTests", dependencies: ["Settlement", "Market", "NodeCrypto", "Wire"]),
-    .testTarget(
-      name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "Wire"],
-      exclude: ["Validator"]),
-    .testTarget(
-      name: "ChannelsTests", dependencies: ["Channels", "EVM", "ChainClient", "Market", "NodeCrypto", "NodeProcesses"],
-      exclude: ["x402_opinion.py"]),
-    .testTarget(
-      name: "LeasesTests",
-      dependencies: [
-        "LedgerSimulator", "Accounts", "Gossip", "NodeCore", "Leases", "Records", "Settlement", "Market", "NodeCrypto",
-        "Wire", "Invoicing", "Profiles", "TestLength", "EVM", "Channels",
-      ]),
-    .testTarget(
-      name: "NodeCoreTests",
-      dependencies: [
-        "Simulator", "NodeCore", "Gossip", "Leases", "Profiles", "Records", "Settlement", "OrderBook", "Market",
-        "NodeCrypto", "Wire", "TestLength",
-      ]),
-    .testTarget(
-      name: "SimulatorTests",
-      dependencies: ["Simulator", "NodeCore", "Gossip", "Settlement", "Market", "NodeCrypto", "TestLength"]),
-    .testTarget(
-      name: "StoreTests",
-      dependencies: ["Store", "NodeCrypto", .product(name: "GRDB", package: "GRDB.swift")]),
-    .testTarget(
-      name: "TransportTests",
-      dependencies: [
-        "Transport", "NodeCrypto",
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOEmbedded", package: "swift-nio"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-        .product(name: "Logging", package: "swift-log"),
-      ]),
-    .testTarget(
-      name: "NodeAPITests", dependencies: ["NodeAPI", "WorkerProtocol", "Market", "NodeCrypto", "Settlement"]),
-    .testTarget(
-      name: "StandingTests",
-      dependencies: [
-        "Standing", "PriceFiles", "Market", "MarketData", "MarketFiles", "NodeAPI", "WorkerProtocol", "NodeCrypto",
-      ]),
-    .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
-    .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
-    .testTarget(
-      name: "WorkerTests",
-      dependencies: [
-        "Programs", "Worker", "Hardware", "Leases", "Market", "NodeAPI", "WorkerProtocol", "NodeProcesses",
-        "TestLength",
-      ],
-      exclude: ["Client"]),
-    .testTarget(
-      name: "ConsoleTests",
-      dependencies: [
-        "P2PNode", "NodeServer", "Jobs", "Programs", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market",
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOHTTP1", package: "swift-nio"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-      ]),
-    .testTarget(
-      name: "NodeServerTests",
-      dependencies: [
-        "Accounts", "NodeServer", "NodeMetrics", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCore", "NodeCrypto",
-        "Gossip",
-        "Settlement", "Records", "Invoicing", "Leases", "Market", "Store", "Transport", "Profiles", "Relaying",
-        .product(name: "Logging", package: "swift-log"),
-        .product(name: "Metrics", package: "swift-metrics"),
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-      ]),
-    .testTarget(
-      name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
-    .testTarget(
-      name: "TestnetTests",
-      dependencies: [
-        "Testnet", "Market", "MarketFiles", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeProcesses",
-        .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ]),
-    .testTarget(
-      name: "TortureTests",
-      dependencies: [
-        "Torture", "NodeAPI", "NodeProcesses",
-        .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ]),
-    .testTarget(
-      name: "BenchmarksTests",
-      dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses"]),
-    .testTarget(
-      name: "DocsTests",
-      dependencies: [
-        "Accounts", "NodeCore", "NodeAPI", "Gossip", "Records", "Leases", "MarketData", "Settlement", "OrderBook",
-        "Market",
-        "NodeCrypto", "Wire",
-      ],
-      exclude: ["vectors"]),
-    .testTarget(name: "StyleTests"),
-    .testTarget(
-      name: "ProcessTests",
-      dependencies: [
-        "NodeServer", "NodeAPI", "WorkerProtocol", "NodeClient", "NodeCrypto", "Market", "OrderBook", "Settlement",
-        "Store", "Transport",
-        "Gossip", "NodeCore", "Wire", "NodeProcesses", "Accounts", "Records", "Leases", "Profiles", "Relaying",
-        "Programs", "TestLength", "Jobs", "Worker",
-        .product(name: "NIOCore", package: "swift-nio"),
-        .product(name: "NIOPosix", package: "swift-nio"),
-        .product(name: "Logging", package: "swift-log"),
-      ],
-      exclude: ["API", "Client"]),
-  ],
+  targets: [topLevel, systemLibraries, networking, trading, money, machines, node, simulation, tools, tests].flatMap {
+    $0
+  },
   swiftLanguageModes: [.v6]
 )
+
+/// The modules that we import from each package.
+let libraries: [String: [String]] = [
+  "GRDB.swift": ["GRDB", "GRDBSQLite"],
+  "hummingbird": ["Hummingbird", "HummingbirdCore"],
+  "swift-argument-parser": ["ArgumentParser"],
+  "swift-collections": ["DequeModule", "HeapModule"],
+  "swift-configuration": ["Configuration"],
+  "swift-http-types": ["HTTPTypes"],
+  "swift-log": ["Logging"],
+  "swift-metrics": ["CoreMetrics", "Metrics"],
+  "swift-nio": ["NIOCore", "NIOEmbedded", "NIOHTTP1", "NIOPosix", "NIOWebSocket"],
+  "swift-nio-extras": ["NIOHTTPTypes"],
+  "swift-protobuf": ["SwiftProtobuf"],
+  "swift-service-lifecycle": ["ServiceLifecycle", "UnixSignals"],
+  "swift-subprocess": ["Subprocess"],
+  "Yams": ["Yams"],
+]
+for target in package.targets {
+  for case (let index, .byNameItem(let module, _)) in target.dependencies.enumerated() {
+    guard let library = libraries.first(where: { $0.value.contains(module) }) else { continue }
+    target.dependencies[index] = .product(name: module, package: library.key)
+  }
+}
 
 /// The dependencies of our dependencies, at the versions that are tested, each with one of its products.
 let indirectDependencies: [(owner: String, name: String, version: Version, product: String)] = [
@@ -461,10 +433,11 @@ for target in package.targets where target.name == "Benchmarks" {
   }
 }
 if let part, let wanted = parts[part] {
-  // Whatever depends on a target stands below it.
   var kept = wanted
-  for target in package.targets.reversed() where kept.contains(target.name) {
-    for case .byNameItem(let name, _) in target.dependencies { kept.insert(name) }
+  var unvisited = wanted
+  while let next = unvisited.popFirst() {
+    let dependencies = package.targets.first { $0.name == next }?.dependencies ?? []
+    for case .byNameItem(let name, _) in dependencies where kept.insert(name).inserted { unvisited.insert(name) }
   }
   package.targets.removeAll { !kept.contains($0.name) }
   package.products.removeAll { product in

@@ -35,7 +35,7 @@ struct ArchitectureTests {
     for target in drawn {
       let row = try #require(rows[target.name]?.first, "\(target.name) is not in the picture")
       #expect(rows[target.name]?.count == 1, "\(target.name) is in the picture more than once")
-      for dependency in target.targets where drawn.contains(where: { $0.name == dependency }) {
+      for dependency in target.dependencies where drawn.contains(where: { $0.name == dependency }) {
         let below = try #require(rows[dependency]?.first, "\(dependency) is not in the picture")
         #expect(below > row, "\(target.name) depends on \(dependency), which stands above it")
       }

@@ -32,12 +32,6 @@ struct RepositoryStyleTests {
     }
   }
 
-  @Test("a target depends only on targets above it in the manifest")
-  func downwards() {
-    #expect(manifest.targets.count > 10)
-    #expect(manifest.upwardDependencies.isEmpty)
-  }
-
   @Test("a file imports only what its target declares, and a pure target's file no I/O")
   func imports() {
     expectNone { StyleRules.badImports(in: $0, path: $1, manifest: manifest) }

@@ -43,7 +43,7 @@ enum StyleRules {
   /// Imports of `path` that the manifest does not allow.
   static func badImports(in source: String, path: String, manifest: Manifest) -> [String] {
     guard let target = manifest.target(ofFile: path) else { return ["0: in no target"] }
-    var allowed = Set(target.targets + target.products)
+    var allowed = Set(target.dependencies)
     if target.isTest {
       allowed.formUnion(platformModules.union(["Testing"]))
     } else if let pure = pureModules[target.name], !impureFiles.contains(path) {

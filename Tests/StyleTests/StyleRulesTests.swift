@@ -4,41 +4,36 @@ import Testing
 struct StyleRulesTests {
   private static let manifest = Manifest(
     """
-    let package = Package(
-      targets: [
-        .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
-        // .target(name: "Old", dependencies: ["Nowhere"]),
-        .target(name: "NodeCrypto", dependencies: ["CSodium"], path: "Sources/Crypto"),
-        .target(
-          name: "Market", dependencies: ["NodeCrypto", .product(name: "HeapModule", package: "swift-collections")]),
-        .executableTarget(name: "P2PNode", dependencies: ["Market", "Store"]),
-        .target(name: "Store", dependencies: ["Market"]),
-        .testTarget(name: "MarketTests", dependencies: ["Market"]),
-      ])
+    let topLevel: [Target] = [
+      .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
+      // .target(name: "Old", dependencies: ["Nowhere"]),
+      .target(name: "NodeCrypto", dependencies: ["CSodium"], path: "Sources/Crypto"),
+    ]
+    let trading = group(
+      "Trading", [.target(name: "Market", dependencies: ["NodeCrypto", "HeapModule"])])
+    let others: [Target] = [
+      .executableTarget(name: "P2PNode", dependencies: ["Market", "Store"]),
+      .target(name: "Store", dependencies: ["Market"], path: "Sources/Node/Store"),
+      .testTarget(name: "MarketTests", dependencies: ["Market"]),
+    ]
     """)
 
   @Test("targets, paths and dependencies are read from the manifest")
   func manifest() throws {
     #expect(
       Self.manifest.targets.map(\.name) == ["CSodium", "NodeCrypto", "Market", "P2PNode", "Store", "MarketTests"])
-    let market = try #require(Self.manifest.target(ofFile: "Sources/Market/Order.swift"))
-    #expect(market.targets == ["NodeCrypto"])
-    #expect(market.products == ["HeapModule"])
+    let market = try #require(Self.manifest.target(ofFile: "Sources/Trading/Market/Order.swift"))
+    #expect(market.dependencies == ["NodeCrypto", "HeapModule"])
     #expect(Self.manifest.target(ofFile: "Sources/Crypto/Hex.swift")?.name == "NodeCrypto")
     #expect(Self.manifest.target(ofFile: "Tests/MarketTests/A.swift")?.isTest == true)
     #expect(Self.manifest.target(ofFile: "Sources/Other/A.swift") == nil)
   }
 
-  @Test("a dependency on a target further down is found")
-  func upwardDependency() {
-    #expect(Self.manifest.upwardDependencies == ["P2PNode -> Store"])
-  }
-
   @Test(
     "an import that the manifest does not allow is found",
     arguments: [
-      ("Sources/Market/A.swift", "Foundation"), ("Sources/Market/A.swift", "Synchronization"),
-      ("Sources/Market/A.swift", "P2PNode"), ("Sources/Crypto/Hex.swift", "Glibc"),
+      ("Sources/Trading/Market/A.swift", "Foundation"), ("Sources/Trading/Market/A.swift", "Synchronization"),
+      ("Sources/Trading/Market/A.swift", "P2PNode"), ("Sources/Crypto/Hex.swift", "Glibc"),
       ("Sources/P2PNode/A.swift", "NodeCrypto"), ("Tests/MarketTests/A.swift", "Store"),
     ])
   func badImport(path: String, module: String) {
@@ -53,7 +48,7 @@ struct StyleRulesTests {
   @Test(
     "an import that the manifest allows is not found",
     arguments: [
-      ("Sources/Market/A.swift", "FoundationEssentials"), ("Sources/Market/A.swift", "HeapModule"),
+      ("Sources/Trading/Market/A.swift", "FoundationEssentials"), ("Sources/Trading/Market/A.swift", "HeapModule"),
       ("Sources/Crypto/Hex.swift", "CSodium"), ("Sources/Crypto/IdentityFile+Disk.swift", "Glibc"),
       ("Sources/P2PNode/A.swift", "Foundation"), ("Tests/MarketTests/A.swift", "Testing"),
     ])
@@ -111,8 +106,8 @@ struct StyleRulesTests {
   @Test("a file that is too long is found, a generated one is not")
   func lines() {
     let longest = String(repeating: "\n", count: StyleRules.maximumLines)
-    #expect(StyleRules.excessLines(in: longest, path: "Sources/Market/A.swift").isEmpty)
-    #expect(!StyleRules.excessLines(in: longest + "\n", path: "Sources/Market/A.swift").isEmpty)
-    #expect(StyleRules.excessLines(in: longest + "\n", path: "Sources/Wire/Generated/A.swift").isEmpty)
+    #expect(StyleRules.excessLines(in: longest, path: "Sources/Trading/Market/A.swift").isEmpty)
+    #expect(!StyleRules.excessLines(in: longest + "\n", path: "Sources/Trading/Market/A.swift").isEmpty)
+    #expect(StyleRules.excessLines(in: longest + "\n", path: "Sources/Networking/Wire/Generated/A.swift").isEmpty)
   }
 }
