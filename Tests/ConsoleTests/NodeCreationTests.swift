@@ -1,6 +1,6 @@
 import Foundation
 import NodeCrypto
-import NodeServer
+import NodeFiles
 import Testing
 
 @testable import P2PNode

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeFiles
 import Testing
 import WorkerProtocol
 
@@ -19,10 +20,10 @@ struct LeaseKeysTests {
 
   @Test("a new node has a pair that may come in, and keeps it")
   func own() throws {
-    #expect(keys.authorized() == [])
+    #expect(try keys.authorized() == [])
     #expect(try keys.prepare() == 1)
     let line = try text(keys.privateFile + ".pub").trimmingCharacters(in: .newlines)
-    #expect(keys.authorized() == [line])
+    #expect(try keys.authorized() == [line])
     let attributes = try FileManager.default.attributesOfItem(atPath: keys.privateFile)
     #expect(attributes[.posixPermissions] as? Int == 0o600)
     let before = try text(keys.privateFile)
@@ -52,11 +53,11 @@ struct LeaseKeysTests {
     let other = LeaseKeys(DataDirectory(path: directory.path + "/other"))
     try FileManager.default.createDirectory(atPath: directory.path + "/other", withIntermediateDirectories: false)
     try other.prepare()
-    let key = try #require(other.authorized().first.flatMap(SSHPublicKey.init))
+    let key = try #require(try other.authorized().first.flatMap(SSHPublicKey.init))
     let edited = "# mine\n" + (try text(keys.authorizedFile)) + "nonsense"
     try Data(edited.utf8).write(to: URL(fileURLWithPath: keys.authorizedFile))
     #expect(try keys.prepare(adding: [key, key]) == 1)
     #expect(try text(keys.authorizedFile) == "\(edited)\n\(key.line)\n")
-    #expect(keys.authorized().count == 2)
+    #expect(try keys.authorized().count == 2)
   }
 }

@@ -1,3 +1,4 @@
+import NodeFiles
 import Testing
 
 @testable import NodeServer

@@ -1,5 +1,8 @@
+import Files
 import Foundation
+import Logging
 import Market
+import NodeFiles
 import NodeMetrics
 import Relaying
 import Testing
@@ -24,16 +27,17 @@ struct RelaySettingsTests {
   }
 
   @Test(
-    "a damaged file is not taken for an unused budget",
+    "a damaged file is set aside",
     arguments: ["", #"{"month":"2027-13","bytes":1}"#, #"{"month":"2027-01","bytes":-1}"#])
   func usage(damaged: String) throws {
-    let file = RelayUsageFile(DataDirectory(path: directory.path))
+    let file = RelayUsageFile(DataDirectory(path: directory.path), logger: Logger(label: "test"))
     #expect(try file.load() == nil)
     let usage = RelayUsage(month: try #require(Month("2027-01")), bytes: 7)
     try file.save(usage)
     #expect(try file.load() == usage)
     try damaged.write(toFile: directory.path + "/relayed.json", atomically: true, encoding: .utf8)
-    #expect(throws: ConfigurationError.self) { try file.load() }
+    #expect(try file.load() == nil)
+    #expect(try Folder.names(in: directory.path).contains { $0.hasPrefix("relayed.json.unreadable-") })
   }
 
   @Test("each refusal has a label in the metrics")

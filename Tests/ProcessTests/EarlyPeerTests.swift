@@ -4,6 +4,7 @@ import Market
 import NIOPosix
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Store
 import Testing
 import Transport

@@ -1,6 +1,9 @@
+import Files
 import Foundation
+import Logging
 import NodeAPI
 import NodeCore
+import NodeFiles
 import Relaying
 import Testing
 
@@ -8,33 +11,39 @@ import Testing
 
 /// A node without peers or a worker shows little of these files, so `ReleasedDirectoryTests` could miss their loss.
 @Suite("State files of the release 7efc3c9")
-struct ReleasedStateFileTests {
-  private func directory(_ name: String) -> DataDirectory {
-    DataDirectory(path: ReleasedFixtures.path("nodes/\(name)"))
-  }
+final class ReleasedStateFileTests: Sendable {
+  /// A copy of the fixtures, since the tests write, and files that do not load are moved aside.
+  private let nodes = NSTemporaryDirectory() + UUID().uuidString
+  private let logger = Logger(label: "test")
 
-  private func expectNothingLost(in loaded: some Encodable, from file: String) throws {
-    let released = try JSONValue(parsing: ReleasedFixtures.text("nodes/\(file)"))
-    #expect(try JSONValue(parsing: NodeJSON.text(loaded)).changes(since: released, at: file) == [])
+  init() throws { try FileManager.default.copyItem(atPath: ReleasedFixtures.path("nodes"), toPath: nodes) }
+
+  deinit { try? FileManager.default.removeItem(atPath: nodes) }
+
+  private func directory(_ name: String) -> DataDirectory { DataDirectory(path: "\(nodes)/\(name)") }
+
+  private func expectNothingLost<Document: Codable>(in type: Document.Type, from name: String) throws {
+    let file = StateFile<Document>("\(nodes)/\(name)", version: 1, onDamage: .refuse())
+    try file.save(try #require(try file.load()))
+    let saved = try JSONValue(parsing: String(contentsOfFile: file.path, encoding: .utf8))
+    let released = try JSONValue(parsing: ReleasedFixtures.text("nodes/\(name)"))
+    #expect(saved.changes(since: released, at: name) == [])
   }
 
   @Test("the records of suspended, relisted, standing and placed offers load")
   func offers() throws {
     #expect(try !SuspensionJournal(directory("provider")).offers.isEmpty)
     #expect(try !RelistingJournal(directory("provider")).trades.isEmpty)
-    try expectNothingLost(in: directory("cluster").standingJournal(), from: "cluster/standing.json")
-    let machines = try PlacementJournal(directory("cluster")).load().offers.values
+    try expectNothingLost(in: StandingJournal.self, from: "cluster/standing.json")
+    let machines = try PlacementJournal(directory("cluster"), logger: logger).load().offers.values
     #expect(Set(machines.map { "\($0)" }) == ["gpu-1", "gpu-2"])
   }
 
   @Test("exchange rates, reported notices and the count of relayed traffic load")
   func memories() throws {
-    let payments = try PaymentMemory.load(from: directory("provider").resolve("payments.json"))
-    try expectNothingLost(in: payments, from: "provider/payments.json")
-    let notices: NoticeBoard.Memory = try NodeJSON.decode(
-      from: ReleasedFixtures.text("nodes/provider/notices.json").utf8)
-    try expectNothingLost(in: notices, from: "provider/notices.json")
-    let usage = try #require(try RelayUsageFile(directory("investor")).load())
+    try expectNothingLost(in: PaymentMemory.self, from: "provider/payments.json")
+    try expectNothingLost(in: NoticeBoard.Memory.self, from: "provider/notices.json")
+    let usage = try #require(try RelayUsageFile(directory("investor"), logger: logger).load())
     #expect(usage.bytes > 0)
   }
 }

@@ -38,8 +38,8 @@ extension NodeProcessTests {
         #expect(short.body == "aend" && short.head.contains("nosniff"), "\(short)")
 
         try "{".write(toFile: node.file("jobs/abcd0001/job.json"), atomically: true, encoding: .utf8)
-        let damaged = await #expect(throws: NodeClientError.self) { try await node.client.jobs() }
-        #expect(damaged?.description.contains("abcd0001/job.json is damaged") == true)
+        #expect(try await node.client.jobs().map(\.id) == ["abcd0002"])
+        #expect(try RawRequest.get("/v1/jobs", from: node).body.contains("abcd0001/job.json is damaged"))
       }
     }
 

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Hardware
 import Testing
@@ -41,7 +42,7 @@ struct CDITests {
     for library in ["/bin/sh", "/bin/true"] {
       try describe(.v1_20, in: "run/nvidia.yaml", library: library)
       let access = access(.onlyVersion5)
-      let copies = try DurableFile.names(in: scratch.path + "/run").filter { $0.hasPrefix("p2pnode-") }
+      let copies = try Folder.names(in: scratch.path + "/run").filter { $0.hasPrefix("p2pnode-") }
       try #require(copies.count == 1)
       let text = try String(contentsOfFile: "\(scratch.path)/run/\(copies[0])", encoding: .utf8)
       let copy = try CDISpecification.parse(Array(text.utf8))
@@ -88,7 +89,7 @@ struct CDITests {
   @Test("a device gets the link by which systemd knows it")
   func links() throws {
     for _ in 0..<2 { try DeviceLinks.ensure(for: ["/dev/null", "/bin/sh"], in: scratch.path) }
-    #expect(try DurableFile.names(in: scratch.path) == ["1:3"])
+    #expect(try Folder.names(in: scratch.path) == ["1:3"])
     #expect(try FileManager.default.destinationOfSymbolicLink(atPath: scratch.path + "/1:3") == "/dev/null")
   }
 }

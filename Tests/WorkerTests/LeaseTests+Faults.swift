@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Testing
 import WorkerProtocol
@@ -40,7 +41,7 @@ extension LeaseTests {
 
     try await worker.kill()
     let folder = LeaseFolder(of: lease.lease, in: worker.storage)
-    for path in [folder.record.path, folder.madeWith.path] { try DurableFile.replace(path, with: Array("{".utf8)) }
+    for path in [folder.record.path, folder.madeWith.path] { try WholeFile.replace(path, with: "{") }
     try await worker.start()
     await #expect(throws: TestWorker.Failure.self) { try await worker.connect(as: ["bb"]) }
     // The first node has rotated its key.

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import NodeProcesses
 import Programs
@@ -38,7 +39,7 @@ extension LeaseTests {
       try mirror.write(toFile: worker.folder + "/registries.conf", atomically: true, encoding: .utf8)
     }
 
-    var downloads: Int { (try? DurableFile.read(scratch.path + "/downloads"))?.count { $0 == 0x0A } ?? 0 }
+    var downloads: Int { (try? WholeFile.read(scratch.path + "/downloads"))?.count { $0 == 0x0A } ?? 0 }
   }
 
   @Test("a slow image is fetched ahead, shows its progress, outlasts a pause, and then behaves as under docker run")
@@ -65,7 +66,7 @@ extension LeaseTests {
     try image.scratch.write("", to: "release")
     #expect(try await node.report().outcome == .prepared)
     #expect(image.downloads == 1)
-    #expect(try DurableFile.names(in: worker.storage + "/downloads").isEmpty)
+    #expect(try Folder.names(in: worker.storage + "/downloads").isEmpty)
 
     #expect(try await worker.log(of: id, until: "started").hasSuffix("started in /app with yes"))
     let look = "echo $PWD $HOME $FROM_IMAGE $FROM_PROFILE $(greet); cat ~/.cache/model ~/.cache/own /workspace/example"

@@ -1,5 +1,7 @@
+import Files
 import Foundation
 import Programs
+import Synchronization
 import Testing
 import WorkerProtocol
 
@@ -30,7 +32,7 @@ struct WorkerFileTests {
     #expect(held.gpus.map(\.id) == ["gpu-0"] && held.lease.setup.environment == ["MY_NAME": "value"])
     #expect(try folder.madeWith.load()?.image == "localhost/p2pnode-testnet")
     #expect(try MeterFile(in: scratch.path) { Issue.record("\($0)") }.meters.meters.keys.first == folder.id)
-    let cache = VersionedFile<ImageCache>(path: scratch.path + "/fetched-images.json")
+    let cache = StateFile<ImageCache>(scratch.path + "/fetched-images.json", version: 1, onDamage: .refuse())
     #expect(try cache.load()?.images.map(\.name) == ["registry.example.com/image"])
 
     try folder.record.save(held)
@@ -63,9 +65,9 @@ struct WorkerFileTests {
     try scratch.write("", to: "leases/\(folder.id)/disk.img")
     #expect(kind == "lease")
     try scratch.write(String(text.dropLast(9)), to: "leases/\(folder.id)/lease.json")
-    #expect(kind == "lease.json is damaged")
+    #expect(kind == "lease.json is damaged: it is not a complete JSON document")
     try scratch.write(#"{"version":2,"# + text.dropFirst(), to: "leases/\(folder.id)/lease.json")
-    #expect(kind == "lease.json has format version 2, but this worker only reads up to version 1")
+    #expect(kind == "lease.json has format version 2, but this p2pnode only reads up to version 1")
     try folder.record.remove()
     #expect(kind == "lease.json is missing")
     try folder.markDiscarded()
@@ -79,7 +81,7 @@ struct WorkerFileTests {
     try scratch.write("{", to: "leases/\(folder.id)/lease.json")
     try Program.remove(folder.files)
     #expect(try MachineCheck.heldGPUs(in: scratch.path, among: all) == Set(all))
-    try DurableFile.makeFolder(folder.files)
+    try Folder.create(folder.files)
     try folder.put("{}", as: "gpu-gpu-1.json")
     #expect(try MachineCheck.heldGPUs(in: scratch.path, among: all) == ["gpu-1"])
   }
@@ -87,11 +89,12 @@ struct WorkerFileTests {
   @Test("unreadable meters are kept and reported")
   func meters() throws {
     try scratch.write("{", to: "meters.json")
-    let file = VersionedFile<LeaseMeters>(path: scratch.path + "/meters.json")
-    var lines: [String] = []
-    #expect(try file.loadOrSetAside { lines.append($0) } == nil)
-    let kept = try #require(lines.first?.split(separator: " ").last)
-    #expect(try DurableFile.read(String(kept)) == Array("{".utf8))
+    let lines = Mutex<[String]>([])
+    let file = try MeterFile(in: scratch.path) { line in lines.withLock { $0.append(line) } }
+    #expect(file.meters == LeaseMeters())
+    let warning = lines.withLock { $0.first }
+    let kept = try #require(warning?.split(separator: " ").last)
+    #expect(try WholeFile.readIfPresent(String(kept)) == Array("{".utf8))
   }
 
   @Test(

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Jobs
 import NodeAPI
@@ -5,8 +6,6 @@ import NodeAPI
 /// What is kept of a job, in `jobs/ID` of the node's directory. The job's runner writes there; commands and the node
 /// read it.
 package struct JobFolder: Sendable {
-  private static let maximumJobBytes = 64 << 20
-
   package let id: String
   package let directory: DataDirectory
 
@@ -23,11 +22,6 @@ package struct JobFolder: Sendable {
     return folders.filter { $0.has("job.json") }
   }
 
-  /// All jobs, newest first.
-  package static func documents(in directory: DataDirectory) throws -> [JobDocument] {
-    try all(in: directory).map { JobDocument(try $0.job()) }.sorted { $0.createdMs > $1.createdMs }
-  }
-
   package func file(_ name: String) -> String { "\(directory.path)/jobs/\(id)/\(name)" }
 
   /// Whether the folder has a file or a link of this name.
@@ -36,9 +30,15 @@ package struct JobFolder: Sendable {
     return lstat(file(name), &status) == 0
   }
 
-  package func job() throws -> Job {
-    let bytes = try InputFile.read(file("job.json"), limit: Self.maximumJobBytes)
-    do { return try NodeJSON.decode(from: bytes) } catch { throw DamagedJobError(path: file("job.json"), cause: error) }
+  /// It holds the job's budget and what it has spent, so a job never continues without it.
+  package var record: StateFile<Job> {
+    let advice = "Check `p2pnode leases` for a machine that the job still rents, then remove the job's folder"
+    return StateFile(file("job.json"), version: 1, onDamage: .refuse(advice: advice))
+  }
+
+  package func job() throws(FileError) -> Job {
+    guard let job = try record.load() else { throw .unreadable(path: record.path, errno: ENOENT) }
+    return job
   }
 
   /// The last `bytes` of the log, as plain text without control sequences.
@@ -54,11 +54,4 @@ package struct JobFolder: Sendable {
     try file.seek(toOffset: UInt64(offset < 0 ? max(0, Int(file.seekToEnd()) + offset) : offset))
     return try file.read(upToCount: count) ?? Data()
   }
-}
-
-private struct DamagedJobError: Error, CustomStringConvertible {
-  let path: String
-  let cause: NodeJSONError
-
-  var description: String { "\(path) is damaged: \(cause)" }
 }

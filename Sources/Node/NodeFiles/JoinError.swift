@@ -16,8 +16,6 @@ package enum JoinError: Error, Equatable, CustomStringConvertible {
   case wrongFile(PeerAddress, why: String)
   /// The data directory belongs to another market.
   case directoryInUse(path: String, networkName: String)
-  /// The data directory's list of addresses cannot be read.
-  case badAddressFile(path: String, why: String)
   /// The data directory has no address to put into an invitation.
   case noAddress(NetworkID)
 
@@ -43,7 +41,6 @@ package enum JoinError: Error, Equatable, CustomStringConvertible {
     case .directoryInUse(let path, let name):
       "\(path) already contains a node of another market, \"\(name)\". To join this market too, choose a new directory "
         + "with --data"
-    case .badAddressFile(let path, let why): "\(path) is damaged: \(why). Remove it and run p2pnode join again"
     case .noAddress(let network):
       "this node knows no address for this market. The invitation is HOST:PORT/\(network.hex), where HOST:PORT is the "
         + "address of any member"

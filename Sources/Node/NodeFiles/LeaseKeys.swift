@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import NodeAPI
 import NodeCrypto
@@ -12,9 +13,7 @@ package struct LeaseKeys: Sendable {
   private let directory: String
 
   /// The keys of the node in `directory`.
-  package init(_ directory: DataDirectory) {
-    self.directory = directory.path.hasSuffix("/") ? directory.path + "ssh" : directory.path + "/ssh"
-  }
+  package init(_ directory: DataDirectory) { self.directory = directory.resolve("ssh") }
 
   /// The private key, with which `ssh` logs in.
   package var privateFile: String { directory + "/id_ed25519" }
@@ -22,23 +21,21 @@ package struct LeaseKeys: Sendable {
   package var authorizedFile: String { directory + "/authorized_keys" }
 
   /// The keys for a new lease: the lines of `authorized_keys` that are keys. Empty when there is no such file.
-  package func authorized() -> [String] {
-    keys(in: authorizedFile).prefix(LeaseSetupDocument.maximumKeys).map(\.line)
+  package func authorized() throws(FileError) -> [String] {
+    try keys(in: authorizedFile).prefix(LeaseSetupDocument.maximumKeys).map(\.line)
   }
 
   /// Makes the node's own pair, unless it is there, and lets it and `others` in.
   ///
   /// - Returns: how many keys were added to `authorized_keys`.
   @discardableResult
-  package func prepare(adding others: [SSHPublicKey] = []) throws(NodeStartError) -> Int {
-    guard mkdir(directory, 0o700) == 0 || errno == EEXIST else {
-      throw .privateFile(path: directory, why: String(cString: strerror(errno)))
-    }
-    let own = access(privateFile, F_OK) == 0 ? keys(in: privateFile + ".pub") : [try makePair()]
+  package func prepare(adding others: [SSHPublicKey] = []) throws(FileError) -> Int {
+    guard mkdir(directory, 0o700) == 0 || errno == EEXIST else { throw .unwritable(path: directory, errno: errno) }
+    let own = try access(privateFile, F_OK) == 0 ? keys(in: privateFile + ".pub") : [makePair()]
     return try add(own + others)
   }
 
-  private func makePair() throws(NodeStartError) -> SSHPublicKey {
+  private func makePair() throws(FileError) -> SSHPublicKey {
     let pair = SSHKeyPair.generate(comment: "p2pnode")
     let text = pair.privateKey.withBytes {
       Data($0).base64EncodedString(options: [.lineLength76Characters, .endLineWithLineFeed])
@@ -46,32 +43,32 @@ package struct LeaseKeys: Sendable {
     let line = "\(SSHKeyPair.kind) \(Data(pair.publicKey).base64EncodedString()) p2pnode"
     guard let key = SSHPublicKey(line) else { preconditionFailure("a new key is not one: \(line)") }
     // The private key comes last: while it is missing, the pair is made again.
-    try PrivateFile.write(line + "\n", to: privateFile + ".pub")
-    try PrivateFile.write(
-      "-----BEGIN OPENSSH PRIVATE KEY-----\n\(text)\n-----END OPENSSH PRIVATE KEY-----\n", to: privateFile)
+    try WholeFile.replace(privateFile + ".pub", with: line + "\n")
+    try WholeFile.replace(
+      privateFile, with: "-----BEGIN OPENSSH PRIVATE KEY-----\n\(text)\n-----END OPENSSH PRIVATE KEY-----\n")
     return key
   }
 
   /// The keys in a file, each once.
-  private func keys(in path: String) -> [SSHPublicKey] {
+  private func keys(in path: String) throws(FileError) -> [SSHPublicKey] {
     var known: Set<String> = []
-    return text(of: path).split(whereSeparator: \.isNewline).compactMap { SSHPublicKey(String($0)) }.filter {
+    return try text(of: path).split(whereSeparator: \.isNewline).compactMap { SSHPublicKey(String($0)) }.filter {
       known.insert($0.key).inserted
     }
   }
 
-  private func text(of path: String) -> String {
-    String(decoding: PlainText.utf8((try? InputFile.read(path, limit: Self.maximumBytes)) ?? []), as: UTF8.self)
+  private func text(of path: String) throws(FileError) -> String {
+    String(decoding: PlainText.utf8(try WholeFile.readIfPresent(path, limit: Self.maximumBytes) ?? []), as: UTF8.self)
   }
 
   /// Appends the keys that are not in `authorized_keys`, whose other lines stay as they are.
-  private func add(_ keys: [SSHPublicKey]) throws(NodeStartError) -> Int {
-    var known = Set(self.keys(in: authorizedFile).map(\.key))
+  private func add(_ keys: [SSHPublicKey]) throws(FileError) -> Int {
+    var known = Set(try self.keys(in: authorizedFile).map(\.key))
     let new = keys.filter { known.insert($0.key).inserted }
     guard !new.isEmpty else { return 0 }
-    var text = text(of: authorizedFile)
+    var text = try text(of: authorizedFile)
     if text.last?.isNewline == false { text += "\n" }
-    try PrivateFile.write(text + new.map { $0.line + "\n" }.joined(), to: authorizedFile)
+    try WholeFile.replace(authorizedFile, with: text + new.map { $0.line + "\n" }.joined())
     return new.count
   }
 }

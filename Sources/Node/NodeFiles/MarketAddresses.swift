@@ -1,4 +1,4 @@
-import Foundation
+import Files
 import Gossip
 import Market
 
@@ -7,7 +7,6 @@ import Market
 package struct MarketAddresses: Equatable, Sendable {
   /// How many addresses from invitations are kept. Older ones are dropped.
   static let maximumJoined = 16
-  private static let maximumFileBytes = 64 << 10
 
   /// The address at which others reach this node, from `--at`.
   package var own: PeerAddress?
@@ -22,7 +21,7 @@ package struct MarketAddresses: Equatable, Sendable {
   }
 
   /// All bootstrap addresses of the market but this node's own, the most recently learned first.
-  func bootstrap(of genesis: Genesis) -> [PeerAddress] {
+  package func bootstrap(of genesis: Genesis) -> [PeerAddress] {
     (joined + genesis.bootstrapAddresses).uniqued.filter { $0 != own }
   }
 
@@ -40,35 +39,27 @@ extension MarketAddresses {
   }
 
   /// Reads the addresses of a data directory; there are none if it has no such file.
-  package init(in directory: DataDirectory) throws(JoinError) {
-    self.init()
-    let path = directory.addressesFile
-    do {
-      let bytes = try InputFile.read(path, limit: Self.maximumFileBytes)
-      let document = try JSONDecoder().decode(Document.self, from: Data(bytes))
-      own = try document.own.map(Self.address)
-      add(try document.joined.map(Self.address))
-    } catch InputFileError.system(_, ENOENT) {
-      return
-    } catch is DecodingError {
-      throw .badAddressFile(path: path, why: "it is not a list of addresses")
-    } catch {
-      throw .badAddressFile(path: path, why: "\(error)")
-    }
-  }
-
-  private static func address(_ text: String) throws -> PeerAddress {
-    guard let address = PeerAddress(text) else { throw JoinError.badAddress(text) }
-    return address
+  package init(in directory: DataDirectory) throws(FileError) {
+    self = try Self.file(in: directory).load(parsing: Self.parse) ?? MarketAddresses()
   }
 
   /// Replaces the data directory's file.
   package func save(in directory: DataDirectory) throws {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
-    let document = Document(own: own?.description, joined: joined.map(\.description))
-    let text = String(decoding: try encoder.encode(document), as: UTF8.self)
-    try PrivateFile.write(text + "\n", to: directory.addressesFile)
+    try Self.file(in: directory).save(Document(own: own?.description, joined: joined.map(\.description)))
+  }
+
+  private static func file(in directory: DataDirectory) -> StateFile<Document> {
+    StateFile(directory.addressesFile, version: 1, onDamage: .refuse(advice: "Remove it and run p2pnode join again"))
+  }
+
+  private static func parse(_ document: Document) -> MarketAddresses? {
+    let joined = document.joined.compactMap { PeerAddress($0) }
+    let own = document.own.flatMap { PeerAddress($0) }
+    guard joined.count == document.joined.count, own != nil || document.own == nil else { return nil }
+    var addresses = MarketAddresses()
+    addresses.own = own
+    addresses.add(joined)
+    return addresses
   }
 }
 

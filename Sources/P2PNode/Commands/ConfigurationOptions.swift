@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Market
+import NodeFiles
 import NodeServer
 
 /// The settings that have a flag. Flags take precedence over the environment, `config.yaml` and the defaults.

@@ -1,8 +1,9 @@
 import ArgumentParser
+import Files
 import Foundation
 import NodeAPI
 import NodeClient
-import NodeServer
+import NodeFiles
 import Programs
 
 /// `p2pnode dashboard`: prints the link to the node's dashboard.
@@ -85,7 +86,7 @@ private enum Browser {
     // A browser from a snap reads nothing in hidden folders, and nothing outside of the home.
     let file =
       access(UserHome.path + "/snap", F_OK) == 0 ? UserHome.path + "/p2pnode-dashboard.html" : directory.dashboardFile
-    try PrivateFile.write(page, to: file)
+    try WholeFile.replace(file, with: page)
     // Not `Program.run`: the command may last as long as the browser, which needs the user's locale.
     let started = Program.spawn(
       "/bin/sh", ["-c", #"exec xdg-open "$0" 2> /dev/null"#, file],

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import NodeServer
+import NodeFiles
 
 /// `--data DIR`.
 struct DataOption: ParsableArguments {

@@ -2,7 +2,6 @@ import ArgumentParser
 import Market
 import NodeAPI
 import NodeClient
-import NodeServer
 
 /// `p2pnode export`: the node's settled trades and their receipts, for bookkeeping.
 struct ExportCommand: AsyncParsableCommand {

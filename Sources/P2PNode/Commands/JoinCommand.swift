@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
+import NodeFiles
 import NodeServer
 
 /// `p2pnode join`: creates a node in a market, or gives an existing node a new address of its market.

@@ -4,7 +4,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
-import NodeServer
+import NodeFiles
 import Settlement
 
 /// `p2pnode key`: the node's key.

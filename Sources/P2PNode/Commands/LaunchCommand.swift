@@ -1,10 +1,11 @@
 import ArgumentParser
+import Files
 import Foundation
 import Jobs
 import Market
 import NodeAPI
 import NodeClient
-import NodeServer
+import NodeFiles
 
 /// `p2pnode launch`: from a task to its result.
 struct LaunchCommand: ReportingCommand {
@@ -31,7 +32,7 @@ struct LaunchCommand: ReportingCommand {
   func perform() async throws {
     // One word is a line for the shell, as with ssh.
     let line = command.count > 1 ? command.map(\.shellWord).joined(separator: " ") : command.first
-    let yaml = try task.map { try InputFile.read($0, limit: TaskFile.maximumBytes) }
+    let yaml = try task.map { try WholeFile.read($0, limit: TaskFile.maximumBytes) }
     if Terminal.isInteractive, !json { try await BackgroundNode(directory: data.directory).ensureRunning() }
     let plan = try await LaunchPlan(
       yaml: yaml, command: line, options, data.tokenClient(), for: .user(isDryRun: dryRun))
@@ -65,8 +66,12 @@ struct JobsCommand: ReportingCommand {
   @Flag(help: "Print one JSON document.") var json = false
 
   func perform() async throws {
-    JobFolder.resumeAll(in: data.directory)
-    let jobs = try JobFolder.documents(in: data.directory)
+    let notResumed = JobFolder.resumeAll(in: data.directory)
+    let listing = JobListing(in: data.directory)
+    for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
+      Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
+    }
+    let jobs = listing.jobs
     try show(
       jobs, asJSON: json, jobs.isEmpty ? "No jobs yet. To start one, see: p2pnode launch --help" : Self.table(jobs))
   }

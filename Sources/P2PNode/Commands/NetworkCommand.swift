@@ -2,7 +2,7 @@ import ArgumentParser
 import Gossip
 import Market
 import NodeCrypto
-import NodeServer
+import NodeFiles
 
 /// `p2pnode network`: starting a market, and inviting others to it.
 struct NetworkCommand: ParsableCommand {

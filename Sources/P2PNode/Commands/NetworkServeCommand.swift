@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import NodeFiles
 
 /// `p2pnode network serve`: runs a market's server as a service.
 struct NetworkServeCommand: ReportingCommand {

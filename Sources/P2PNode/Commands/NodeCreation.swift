@@ -1,8 +1,9 @@
+import Files
 import Foundation
 import Market
 import NodeAPI
 import NodeCrypto
-import NodeServer
+import NodeFiles
 
 /// Creates a node: a private directory with a copy of the network file and a new, encrypted identity, or with the one
 /// whose file is there already. A failure leaves nothing behind.
@@ -30,7 +31,7 @@ enum NodeCreation {
   /// Reads a network file for a new node.
   static func genesis(inFile path: String) throws(NodeCreationError) -> Genesis {
     let bytes: [UInt8]
-    do { bytes = try InputFile.read(path, limit: Genesis.maximumFileBytes) } catch { throw .file(error) }
+    do { bytes = try WholeFile.read(path, limit: Genesis.maximumFileBytes) } catch { throw .file(error) }
     do { return try Genesis(file: bytes) } catch { throw .network(path: path, error) }
   }
 
@@ -115,7 +116,7 @@ enum NodeCreation {
     let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw .system("open", path: path, errno: errno) }
     defer { close(descriptor) }
-    if let failure = WholeWrite.write(bytes, to: descriptor) { throw .system("write", path: path, errno: failure) }
+    if let failure = WholeFile.write(bytes, to: descriptor) { throw .system("write", path: path, errno: failure) }
     guard fsync(descriptor) == 0 else { throw .system("fsync", path: path, errno: errno) }
   }
 }
@@ -123,7 +124,7 @@ enum NodeCreation {
 /// Why a node was not created.
 enum NodeCreationError: Error, Equatable, CustomStringConvertible {
   /// The network file was not read.
-  case file(InputFileError)
+  case file(FileError)
   /// Invalid network file.
   case network(path: String, GenesisError)
   /// The directory holds a node already.

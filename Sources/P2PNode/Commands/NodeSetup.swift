@@ -4,7 +4,7 @@ import Gossip
 import Market
 import NodeAPI
 import NodeCrypto
-import NodeServer
+import NodeFiles
 
 /// The options and steps that `init`, `join` and `network create` share.
 struct NodeSetup: ParsableArguments {

@@ -1,8 +1,9 @@
 import ArgumentParser
+import Files
 import Foundation
 import NodeAPI
 import NodeCrypto
-import NodeServer
+import NodeFiles
 
 /// Where the identity's passphrase comes from: a file, the environment or a prompt. It is never an argument, because
 /// other users of the machine can see those.
@@ -92,10 +93,10 @@ enum PassphraseSource: Equatable, Sendable {
 
   private static func read(file path: String) throws(PassphraseError) -> [UInt8] {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw .file(.system(path: path, errno: errno)) }
+    guard descriptor >= 0 else { throw .file(.unreadable(path: path, errno: errno)) }
     defer { close(descriptor) }
     var status = stat()
-    guard fstat(descriptor, &status) == 0 else { throw .file(.system(path: path, errno: errno)) }
+    guard fstat(descriptor, &status) == 0 else { throw .file(.unreadable(path: path, errno: errno)) }
     let mode = status.st_mode & 0o777
     // A pipe may have any mode, because only the processes that have it open can read it.
     guard status.st_mode & S_IFMT != S_IFREG || mode & 0o077 == 0 else { throw .tooPermissive(path: path, mode: mode) }
@@ -103,7 +104,7 @@ enum PassphraseSource: Equatable, Sendable {
     do {
       // In UTF-16, with a byte-order mark and a line break, the longest passphrase takes six bytes more than twice its
       // length.
-      return try InputFile.read(
+      return try WholeFile.read(
         descriptor: descriptor, path: path, limit: 2 * IdentityFile.passphraseByteCounts.upperBound + 6)
     } catch {
       throw .file(error)
@@ -135,7 +136,7 @@ extension SecretBytes {
 /// Why there is no passphrase.
 enum PassphraseError: Error, Equatable, CustomStringConvertible {
   /// The file was not read.
-  case file(InputFileError)
+  case file(FileError)
   /// Other users may read the file.
   case tooPermissive(path: String, mode: UInt32)
   /// The passphrase is empty or too long.

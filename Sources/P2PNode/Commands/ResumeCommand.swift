@@ -1,7 +1,6 @@
 import ArgumentParser
 import NodeAPI
 import NodeClient
-import NodeServer
 
 /// `p2pnode key resume`: lets a node write that waits for the end of its feed.
 struct ResumeCommand: AsyncParsableCommand {

@@ -1,6 +1,6 @@
 import ArgumentParser
 import NodeAPI
-import NodeServer
+import NodeFiles
 
 /// `p2pnode`: the node, and everything that a person does with it.
 @main
@@ -30,7 +30,7 @@ struct P2PNode: AsyncParsableCommand {
       [
         .command(NetworkCommand.self), .command(InitCommand.self),
         .command(RunCommand.self), .command(ConfigCommand.self), .declared("stop"),
-        .command(KeyCommand.self), .command(WorkerCommand.self),
+        .command(BackupCommand.self), .command(KeyCommand.self), .command(WorkerCommand.self),
       ]),
     HelpSection(
       "Running a task",

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import Logging
 import NodeAPI
+import NodeFiles
 import NodeServer
 import Programs
 
@@ -44,7 +45,9 @@ struct RunCommand: AsyncParsableCommand {
       let options = NodeHost.Options(
         directory: directory, settings: configuration, source: source, stopsWithStandardInput: stopWithStdin,
         passphrase: { try passphrase.read(opening: directory) }, announce: { Terminal.write($0, to: .output) })
-      JobFolder.resumeAll(in: directory)
+      for problem in JobFolder.resumeAll(in: directory) {
+        log.write(.warning, "a job cannot continue", ["why": "\(problem)"])
+      }
       try await NodeHost(options: options, log: log, instruments: instruments).run()
       log.flush()
     } catch {

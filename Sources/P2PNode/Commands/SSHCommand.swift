@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import NodeAPI
-import NodeServer
+import NodeFiles
 import Programs
 
 /// `p2pnode ssh`: a shell in a lease, or one command.

@@ -1,6 +1,6 @@
 import ArgumentParser
 import NodeAPI
-import NodeServer
+import NodeFiles
 import WorkerProtocol
 
 /// `p2pnode ssh-config`: tells the user's `ssh` how to reach leases.
@@ -41,7 +41,7 @@ struct SSHConfigCommand: ParsableCommand {
       try leaseKeys.prepare(adding: files.publicKeys() + further)
       try files.write(hosts)
       if let obstacle = files.includeHosts() { throw NotIncluded(files: files, why: obstacle) }
-      let count = leaseKeys.authorized().count
+      let count = try leaseKeys.authorized().count
       try Terminal.put(
         """
         hosts  \(TerminalText.clean(files.hosts)), which ~/.ssh/config includes

@@ -2,7 +2,6 @@ import ArgumentParser
 import Market
 import NodeAPI
 import NodeClient
-import NodeServer
 
 /// `p2pnode statement`: the statement of account, which has a month's leases and payments with their proofs.
 struct StatementCommand: ReportingCommand {

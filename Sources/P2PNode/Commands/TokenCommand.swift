@@ -3,7 +3,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
-import NodeServer
+import NodeFiles
 
 /// `p2pnode token`: API tokens with a budget.
 struct TokenCommand: AsyncParsableCommand {
@@ -90,9 +90,9 @@ extension DataOption {
     var client = NodeClient(dataDirectory: directory.path)
     client.token = ProcessInfo.processInfo.environment["P2PNODE_TOKEN"]?.trimmingCharacters(in: .whitespacesAndNewlines)
     // On the node's socket anything else would count as the owner.
-    guard client.token?.hasPrefix(TokenBook.prefix) ?? true else {
+    guard client.token?.hasPrefix(TokenSecret.prefix) ?? true else {
       throw JobError(
-        "P2PNODE_TOKEN must start with \(TokenBook.prefix). Set it to the secret that `p2pnode token create` prints")
+        "P2PNODE_TOKEN must start with \(TokenSecret.prefix). Set it to the secret that `p2pnode token create` prints")
     }
     return client
   }

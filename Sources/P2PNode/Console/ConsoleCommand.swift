@@ -1,7 +1,6 @@
 import ArgumentParser
 import NodeAPI
 import NodeClient
-import NodeServer
 
 /// `p2pnode console`: commands one after the other, typed by a person or piped from a script.
 struct ConsoleCommand: AsyncParsableCommand {

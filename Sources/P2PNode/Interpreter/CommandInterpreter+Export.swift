@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
+import NodeFiles
 import NodeServer
 
 /// `p2pnode export`.

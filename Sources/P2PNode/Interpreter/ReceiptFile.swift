@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import NodeAPI
 import NodeServer
@@ -16,8 +17,8 @@ enum ReceiptFile {
     do {
       bytes =
         path == "-"
-        ? try InputFile.read(descriptor: STDIN_FILENO, path: "standard input", limit: maximumBytes)
-        : try InputFile.read(path, limit: maximumBytes)
+        ? try WholeFile.read(descriptor: STDIN_FILENO, path: "standard input", limit: maximumBytes)
+        : try WholeFile.read(path, limit: maximumBytes)
     } catch {
       throw .file(error)
     }
@@ -37,7 +38,7 @@ enum ReceiptFile {
     for name in names where name.hasSuffix(".json") {
       let file = path.hasSuffix("/") ? path + name : path + "/" + name
       let bytes: [UInt8]
-      do { bytes = try InputFile.read(file, limit: maximumBytes) } catch { throw .file(error) }
+      do { bytes = try WholeFile.read(file, limit: maximumBytes) } catch { throw .file(error) }
       let documents = try documents(in: bytes, of: file)
       (byteCount, documentCount) = (byteCount + bytes.count, documentCount + documents.count)
       guard byteCount <= maximumBytes, documentCount <= ReceiptVerdict.maximumDocuments else {
@@ -58,7 +59,7 @@ enum ReceiptFile {
 /// Why a file of receipts was not read.
 enum ReceiptFileReadError: Error, Equatable, CustomStringConvertible {
   /// The file was not read.
-  case file(InputFileError)
+  case file(FileError)
   /// It holds something else, only a part, or more than is allowed.
   case notReceipts(path: String, reason: NodeJSONError)
   /// The files of a directory are too much together.

@@ -1,6 +1,5 @@
 import Foundation
 import Jobs
-import NodeServer
 import Programs
 
 /// Copying between a bucket and the renter's computer.

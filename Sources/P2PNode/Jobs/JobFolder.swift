@@ -1,7 +1,8 @@
+import Files
 import Foundation
 import Jobs
 import NodeAPI
-import NodeServer
+import NodeFiles
 import Programs
 import Store
 
@@ -37,20 +38,24 @@ extension JobFolder {
     self = found[0]
   }
 
-  func secrets() throws -> Secrets {
-    try NodeJSON.decode(from: InputFile.read(file("private/secrets"), limit: 64 << 20))
+  private var secretsFile: StateFile<Secrets> { StateFile(file("private/secrets"), version: 1, onDamage: .refuse()) }
+  private var wishesFile: StateFile<Wishes> { StateFile(file("wishes.json"), version: 1, onDamage: .refuse()) }
+
+  func secrets() throws(FileError) -> Secrets {
+    guard let secrets = try secretsFile.load() else { throw .unreadable(path: secretsFile.path, errno: ENOENT) }
+    return secrets
   }
-  func save(_ job: Job) throws { try PrivateFile.write(NodeJSON.text(job), to: file("job.json")) }
+
+  func save(_ job: Job) throws { try record.save(job) }
 
   func create(_ job: Job, secrets: Secrets) throws {
-    try FileManager.default.createDirectory(
-      atPath: file("private/sent"), withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+    try Folder.create(file("private/sent"))
     try FileManager.default.createDirectory(atPath: job.results, withIntermediateDirectories: true)
     // Neither git nor the next job takes them along.
     try Data("*\n".utf8).write(
       to: URL(fileURLWithPath: job.results).deletingLastPathComponent().appendingPathComponent(".gitignore"))
-    try PrivateFile.write(NodeJSON.text(secrets), to: file("private/secrets"))
-    try PrivateFile.write("", to: file("log"))
+    try secretsFile.save(secrets)
+    try WholeFile.replace(file("log"), with: "")
     try save(job)
   }
 
@@ -66,22 +71,20 @@ extension JobFolder {
   func stop() async throws {
     let job = try job()
     guard job.state.isOver else {
-      try PrivateFile.write("", to: file("stop"))
+      try WholeFile.replace(file("stop"), with: "")
       return try await wait(seconds: Self.stopSeconds + Int(job.task.graceMs / 1000))
     }
-    try PrivateFile.write("", to: file("release"))
+    try WholeFile.replace(file("release"), with: "")
     try await wait(seconds: Self.stopSeconds) { _ in isDone }
   }
 
-  func wishes() throws -> Wishes {
-    has("wishes.json") ? try NodeJSON.decode(from: InputFile.read(file("wishes.json"), limit: 4096)) : Wishes()
-  }
+  func wishes() throws -> Wishes { try wishesFile.load() ?? Wishes() }
 
   /// Changes the wishes, and waits a while until the runner has followed them.
   func wish(_ change: (inout Wishes) -> Void) async throws {
     var wishes = try wishes()
     change(&wishes)
-    try PrivateFile.write(NodeJSON.text(wishes), to: file("wishes.json"))
+    try wishesFile.save(wishes)
     try await wait(seconds: Self.stopSeconds) { job in
       let hasBudget = wishes.budgetMicros ?? job.budgetMicros == job.budgetMicros
       return job.state.isOver || (hasBudget && wishes.unattendedUntilMs == job.unattendedUntilMs)
@@ -116,10 +119,21 @@ extension JobFolder {
   }
 
   /// Starts the runners that a restart has ended, except where this process could not write the outputs.
-  static func resumeAll(in directory: DataDirectory) {
-    for folder in all(in: directory) where !folder.isDone && access((try? folder.job().results) ?? "", W_OK) == 0 {
-      try? folder.resume()
+  ///
+  /// - Returns: why each of the other unfinished jobs cannot continue.
+  static func resumeAll(in directory: DataDirectory) -> [String] {
+    var problems: [String] = []
+    for folder in all(in: directory) where !folder.isDone {
+      do {
+        guard access(try folder.job().results, W_OK) == 0 else { continue }
+        // A runner has no terminal on which to report that it cannot start.
+        _ = try folder.secretsFile.load()
+        try folder.resume()
+      } catch {
+        problems.append("\(error)")
+      }
     }
+    return problems
   }
 
   func append(toLog bytes: some Sequence<UInt8>) throws {

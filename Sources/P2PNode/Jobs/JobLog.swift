@@ -1,7 +1,7 @@
 import Foundation
 import Jobs
 import NodeAPI
-import NodeServer
+import NodeFiles
 
 /// Shows a job's log, and a bar while files are on their way.
 struct JobLog {

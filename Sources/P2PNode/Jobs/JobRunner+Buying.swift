@@ -3,7 +3,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
-import NodeServer
+import NodeFiles
 
 /// Getting a machine for a job, and more time on it.
 extension JobRunner {

@@ -1,9 +1,10 @@
+import Files
 import Foundation
 import Jobs
 import Market
 import NodeAPI
 import NodeClient
-import NodeServer
+import NodeFiles
 import Store
 
 /// Takes a job from machine to machine until it is over, in a process of its own.
@@ -50,7 +51,7 @@ actor JobRunner {
     for _ in 0..<5 {
       if let lock = try? DirectoryLock(directory: folder.file("")) {
         defer { withExtendedLifetime(lock) {} }
-        try PrivateFile.write(SSHHosts(folder.directory).text + "  BatchMode yes\n", to: folder.file("ssh_config"))
+        try WholeFile.replace(folder.file("ssh_config"), with: SSHHosts(folder.directory).text + "  BatchMode yes\n")
         return try await JobRunner(folder).run()
       }
       try await Task.sleep(for: .milliseconds(50))

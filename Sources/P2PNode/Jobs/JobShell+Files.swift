@@ -1,7 +1,7 @@
+import Files
 import Foundation
 import Jobs
 import NodeAPI
-import NodeServer
 import Programs
 
 /// Sending a job's files to its machine and fetching its outputs, with `rsync`.
@@ -44,7 +44,7 @@ extension JobShell {
       throw JobError.rentersFault("cannot upload the files: \(error)")
     }
     guard let names = files.names else { return try await send([mount.source], to: target) }
-    try PrivateFile.write(names.map { $0 + "\0" }.joined(), to: folder.file("private/names"))
+    try WholeFile.replace(folder.file("private/names"), with: names.map { $0 + "\0" }.joined())
     try await send(["--from0", "--files-from", folder.file("private/names"), mount.source + "/"], to: target + "/")
   }
 
@@ -75,7 +75,7 @@ extension JobShell {
     let script = TaskScript(
       job.task, places: places, idleMs: resources.idleMs, variables: try variables(addresses: addresses))
     try FileManager.default.createDirectory(atPath: folder.file("private/sent/bin"), withIntermediateDirectories: true)
-    for (name, text) in script.files { try PrivateFile.write(text, to: folder.file("private/sent/" + name)) }
+    for (name, text) in script.files { try WholeFile.replace(folder.file("private/sent/" + name), with: text) }
     try await send(["--recursive", "--chmod=F700", folder.file("private/sent/")], to: places.control + "/")
 
     guard buckets.contains(where: { $0.route == .direct }), let rclone = Program.find("rclone"),

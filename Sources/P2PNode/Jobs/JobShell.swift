@@ -1,7 +1,7 @@
 import Foundation
 import Jobs
 import NodeAPI
-import NodeServer
+import NodeFiles
 import Programs
 import WorkerProtocol
 

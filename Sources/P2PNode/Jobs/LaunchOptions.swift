@@ -3,7 +3,6 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
-import NodeServer
 import WorkerProtocol
 
 extension LeaseTemplate: ExpressibleByArgument {}

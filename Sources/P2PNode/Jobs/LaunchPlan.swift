@@ -4,7 +4,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
-import NodeServer
+import NodeFiles
 import Programs
 
 /// A job before anything is bought: what it will cost, from whom, and when.

@@ -1,5 +1,5 @@
 import Foundation
-import NodeServer
+import NodeFiles
 import Programs
 
 /// What is sent of a local file or folder.

@@ -1,7 +1,6 @@
 import Foundation
 import Jobs
 import Market
-import NodeServer
 import Programs
 
 /// rclone, which reaches buckets with the renter's credentials.

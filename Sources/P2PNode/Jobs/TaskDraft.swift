@@ -2,7 +2,6 @@ import Foundation
 import Jobs
 import NodeAPI
 import NodeClient
-import NodeServer
 
 /// A task from its file and the options of `launch`, checked as far as that is possible without a machine.
 struct TaskDraft {

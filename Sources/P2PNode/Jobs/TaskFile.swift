@@ -2,7 +2,7 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
-import NodeServer
+import NodeFiles
 import Yams
 
 /// A task in SkyPilot's YAML.

@@ -2,7 +2,7 @@ import Foundation
 import Jobs
 import NodeAPI
 import NodeCrypto
-import NodeServer
+import NodeFiles
 import Programs
 
 /// Finds what a task reads from elsewhere before anything is bought: its repository and its buckets.

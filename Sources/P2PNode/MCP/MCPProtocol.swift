@@ -1,5 +1,5 @@
 import Foundation
-import NodeServer
+import NodeFiles
 
 /// Decides what to do with each message of the Model Context Protocol.
 ///

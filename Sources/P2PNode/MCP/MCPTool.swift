@@ -4,7 +4,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
-import NodeServer
+import NodeFiles
 
 /// What an agent can do. It sees only the jobs of its token.
 enum MCPTool: String, CaseIterable {
@@ -110,15 +110,16 @@ enum MCPTool: String, CaseIterable {
       return try self == .quote ? NodeJSON.text(plan.document) : NodeJSON.text(JobDocument(plan.launch().job()))
     }
     let token = try await client.call(.tokens())[0]
-    let own = try JobFolder.all(in: DataDirectory(path: client.dataDirectory)).filter {
-      try $0.job().token == token.name
-    }
+    let directory = DataDirectory(path: client.dataDirectory)
+    let listing = JobListing(in: directory)
+    let own = listing.jobs.filter { $0.token == token.name }
     if self == .status, arguments["job"] == nil {
-      return try NodeJSON.text(Overview(token: token, jobs: own.map { JobDocument(try $0.job()) }))
+      return try NodeJSON.text(Overview(token: token, jobs: own, unreadableJobs: listing.unreadable?.count))
     }
-    guard let folder = own.first(where: { $0.id == arguments["job"] }) else {
+    guard let id = arguments["job"], own.contains(where: { $0.id == id }) else {
       throw JobError("there is no job \"\((arguments["job"] ?? "").excerpt)\"; call status to list the jobs")
     }
+    let folder = JobFolder(id, in: directory)
     switch self {
     case .logs: return try folder.logTail(bytes: 16_384)
     case .results: return try Self.results(of: folder.job(), file: arguments["file"])
@@ -132,6 +133,8 @@ enum MCPTool: String, CaseIterable {
   private struct Overview: Encodable {
     let token: TokenDocument
     let jobs: [JobDocument]
+    /// Only their number, since they may belong to other tokens.
+    let unreadableJobs: Int?
   }
 
   private static func results(of job: Job, file: String?) throws -> String {

@@ -1,6 +1,8 @@
+import Files
 import Foundation
 import Market
 import NodeClient
+import NodeFiles
 import NodeServer
 
 /// The node that `provide` or `network serve` sets up. It stays where it was created and keeps its owner, so that all
@@ -55,7 +57,7 @@ struct ProviderNode {
   /// Whether `network serve` needs the node to keep running.
   var isServing: Bool { access(servingMarker, F_OK) == 0 }
 
-  func markAsServing() throws { try owner.acting { try PrivateFile.write("", to: servingMarker) } }
+  func markAsServing() throws { try owner.acting { try WholeFile.replace(servingMarker, with: "") } }
 
   func unmarkAsServing() throws { try owner.acting { try FileManager.default.removeItem(atPath: servingMarker) } }
 

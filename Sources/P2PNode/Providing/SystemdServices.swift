@@ -1,7 +1,8 @@
+import Files
 import Foundation
 import NodeClient
 import NodeCrypto
-import NodeServer
+import NodeFiles
 import Programs
 import Worker
 
@@ -104,7 +105,7 @@ struct SystemdServices: ProviderServices {
     if (try? node.owner.acting { try stored.readVerified(opening: node.directory) }) != nil { return }
     let secret = try source.readVerified(opening: node.directory, as: node.owner)
     try FileManager.default.createDirectory(atPath: ServiceOptions.standardFolder, withIntermediateDirectories: true)
-    try secret.withBytes { try PrivateFile.write(Array($0) + [UInt8(ascii: "\n")], to: Self.passphraseFile) }
+    try secret.withBytes { try WholeFile.replace(Self.passphraseFile, with: Array($0) + [UInt8(ascii: "\n")]) }
     guard chown(Self.passphraseFile, node.owner.userID, node.owner.groupID) == 0 else {
       throw JobError("cannot give \(Self.passphraseFile) to \(node.owner.name): \(String(cString: strerror(errno)))")
     }

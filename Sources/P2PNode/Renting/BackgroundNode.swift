@@ -1,7 +1,7 @@
 import Foundation
 import NodeClient
 import NodeCrypto
-import NodeServer
+import NodeFiles
 import Programs
 
 /// Starts a node that belongs to no terminal, for a command that needs one.

@@ -1,6 +1,6 @@
 import Foundation
 import NodeCrypto
-import NodeServer
+import NodeFiles
 import Programs
 
 /// Another `p2pnode` process, which belongs to no terminal and outlives this one.

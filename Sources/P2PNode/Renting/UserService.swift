@@ -1,6 +1,6 @@
+import Files
 import Foundation
 import NodeCrypto
-import NodeServer
 import Programs
 
 /// A renter's node as a transient service of the user's own systemd, which restarts it after a crash.
@@ -34,8 +34,8 @@ struct UserService {
     try FileManager.default.createDirectory(
       atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
     let passphraseFile = folder + "/passphrase"
-    try passphrase.withBytes { try PrivateFile.write(Array($0) + [UInt8(ascii: "\n")], to: passphraseFile) }
-    try PrivateFile.write("", to: log)
+    try passphrase.withBytes { try WholeFile.replace(passphraseFile, with: Array($0) + [UInt8(ascii: "\n")]) }
+    try WholeFile.replace(log, with: "")
     let properties = [
       "Restart=on-failure", "RestartSec=5", "StartLimitIntervalSec=300", "StandardOutput=append:\(log)",
       "RuntimeDirectory=\(name)", "RuntimeDirectoryMode=0700", "RuntimeDirectoryPreserve=restart",

@@ -1,5 +1,5 @@
+import Files
 import Foundation
-import NodeServer
 
 /// A user's `ssh_config`, to which a line can be added. The file is replaced as a whole or not at all, and keeps its
 /// mode, its line ends and its place when it is a link.
@@ -23,7 +23,7 @@ struct SSHConfigurationFile {
     guard stat(target, &status) == 0 else { return reason(errno) }
     if let obstacle = obstacle(status) { return obstacle }
     let bytes: [UInt8]
-    do { bytes = try InputFile.read(target, limit: SSHUserFiles.maximumBytes) } catch { return error.description }
+    do { bytes = try WholeFile.read(target, limit: SSHUserFiles.maximumBytes) } catch { return error.description }
     // UTF-16 and byte-order marks, which ssh does not read either.
     guard !bytes.contains(0), !bytes.starts(with: [0xEF, 0xBB, 0xBF]) else { return "it is not plain text" }
     if Self.includes(names, bytes) { return nil }
@@ -64,7 +64,7 @@ struct SSHConfigurationFile {
     let file = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0o600)
     guard file >= 0 else { return "\(temporary): \(reason(errno))" }
     defer { close(file) }
-    var failure = WholeWrite.write(bytes, to: file)
+    var failure = WholeFile.write(bytes, to: file)
     if failure == nil, let before {
       // The group may be one that this user cannot give; it decides nothing while the mode is private.
       if fchown(file, before.st_uid, before.st_gid) != 0, before.st_mode & 0o077 != 0 { failure = errno }

@@ -1,7 +1,8 @@
+import Files
 import Foundation
 import NodeAPI
 import NodeClient
-import NodeServer
+import NodeFiles
 import Programs
 import WorkerProtocol
 
@@ -73,7 +74,7 @@ struct SSHHosts {
     let long = "\(name) ssh \(isStandard ? "" : "--data \(directory.path.shellWord) ")"
     guard let identity = try? SSHHosts(directory).identity else { return { long + $0.name } }
     return { lease in
-      let written = (try? InputFile.read(SSHUserFiles(home: home).hosts, limit: SSHUserFiles.maximumBytes)) ?? []
+      let written = (try? WholeFile.read(SSHUserFiles(home: home).hosts, limit: SSHUserFiles.maximumBytes)) ?? []
       let isKnown = String(decoding: written, as: UTF8.self).contains("IdentityFile \(identity)\n")
       return isKnown ? "ssh \(lease.host)" : long + lease.name
     }

@@ -1,6 +1,6 @@
+import Files
 import Foundation
 import NodeAPI
-import NodeServer
 import WorkerProtocol
 
 /// The user's own files for `ssh`, in `~/.ssh`.
@@ -30,7 +30,7 @@ struct SSHUserFiles {
   /// The public keys in a file, a line each.
   static func keys(in path: String) throws(SSHSetupError) -> [SSHPublicKey] {
     let bytes: [UInt8]
-    do { bytes = try InputFile.read(path, limit: maximumBytes) } catch { throw .file(error.description) }
+    do { bytes = try WholeFile.read(path, limit: maximumBytes) } catch { throw .file(error.description) }
     let lines = String(decoding: PlainText.utf8(bytes), as: UTF8.self).split(whereSeparator: \.isNewline)
     let keys = lines.compactMap { SSHPublicKey(String($0)) }
     guard !keys.isEmpty else { throw .noKey(path) }
@@ -44,10 +44,10 @@ struct SSHUserFiles {
     }
     if access(self.hosts, F_OK) == 0 {
       let bytes: [UInt8]
-      do { bytes = try InputFile.read(self.hosts, limit: Self.maximumBytes) } catch { throw .file(error.description) }
+      do { bytes = try WholeFile.read(self.hosts, limit: Self.maximumBytes) } catch { throw .file(error.description) }
       guard bytes.starts(with: SSHHosts.mark.utf8) else { throw .taken(self.hosts) }
     }
-    do { try PrivateFile.write("\(SSHHosts.mark)\n\(hosts.text)", to: self.hosts) } catch { throw .file("\(error)") }
+    do { try WholeFile.replace(self.hosts, with: "\(SSHHosts.mark)\n\(hosts.text)") } catch { throw .file("\(error)") }
   }
 
   /// Whether the hosts were written by a version that did not turn forwarding off.
@@ -57,13 +57,13 @@ struct SSHUserFiles {
   func disableForwarding() throws(SSHSetupError) {
     guard let text = hostsWithoutForwardingOptions else { return }
     let updated = text + (text.hasSuffix("\n") ? "" : "\n") + SSHHosts.lines(SSHHosts.noForwarding)
-    do { try PrivateFile.write(updated, to: hosts) } catch {
+    do { try WholeFile.replace(hosts, with: updated) } catch {
       throw .file("ForwardAgent no and ForwardX11 no could not be added to \(hosts): \(error)")
     }
   }
 
   private var hostsWithoutForwardingOptions: String? {
-    guard let bytes = try? InputFile.read(hosts, limit: Self.maximumBytes) else { return nil }
+    guard let bytes = try? WholeFile.read(hosts, limit: Self.maximumBytes) else { return nil }
     let text = String(decoding: bytes, as: UTF8.self)
     return text.hasPrefix(SSHHosts.mark) && !text.contains(SSHHosts.lines(SSHHosts.noForwarding)) ? text : nil
   }

@@ -1,5 +1,5 @@
+import Files
 import Foundation
-import NodeServer
 
 /// Reads a passphrase from the process's terminal, even when standard input and output are redirected.
 enum PassphrasePrompt {
@@ -60,6 +60,6 @@ enum PassphrasePrompt {
   }
 
   private static func show(_ text: String, on terminal: Int32) {
-    _ = WholeWrite.write(text.utf8, to: terminal)
+    _ = WholeFile.write(text.utf8, to: terminal)
   }
 }

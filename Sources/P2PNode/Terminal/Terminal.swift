@@ -1,6 +1,6 @@
+import Files
 import Foundation
 import NodeAPI
-import NodeServer
 
 /// The process's standard streams.
 enum Terminal {
@@ -46,7 +46,7 @@ enum Terminal {
   ///
   /// - Throws: when not all of it was written, because of a full disk or a closed pipe, for example.
   static func put(_ text: String, to stream: Stream) throws(OutputError) {
-    if let failure = WholeWrite.write((text + "\n").utf8, to: stream.descriptor) { throw OutputError(errno: failure) }
+    if let failure = WholeFile.write((text + "\n").utf8, to: stream.descriptor) { throw OutputError(errno: failure) }
   }
 
   /// Writes `text` and a line break. Reports a failure on standard error and returns false.

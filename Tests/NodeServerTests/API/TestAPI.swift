@@ -2,6 +2,7 @@ import Logging
 import NodeClient
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Store
 
 @testable import NodeServer
@@ -31,7 +32,7 @@ struct TestAPI {
       ledger: ledger, directory: data, workerSocket: nil, declared: ProfileSettings(), logger: logger)
     let operations = NodeOperations(
       runtime: runtime, instruments: instruments,
-      notices: NoticeRuntime(leases: leases, command: nil, directory: data, logger: logger),
+      notices: try NoticeRuntime(leases: leases, command: nil, directory: data, logger: logger),
       log: NodeLog(level: .critical, format: .json, instruments: instruments), directory: directory.path,
       isBootstrap: false)
     let status = StatusSource(networkName: "", listen: nil, startedAt: NodeRuntime.now, operations: operations)

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Market
 import NodeAPI
@@ -68,9 +69,9 @@ struct TokenStoreTests {
     #expect(try remainingAfterRestart() == 65)
 
     let lines = try String(contentsOf: log, encoding: .utf8).split(separator: "\n")
-    for damaged in ["{\n", lines[1] + "\n"] {
+    for damaged in ["", "{", "{\n", lines[1] + "\n"] {
       try Data(damaged.utf8).write(to: log)
-      #expect(throws: NodeStartError.self) { try TokenStore(directory: directory.path) }
+      #expect(throws: FileError.self) { try TokenStore(directory: directory.path) }
     }
   }
 
@@ -79,7 +80,7 @@ struct TokenStoreTests {
     var store = try storeWithToken()
     try store.save([bid(0, micros: 30)])
     try FileManager.default.removeItem(at: file("token-bids.jsonl"))
-    #expect(throws: NodeStartError.self) { try store.save([bid(1, micros: 5)]) }
+    #expect(throws: FileError.self) { try store.save([bid(1, micros: 5)]) }
     #expect(store.remainingMicros(of: rules, nowMs: 1000) == 70)
   }
 

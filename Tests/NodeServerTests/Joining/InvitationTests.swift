@@ -9,6 +9,7 @@ import Records
 import Testing
 import Transport
 
+@testable import NodeFiles
 @testable import NodeServer
 
 @Suite("Invitations")

@@ -28,7 +28,7 @@ public enum MachineCheck {
   }
 
   /// The GPUs that the leases in a storage may be using. A lease of which nothing can be read may be using any.
-  static func heldGPUs(in storage: String, among all: [String]) throws(StorageError) -> Set<String> {
+  static func heldGPUs(in storage: String, among all: [String]) throws -> Set<String> {
     let ids = try LeaseFolder.all(in: storage).flatMap { folder -> [String] in
       switch folder.contents {
       case .lease(let held): held.gpus.map(\.id)

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Leases
 import Market
@@ -66,7 +67,7 @@ struct TrialLease {
   }
 
   private func start(on gpus: [MachineGPU]) throws -> String {
-    try DurableFile.makeFolder(client)
+    try Folder.create(client)
     try Program.run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", client + "/key"])
     let key = try String(contentsOfFile: client + "/key.pub", encoding: .utf8).trimmingCharacters(in: .newlines)
     surroundings.trialClaim.set(Set(gpus.map(\.id)))
@@ -121,7 +122,7 @@ struct TrialLease {
       ProxyCommand \(relay.map(\.shellWord).joined(separator: " "))
 
       """
-    try DurableFile.replace(client + "/config", with: Array(configuration.replacing("%", with: "%%").utf8))
+    try WholeFile.replace(client + "/config", with: configuration.replacing("%", with: "%%"))
     let answer = try shell("echo $((6 * 7))")
     guard answer.hasSuffix("42\n") else {
       throw StorageError("a test command printed unexpected output: \"\(answer.prefix(80))\"")
@@ -136,14 +137,14 @@ struct TrialLease {
   /// Copies a file in and out, with the options that jobs depend on.
   private func copyFiles() throws -> String {
     let bytes = (0..<65_536).map { _ in UInt8.random(in: .min ... .max) }
-    try DurableFile.replace(client + "/sent", with: bytes)
+    try WholeFile.replace(client + "/sent", with: bytes)
     let options = [
       "--mkpath", "--protect-args", "--rsh", "ssh -F \"\(client)/config\"",
       "--rsync-path", "PATH=\(ContainerFiles.tools)/bin:$PATH rsync",
     ]
     try Program.run("rsync", options + [client + "/sent", "trial:trial/file"])
     try Program.run("rsync", options + ["trial:/workspace/trial/file", client + "/received"])
-    guard try DurableFile.read(client + "/received") == bytes else {
+    guard try WholeFile.readIfPresent(client + "/received") == bytes else {
       throw StorageError("the file was corrupted in transit")
     }
     return "a file can be uploaded and downloaded"

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Programs
 
@@ -62,7 +63,7 @@ struct Docker: ContainerEngine {
   }
 
   func removeUnusedFiles() throws {
-    let names = try DurableFile.names(in: unpacked)
+    let names = try Folder.names(in: unpacked)
     let images = try run(["image", "ls", "--all", "--quiet", "--no-trunc"])
     for name in names where !images.contains(name.prefix { $0 != "." }) { try Program.remove("\(unpacked)/\(name)") }
   }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Programs
 
@@ -18,7 +19,7 @@ struct Podman: ContainerEngine {
 
   func pullCommand(for image: String, staging: String) throws -> PullCommand {
     let passwords = staging + "/no-passwords.json"
-    try DurableFile.replace(passwords, with: Array("{}".utf8))
+    try WholeFile.replace(passwords, with: "{}")
     // Other transports than a registry's would read the machine's files.
     let pull = ["pull", "--quiet", "--authfile", passwords, "docker://\(image)"]
     return PullCommand(
@@ -41,7 +42,7 @@ struct Podman: ContainerEngine {
     if plan.network != "none" { own += ["--dns", "none"] }
     // Under AppArmor this option stacks the container's profile with the runtime's, which is reported to block networking
     // and signals on Ubuntu 24.04. The root and /workspace are mounted nosuid in any case.
-    let hasAppArmor = DurableFile.kernelText("/sys/module/apparmor/parameters/enabled") == "Y"
+    let hasAppArmor = WholeFile.kernelText("/sys/module/apparmor/parameters/enabled") == "Y"
     if !hasAppArmor { own += ContainerPlan.noNewPrivileges }
     try run(["create"] + own + plan.options + ["--rootfs", plan.root] + ContainerPlan.firstProcess)
     try run(["init", plan.name])

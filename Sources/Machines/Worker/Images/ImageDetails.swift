@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// What an engine says about an image. A renter can choose all of it.
@@ -61,7 +62,7 @@ struct ImageDetails: Decodable, Equatable {
     var status = stat()
     let path = files + "/etc/passwd"
     guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_size < 1 << 20,
-      let bytes = try? DurableFile.read(path)
+      let bytes = try? WholeFile.read(path)
     else { return nil }
     let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     let entries = lines.map { $0.split(separator: ":", omittingEmptySubsequences: false) }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Programs
 import Synchronization
@@ -65,7 +66,7 @@ final class ImagePull: Sendable {
   }
 
   private func attempt(with engine: any ContainerEngine, staging: String, makeRoom: @escaping () -> Bool) throws {
-    try DurableFile.makeFolder(staging)
+    try Folder.create(staging)
     // What cannot be removed now is removed at the worker's next start.
     defer { try? Program.remove(staging) }
     let command = try engine.pullCommand(for: image, staging: staging)

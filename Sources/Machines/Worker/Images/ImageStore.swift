@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Programs
 import Synchronization
@@ -30,7 +31,7 @@ final class ImageStore: Sendable {
   private let engine: any ContainerEngine
   /// The images that the provider has named, which are never removed.
   private let own: [String]
-  private let file: VersionedFile<ImageCache>
+  private let file: StateFile<ImageCache>
   private let cache: Mutex<ImageCache>
   private let state = Mutex(State())
   private let log: @Sendable (String) -> Void
@@ -40,8 +41,8 @@ final class ImageStore: Sendable {
     self.log = log
     engine = settings.containers
     own = settings.images.map(ImageName.canonical)
-    file = VersionedFile(path: settings.storage + "/fetched-images.json")
-    cache = Mutex(try file.loadOrSetAside(log: log) ?? ImageCache())
+    file = StateFile(settings.storage + "/fetched-images.json", version: 1, onDamage: .setAside(warn: log))
+    cache = Mutex(try file.load() ?? ImageCache())
     try Program.remove(settings.storage + "/downloads")
   }
 

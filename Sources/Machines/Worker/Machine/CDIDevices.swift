@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// NVIDIA's GPUs as the machine's CDI files describe them.
@@ -27,10 +28,10 @@ struct CDIDevices {
   init(in folders: [String] = folders) {
     self.folders = folders
     for folder in folders {
-      let names = (try? DurableFile.names(in: folder)) ?? []
+      let names = (try? Folder.names(in: folder)) ?? []
       for name in names where name.hasSuffix(".json") || name.hasSuffix(".yaml") {
         let path = "\(folder)/\(name)"
-        guard let bytes = try? DurableFile.read(path), let specification = try? CDISpecification.parse(bytes) else {
+        guard let bytes = try? WholeFile.read(path), let specification = try? CDISpecification.parse(bytes) else {
           damaged.append(path)
           continue
         }
@@ -108,16 +109,16 @@ struct CDICopies {
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     let bytes = Array(try encoder.encode(copy))
     let path = "\(folder)/\(name)-\(suffix).json"
-    if try DurableFile.read(path) != bytes {
+    if try WholeFile.readIfPresent(path) != bytes {
       if mkdir(folder, 0o755) != 0, errno != EEXIST { throw StorageError(errno: errno, folder) }
-      try DurableFile.replace(path, with: bytes, mode: 0o644)
+      try WholeFile.replace(path, with: bytes, mode: 0o644)
     }
     return "\(copy.kind)=\(description.device.name)"
   }
 
   func removeAll() throws {
-    for file in try DurableFile.names(in: folder) where file.hasPrefix(name + "-") {
-      try DurableFile.remove("\(folder)/\(file)")
+    for file in try Folder.names(in: folder) where file.hasPrefix(name + "-") {
+      try WholeFile.remove("\(folder)/\(file)")
     }
   }
 }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// What a container's control group says about its memory.
@@ -32,7 +33,7 @@ struct ContainerMemory: Equatable {
 extension ContainerMemory {
   /// The memory of a process's control group; nil when it has no limit or cannot be read.
   init?(of process: pid_t) {
-    let groups = DurableFile.kernelText("/proc/\(process)/cgroup") ?? ""
+    let groups = WholeFile.kernelText("/proc/\(process)/cgroup") ?? ""
     let folder: String
     let names: (limit: String, used: String, events: String)
     if let match = groups.firstMatch(of: /:memory:(.*)/) {
@@ -44,7 +45,7 @@ extension ContainerMemory {
     } else {
       return nil
     }
-    func text(_ name: String) -> String { DurableFile.kernelText("\(folder)/memory.\(name)") ?? "" }
+    func text(_ name: String) -> String { WholeFile.kernelText("\(folder)/memory.\(name)") ?? "" }
     func figure(_ key: String, in text: String) -> Int64 {
       let line = text.split(separator: "\n").first { $0.hasPrefix(key + " ") }
       return line.flatMap { Int64($0.dropFirst(key.count + 1)) } ?? 0

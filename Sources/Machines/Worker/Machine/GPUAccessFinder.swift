@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Hardware
 import Programs
@@ -79,7 +80,7 @@ struct GPUAccessFinder {
   private func memoryNode(of device: GPUDevice) -> Int? {
     let render = amd.first { $0.id == device.uuid }.map { URL(fileURLWithPath: $0.path).lastPathComponent }
     let folder = device.pciAddress.map { "/sys/bus/pci/devices/\($0)" } ?? render.map { "/sys/class/drm/\($0)/device" }
-    let node = folder.flatMap { DurableFile.kernelText($0 + "/numa_node") }.flatMap { Int($0) }
+    let node = folder.flatMap { WholeFile.kernelText($0 + "/numa_node") }.flatMap { Int($0) }
     return node.flatMap { $0 >= 0 ? $0 : nil }
   }
 }

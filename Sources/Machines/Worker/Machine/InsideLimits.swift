@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import WorkerProtocol
 
@@ -5,7 +6,7 @@ import WorkerProtocol
 /// image's.
 struct InsideLimits {
   /// Reads a file of the kernel; nil when there is none.
-  var text: (String) -> String? = { DurableFile.kernelText($0) }
+  var text: (String) -> String? = { WholeFile.kernelText($0) }
 
   /// What this process sees now.
   static func read() -> ResourcesDocument {

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Hardware
 import WorkerProtocol
@@ -14,7 +15,7 @@ struct InsideLoad: Codable {
   static func read() async -> InsideLoad {
     let samples = await HardwareProbe.read().devices.map(GPUSample.init)
     let events = ["/sys/fs/cgroup/memory.events", "/sys/fs/cgroup/memory/memory.oom_control"]
-    let kills = events.lazy.compactMap(DurableFile.kernelText).first?.firstMatch(of: /oom_kill ([0-9]+)/)
+    let kills = events.lazy.compactMap(WholeFile.kernelText).first?.firstMatch(of: /oom_kill ([0-9]+)/)
     return InsideLoad(
       samples: samples, outOfMemoryKills: kills.flatMap { Int64($0.1) } ?? 0,
       isDone: access("/workspace/\(WorkerStream.doneMarker)", F_OK) == 0)

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import WorkerProtocol
 
@@ -35,7 +36,7 @@ struct MachineGPU: Hashable, Sendable {
 enum StandInGPUs {
   /// The GPUs in the file at `path`, a JSON array of ``LeasedGPUDocument``.
   static func read(_ path: String) throws -> [MachineGPU] {
-    guard let bytes = try DurableFile.read(path) else { throw StorageError(errno: ENOENT, path) }
+    let bytes = try WholeFile.read(path)
     let objects = (try? JSONSerialization.jsonObject(with: Data(bytes))) as? [[String: Any]]
     guard let documents = try? WorkerJSON.decode([LeasedGPUDocument].self, from: bytes),
       objects?.allSatisfy({ $0.count == 3 }) == true

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// The DNS servers that containers ask.
@@ -8,7 +9,7 @@ public enum NameServers {
   /// The machine's upstream servers. With systemd-resolved, `/etc/resolv.conf` names only a stub on loopback.
   static func ofMachine() -> [String] {
     let files = ["/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"]
-    return upstream(in: files.compactMap(DurableFile.kernelText))
+    return upstream(in: files.compactMap(WholeFile.kernelText))
   }
 
   /// The servers of the first file that has any which a container can reach. The engines' bridges have no IPv6.

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Market
 
@@ -14,7 +15,7 @@ public enum ServiceOptions {
 
   /// The options in the file; empty when it does not exist.
   public static func read(from path: String = path) throws -> [String] {
-    guard let bytes = try DurableFile.read(path) else { return [] }
+    guard let bytes = try WholeFile.readIfPresent(path) else { return [] }
     guard let options = options(in: String(decoding: bytes, as: UTF8.self)) else {
       throw StorageError("\(path) has an unclosed quote")
     }
@@ -26,14 +27,14 @@ public enum ServiceOptions {
     guard !options.joined().contains(where: \.isNewline) else {
       throw StorageError("the worker's options cannot contain a line break")
     }
-    let former = String(decoding: try DurableFile.read(path) ?? [], as: UTF8.self)
+    let former = String(decoding: try WholeFile.readIfPresent(path) ?? [], as: UTF8.self)
     let kept = lines(of: former).filter { !$0.hasPrefix(prefix) }
     // systemd removes one level of quoting when it reads the value, and another when it splits the value into words.
     let words = options.map { $0 == $0.shellWord ? $0 : quoted($0) }.joined(separator: " ")
     let text = (kept + [prefix + quoted(words), ""]).joined(separator: "\n")
     let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    try DurableFile.replace(path, with: Array(text.utf8), mode: 0o644)
+    try WholeFile.replace(path, with: text, mode: 0o644)
   }
 
   private static func quoted(_ text: String) -> String {

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Market
 import Programs
@@ -65,8 +66,8 @@ public struct WorkerControl {
     guard machines.contains(where: { $0.name == name }) else {
       throw StorageError("--machine is \"\(name)\"; allowed: one that p2pnode worker --status lists")
     }
-    files = ClusterStorage(path: storage).ownerFiles(of: MachineName(name))
-    try DurableFile.makeFolder(files.storage)
+    files = ClusterStorage(path: storage, log: { _ in }).ownerFiles(of: MachineName(name))
+    try Folder.create(files.storage)
   }
 
   /// Drains the machine for a reason that renters will read, or with nil puts it back into service.

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Programs
 import Synchronization
@@ -148,7 +149,7 @@ extension LeaseRunner {
     let environment = ContainerFiles.environment(
       image: imageVariables, setup: variables, home: container.home ?? "/workspace")
 
-    try DurableFile.makeFolder(folder.files)
+    try Folder.create(folder.files)
     let scripts = ContainerFiles.scripts(
       for: setup, environment: environment, directory: ContainerFiles.directory(image.workingDirectory),
       memoryBytes: share.memoryBytes, notice: container.notice, logsConnections: logsConnections)
@@ -179,7 +180,7 @@ extension LeaseRunner {
     if !surroundings.settings.isSandbox {
       let memory = ContainerMemory(limitBytes: share.memoryBytes, usedBytes: 0, cachedBytes: 0, outOfMemoryKills: 0)
       files.append(
-        ("meminfo", "/proc/meminfo", memory.memoryInfo(basedOn: DurableFile.kernelText("/proc/meminfo") ?? "")))
+        ("meminfo", "/proc/meminfo", memory.memoryInfo(basedOn: WholeFile.kernelText("/proc/meminfo") ?? "")))
       if let cpus = share.cpus {
         files.append(("cpus", "/sys/devices/system/cpu/online", CPUList.text(of: cpus) + "\n"))
       }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Leases
 import Programs
@@ -108,7 +109,7 @@ final class LeaseRunner: Sendable {
     let file = open(folder.files + "/meminfo", O_WRONLY | O_CLOEXEC)
     guard file >= 0 else { return }
     defer { close(file) }
-    let text = memory.memoryInfo(basedOn: DurableFile.kernelText("/proc/meminfo") ?? "")
+    let text = memory.memoryInfo(basedOn: WholeFile.kernelText("/proc/meminfo") ?? "")
     _ = pwrite(file, text, text.utf8.count, 0)
   }
 

@@ -91,8 +91,8 @@ final class NodeGateway: Sendable {
   private func serveNode(_ nodeIDs: [String], on connection: NodeConnection, with backend: some WorkerBackend) {
     let node = ConnectedNode(connection: connection, id: nodeIDs.first, process: connection.peerProcess)
     let isAdmitted = queue.sync {
-      do throws(StorageError) { try admit(node, nodeIDs: nodeIDs) } catch {
-        connection.put(WorkerAnswer(error: error.description))
+      do { try admit(node, nodeIDs: nodeIDs) } catch {
+        connection.put(WorkerAnswer(error: "\(error)"))
         return false
       }
       connection.put(WorkerAnswer())
@@ -120,7 +120,7 @@ final class NodeGateway: Sendable {
 
   /// Two nodes would sell the same GPUs. A node that is offline may have sold later hours, so the worker remembers the
   /// first node that names itself.
-  private func admit(_ node: ConnectedNode, nodeIDs: [String]) throws(StorageError) {
+  private func admit(_ node: ConnectedNode, nodeIDs: [String]) throws {
     let bound = try files.boundNode()
     let isBoundNode = bound.map(nodeIDs.contains) ?? false
     if let bound, node.id != nil, !isBoundNode {

@@ -18,7 +18,7 @@ struct Surroundings: Sendable {
       throw StorageError(
         "the leases in \(settings.storage) run under \(used); use --engine \(used) until they are over")
     }
-    guard try !ClusterStorage(path: settings.storage).hasLeases else {
+    guard try !ClusterStorage(path: settings.storage, log: log).hasLeases else {
       throw StorageError(
         "the leases in \(settings.storage) run in a cluster; use --engine kubernetes until they are over")
     }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Synchronization
 import WorkerProtocol
@@ -201,7 +202,7 @@ public final class WorkerHost: Sendable {
     }
   }
 
-  private static let machineName = DurableFile.kernelText("/proc/sys/kernel/hostname") ?? ""
+  private static let machineName = WholeFile.kernelText("/proc/sys/kernel/hostname") ?? ""
 }
 
 extension MachineStatus.Condition {

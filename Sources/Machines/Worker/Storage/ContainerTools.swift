@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Hardware
 import Programs
@@ -64,7 +65,7 @@ final class ContainerTools: Sendable {
   func removeFormer() throws {
     try collected.withLock { current in
       guard let current else { return }
-      for name in try DurableFile.names(in: storage) where name.hasPrefix("tools-") {
+      for name in try Folder.names(in: storage) where name.hasPrefix("tools-") {
         if "\(storage)/\(name)" != current { try Program.remove("\(storage)/\(name)") }
       }
     }

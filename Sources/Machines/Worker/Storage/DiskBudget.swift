@@ -11,7 +11,7 @@ struct DiskSpace: Equatable {
 
 extension DiskSpace {
   /// The space of the file system that holds `path`, or would hold it.
-  init(at path: String) throws(StorageError) {
+  init(at path: String) throws {
     var folder = URL(fileURLWithPath: path)
     var status = statvfs()
     while statvfs(folder.path, &status) != 0 {
@@ -63,7 +63,7 @@ struct DiskBudget: Equatable {
 
 extension DiskBudget {
   /// The budget of a worker's storage as it is now.
-  init(_ settings: WorkerSettings) throws(StorageError) {
+  init(_ settings: WorkerSettings) throws {
     var capacity = try DiskSpace(at: settings.storage).freeBytes
     for folder in try LeaseFolder.all(in: settings.storage) {
       var status = stat()

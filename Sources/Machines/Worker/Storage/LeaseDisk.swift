@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Programs
 
@@ -9,7 +10,7 @@ struct LeaseDisk: Sendable {
 
   /// Makes the file system unless there is one, and mounts it unless it is mounted.
   func attach(bytes: @autoclosure () throws -> Int64) throws {
-    try DurableFile.makeFolder(folder.disk)
+    try Folder.create(folder.disk)
     if !FileManager.default.fileExists(atPath: folder.diskImage) { try format(bytes: bytes()) }
     if !Self.isMounted(folder.disk) {
       // The kernel must not see the same file through two devices.
@@ -17,7 +18,7 @@ struct LeaseDisk: Sendable {
         .trimmingCharacters(in: .whitespacesAndNewlines)
       guard mount(device, folder.disk, "ext4", Self.flags, nil) == 0 else { throw StorageError(errno: errno, device) }
     }
-    try DurableFile.makeFolder(folder.workspaceChanges)
+    try Folder.create(folder.workspaceChanges)
   }
 
   /// The size of the file that holds the file system; nil when there is none.
@@ -80,7 +81,7 @@ struct LeaseDisk: Sendable {
 
   /// Lets the container write a few megabytes of memory instead of the disk, whose blocks are no longer reserved.
   func keepChangesInMemory() throws {
-    try DurableFile.makeFolder(folder.changes)
+    try Folder.create(folder.changes)
     guard mount("tmpfs", folder.changes, "tmpfs", Self.flags, "size=16m,nr_inodes=4k") == 0 else {
       throw StorageError(errno: errno, folder.changes)
     }
@@ -90,7 +91,7 @@ struct LeaseDisk: Sendable {
   func mountRoot(on image: String) throws {
     guard !Self.isMounted(folder.root) else { return }
 
-    for path in [folder.root, folder.changes + "/upper", folder.changes + "/work"] { try DurableFile.makeFolder(path) }
+    for path in [folder.root, folder.changes + "/upper", folder.changes + "/work"] { try Folder.create(path) }
     chmod(folder.changes + "/upper", 0o755)
     let options = "lowerdir=\(image),upperdir=\(folder.changes)/upper,workdir=\(folder.changes)/work"
     guard mount("overlay", folder.root, "overlay", Self.flags, options) == 0 else {
@@ -106,7 +107,7 @@ struct LeaseDisk: Sendable {
     guard !Self.isMounted(folder.workspace) else { return }
     let empty = folder.path + "/empty"
     let work = folder.disk + "/workspace-work"
-    for path in [folder.workspace, empty, work] { try DurableFile.makeFolder(path) }
+    for path in [folder.workspace, empty, work] { try Folder.create(path) }
     let lower = (layers + [empty]).joined(separator: ":")
     // The kernel allows other lower layers at the next mount only without these features.
     let features = "index=off,metacopy=off,redirect_dir=off,xino=off"
@@ -127,7 +128,7 @@ struct LeaseDisk: Sendable {
       try Program.run("losetup", ["--detach", String(device)])
     }
     // The disk goes before the mark does.
-    try DurableFile.remove(folder.diskImage)
+    try WholeFile.remove(folder.diskImage)
     try Program.remove(folder.path)
   }
 

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import WorkerProtocol
 
@@ -16,9 +17,9 @@ struct LeaseFolder: Sendable {
   let path: String
 
   /// What the node asked for, and the GPUs.
-  var record: VersionedFile<HeldLease> { VersionedFile(path: path + "/lease.json") }
+  var record: StateFile<HeldLease> { StateFile(path + "/lease.json", version: 1, onDamage: .refuse()) }
   /// What the container was made of; missing while it is being made.
-  var madeWith: VersionedFile<MadeContainer> { VersionedFile(path: path + "/made-with.json") }
+  var madeWith: StateFile<MadeContainer> { StateFile(path + "/made-with.json", version: 1, onDamage: .refuse()) }
   /// Exists once the lease is to be wiped, so that a crash during the wipe is not mistaken for a lost record.
   private var discardMark: String { path + "/discarded" }
   /// The file with the lease's own file system.
@@ -37,8 +38,8 @@ struct LeaseFolder: Sendable {
   var files: String { path + "/files" }
 
   /// The folders of all leases in a worker's storage.
-  static func all(in storage: String) throws(StorageError) -> [LeaseFolder] {
-    try DurableFile.names(in: storage + "/leases").map { LeaseFolder(of: $0, in: storage) }
+  static func all(in storage: String) throws -> [LeaseFolder] {
+    try Folder.names(in: storage + "/leases").map { LeaseFolder(of: $0, in: storage) }
   }
 
   init(of id: String, in storage: String) {
@@ -61,28 +62,28 @@ struct LeaseFolder: Sendable {
 
   /// The GPUs that the container was given, read from its own files; nil if these do not tell.
   var containerGPUs: [String]? {
-    let names = (try? DurableFile.names(in: files)) ?? []
+    let names = (try? Folder.names(in: files)) ?? []
     let ids = names.compactMap { $0.wholeMatch(of: /gpu-(.+)\.json/).map { String($0.1) } }
     return ids.isEmpty ? nil : ids
   }
 
   /// Writes the lease's record.
-  func keep(_ held: HeldLease, log: (String) -> Void) throws(StorageError) {
-    try DurableFile.makeFolder(path)
-    _ = try record.loadOrSetAside(log: log)
+  func keep(_ held: HeldLease, log: @escaping @Sendable (String) -> Void) throws {
+    try Folder.create(path)
+    try record.setAsideIfDamaged(warn: log)
     try record.save(held)
   }
 
   /// From here on, the only thing to do for the lease is to wipe it, also after a crash.
-  func markDiscarded() throws(StorageError) {
+  func markDiscarded() throws {
     // An empty file fits on a full disk, where wiping matters most.
-    if exists { try DurableFile.replace(discardMark, with: []) }
+    if exists { try WholeFile.replace(discardMark, with: []) }
   }
 
   /// Writes a file that the container reads, or with nil removes it.
-  func put(_ text: String?, as name: String, mode: mode_t = 0o600) throws(StorageError) {
+  func put(_ text: String?, as name: String, mode: mode_t = 0o600) throws {
     let path = "\(files)/\(name)"
-    guard let text else { return try DurableFile.remove(path) }
-    try DurableFile.replace(path, with: Array(text.utf8), mode: mode)
+    guard let text else { return try WholeFile.remove(path) }
+    try WholeFile.replace(path, with: text, mode: mode)
   }
 }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// The meters on disk. What a loss of power takes of them is not charged.
@@ -5,16 +6,16 @@ struct MeterFile {
   /// How often running meters are written, in milliseconds.
   private static let interval: Int64 = 60_000
 
-  private let file: VersionedFile<LeaseMeters>
+  private let file: StateFile<LeaseMeters>
   private let log: @Sendable (String) -> Void
   private var writtenMs: Int64 = 0
   private var isFailing = false
   var meters: LeaseMeters
 
-  init(in storage: String, log: @escaping @Sendable (String) -> Void) throws(StorageError) {
+  init(in storage: String, log: @escaping @Sendable (String) -> Void) throws {
     self.log = log
-    file = VersionedFile(path: storage + "/meters.json", keyEncoding: .useDefaultKeys)
-    meters = try file.loadOrSetAside(log: log) ?? LeaseMeters()
+    file = StateFile(storage + "/meters.json", version: 1, keys: .useDefaultKeys, onDamage: .setAside(warn: log))
+    meters = try file.load() ?? LeaseMeters()
   }
 
   /// Writes the meters when that is due. If that fails, they keep running in memory.

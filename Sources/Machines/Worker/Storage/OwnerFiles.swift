@@ -1,3 +1,4 @@
+import Files
 import WorkerProtocol
 
 /// The owner's decisions, as files in the storage. They last over restarts, and only root can change them.
@@ -13,37 +14,39 @@ struct OwnerFiles: Sendable {
   let storage: String
 
   private var drainPath: String { storage + "/drained" }
-  private var maintenanceFile: VersionedFile<Maintenance> { VersionedFile(path: storage + "/maintenance.json") }
-  private var nodeFile: VersionedFile<BoundNode> { VersionedFile(path: storage + "/node.json") }
+  private var maintenanceFile: StateFile<Maintenance> {
+    StateFile(storage + "/maintenance.json", version: 1, onDamage: .refuse())
+  }
+  private var nodeFile: StateFile<BoundNode> { StateFile(storage + "/node.json", version: 1, onDamage: .refuse()) }
 
   var wishes: OwnerWishes {
     var wishes = OwnerWishes()
-    do throws(StorageError) {
-      wishes.drainReason = try DurableFile.read(drainPath).map { String(decoding: $0, as: UTF8.self) }
+    do {
+      wishes.drainReason = try WholeFile.readIfPresent(drainPath).map { String(decoding: $0, as: UTF8.self) }
       wishes.maintenance = try maintenance()
     } catch {
-      wishes.problem = error.description
+      wishes.problem = "\(error)"
     }
     return wishes
   }
 
   /// Drains the machine for a reason that renters will read, or with nil puts it back into service.
-  func setDrainReason(_ reason: String?) throws(StorageError) {
-    guard let reason else { return try DurableFile.remove(drainPath) }
-    try DurableFile.replace(drainPath, with: Array(reason.utf8))
+  func setDrainReason(_ reason: String?) throws {
+    guard let reason else { return try WholeFile.remove(drainPath) }
+    try WholeFile.replace(drainPath, with: reason)
   }
 
-  func maintenance() throws(StorageError) -> [MaintenanceWindow] { try maintenanceFile.load()?.windows ?? [] }
+  func maintenance() throws -> [MaintenanceWindow] { try maintenanceFile.load()?.windows ?? [] }
 
-  func setMaintenance(_ windows: [MaintenanceWindow]) throws(StorageError) {
+  func setMaintenance(_ windows: [MaintenanceWindow]) throws {
     guard !windows.isEmpty else { return try maintenanceFile.remove() }
     try maintenanceFile.save(Maintenance(windows: windows.sorted { $0.startMs < $1.startMs }))
   }
 
   /// The id of the node that this worker serves; nil until one has connected.
-  func boundNode() throws(StorageError) -> String? { try nodeFile.load()?.node }
+  func boundNode() throws -> String? { try nodeFile.load()?.node }
 
-  func bind(to node: String?) throws(StorageError) {
+  func bind(to node: String?) throws {
     guard let node else { return try nodeFile.remove() }
     try nodeFile.save(BoundNode(node: node))
   }

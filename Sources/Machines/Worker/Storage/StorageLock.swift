@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// Keeps a second worker away from a storage folder for as long as this one lives. The file names the holder's socket.
@@ -15,8 +16,8 @@ final class StorageLock: Sendable {
   private static func path(in storage: String) -> String { storage + "/worker.lock" }
 
   /// Makes the folder if it is missing, and takes it.
-  init(_ storage: String, socket: String = "") throws(StorageError) {
-    try DurableFile.makeFolder(storage + "/leases")
+  init(_ storage: String, socket: String = "") throws {
+    try Folder.create(storage + "/leases")
     let path = Self.path(in: storage)
     let file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
     guard file >= 0 else { throw StorageError(errno: errno, path) }
@@ -32,9 +33,9 @@ final class StorageLock: Sendable {
 
   deinit { close(descriptor) }
 
-  static func holder(of storage: String) throws(StorageError) -> Holder {
+  static func holder(of storage: String) throws -> Holder {
     let path = path(in: storage)
-    guard let bytes = try DurableFile.read(path) else { return .neverUsed }
+    guard let bytes = try WholeFile.readIfPresent(path) else { return .neverUsed }
     let file = open(path, O_RDONLY | O_CLOEXEC)
     guard file >= 0 else { throw StorageError(errno: errno, path) }
     defer { close(file) }

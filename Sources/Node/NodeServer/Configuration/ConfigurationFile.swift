@@ -1,7 +1,9 @@
 import Configuration
+import Files
 import Foundation
 import Market
 import NodeAPI
+import NodeFiles
 import Yams
 
 /// `config.yaml` of a data directory: its values, and the line of each key.
@@ -21,10 +23,10 @@ struct ConfigurationFile: Sendable {
 
   /// The file's text; empty when it is missing.
   static func text(at path: String) throws(ConfigurationError) -> String {
-    do throws(InputFileError) {
-      return String(decoding: PlainText.utf8(try InputFile.read(path, limit: maximumBytes)), as: UTF8.self)
+    do throws(FileError) {
+      return String(decoding: PlainText.utf8(try WholeFile.read(path, limit: maximumBytes)), as: UTF8.self)
     } catch {
-      if error == .system(path: path, errno: ENOENT) { return "" }
+      if error == .unreadable(path: path, errno: ENOENT) { return "" }
       throw .unreadable(error.description)
     }
   }

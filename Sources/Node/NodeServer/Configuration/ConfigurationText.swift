@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Yams
 
@@ -26,7 +27,7 @@ package struct ConfigurationText {
       text = try Yams.serialize(node: .mapping(after), width: -1, allowUnicode: true)
     }
     guard text.utf8.count <= ConfigurationFile.maximumBytes else {
-      throw InputFileError.tooLong(path: path, limit: ConfigurationFile.maximumBytes)
+      throw FileError.tooLong(path: path, limit: ConfigurationFile.maximumBytes)
     }
   }
 
@@ -36,7 +37,7 @@ package struct ConfigurationText {
   /// Writes the file if its text has changed. A symbolic link in its place stays.
   package func save() throws {
     guard isChanged else { return }
-    try PrivateFile.write(text, to: URL(fileURLWithPath: path).resolvingSymlinksInPath().path)
+    try WholeFile.replace(URL(fileURLWithPath: path).resolvingSymlinksInPath().path, with: text)
   }
 
   /// Writes the value in nested sections, and removes it wherever the file spells the key with dots.

@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Settlement
 import Store
 

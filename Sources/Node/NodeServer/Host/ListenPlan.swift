@@ -1,4 +1,5 @@
 import Gossip
+import NodeFiles
 
 /// Where a node tries to accept peers.
 struct ListenPlan: Equatable {

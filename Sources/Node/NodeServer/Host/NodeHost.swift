@@ -7,6 +7,7 @@ import NIOPosix
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Records
 import ServiceLifecycle
 import Store
@@ -126,7 +127,7 @@ package struct NodeHost {
     await runtime.onQueue { runtime.relays = relays }
     let wallet = try WalletRuntime(
       ledger: leases.ledger, settings: settings.wallet, directory: options.directory, logger: logger)
-    let notices = NoticeRuntime(
+    let notices = try NoticeRuntime(
       leases: leases, command: settings.notifyCommand, directory: options.directory, logger: logger)
     let operations = NodeOperations(
       runtime: runtime, instruments: instruments, notices: notices, log: log, directory: options.directory.path,

@@ -1,9 +1,5 @@
-import NodeAPI
-
 /// Why a node does not start.
 package enum NodeStartError: Error, CustomStringConvertible {
-  /// There is no node in the directory.
-  case noNode(String)
   /// Another node on this machine runs with the same key.
   case keyInUse(path: String)
   /// The socket of the API cannot be made.
@@ -12,15 +8,9 @@ package enum NodeStartError: Error, CustomStringConvertible {
   case http(address: String, why: String)
   /// Other machines can reach the API's address, and the setting that allows it is missing.
   case remoteHTTP(String)
-  /// A file that nobody else may read cannot be written.
-  case privateFile(path: String, why: String)
-  /// The variable that limits the GPU catalogue is not a number.
-  case catalogueSize(String)
 
   package var description: String {
     switch self {
-    case .noNode(let path):
-      "there is no node in \(path); create one with: p2pnode join INVITATION --data \(path.shellWord)"
     case .keyInUse(let path):
       "a node with the same key is already running in \(path), so this directory is a copy. The market treats two "
         + "nodes with one key as fraud. Use the running node, or create a new one with: p2pnode init"
@@ -30,8 +20,6 @@ package enum NodeStartError: Error, CustomStringConvertible {
     case .remoteHTTP(let address):
       "--http \(address) is reachable from other machines, but the API is not encrypted. Use a loopback address such "
         + "as 127.0.0.1:8080, or add --http-allow-remote and put the node behind a proxy that encrypts"
-    case .catalogueSize(let text): "P2PNODE_CATALOGUE_SIZE is \"\(text)\"; allowed: a whole number, 1 or more"
-    case .privateFile(let path, let why): "cannot write \(path): \(why)"
     }
   }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import Market
+import NodeFiles
 import Programs
 
 /// What a node can tell about the shell into which its owner will paste a command.

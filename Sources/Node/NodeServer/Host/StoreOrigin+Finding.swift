@@ -1,5 +1,6 @@
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Store
 
 extension StoreOrigin {

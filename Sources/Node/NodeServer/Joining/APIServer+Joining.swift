@@ -1,6 +1,8 @@
+import Files
 import Gossip
 import Hummingbird
 import NodeCore
+import NodeFiles
 
 /// Telling a running node of addresses that `join` has added.
 extension APIServer {
@@ -8,7 +10,7 @@ extension APIServer {
   func addJoiningRoutes(_ api: RouterGroup<BasicRequestContext>) {
     api.post("peers/reload") { _, _ in
       let addresses: MarketAddresses
-      do throws(JoinError) {
+      do throws(FileError) {
         addresses = try MarketAddresses(in: DataDirectory(path: status.operations.directory))
       } catch {
         throw Problem.notNow("Could not read the market's addresses", error.description)

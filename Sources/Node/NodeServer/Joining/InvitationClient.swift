@@ -5,6 +5,7 @@ import Market
 import NIOCore
 import NIOPosix
 import NodeCrypto
+import NodeFiles
 import Records
 import Transport
 

@@ -1,6 +1,8 @@
 import Dispatch
+import Files
 import Foundation
 import NodeCrypto
+import NodeFiles
 
 /// What the start commands of rented leases have written: files in the data directory, of which the ends are kept.
 final class LeaseLogs: Sendable {
@@ -19,7 +21,7 @@ final class LeaseLogs: Sendable {
       let isNew = Self.tail(of: path + ".start", limit: 16) != name
       if isNew { self.write(Data(Self.tail(of: path, limit: Self.keptBytes)), to: path + ".earlier") }
       unlink(path)
-      if isNew { try? PrivateFile.write("\(start)", to: path + ".start") }
+      if isNew { try? WholeFile.replace(path + ".start", with: "\(start)") }
     }
   }
 
@@ -65,12 +67,12 @@ final class LeaseLogs: Sendable {
     mkdir(directory, 0o700)
     let file = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
     guard file >= 0 else { return }
-    let failure = WholeWrite.write(bytes, to: file)
+    let failure = WholeFile.write(bytes, to: file)
     let length = lseek(file, 0, SEEK_END)
     close(file)
     guard failure == nil, length > 2 * Self.keptBytes else { return }
     let kept = String(decoding: Self.tail(of: path, limit: Self.keptBytes), as: UTF8.self)
-    try? PrivateFile.write(kept, to: path)
+    try? WholeFile.replace(path, with: kept)
   }
 
   private static func tail(of path: String, limit: Int) -> [UInt8] {

@@ -6,6 +6,7 @@ import NIOPosix
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Transport
 import WorkerProtocol
 

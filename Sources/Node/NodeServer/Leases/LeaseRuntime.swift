@@ -7,6 +7,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Profiles
 import Records
 import ServiceLifecycle
@@ -142,7 +143,15 @@ final class LeaseRuntime: @unchecked Sendable {
   }
 
   /// Lets a rented lease run the provider's own image, until its renter says something else.
-  func setUpByDefault(_ trade: TradeID) { handle(.setUp(Setup(trade: trade, revision: 1, keys: keys.authorized()))) }
+  func setUpByDefault(_ trade: TradeID) {
+    var authorized: [String] = []
+    do { authorized = try keys.authorized() } catch {
+      logger.error(
+        "a lease starts without ssh keys, so you cannot log in to it",
+        metadata: ["lease": "\(trade.short())", "why": "\(error)"])
+    }
+    handle(.setUp(Setup(trade: trade, revision: 1, keys: authorized)))
+  }
 
   func perform(_ effect: LeaseEffect) {
     switch effect {

@@ -1,4 +1,5 @@
 import Dispatch
+import Files
 import Glibc
 import Metrics
 import Synchronization
@@ -71,7 +72,7 @@ final class LogOutput: Sendable {
       }
       guard !bytes.isEmpty else { return }
       // A failure means that the reader has gone, so there is nobody to report it to.
-      _ = WholeWrite.write(bytes, to: descriptor)
+      _ = WholeFile.write(bytes, to: descriptor)
     }
   }
 }

@@ -7,6 +7,7 @@ import Logging
 import Market
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Profiles
 import Records
 import ServiceLifecycle
@@ -57,7 +58,7 @@ final class LedgerRuntime: @unchecked Sendable {
     self.logger = logger
     self.settings = settings
     isStoreCopied = origin == .copied
-    payments = PaymentTracker(directory: directory, logger: logger)
+    payments = try PaymentTracker(directory: directory, logger: logger)
     let policy = payments.effectivePolicy(settings.policy, now: NodeRuntime.now)
     service = ServiceLog(try node.store.services())
     let stored = try node.store.ledgerRows()

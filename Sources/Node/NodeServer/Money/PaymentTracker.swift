@@ -1,8 +1,10 @@
 import Accounts
+import Files
 import Logging
 import Market
 import NodeAPI
 import NodeCrypto
+import NodeFiles
 
 /// The payee's bookkeeping around incoming payments: which rates are valid, when payments were confirmed, and what the
 /// program in `pay.confirm` has noted about them. It is used on the ledger's queue only.
@@ -18,25 +20,21 @@ final class PaymentTracker {
   /// The program's latest note about each payment, by the payment's id.
   private(set) var notes: [Digest: String] = [:]
 
-  private let path: String
+  private let file: StateFile<PaymentMemory>
   private let logger: Logger
-  private var memory = PaymentMemory()
-  private var savedMemory = PaymentMemory()
+  private var memory: PaymentMemory
+  private var savedMemory: PaymentMemory
   private var hasSaveFailed = false
   private var nextStaleRateReminder = Timestamp.zero
 
-  init(directory: DataDirectory, logger: Logger) {
+  init(directory: DataDirectory, logger: Logger) throws {
     self.directory = directory.path
     self.logger = logger
-    path = directory.path + "/payments.json"
-    do {
-      memory = try PaymentMemory.load(from: path)
-      savedMemory = memory
-    } catch {
-      logger.warning(
-        "cannot read payments.json; payments at old exchange rates must be confirmed manually",
-        metadata: ["why": "\(error)"])
-    }
+    file = StateFile(
+      directory.resolve("payments.json"), version: 1,
+      onDamage: .setAside("payments at old exchange rates must be confirmed manually", logger: logger))
+    memory = try file.load() ?? PaymentMemory()
+    savedMemory = memory
   }
 
   /// The owner's policy as it applies now: with the rates in their grace period, and the age of stale rates.
@@ -77,7 +75,7 @@ final class PaymentTracker {
   private func saveChanges() {
     guard memory != savedMemory else { return }
     do {
-      try memory.save(to: path)
+      try file.save(memory)
       savedMemory = memory
       hasSaveFailed = false
     } catch {

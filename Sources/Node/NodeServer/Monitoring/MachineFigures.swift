@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeFiles
 import NodeMetrics
 
 /// The operating system's figures of the process and of the disk that holds its data.

@@ -2,6 +2,7 @@ import Dispatch
 import Foundation
 import NodeAPI
 import NodeCore
+import NodeFiles
 import NodeMetrics
 import ServiceLifecycle
 import Synchronization

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// Compares what is true now with what the owner has been told, and returns the difference.
 ///
@@ -7,13 +8,14 @@ import Market
 struct NoticeBoard: Sendable {
   /// What outlives a restart, in `notices.json`.
   struct Memory: Codable, Equatable, Sendable {
-    var version = 1
     /// When the node began to announce events. Those from before, as after an update or a restore, are history.
     var sinceMs: Int64
     /// When each announced event happened, by its kind and subject.
     var events: [String: Int64] = [:]
     /// The problems whose end is still to be announced.
     var awaitingRecovery: Set<Notice.Key> = []
+    /// What the `notify` command has not received yet. One write records an event as announced and as undelivered.
+    var undelivered: [NoticeDocument]?
   }
 
   /// How long an event is worth announcing.

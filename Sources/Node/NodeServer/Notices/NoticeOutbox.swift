@@ -7,7 +7,7 @@ struct NoticeOutbox: Sendable {
   /// The pauses before the retries of one notice.
   static let retryMilliseconds: [Int64] = [5000, 30_000, 120_000, 600_000]
 
-  private var waiting: [NoticeDocument] = []
+  private(set) var waiting: [NoticeDocument] = []
   private var failedAttempts = 0
   private var nextAttempt = Timestamp.zero
 

@@ -1,7 +1,8 @@
-import Glibc
+import Files
 import Logging
 import Market
 import NodeAPI
+import NodeFiles
 import NodeMetrics
 import ServiceLifecycle
 
@@ -12,21 +13,23 @@ actor NoticeRuntime {
 
   let sender: NoticeSender
   private let leases: LeaseRuntime
-  private let path: String
+  private let file: StateFile<NoticeBoard.Memory>
   private let logger: Logger
   private var board: NoticeBoard
   private var logThrottle = NoticeThrottle(burst: 100, intervalMilliseconds: 10_000)
   private var saved: NoticeBoard.Memory?
   private var hasSaveFailed = false
 
-  init(leases: LeaseRuntime, command: String?, directory: DataDirectory, logger: Logger) {
+  init(leases: LeaseRuntime, command: String?, directory: DataDirectory, logger: Logger) throws {
     self.leases = leases
     self.logger = logger
+    file = StateFile(
+      directory.resolve("notices.json"), version: 1,
+      onDamage: .setAside("cannot read notices.json; only new events will be announced", logger: logger))
+    let memory = try file.load()
     sender = NoticeSender(
-      command: command, node: leases.own, directory: directory, instruments: leases.node.instruments, logger: logger)
-    let path = directory.resolve("notices.json")
-    self.path = path
-    let memory = Self.load(from: path, logger: logger)
+      command: command, undelivered: memory?.undelivered ?? [], node: leases.own, directory: directory,
+      instruments: leases.node.instruments, logger: logger)
     saved = memory
     board = NoticeBoard(memory: memory ?? NoticeBoard.Memory(sinceMs: NodeRuntime.now.milliseconds))
   }
@@ -58,39 +61,28 @@ actor NoticeRuntime {
     for notice in news { leases.node.instruments.notices[notice.kind.rawValue].increment() }
     for release in logThrottle.admit(news, now: now) { log(release) }
     await sender.enqueue(news, now: now)
-    save()
   }
 
   private func log(_ release: NoticeThrottle.Release) {
-    let notice = release.notice
-    let document = notice.document(node: leases.own, time: release.time, skipped: release.skipped)
+    let document = release.document(node: leases.own)
     let metadata: Logger.Metadata = ["notice": "\(document.kind)", "state": "\(document.state.rawValue)"]
-    logger.log(level: notice.logLevel, "\(document.message)", metadata: metadata)
+    logger.log(level: release.notice.logLevel, "\(document.message)", metadata: metadata)
   }
 
   /// A failed write is repeated at the next call, and logged once.
-  private func save() {
-    guard board.memory != saved else { return }
+  private func save() async {
+    var memory = board.memory
+    memory.undelivered = await sender.undelivered
+    guard memory != saved else { return }
     do {
-      try PrivateFile.write(NodeJSON.text(board.memory), to: path)
-      saved = board.memory
+      try file.save(memory)
+      saved = memory
       hasSaveFailed = false
     } catch {
       if !hasSaveFailed {
-        logger.warning("cannot write notices.json; a restart may repeat notices", metadata: ["why": "\(error)"])
+        logger.warning("cannot write notices.json; a restart may repeat or lose notices", metadata: ["why": "\(error)"])
       }
       hasSaveFailed = true
-    }
-  }
-
-  private static func load(from path: String, logger: Logger) -> NoticeBoard.Memory? {
-    guard access(path, F_OK) == 0 else { return nil }
-    do {
-      return try NodeJSON.decode(NoticeBoard.Memory.self, from: InputFile.read(path, limit: 64 << 20))
-    } catch {
-      logger.warning(
-        "cannot read notices.json; only new events will be announced", metadata: ["why": "\(error)"])
-      return nil
     }
   }
 }
@@ -99,7 +91,11 @@ extension NoticeRuntime: Service {
   func run() async throws {
     // Apart, so that a slow command does not delay the log or `status`.
     async let sending: Void = Periodic.run(every: .seconds(1)) { [sender] in await sender.sendDue() }
-    await Periodic.run(every: Self.pause) { await self.observe() }
+    await Periodic.run(every: Self.pause) {
+      await self.observe()
+      await self.save()
+    }
     await sending
+    await save()
   }
 }

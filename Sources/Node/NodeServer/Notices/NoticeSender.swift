@@ -3,6 +3,7 @@ import Logging
 import Market
 import NodeAPI
 import NodeCrypto
+import NodeFiles
 
 /// Passes notices to the owner's `notify` command, one at a time.
 actor NoticeSender {
@@ -19,13 +20,20 @@ actor NoticeSender {
   /// Why the command failed the last time it ran; nil if it succeeded.
   private(set) var trouble: String?
 
-  init(command: String?, node: NodeID, directory: DataDirectory, instruments: NodeInstruments, logger: Logger) {
+  init(
+    command: String?, undelivered: [NoticeDocument], node: NodeID, directory: DataDirectory,
+    instruments: NodeInstruments, logger: Logger
+  ) {
     self.command = command
     self.node = node
     self.directory = directory.path
     self.instruments = instruments
     self.logger = logger
+    for notice in undelivered { _ = outbox.append(notice) }
   }
+
+  /// What the command has yet to receive, including what the rate limit holds back.
+  var undelivered: [NoticeDocument] { outbox.waiting + throttle.held.map { $0.document(node: node) } }
 
   /// Applies a reloaded setting.
   func setCommand(_ new: String?) {
@@ -39,7 +47,7 @@ actor NoticeSender {
   func enqueue(_ notices: [Notice], now: Timestamp) {
     guard command != nil else { return }
     for release in throttle.admit(notices, now: now) {
-      let document = release.notice.document(node: node, time: release.time, skipped: release.skipped)
+      let document = release.document(node: node)
       if outbox.append(document) { instruments.notifyResults["dropped"].increment() }
     }
   }

@@ -1,4 +1,6 @@
 import Market
+import NodeAPI
+import NodeCrypto
 
 /// Limits the notices of each kind with a token bucket, so that one noisy kind cannot drown the others.
 ///
@@ -12,6 +14,8 @@ struct NoticeThrottle: Sendable {
     let time: Timestamp
     /// How many notices it has displaced while it was held.
     var skipped = 0
+
+    func document(node: NodeID) -> NoticeDocument { notice.document(node: node, time: time, skipped: skipped) }
   }
 
   private struct Bucket {
@@ -29,6 +33,9 @@ struct NoticeThrottle: Sendable {
     self.burst = burst
     self.intervalMilliseconds = intervalMilliseconds
   }
+
+  /// The notices that wait for a token.
+  var held: [Release] { Notice.Kind.allCases.compactMap { buckets[$0]?.held } }
 
   /// Takes new notices, and returns those that may be passed on now, including held ones.
   mutating func admit(_ notices: [Notice], now: Timestamp) -> [Release] {

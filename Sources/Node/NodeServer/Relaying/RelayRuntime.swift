@@ -5,6 +5,7 @@ import Market
 import NIOCore
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Profiles
 import Records
 import Relaying
@@ -44,7 +45,7 @@ final class RelayRuntime: @unchecked Sendable {
     self.listening = listening
     self.logger = logger
     advertisedHost = settings.advertise
-    usageFile = RelayUsageFile(directory)
+    usageFile = RelayUsageFile(directory, logger: logger)
     let now = NodeRuntime.now
     let usage = try usageFile.load() ?? RelayUsage(month: Month(of: now))
     savedUsage = Mutex(usage)

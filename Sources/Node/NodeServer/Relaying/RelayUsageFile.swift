@@ -1,6 +1,7 @@
-import Glibc
+import Files
+import Logging
 import Market
-import NodeAPI
+import NodeFiles
 import Relaying
 
 /// The bytes relayed this month, in `relayed.json`.
@@ -10,30 +11,21 @@ struct RelayUsageFile: Sendable {
     var bytes: Int64
   }
 
-  private let path: String
+  private let file: StateFile<Content>
 
-  init(_ directory: DataDirectory) { path = directory.resolve("relayed.json") }
+  init(_ directory: DataDirectory, logger: Logger) {
+    file = StateFile(
+      directory.resolve("relayed.json"), version: 1,
+      onDamage: .setAside("counting this month's relayed traffic from zero", logger: logger))
+  }
 
   /// The stored usage; nil if there is no file.
   func load() throws -> RelayUsage? {
-    guard access(path, F_OK) == 0 else { return nil }
-    let content: Content
-    do {
-      content = try NodeJSON.decode(from: InputFile.read(path, limit: 1024))
-    } catch {
-      throw damage("\(error)")
+    try file.load { content -> RelayUsage? in
+      guard let month = Month(content.month), (0...Int64.max / 2).contains(content.bytes) else { return nil }
+      return RelayUsage(month: month, bytes: content.bytes)
     }
-    guard let month = Month(content.month), (0...Int64.max / 2).contains(content.bytes) else {
-      throw damage("its month or its number of bytes is invalid")
-    }
-    return RelayUsage(month: month, bytes: content.bytes)
   }
 
-  func save(_ usage: RelayUsage) throws {
-    try PrivateFile.write(NodeJSON.text(Content(month: usage.month.description, bytes: usage.bytes)), to: path)
-  }
-
-  private func damage(_ cause: String) -> ConfigurationError {
-    .unreadable("\(path) is damaged: \(cause). Remove it to count this month's relayed traffic from zero")
-  }
+  func save(_ usage: RelayUsage) throws { try file.save(Content(month: usage.month.description, bytes: usage.bytes)) }
 }

@@ -6,6 +6,7 @@ import Market
 import NIOCore
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Records
 import Settlement
 import Store

@@ -1,6 +1,7 @@
 import Logging
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Store
 
 /// Notes to which file the node writes its feed, so that a copy is known as such; and logs why the node writes nothing.

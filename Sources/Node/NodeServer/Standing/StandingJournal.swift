@@ -1,5 +1,6 @@
-import Foundation
+import Files
 import NodeAPI
+import NodeFiles
 import Standing
 
 /// What standing offers keep over a restart: `standing.json` in the data directory.
@@ -12,22 +13,9 @@ struct StandingJournal: Codable, Equatable {
   /// What `idle.earns_command` printed last, so that the floor holds when it fails at a start.
   var idleEarnings: String?
   var meter = PowerMeter()
-}
 
-extension DataDirectory {
-  var standingFile: String { path + "/standing.json" }
-  /// Has the signed report of each power event that is over.
-  var shedFolder: String { path + "/shed-reports" }
-
-  /// A path of the configuration.
-  func resolve(_ name: String) -> String { name.hasPrefix("/") ? name : "\(path)/\(name)" }
-
-  func standingJournal() throws -> StandingJournal {
-    guard access(standingFile, F_OK) == 0 else { return StandingJournal() }
-    let bytes = try InputFile.read(standingFile, limit: 64 << 20)
-    do { return try NodeJSON.decode(from: bytes) } catch {
-      throw ConfigurationError.unreadable(
-        "\(standingFile) is damaged: \(error). Remove it, start the node, and cancel its offers")
-    }
+  static func file(in directory: DataDirectory) -> StateFile<StandingJournal> {
+    let advice = "Remove it, start the node, and cancel its offers"
+    return StateFile(directory.resolve("standing.json"), version: 1, onDamage: .refuse(advice: advice))
   }
 }

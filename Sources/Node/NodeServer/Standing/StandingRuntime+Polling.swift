@@ -1,5 +1,7 @@
 import Dispatch
+import Files
 import NodeAPI
+import NodeFiles
 import PriceFiles
 import Standing
 
@@ -39,7 +41,7 @@ struct PolledValue<Value: Sendable>: Sendable {
       switch source {
       case .file(let path):
         due = .now + .seconds(5)
-        new = try InputFile.read(directory.resolve(path), limit: 16 << 20)
+        new = try WholeFile.read(directory.resolve(path), limit: 16 << 20)
       case .command(let command):
         due = .now + .seconds(300)
         new = try OwnersCommand.output(of: command, in: directory.path)

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Market
 import NodeAPI
@@ -72,7 +73,7 @@ extension StandingRuntime {
     }
     let past = names.sorted(by: >).prefix(Self.mostReports).compactMap { name in
       try? NodeJSON.decode(
-        ShedReportDocument.self, from: InputFile.read("\(directory.shedFolder)/\(name)", limit: 4 << 20))
+        ShedReportDocument.self, from: WholeFile.read("\(directory.shedFolder)/\(name)", limit: 4 << 20))
     }
     return try (journal.meter.event.map { [try signed($0)] } ?? []) + past
   }
@@ -101,7 +102,7 @@ extension StandingRuntime {
     event.endMs = time.milliseconds
     let report = try signed(event)
     mkdir(directory.shedFolder, 0o700)
-    try PrivateFile.write(NodeJSON.text(report, layout: .pretty), to: "\(directory.shedFolder)/\(event.startMs).json")
+    try WholeFile.replace("\(directory.shedFolder)/\(event.startMs).json", with: NodeJSON.text(report, layout: .pretty))
     journal.meter.event = nil
     try save()
     leases.logger.notice("the power event ended", metadata: ["watts": "\(report.watts)"])

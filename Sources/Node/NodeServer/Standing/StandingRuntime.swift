@@ -4,6 +4,7 @@ import MarketData
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import ServiceLifecycle
 import Standing
 import WorkerProtocol
@@ -45,7 +46,7 @@ actor StandingRuntime {
     machine = WorkerMachine(source.genesis)
     suspender = try OfferSuspender(node: leases.node, directory: directory, logger: leases.logger)
     reseller = Reseller(ledger: leases.ledger)
-    let journal = try directory.standingJournal()
+    let journal = try StandingJournal.file(in: directory).load() ?? StandingJournal()
     self.journal = journal
     saved = (journal, NodeRuntime.now)
   }
@@ -166,7 +167,7 @@ actor StandingRuntime {
   }
 
   func save() throws {
-    if journal != saved.journal { try PrivateFile.write(NodeJSON.text(journal), to: directory.standingFile) }
+    if journal != saved.journal { try StandingJournal.file(in: directory).save(journal) }
     saved = (journal, NodeRuntime.now)
   }
 

@@ -2,6 +2,7 @@ import Logging
 import Market
 import NodeCore
 import NodeCrypto
+import NodeFiles
 
 /// Withdraws the offers that the machine cannot deliver, and brings back those that were placed by hand.
 ///

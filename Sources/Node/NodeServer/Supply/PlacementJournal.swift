@@ -1,8 +1,9 @@
-import Glibc
+import Files
+import Logging
 import Market
-import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 
 /// Which machine of a cluster each offer sells and each moved lease has, in `placements.json`.
 struct PlacementJournal: Sendable {
@@ -12,20 +13,22 @@ struct PlacementJournal: Sendable {
     var movedLeases: [String: String]
   }
 
-  let path: String
+  private let file: StateFile<File>
 
-  init(_ directory: DataDirectory) { path = directory.resolve("placements.json") }
+  init(_ directory: DataDirectory, logger: Logger) {
+    file = StateFile(
+      directory.resolve("placements.json"), version: 1,
+      onDamage: .setAside("cannot tell which machine each offer sells; replacing the offers", logger: logger))
+  }
 
   /// What the file says; empty if there is none.
   func load() throws -> Placements {
-    guard access(path, F_OK) == 0 else { return Placements() }
-    let file: File = try NodeJSON.decode(from: InputFile.read(path, limit: 256 << 20))
-    return Placements(offers: Self.parsed(file.offers), movedLeases: Self.parsed(file.movedLeases))
+    guard let stored = try file.load() else { return Placements() }
+    return Placements(offers: Self.parsed(stored.offers), movedLeases: Self.parsed(stored.movedLeases))
   }
 
   func save(_ placements: Placements) throws {
-    let file = File(offers: Self.texts(placements.offers), movedLeases: Self.texts(placements.movedLeases))
-    try PrivateFile.write(NodeJSON.text(file), to: path)
+    try file.save(File(offers: Self.texts(placements.offers), movedLeases: Self.texts(placements.movedLeases)))
   }
 
   private static func parsed<Tag>(_ texts: [String: String]) -> [Identifier<Tag>: MachineName] {

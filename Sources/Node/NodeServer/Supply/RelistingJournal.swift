@@ -1,25 +1,20 @@
-import Glibc
+import Files
 import Market
-import NodeAPI
 import NodeCrypto
+import NodeFiles
 
 /// The leases whose remaining hours have been offered again, in `relisted.json`, so that a restart does not offer them
 /// a second time.
 struct RelistingJournal: Sendable {
-  private let path: String
+  private let file: StateFile<[String: Int64]>
   /// When each lease's window ends, in milliseconds since the Unix epoch, by the lease's id.
-  private var leaseEnds: [String: Int64] = [:]
+  private var leaseEnds: [String: Int64]
 
   /// Reads the journal of a data directory. It is empty if there is no file.
   init(_ directory: DataDirectory) throws {
-    path = directory.resolve("relisted.json")
-    guard access(path, F_OK) == 0 else { return }
-    do {
-      leaseEnds = try NodeJSON.decode(from: InputFile.read(path, limit: 64 << 20))
-    } catch {
-      throw ConfigurationError.unreadable(
-        "\(path) is damaged: \(error). Remove it, start the node, and check its offers for duplicates")
-    }
+    let advice = "Remove it, start the node, and check its offers for duplicates"
+    file = StateFile(directory.resolve("relisted.json"), version: 1, onDamage: .refuse(advice: advice))
+    leaseEnds = try file.load() ?? [:]
   }
 
   var trades: [TradeID] { leaseEnds.keys.compactMap { TradeID(hex: $0) } }
@@ -30,6 +25,6 @@ struct RelistingJournal: Sendable {
   mutating func record(_ trade: TradeID, leaseEnd: Timestamp, now: Timestamp) throws {
     leaseEnds = leaseEnds.filter { $0.value > now.milliseconds }
     leaseEnds[trade.hex] = leaseEnd.milliseconds
-    try PrivateFile.write(NodeJSON.text(leaseEnds), to: path)
+    try file.save(leaseEnds)
   }
 }

@@ -2,6 +2,7 @@ import Logging
 import Market
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Settlement
 import Synchronization
 
@@ -32,15 +33,10 @@ final class SupplyRuntime: Sendable {
   init(node: NodeRuntime, directory: DataDirectory, logger: Logger) throws {
     self.node = node
     self.logger = logger
-    placementJournal = PlacementJournal(directory)
-    var placements = Placements()
-    do { placements = try placementJournal.load() } catch {
-      logger.warning(
-        "cannot tell which machine each offer sells; replacing the offers",
-        metadata: ["file": "\(placementJournal.path)", "why": "\(error)"])
-    }
+    placementJournal = PlacementJournal(directory, logger: logger)
+    let placements = try placementJournal.load()
     state = Mutex(State(journal: try RelistingJournal(directory), savedRevision: placements.revision))
-    node.queue.async { [placements] in node.core.restorePlacements(placements) }
+    node.queue.async { node.core.restorePlacements(placements) }
   }
 
   // MARK: Reports, from any thread

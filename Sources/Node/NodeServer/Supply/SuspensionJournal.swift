@@ -1,13 +1,12 @@
-import Glibc
+import Files
 import Market
-import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 
 /// The suspended offers, in `suspended.json`. The feed only says that they were cancelled, not that they come back.
 struct SuspensionJournal: Sendable {
   private struct File: Codable {
-    var version = SuspensionJournal.version
     var offers: [Entry]
   }
 
@@ -23,34 +22,19 @@ struct SuspensionJournal: Sendable {
     var endSlot: Int64
   }
 
-  private struct FormatError: Error, CustomStringConvertible {
-    let description: String
-  }
-
-  private static let version = 1
-
-  private let path: String
-  private(set) var offers: [SuspendedOffer] = []
+  private let file: StateFile<File>
+  private(set) var offers: [SuspendedOffer]
 
   /// Reads the journal of a data directory. It is empty if there is no file.
   init(_ directory: DataDirectory) throws {
-    path = directory.resolve("suspended.json")
-    guard access(path, F_OK) == 0 else { return }
-    do {
-      let file: File = try NodeJSON.decode(from: InputFile.read(path, limit: 64 << 20))
-      guard file.version == Self.version else {
-        throw FormatError(description: "it has version \(file.version), and this node reads \(Self.version)")
-      }
-      offers = try file.offers.map(Self.offer)
-    } catch {
-      throw ConfigurationError.unreadable(
-        "\(path) cannot be read: \(error). Remove it, start the node, and place the suspended offers again")
-    }
+    let advice = "Remove it, start the node, and place the suspended offers again"
+    file = StateFile(directory.resolve("suspended.json"), version: 1, onDamage: .refuse(advice: advice))
+    offers = try file.load(parsing: Self.parse) ?? []
   }
 
   /// Replaces the offers. If the file cannot be written, the journal stays as it was.
   mutating func save(_ new: [SuspendedOffer]) throws {
-    try PrivateFile.write(NodeJSON.text(File(offers: new.map(Self.entry))), to: path)
+    try file.save(File(offers: new.map(Self.entry)))
     offers = new
   }
 
@@ -61,21 +45,22 @@ struct SuspensionJournal: Sendable {
     return Entry(withdrawn: offer.withdrawn.map(\.hex), replacements: replacements)
   }
 
-  private static func offer(_ entry: Entry) throws -> SuspendedOffer {
-    var offer = SuspendedOffer(original: try orderID(entry.withdrawn.first ?? ""))
-    for id in entry.withdrawn { offer.withdraw(try orderID(id)) }
-    offer.replacements = try entry.replacements.map { stored in
-      guard stored.gpus > 0, 0 <= stored.startSlot, stored.startSlot < stored.endSlot else {
-        throw FormatError(description: "offer \(stored.id.excerpt) is empty")
-      }
-      let window = SlotRange(start: Slot(stored.startSlot), end: Slot(stored.endSlot))
-      return SuspendedOffer.Replacement(id: try orderID(stored.id), gpus: stored.gpus, window: window)
-    }
-    return offer
+  private static func parse(_ stored: File) -> [SuspendedOffer]? {
+    let offers = stored.offers.compactMap(offer)
+    return offers.count == stored.offers.count ? offers : nil
   }
 
-  private static func orderID(_ text: String) throws -> OrderID {
-    guard let id = OrderID(hex: text) else { throw FormatError(description: "\"\(text.excerpt)\" is not an order id") }
-    return id
+  private static func offer(_ entry: Entry) -> SuspendedOffer? {
+    let withdrawn = entry.withdrawn.compactMap { OrderID(hex: $0) }
+    guard let original = withdrawn.first, withdrawn.count == entry.withdrawn.count else { return nil }
+    var offer = SuspendedOffer(original: original)
+    for id in withdrawn { offer.withdraw(id) }
+    for stored in entry.replacements {
+      let hasHours = stored.gpus > 0 && 0 <= stored.startSlot && stored.startSlot < stored.endSlot
+      guard hasHours, let id = OrderID(hex: stored.id) else { return nil }
+      let window = SlotRange(start: Slot(stored.startSlot), end: Slot(stored.endSlot))
+      offer.replacements.append(SuspendedOffer.Replacement(id: id, gpus: stored.gpus, window: window))
+    }
+    return offer
   }
 }

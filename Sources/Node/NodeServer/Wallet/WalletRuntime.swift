@@ -9,6 +9,7 @@ import Logging
 import Market
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Profiles
 import ServiceLifecycle
 import Settlement
@@ -152,7 +153,7 @@ final class WalletRuntime: @unchecked Sendable {
     let present = EVMAddress(of: keys[0])
     return keys.map { key in
       let address = EVMAddress(of: key)
-      let storage = WalletStorage(of: address, asset, files: files, logger: logger)
+      let storage = WalletStorage(file: files.memory(of: address, asset, logger: logger), logger: logger)
       let core = WalletCore(
         key: key, asset: asset, policy: settings.policy, successor: address == present ? nil : present,
         memory: storage.saved)

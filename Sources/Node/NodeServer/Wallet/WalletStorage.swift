@@ -1,33 +1,35 @@
 import Channels
-import EVM
+import Files
 import Logging
 
 /// One wallet's memory on disk. It is used on the wallets' queue only.
 final class WalletStorage {
+  static let lossWarning: Logger.Message =
+    "cannot read the wallet file; searching the chain for its deposits, and counting wallet.gas_per_day from zero"
+
   /// What the file holds.
   private(set) var saved = WalletMemory()
-  private let wallet: EVMAddress
-  private let asset: Asset
-  private let files: WalletFiles
+  private let file: StateFile<WalletMemory>
   private let logger: Logger
+  /// A file that could not be read may be intact, so it is not overwritten.
+  private var readFailure: FileError?
   private var hasSaveFailed = false
 
-  init(of wallet: EVMAddress, _ asset: Asset, files: WalletFiles, logger: Logger) {
-    self.wallet = wallet
-    self.asset = asset
-    self.files = files
+  init(file: StateFile<WalletMemory>, logger: Logger) {
+    self.file = file
     self.logger = logger
     do {
-      saved = try files.memory(of: wallet, asset) ?? WalletMemory()
+      if let memory = try file.load() { saved = memory }
     } catch {
-      logger.warning(
-        "cannot read the wallet file; searching the chain for its deposits", metadata: ["why": "\(error)"])
+      readFailure = error
+      logger.warning(Self.lossWarning, metadata: ["why": "\(error)"])
     }
   }
 
   func save(_ memory: WalletMemory) throws {
     guard memory != saved else { return }
-    try files.save(memory, of: wallet, asset)
+    if let readFailure { throw readFailure }
+    try file.save(memory)
     saved = memory
     hasSaveFailed = false
   }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Programs
 import Synchronization
@@ -20,7 +21,7 @@ final class KubectlProxy: Sendable {
   var failure: String? { lastFailure.withLock { $0 } }
 
   /// Starts the proxy, and again whenever it ends. It ends with this process.
-  func start() throws(StorageError) {
+  func start() throws {
     guard let kubectl = Program.find("kubectl") else {
       throw StorageError("kubectl is not installed; the worker needs it to reach the cluster")
     }
@@ -30,7 +31,7 @@ final class KubectlProxy: Sendable {
     // By default the proxy refuses to run commands in pods.
     let proxy = [kubectl, "proxy", "--unix-socket=\(socket)", "--reject-paths=^$"]
     let arguments = ["--pdeathsig", "KILL"] + proxy + (kubeconfig.map { ["--kubeconfig=\($0)"] } ?? [])
-    try DurableFile.remove(socket)
+    try WholeFile.remove(socket)
 
     // The kernel sends that signal when the thread ends that has started the program, so this one never does.
     Thread.detachNewThread {

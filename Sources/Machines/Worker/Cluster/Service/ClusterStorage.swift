@@ -1,3 +1,4 @@
+import Files
 import Market
 import Programs
 
@@ -5,6 +6,7 @@ import Programs
 /// owner's files.
 struct ClusterStorage: Sendable {
   let path: String
+  let log: @Sendable (String) -> Void
 
   private var machinesFolder: String { path + "/machines" }
 
@@ -13,44 +15,44 @@ struct ClusterStorage: Sendable {
   func ownerFiles(of name: MachineName) -> OwnerFiles { OwnerFiles(storage: folder(of: name)) }
 
   var machines: [MachineName] {
-    get throws(StorageError) { try DurableFile.names(in: machinesFolder).map { MachineName($0) } }
+    get throws { try Folder.names(in: machinesFolder).map { MachineName($0) } }
   }
 
   /// Whether it has the record of any lease.
   var hasLeases: Bool {
-    get throws(StorageError) {
+    get throws {
       for name in try machines where try !recordNames(of: name).isEmpty { return true }
       return false
     }
   }
 
-  /// A file that cannot be read is set aside. The node then asks for its lease again, whose pod is adopted.
-  func load(_ name: MachineName, log: (String) -> Void) throws(StorageError) -> KeptMachine {
+  /// A damaged file is set aside. The node then asks for its lease again, whose pod is adopted.
+  func load(_ name: MachineName) throws -> KeptMachine {
     var kept = KeptMachine()
-    for file in try recordNames(of: name) {
-      let record = VersionedFile<HeldLease>(path: "\(leasesFolder(of: name))/\(file)")
-      if let held = try record.loadOrSetAside(log: log) { kept.leases.append(held) }
+    for recordName in try recordNames(of: name) {
+      let record: StateFile<HeldLease> = file("leases/\(recordName)", of: name)
+      if let held = try record.load() { kept.leases.append(held) }
     }
-    kept.meters = try meters(of: name).loadOrSetAside(log: log) ?? LeaseMeters()
-    kept.trial = try trial(of: name).loadOrSetAside(log: log)
+    kept.meters = try meters(of: name).load() ?? LeaseMeters()
+    kept.trial = try trial(of: name).load()
     return kept
   }
 
-  func save(_ held: HeldLease, on name: MachineName) throws(StorageError) {
-    try DurableFile.makeFolder(leasesFolder(of: name))
+  func save(_ held: HeldLease, on name: MachineName) throws {
+    try Folder.create(leasesFolder(of: name))
     try record(held.id, on: name).save(held)
   }
 
-  func remove(lease id: String, on name: MachineName) throws(StorageError) { try record(id, on: name).remove() }
+  func remove(lease id: String, on name: MachineName) throws { try record(id, on: name).remove() }
 
-  func save(_ meters: LeaseMeters, of name: MachineName) throws(StorageError) {
-    try DurableFile.makeFolder(folder(of: name))
+  func save(_ meters: LeaseMeters, of name: MachineName) throws {
+    try Folder.create(folder(of: name))
     try self.meters(of: name).save(meters)
   }
 
-  func save(_ passed: PassedTrial?, of name: MachineName) throws(StorageError) {
+  func save(_ passed: PassedTrial?, of name: MachineName) throws {
     guard let passed else { return try trial(of: name).remove() }
-    try DurableFile.makeFolder(folder(of: name))
+    try Folder.create(folder(of: name))
     try trial(of: name).save(passed)
   }
 
@@ -61,19 +63,19 @@ struct ClusterStorage: Sendable {
 
   private func leasesFolder(of name: MachineName) -> String { folder(of: name) + "/leases" }
 
-  private func recordNames(of name: MachineName) throws(StorageError) -> [String] {
-    try DurableFile.names(in: leasesFolder(of: name)).filter { $0.hasSuffix(".json") }
+  private func recordNames(of name: MachineName) throws -> [String] {
+    try Folder.names(in: leasesFolder(of: name)).filter { $0.hasSuffix(".json") }
   }
 
-  private func record(_ id: String, on name: MachineName) -> VersionedFile<HeldLease> {
-    VersionedFile(path: "\(leasesFolder(of: name))/\(id).json")
+  private func record(_ id: String, on name: MachineName) -> StateFile<HeldLease> {
+    file("leases/\(id).json", of: name)
   }
 
-  private func meters(of name: MachineName) -> VersionedFile<LeaseMeters> {
-    VersionedFile(path: folder(of: name) + "/meters.json")
-  }
+  private func meters(of name: MachineName) -> StateFile<LeaseMeters> { file("meters.json", of: name) }
 
-  private func trial(of name: MachineName) -> VersionedFile<PassedTrial> {
-    VersionedFile(path: folder(of: name) + "/trial.json")
+  private func trial(of name: MachineName) -> StateFile<PassedTrial> { file("trial.json", of: name) }
+
+  private func file<Document>(_ path: String, of name: MachineName) -> StateFile<Document> {
+    StateFile("\(folder(of: name))/\(path)", version: 1, onDamage: .setAside(warn: log))
   }
 }

@@ -60,7 +60,7 @@ public final class ClusterWorker: Sendable {
     self.settings = settings
     self.log = log
     gateway = NodeGateway(storage: settings.storage, isCluster: true, log: log)
-    storage = ClusterStorage(path: settings.storage)
+    storage = ClusterStorage(path: settings.storage, log: log)
     launcher = PodLauncher(api: KubernetesAPI(proxy: proxy, namespace: settings.namespace), pods: PodDirectory())
     idle = IdlePods(settings, launcher: launcher, log: log)
     state = Mutex(State(core: ClusterCore(settings)))
@@ -84,7 +84,7 @@ public final class ClusterWorker: Sendable {
   /// Begins to follow the cluster and the time.
   func follow() throws {
     var kept: [MachineName: KeptMachine] = [:]
-    for name in try storage.machines { kept[name] = try storage.load(name, log: log) }
+    for name in try storage.machines { kept[name] = try storage.load(name) }
     state.withLock { [kept] in $0.watch.kept = kept }
     startWatching()
     gateway.queue.async { self.tick() }

@@ -1,3 +1,5 @@
+import NodeFiles
+
 /// Connects the requests for the dashboard's link with the ``HTTPService`` that can provide it.
 actor DashboardRequests {
   private enum State {

@@ -1,6 +1,8 @@
+import Files
 import Foundation
 import HTTPTypes
 import NodeCrypto
+import NodeFiles
 import Synchronization
 
 /// Who may use the API over TCP: clients with the token, or with the cookie that a browser gets for the token, under
@@ -36,11 +38,11 @@ final class HTTPAccess: Sendable {
   private static func secret(in path: String, days: Int?) throws -> String {
     var status = stat()
     if stat(path, &status) == 0, (time(nil) - status.st_mtim.tv_sec) / 86_400 < days ?? .max {
-      let kept = String(decoding: try InputFile.read(path, limit: 4096), as: UTF8.self).filter { !$0.isWhitespace }
+      let kept = String(decoding: try WholeFile.read(path, limit: 4096), as: UTF8.self).filter { !$0.isWhitespace }
       if Hex.decode(kept)?.count == secretBytes { return kept }
     }
     let secret = Hex.encode(Sodium.randomBytes(count: secretBytes))
-    try PrivateFile.write(secret, to: path)
+    try WholeFile.replace(path, with: secret)
     return secret
   }
 

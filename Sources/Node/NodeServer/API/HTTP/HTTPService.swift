@@ -1,6 +1,7 @@
 import Glibc
 import Logging
 import NIOCore
+import NodeFiles
 import ServiceLifecycle
 
 /// Serves the API and the dashboard over TCP: from the start if the settings name an address, and otherwise on loopback

@@ -2,14 +2,14 @@ import Hummingbird
 import NIOCore
 import NIOPosix
 import NodeAPI
+import NodeFiles
 
 /// The jobs that were launched from this node's directory. ``TokenMiddleware`` keeps API tokens out of these routes.
 extension APIServer {
   func addJobRoutes(_ api: RouterGroup<BasicRequestContext>) {
     let directory = standing.directory
     api.get("jobs") { _, _ in
-      let jobs = try await NIOThreadPool.singleton.runIfActive { try JobFolder.documents(in: directory) }
-      return try json(JobsDocument(jobs: jobs))
+      try await json(NIOThreadPool.singleton.runIfActive { JobListing(in: directory) })
     }
     api.get("jobs/:id/log") { request, context in
       let digits = try context.parameters.require("id")

@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 
 /// The document of `GET /v1/status`, with what the core does not know.
 struct StatusSource: Sendable {

@@ -1,5 +1,6 @@
 import HTTPTypes
 import Hummingbird
+import NodeFiles
 
 /// API tokens with a budget.
 extension APIServer {
@@ -39,7 +40,7 @@ struct TokenMiddleware<Context: RequestContext>: RouterMiddleware {
 
 extension Request {
   /// The secret of an API token; nil in the owner's requests.
-  var apiToken: Substring? { headers[.authorization]?.split(separator: " ").first { $0.hasPrefix(TokenBook.prefix) } }
+  var apiToken: Substring? { headers[.authorization]?.split(separator: " ").first { $0.hasPrefix(TokenSecret.prefix) } }
 }
 
 extension Problem {

@@ -1,3 +1,4 @@
+import Files
 import Glibc
 import NodeAPI
 
@@ -22,27 +23,26 @@ struct TokenBidLog: Sendable {
   init(directory: String) { path = directory + "/token-bids.jsonl" }
 
   /// Reads all records, in the order in which they were written.
-  mutating func read() throws(NodeStartError) -> [Record] {
-    guard access(path, F_OK) == 0 else { return [] }
+  mutating func read() throws(FileError) -> [Record] {
+    guard let bytes = try WholeFile.readIfPresent(path) else { return [] }
+    // The first line is written atomically, so no crash leaves a file without one.
+    guard let end = bytes.lastIndex(of: Self.newline) else { throw damaged("it has no complete line") }
+    length = end + 1
     do {
-      let bytes = try InputFile.read(path, limit: 1 << 30)
-      length = bytes.lastIndex(of: Self.newline).map { $0 + 1 } ?? 0
-      return try bytes[..<length].split(separator: Self.newline).map { try NodeJSON.decode(from: Array($0)) }
+      let lines = bytes[..<end].split(separator: Self.newline, omittingEmptySubsequences: false)
+      return try lines.map { try NodeJSON.decode(from: $0) }
     } catch {
       throw damaged("\(error)")
     }
   }
 
   /// Deletes the file, if there is one.
-  func remove() throws(NodeStartError) {
-    guard access(path, F_OK) == 0, unlink(path) != 0 else { return }
-    throw .privateFile(path: path, why: String(cString: strerror(errno)))
-  }
+  func remove() throws(FileError) { try WholeFile.remove(path) }
 
   /// The error for a log that cannot be used.
-  func damaged(_ reason: String) -> NodeStartError {
-    .privateFile(
-      path: path, why: "\(reason). If you remove the file, the node starts but forgets what its tokens have spent")
+  func damaged(_ reason: String) -> FileError {
+    let advice = "If you remove the file, the node starts but forgets what its tokens have spent"
+    return .damaged(path: path, why: reason, advice: advice)
   }
 
   /// Appends records, and returns when they are on disk.
@@ -50,9 +50,9 @@ struct TokenBidLog: Sendable {
     let bytes = try records.flatMap { try Array(NodeJSON.encode($0)) + [Self.newline] }
     if length == 0 {
       // This also syncs the directory, so that the new file outlives a loss of power.
-      try PrivateFile.write(String(decoding: bytes, as: UTF8.self), to: path)
+      try WholeFile.replace(path, with: bytes)
     } else if let failure = write(bytes) {
-      throw NodeStartError.privateFile(path: path, why: String(cString: strerror(failure)))
+      throw FileError.unwritable(path: path, errno: failure)
     }
     length += bytes.count
   }
@@ -63,7 +63,7 @@ struct TokenBidLog: Sendable {
     guard file >= 0 else { return errno }
     defer { close(file) }
     guard ftruncate(file, off_t(length)) == 0 else { return errno }
-    if let failure = WholeWrite.write(bytes, to: file) { return failure }
+    if let failure = WholeFile.write(bytes, to: file) { return failure }
     return fdatasync(file) == 0 ? nil : errno
   }
 }

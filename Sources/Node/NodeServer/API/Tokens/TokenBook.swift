@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Settlement
 import Synchronization
 
@@ -11,9 +12,7 @@ import Synchronization
 ///
 /// The most that a bid can cost is on disk before the bid is signed. So a crash can make a token spend less than it may,
 /// and never more.
-package final class TokenBook: Sendable {
-  /// What the secrets begin with.
-  package static let prefix = "p2pt_"
+final class TokenBook: Sendable {
   /// The name of the token under which the present request runs; nil for the owner.
   @TaskLocal static var current: String?
 
@@ -72,7 +71,7 @@ package final class TokenBook: Sendable {
     (rules.periodMs, rules.gpuClasses, rules.expiryMs) = (
       request.periodMs, request.gpuClasses, request.lifeMs.map { now + $0 }
     )
-    let secret = Self.prefix + Hex.encode(Sodium.randomBytes(count: 32))
+    let secret = TokenSecret.prefix + Hex.encode(Sodium.randomBytes(count: 32))
     try change { store in
       guard store.tokens[name] == nil else {
         throw Problem.notNow("The name is taken", "a token named \(name) already exists; choose another name")

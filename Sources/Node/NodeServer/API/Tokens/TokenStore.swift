@@ -1,4 +1,4 @@
-import Glibc
+import Files
 import NodeAPI
 
 /// The API tokens and their bids, in memory and on disk. A change takes effect only once it is on disk.
@@ -20,22 +20,17 @@ struct TokenStore: Sendable {
   private(set) var owners: [String: String] = [:]
   private var budgets: [String: TokenBudget] = [:]
   private var log: TokenBidLog
-  private let path: String
+  private let file: StateFile<[Token]>
 
   /// Reads the tokens of a data directory.
-  init(directory: String) throws(NodeStartError) {
-    let path = directory + "/tokens.json"
-    var stored: [Token] = []
-    do {
-      if access(path, F_OK) == 0 { stored = try NodeJSON.decode(from: InputFile.read(path, limit: 1 << 30)) }
-    } catch {
-      throw .privateFile(path: path, why: "\(error). If you remove the file, the node starts without any tokens")
-    }
+  init(directory: String) throws(FileError) {
+    let advice = "If you remove the file, the node starts without any tokens"
+    file = StateFile(directory + "/tokens.json", version: 1, onDamage: .refuse(advice: advice))
+    let stored = try file.load() ?? []
     // Without tokens the log starts again, or a new token would inherit the bids of an old one with the same name.
     var log = TokenBidLog(directory: directory)
     if stored.isEmpty { try log.remove() }
     let records = try log.read()
-    self.path = path
     self.log = log
     tokens = Dictionary(stored.map { ($0.rules.name, $0) }) { $1 }
 
@@ -56,7 +51,7 @@ struct TokenStore: Sendable {
   mutating func save(_ token: Token) throws {
     var changed = tokens
     changed[token.rules.name] = token
-    try PrivateFile.write(NodeJSON.text(changed.sorted { $0.key < $1.key }.map(\.value)), to: path)
+    try file.save(changed.sorted { $0.key < $1.key }.map(\.value))
     tokens = changed
   }
 

@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Settlement
 import Store
 
