@@ -54,7 +54,7 @@ struct ChangeLogTests {
   /// Checks the log of one market's entries, and counts what is in it.
   private func changes(seed: UInt64) throws -> Int {
     var (core, entries) = try market(seed: seed)
-    core.notesChanges = true
+    core.take(.noteChanges(true))
     var (changes, before) = (0, Picture(core))
     for entry in entries {
       #expect(core.restore(entry) == nil)
@@ -75,7 +75,7 @@ struct ChangeLogTests {
     let (core, entries) = try market(seed: 2004)
     let logs = (0..<2).map { _ in
       var core = core
-      core.notesChanges = true
+      core.take(.noteChanges(true))
       for entry in entries { _ = core.restore(entry) }
       return core.takeChanges()
     }
@@ -88,7 +88,7 @@ struct ChangeLogTests {
   @Test("after everything was restored, or more has changed than is listed, the log says that it has lost count")
   func lost() throws {
     var (core, entries) = try market(seed: 2005)
-    core.notesChanges = true
+    core.take(.noteChanges(true))
     core.beginRestore()
     for entry in entries { _ = core.restore(entry) }
     let log = core.takeChanges()
@@ -105,7 +105,7 @@ struct ChangeLogTests {
       now: epoch)
     var effects: [NodeEffect] = []
     core.finishRestore(now: epoch, into: &effects)
-    core.notesChanges = true
+    core.take(.noteChanges(true))
     core.handle(.command(1, .place(genesis.offer(8, at: 2.00))), now: epoch, into: &effects)
     let placed = effects.compactMap { if case .places(1, let order) = $0 { order } else { nil } }
     #expect(core.takeChanges().orders == placed && placed.count == 1)

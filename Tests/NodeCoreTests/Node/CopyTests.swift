@@ -125,10 +125,13 @@ struct CopyTests {
     core.finishRestore(now: epoch, into: &effects)
     core.handle(.timer, now: epoch + 3_600_000, into: &effects)
     #expect(core.state == .recovering && core.obstacle(now: epoch + 3_600_000) == .feedEnd(last: 0))
-    #expect(core.trustStore(endingAt: 7, now: epoch) == .otherEnd(0))
-    #expect(core.trustStore(endingAt: 0, now: epoch) == nil)
+    #expect(core.refusal(ofTrustingStoreEndingAt: 7) == .otherEnd(0))
+    core.handle(.trustStore(endingAt: 7), now: epoch, into: &effects)
+    core.handle(.timer, now: epoch + 3_600_000, into: &effects)
+    #expect(core.state == .recovering)
+    core.handle(.trustStore(endingAt: 0), now: epoch, into: &effects)
     core.handle(.timer, now: epoch + 3_600_000, into: &effects)
     #expect(core.state == .running && core.obstacle(now: epoch + 3_600_000) == nil)
-    #expect(core.trustStore(endingAt: 0, now: epoch) == .notWaiting(.running))
+    #expect(core.refusal(ofTrustingStoreEndingAt: 0) == .notWaiting(.running))
   }
 }

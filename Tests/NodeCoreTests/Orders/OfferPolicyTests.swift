@@ -87,8 +87,10 @@ struct OfferPolicyTests {
         seed: 1), now: epoch)
     var effects: [NodeEffect] = []
     core.finishRestore(now: epoch, into: &effects)
-    core.offerPolicy.maximumOpenGPUs = 10
-    core.offerPolicy.attributes = Attributes(region: "EU")
+    var policy = OfferPolicy()
+    policy.maximumOpenGPUs = 10
+    policy.attributes = Attributes(region: "EU")
+    core.take(.supply(.policy(policy)))
     for (id, gpus) in [(1, 6), (2, 6), (3, 4)] as [(CommandID, Int32)] {
       core.handle(.command(id, .place(genesis.offer(gpus, at: 2.00))), now: epoch, into: &effects)
     }

@@ -26,6 +26,13 @@ struct ClusterSupplyTests {
     try #require(provider.process).ask(question)
   }
 
+  @discardableResult
+  private func moveStrandedLeases() throws -> [LeaseMove] {
+    let moves = try ask { $0.strandedLeaseMoves(now: provider.time) }
+    try ask { $0.take(.supply(.moveLeases(moves)), now: provider.time) }
+    return moves
+  }
+
   private func report(_ gpus: [String: Int64], maintenance: [String: SlotRange] = [:]) throws {
     var cluster: [MachineName: MachineStock] = [:]
     for (name, count) in gpus {
@@ -33,7 +40,7 @@ struct ClusterSupplyTests {
       cluster[MachineName(name)]?.availability.maintenance = [maintenance[name]].compactMap { $0 }
     }
     let total = [TestMarket.h100: gpus.values.reduce(0, +)]
-    try ask { $0.updateMachine(gpus: total, availability: MachineAvailability(), cluster: cluster) }
+    try ask { $0.take(.supply(.machineChanged(gpus: total, availability: MachineAvailability(), cluster: cluster))) }
   }
 
   private func run(_ command: OrderCommand, on node: VirtualNode) throws -> Result<OrderID, CommandRefusal> {
@@ -67,10 +74,7 @@ struct ClusterSupplyTests {
     network.run(for: 5000)
     let trades = provider.settled.filter { $0.terms.bid == id }
     for trade in trades {
-      let sold = try #require(genesis.sold(by: trade.terms))
-      try ask {
-        $0.machine.book(sold, trade: trade.id, buyer: trade.terms.buyer, present: genesis.slot(containing: epoch))
-      }
+      try ask { $0.take(.supply(.sold(trade.id, trade.terms))) }
     }
     return trades
   }
@@ -106,19 +110,19 @@ struct ClusterSupplyTests {
     let small = try buy(1)
     let large = try buy(3)
     let started = try buy(2, from: 900)
-    try ask { $0.noteStart(of: started[0].id, on: MachineName("a")) }
+    try ask { $0.take(.supply(.leaseStarted(started[0].id, on: MachineName("a")))) }
     try report(["a": 4, "b": 3])
     let other = try offer(3, on: "b")
 
     try report(["b": 3])
-    #expect(try ask { $0.moveStrandedLeases(now: provider.time) }.map(\.trade) == large.map(\.id))
+    #expect(try moveStrandedLeases().map(\.trade) == large.map(\.id))
     #expect(try machines(of: small + large + started) == ["a", "b", "a"])
     #expect(try buy(1).isEmpty, "the hours are taken, although the offer still shows them")
     #expect(try ask { $0.overpromised(now: provider.time) }.contains { $0.offer.id == other && $0.gpus == 0 })
 
     try report(["b": 3, "c": 1])
     #expect(
-      try ask { $0.moveStrandedLeases(now: provider.time) } == [
+      try moveStrandedLeases() == [
         LeaseMove(trade: small[0].id, machine: MachineName("c"))
       ])
   }
@@ -128,13 +132,13 @@ struct ClusterSupplyTests {
     let origin = try offer(4, on: "a")
     let trades = try buy(4) + buy(4, from: 1200)
     try report(["a": 4, "b": 4], maintenance: ["a": genesis.slots(700, 800)])
-    try ask { _ = $0.moveStrandedLeases(now: provider.time) }
+    try moveStrandedLeases()
     #expect(try machines(of: trades) == ["b", "a"])
     let supplies = try ask { $0.supply(now: provider.time) }
     #expect(
       supplies[MachineName("a")]?.released.map(\.offer) == [origin] && supplies[MachineName("b")]?.sales.count == 1)
 
-    try ask { $0.prunePlacements(now: provider.time) }
+    #expect(try moveStrandedLeases().isEmpty)
     let kept = try ask { $0.machine.placements }
     var restarted = MachineCapacity()
     restarted.cluster = [:]
@@ -150,7 +154,7 @@ struct ClusterSupplyTests {
   func extending() throws {
     let dearer = try offer(4, at: 2.5, on: "a")
     let first = try buy(4)
-    try ask { $0.noteStart(of: first[0].id, on: MachineName("a")) }
+    try ask { $0.take(.supply(.leaseStarted(first[0].id, on: MachineName("a")))) }
     try offer(4, on: "b")
     let second = try buy(4, from: 900, preferring: [dearer])
     #expect(try machines(of: second) == ["a"])
@@ -158,7 +162,8 @@ struct ClusterSupplyTests {
     let other = try buy(3, from: 1200, preferring: [dearer])
     let third = try buy(4, from: 1200)
     #expect(try machines(of: other + third) == ["a", "b"])
-    #expect(try ask { $0.machineToStart(third[0].id, after: MachineName("a"), now: provider.time) } == MachineName("a"))
+    try ask { $0.take(.supply(.leaseStarting(third[0].id, after: MachineName("a"))), now: provider.time) }
+    #expect(try machines(of: [third[0]]) == ["a"])
     #expect(try machines(of: other + third) == ["b", "a"])
   }
 
@@ -166,7 +171,7 @@ struct ClusterSupplyTests {
   func strandedExtension() throws {
     try offer(4, on: "a")
     let leases = try buy(4) + buy(3, from: 900)
-    for lease in leases { try ask { $0.noteStart(of: lease.id, on: MachineName("a")) } }
+    for lease in leases { try ask { $0.take(.supply(.leaseStarted(lease.id, on: MachineName("a")))) } }
     try offer(4, on: "b")
     #expect(try buy(4, from: 900).isEmpty)
     #expect(try machines(of: buy(2, from: 900)) == ["b"])
@@ -188,7 +193,7 @@ struct ClusterSupplyTests {
       let start = 600 + 300 * Int64.random(in: 0...6, using: &generator)
       let seconds = 300 * Int64.random(in: 1...3, using: &generator)
       trades += try buy(Int32.random(in: 1...5, using: &generator), from: start, for: seconds)
-      try ask { _ = $0.moveStrandedLeases(now: provider.time) }
+      try moveStrandedLeases()
     }
 
     #expect(trades.count >= 8)

@@ -1,7 +1,8 @@
 import Market
-import NodeCore
 import NodeCrypto
 import Testing
+
+@testable import NodeCore
 
 @Suite("The GPUs that the worker has")
 struct MachineCapacityTests {
@@ -17,7 +18,7 @@ struct MachineCapacityTests {
         seed: 1), now: epoch)
     var effects: [NodeEffect] = []
     core.finishRestore(now: epoch, into: &effects)
-    core.updateMachine(gpus: [TestMarket.h100: gpus], availability: MachineAvailability())
+    core.install(gpus)
     return core
   }
 
@@ -69,7 +70,7 @@ struct MachineCapacityTests {
       answers(&core, to: [.place(genesis.offer(1, at: 2)), .place(genesis.offer(1, at: 2))]).map { $0 == nil } == [
         true, false,
       ])
-    core.updateMachine(gpus: [TestMarket.h100: 5], availability: MachineAvailability())
+    core.install(5)
     book(&core, 1, offer.window, of: OrderID(word0: 1, word1: 2, word2: 3, word3: 4), trade: 2)
     #expect(answers(&core, to: [.place(genesis.offer(1, at: 2))]).map { $0 == nil } == [false])
   }
@@ -93,7 +94,7 @@ struct MachineCapacityTests {
         &core, to: [.place(genesis.offer(4, at: 2)), .place(genesis.offer(2, at: 3)), .place(genesis.offer(2, at: 4))])
         == [nil, nil, nil])
     #expect(core.overpromised(now: epoch).isEmpty)
-    core.updateMachine(gpus: [TestMarket.h100: 5], availability: MachineAvailability())
+    core.install(5)
     let prices = core.overpromised(now: epoch).map { "\($0.gpus) at \($0.offer.body.price.micros / 1_000_000)" }
     #expect(prices == ["1 at 3", "0 at 4"])
   }

@@ -32,7 +32,7 @@ struct RelistingTests {
     core = try provider.running()
     now = provider.time
     trade = try #require(core.ledger.sorted.first { $0.state == .settled })
-    core.updateMachine(gpus: [TestMarket.h100: 8], availability: MachineAvailability())
+    core.install(8)
     let sold = try #require(genesis.sold(by: trade.terms))
     core.machine.book(sold, trade: trade.id, present: genesis.slot(containing: now))
   }
@@ -106,7 +106,7 @@ struct RelistingTests {
   @Test("no more GPUs are offered than the machine still has, and none during a power event")
   mutating func limited() {
     endLease(atSecond: 0)
-    core.updateMachine(gpus: [TestMarket.h100: 5], availability: MachineAvailability())
+    core.install(5)
     #expect(relisted()?.gpus == 3)
     core.offerPolicy.shedUntil = genesis.slot(containing: epoch + 700_000)
     #expect(relisted()?.window == genesis.slots(700, 900))

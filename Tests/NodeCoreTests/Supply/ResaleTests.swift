@@ -31,7 +31,7 @@ struct ResaleTests {
     core = try provider.running()
     now = provider.time
     trade = try #require(core.ledger.sorted.first { $0.state == .settled })
-    core.updateMachine(gpus: [TestMarket.h100: 8], availability: MachineAvailability())
+    core.install(8)
     let sold = try #require(genesis.sold(by: trade.terms))
     core.machine.book(sold, trade: trade.id, present: genesis.slot(containing: now))
 
@@ -41,7 +41,7 @@ struct ResaleTests {
     listing.unsold = listing.committed
     listing.price = Price(micros: 2_600_000)
     listing.noticeMilliseconds = 60_000
-    core.setResaleListings([listing])
+    core.take(.supply(.resales([listing])))
   }
 
   private var step: ResaleStep { core.resaleStep(for: listing, now: now) }
@@ -59,7 +59,7 @@ struct ResaleTests {
     #expect(run(.place(.offer(offer))) == nil, "the machine has no room for it as an offer of its own")
     let id = run(.resell(offer, noticeMilliseconds: listing.noticeMilliseconds))
     listing.offers.append(try #require(id))
-    core.setResaleListings([listing])
+    core.take(.supply(.resales([listing])))
     return (listing.offers[0], offer)
   }
 

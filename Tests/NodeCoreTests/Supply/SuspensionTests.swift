@@ -33,15 +33,14 @@ struct SuspensionTests {
     availability.state = state
     availability.maintenance = maintenance
     availability.driver = driver
-    try ask { $0.updateMachine(gpus: [TestMarket.h100: gpus], availability: availability) }
+    try ask { $0.install(gpus, availability: availability) }
   }
 
   /// Carries out what the core asks for, as the server does, and returns the open offers as `GPUs start-end`.
   @discardableResult
   private func follow(standing: Set<OrderID> = []) throws -> [String] {
     for trade in provider.settled {
-      let sold = try #require(genesis.sold(by: trade.terms))
-      try ask { $0.machine.book(sold, trade: trade.id, present: genesis.slot(containing: epoch)) }
+      try ask { $0.take(.supply(.sold(trade.id, trade.terms))) }
     }
     var offers = try provider.running().suspendedOffers
     func withdraw(_ id: OrderID) throws {
@@ -52,11 +51,13 @@ struct SuspensionTests {
       }
       try network.cancel(id, on: provider)
     }
-    for (order, _) in try ask({ $0.reviewOffers(now: provider.time, yielding: standing) }) { try withdraw(order.id) }
+    try ask { $0.take(.supply(.reviewOffers(yielding: standing)), now: provider.time) }
+    let found = try ask { $0.machine.needsReview ? $0.overpromised(now: provider.time, yielding: standing) : [] }
+    for (order, _) in found { try withdraw(order.id) }
     for index in offers.indices {
       steps: for count in 0... {
         try #require(count < 20, "resuming does not end")
-        try ask { $0.setSuspendedOffers(offers, now: provider.time) }
+        try ask { $0.take(.supply(.suspended(offers)), now: provider.time) }
         switch try provider.running().resumptionStep(for: offers[index], standing: standing, now: provider.time) {
         case .withdraw(let id): try withdraw(id)
         case .displace(let id): try network.cancel(id, on: provider)
@@ -192,7 +193,7 @@ struct SuspensionTests {
     try report(.down(reason: "broken"))
     try follow()
     let trade = try #require(provider.settled.first).id
-    try ask { $0.machine.release(trade, from: genesis.slot(containing: epoch)) }
+    try ask { $0.take(.supply(.leaseEnded(trade, at: epoch))) }
     #expect(try provider.running().relisting(of: trade, now: provider.time) == .postponed)
     try report(maintenance: [genesis.slots(720, 750)])
     try follow()

@@ -29,7 +29,7 @@ public struct WalletCore: Sendable {
   /// What it holds.
   public let asset: Asset
   /// What its owner has decided.
-  public var policy: WalletPolicy
+  public private(set) var policy: WalletPolicy
   /// The wallet of the node's present key, if this one belongs to a key that was replaced. It gets everything.
   public let successor: EVMAddress?
   /// What has to survive a restart.
@@ -68,6 +68,9 @@ public struct WalletCore: Sendable {
     address = EVMAddress(of: key)
     observedAt = memory.observedAt
   }
+
+  /// Takes what the owner has decided. It applies from the next round on.
+  public mutating func apply(_ policy: WalletPolicy) { self.policy = policy }
 
   // MARK: Withdrawing
 

@@ -129,7 +129,7 @@ public final class VirtualNode: Participant {
     process = Process(core: NodeCore(configuration, now: time))
     network.note(.start, index, UInt64(life))
     network.tell("\(index) starts, as \(nodeID.short(6))")
-    for address in addresses { process?.core.learn(address, now: time) }
+    for address in addresses { process?.core.restore(address, now: time) }
     restoreBulletins()
     restore()
     process?.core.finishRestore(now: time, into: &effects)

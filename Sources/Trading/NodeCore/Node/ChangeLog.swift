@@ -45,11 +45,8 @@ public struct ChangeLog: Hashable, Sendable {
 
 /// Reporting what has changed.
 extension NodeCore {
-  /// Whether changes are noted for ``takeChanges()``. Setting it again has no effect.
-  public var notesChanges: Bool {
-    get { exchange.log != nil }
-    set { exchange.log = newValue ? exchange.log ?? ChangeLog() : nil }
-  }
+  /// Whether changes are noted for ``takeChanges()``.
+  public var notesChanges: Bool { exchange.log != nil }
 
   /// What has changed since the last call, or since changes are noted.
   public mutating func takeChanges() -> ChangeLog {

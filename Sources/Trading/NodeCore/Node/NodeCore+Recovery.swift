@@ -60,16 +60,11 @@ extension NodeCore {
     }
   }
 
-  /// The owner says that nothing follows the entry at `sequence` in the own feed, with which the store ends: the node
-  /// writes without having heard that from a peer.
-  ///
-  /// - Returns: why that changes nothing; nil when it does.
-  public mutating func trustStore(endingAt sequence: UInt64, now: Timestamp) -> TrustRefusal? {
+  /// Why ``NodeEvent/trustStore(endingAt:)`` would change nothing; nil when it would.
+  public func refusal(ofTrustingStoreEndingAt sequence: UInt64) -> TrustRefusal? {
     guard state == .recovering else { return .notWaiting(state) }
     let head = gossip.feeds.head(of: own).sequence
-    guard head == sequence else { return .otherEnd(head) }
-    writeGuard.trust(now: now)
-    return nil
+    return head == sequence ? nil : .otherEnd(head)
   }
 }
 

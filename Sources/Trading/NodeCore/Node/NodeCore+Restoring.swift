@@ -5,6 +5,9 @@ import Settlement
 
 /// Restoring a node from what is on disk.
 extension NodeCore {
+  /// Restores an address from an earlier run. The most trusted ones come first and are dialled first.
+  public mutating func restore(_ address: PeerAddress, now: Timestamp) { gossip.learn(address, now: now) }
+
   /// Restores a proof. All proofs come before the entries.
   public mutating func restore(_ proof: FraudProof) {
     gossip.restore(proof)

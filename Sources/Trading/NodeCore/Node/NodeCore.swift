@@ -27,9 +27,9 @@ public struct NodeCore: Sendable {
   public internal(set) var storeTrouble: String?
 
   /// What the owner demands of new offers of this node.
-  public var offerPolicy = OfferPolicy()
+  public internal(set) var offerPolicy = OfferPolicy()
   /// The GPUs of this node's machine, and the sales that hold them.
-  public var machine = MachineCapacity()
+  public internal(set) var machine = MachineCapacity()
   /// The offers that the node has withdrawn for the machine's sake. The server stores them, since no feed does.
   var suspendedOffers: [SuspendedOffer] = []
   /// The cancelled orders that stand for suspended hours.
@@ -111,18 +111,6 @@ public struct NodeCore: Sendable {
   /// This node's id.
   public var own: NodeID { identity.nodeID }
 
-  /// Sets the port on which the node can be dialled. To be called before the first peer connects.
-  public mutating func listens(on port: UInt16) { gossip.listenPort = port }
-
-  /// Sets what the hello says about leases and accounts. To be called before the first peer connects.
-  public mutating func delivers(_ delivery: Delivery, ledgerVersion: UInt32 = 0) {
-    gossip.delivery = delivery
-    gossip.ledgerVersion = ledgerVersion
-  }
-
-  /// Adds an address from an earlier run. The most trusted ones come first and are dialled first.
-  public mutating func learn(_ address: PeerAddress, now: Timestamp) { gossip.learn(address, now: now) }
-
   // MARK: Events
 
   /// Handles one event and appends the effects.
@@ -172,6 +160,21 @@ public struct NodeCore: Sendable {
     case .leaseBroken(let proof): gossip.publish(proof.bulletin, now: now, into: &gossipEffects)
     case .timer: gossip.timer(now: now, into: &gossipEffects)
     case .stop: stop(into: &effects)
+    case .trustStore(let sequence):
+      if refusal(ofTrustingStoreEndingAt: sequence) == nil { writeGuard.trust(now: now) }
+    case .listening(let port):
+      gossip.listenPort = port
+      return
+    case .delivering(let delivery, let ledgerVersion):
+      gossip.delivery = delivery
+      gossip.ledgerVersion = ledgerVersion
+      return
+    case .noteChanges(let isOn):
+      exchange.log = isOn ? exchange.log ?? ChangeLog() : nil
+      return
+    case .supply(let event):
+      apply(event, now: now)
+      return
     }
     proceed(now: now, into: &effects)
   }

@@ -78,6 +78,20 @@ public enum NodeEvent: Sendable {
   case timer
   /// Finish what is open and begin nothing new.
   case stop
+  /// The owner says that nothing follows this sequence in the own feed, so the node need not hear that from a peer.
+  /// See ``NodeCore/refusal(ofTrustingStoreEndingAt:)``.
+  case trustStore(endingAt: UInt64)
+
+  // The events below have no effects, so they may come before the node is restored.
+
+  /// The node can be dialled on this port. It comes before the first connection.
+  case listening(port: UInt16)
+  /// The hello is to say this about leases and accounts. It comes before the first connection.
+  case delivering(Delivery, ledgerVersion: UInt32)
+  /// Start or stop noting changes for ``NodeCore/takeChanges()``.
+  case noteChanges(Bool)
+  /// What the node can sell has changed. It is boxed, so that the frequent events stay small.
+  indirect case supply(SupplyEvent)
 }
 
 /// Why an entry is invalid, in words for the peer that sent it.

@@ -40,7 +40,7 @@ public struct MachineCapacity: Sendable {
   /// The machines of the cluster; nil without a cluster.
   var cluster: [MachineName: MachineStock]?
   /// Whether a machine has changed, so that open offers may promise what it cannot deliver.
-  var needsReview = false
+  public internal(set) var needsReview = false
   var resales = ResaleBookings()
   /// Which machine each offer sells, and the leases that run elsewhere.
   public internal(set) var placements = Placements()
@@ -94,7 +94,7 @@ public struct MachineCapacity: Sendable {
   ///
   /// - Parameter present: the current slot. Sales that have ended by then may be forgotten.
   /// - Complexity: O(1) amortized.
-  public mutating func book(_ sold: SoldGPUs, trade: TradeID, buyer: NodeID? = nil, present: Slot) {
+  mutating func book(_ sold: SoldGPUs, trade: TradeID, buyer: NodeID? = nil, present: Slot) {
     guard bookings[trade] == nil, present < sold.slots.end else { return }
     if bookings.count >= nextPruningCount { forgetSales(endedBy: present) }
     let name = placements.movedLeases[trade] ?? placements.offers[sold.offer] ?? .sole
@@ -126,7 +126,7 @@ public struct MachineCapacity: Sendable {
   }
 
   /// Releases a recorded sale's hours from `slot` on. Of several calls, the earliest slot counts.
-  public mutating func release(_ trade: TradeID, from slot: Slot) {
+  mutating func release(_ trade: TradeID, from slot: Slot) {
     guard let booking = bookings[trade] else { return }
     let first = max(slot, booking.sold.slots.start)
     guard first < booking.slots.end else { return }

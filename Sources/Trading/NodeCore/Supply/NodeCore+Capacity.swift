@@ -4,20 +4,6 @@ import OrderBook
 
 /// Holding own offers to what their machines have.
 extension NodeCore {
-  /// Applies a report of the worker. Offers that can no longer be delivered stop trading at once.
-  ///
-  /// - Parameters:
-  ///   - gpus: the GPUs of each class that can be sold; nil until the worker has reported them.
-  ///   - cluster: what each machine can sell, if the worker runs a cluster.
-  public mutating func updateMachine(
-    gpus: [GPUClassIndex: Int64]?, availability: MachineAvailability, cluster: [MachineName: MachineStock]? = nil
-  ) {
-    machine.whole = MachineStock(gpus: gpus, availability: availability)
-    machine.cluster = cluster
-    machine.needsReview = true
-    matchOffersAgain()
-  }
-
   /// What a machine can sell. A power event that concerns only some machines is like maintenance for them.
   func stock(of name: MachineName) -> MachineStock {
     var stock = machine.stock(of: name)
@@ -76,9 +62,9 @@ extension NodeCore {
     return !isOutdated(offer, on: name, at: time) && shortage(for: offer, replacing: id, on: name, at: time) == nil
   }
 
-  /// Like ``overpromised(now:yielding:)``, but only computed while a change of a machine has not been followed.
-  public mutating func reviewOffers(now: Timestamp, yielding: Set<OrderID>) -> [(offer: Order, gpus: Int32)] {
-    guard machine.needsReview else { return [] }
+  /// Ends the review that a change of a machine has begun, once every offer can be delivered.
+  mutating func reviewOffers(now: Timestamp, yielding: Set<OrderID>) {
+    guard machine.needsReview else { return }
     let found = overpromised(now: now, yielding: yielding)
     // An offer that is fully reserved opens again if its proposals fail.
     let mayReopen = exchange.book.ownOffers().contains { !$0.isOpen && canStillSell($0.id, now: now) }
@@ -86,7 +72,6 @@ extension NodeCore {
       machine.needsReview = false
       matchOffersAgain()
     }
-    return found
   }
 
   /// The own open offers that cannot be delivered as they are, each with the GPUs that it can still promise.

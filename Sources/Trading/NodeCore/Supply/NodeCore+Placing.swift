@@ -30,13 +30,8 @@ extension NodeCore {
     return (tightest ?? closest)?.name ?? selling.first ?? .sole
   }
 
-  // MARK: What the node keeps
-
-  /// Takes the placements that were kept over a restart. Call it before any sale is booked.
-  public mutating func restorePlacements(_ placements: Placements) { machine.placements = placements }
-
   /// Forgets the placements of offers and leases that are over.
-  public mutating func prunePlacements(now: Timestamp) {
+  mutating func prunePlacements(now: Timestamp) {
     // Until the own feed is back, an offer that looks unknown may be open.
     guard state == .running else { return }
     let offers = machine.placements.offers.keys.filter { id in
@@ -51,21 +46,13 @@ extension NodeCore {
 
   // MARK: Leases
 
-  /// Notes that a lease has started on a machine. It stays there, whatever happens to the machine.
-  public mutating func noteStart(of trade: TradeID, on name: MachineName) {
-    guard machine.cluster != nil else { return }
-    machine.move(machine.holder(of: trade), to: name, tie: .started)
-  }
-
-  /// The machine on which a lease is to start now. That is another one than before if its own cannot run it, or if it
-  /// takes over the container of a lease elsewhere.
+  /// Gives a lease that is about to start another machine if its own cannot run it, or if it takes over the container
+  /// of a lease elsewhere.
   ///
   /// - Parameter former: the lease that it extends, with the machine on which that has run.
-  public mutating func machineToStart(_ trade: TradeID, after former: MachineName?, now: Timestamp) -> MachineName {
+  mutating func chooseMachine(for trade: TradeID, after former: MachineName?, now: Timestamp) {
     let holder = machine.holder(of: trade)
-    guard machine.cluster != nil, let booking = machine.bookings[holder], booking.tie != .started else {
-      return machine.machine(running: trade)
-    }
+    guard machine.cluster != nil, let booking = machine.bookings[holder], booking.tie != .started else { return }
     var plan = MovePlan(self, now: now)
     if let former, holder == trade, let moves = plan.moves(bringing: booking.sold, of: trade, to: former) {
       for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }
@@ -73,16 +60,13 @@ extension NodeCore {
     } else if plan.isStranded(holder), let refuge = plan.refuge(for: holder) {
       machine.move(holder, to: refuge, tie: .none)
     }
-    return machine.machine(running: trade)
   }
 
-  /// Moves the leases that have not started off machines that cannot run them, the largest first. Offers on the new
-  /// machines give way at the next review.
+  /// Where to move the leases that have not started and whose machines cannot run them, the largest first. Offers on the
+  /// new machines give way at the next review. A lease for which no machine has room is left out.
   ///
-  /// - Returns: the moves. A lease for which no machine has room stays, and is tried again at the next call.
   /// - Complexity: O(sales), and O(machines) for each lease that has to move.
-  @discardableResult
-  public mutating func moveStrandedLeases(now: Timestamp) -> [LeaseMove] {
+  public func strandedLeaseMoves(now: Timestamp) -> [LeaseMove] {
     guard machine.cluster != nil, machine.whole.availability.state == .selling else { return [] }
     var plan = MovePlan(self, now: now)
     let waiting = machine.bookings.filter { $0.value.tie != .started && !isResale($0.value.sold.offer) }
@@ -93,7 +77,6 @@ extension NodeCore {
       plan.move(trade, to: refuge)
       moves.append(LeaseMove(trade: trade, machine: refuge))
     }
-    for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }
     return moves
   }
 

@@ -10,7 +10,7 @@ extension NodeCore {
   private static let noticeMarginMilliseconds: Int64 = 3000
 
   /// Replaces what the machine knows of claims.
-  public mutating func setResaleListings(_ listings: [ResaleListing]) {
+  mutating func setResaleListings(_ listings: [ResaleListing]) {
     var resales = ResaleBookings()
     for listing in listings {
       for offer in listing.offers {

@@ -24,7 +24,7 @@ extension NodeCore {
 
   /// Replaces the suspended offers. Each one with hours that are not on sale gives its latest withdrawn order the state
   /// ``OwnOrderState/suspended``.
-  public mutating func setSuspendedOffers(_ offers: [SuspendedOffer], now: Timestamp) {
+  mutating func setSuspendedOffers(_ offers: [SuspendedOffer], now: Timestamp) {
     let waiting = offers.filter { offer in
       guard let unsold = unsold(of: offer, now: now) else { return false }
       return unsold.isImproved(by: blocks(of: unsold, limitedBy: nil))

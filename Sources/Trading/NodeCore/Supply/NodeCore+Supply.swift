@@ -16,14 +16,19 @@ public struct OwnSupply: Sendable {
 }
 
 extension NodeCore {
+  private static func day(of time: Timestamp) -> Int64 { time.milliseconds / 86_400_000 }
+
+  mutating func noteTradedOffer(_ terms: Terms) {
+    duties.tradedOffers[Self.day(of: terms.end), default: []].insert(terms.offer)
+  }
+
   /// What each machine has on sale and has sold. Machines without either are left out.
   ///
-  /// - Complexity: O(own orders and the trades of recent ones).
+  /// - Complexity: O(the offers that are in the book or have sold hours of today or later, and their trades).
   public func supply(now: Timestamp) -> [MachineName: OwnSupply] {
-    let recent = exchange.ownOrders.values.filter {
-      $0.order.side == .offer && $0.order.body.expiry + genesis.limits.horizonMilliseconds > now
-        && !isResale($0.order.id)
-    }
+    let traded = duties.tradedOffers.filter { $0.key >= Self.day(of: now) }.values.joined()
+    let ids = Set(exchange.book.ownOffers().map(\.id)).union(traded)
+    let recent = ids.compactMap { exchange.ownOrders[$0] }.filter { $0.order.side == .offer && !isResale($0.order.id) }
 
     var supplies: [MachineName: OwnSupply] = [:]
     for order in recent.sorted(by: { $0.placed < $1.placed }).map(\.order) {

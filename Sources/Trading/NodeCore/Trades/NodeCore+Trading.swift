@@ -67,6 +67,7 @@ extension NodeCore {
       duties.forget(id)
       return
     }
+    if trade.terms.provider == own { noteTradedOffer(trade.terms) }
     if trade.state == .settled, trade.terms.buyer == own { noteBought(trade.terms.bid) }
     guard trade.terms.leg == nil else {
       reviewLeg(trade)
