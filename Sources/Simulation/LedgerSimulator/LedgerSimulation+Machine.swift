@@ -76,8 +76,8 @@ extension LedgerSimulation {
     }
     switch effect {
     case .prepare(let sale, let ids, _, _, let isPaused):
-      guard let deal = dealsByTrade[sale.trade] else { return }
-      let stage = owner.core?.leases.lease(sale.trade)?.stageToRun(now: now) ?? sale.stage(at: now)
+      guard let deal = dealsByTrade[sale.trade], let core = owner.core else { return }
+      let stage = core.leases.stageToRun(of: sale, now: now)
       let gpus = prepare(deal, for: stage, on: ids, isPaused: isPaused)
       answer { .worker(sale.trade, gpus.map(WorkerReport.prepared) ?? .busy) }
     case .stop(let trade):

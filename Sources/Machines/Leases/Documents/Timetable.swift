@@ -41,9 +41,6 @@ public struct Timetable: Hashable, Sendable {
   /// The moment after the last one with GPUs; zero if there is none.
   public var end: Timestamp { blocks.last?.end ?? .zero }
 
-  /// The most GPUs at one time.
-  public var peakGPUs: Int64 { blocks.map(\.gpus).max() ?? 0 }
-
   /// GPUs times the seconds that begin on the clock. Pieces add up to the whole, wherever they are cut.
   public var gpuSeconds: Int64 {
     let total = blocks.reduce(Int128(0)) { total, block in

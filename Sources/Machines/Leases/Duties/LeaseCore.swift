@@ -41,10 +41,14 @@ public struct LeaseCore: Sendable {
 
   /// Handles one event and appends the effects.
   ///
-  /// - Complexity: O(log leases) and some signatures for each lease that the event concerns.
-  public mutating func handle(_ event: LeaseEvent, now: Timestamp, into effects: inout [LeaseEffect]) {
-    for trade in apply(event, now: now, into: &effects) { proceed(trade, now: now, into: &effects) }
+  /// - Returns: the leases that the event concerns.
+  /// - Complexity: O(log leases) and some signatures for each of them.
+  @discardableResult
+  public mutating func handle(_ event: LeaseEvent, now: Timestamp, into effects: inout [LeaseEffect]) -> [TradeID] {
+    let trades = apply(event, now: now, into: &effects)
+    for trade in trades { proceed(trade, now: now, into: &effects) }
     if haveImagesChanged, isWorkerKnown { prefetch(into: &effects) }
+    return trades
   }
 
   /// Tells the worker which images to fetch, those of the earliest leases first.
@@ -277,13 +281,19 @@ extension LeaseCore {
   /// What is known of all leases, in the order of their starts.
   public var leases: [LeaseView] { inOrder(held.keys).compactMap(lease) }
 
+  /// Of a provider: the stage that the worker was last told to run, or else the present one.
+  public func stageToRun(of sale: Sale, now: Timestamp) -> GPUBlock {
+    let lease = held[sale.trade]
+    return lease?.givenStage ?? (lease?.sale ?? sale).stage(at: now)
+  }
+
   /// One of the leases with a node that can be used or fetched from.
   public func leaseInUse(with node: NodeID) -> LeaseView? { index.inUse[node].min().flatMap(lease) }
 
   /// The rented leases that are being prepared or used, in the order of their starts. An extension is left out until the
   /// machine has passed to it.
   public func activeRentals(now: Timestamp) -> [LeaseView] {
-    inOrder(index.rentalsInUse).compactMap(lease).filter { lease in
+    inOrder(index.openRentals).compactMap(lease).filter { lease in
       let awaitsMachine = lease.record.setup?.setup.continues != nil && now < lease.sale.terms.start
       return !awaitsMachine && !lease.state(now: now).isOver
     }

@@ -12,8 +12,8 @@ struct LeaseIndex: Sendable {
   private(set) var byFormer = Multimap<TradeID, TradeID>()
   /// The leases that can be used or fetched from.
   private(set) var inUse = Multimap<NodeID, TradeID>()
-  /// Those of them that this node rents.
-  private(set) var rentalsInUse: Set<TradeID> = []
+  /// The rented leases between their opening and their end.
+  private(set) var openRentals: Set<TradeID> = []
   /// The leases of which the other node may lack something urgent.
   private(set) var untold = Multimap<NodeID, TradeID>()
   /// The sold leases between their opening and their end.
@@ -32,14 +32,15 @@ struct LeaseIndex: Sendable {
     let hasOpened = lease.opening(rules) <= now
     let isInUse = hasOpened && now < lease.fetchEnd(rules)
     inUse.set(trade, under: lease.counterparty, isMember: isInUse)
-    if isInUse, lease.own == .renter {
-      rentalsInUse.insert(trade)
+    let isRunning = hasOpened && now < lease.sale.terms.end && !lease.record.hasEnd
+    if isRunning, lease.own == .renter {
+      openRentals.insert(trade)
     } else {
-      rentalsInUse.remove(trade)
+      openRentals.remove(trade)
     }
     untold.set(trade, under: lease.counterparty, isMember: lease.hasUrgentNews || lease.hasUnsentImage(now: now))
     images[trade] = lease.imageToPrefetch(rules, now: now)
-    let isOpen = lease.own == .provider && hasOpened && now < lease.sale.terms.end && !lease.record.hasEnd
+    let isOpen = lease.own == .provider && isRunning
     if isOpen {
       open.insert(trade)
     } else {
@@ -63,7 +64,7 @@ struct LeaseIndex: Sendable {
     if let former = lease.record.setup?.setup.continues { unlink(trade, from: former) }
     inUse.set(trade, under: lease.counterparty, isMember: false)
     untold.set(trade, under: lease.counterparty, isMember: false)
-    rentalsInUse.remove(trade)
+    openRentals.remove(trade)
     open.remove(trade)
     unserved.remove(trade)
     images[trade] = nil

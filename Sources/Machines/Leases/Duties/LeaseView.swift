@@ -59,9 +59,6 @@ public struct LeaseView: Sendable {
     return isShared && !mayGetReading
   }
 
-  /// Of a provider: the stage that the worker was last told to run, or else the present one.
-  public func stageToRun(now: Timestamp) -> GPUBlock { lease.givenStage ?? sale.stage(at: now) }
-
   /// What it costs if it runs to the end of its window. Time before the renter's check and in pauses is not billed.
   public var finalMicros: Int64 {
     let agreed = record.agreedReading?.reading ?? lease.zeroReading

@@ -155,7 +155,7 @@ extension AccountCore {
   /// refunded if they never do, so they count against nobody's credit.
   func pendingClaimMicros(with node: NodeID) -> (incoming: Int64, outgoing: Int64) {
     guard let account = accounts[node], account.hasClaims else { return (0, 0) }
-    let pending = claims.claims(with: node).compactMap { file -> (isIncoming: Bool, micros: Int64)? in
+    let pending = claims.openClaims(with: node).compactMap { file -> (isIncoming: Bool, micros: Int64)? in
       guard let status = file.status, status.outcome == nil else { return nil }
       let isPrice = status.activatedAt == nil
       let party = isPrice ? file.claim.beneficiary : file.claim.grantor

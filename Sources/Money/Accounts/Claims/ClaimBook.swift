@@ -11,6 +11,9 @@ import Settlement
 public struct ClaimBook: Sendable {
   /// For look-up, or to be sorted.
   public private(set) var files: [ClaimID: ClaimFile] = [:]
+  /// Counts the changes, so that what follows from all files is worked out once for each.
+  private(set) var version = 0
+  var activity = Activity<ClaimID>()
   private var byLease = Multimap<TradeID, ClaimID>()
   private var byOffer: [OrderID: ClaimID] = [:]
   private var shareIDs: Set<ClaimID> = []
@@ -25,6 +28,9 @@ public struct ClaimBook: Sendable {
   /// All files, the oldest claim first.
   public var all: [ClaimFile] { sorted(files.keys) }
 
+  /// The files that time can still change or that have changed since the last tick, the oldest claim first.
+  public var live: [ClaimFile] { sorted(activity.live) }
+
   /// The other owners of the accounts that have claims, in any order.
   var accounts: some Collection<NodeID> { byAccount.keys }
 
@@ -36,6 +42,16 @@ public struct ClaimBook: Sendable {
 
   /// The claims in the account with a node, the oldest first.
   func claims(with node: NodeID) -> [ClaimFile] { sorted(byAccount[node]) }
+
+  /// Those of them that are open.
+  func openClaims(with node: NodeID) -> [ClaimFile] {
+    sorted(activity.live.intersection(byAccount[node])).filter(\.isOpen)
+  }
+
+  /// Whether a claim in the account with a node meets a condition.
+  func contains(with node: NodeID, where condition: (ClaimFile) -> Bool) -> Bool {
+    byAccount[node].contains { files[$0].map(condition) ?? false }
+  }
 
   /// The claim whose hours an offer sells.
   public func claim(selling offer: OrderID) -> ClaimFile? { byOffer[offer].flatMap { files[$0] } }
@@ -59,15 +75,25 @@ public struct ClaimBook: Sendable {
     }
     guard files[id] != nil else { return }
     files[id]?.insert(document)
+    noteChange(of: [id])
     byAccount.set(id, under: node, isMember: true)
     if case .status(let signed) = document {
       for offer in signed.statement.offers { byOffer[offer] = id }
     }
   }
 
+  /// Has every claim looked at again, after a restore or a change of this node's keys.
+  mutating func reconsiderAll() { noteChange(of: Array(files.keys)) }
+
+  private mutating func noteChange(of ids: [ClaimID]) {
+    version += 1
+    activity.noteChange(of: ids)
+  }
+
   mutating func noteSale(_ sale: Sale) { buyers[sale.terms.offer, default: [:]][sale.trade] = sale.terms.buyer }
 
   mutating func rename(_ old: NodeID, to new: NodeID) {
+    noteChange(of: Array(byAccount[old]))
     for id in byAccount[old] { byAccount.set(id, under: new, isMember: true) }
     byAccount.removeAll(under: old)
   }
@@ -75,6 +101,7 @@ public struct ClaimBook: Sendable {
   /// Forgets what a stranger has proposed or instructed.
   mutating func forget(_ node: NodeID, keys: Set<NodeID>) {
     for file in claims(with: node) {
+      noteChange(of: [file.id])
       files[file.id]?.forgetInstructions(of: keys)
       guard keys.contains(file.claim.provider) else { continue }
       files[file.id] = nil

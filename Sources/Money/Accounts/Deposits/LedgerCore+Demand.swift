@@ -10,9 +10,9 @@ extension LedgerCore {
 
   /// What the node's wallets have to cover and watch. The providers' terms are left to the caller, who has the profiles.
   ///
-  /// - Complexity: O(accounts + channels + recent leases).
+  /// - Complexity: O(accounts + channels + live leases).
   public func walletDemand(now: Timestamp) -> WalletDemand {
-    let unfinished = leases.leases.filter { !$0.isFinished(rules, now: now) }
+    let unfinished = liveLeases.filter { !$0.isFinished(rules, now: now) }
     func counterparties(as party: Party) -> Set<NodeID> {
       Set(unfinished.filter { $0.own == party }.map { accounts.presentKey(of: $0.sale.node(party.other)) })
     }

@@ -40,6 +40,8 @@ public final class Charge: Sendable {
   public var reading: Reading? { record.agreedReading?.reading }
   /// What both have signed, in micro-units.
   public var agreedMicros: Int64 { sale.micros(for: reading) }
+  /// The most that claims can charge for its hours: what the agreed reading leaves of the total.
+  var maximumWithheldMicros: Int64 { max(0, sale.terms.total.micros - agreedMicros) }
   /// What the provider has billed, whether or not the renter has signed it.
   public var billedMicros: Int64 { sale.micros(for: record.reading) }
 

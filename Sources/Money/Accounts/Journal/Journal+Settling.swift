@@ -47,9 +47,20 @@ extension Journal {
   ///
   /// - Complexity: O(n log n) in the account's entries.
   public func unpaidLeases() -> [TradeID: Int64] {
-    let isOwedToUs = agreed.net > 0
+    var left = abs(agreed.net)
+    var unpaid: [TradeID: Int64] = [:]
+    for debt in debts(owedToUs: agreed.net > 0).reversed() {
+      let open = min(left, debt.micros)
+      if let trade = debt.trade, open > 0 { unpaid[trade] = open }
+      left -= open
+    }
+    return unpaid
+  }
+
+  /// Everything that one of the two nodes has been charged, in the order in which payments settle it.
+  func debts(owedToUs isOwedToUs: Bool) -> [(trade: TradeID?, micros: Int64)] {
     var debts: [(time: Timestamp, key: Digest, trade: TradeID?, micros: Int64)] = []
-    for (trade, charge) in charges where cost(of: charge) > 0 && isSold(charge) == isOwedToUs {
+    for (trade, charge) in charges where isSold(charge) == isOwedToUs {
       debts.append((charge.sale.terms.start, AccountEntry.key(ofCharge: trade), trade, cost(of: charge)))
     }
     for (key, correction) in corrections where isIncoming(correction) != isOwedToUs {
@@ -59,13 +70,6 @@ extension Journal {
     {
       debts.append((posting.time, posting.id, nil, posting.micros))
     }
-    var left = abs(agreed.net)
-    var unpaid: [TradeID: Int64] = [:]
-    for debt in debts.sorted(by: { ($0.time, $0.key) > ($1.time, $1.key) }) where left > 0 {
-      let open = min(left, debt.micros)
-      if let trade = debt.trade { unpaid[trade] = open }
-      left -= open
-    }
-    return unpaid
+    return debts.sorted { ($0.time, $0.key) < ($1.time, $1.key) }.map { ($0.trade, $0.micros) }
   }
 }

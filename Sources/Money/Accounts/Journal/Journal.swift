@@ -103,8 +103,7 @@ public struct Journal: Sendable {
   /// What a lease costs by its agreed reading and its withheld hours, in micro-units. It is never more than the lease's
   /// total, since a provider could charge the same hours under several claims.
   public func cost(of charge: Charge) -> Int64 {
-    let unbilled = max(0, charge.sale.terms.total.micros - charge.agreedMicros)
-    return charge.agreedMicros + min(unbilled, withheldMicros[charge.sale.trade, default: 0])
+    charge.agreedMicros + min(charge.maximumWithheldMicros, withheldMicros[charge.sale.trade, default: 0])
   }
 
   /// What the provider still claims for a lease beyond the agreed reading, in micro-units.

@@ -29,6 +29,7 @@ extension LedgerCore {
     let rows = profiles.keep(signed, for: sale)
     guard !rows.isEmpty else { return }
     effects.append(.write(rows, nil))
+    activity.noteChange(of: [sale.trade])
     statePromise(for: sale, now: now, into: &effects)
   }
 

@@ -18,7 +18,7 @@ extension LedgerCore {
     expireSales(now: now, into: &effects)
     forgetProfilesWithoutSale(into: &effects)
     hasStarted = true
-    reviewAllClaims(now: now, into: &effects)
+    reviewLiveClaims(now: now, into: &effects)
     // A crash may have come between signing and publishing.
     let entries = accounts.accounts.sorted { $0.key < $1.key }.flatMap(\.value.record.entries)
     effects += entries.compactMap { $0.charge?.brokenLease }.map(LedgerEffect.publish)
@@ -34,6 +34,7 @@ extension LedgerCore {
     guard receipts.updateValue(receipt, forKey: sale.trade) == nil else { return }
     receiptExpiries.set(sale.trade, to: terms.end + rules.memoryMilliseconds)
     sales.add(sale)
+    activity.noteChange(of: [sale.trade] + sales.neighbours(of: sale.trade))
     profiles.expect(sale)
     let isProvider = terms.provider == own
     if isProvider { effects.append(.sold(sale)) }
@@ -126,6 +127,7 @@ extension LedgerCore {
     var rows: [StoredRow] = []
     for sale in sales.expire(memory: rules.memoryMilliseconds, now: now) {
       undelivered.set(sale.trade, under: sale.terms.provider, isMember: false)
+      activity.noteChange(of: [sale.trade] + sales.neighbours(of: sale.trade))
       rows += profiles.forget(sale.trade, of: sale.terms.provider)
     }
     if !rows.isEmpty { effects.append(.write(rows, nil)) }

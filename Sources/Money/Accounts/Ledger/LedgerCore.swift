@@ -37,6 +37,7 @@ public struct LedgerCore: Sendable {
   var ungreeted: [NodeID: Timestamp] = [:]
   /// Whether the stored leases have been taken up. Until then nothing is decided about claims on them.
   var hasStarted = false
+  var activity = Activity<TradeID>()
   var profiles: TradeProfiles
   var extensions: [OrderID: BidExtension]
   private var extensionExpiries = Schedule<OrderID>()
@@ -100,6 +101,7 @@ public struct LedgerCore: Sendable {
       didWrite(token, now: now, into: &effects)
     case .greeted(let node, let delivery, let version):
       deliveries[node] = delivery
+      activity.noteChange(of: undelivered[node])
       if delivery != .unknown { post(.met(node, version), now: now, into: &effects) }
       takeUpPurchases(from: node, now: now, into: &effects)
       post(LeaseEvent.met(node), now: now, into: &effects)
@@ -138,7 +140,7 @@ public struct LedgerCore: Sendable {
     case .tick(let connected):
       tidy(connected: connected, now: now, into: &effects)
       post(AccountEvent.timer, now: now, into: &effects)
-      reviewAllClaims(now: now, into: &effects)
+      reviewLiveClaims(now: now, into: &effects)
     }
   }
 
@@ -159,6 +161,8 @@ public struct LedgerCore: Sendable {
       if let proof = charge?.brokenLease { effects.append(.publish(proof)) }
       post(.kept(trade, revision: token.revision), now: now, into: &effects)
     case .account(let node):
+      // A correction or a waiver changes what is claimed for these.
+      activity.noteChange(of: accounts.journal(of: node).unsigned)
       post(.written(node, revision: token.revision), now: now, into: &effects)
     }
   }
@@ -180,6 +184,7 @@ public struct LedgerCore: Sendable {
 
   private mutating func tidy(connected: Set<NodeID>, now: Timestamp, into effects: inout [LedgerEffect]) {
     expireSales(now: now, into: &effects)
+    retireFinishedLeases(now: now)
     let expired = extensionExpiries.takeDue(now: now)
     for bid in expired { extensions[bid] = nil }
     if !expired.isEmpty {
@@ -195,7 +200,9 @@ public struct LedgerCore: Sendable {
 
   mutating func post(_ event: LeaseEvent, now: Timestamp, into effects: inout [LedgerEffect]) {
     var produced: [LeaseEffect] = []
-    leases.handle(event, now: now, into: &produced)
+    let trades = leases.handle(event, now: now, into: &produced)
+    let extended = trades.compactMap { leases.lease($0)?.record.setup?.setup.continues }
+    activity.noteChange(of: trades + extended)
     var bookings: [Booking] = []
     for effect in produced {
       switch effect {
@@ -244,6 +251,7 @@ public struct LedgerCore: Sendable {
     }
     for event in events { post(event, now: now, into: &effects) }
     for charge in recovered { takeUp(charge.sale, charge.receipt, now: now, into: &effects) }
+    accounts.claims.activity.noteChange(of: claims)
     review(claims: claims, now: now, into: &effects)
     // Each lease's reaction can change the others' cover, so it is looked up when it is delivered.
     for trade in covered {

@@ -51,12 +51,11 @@ extension AccountCore {
   /// What this node owes the parties of its claims and no wallet can pay, by ascending nodes.
   public var payoutsByHand: [(node: NodeID, micros: Int64)] {
     claims.accounts.sorted().compactMap { node in
-      guard let account = accounts[node], claims.claims(with: node).contains(where: { provides($0.claim) }),
-        account.journal.agreed.payable > 0
-      else { return nil }
+      guard let account = accounts[node], account.journal.agreed.payable > 0 else { return nil }
       let asset = account.record.conditions[node]?.statement.deposits?.asset
       let micros = payableDebt(in: account)
-      return micros > 0 && !wallets.reports.values.contains { $0.asset == asset } ? (node, micros) : nil
+      guard micros > 0, !wallets.reports.values.contains(where: { $0.asset == asset }) else { return nil }
+      return claims.contains(with: node) { provides($0.claim) } ? (node, micros) : nil
     }
   }
 

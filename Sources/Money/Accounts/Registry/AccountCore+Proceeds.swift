@@ -17,6 +17,15 @@ struct Distribution: Sendable {
     let awaitedParties: [NodeID]
   }
 
+  /// All that decides which claims are in force and which statements are due.
+  struct Basis: Equatable {
+    let claimsVersion: Int
+    let mayShare: Bool
+    let comparedAccounts: Set<NodeID>
+    let statementMonth: Month
+  }
+
+  var basis: Basis?
   var claims: [ClaimID: ClaimMark] = [:]
   var provisionalLeases: Set<TradeID> = []
   /// Each with the moment at which the next of its leases is over.
@@ -36,10 +45,19 @@ extension AccountCore {
   mutating func distributeProceeds(
     except provisional: Set<TradeID>, now: Timestamp, into effects: inout [AccountEffect]
   ) -> [ClaimID] {
-    let marks = claimsInForce(now: now)
+    guard !claims.files.isEmpty else { return [] }
+    // Until all claims are back, a resale could be taken for the provider's own revenue.
+    let mayShare = !isFeedRecovering && hasAllClaims(now: now)
+    let basis = Distribution.Basis(
+      claimsVersion: claims.version, mayShare: mayShare,
+      comparedAccounts: Set(accounts.keys.filter { !awaitsComparison(with: $0) }),
+      statementMonth: Month(of: now - Self.statementDelayMilliseconds))
+    let hasNewBasis = basis != registry.distribution.basis
+    let marks = hasNewBasis ? claimsInForce(mayShare: mayShare) : registry.distribution.claims
     if marks != registry.distribution.claims || provisional != registry.distribution.provisionalLeases {
       registry.distribution = Distribution(claims: marks, provisionalLeases: provisional)
     }
+    registry.distribution.basis = basis
     guard !marks.isEmpty else { return [] }
     var credited: Set<ClaimID> = []
     var changed: Set<NodeID> = []
@@ -55,16 +73,16 @@ extension AccountCore {
         }
       }
     }
-    for id in marks.keys.sorted() { changed.formUnion(signStatements(of: id, now: now)) }
+    for id in hasNewBasis ? marks.keys.sorted() : credited.sorted() {
+      changed.formUnion(signStatements(of: id, now: now))
+    }
     for node in changed.sorted() { proceed(node, now: now, into: &effects) }
     return credited.sorted()
   }
 
   /// The claims that can be credited now. A closed one still gets what is paid late.
-  private func claimsInForce(now: Timestamp) -> [ClaimID: Distribution.ClaimMark] {
-    // Until all claims are back, a resale could be taken for the provider's own revenue.
-    let mayShare = !isFeedRecovering && hasAllClaims(now: now)
-    return claims.files.compactMapValues { file in
+  private func claimsInForce(mayShare: Bool) -> [ClaimID: Distribution.ClaimMark] {
+    claims.files.compactMapValues { file in
       guard provides(file.claim), let status = file.status, status.activatedAt != nil else { return nil }
       guard file.claim.kind == .share ? mayShare : !status.offers.isEmpty else { return nil }
       let awaited = file.beneficiaries.filter(awaitsComparison)
@@ -91,35 +109,34 @@ extension AccountCore {
   ///
   /// A resale is reported at once. Money counts only when a lease is over, and the buyer has paid for it.
   private mutating func reportableSales(to buyer: NodeID, now: Timestamp) -> [(ClaimID, ReportedSale)] {
+    typealias Recipient = (file: ClaimFile, reports: [ReportedSale])
     let journal = journal(of: buyer)
     let mark = mark(of: buyer)
     let shares = claims.shares.filter { provides($0.claim) }
-    let sales = journal.charges.values.filter(journal.isSold).compactMap { charge -> (Charge, [ClaimFile])? in
+    let sales = journal.charges.values.filter(journal.isSold).compactMap { charge -> (Charge, [Recipient])? in
       let terms = charge.sale.terms
       let resale = claims.claim(selling: terms.offer).flatMap { provides($0.claim) ? $0 : nil }
       let files = [resale].compactMap { $0 } + shares.filter { $0.claim.earnings?.includes(charge) == true }
-      return files.isEmpty ? nil : (charge, files)
+      return files.isEmpty ? nil : (charge, files.map { ($0, $0.reports(of: charge.sale)) })
     }
-    let counted = sales.map { charge, files in
-      (charge.sale.trade, files.flatMap { $0.reports(of: charge.sale) }.map(\.paidMicros).max() ?? 0)
+    let counted = sales.map { charge, recipients in
+      (charge.sale.trade, recipients.flatMap(\.reports).map(\.paidMicros).max() ?? 0)
     }
     let countedMicros = Dictionary(uniqueKeysWithValues: counted)
     let paid =
       mark.awaitsComparison ? countedMicros : journal.paidLeases(countedMicros, pendingMicros: mark.pendingMicros)
     var reportable: [(ClaimID, ReportedSale)] = []
     var until = Timestamp.maximum
-    for (charge, files) in sales.sorted(by: { ($0.0.time, $0.0.sale.trade) < ($1.0.time, $1.0.sale.trade) }) {
+    for (charge, recipients) in sales.sorted(by: { ($0.0.time, $0.0.sale.trade) < ($1.0.time, $1.0.sale.trade) }) {
       // The last reading follows the end within moments.
       let overAt = charge.sale.terms.end + policy.rules.readingMilliseconds
       if now < overAt { until = min(until, overAt) }
-      let reports = files.flatMap { $0.reports(of: charge.sale) }
-      let passedOn =
-        files.filter { $0.claim.kind != .share }.map(\.claim.basisPoints) + reports.map(\.passedOnBasisPoints)
+      let resales = recipients.map(\.file.claim).filter { $0.kind != .share }
+      let passedOn = resales.map(\.basisPoints) + recipients.flatMap(\.reports).map(\.passedOnBasisPoints)
       let isProvisional = registry.distribution.provisionalLeases.contains(charge.sale.trade)
       let paidMicros = now < overAt ? 0 : (isProvisional ? countedMicros : paid)[charge.sale.trade] ?? 0
       let sale = ReportedSale(charge, paidMicros: paidMicros, passedOnBasisPoints: passedOn.max() ?? 0)
-      for file in files where registry.distribution.claims[file.id] != nil {
-        let earlier = file.reports(of: charge.sale)
+      for (file, earlier) in recipients where registry.distribution.claims[file.id] != nil {
         let isNews = file.claim.kind != .share && (earlier.isEmpty || charge.record.hasEnd)
         // After a restore the buyer may have returned less than was reported before.
         let isBehind = earlier.contains { $0.charge.agreedMicros > charge.agreedMicros || $0.paidMicros > paidMicros }
@@ -158,12 +175,9 @@ extension Journal {
     var forgiven = max(0, -sums.corrected)
     var spare = max(0, sums.sold - sums.net - forgiven + pendingMicros - counted.values.sum { $0 })
     var paid: [TradeID: Int64] = [:]
-    let leases = charges.values.filter(isSold).map {
-      ($0.sale.terms.start, AccountEntry.key(ofCharge: $0.sale.trade), $0)
-    }
-    for (_, _, charge) in leases.sorted(by: { ($0.0, $0.1) < ($1.0, $1.1) }) {
-      let trade = charge.sale.trade
-      var open = max(0, cost(of: charge) - counted[trade, default: 0])
+    for debt in debts(owedToUs: true) {
+      guard let trade = debt.trade else { continue }
+      var open = max(0, debt.micros - counted[trade, default: 0])
       if counted[trade] == nil {
         let waived = min(open, forgiven)
         forgiven -= waived

@@ -9,6 +9,8 @@ struct Registry: Sendable {
   var published: (summary: ClaimSummary, time: Timestamp)?
   /// The closing claims whose offers have left the book, and how many trades those have made.
   var delisted: [ClaimID: Int] = [:]
+  /// The summary of one version of the claims.
+  var cached: (version: Int, summary: ClaimSummary?) = (0, nil)
   var distribution = Distribution()
 }
 
@@ -40,18 +42,26 @@ extension AccountCore {
 
   /// What this node's profile has to say about its claims; nil if it has never recorded one.
   ///
-  /// - Complexity: O(claims).
+  /// - Complexity: O(claims) if one has changed since the last tick, and in the week after a restore; otherwise O(1).
   public func claimSummary(now: Timestamp) -> ClaimSummary? {
     guard hasAllClaims(now: now) else { return registry.published?.summary }
-    let times = registeredClaims.flatMap { [$0.status.registeredAt, $0.status.closedAt ?? .zero] }
-    return times.max().map(summary(at:))
+    return presentSummary
+  }
+
+  mutating func cacheClaimSummary() { registry.cached = (claims.version, presentSummary) }
+
+  private var presentSummary: ClaimSummary? {
+    guard registry.cached.version != claims.version else { return registry.cached.summary }
+    let registered = registeredClaims
+    let times = registered.flatMap { [$0.status.registeredAt, $0.status.closedAt ?? .zero] }
+    return times.max().map { summary(of: registered, at: $0) }
   }
 
   /// Whether this node knows every claim that its profile listed when it was restored.
   public func hasAllClaims(now: Timestamp) -> Bool {
     guard let restore, now < restore.time + Self.claimRecoveryMilliseconds else { return true }
     guard let published = registry.published?.summary else { return true }
-    return summary(at: published.time).digest == published.digest
+    return summary(of: registeredClaims, at: published.time).digest == published.digest
   }
 
   /// Notes one of this node's own profiles.
@@ -68,8 +78,8 @@ extension AccountCore {
   }
 
   /// The summary of the claims that were binding at a moment. One whose hours were sold binds until those are over.
-  private func summary(at time: Timestamp) -> ClaimSummary {
-    let binding = registeredClaims.filter { file, status in
+  private func summary(of registered: [(file: ClaimFile, status: ClaimStatus)], at time: Timestamp) -> ClaimSummary {
+    let binding = registered.filter { file, status in
       let hasSalesAhead = status.salesCount > 0 && time < file.claim.end
       return status.registeredAt <= time && (status.closedAt ?? .maximum > time || hasSalesAhead)
     }

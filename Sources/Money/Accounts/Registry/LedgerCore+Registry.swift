@@ -27,18 +27,19 @@ extension LedgerCore {
 
   /// Reviews the claims that time can change, and credits what buyers have paid.
   ///
-  /// - Complexity: O(claims + accounts), and O(n log n) in the entries of each account that has changed.
-  mutating func reviewAllClaims(now: Timestamp, into effects: inout [LedgerEffect]) {
+  /// - Complexity: O(live claims + accounts), and O(n log n) in the entries of each account that has changed.
+  mutating func reviewLiveClaims(now: Timestamp, into effects: inout [LedgerEffect]) {
     guard hasStarted else { return }
-    if let restoreTime = accounts.restoreTime, now < restoreTime + 2 * AccountCore.claimRecoveryMilliseconds {
+    let isRecovering = accounts.restoreTime.map { now < $0 + 2 * AccountCore.claimRecoveryMilliseconds } ?? false
+    if isRecovering {
+      let mayLackClaims = accounts.mayLackClaims(now: now)
       for lease in leases.leases
-      where lease.encumbrance.isIncomplete != accounts.mayLackClaims(on: lease.sale, now: now) {
+      where lease.encumbrance.isIncomplete != (mayLackClaims && accounts.awaitsRenter(of: lease.sale)) {
         encumber(lease, now: now, into: &effects)
       }
     }
-    guard !accounts.claims.files.isEmpty else { return }
     let provisional = accounts.registry.distribution.provisionalLeases
-    let recent = accounts.claims.all.filter { file in
+    let recent = accounts.claims.live.filter { file in
       let wasProvisional = file.claim.hours.map { provisional.contains($0.lease) } ?? false
       return file.isOpen || now < file.claim.end + rules.fetchMilliseconds || wasProvisional
     }
@@ -47,18 +48,35 @@ extension LedgerCore {
     let credited = accounts.distributeProceeds(except: provisionalLeases(now: now), now: now, into: &produced)
     forward(produced, now: now, into: &effects)
     review(claims: credited, now: now, into: &effects)
+    accounts.cacheClaimSummary()
+    if !isRecovering {
+      let finished = accounts.claims.activity.live.filter { isFinished($0, now: now) }
+      accounts.claims.activity.retire(finished)
+    }
+  }
+
+  /// Whether only a new document or reading can still change a claim.
+  private func isFinished(_ id: ClaimID, now: Timestamp) -> Bool {
+    guard let file = accounts.claims[id] else { return true }
+    guard let status = file.status, !file.isOpen, !isCostUndecided(of: file, now: now) else { return false }
+    let hasTakenHours = status.salesCount > 0 || !status.withheld.isEmpty
+    return !hasTakenHours || now >= file.claim.end + rules.fetchMilliseconds
+  }
+
+  /// Whether a resale of a claim's hours has no last reading yet, or a party may know more than this restored node.
+  private func isCostUndecided(of file: ClaimFile, now: Timestamp) -> Bool {
+    let resales = accounts.claims.sales(of: file.status?.offers ?? []).compactMap { leases.lease($0.trade) }
+    return resales.contains { $0.undeliveredGPUSeconds(until: .maximum) == nil } || awaitsParties(of: file, now: now)
   }
 
   /// The leases that are over and whose cost can still fall, because a resale of their hours has no last reading yet. The
   /// provider does not charge for what it turns out not to have delivered.
   private func provisionalLeases(now: Timestamp) -> Set<TradeID> {
-    let found = accounts.claims.files.values.compactMap { file -> TradeID? in
+    let found = accounts.claims.live.compactMap { file -> TradeID? in
       guard let lease = file.claim.hours.flatMap({ leases.lease($0.lease) }), lease.own == .provider,
         now >= lease.sale.terms.end
       else { return nil }
-      let resales = accounts.claims.sales(of: file.status?.offers ?? []).compactMap { leases.lease($0.trade) }
-      let isUndecided = resales.contains { $0.undeliveredGPUSeconds(until: .maximum) == nil }
-      return isUndecided || awaitsParties(of: file, now: now) ? lease.sale.trade : nil
+      return isCostUndecided(of: file, now: now) ? lease.sale.trade : nil
     }
     return Set(found)
   }
@@ -66,7 +84,7 @@ extension LedgerCore {
   /// What the claims on a lease mean for it.
   func encumbrance(of sale: Sale, now: Timestamp) -> Encumbrance {
     var encumbrance = Encumbrance()
-    encumbrance.isIncomplete = accounts.mayLackClaims(on: sale, now: now)
+    encumbrance.isIncomplete = accounts.awaitsRenter(of: sale) && accounts.mayLackClaims(now: now)
     for file in accounts.claims(on: sale) {
       let isProvider = accounts.provides(file.claim)
       var status = file.status
@@ -159,9 +177,9 @@ extension LedgerCore {
 
   /// What this node has to offer, or to keep off the market, for the claims whose hours are not over.
   ///
-  /// - Complexity: O(claims).
+  /// - Complexity: O(live claims).
   public func listings(now: Timestamp) -> [ResaleListing] {
-    accounts.claims.all.compactMap { file -> ResaleListing? in
+    accounts.claims.live.compactMap { file -> ResaleListing? in
       guard accounts.provides(file.claim), now < file.claim.end, let status = file.status, status.outcome != .refused,
         let hours = file.claim.hours, let lease = leases.lease(hours.lease)
       else { return nil }
@@ -203,12 +221,15 @@ extension AccountCore {
     return accounts[presentKey(of: node)].map { doubt(about: $0) == .notCompared } ?? true
   }
 
-  /// Whether this node was restored, and the renter of a lease that it provides may hold claims that it has lost.
-  fileprivate func mayLackClaims(on sale: Sale, now: Timestamp) -> Bool {
-    guard let restore, now < restore.time + Self.claimRecoveryMilliseconds, ownKeys.contains(sale.terms.provider) else {
-      return false
-    }
-    return awaitsComparison(with: sale.terms.buyer) && (isFeedRecovering || !hasAllClaims(now: now))
+  /// Whether this node provides a lease, and has not compared its account with the renter since a restore.
+  fileprivate func awaitsRenter(of sale: Sale) -> Bool {
+    ownKeys.contains(sale.terms.provider) && awaitsComparison(with: sale.terms.buyer)
+  }
+
+  /// Whether this node was restored, and its renters may hold claims that it has lost.
+  fileprivate func mayLackClaims(now: Timestamp) -> Bool {
+    guard let restore, now < restore.time + Self.claimRecoveryMilliseconds else { return false }
+    return isFeedRecovering || !hasAllClaims(now: now)
   }
 
   /// The lease whose hours a claim has, and what its reading and its other claims leave of its total.
@@ -217,8 +238,8 @@ extension AccountCore {
       return nil
     }
     let others = claims(on: charge.sale).filter { $0.id != file.id }
-    let billed = charge.agreedMicros + others.sum { $0.posting(.hours, to: $0.claim.grantor)?.micros ?? 0 }
-    return (charge.sale.terms, max(0, charge.sale.terms.total.micros - billed))
+    let charged = others.sum { $0.posting(.hours, to: $0.claim.grantor)?.micros ?? 0 }
+    return (charge.sale.terms, max(0, charge.maximumWithheldMicros - charged))
   }
 
   /// Whether the account with a party has a claim.

@@ -30,6 +30,9 @@ extension AccountCore {
     accounts[presentKey(of: node)]?.journal ?? Journal(ownKeys: Set(ownKeys))
   }
 
+  /// Changes with each entry that is posted, so that a sum over the journals can be kept until then.
+  public var journalVersion: Int { accounts.values.reduce(0) { $0 + $1.journal.version } }
+
   /// The trades with all owners, in any order.
   public var charges: [Charge] { accounts.values.flatMap(\.journal.charges.values) }
 

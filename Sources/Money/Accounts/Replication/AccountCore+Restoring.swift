@@ -50,6 +50,7 @@ extension AccountCore {
   /// Puts every account in doubt until it has been compared.
   mutating func noteRestore(_ restore: Restore) {
     self.restore = restore
+    claims.reconsiderAll()
     for node in accounts.keys {
       var recovery = Recovery()
       for charge in accounts[node]?.journal.charges.values ?? [:].values {

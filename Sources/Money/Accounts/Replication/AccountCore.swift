@@ -123,7 +123,7 @@ public struct AccountCore: Sendable {
     proceed(node, now: now, into: &effects)
     // A payment may be what a claim has waited for.
     if accounts[node]?.hasClaims == true {
-      changedClaims.formUnion(claims.claims(with: node).filter(\.isOpen).map(\.id))
+      changedClaims.formUnion(claims.openClaims(with: node).map(\.id))
     }
     effects += changedClaims.sorted().map(AccountEffect.claimChanged)
   }
@@ -147,6 +147,7 @@ public struct AccountCore: Sendable {
   /// Notes that the feeds have shown more of this node's former keys.
   mutating func setFormerKeys(_ keys: [NodeID]) {
     ownKeys = [own] + keys
+    claims.reconsiderAll()
     for node in accounts.keys {
       accounts[node]?.journal.ownKeys = Set(ownKeys)
       accounts[node]?.compareAgain()

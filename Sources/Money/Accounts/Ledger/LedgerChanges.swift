@@ -1,0 +1,35 @@
+import Leases
+import Market
+import NodeCrypto
+
+/// The leases and claims that may have changed, for programs that show them. Some may have been forgotten since.
+public struct LedgerChanges: Sendable {
+  /// The trades of the leases.
+  public let leases: Set<TradeID>
+  /// The claims.
+  public let claims: Set<ClaimID>
+
+  /// Whether nothing has changed.
+  public var isEmpty: Bool { leases.isEmpty && claims.isEmpty }
+}
+
+extension LedgerCore {
+  /// What has changed since the last call.
+  public mutating func takeChanges() -> LedgerChanges {
+    LedgerChanges(leases: activity.takeChanged(), claims: accounts.claims.activity.takeChanged())
+  }
+
+  /// The sales that are not finished or have changed since the last tick, by ascending ids.
+  public var liveSales: [Sale] { activity.live.sorted().compactMap { sales[$0] } }
+
+  /// The leases that are not finished or have changed since the last tick, by ascending ids.
+  public var liveLeases: [LeaseView] { activity.live.sorted().compactMap(leases.lease) }
+
+  mutating func retireFinishedLeases(now: Timestamp) {
+    let finished = activity.live.filter { trade in
+      if let lease = leases.lease(trade) { return lease.isFinished(rules, now: now) }
+      return sales[trade].map { $0.terms.end <= now } ?? true
+    }
+    activity.retire(finished)
+  }
+}
