@@ -57,6 +57,8 @@ def offer_share(page, investor):
 
 def resell(page):
     page.route(re.compile("/v1/holdings"), lambda route: route.fulfill(json=[HOLDING]))
+    show(page, "leases")
+    show(page, "portfolio")
     expect(panel(page, "Holdings")).to_contain_text(re.compile(r"<b>h100</b>.*\+0\.94"))
     width = page.evaluate("document.documentElement.scrollWidth")
     assert width <= 390, f"the portfolio is {width} pixels wide"

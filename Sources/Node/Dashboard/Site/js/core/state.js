@@ -20,7 +20,7 @@ import { Book } from "../lib/book.js";
  * | `accounts` | `accounts` | what is owed and paid, by counterparty |
  * | `standing`, `shedReports` | `standing` | the machine's week, and its power events |
  * | `wallet` | `wallet` | balances, channels and transactions; null until its view is opened |
- * | `holdings`, `claims` | `portfolio` | rented hours as assets; resales, shares and pledges |
+ * | `holdings`, `claims` | `portfolio`, `holdings` | rented hours as assets; resales, shares and pledges |
  * | `receipts`, `peers`, `proofs` | the same | |
  */
 export const state = {

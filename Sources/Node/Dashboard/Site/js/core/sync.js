@@ -22,15 +22,19 @@ const CANDLES = 160;
 /** The shortest time between two fetches of a topic after events, in milliseconds. */
 const PACE = {
   summaries: 2000, book: 2000, index: 3000, candles: 1500, leases: 500, receipts: 1500, peers: 1000, proofs: 1000,
-  standing: 3000, wallet: 2000, portfolio: 2000, offers: 2000, jobs: 2000, provider: 5000,
+  standing: 3000, wallet: 2000, holdings: 2000, offers: 2000, jobs: 2000, provider: 5000,
 };
 /** The topics that change without an event, by the view during which they are fetched. */
 const POLLED_TOPICS = {
-  standing: ["standing"], wallet: ["wallet"], portfolio: ["portfolio"], jobs: ["jobs"], overview: ["standing", "provider"],
+  standing: ["standing"], wallet: ["wallet"], jobs: ["jobs"], overview: ["standing", "provider"],
 };
-export const topicsOf = (view) => POLLED_TOPICS[view] ?? [];
+/** The topics that are fetched when a view is opened. */
+export const topicsOf = (view) => (view === "portfolio" ? ["portfolio"] : POLLED_TOPICS[view] ?? []);
 /** How often to fetch what changes without an event: passing slots, and the index of each minute. */
 const MINUTE_MS = 60_000;
+
+/** Adding up the earnings takes every lease, so they are fetched again only after an account has changed. */
+let areEarningsStale = true;
 
 const fetches = {
   network: async () => {
@@ -53,7 +57,9 @@ const fetches = {
     state.jobs = (await get("jobs")).jobs;
   },
   provider: async () => {
-    const [earnings, paymentMethods, wallet] = await Promise.all([get("earnings"), get("payment-methods"), get("wallet")]);
+    const latest = areEarningsStale || missed.has("provider") ? get("earnings") : state.provider.earnings;
+    areEarningsStale = false;
+    const [earnings, paymentMethods, wallet] = await Promise.all([latest, get("payment-methods"), get("wallet")]);
     state.provider = { earnings, paymentMethods, wallet };
   },
   status: async () => takeStatus(await get("status")),
@@ -106,6 +112,9 @@ const fetches = {
   },
   portfolio: async () => {
     [state.holdings, state.claims] = await Promise.all([get("holdings"), get("claims")]);
+  },
+  holdings: async () => {
+    state.holdings = await get("holdings");
   },
   receipts: async () => {
     state.receipts = await get("receipts", { scope: "mine", limit: OWN_TRADES });
@@ -179,6 +188,8 @@ async function refreshAll() {
     "status", "orders", "trades", "leases", "accounts", "summaries", "index", "receipts", "peers", "proofs", "renting",
   ];
   if (state.view === "machines") topics.push("offers");
+  if (state.view === "portfolio") topics.push("portfolio");
+  areEarningsStale = true;
   if (state.gpuClass) topics.push("book", "candles");
   await Promise.all(topics.map(refresh));
 }
@@ -244,8 +255,22 @@ const handlers = {
     refreshSoon("leases");
   },
   orders: (order) => take("orders", () => state.orders.set(order.id, order)),
-  leases: (lease) => take("leases", () => state.leases?.set(lease.id, lease)),
-  accounts: (account) => take("accounts", () => state.accounts.set(account.node, account)),
+  leases: (lease) => {
+    take("leases", () => state.leases?.set(lease.id, lease));
+    if (state.view === "portfolio") refreshSoon("holdings");
+  },
+  accounts: (account) => {
+    take("accounts", () => state.accounts.set(account.node, account));
+    areEarningsStale = true;
+  },
+  claims: (claim) => {
+    if (state.view !== "portfolio") return;
+    take("portfolio", () => {
+      const others = state.claims.filter(({ id }) => id !== claim.id);
+      state.claims = [...others, claim].sort((a, b) => a.created_ms - b.created_ms);
+    });
+    refreshSoon("holdings");
+  },
   peers: () => {
     refreshSoon("peers");
     refreshSoon("proofs");
@@ -294,6 +319,12 @@ function setPhase(phase) {
   if (phase === "live") for (const topic of missed) refresh(topic);
 }
 
+function poll() {
+  for (const topic of POLLED_TOPICS[state.view] ?? []) refreshSoon(topic);
+  // Only the hours that are still held change with the time and the market.
+  if (state.view === "portfolio" && state.holdings.some((holding) => holding.held_gpu_seconds > 0)) refreshSoon("holdings");
+}
+
 /** How long a hidden page keeps its connection, since a browser allows only few for one node. */
 const UNSEEN_MS = 60_000;
 
@@ -303,12 +334,12 @@ export function start() {
   stream.open();
   setInterval(() => {
     state.book.expire(now());
-    if (state.phase === "live" && !document.hidden) for (const topic of topicsOf(state.view)) refreshSoon(topic);
+    if (state.phase === "live" && !document.hidden) poll();
     mark("second");
   }, 1000);
   setInterval(() => {
     if (state.phase !== "live" || !state.gpuClass) return;
-    for (const topic of ["book", "index", "candles", "leases"]) refresh(topic);
+    for (const topic of ["book", "index", "candles"]) refresh(topic);
     if (state.view === "machines") refresh("offers");
   }, MINUTE_MS);
   let unseen = 0;

@@ -73,3 +73,7 @@ export function segments(label, options, value, onchange) {
   group.choose(value);
   return group;
 }
+
+/** An input for a month in UTC, which starts as the month of `date`. */
+export const monthInput = (attributes, date = new Date()) =>
+  h("input", { type: "month", required: true, pattern: "\\d{4}-\\d\\d", value: date.toISOString().slice(0, 7), ...attributes });

@@ -7,7 +7,7 @@ import { currency } from "../core/state.js";
 import { formatMicros, micros, roundMicros } from "../lib/money.js";
 import { shortID } from "../lib/text.js";
 import { ask, facts } from "./dialog.js";
-import { field, select } from "./fields.js";
+import { field, monthInput, select } from "./fields.js";
 
 const MICROS_PER_CENT = 10000n;
 
@@ -26,9 +26,7 @@ export function downloadInvoice({ id, number }, format) {
 export function issueInvoice(node) {
   const today = new Date();
   const lastMonth = new Date(Date.UTC(today.getUTCFullYear(), today.getUTCMonth() - 1));
-  const month = h("input", {
-    type: "month", required: true, pattern: "\\d{4}-\\d\\d", value: lastMonth.toISOString().slice(0, 7),
-  });
+  const month = monthInput({}, lastMonth);
   const changes = select([["", "Leave changes for a later invoice"], ["supplement", "Bill changes now"]]);
   return ask({
     title: `Invoice ${shortID(node)}`, action: "Issue",

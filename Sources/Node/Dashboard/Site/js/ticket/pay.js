@@ -2,18 +2,12 @@
 
 import { post } from "../core/api.js";
 import { h } from "../core/dom.js";
-import { centsText, formatMicros, micros, parseMicros, roundMicros, upToCents } from "../lib/money.js";
+import { centsText, formatMicros, micros, roundMicros, upToCents } from "../lib/money.js";
 import { shortID } from "../lib/text.js";
 import { qrCode } from "../panels/qr.js";
+import { positiveAmountIn } from "../portfolio/inputs.js";
 import { ask, facts } from "./dialog.js";
 import { field, number, select, word } from "./fields.js";
-
-function typed(input, name) {
-  if (!input.value.trim()) return undefined;
-  const value = parseMicros(input.value.trim());
-  if (!value) throw new Error(`The ${name} is "${input.value}"; allowed: more than 0, such as 12.50.`);
-  return value;
-}
 
 /** Bank and token amounts are rounded by the node, and bitcoin has no cents. */
 const isRoundedByNode = (bill) => ["bank", "token", "bitcoin", "lightning"].includes(bill.payment.way);
@@ -41,7 +35,7 @@ export async function pay({ node, currency, ways = [] }, suggestedMicros) {
         field(`Rate in ${currency}`, rate), field("Source of the rate", source)),
     ],
     run: () => fetchBill(path, {
-      amount_micros: typed(amount, "amount"), way: way.value || undefined, rate_micros: typed(rate, "rate"),
+      amount_micros: positiveAmountIn(amount, "amount"), way: way.value || undefined, rate_micros: positiveAmountIn(rate, "rate"),
       rate_source: source.value.trim() || undefined,
     }),
   });

@@ -11,6 +11,7 @@ import { gpuHours, shortID } from "../lib/text.js";
 import { moment, utc } from "../lib/time.js";
 import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
+import { monthInput } from "../ticket/fields.js";
 import { cancelInvoice, downloadInvoice, issueInvoice, totalText } from "../ticket/invoice.js";
 import { pay } from "../ticket/pay.js";
 import { claimList } from "../wallet/transactions.js";
@@ -141,10 +142,7 @@ function earningsPanel() {
 
 /** A month, and buttons that download its statement of account. */
 function statementTools(parameters) {
-  const month = h("input", {
-    type: "month", required: true, pattern: "\\d{4}-\\d\\d", "aria-label": "Month of the statement",
-    value: new Date().toISOString().slice(0, 7),
-  });
+  const month = monthInput({ "aria-label": "Month of the statement" });
   const save = (format) => month.reportValidity() && h("a", {
     href: `/v1/invoices/${month.value}?${new URLSearchParams({ format, ...parameters() })}`,
     download: `statement-${month.value}.${format.replace("-de", "")}`,

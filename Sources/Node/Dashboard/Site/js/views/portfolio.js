@@ -10,6 +10,7 @@ import { gpuHours, shortID } from "../lib/text.js";
 import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
 import { ACTIONS, instruct, showClaim } from "../portfolio/details.js";
 import { offerShare, pledge, resell } from "../portfolio/granting.js";
+import { monthInput } from "../ticket/fields.js";
 
 export const portfolioView = () => h("div", { class: "stack" }, holdingsPanel(), claimsPanel());
 
@@ -42,7 +43,7 @@ function holdingsPanel() {
     ["Note", "what", holdingNote],
   ], holdingActions);
   const empty = emptyLine("portfolio", "You hold no GPU hours. Leases that you rent appear here.");
-  onView("portfolio", ["portfolio"], () => {
+  onView("portfolio", ["portfolio", "holdings"], () => {
     rows.show(state.holdings);
     empty.update(state.holdings.length === 0);
   });
@@ -61,10 +62,7 @@ function claimActions({ id, actions }) {
 
 /** A month, and a button that downloads the evidence of this node's business in it. */
 function periodTools() {
-  const month = h("input", {
-    type: "month", required: true, pattern: "\\d{4}-\\d\\d", "aria-label": "Month of the evidence",
-    value: new Date().toISOString().slice(0, 7),
-  });
+  const month = monthInput({ "aria-label": "Month of the evidence" });
   const save = () => {
     if (!month.reportValidity()) return;
     const [year, number] = month.value.split("-").map(Number);
