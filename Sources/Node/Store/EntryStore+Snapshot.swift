@@ -19,8 +19,8 @@ extension EntryStore {
       let copy = try DatabaseQueue(path: destination)
       let verdict = try copy.inDatabase { target in
         try source.backup(to: target)
-        // Pages are copied without being read, so damage would otherwise show only at the restore.
-        return try String.fetchOne(target, sql: "PRAGMA quick_check(1)")
+        // Pages are copied without being checked, so damage would otherwise show only at the restore.
+        return try String.fetchOne(target, sql: "PRAGMA integrity_check(1)")
       }
       try copy.close()
       guard verdict == "ok" else { throw DatabaseError(resultCode: .SQLITE_CORRUPT, message: verdict) }

@@ -45,7 +45,8 @@ extension LeaseRunner {
   /// What the container was made of. If that file is damaged, the container is assumed to have the present setup, since
   /// creating it again would destroy the renter's work.
   private func madeContainer(for setup: LeaseSetupDocument) throws -> MadeContainer? {
-    do { return try folder.madeWith.load() } catch FileError.damaged, FileError.newer {
+    do { return try folder.madeWith.load() } catch {
+      if case .unreadable = error { throw error }
       try folder.madeWith.setAsideIfDamaged(warn: surroundings.log)
       let assumed = MadeContainer(setup: setup, image: setup.image ?? surroundings.settings.images[0])
       try folder.madeWith.save(assumed)

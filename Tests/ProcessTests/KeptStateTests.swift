@@ -1,0 +1,103 @@
+import Files
+import Foundation
+import NodeAPI
+import NodeClient
+import Testing
+
+extension NodeProcessTests {
+  @Suite("What a node keeps through a restore, a crash and damage", .timeLimit(.minutes(5)))
+  struct KeptStateTests {
+    @Test("a node restored from the archive of a running one has its trades and its token's budget, and trades again")
+    func backup() async throws {
+      try await TestMarket.with { market in
+        let provider = try market.node("provider")
+        let renter = try market.node("renter")
+        try await provider.start()
+        let peers = [try await provider.address()]
+        try await renter.start(peers: peers, options: ["--http", "127.0.0.1:0"])
+        let _: OrderDocument = try await provider.document("offer", "8 h100-sxm-80g at 1 for 2h")
+        try await agreement(of: [provider, renter])
+        let token: TokenDocument = try await renter.document("token", "create", "--spend", "3/day")
+        var agent = NodeClient(dataDirectory: renter.directory)
+        agent.token = token.secret
+        var bid = OrderRequest.bid(gpus: 6, priceMicros: 1_000_000)
+        bid.timeInForce = "fok"
+        _ = try await agent.place(bid)
+        try await agreement(of: [provider, renter], trades: 1)
+        try WholeFile.replace(renter.file("passphrase"), with: "secret")
+
+        let archive = market.directory.file("node.tar")
+        let saved = try await renter.command("backup", archive)
+        try #require(saved.isSuccess, "\(saved)")
+        var status = stat()
+        stat(archive, &status)
+        #expect(status.st_mode & 0o777 == 0o600)
+        #expect(try await renter.command("backup", archive).error.contains("exists"))
+        #expect(try await renter.command("backup", renter.file("node.tar")).error.contains("inside"))
+
+        #expect(try await renter.stop() == .status(0))
+        #expect(try await renter.command("backup", market.directory.file("stopped.tar")).isSuccess)
+        try FileManager.default.removeItem(atPath: renter.directory)
+        try Folder.create(renter.directory)
+        #expect(try await FinishedCommand.run("/bin/tar", ["-xf", archive, "-C", renter.directory]).isSuccess)
+        let names = Set(try Folder.names(in: renter.directory))
+        #expect(names.contains("ssh") && names.isDisjoint(with: ["lock", "api.cookie", "passphrase"]))
+        // Before any peer can return it.
+        let receipts = try await renter.command("receipts", "--offline", "--json")
+        #expect(receipts.output.contains(try provider.id()), "\(receipts)")
+
+        try await renter.start(peers: peers)
+        #expect(try await agent.call(API.tokens).map(\.leftMicros) == [2_000_000])
+        _ = try await renter.client.place(.bid(gpus: 2, priceMicros: 1_000_000))
+        let statuses = try await agreement(of: [provider, renter], trades: 2)
+        #expect(statuses.map(\.frozenFeeds) == [0, 0])
+      }
+    }
+
+    @Test("a notice that the notify command could not deliver is sent after a crash")
+    func undeliveredNotice() async throws {
+      try await TestMarket.with { market in
+        let provider = try market.node("provider")
+        let renter = try market.node("renter")
+        try provider.configure("notify: 'exit 1'")
+        try await provider.start()
+        try await renter.start(peers: [try await provider.address()])
+        _ = try await provider.client.place(.offer(gpus: 1, priceMicros: 1_000_000))
+        _ = try await renter.client.place(.bid(gpus: 1, priceMicros: 1_000_000))
+        try await eventually("the sale counts as announced") {
+          try String(contentsOfFile: provider.file("notices.json"), encoding: .utf8).contains("\"sale ")
+        }
+
+        try await provider.kill()
+        try provider.configure("notify: 'echo $NOTICE_KIND >> told'")
+        try provider.launch()
+        try await eventually("the owner is told") {
+          try String(contentsOfFile: provider.file("told"), encoding: .utf8).contains("sale")
+        }
+      }
+    }
+
+    @Test("damaged counters and jobs are reported and stop nothing, but a damaged budget stops the start")
+    func damage() async throws {
+      try await TestMarket.with { market in
+        let node = try market.node("node")
+        let counters = ["relayed.json", "placements.json", "notices.json", "payments.json"]
+        try Folder.create(node.file("jobs/abcd0001/private"))
+        for name in counters + ["jobs/abcd0001/job.json", "jobs/abcd0001/private/secrets"] {
+          try WholeFile.replace(node.file(name), with: "{")
+        }
+        try await node.start()
+        let jobs = try await node.command("jobs")
+        #expect(jobs.isSuccess && jobs.error.contains("abcd0001/job.json is damaged"), "\(jobs)")
+        #expect(try await node.stop() == .status(0))
+        for name in counters + ["job.json"] { #expect(node.log.contains("\(name) is damaged")) }
+
+        try WholeFile.replace(node.file("tokens.json"), with: "{")
+        try node.launch()
+        #expect(try await node.exit() == .status(1))
+        #expect(node.log.contains("tokens.json is damaged"))
+        #expect(try WholeFile.read(node.file("tokens.json")) == Array("{".utf8))
+      }
+    }
+  }
+}
