@@ -19,20 +19,21 @@ struct NodeSection: Section {
       throw NodeBenchmarkError.noBinary(path: binary)
     }
     let scale = options.scale
-    let workloads: [(name: String, run: (Laboratory) async throws -> [Row])] = [
-      ("ingest", { try await IngestWorkload(scale, runs: options.runs).measure(in: $0) }),
-      ("settle", { try await SettleWorkload(scale).measure(in: $0) }),
-      ("trades", { try await TradesWorkload(scale).measure(in: $0) }),
-      ("backlog", { try await BacklogWorkload(scale).measure(in: $0) }),
-      ("growth", { try await GrowingWorkload(scale).measure(in: $0) }),
-      ("history", { try await HistoryWorkload(scale, runs: options.runs).measure(in: $0) }),
-      ("idle", { try await IdleWorkload(scale).measure(in: $0) }),
-      ("cluster", { try await ClusterWorkload(scale).measure(in: $0, binary: binary) }),
+    let usual = Laboratory.Timing()
+    let workloads: [(name: String, timing: Laboratory.Timing, run: (Laboratory) async throws -> [Row])] = [
+      ("ingest", usual, { try await IngestWorkload(scale, runs: options.runs).measure(in: $0) }),
+      ("settle", usual, { try await SettleWorkload(scale).measure(in: $0) }),
+      ("trades", usual, { try await TradesWorkload(scale).measure(in: $0) }),
+      ("backlog", usual, { try await BacklogWorkload(scale).measure(in: $0) }),
+      ("growth", usual, { try await GrowingWorkload(scale).measure(in: $0) }),
+      ("history", HistoryWorkload.timing, { try await HistoryWorkload(scale, runs: options.runs).measure(in: $0) }),
+      ("idle", usual, { try await IdleWorkload(scale).measure(in: $0) }),
+      ("idle", HistoryWorkload.timing, { try await OpenPageWorkload(scale).measure(in: $0) }),
+      ("cluster", usual, { try await ClusterWorkload(scale).measure(in: $0, binary: binary) }),
     ]
     var rows: [Row] = []
     for workload in workloads where options.selection.includes(workload.name, of: name) {
-      let timing = workload.name == "history" ? HistoryWorkload.timing : Laboratory.Timing()
-      let laboratory = try Laboratory(binary: binary, seed: options.seed, timing: timing) {
+      let laboratory = try Laboratory(binary: binary, seed: options.seed, timing: workload.timing) {
         progress("\(name)/\(workload.name): \($0)")
       }
       do {

@@ -14,8 +14,8 @@ final class RentalPair {
   private static let idleLoad = 0.02
 
   let worker: StandInWorker
-  private let provider: Subject
-  private let renter: Subject
+  let provider: Subject
+  let renter: Subject
   /// The hours of all leases that do not run begin here.
   private let tomorrowMs = Int64(Date().timeIntervalSince1970 * 1000) + 24 * RentalPair.hour
   private var soldCount = 0
@@ -37,17 +37,27 @@ final class RentalPair {
   /// Makes leases of both kinds that a node keeps: half have ended and are charged by a reading that both nodes have
   /// signed, and half are still to come.
   func makeHistory(leases count: Int) async throws {
-    let offer = try await provider.client.place(startingTomorrow(CheapOrders.offer))
-    try await buy(startingTomorrow(CheapOrders.bid), times: count / 2)
-    // Otherwise each lease that ends would leave an offer behind.
-    _ = try await provider.client.cancel(offer.id)
-    let ended = try await renter.client.leases().map(\.id)
-    for id in ended { _ = try await renter.client.end(id, note: nil) }
-    for id in ended { try await waitForAgreedReading(of: id) }
+    let ended = try await bookLeases(count / 2)
+    try await endLeases(ended)
     fetchedLease = ended[ended.count / 2]
 
     _ = try await provider.client.place(startingTomorrow(CheapOrders.offer))
     try await buy(startingTomorrow(CheapOrders.bid), times: count - count / 2)
+  }
+
+  /// Buys the pair's first leases, which begin tomorrow, and returns their ids.
+  func bookLeases(_ count: Int) async throws -> [String] {
+    let offer = try await provider.client.place(startingTomorrow(CheapOrders.offer))
+    try await buy(startingTomorrow(CheapOrders.bid), times: count)
+    // Otherwise each lease that ends would leave an offer behind.
+    _ = try await provider.client.call(API.cancelOrder, offer.id)
+    return try await renter.client.leases().map(\.id)
+  }
+
+  /// Ends leases, and waits until both nodes have signed what they cost.
+  func endLeases(_ ids: [String]) async throws {
+    for id in ids { _ = try await renter.client.call(API.endLease, id, body: LeaseNote(note: nil)) }
+    for id in ids { try await waitForAgreedReading(of: id) }
   }
 
   /// Buys leases that begin at once.
@@ -92,7 +102,7 @@ final class RentalPair {
 
   private func waitForAgreedReading(of id: String) async throws {
     try await provider.poll("both nodes sign a reading", every: .milliseconds(50)) {
-      let agreedMicros = try await provider.client.lease(id).reading?.agreedMicros ?? 0
+      let agreedMicros = try await provider.client.call(API.lease, id).reading?.agreedMicros ?? 0
       return agreedMicros > 0 ? () : nil
     }
   }
@@ -113,8 +123,8 @@ final class RentalPair {
   func fetchLease(times count: Int) async throws -> Cost {
     try await cost(ofOperations: count) {
       for _ in 0..<count {
-        _ = try await provider.client.lease(fetchedLease)
-        _ = try await renter.client.lease(fetchedLease)
+        _ = try await provider.client.call(API.lease, fetchedLease)
+        _ = try await renter.client.call(API.lease, fetchedLease)
       }
     }
   }
@@ -146,7 +156,7 @@ final class RentalPair {
 
   private func meteredSeconds() async throws -> Int64 {
     var total: Int64 = 0
-    for id in runningLeases { total += try await renter.client.lease(id).reading?.gpuSeconds ?? 0 }
+    for id in runningLeases { total += try await renter.client.call(API.lease, id).reading?.gpuSeconds ?? 0 }
     return total
   }
 

@@ -99,6 +99,7 @@ private func report(_ arguments: String...) async throws -> Report {
           "growth/entries/80", "growth/operations/20", "growth/operations/40", "growth/operations/80",
           "history/fetch/provider", "history/fetch/renter", "history/sale/provider", "history/sale/renter",
           "history/reading/provider", "history/reading/renter", "idle/processor", "idle/resident", "idle/network",
+          "idle", "idle/renter",
           "cluster/processor", "cluster/processor/worker", "cluster/resident", "cluster/resident/worker",
           "cluster/leases-behind", "cluster/child-processes", "cluster/owner-page",
         ].map { "node/\($0)" })
