@@ -8,14 +8,14 @@ enum CheapOrders {
 
   /// 64 GPUs for 480 hours.
   static var offer: OrderRequest {
-    var offer = OrderRequest(side: "offer", gpuClasses: [Laboratory.classes[0]], gpus: 64, priceMicros: priceMicros)
+    var offer = OrderRequest(side: .offer, gpuClasses: [Laboratory.classes[0]], gpus: 64, priceMicros: priceMicros)
     offer.durationMs = 480 * hour
     return offer
   }
 
   /// One GPU for ten minutes, at any time of the offer.
   static var bid: OrderRequest {
-    var bid = OrderRequest(side: "bid", gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: priceMicros)
+    var bid = OrderRequest(side: .bid, gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: priceMicros)
     bid.durationMs = hour / 6
     bid.withinMs = 480 * hour
     return bid

@@ -36,7 +36,7 @@ struct ClusterWorkload {
     laboratory.tell("running a trial lease on each of \(machines) machines")
     var standing = StandingRequest()
     standing.set = StandingOfferDocument(gpus: "all", price: "0.001")
-    _ = try await provider.client.call(.standing(standing))
+    _ = try await provider.client.call(API.changeStanding, body: standing)
     for renter in renters {
       try await renter.wait("each machine is on offer", seconds: 1800, every: .seconds(1)) {
         $0.orders >= machines ? () : nil
@@ -57,11 +57,11 @@ struct ClusterWorkload {
     let loads = zip(after, before).map { 100 * ($0.processorSeconds - $1.processorSeconds) / Double(seconds) }
     let megabytes = after.map { Double($0.residentBytes) / 1e6 }
 
-    let page = try await ContinuousClock().measure { _ = try await provider.client.call(.standing()) }
+    let page = try await ContinuousClock().measure { _ = try await provider.client.call(API.standing) }
     // The provider's list has only the latest thousand.
     var signed = 0
     for renter in renters {
-      signed += try await renter.client.leases().count { $0.state == "ready" && $0.reading?.pauseReason == nil }
+      signed += try await renter.client.leases().count { $0.state == .ready && $0.reading?.pauseReason == nil }
     }
     let children = try Self.childCount(of: worker.identifier)
     try await cluster.stop()
@@ -95,14 +95,14 @@ struct ClusterWorkload {
   }
 
   private func buyLeases(_ total: Int, by renter: Subject) async throws {
-    var bid = OrderRequest(side: "bid", gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 1000)
+    var bid = OrderRequest(side: .bid, gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 1000)
     bid.durationMs = 2 * 3_600_000
     bid.withinMs = 3 * 3_600_000
     for bought in stride(from: 0, to: total, by: Self.batchSize) {
       let count = min(bought + Self.batchSize, total)
       try await renter.place(bid, times: count - bought)
       try await renter.poll("the leases are ready", every: .seconds(1)) {
-        try await renter.client.leases().count { $0.state == "ready" } == count ? () : nil
+        try await renter.client.leases().count { $0.state == .ready } == count ? () : nil
       }
     }
   }

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 import NodeCrypto
 import Store
 
@@ -69,7 +70,7 @@ struct GrowingWorkload {
   /// How long the status takes, for which the node computes the book's digest.
   private static func digestSeconds(of subject: Subject, orders: Int) async throws -> Double {
     let start = ContinuousClock.now
-    let found = try await subject.client.status().orders
+    let found = try await subject.client.call(API.status).orders
     guard found == orders else {
       throw NodeBenchmarkError.wrong(what: "\(found) orders in the book; \(orders) were given to it")
     }

@@ -18,7 +18,7 @@ struct IdleWorkload {
       let listens = try await node.start(peers: address)
       if address.isEmpty { address = [listens] }
       nodes.append(node)
-      var offer = OrderRequest(side: "offer", gpuClasses: [Laboratory.classes[0]], gpus: 8, priceMicros: 2_000_000)
+      var offer = OrderRequest(side: .offer, gpuClasses: [Laboratory.classes[0]], gpus: 8, priceMicros: 2_000_000)
       offer.durationMs = 24 * 3_600_000
       _ = try await node.client.place(offer)
     }

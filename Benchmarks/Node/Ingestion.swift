@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 import NodeCrypto
 import Store
 
@@ -74,7 +75,7 @@ struct IngestWorkload {
     let subject = try laboratory.subject(name)
     let address = try await subject.start()
     let ingestion = try await Ingestion(feeds, by: subject, at: address, in: laboratory)
-    let orders = try await subject.client.status().orders
+    let orders = try await subject.client.call(API.status).orders
     guard orders == feeds.orderCount else {
       throw NodeBenchmarkError.wrong(what: "\(orders) orders in the book; \(feeds.orderCount) were given to it")
     }

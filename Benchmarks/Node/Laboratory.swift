@@ -116,7 +116,7 @@ final class Subject {
   @discardableResult
   func start(peers: [String] = []) async throws -> String {
     let address = try await launch(peers: peers)
-    try await wait("it runs") { status in status.state == "running" ? () : nil }
+    try await wait("it runs") { status in status.state == .running ? () : nil }
     return address
   }
 
@@ -144,7 +144,7 @@ final class Subject {
     _ found: (StatusDocument) -> Value?
   ) async throws -> Value {
     try await poll(what, seconds: seconds, every: pause) {
-      guard let status = try? await self.client.status() else { return nil }
+      guard let status = try? await self.client.call(API.status) else { return nil }
       return found(status)
     }
   }
@@ -178,7 +178,7 @@ final class Subject {
 
   /// Stops the node in order.
   func stop() async throws {
-    try await client.stop()
+    _ = try await client.call(API.stop)
     guard await process?.waitForExit(atMost: .seconds(60)) != nil else {
       throw NodeBenchmarkError.timeout(what: "\(name) stops", log: process?.logTail() ?? "")
     }

@@ -17,7 +17,7 @@ struct SettleWorkload {
     let provider = try laboratory.subject("provider")
     let renter = try laboratory.subject("renter")
     try await renter.start(peers: [try await provider.start()])
-    var offer = OrderRequest(side: "offer", gpuClasses: [Laboratory.classes[0]], gpus: 64, priceMicros: 2_000_000)
+    var offer = OrderRequest(side: .offer, gpuClasses: [Laboratory.classes[0]], gpus: 64, priceMicros: 2_000_000)
     offer.durationMs = 600 * 3_600_000
     _ = try await provider.client.place(offer)
     try await renter.wait("the renter sees the offer") { status in status.orders == 1 ? () : nil }
@@ -48,7 +48,7 @@ struct SettleWorkload {
   }
 
   private static var bid: OrderRequest {
-    var bid = OrderRequest(side: "bid", gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
+    var bid = OrderRequest(side: .bid, gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
     bid.durationMs = 3_600_000
     bid.withinMs = 590 * 3_600_000
     return bid

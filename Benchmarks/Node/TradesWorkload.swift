@@ -61,7 +61,7 @@ struct TradesWorkload {
   }
 
   private static func bid(ofClass number: Int) -> OrderRequest {
-    var bid = OrderRequest(side: "bid", gpuClasses: [Laboratory.classes[number]], gpus: 1, priceMicros: 2_000_000)
+    var bid = OrderRequest(side: .bid, gpuClasses: [Laboratory.classes[number]], gpus: 1, priceMicros: 2_000_000)
     bid.durationMs = 3_600_000
     bid.withinMs = (hours + 48) * 3_600_000
     return bid
@@ -70,7 +70,7 @@ struct TradesWorkload {
   private static func offer(ofClass number: Int, bids: Int) -> OrderRequest {
     let gpus = min(64, Int64(bids) / (hours / 2) + 1)
     var offer = OrderRequest(
-      side: "offer", gpuClasses: [Laboratory.classes[number]], gpus: gpus, priceMicros: 2_000_000)
+      side: .offer, gpuClasses: [Laboratory.classes[number]], gpus: gpus, priceMicros: 2_000_000)
     offer.durationMs = hours * 3_600_000
     return offer
   }

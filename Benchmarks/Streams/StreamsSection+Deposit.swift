@@ -36,28 +36,28 @@ extension StreamsSection {
   }
 
   private func fund(_ node: Subject, on chain: LocalChain) async throws {
-    try chain.fund(try await node.client.call(.wallet()).address ?? "", micros: 100_000_000)
+    try chain.fund(try await node.client.call(API.wallet).address ?? "", micros: 100_000_000)
     try await node.poll("its wallet is funded", seconds: 60, every: .milliseconds(100)) {
-      try await node.client.call(.wallet()).gasTransactions ?? 0 > 0 ? () : nil
+      try await node.client.call(API.wallet).gasTransactions ?? 0 > 0 ? () : nil
     }
   }
 
   private func timeFirstPurchase(by renter: Subject, from provider: Subject, _ worker: WorkerProcess) async throws
     -> Double
   {
-    let offer = try await provider.client.place(Self.order("offer", hours: 2))
+    let offer = try await provider.client.place(Self.order(.offer, hours: 2))
     try await renter.poll("the offer and its terms are known", seconds: 600, every: .milliseconds(20)) {
-      (try? await renter.client.order(offer.id))?.terms?.depositChain
+      (try? await renter.client.call(API.order, offer.id))?.terms?.depositChain
     }
     let start = Stopwatch.now()
-    _ = try await renter.client.place(Self.order("bid", hours: 1))
+    _ = try await renter.client.place(Self.order(.bid, hours: 1))
     let lease = try await renter.poll("the trade settles", seconds: 60, every: .milliseconds(2)) {
       try await renter.client.leases().first?.id
     }
     try SSHSession([options.nodeProgram, "ssh", "--data", renter.directory, lease, "echo"]).readByte()
     let milliseconds = Double(Stopwatch.now() - start) / 1e6
-    _ = try await provider.client.cancel(offer.id)
-    _ = try await provider.client.end(lease, note: nil)
+    _ = try await provider.client.call(API.cancelOrder, offer.id)
+    _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))
     try await waitForEnd(of: lease, provider, worker)
     await renter.kill()
     return milliseconds

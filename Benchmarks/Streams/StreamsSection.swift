@@ -48,7 +48,7 @@ struct StreamsSection: Section {
         ]
           + ["-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "-oLogLevel=ERROR", "root@127.0.0.1"],
         into: &direct)
-      _ = try await provider.client.end(lease, note: nil)
+      _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))
       try await waitForEnd(of: lease, provider, worker)
     }
     for _ in 1...options.runs {
@@ -80,14 +80,14 @@ struct StreamsSection: Section {
     var times = Times()
     for run in 1...options.runs {
       laboratory.tell("run \(run) of \(options.runs) through a relay")
-      let before = try await relay.client.status().relaying?.monthBytes ?? 0
+      let before = try await relay.client.call(API.status).relaying?.monthBytes ?? 0
       let lease = try await trade(provider, renter)
       try time([options.nodeProgram, "ssh", "--data", renter.directory, lease], into: &times)
-      let after = try await relay.client.status().relaying?.monthBytes ?? 0
+      let after = try await relay.client.call(API.status).relaying?.monthBytes ?? 0
       guard after - before >= Int64(options.scale.streamedMiB) << 20 else {
         throw NodeBenchmarkError.wrong(what: "the copy did not pass through the relay")
       }
-      _ = try await provider.client.end(lease, note: nil)
+      _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))
       try await waitForEnd(of: lease, provider, worker)
     }
     return times
@@ -102,9 +102,9 @@ struct StreamsSection: Section {
     -> Double
   {
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    let offer = try await provider.client.place(Self.order("offer", hours: 2))
+    let offer = try await provider.client.place(Self.order(.offer, hours: 2))
     _ = try await renter.poll("the offer is known", seconds: 60, every: .milliseconds(10)) {
-      try? await renter.client.order(offer.id)
+      try? await renter.client.call(API.order, offer.id)
     }
     let known = Set(try await renter.client.leases().map(\.id))
     let start = Stopwatch.now()
@@ -112,10 +112,10 @@ struct StreamsSection: Section {
     try SSHSession(["sh", "-c", line, folder, URL(fileURLWithPath: options.nodeProgram).path, renter.directory])
       .readByte()
     let milliseconds = Double(Stopwatch.now() - start) / 1e6
-    _ = try await provider.client.cancel(offer.id)
+    _ = try await provider.client.call(API.cancelOrder, offer.id)
     for lease in Set(try await renter.client.leases().map(\.id)).subtracting(known) {
       // The job would keep its machine for the next launch.
-      _ = try await renter.client.end(lease, note: nil)
+      _ = try await renter.client.call(API.endLease, lease, body: LeaseNote(note: nil))
       try await waitForEnd(of: lease, provider, worker)
     }
     return milliseconds
@@ -127,7 +127,7 @@ struct StreamsSection: Section {
     }
   }
 
-  static func order(_ side: String, hours: Int64) -> OrderRequest {
+  static func order(_ side: OrderDocument.Side, hours: Int64) -> OrderRequest {
     var order = OrderRequest(side: side, gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
     order.durationMs = hours * 3_600_000
     return order
@@ -136,12 +136,12 @@ struct StreamsSection: Section {
   /// Sells an hour, and returns its lease as soon as the trade has settled.
   private func trade(_ provider: Subject, _ renter: Subject) async throws -> String {
     let known = Set(try await renter.client.leases().map(\.id))
-    let offer = try await provider.client.place(Self.order("offer", hours: 2))
-    _ = try await renter.client.place(Self.order("bid", hours: 1))
+    let offer = try await provider.client.place(Self.order(.offer, hours: 2))
+    _ = try await renter.client.place(Self.order(.bid, hours: 1))
     let lease = try await renter.poll("the trade settles", seconds: 60, every: .milliseconds(2)) {
       try await renter.client.leases().first { !known.contains($0.id) }?.id
     }
-    _ = try await provider.client.cancel(offer.id)
+    _ = try await provider.client.call(API.cancelOrder, offer.id)
     return lease
   }
 

@@ -35,7 +35,7 @@ struct ConvergenceCheck {
       }
     }
     for (node, status) in current {
-      if status.state != "running" { doubts.append("node \(node) is \(status.state)") }
+      if status.state != .running { doubts.append("node \(node) is \(status.state)") }
       if let trouble = status.trouble { doubts.append("node \(node): \(trouble)") }
       if status.undecided > 0 {
         doubts.append("node \(node) has \(status.undecided) proposed trades that are not decided yet")

@@ -173,7 +173,7 @@ final class Fleet: Sendable {
   private func waitForPeers() async throws {
     let deadline = ContinuousClock.now + .seconds(Self.peerSeconds)
     for node in nodes {
-      while ((try? await node.client.status().peers) ?? 0) == 0 {
+      while ((try? await node.client.call(API.status).peers) ?? 0) == 0 {
         guard ContinuousClock.now < deadline else {
           throw TestnetError.isolated(node: node.number, seconds: Self.peerSeconds)
         }

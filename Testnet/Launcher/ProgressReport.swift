@@ -48,7 +48,7 @@ struct ProgressReport: Sendable {
 
   private func line() async -> String {
     let statuses = await withTaskGroup(of: StatusDocument?.self) { group in
-      for node in fleet.nodes { group.addTask { try? await node.client.status() } }
+      for node in fleet.nodes { group.addTask { try? await node.client.call(API.status) } }
       return await group.reduce(into: [StatusDocument]()) { if let status = $1 { $0.append(status) } }
     }
     let peers = statuses.map(\.peers)

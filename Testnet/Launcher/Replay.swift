@@ -34,7 +34,7 @@ final class Replay: Sendable {
       try await Self.insist(on: "standing offers", at: node, seconds: Self.trialSeconds) {
         () async throws(NodeClientError) in
         // The node may not have met its worker yet.
-        guard let trouble = try await node.client.call(.standing(policy)).troubles.first else { return }
+        guard let trouble = try await node.client.call(API.changeStanding, body: policy).troubles.first else { return }
         // Waiting does not help once the trial has failed.
         let status = trouble.contains("trial lease failed") ? 409 : 503
         throw .problem(

@@ -37,7 +37,7 @@ struct ReplayPlan: Sendable {
 
     /// The request for the node's API at the time `now`, in milliseconds since 1970.
     func request(now: Int64) -> OrderRequest {
-      var request = OrderRequest(side: "bid", gpuClasses: [gpuClass], gpus: gpus, priceMicros: priceMicros)
+      var request = OrderRequest(side: .bid, gpuClasses: [gpuClass], gpus: gpus, priceMicros: priceMicros)
       request.startMs = leadMilliseconds > 0 ? now + leadMilliseconds : nil
       request.durationMs = durationMilliseconds
       request.withinMs = durationMilliseconds + ReplayPlan.slackMilliseconds

@@ -79,7 +79,7 @@ final class TestnetNode: Sendable {
       if let exit = process.exit {
         throw TestnetError.died(node: number, exit: exit, log: log, tail: logTail())
       }
-      if let status = try? await client.status(), status.state == "running" { return status }
+      if let status = try? await client.call(API.status), status.state == .running { return status }
       try await Task.sleep(for: .milliseconds(50))
     }
     throw TestnetError.notReady(node: number, seconds: Self.startSeconds, log: log, tail: logTail())
@@ -122,6 +122,7 @@ final class TestnetNode: Sendable {
   }
 
   private func ask() async -> Result<Void, NodeClientError> {
-    do { return .success(try await client.stop()) } catch { return .failure(error) }
+    do { _ = try await client.call(API.stop) } catch { return .failure(error) }
+    return .success(())
   }
 }

@@ -85,7 +85,7 @@ struct TestnetRun: Sendable {
       for node in fleet.nodes {
         group.addTask {
           do throws(NodeClientError) {
-            return .init(node: node.number, status: .success(try await node.client.status()))
+            return .init(node: node.number, status: .success(try await node.client.call(API.status)))
           } catch {
             return .init(node: node.number, status: .failure(error))
           }
@@ -111,7 +111,7 @@ struct TestnetRun: Sendable {
     let trades: [TradeDocument]
     let receipts: [ReceiptDocument]
     do throws(NodeClientError) {
-      status = try await node.client.status()
+      status = try await node.client.call(API.status)
       trades = try await node.client.trades(.all)
       receipts = try await node.client.receipts(.mine)
     } catch {
@@ -119,7 +119,7 @@ struct TestnetRun: Sendable {
     }
     return RunSummary.Holdings(
       node: status.node, digest: status.bookDigest,
-      settled: trades.filter { $0.state == "settled" }.map {
+      settled: trades.filter { $0.state == .settled }.map {
         .init(trade: $0.id, provider: $0.provider, renter: $0.buyer)
       },
       receipts: try receipts.map { try verified($0, heldBy: node) })

@@ -56,10 +56,10 @@ struct Treasury: Sendable {
   /// Gives a node gas, and a renter tokens too. Returns when its wallet has seen them.
   func fund(_ node: TestnetNode) async throws {
     do {
-      guard let address = try await node.client.call(.wallet()).address else { throw TestnetError.noChain }
+      guard let address = try await node.client.call(API.wallet).address else { throw TestnetError.noChain }
       try chain.fund(address, micros: node.role == .renter ? Self.renterMicros : 0)
       let deadline = ContinuousClock.now + .seconds(TestnetNode.startSeconds)
-      while try await node.client.call(.wallet()).gasTransactions ?? 0 == 0 {
+      while try await node.client.call(API.wallet).gasTransactions ?? 0 == 0 {
         guard ContinuousClock.now < deadline else {
           throw TestnetError.notReady(
             node: node.number, seconds: TestnetNode.startSeconds, log: node.log, tail: node.logTail())

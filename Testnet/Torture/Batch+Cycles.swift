@@ -113,11 +113,11 @@ extension Batch {
 
   private func waitUntilWell(_ victim: Member) async throws {
     let isWell: Bool? = await eventually(within: .seconds(Self.noticeSeconds)) {
-      let status = try await victim.client.status()
-      return status.state == "running" && status.trouble == nil ? true : nil
+      let status = try await victim.client.call(API.status)
+      return status.state == .running && status.trouble == nil ? true : nil
     }
     if isWell == nil {
-      let trouble = (try? await victim.client.status().trouble) ?? "it does not answer"
+      let trouble = (try? await victim.client.call(API.status).trouble) ?? "it does not answer"
       throw Violation(.stuck, "node \(victim.number) is not well again: \(trouble)\n\(victim.logTail())")
     }
   }
@@ -156,7 +156,7 @@ extension Batch {
   /// Waits until the node reports that its disk refuses writes, and what to do; false when it had no reason to notice.
   private func notices(_ victim: Member) async throws -> Bool {
     let trouble: String? = await eventually(within: .seconds(Self.noticeSeconds)) {
-      try await victim.client.status().trouble
+      try await victim.client.call(API.status).trouble
     }
     guard let trouble else {
       // The write-ahead log may still have room after a checkpoint, so that nothing needs to grow.

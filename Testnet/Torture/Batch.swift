@@ -78,7 +78,7 @@ struct Batch: Sendable {
     // A node that loses its store before a peer has its first entry rightly waits for its owner.
     for member in market.members {
       let hasAll: Bool? = await eventually(within: .seconds(Self.receiptSeconds)) {
-        try await member.client.status().feeds == market.members.count ? true : nil
+        try await member.client.call(API.status).feeds == market.members.count ? true : nil
       }
       if hasAll == nil { throw Violation(.stuck, "node \(member.number) does not get the others' first entries") }
     }
@@ -155,7 +155,7 @@ struct Batch: Sendable {
   /// Follows the advice of running nodes about their stores.
   func heedTrouble(of members: [Member], _ tally: inout TortureReport.Tally) async throws {
     for member in members {
-      guard let trouble = try? await member.client.status().trouble,
+      guard let trouble = try? await member.client.call(API.status).trouble,
         Refusal(log: "error: \(trouble)").advice == .moveStoreAway
       else { continue }
       tally.refused += 1

@@ -28,12 +28,12 @@ struct Inspection {
     var digests: Set<String> = []
     for member in market.members {
       do {
-        let status = try await member.client.status()
+        let status = try await member.client.call(API.status)
         digests.insert("\(status.bookDigest) after \(status.trades) trades")
-        if status.frozenFeeds > 0 || status.state == "frozen" {
+        if status.frozenFeeds > 0 || status.state == .frozen {
           doubts.append(Violation(.fork, "node \(member.number) knows of \(status.frozenFeeds) forked feeds"))
         }
-        if status.state != "running" || status.trouble != nil {
+        if status.state != .running || status.trouble != nil {
           let trouble = status.trouble.map { ": \($0)" } ?? ""
           doubts.append(Violation(.stuck, "node \(member.number) is \(status.state)\(trouble)"))
         }
@@ -60,7 +60,7 @@ struct Inspection {
   private func lookClosely(at member: Member) async throws -> [Violation] {
     var doubts: [Violation] = []
     await ledger.look(at: member)
-    let orders = try await member.client.orders(.mine)
+    let orders = try await member.client.call(API.orders)
     let trades = try await member.client.trades(.mine)
     for text in Reservations.find(
       orders: orders, trades: trades, slotMilliseconds: market.genesis.slotMilliseconds)

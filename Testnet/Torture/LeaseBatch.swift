@@ -77,7 +77,7 @@ struct LeaseBatch {
       try await Task.sleep(for: .milliseconds(Int.random(in: 0...1500, using: &generator)))
       do {
         // The fault meets the confirmation wherever it is.
-        async let confirming = try? provider.client.call(.answer(payment, hasCome: true))
+        async let confirming = try? provider.client.call(API.confirmPayment, payment)
         try await suffer(fault)
         _ = await confirming
         let healed = ContinuousClock.now
@@ -85,9 +85,9 @@ struct LeaseBatch {
         try await use(long, "ls file && \(fault.stopsContainers ? "touch" : "ls") /dev/shm/memory")
         try await use(new, "test ! -e file && touch file")
         tally.slowestReturn = max(tally.slowestReturn, (.now - healed) / .seconds(1))
-        try await expect("the check passes") { try await renter.client.check(lease: long).problem == nil }
+        try await expect("the check passes") { try await renter.client.call(API.checkLease, long).problem == nil }
         _ = try await wait("the payment is confirmed") {
-          try await provider.client.call(.answer(payment, hasCome: true))
+          try await provider.client.call(API.confirmPayment, payment)
         }
         try await end(new, by: Bool.random(using: &generator) ? provider : renter)
       } catch { throw Violation(.stuck, "after the fault \(fault): \((error as? Violation)?.text ?? "\(error)")") }
@@ -104,7 +104,7 @@ struct LeaseBatch {
   private func pay(_ reference: String) async throws -> String {
     var request = PaymentRequest()
     (request.amountMicros, request.reference) = (Self.paymentMicros, reference)
-    return try await renter.client.call(.note(provider.client.status().node, request)).id
+    return try await renter.client.call(API.notePayment, provider.client.call(API.status).node, body: request).id
   }
 
   /// Both accounts are the sum of the leases' readings and of each payment once, and nothing is only claimed.
@@ -112,7 +112,7 @@ struct LeaseBatch {
     try await expect("the accounts agree") {
       let owed = try await renter.client.leases().compactMap(\.reading?.agreedMicros).reduce(0, +)
       let net = owed - payments * Self.paymentMicros
-      let accounts = try await provider.client.call(.accounts()) + renter.client.call(.accounts())
+      let accounts = try await provider.client.call(API.accounts) + renter.client.call(API.accounts)
       if owed > 0, accounts.map(\.agreed.netMicros) == [net, -net], accounts.map(\.claimed.netMicros) == [0, 0] {
         return true
       }
@@ -127,7 +127,7 @@ struct LeaseBatch {
     for member in [provider, renter] { await member.kill() }
     try await expect("nothing runs past its end") { leaseProcesses().isEmpty }
     try await start([provider, renter])
-    try await agree(on: last) { $0.state == "ended" }
+    try await agree(on: last) { $0.state == .ended }
   }
 
   /// The processes of a lease or of all, by what the kernel says and not the engine.
@@ -155,20 +155,20 @@ struct LeaseBatch {
   /// - Returns: the new lease.
   private func buy(gpus: Int64, seconds: Int64) async throws -> String {
     let known = Set(try await renter.client.leases().map(\.id))
-    var order = OrderRequest(side: "offer", gpuClasses: [OrderFlow.gpuClass], gpus: gpus, priceMicros: 2_000_000)
+    var order = OrderRequest(side: .offer, gpuClasses: [OrderFlow.gpuClass], gpus: gpus, priceMicros: 2_000_000)
     order.durationMs = 7_200_000
     let offer = try await wait("the free GPUs can be offered") { try await provider.client.place(order) }
-    (order.side, order.durationMs, order.withinMs) = ("bid", seconds * 1000, 7_200_000)
+    (order.side, order.durationMs, order.withinMs) = (.bid, seconds * 1000, 7_200_000)
     _ = try await wait("the renter can bid") { try await renter.client.place(order) }
     let lease = try await wait("the trade settles") {
       try await renter.client.leases().first { !known.contains($0.id) }
     }
-    _ = try await provider.client.cancel(offer.id)
+    _ = try await provider.client.call(API.cancelOrder, offer.id)
     return lease.id
   }
 
   private func use(_ lease: String, _ command: String) async throws {
-    try await agree(on: lease) { $0.state == "ready" }
+    try await agree(on: lease) { $0.state == .ready }
     _ = try await wait("lease \(lease.prefix(8)) runs `\(command)`") {
       try await ChildProcess.run([executable, "ssh", "--data", renter.directory, lease, command])
     }
@@ -176,14 +176,16 @@ struct LeaseBatch {
 
   private func end(_ lease: String, by member: Member) async throws {
     try await expect("the lease runs") { !leaseProcesses(of: lease).isEmpty }
-    _ = try await member.client.end(lease, note: "done")
-    try await agree(on: lease) { $0.state == "ended" && $0.isAgreed == true }
+    _ = try await member.client.call(API.endLease, lease, body: LeaseNote(note: "done"))
+    try await agree(on: lease) { $0.state == .ended && $0.isAgreed == true }
     try await expect("nothing of the lease runs") { leaseProcesses(of: lease).isEmpty }
   }
 
   private func agree(on lease: String, _ holds: (LeaseDocument) -> Bool) async throws {
     try await expect("both nodes say the right thing of lease \(lease.prefix(8))") {
-      let (one, other) = (try await provider.client.lease(lease), try await renter.client.lease(lease))
+      let (one, other) = (
+        try await provider.client.call(API.lease, lease), try await renter.client.call(API.lease, lease)
+      )
       if holds(one), holds(other), one.readyMs == other.readyMs, one.reason == other.reason { return true }
       throw Violation(
         .stuck, [one, other].map { "\($0.role): \($0.state) \($0.reason ?? "")" }.joined(separator: "; "))

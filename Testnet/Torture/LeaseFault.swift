@@ -1,4 +1,5 @@
 import Foundation
+import NodeAPI
 import NodeProcesses
 
 /// What leases are put through.
@@ -41,7 +42,7 @@ extension LeaseBatch {
       let rules =
         "add table inet split; add chain inet split entering { type filter hook input priority 0; policy drop; }"
       try await ChildProcess.run(inNetwork + ["nft", rules])
-      try await expect("the nodes give each other up") { try await renter.client.status().peers == 0 }
+      try await expect("the nodes give each other up") { try await renter.client.call(API.status).peers == 0 }
       try await ChildProcess.run(inNetwork + ["nft", "delete table inet split"])
     case .clocks:
       try provider.machine?.setClock(offset: .seconds(3600))

@@ -91,7 +91,7 @@ final class Member: Sendable {
   func waitForStart(within limit: Duration = .seconds(startSeconds)) async -> Start {
     let start: Start? = await eventually(within: limit) {
       if exit != nil { return .refused(Refusal(log: logTail())) }
-      return try await client.status().state == "running" ? .running : nil
+      return try await client.call(API.status).state == .running ? .running : nil
     }
     return start ?? .silent
   }

@@ -74,7 +74,7 @@ final class OrderFlow: Sendable {
     let cents = Int64.random(in: 100...200, using: &generator)
     let now = Int64(Date().timeIntervalSince1970 * 1000)
     var request = OrderRequest(
-      side: isOffer ? "offer" : "bid", gpuClasses: [gpuClass], gpus: Int64.random(in: 1...4, using: &generator),
+      side: isOffer ? .offer : .bid, gpuClasses: [gpuClass], gpus: Int64.random(in: 1...4, using: &generator),
       priceMicros: (isOffer ? cents : cents + 40) * 10_000)
     if isOffer {
       request.durationMs = hourMilliseconds

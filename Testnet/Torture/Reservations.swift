@@ -6,14 +6,14 @@ enum Reservations {
   ///
   /// - Parameter slotMilliseconds: the length of a slot.
   static func find(orders: [OrderDocument], trades: [TradeDocument], slotMilliseconds: Int64) -> [String] {
-    var found = trades.filter { $0.state == "proposed" || $0.state == "held" }.map { trade in
+    var found = trades.filter { $0.state == .proposed || $0.state == .held }.map { trade in
       "the trade \(trade.id.prefix(8)) is \(trade.state)"
     }
-    let settled = trades.filter { $0.state == "settled" }
+    let settled = trades.filter { $0.state == .settled }
     for order in orders {
       let sold = settled.filter { $0.offer == order.id || $0.bid == order.id }
-      if order.state == "reserved" { found.append("the \(order.side) \(order.id.prefix(8)) is reserved") }
-      guard order.state == "open" else { continue }
+      if order.state == .reserved { found.append("the \(order.side) \(order.id.prefix(8)) is reserved") }
+      guard order.state == .open else { continue }
       if let calendar = order.calendar {
         let used = slots(calendar.map { ($0.startMs, $0.endMs, $0.usedGpus) }, of: slotMilliseconds)
         let traded = slots(sold.map { ($0.startMs, $0.endMs, $0.gpus) }, of: slotMilliseconds)

@@ -25,7 +25,7 @@ struct CommandInterpreterTests {
     #expect(result.isSuccess)
     #expect(result.output.hasPrefix("offer 3f2a111111 open: sell 8 x h100-sxm-80g at 2.10 USD per GPU-hour"))
     #expect(result.output.hasSuffix("; worth 201.60 USD if all is sold"))
-    var expected = OrderRequest(side: "offer", gpuClasses: ["h100-sxm-80g"], gpus: 8, priceMicros: 2_100_000)
+    var expected = OrderRequest(side: .offer, gpuClasses: ["h100-sxm-80g"], gpus: 8, priceMicros: 2_100_000)
     expected.durationMs = 43_200_000
     #expect(node.state.withLock { $0.placed } == [expected])
   }

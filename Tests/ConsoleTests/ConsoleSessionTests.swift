@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 import Synchronization
 import Testing
 
@@ -108,7 +109,7 @@ struct ConsoleSessionTests {
   @Test("the prompt shows an unusual state")
   func prompts() {
     var status = FakeNode.status
-    status.state = "recovering"
+    status.state = .recovering
     #expect(session.prompt(status) == "local testnet recovering> ")
     status.trouble = "disk full"
     #expect(session.prompt(status) == "local testnet trouble> ")

@@ -3,8 +3,6 @@ import NodeClient
 import WorkerProtocol
 
 extension FakeNode {
-  func leases() async throws(NodeClientError) -> [LeaseDocument] { try answer("leases") { $0.leases } }
-
   func lease(_ id: String) async throws(NodeClientError) -> LeaseDocument {
     let found = try answer("lease \(id)") { state -> LeaseDocument? in
       state.leases.count > 1 ? state.leases.removeFirst() : state.leases.first
@@ -27,7 +25,7 @@ extension FakeNode {
 
   func end(_ id: String, note: String?) async throws(NodeClientError) -> LeaseDocument {
     var lease = try await lease(id)
-    (lease.state, lease.reason) = ("ended", note)
+    (lease.state, lease.reason) = (.ended, note)
     let ended = lease
     return try answer("end \(id)") { _ in ended }
   }
@@ -49,19 +47,10 @@ extension FakeNode {
     try answer("load \(id)") { _ in [GPULoadDocument(id: "GPU-1", loadPercent: 87)] }
   }
 
-  func file(ofInvoice invoice: String, as format: SalesInvoiceFormat) async throws(NodeClientError) -> String {
-    throw .problem(ProblemDocument(type: "urn:p2pnode:http", title: "Not Found", status: 404, detail: invoice))
-  }
-
-  /// A node of the last release, which has no accounts.
-  func call<Answer>(_ route: APIRoute<Answer>) async throws(NodeClientError) -> Answer {
-    throw .problem(ProblemDocument(type: "urn:p2pnode:http", title: "Not Found", status: 404, detail: route.target))
-  }
-
   /// A lease of an hour from noon on.
-  static func lease(_ state: String, change: (inout LeaseDocument) -> Void = { _ in }) -> LeaseDocument {
+  static func lease(_ state: LeaseDocument.State, change: (inout LeaseDocument) -> Void = { _ in }) -> LeaseDocument {
     var lease = LeaseDocument(
-      id: String(repeating: "ab", count: 32), host: "lease-abab", role: "renter",
+      id: String(repeating: "ab", count: 32), host: "lease-abab", role: .renter,
       counterparty: String(repeating: "aa", count: 32), state: state, gpuClass: "h100-sxm-80g", gpus: 4,
       startMs: noon.milliseconds, endMs: noon.milliseconds + 3_600_000, priceMicros: 2_100_000,
       totalMicros: 8_400_000, currency: "USD")

@@ -42,7 +42,7 @@ final class FakeNode: NodeAPIClient {
 
   static let status = StatusDocument(
     node: String(repeating: "ab", count: 32), network: network.id, networkName: network.name, version: "0.1.0",
-    state: "running", trouble: nil, listen: "127.0.0.1:47100", timeMs: 0, uptimeMs: 61_000,
+    state: .running, trouble: nil, listen: "127.0.0.1:47100", timeMs: 0, uptimeMs: 61_000,
     bookDigest: String(repeating: "cd", count: 32), bookTimeMs: 0, orders: 2, feeds: 3, entries: 1, ownSequence: 1,
     peers: 4, trades: 0, ownTrades: 0, undecided: 0, frozenFeeds: 0)
 
@@ -61,10 +61,7 @@ final class FakeNode: NodeAPIClient {
     return try result.get()
   }
 
-  func network() async throws(NodeClientError) -> NetworkDocument { try answer("network") { _ in Self.network } }
-  func status() async throws(NodeClientError) -> StatusDocument { try answer("status") { _ in Self.status } }
-
-  func place(_ order: OrderRequest) async throws(NodeClientError) -> OrderDocument {
+  func accept(_ order: OrderRequest) async throws(NodeClientError) -> OrderDocument {
     try answer("place") { state in
       state.placed.append(order)
       var document = Self.document(order, number: state.placed.count)
@@ -86,14 +83,6 @@ final class FakeNode: NodeAPIClient {
     }
   }
 
-  func check(_ order: OrderRequest) async throws(NodeClientError) -> OrderCheckDocument {
-    try answer("check") { OrderCheckDocument(warnings: $0.warnings) }
-  }
-
-  func check(_ id: String, _ changes: AmendRequest) async throws(NodeClientError) -> OrderCheckDocument {
-    try answer("check \(id)") { OrderCheckDocument(warnings: $0.warnings) }
-  }
-
   func quote(_ bid: QuoteRequest) async throws(NodeClientError) -> QuoteDocument {
     try answer("quote") { state in
       state.quotes.append(bid)
@@ -111,27 +100,14 @@ final class FakeNode: NodeAPIClient {
     }
   }
 
-  func index() async throws(NodeClientError) -> [IndexDocument] { try answer("index") { _ in [] } }
-  func index(gpuClass: String, _ range: IntervalRange) async throws(NodeClientError) -> [IndexPointDocument] {
-    try answer("index \(gpuClass) \(range.intervalMs) \(range.count)") { _ in [] }
-  }
-  func candles(gpuClass: String, _ range: IntervalRange) async throws(NodeClientError) -> [CandleDocument] {
-    try answer("candles \(gpuClass) \(range.intervalMs) \(range.count)") { _ in [] }
-  }
-  func verify(_ file: [UInt8]) async throws(NodeClientError) -> [ReceiptVerdict] { try answer("verify") { _ in [] } }
-
-  func orders(_ scope: ListScope) async throws(NodeClientError) -> [OrderDocument] {
-    try answer("orders \(scope)") { $0.orders }
-  }
-
   func order(_ id: String) async throws(NodeClientError) -> OrderDocument {
     let found = try answer("order \(id)") { state -> OrderDocument? in
       guard let index = state.orders.firstIndex(where: { $0.id.hasPrefix(id) }) else { return nil }
       if state.orders[index].undecided == 1 {
         let order = state.orders[index]
-        (state.orders[index].state, state.orders[index].undecided) = ("filled", 0)
+        (state.orders[index].state, state.orders[index].undecided) = (.filled, 0)
         (state.orders[index].gpusLeft, state.orders[index].gpusTraded) = (0, order.gpus)
-        var trade = Self.trade("ab", role: "buyer", state: "settled")
+        var trade = Self.trade("ab", role: .buyer, state: .settled)
         trade.bid = order.id
         state.trades.append(trade)
       }
@@ -145,7 +121,7 @@ final class FakeNode: NodeAPIClient {
 
   func cancel(_ id: String) async throws(NodeClientError) -> OrderDocument {
     var order = try await order(id)
-    order.state = "cancelled"
+    order.state = .cancelled
     let cancelled = order
     return try answer("cancel \(id)") { _ in cancelled }
   }
@@ -156,21 +132,6 @@ final class FakeNode: NodeAPIClient {
       undecided: 0)
   }
 
-  func book() async throws(NodeClientError) -> [BookSummaryDocument] { try answer("book") { _ in [] } }
-
-  func book(gpuClass: String, limit: Int) async throws(NodeClientError) -> BookDocument {
-    try answer("book \(gpuClass) \(limit)") { _ in BookDocument(gpuClass: gpuClass, offers: [], bids: []) }
-  }
-
-  func trades(_ scope: ListScope) async throws(NodeClientError) -> [TradeDocument] {
-    try answer("trades \(scope)") { $0.trades }
-  }
-
-  func receipts(_ scope: ListScope) async throws(NodeClientError) -> [ReceiptDocument] {
-    try answer("receipts \(scope)") { $0.receipts }
-  }
-
-  func proofs() async throws(NodeClientError) -> [FraudProofDocument] { try answer("proofs") { $0.proofs } }
   func record(_ node: String?) async throws(NodeClientError) -> NodeRecordDocument {
     try answer("record \(node ?? "own")") { _ in
       NodeRecordDocument(
@@ -192,14 +153,12 @@ final class FakeNode: NodeAPIClient {
     }
     for event in events { await body(event) }
   }
-  func peers() async throws(NodeClientError) -> [PeerDocument] { try answer("peers") { _ in [] } }
-  func stop() async throws(NodeClientError) { try answer("stop") { $0.answersLeft = 2 } }
 
   private static func document(_ order: OrderRequest, number: Int) -> OrderDocument {
     let id = "3f2a" + String(repeating: "\(number)", count: 60)
     let start = order.startMs ?? noon.milliseconds
     return OrderDocument(
-      id: id, side: order.side, state: "open", owner: status.node, own: true, stale: false,
+      id: id, side: order.side, state: .open, owner: status.node, own: true, stale: false,
       gpuClasses: order.gpuClasses, gpus: order.gpus, gpusLeft: order.gpus, startMs: start,
       endMs: start + (order.durationMs ?? 0), durationMs: order.durationMs, priceMicros: order.priceMicros,
       minimumGpus: order.minimumGpus ?? 1, minimumMs: order.minimumMs, attributes: order.attributes,

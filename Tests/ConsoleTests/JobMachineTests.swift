@@ -19,7 +19,7 @@ struct JobMachineTests {
     -> OrderDocument
   {
     var offer = OrderDocument(
-      id: owner, side: "offer", state: "open", owner: owner, own: false, stale: false, gpuClasses: ["h100-sxm-80g"],
+      id: owner, side: .offer, state: .open, owner: owner, own: false, stale: false, gpuClasses: ["h100-sxm-80g"],
       gpus: 8, gpusLeft: 8, startMs: 0, endMs: 12 * hour, durationMs: nil, priceMicros: price, minimumGpus: 1,
       minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: 12 * hour, calendar: nil)
     if let disk {

@@ -4,7 +4,7 @@ import Testing
 
 extension JobTests {
   private static let minute: Int64 = 60_000
-  private var start: Int64 { FakeNode.lease("ready").startMs }
+  private var start: Int64 { FakeNode.lease(.ready).startMs }
 
   /// A job that has started on an hour of four GPUs at 8.40 in all.
   private func running(id: String = "a", plannedHours: Int64 = 8, earlyEnd: EarlyEndDocument = .window) -> Job {
@@ -15,7 +15,7 @@ extension JobTests {
     task.unattendedMs = task.workMs
     var job = Job(id: id, task: task, createdMs: 0, results: "")
     var machine = Job.Machine(resources: task.resources[0], stepMs: hour / 2)
-    machine.leases = [FakeNode.lease("ready") { $0.earlyEnd = earlyEnd }]
+    machine.leases = [FakeNode.lease(.ready) { $0.earlyEnd = earlyEnd }]
     machine.plannedMs = job.plannedMs(stepMs: hour / 2, preparationMs: 0)
     machine.hasRun = true
     machine.startedMs = start
@@ -101,7 +101,7 @@ extension JobTests {
       -> MachineOutcome
     {
       MachineOutcome(
-        unfinishedIn: FakeNode.lease("ended") {
+        unfinishedIn: FakeNode.lease(.ended) {
           $0.reason = "why"
           $0.ending = .init(timeMs: 0, by: by, fault: fault, reason: reason)
         })
@@ -110,6 +110,6 @@ extension JobTests {
     #expect(outcome(.provider, .renter, .renterAbsent) == .left("why", .absentRenter))
     #expect(outcome(.renter, .renter, .givenUp) == .stopped)
     #expect(outcome(.provider, .renter, .unpaid) == .failed("why. See what you owe with: p2pnode accounts aaaaaaaaaa"))
-    #expect(MachineOutcome(unfinishedIn: FakeNode.lease("ended")) == .timeOver)
+    #expect(MachineOutcome(unfinishedIn: FakeNode.lease(.ended)) == .timeOver)
   }
 }

@@ -30,7 +30,7 @@ struct JobTests {
     (job.budgetMicros, job.machines) = (price * 7 + 5, [Job.Machine(resources: JobTask.Resources(), stepMs: hour)])
     while case let span = job.affordableMs(of: hour, hourlyMicros: price * 4, slotMs: 10_000), span > 0 {
       job.machines[0].leases.append(
-        FakeNode.lease("ready") { $0.totalMicros = Job.micros(hourly: price * 4, for: span) })
+        FakeNode.lease(.ready) { $0.totalMicros = Job.micros(hourly: price * 4, for: span) })
     }
     #expect((0..<Job.micros(hourly: price * 4, for: 10_000)).contains(job.budgetMicros - job.spentMicros))
   }
@@ -38,7 +38,7 @@ struct JobTests {
   @Test("a machine is extended in its last minutes, and one that has failed costs only until it was left")
   func course() {
     var job = Job(id: "", task: JobTask(), createdMs: 0, results: "")
-    let lease = FakeNode.lease("ready")
+    let lease = FakeNode.lease(.ready)
     job.machines = [Job.Machine(resources: JobTask.Resources(), stepMs: hour)]
     job.machines[0].leases = [lease]
     #expect([301_000, 300_000, 0].map { job.isNextStepDue(now: lease.endMs - $0) } == [false, true, false])

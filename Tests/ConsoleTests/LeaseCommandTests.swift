@@ -20,8 +20,8 @@ struct LeaseCommandTests {
 
   @Test("the list leaves out what is over, and shows what has failed until its window is over")
   func list() async {
-    let past = FakeNode.lease("ended") { ($0.host, $0.endMs) = ("lease-9999", noon.milliseconds) }
-    give(past, FakeNode.lease("failed"))
+    let past = FakeNode.lease(.ended) { ($0.host, $0.endMs) = ("lease-9999", noon.milliseconds) }
+    give(past, FakeNode.lease(.failed))
     let short = await interpreter().run(line: "leases").output
     #expect(short.contains("abab") && !short.contains("9999"))
     #expect(await interpreter().run(line: "leases all").output.contains("9999"))
@@ -29,7 +29,7 @@ struct LeaseCommandTests {
 
   @Test("a change of the setup keeps the rest of it")
   func setup() async throws {
-    give(FakeNode.lease("ready") { $0.setup = LeaseSetupDocument(command: "ls", environment: ["A": "1"], keys: ["k"]) })
+    give(FakeNode.lease(.ready) { $0.setup = LeaseSetupDocument(command: "ls", environment: ["A": "1"], keys: ["k"]) })
     let result = await interpreter().run(line: "lease abab image debian:12 env B=2")
     #expect(result.isSuccess)
     #expect(
@@ -40,7 +40,7 @@ struct LeaseCommandTests {
 
   @Test("a template sets image and command, unless the line states its own")
   func template() async {
-    give(FakeNode.lease("ready") { $0.setup = LeaseSetupDocument(command: "ls") })
+    give(FakeNode.lease(.ready) { $0.setup = LeaseSetupDocument(command: "ls") })
     for words in ["jupyter", "PyTorch", "vllm command serve"] {
       _ = await interpreter().run(line: "lease abab template \(words)")
     }
@@ -58,7 +58,7 @@ struct LeaseCommandTests {
 
   @Test("a lease is ended only after a yes, where somebody can answer")
   func end() async {
-    give(FakeNode.lease("ready"))
+    give(FakeNode.lease(.ready))
     #expect(!(await interpreter { _ in false }.run(line: "end abab")).isSuccess)
     #expect(!node.requests.contains { $0.hasPrefix("end") })
     #expect(await interpreter { $0.contains("End it?") }.run(line: "end abab it broke").output.contains("it broke"))
@@ -72,7 +72,7 @@ struct LeaseCommandTests {
 
   @Test("who has bought is told how to use it")
   func bought() async {
-    give(FakeNode.lease("scheduled"))
+    give(FakeNode.lease(.scheduled))
     node.state.withLock { $0.sells = true }
     let lines = await interpreter().run(line: "bid 4 h100-sxm-80g at 2.40 for 3h").output.split(separator: "\n")
     #expect(lines.last?.hasPrefix("bought 4 x h100-sxm-80g") == true)
@@ -84,8 +84,7 @@ struct LeaseCommandTests {
     for unknown: Set<EventTopic> in [[], [.leases]] {
       node.state.withLock { state in
         (state.requests, state.unknownTopics) = ([], unknown)
-        state.events = [FakeNode.lease("preparing"), FakeNode.lease("ready"), FakeNode.lease("ready")].enumerated().map
-        {
+        state.events = [FakeNode.lease(.preparing), FakeNode.lease(.ready), FakeNode.lease(.ready)].enumerated().map {
           NodeEvent(id: "\($0)", news: .lease($1))
         }
       }
@@ -108,20 +107,20 @@ struct LeaseCommandTests {
 
   @Test("ssh waits for a lease that is being prepared, and says so once")
   func waiting() async throws {
-    give(FakeNode.lease("preparing"), FakeNode.lease("preparing"), FakeNode.lease("preparing"), FakeNode.lease("ready"))
+    give(FakeNode.lease(.preparing), FakeNode.lease(.preparing), FakeNode.lease(.preparing), FakeNode.lease(.ready))
     var told: [String] = []
     let lease = try await LeaseEntry.wait(for: "lease-abab", node, pause: .zero) { told.append($0) }
-    #expect(lease.state == "ready")
+    #expect(lease.state == .ready)
     #expect(told == ["Waiting until lease abab is prepared"])
   }
 
   @Test("rent waits for a lease that begins much later, and ssh does not")
   func waitingForStart() async throws {
-    let booked = FakeNode.lease("scheduled") { $0.startMs = CommandInterpreter.systemClock().milliseconds + 3_600_000 }
-    give(booked, booked, booked, FakeNode.lease("ready"))
+    let booked = FakeNode.lease(.scheduled) { $0.startMs = CommandInterpreter.systemClock().milliseconds + 3_600_000 }
+    give(booked, booked, booked, FakeNode.lease(.ready))
     var told: [String] = []
     let lease = try await LeaseEntry.wait(for: "abab", node, waitsForStart: true, pause: .zero) { told.append($0) }
-    #expect(lease.state == "ready")
+    #expect(lease.state == .ready)
     #expect(told.count == 1 && told[0].hasSuffix("Waiting until then; Ctrl-C keeps the lease."))
 
     give(booked)
@@ -136,12 +135,12 @@ struct LeaseCommandTests {
   @Test("ssh waits for a download and shows its progress, but not for one that is overdue")
   func downloading() async throws {
     func lease(seconds: Int64, isOverdue: Bool = false) -> LeaseDocument {
-      FakeNode.lease("ready") {
+      FakeNode.lease(.ready) {
         $0.download = DownloadDocument(
           image: "big:1", receivedBytes: seconds * 12_500_000, elapsedMs: seconds * 1000, isOverdue: isOverdue)
       }
     }
-    give(lease(seconds: 3), lease(seconds: 6), lease(seconds: 120), FakeNode.lease("ready"))
+    give(lease(seconds: 3), lease(seconds: 6), lease(seconds: 120), FakeNode.lease(.ready))
     var told: [String] = []
     _ = try await LeaseEntry.wait(for: "abab", node, pause: .zero) { told.append($0) }
     #expect(
@@ -156,7 +155,7 @@ struct LeaseCommandTests {
   @Test("a lease shows its download as text, and explains killed programs")
   func progress() async {
     give(
-      FakeNode.lease("ready") {
+      FakeNode.lease(.ready) {
         $0.download = DownloadDocument(image: "\u{1B}[2Jbig", receivedBytes: 0, elapsedMs: 0)
         $0.outOfMemoryKills = 2
         $0.memoryLimitBytes = 64_000_000_000
@@ -168,13 +167,13 @@ struct LeaseCommandTests {
 
   @Test("a template warns of a driver that is too old for it, or unknown", arguments: ["550.54", "580.65", nil])
   func templateDriver(driver: String?) async throws {
-    var offer = OrderRequest(side: "offer", gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 1)
+    var offer = OrderRequest(side: .offer, gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 1)
     offer.attributes = AttributesDocument()
     offer.attributes?.driver = driver
-    var trade = FakeNode.trade("ab", role: "buyer", state: "settled")
+    var trade = FakeNode.trade("ab", role: .buyer, state: .settled)
     trade.offer = try await node.place(offer).id
     node.state.withLock { [trade] in $0.trades = [trade] }
-    give(FakeNode.lease("ready"))
+    give(FakeNode.lease(.ready))
     let result = await interpreter().run(line: "lease abab template vllm")
     #expect(result.isSuccess && result.warnings.count == (driver == "580.65" ? 0 : 1))
     #expect(result.warnings.allSatisfy { $0.contains("driver 570 or later") && $0.contains(driver ?? "is unknown") })
@@ -183,17 +182,17 @@ struct LeaseCommandTests {
   @Test("where waiting does not help, ssh says why")
   func closed() async throws {
     let time = TimeText(calendar: LocalCalendar(timeZone: .gmt), now: noon, showsSeconds: false)
-    func entry(_ state: String, _ change: (inout LeaseDocument) -> Void) -> LeaseEntry {
+    func entry(_ state: LeaseDocument.State, _ change: (inout LeaseDocument) -> Void) -> LeaseEntry {
       LeaseEntry(FakeNode.lease(state, change: change), time: time)
     }
-    #expect(entry("failed") { $0.reason = "no such image" } == .closed("lease abab has failed: no such image"))
-    #expect(entry("ended") { _ in } == .closed("lease abab has ended"))
-    #expect(entry("scheduled") { $0.startMs += 3_600_000 } == .later(start: "Mon 13:00"))
+    #expect(entry(.failed) { $0.reason = "no such image" } == .closed("lease abab has failed: no such image"))
+    #expect(entry(.ended) { _ in } == .closed("lease abab has ended"))
+    #expect(entry(.scheduled) { $0.startMs += 3_600_000 } == .later(start: "Mon 13:00"))
     #expect(
-      entry("scheduled") { $0.startMs += 600_000 }
+      entry(.scheduled) { $0.startMs += 600_000 }
         == .soon("Waiting for lease abab, which begins Mon 12:10, or earlier if its GPUs are free"))
-    for change: (inout LeaseDocument) -> Void in [{ $0.role = "provider" }, { $0.byHand = true }] {
-      guard case .closed = entry("preparing", change) else {
+    for change: (inout LeaseDocument) -> Void in [{ $0.role = .provider }, { $0.byHand = true }] {
+      guard case .closed = entry(.preparing, change) else {
         Issue.record("a shell cannot be opened")
         continue
       }

@@ -1,5 +1,6 @@
 import Glibc
 import NodeAPI
+import NodeConsole
 import Testing
 
 @testable import P2PNode

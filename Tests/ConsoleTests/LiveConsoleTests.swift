@@ -86,14 +86,14 @@ struct LiveConsoleTests {
 
   @Test("each new fill of this node is announced once; earlier fills and those of other nodes are not")
   func fills() async throws {
-    let new = FakeNode.trade("2b", role: "provider", state: "settled")
+    let new = FakeNode.trade("2b", role: .provider, state: .settled)
     let feed = try await notices(
       [
-        NodeEvent(id: "1", news: .trade(FakeNode.trade("1a", role: "buyer", state: "settled"))),
-        NodeEvent(id: "2", news: .trade(FakeNode.trade("2b", role: "provider", state: "proposed"))),
+        NodeEvent(id: "1", news: .trade(FakeNode.trade("1a", role: .buyer, state: .settled))),
+        NodeEvent(id: "2", news: .trade(FakeNode.trade("2b", role: .provider, state: .proposed))),
         NodeEvent(id: "3", news: .trade(new)), NodeEvent(id: "4", news: .trade(new)),
-        NodeEvent(id: "5", news: .trade(FakeNode.trade("3c", role: "observer", state: "settled"))),
-      ], trades: [FakeNode.trade("1a", role: "buyer", state: "settled")])
+        NodeEvent(id: "5", news: .trade(FakeNode.trade("3c", role: .observer, state: .settled))),
+      ], trades: [FakeNode.trade("1a", role: .buyer, state: .settled)])
     let notices = feed.takeNotices()
     #expect(notices.count == 1)
     #expect(notices.first?.hasPrefix("sold 4 x h100-sxm-80g at 2.10, ") == true, "\(notices)")
@@ -125,7 +125,7 @@ struct LiveConsoleTests {
     var order = try await node.order("3f2a")
     let feed = try await notices([NodeEvent(id: "1", news: .order(order))])
     #expect(feed.completion.candidates(before: "why ").words == ["3f2a111111"])
-    order.state = "filled"
+    order.state = .filled
     feed.note(order)
     #expect(feed.completion.candidates(before: "why ").words == [])
   }
@@ -142,13 +142,13 @@ struct LiveConsoleTests {
 
 extension FakeNode {
   /// A trade of an hour from noon on.
-  static func trade(_ digits: String, role: String, state: String) -> TradeDocument {
+  static func trade(_ digits: String, role: TradeDocument.Role, state: TradeDocument.State) -> TradeDocument {
     TradeDocument(
       id: String(repeating: digits, count: 32), state: state, role: role, offer: String(repeating: "0f", count: 32),
       bid: String(repeating: "0b", count: 32), provider: String(repeating: "aa", count: 32),
       buyer: String(repeating: "bb", count: 32), taker: "buyer", gpuClass: "h100-sxm-80g", gpus: 4,
       startMs: noon.milliseconds, endMs: noon.milliseconds + 3_600_000, priceMicros: 2_100_000,
       totalMicros: 8_400_000, currency: "USD", deadlineMs: noon.milliseconds,
-      settledMs: state == "settled" ? noon.milliseconds : nil)
+      settledMs: state == .settled ? noon.milliseconds : nil)
   }
 }

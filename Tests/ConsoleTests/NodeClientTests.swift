@@ -45,26 +45,41 @@ struct NodeClientTests {
   @Test("an answer is read")
   func answer() async throws {
     let body = try NodeJSON.text(FakeNode.network)
-    #expect(try await withServer(answer: http("200 OK", body)) { try await $0.network() } == FakeNode.network)
+    #expect(try await withServer(answer: http("200 OK", body)) { try await $0.call(API.network) } == FakeNode.network)
   }
 
   @Test("an answer without a body is enough for stop")
   func noContent() async throws {
-    try await withServer(answer: "HTTP/1.1 204 No Content\r\n\r\n") { try await $0.stop() }
+    try await withServer(answer: "HTTP/1.1 204 No Content\r\n\r\n") { _ = try await $0.send(APIRequest(API.stop)) }
+  }
+
+  @Test("an id cannot change a request's path or query")
+  func escaping() {
+    let request = APIRequest(API.why, "a/b?c", query: ["node": "x&y", "limit": nil])
+    #expect(request.description == "GET /v1/orders/a%2Fb%3Fc/why?node=x%26y")
+  }
+
+  @Test("a state from a newer node is read as unknown")
+  func newerState() async throws {
+    let body = try NodeJSON.text(FakeNode.status).replacing("running", with: "migrating")
+    let status = try await withServer(answer: http("200 OK", body)) { try await $0.call(API.status) }
+    #expect(status.state == .unknown)
   }
 
   @Test("a problem document is passed on")
   func problem() async throws {
     let problem = ProblemDocument(type: "urn:p2pnode:x", title: "X", status: 404, detail: "no order 3f2a")
     let answer = http("404 Not Found", try NodeJSON.text(problem))
-    let error = try await failure(answer: answer) { _ = try await $0.order("3f2a") }
+    let error = try await failure(answer: answer) { _ = try await $0.call(API.order, "3f2a") }
     #expect(error == .problem(problem))
     #expect(error?.description == "no order 3f2a")
   }
 
   @Test("an answer that is not a node's is reported as such")
   func foreign() async throws {
-    let page = try await failure(answer: http("500 Internal Server Error", "<html>")) { _ = try await $0.status() }
+    let page = try await failure(answer: http("500 Internal Server Error", "<html>")) {
+      _ = try await $0.call(API.status)
+    }
     #expect(
       page == .unexpectedAnswer(request: "GET /v1/status", reason: "HTTP status 500 without a problem document"))
   }
@@ -72,7 +87,7 @@ struct NodeClientTests {
   @Test("a document with other fields is reported as such")
   func otherShape() async throws {
     let shape = try await failure(answer: http("200 OK", "{}")) { _ = try await $0.trades(.all) }
-    guard case .unexpectedAnswer("GET /v1/trades?scope=all&limit=1000", _)? = shape else {
+    guard case .unexpectedAnswer("GET /v1/trades?limit=1000&scope=all", _)? = shape else {
       Issue.record("\(String(describing: shape))")
       return
     }
@@ -81,14 +96,14 @@ struct NodeClientTests {
   @Test("a connection that ends before the answer is reported as lost")
   func connectionLost() async throws {
     let error = try await failure(answer: "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf") {
-      _ = try await $0.status()
+      _ = try await $0.call(API.status)
     }
     #expect(error == .connectionLost(request: "GET /v1/status", reason: "it closed the connection"))
   }
 
   @Test("a server that does not speak HTTP is reported as such")
   func noHTTP() async throws {
-    let error = try await failure(answer: "220 mail.example.com ESMTP\r\n") { _ = try await $0.status() }
+    let error = try await failure(answer: "220 mail.example.com ESMTP\r\n") { _ = try await $0.call(API.status) }
     guard case .unexpectedAnswer("GET /v1/status", _)? = error else {
       Issue.record("\(String(describing: error))")
       return
@@ -142,7 +157,7 @@ struct NodeClientTests {
 
   private func failure(in dataDirectory: String) async -> NodeClientError? {
     do throws(NodeClientError) {
-      _ = try await NodeClient(dataDirectory: dataDirectory).status()
+      _ = try await NodeClient(dataDirectory: dataDirectory).call(API.status)
       return nil
     } catch { return error }
   }

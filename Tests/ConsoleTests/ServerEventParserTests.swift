@@ -68,7 +68,7 @@ struct ServerEventParserTests {
     #expect(
       try NodeEvent(ServerEvent(id: "2", name: "peers", data: "{}")) == NodeEvent(id: "2", news: .other(.peers)))
     #expect(try NodeEvent(ServerEvent(id: "3", name: "weather", data: "{}")) == nil)
-    let trade = FakeNode.trade("1a", role: "buyer", state: "settled")
+    let trade = FakeNode.trade("1a", role: .buyer, state: .settled)
     let data = try NodeJSON.text(trade, layout: .singleLine)
     #expect(
       try NodeEvent(ServerEvent(id: "4", name: "trades", data: data)) == NodeEvent(id: "4", news: .trade(trade)))

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("The documents for people")

@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeConsole
 
 /// An input is a line as it is typed at the console.
 ///
@@ -33,7 +34,7 @@ enum ConsoleCheck {
     switch command {
     case .order(.place(let request)): return try APIBodyCheck.place(request)
     case .order(.amend(_, let draft)):
-      for side in ["offer", "bid"] {
+      for side in OrderDocument.Side.knownCases {
         guard let request = try? draft.request(for: side) else { continue }
         try require(request != AmendRequest(), "an amend without a change")
       }

@@ -3,19 +3,19 @@ import Testing
 
 @Suite("The grammar of amend and quote")
 struct AmendGrammarTests {
-  private func amend(_ words: String, of side: String) throws -> AmendRequest {
+  private func amend(_ words: String, of side: OrderDocument.Side) throws -> AmendRequest {
     guard case .order(.amend("3f2a", let draft)) = try parse("amend 3F2A \(words)") else { throw NotAnOrder() }
     return try draft.request(for: side)
   }
 
-  private func expect(_ words: String, of side: String, _ change: (inout AmendRequest) -> Void) throws {
+  private func expect(_ words: String, of side: OrderDocument.Side, _ change: (inout AmendRequest) -> Void) throws {
     var expected = AmendRequest()
     change(&expected)
     #expect(try amend(words, of: side) == expected, "\(words)")
   }
 
   /// The text of an amend's error.
-  private func message(_ words: String, of side: String = "bid") -> String {
+  private func message(_ words: String, of side: OrderDocument.Side = .bid) -> String {
     do {
       return "understood: \(try amend(words, of: side))"
     } catch {
@@ -25,7 +25,7 @@ struct AmendGrammarTests {
 
   @Test("an amend states only what changes, on either side")
   func common() throws {
-    for side in ["offer", "bid"] {
+    for side in OrderDocument.Side.knownCases {
       try expect("gpus 2", of: side) { $0.gpus = 2 }
       try expect("at 2.30 USD", of: side) { $0.priceMicros = 2_300_000 }
       try expect("gpus 2 at $2.30 for 6h from 14:00", of: side) {
@@ -46,11 +46,11 @@ struct AmendGrammarTests {
 
   @Test("clauses that only an offer has")
   func offer() throws {
-    try expect("until 18:00 lease at least 1h", of: "offer") {
+    try expect("until 18:00 lease at least 1h", of: .offer) {
       $0.endMs = noon.milliseconds + 6 * hour
       $0.minimumMs = hour
     }
-    try expect("in EU-FR driver 550.54 vram 80gib watts 600", of: "offer") {
+    try expect("in EU-FR driver 550.54 vram 80gib watts 600", of: .offer) {
       var attributes = AttributesDocument()
       attributes.region = "EU-FR"
       attributes.driver = "550.54"
@@ -62,25 +62,25 @@ struct AmendGrammarTests {
 
   @Test("clauses that only a bid has")
   func bid() throws {
-    try expect("within 24h", of: "bid") { $0.withinMs = 24 * hour }
-    try expect("by 18:00 split", of: "bid") {
+    try expect("within 24h", of: .bid) { $0.withinMs = 24 * hour }
+    try expect("by 18:00 split", of: .bid) {
       $0.endMs = noon.milliseconds + 6 * hour
       $0.split = true
       $0.apart = false
     }
-    try expect("split apart", of: "bid") {
+    try expect("split apart", of: .bid) {
       $0.split = true
       $0.apart = true
     }
-    try expect("class h100-sxm-80g,h200-sxm-141g co-located", of: "bid") {
+    try expect("class h100-sxm-80g,h200-sxm-141g co-located", of: .bid) {
       $0.gpuClasses = ["h100-sxm-80g", "h200-sxm-141g"]
       $0.split = false
     }
-    try expect("class any without not-providers,probed", of: "bid") {
+    try expect("class any without not-providers,probed", of: .bid) {
       $0.gpuClasses = ["any"]
       $0.remove = ["probed", "excluded_providers"]
     }
-    try expect("in EU,NA watts at most 600 providers 3f2a failures at most 5%", of: "bid") {
+    try expect("in EU,NA watts at most 600 providers 3f2a failures at most 5%", of: .bid) {
       var requirements = RequirementsDocument()
       requirements.regions = ["EU", "NA"]
       requirements.maximumWattsPerGpu = 600
@@ -93,19 +93,19 @@ struct AmendGrammarTests {
   @Test("clauses that the order's side cannot have are refused by name")
   func wrongSide() {
     #expect(
-      message("gpus 2 within 24h", of: "offer").hasPrefix(
+      message("gpus 2 within 24h", of: .offer).hasPrefix(
         "\"within\" cannot be used in an amendment to an offer; allowed here: gpus, at, for, from, until, in, pieces, ")
     )
     #expect(
-      message("lease 1h", of: "bid").hasPrefix(
+      message("lease 1h", of: .bid).hasPrefix(
         "\"lease\" cannot be used in an amendment to a bid; allowed here: gpus, class, at, for, "))
     #expect(
-      message("without measured", of: "offer")
+      message("without measured", of: .offer)
         == "\"without measured\" cannot be used in an amendment to an offer, which has no such setting")
     #expect(
-      message("without driver", of: "bid")
+      message("without driver", of: .bid)
         == "\"without driver\" cannot be used in an amendment to a bid, which has no such setting")
-    #expect(message("in EU,NA", of: "offer") == "an offer can have only one region")
+    #expect(message("in EU,NA", of: .offer) == "an offer can have only one region")
   }
 
   @Test(
@@ -132,8 +132,7 @@ struct AmendGrammarTests {
   // MARK: Quote
 
   private func quote(_ words: String) throws -> QuoteRequest {
-    guard case .market(.quote(let request)) = try parse("quote \(words)") else { throw NotAnOrder() }
-    return request
+    try NodeJSON.decode(from: apiRequest("quote \(words)").body ?? [])
   }
 
   @Test("a quote reads as a bid; its price may be left out")

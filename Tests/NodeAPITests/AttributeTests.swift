@@ -37,7 +37,7 @@ struct AttributeTests {
 
   private func amend(_ old: OrderBody, _ words: String) throws -> OrderBody {
     guard case .order(.amend(_, let draft)) = try parse("amend 3f2a \(words)") else { throw NotAnOrder() }
-    return try resolver.resolve(draft.request(for: old.side == .offer ? "offer" : "bid"), of: old)
+    return try resolver.resolve(draft.request(for: OrderDocument.Side(old.side)), of: old)
   }
 
   private func unmet(_ bid: Bid, by offer: Offer) -> Requirements.Demand? {
@@ -68,8 +68,8 @@ struct AttributeTests {
     try OrderRules.check(.bid(bid), placedAt: noon, genesis: genesis)
     #expect(try unmet(bid, by: offer(words(attribute)).offer) == nil)
     #expect(try unmet(bid, by: offer("").offer) == .attribute(attribute))
-    let echo = text().order(orderDocument(side: "bid") { $0.requirements = request.requirements })
-    #expect(echo != text().order(orderDocument(side: "bid")))
+    let echo = text().order(orderDocument(side: .bid) { $0.requirements = request.requirements })
+    #expect(echo != text().order(orderDocument(side: .bid)))
     if case .number(let number) = attribute {
       #expect(try NodeJSON.text(#require(request.requirements)).hasPrefix("{\"\(number.definition.demandField)\":"))
       let other = try offer(words(attribute, isOther: true)).offer
@@ -112,7 +112,7 @@ struct AttributeTests {
   @Test("is explained: by its name for programs, and in words", arguments: demandable)
   func explained(attribute: Attribute) {
     let why = WhyDocument(
-      order: orderDocument(side: "bid"), counterOrders: 1, conditions: [.init(condition: attribute.name, ruledOut: 1)],
+      order: orderDocument(side: .bid), counterOrders: 1, conditions: [.init(condition: attribute.name, ruledOut: 1)],
       matching: 0, bestCounterPriceMicros: nil, undecided: 0)
     #expect(text().why(why).contains("ruled out by \(attribute.definition.obstacle)"))
   }

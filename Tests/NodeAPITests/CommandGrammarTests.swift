@@ -1,21 +1,34 @@
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("The grammar of the other commands")
 struct CommandGrammarTests {
   @Test(
+    "a command that only shows an answer asks its route",
+    arguments: [
+      ("depth h100-sxm-80g", "depth?gpu_class=h100-sxm-80g"),
+      ("depth H100-sxm-80g for 2h gpus 4", "depth?gpu_class=h100-sxm-80g&gpus=4&span_ms=7200000"),
+      ("depth h100-sxm-80g gpus 4 for 90m", "depth?gpu_class=h100-sxm-80g&gpus=4&span_ms=5400000"),
+      ("candles H100-sxm-80g", "candles?count=24&gpu_class=h100-sxm-80g&interval_ms=3600000"),
+      ("candles h100-sxm-80g for 2h", "candles?count=24&gpu_class=h100-sxm-80g&interval_ms=300000"),
+      ("candles h100-sxm-80g every 4h for 2d", "candles?count=12&gpu_class=h100-sxm-80g&interval_ms=14400000"),
+      ("candles h100-sxm-80g every 7d", "candles?count=1&gpu_class=h100-sxm-80g&interval_ms=604800000"),
+      ("index", "index"), ("orders", "orders?scope=mine"), ("orders all", "orders?scope=all"),
+      ("why 3f2a9c81ab", "orders/3f2a9c81ab/why"), ("record", "records"), ("record 3F2A", "records/3f2a"),
+      ("STATUS", "status"), ("standing", "standing"),
+    ] as [(String, String)])
+  func routes(line: String, target: String) throws {
+    #expect(try apiRequest(line).description == "GET /v1/\(target)")
+    #expect(try parse("watch \(line)") == .watch(parse(line)))
+  }
+
+  @Test(
     "each form of a market command is understood",
     arguments: [
-      ("depth h100-sxm-80g", .depth(gpuClass: "h100-sxm-80g", spanMs: nil, gpus: nil)),
-      ("depth H100-sxm-80g for 2h gpus 4", .depth(gpuClass: "h100-sxm-80g", spanMs: 2 * hour, gpus: 4)),
-      ("depth h100-sxm-80g gpus 4 for 90m", .depth(gpuClass: "h100-sxm-80g", spanMs: 5_400_000, gpus: 4)),
-      ("index", .index), ("candles H100-sxm-80g", .candles(gpuClass: "h100-sxm-80g", range(24 * hour))),
-      ("candles h100-sxm-80g for 2h", .candles(gpuClass: "h100-sxm-80g", range(2 * hour))),
-      ("candles h100-sxm-80g every 4h for 2d", .candles(gpuClass: "h100-sxm-80g", range(48 * hour, 4 * hour))),
-      ("candles h100-sxm-80g every 7d", .candles(gpuClass: "h100-sxm-80g", range(168 * hour, 168 * hour))),
       ("book", .summary), ("book H100-sxm-80g", .book(gpuClass: "h100-sxm-80g", limit: 20)),
       ("book h100-sxm-80g top 5", .book(gpuClass: "h100-sxm-80g", limit: 5)),
-      ("orders", .orders(.mine)), ("orders all", .orders(.all)), ("trades", .trades(.mine)),
+      ("trades", .trades(.mine)),
       ("trades ALL", .trades(.all)), ("receipts mine", .receipts(.mine)), ("receipts all", .receipts(.all)),
     ] as [(String, MarketCommand)])
   func marketForms(line: String, expected: MarketCommand) throws {
@@ -25,11 +38,10 @@ struct CommandGrammarTests {
   @Test(
     "each form of the other commands is understood",
     arguments: [
-      ("cancel 3F2A", .order(.cancel(order: "3f2a"))), ("why 3f2a9c81ab", .inspection(.why(order: "3f2a9c81ab"))),
+      ("cancel 3F2A", .order(.cancel(order: "3f2a"))),
       ("verify \"my file.json\"", .verify(file: "my file.json")), ("verify it's 'own", .verify(file: "its own")),
-      ("verify -", .verify(file: "-")), ("peers", .inspection(.peers)), ("record", .inspection(.record(node: nil))),
-      ("record 3F2A", .inspection(.record(node: "3f2a"))), ("STATUS", .inspection(.status)),
-      ("classes", .inspection(.classes)), ("Devices", .devices), ("watch standing", .watch(.standing(.week(nil)))),
+      ("verify -", .verify(file: "-")), ("peers", .inspection(.peers)),
+      ("classes", .inspection(.classes)), ("Devices", .devices), ("watch book", .watch(.market(.summary))),
       ("help", .help(nil)), ("help Sell", .help("offer")), ("stop", .stop), ("quit", .quit), ("exit", .quit),
     ] as [(String, Command)])
   func forms(line: String, expected: Command) throws {
@@ -68,7 +80,7 @@ struct CommandGrammarTests {
     for line in lines {
       let example = String(line.dropFirst("Example: ".count))
       #expect(example.hasPrefix(name))
-      if case .order(.amend(_, let draft)) = try parse(example) { _ = try draft.request(for: "bid") }
+      if case .order(.amend(_, let draft)) = try parse(example) { _ = try draft.request(for: .bid) }
     }
   }
 

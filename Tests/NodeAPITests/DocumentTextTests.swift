@@ -32,7 +32,7 @@ struct DocumentTextTests {
 
   @Test("a bid is echoed as understood")
   func bid() {
-    let order = orderDocument(side: "bid") {
+    let order = orderDocument(side: .bid) {
       $0.gpus = 4
       $0.minimumGpus = 4
       $0.priceMicros = 2_400_000
@@ -50,7 +50,7 @@ struct DocumentTextTests {
 
   @Test("a closed order says so and has no expiry")
   func closed() {
-    let shown = text().order(orderDocument { $0.state = "cancelled" })
+    let shown = text().order(orderDocument { $0.state = .cancelled })
     #expect(shown.hasPrefix("offer 3f2a9c81ab cancelled: sell 8"))
     #expect(!shown.contains("open until"))
   }
@@ -69,7 +69,7 @@ struct DocumentTextTests {
         },
       ],
       bids: [
-        orderDocument(side: "bid") {
+        orderDocument(side: .bid) {
           $0.priceMicros = 2_000_000
           $0.ownerRecord = RecordDocument(settled: 7)
         }
@@ -90,7 +90,7 @@ struct DocumentTextTests {
   func oneSided() {
     let offers = BookDocument(gpuClass: "h100-sxm-80g", offers: [orderDocument()], bids: [])
     #expect(text().book(offers).contains("-- no bids --"))
-    let bids = BookDocument(gpuClass: "h100-sxm-80g", offers: [], bids: [orderDocument(side: "bid")])
+    let bids = BookDocument(gpuClass: "h100-sxm-80g", offers: [], bids: [orderDocument(side: .bid)])
     #expect(text().book(bids).contains("-- no offers --"))
   }
 
@@ -157,7 +157,7 @@ struct DocumentTextTests {
   @Test("why lists what ruled counter-orders out, and leaves out what did not")
   func why() {
     let document = WhyDocument(
-      order: orderDocument(side: "bid"), counterOrders: 7,
+      order: orderDocument(side: .bid), counterOrders: 7,
       conditions: [
         .init(condition: "price", ruledOut: 5), .init(condition: "region", ruledOut: 0),
         .init(condition: "stale_owner", ruledOut: 2),
@@ -177,7 +177,7 @@ struct DocumentTextTests {
   @Test("why shows the progress of an open purchase, and that a bid waits for another one")
   func whyPurchase() {
     var document = WhyDocument(
-      order: orderDocument(side: "bid") { $0.state = "reserved" }, counterOrders: 2, conditions: [], matching: 0,
+      order: orderDocument(side: .bid) { $0.state = .reserved }, counterOrders: 2, conditions: [], matching: 0,
       bestCounterPriceMicros: nil, undecided: 3)
     document.purchase = PurchaseDocument(
       id: String(repeating: "cd", count: 32), legs: 3, accepted: 2, confirmMs: noon.milliseconds)
@@ -186,7 +186,7 @@ struct DocumentTextTests {
         "\nPurchase cdcdcdcdcd over 3 offers is open: 2 of 3 accepted. All must accept by Mon 12:00:00, "
           + "or nothing is bought."
       ))
-    document.order.state = "open"
+    document.order.state = .open
     document.purchase = nil
     document.waitsForPurchase = true
     document.conditions = [.init(condition: "together", ruledOut: 2)]
@@ -200,7 +200,7 @@ struct DocumentTextTests {
   @Test("trades of a purchase name it")
   func tradesOfPurchase() {
     var trade = TradeDocument(
-      id: String(repeating: "ab", count: 32), state: "held", role: "buyer", offer: "", bid: "",
+      id: String(repeating: "ab", count: 32), state: .held, role: .buyer, offer: "", bid: "",
       provider: String(repeating: "1", count: 64), buyer: String(repeating: "2", count: 64), taker: "buyer",
       gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon.milliseconds, endMs: noon.milliseconds + 3 * hour,
       priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon.milliseconds, settledMs: nil)
@@ -218,7 +218,7 @@ struct DocumentTextTests {
   @Test("trades show what was sold and bought")
   func trades() {
     let trade = TradeDocument(
-      id: String(repeating: "ab", count: 32), state: "settled", role: "buyer", offer: "", bid: "",
+      id: String(repeating: "ab", count: 32), state: .settled, role: .buyer, offer: "", bid: "",
       provider: String(repeating: "1", count: 64), buyer: String(repeating: "2", count: 64), taker: "buyer",
       gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon.milliseconds, endMs: noon.milliseconds + 3 * hour,
       priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon.milliseconds, settledMs: nil)

@@ -1,6 +1,8 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeClient
+import NodeConsole
 
 /// Mon 2026-11-23 12:00:00 UTC.
 let noon = Timestamp(milliseconds: 1_795_435_200_000)
@@ -26,6 +28,14 @@ func order(_ line: String) throws -> OrderRequest {
 
 struct NotAnOrder: Error {}
 
+/// The request of a line that calls one route.
+func apiRequest(_ line: String) throws -> APIRequest {
+  guard case .route(let command) = try parse(line) else { throw NotARoute() }
+  return command.request
+}
+
+struct NotARoute: Error {}
+
 /// The text of a line's error.
 func message(_ line: String) -> String {
   do {
@@ -36,13 +46,14 @@ func message(_ line: String) -> String {
 }
 
 /// An order document with the given differences from a plain offer or bid.
-func orderDocument(side: String = "offer", change: (inout OrderDocument) -> Void = { _ in }) -> OrderDocument {
+func orderDocument(side: OrderDocument.Side = .offer, change: (inout OrderDocument) -> Void = { _ in }) -> OrderDocument
+{
   var order = OrderDocument(
-    id: "3f2a9c81ab" + String(repeating: "0", count: 54), side: side, state: "open",
+    id: "3f2a9c81ab" + String(repeating: "0", count: 54), side: side, state: .open,
     owner: "aabbccddee" + String(repeating: "1", count: 54), own: false, stale: false, gpuClasses: ["h100-sxm-80g"],
     gpus: 8, gpusLeft: 8, startMs: noon.milliseconds, endMs: noon.milliseconds + 12 * hour,
-    durationMs: side == "bid" ? 3 * hour : nil, priceMicros: 2_100_000, minimumGpus: 1,
-    minimumMs: side == "bid" ? nil : 10_000, attributes: nil, requirements: nil, placedMs: noon.milliseconds,
+    durationMs: side == .bid ? 3 * hour : nil, priceMicros: 2_100_000, minimumGpus: 1,
+    minimumMs: side == .bid ? nil : 10_000, attributes: nil, requirements: nil, placedMs: noon.milliseconds,
     expiryMs: noon.milliseconds + 12 * hour, calendar: nil)
   change(&order)
   return order

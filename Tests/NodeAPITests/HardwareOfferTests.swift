@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("An offer from the hardware")
@@ -28,13 +29,13 @@ struct HardwareOfferTests {
       throw HardwareOfferError.onlyPartitioned(0)
     }
     let machine = DevicesDocument(
-      devices: devices, sources: [DeviceSourceDocument(source: "nvml", state: "absent", detail: "not there")])
+      devices: devices, sources: [DeviceSourceDocument(source: "nvml", state: .absent, detail: "not there")])
     return try offer.request(from: machine, network: classes)
   }
 
   @Test("class, count and attributes come from the machine and are marked probed")
   func filled() throws {
-    var expected = OrderRequest(side: "offer", gpuClasses: ["h100-sxm-80g"], gpus: 8, priceMicros: 2_100_000)
+    var expected = OrderRequest(side: .offer, gpuClasses: ["h100-sxm-80g"], gpus: 8, priceMicros: 2_100_000)
     expected.durationMs = 43_200_000
     var attributes = AttributesDocument()
     attributes.interconnect = "nvlink"

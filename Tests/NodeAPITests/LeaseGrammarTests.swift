@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeConsole
 import Testing
 import WorkerProtocol
 
@@ -72,7 +73,7 @@ struct LeaseGrammarTests {
   @Test("Tab completes leases and the parts of a setup")
   func completion() {
     var completion = CommandCompletion(
-      gpuClasses: [], orders: [], leases: [lease("ready"), lease("ended") { $0.host = "lease-9999" }])
+      gpuClasses: [], orders: [], leases: [lease(.ready), lease(.ended) { $0.host = "lease-9999" }])
     #expect(completion.candidates(before: "lease ").words == ["52c1"])
     #expect(completion.candidates(before: "end 5").words == ["52c1"])
     #expect(
@@ -82,7 +83,7 @@ struct LeaseGrammarTests {
     #expect(completion.candidates(before: "lease 52c1 image ").words == [])
     #expect(completion.candidates(before: "lease 52c1 image x c").words == ["command"])
     #expect(completion.candidates(before: "lease 52c1 without ").words == ["image", "command", "env", "unattended"])
-    completion.note(lease("failed"))
+    completion.note(lease(.failed))
     #expect(completion.leases == [])
   }
 }

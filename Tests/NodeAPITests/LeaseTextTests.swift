@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeConsole
 import Testing
 import WorkerProtocol
 
@@ -8,9 +9,9 @@ struct LeaseTextTests {
   func list() {
     let table = text().leases(
       [
-        lease("preparing") { ($0.gpuClass, $0.gpus) = ("rtxpro6000s-96g", 4096) },
-        lease("failed") {
-          ($0.host, $0.role, $0.reason, $0.isAgreed) = ("lease-7b", "provider", "GPU 1 is gone", false)
+        lease(.preparing) { ($0.gpuClass, $0.gpus) = ("rtxpro6000s-96g", 4096) },
+        lease(.failed) {
+          ($0.host, $0.role, $0.reason, $0.isAgreed) = ("lease-7b", .provider, "GPU 1 is gone", false)
           $0.endMs += 40 * 24 * hour
         },
       ], isAll: false)
@@ -24,7 +25,8 @@ struct LeaseTextTests {
 
   @Test("the list has what is in use first, and then the latest")
   func order() {
-    let leases = [("a", "ended"), ("b", "ready"), ("c", "scheduled"), ("d", "scheduled")].enumerated().map {
+    let states: [(String, LeaseDocument.State)] = [("a", .ended), ("b", .ready), ("c", .scheduled), ("d", .scheduled)]
+    let leases = states.enumerated().map {
       index, row in
       lease(row.1) { ($0.host, $0.startMs) = ("lease-" + row.0, $0.startMs + Int64(index)) }
     }
@@ -47,11 +49,11 @@ struct LeaseTextTests {
 
   @Test("the way in is said only to a renter, with the start of a lease that is far off")
   func use() {
-    #expect(!text().lease(lease { $0.role = "provider" }, login: "ssh").contains("Use it"))
-    #expect(!text().lease(lease("ended"), login: "ssh").contains("Use it"))
+    #expect(!text().lease(lease { $0.role = .provider }, login: "ssh").contains("Use it"))
+    #expect(!text().lease(lease(.ended), login: "ssh").contains("Use it"))
     #expect(
-      text().use(lease("scheduled") { $0.startMs += hour }, login: "ssh a") == "Use it from Mon 13:00:00 on: ssh a")
-    #expect(text().use(lease("scheduled") { $0.startMs += 600_000 }, login: "ssh a") == "Use it: ssh a")
+      text().use(lease(.scheduled) { $0.startMs += hour }, login: "ssh a") == "Use it from Mon 13:00:00 on: ssh a")
+    #expect(text().use(lease(.scheduled) { $0.startMs += 600_000 }, login: "ssh a") == "Use it: ssh a")
     #expect(
       text().use(lease { $0.byHand = true }, login: "ssh a")
         == "The provider sets up access manually. Ask it how to log in.")
@@ -59,17 +61,17 @@ struct LeaseTextTests {
 
   @Test("a lease is told of when it is ready, ends soon and is over, each once")
   func notices() {
-    var notices = LeaseNotices(after: [lease("preparing")])
+    var notices = LeaseNotices(after: [lease(.preparing)])
     let endsSoon = lease { $0.endsSoon = true }
-    let course = [lease("preparing"), lease(), lease(), endsSoon, endsSoon, lease("ended"), lease("ended")]
+    let course = [lease(.preparing), lease(), lease(), endsSoon, endsSoon, lease(.ended), lease(.ended)]
     #expect(course.map { notices.isNews($0) } == [false, true, false, true, false, true, false])
-    #expect(LeaseNotices(after: [lease("ended")]).told(of: lease("ended")))
+    #expect(LeaseNotices(after: [lease(.ended)]).told(of: lease(.ended)))
     #expect(text().leaseNotice(lease(), login: "ssh a") == "lease 52c1 ready: 1 x rtx4090-24g. Use it: ssh a")
     #expect(
       text().leaseNotice(endsSoon, login: "ssh a")
         == "lease 52c1 ready: 1 x rtx4090-24g, and ends Mon 15:00:00: copy any files that you want to keep")
     #expect(
-      text().leaseNotice(lease("failed") { $0.reason = "no \u{1B}[2J image" }, login: "ssh a")
+      text().leaseNotice(lease(.failed) { $0.reason = "no \u{1B}[2J image" }, login: "ssh a")
         == "lease 52c1 failed: 1 x rtx4090-24g: no \u{FFFD}[2J image")
   }
 
@@ -78,7 +80,7 @@ struct LeaseTextTests {
     let end = lease().endMs
     #expect(!lease().isEndingSoon(atMs: end - 600_001))
     #expect(lease().isEndingSoon(atMs: end - 600_000))
-    #expect(!lease("ended").isEndingSoon(atMs: end))
+    #expect(!lease(.ended).isEndingSoon(atMs: end))
     #expect(!lease { $0.startMs = end - 600_000 }.isEndingSoon(atMs: end - 1))
   }
 }

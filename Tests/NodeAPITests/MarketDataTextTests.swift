@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("Market data as a person reads it")
@@ -49,7 +50,7 @@ struct MarketDataTextTests {
   @Test("a fill is one line, without control characters from peers")
   func fill() {
     var trade = TradeDocument(
-      id: String(repeating: "1a", count: 32), state: "settled", role: "buyer",
+      id: String(repeating: "1a", count: 32), state: .settled, role: .buyer,
       offer: String(repeating: "0f", count: 32),
       bid: String(repeating: "0b", count: 32), provider: String(repeating: "aa", count: 32),
       buyer: String(repeating: "bb", count: 32), taker: "buyer", gpuClass: "h100-sxm-80g", gpus: 4,
@@ -59,7 +60,7 @@ struct MarketDataTextTests {
       text.fill(trade)
         == "bought 4 x h100-sxm-80g at 2.10, Mon 12:00:00 to Mon 13:00:00, for 8.40 USD, from aaaaaaaaaa, "
         + "order 0b0b0b0b0b, trade 1a1a1a1a1a")
-    trade.role = "provider"
+    trade.role = .provider
     trade.gpuClass = "h100\u{1B}[2J"
     #expect(text.fill(trade).hasPrefix("sold 4 x h100\u{FFFD}[2J at 2.10, "))
     #expect(text.fill(trade).hasSuffix("to bbbbbbbbbb, order 0f0f0f0f0f, trade 1a1a1a1a1a"))

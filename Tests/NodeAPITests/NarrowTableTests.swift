@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("Tables in a narrow terminal")

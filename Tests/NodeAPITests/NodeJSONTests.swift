@@ -5,7 +5,7 @@ import Testing
 struct NodeJSONTests {
   @Test("names are in snake case, keys sorted, slashes not escaped, and the document is one line")
   func singleLine() throws {
-    var request = OrderRequest(side: "bid", gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 2_400_000)
+    var request = OrderRequest(side: .bid, gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 2_400_000)
     request.withinMs = 5
     var requirements = RequirementsDocument()
     requirements.maximumGco2PerKwh = 120
@@ -30,7 +30,7 @@ struct NodeJSONTests {
 
   @Test("a document that an editor has saved is read, too")
   func savedByEditor() throws {
-    let request = OrderRequest(side: "bid", gpuClasses: ["a"], gpus: 1, priceMicros: 1)
+    let request = OrderRequest(side: .bid, gpuClasses: ["a"], gpus: 1, priceMicros: 1)
     #expect(
       try NodeJSON.decodeStrictly(OrderRequest.self, from: "\u{FEFF}\(NodeJSON.text(request))\r\n".utf8) == request)
   }
@@ -52,7 +52,7 @@ struct NodeJSONTests {
 
   @Test("the fields of orders and amends have the names of the API")
   func orderFields() throws {
-    var request = OrderRequest(side: "bid", gpuClasses: ["any"], gpus: 4, priceMicros: 1)
+    var request = OrderRequest(side: .bid, gpuClasses: ["any"], gpus: 4, priceMicros: 1)
     request.timeInForce = "ioc"
     request.postOnly = true
     request.allOrNone = true
@@ -146,7 +146,7 @@ struct NodeJSONTests {
 
   @Test("a request with all its fields is read strictly too")
   func strict() throws {
-    var request = OrderRequest(side: "bid", gpuClasses: ["a", "b"], gpus: 1, priceMicros: 1)
+    var request = OrderRequest(side: .bid, gpuClasses: ["a", "b"], gpus: 1, priceMicros: 1)
     request.postOnly = false
     request.requirements = RequirementsDocument()
     request.requirements?.minimumVramMib = 80

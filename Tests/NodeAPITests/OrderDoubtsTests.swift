@@ -13,7 +13,7 @@ struct OrderDoubtsTests {
         let lastTrade: Int64?
       }
 
-      let side: String
+      let side: OrderDocument.Side
       let price: Int64
       let classes: [Prices]
       let text: String?
@@ -75,8 +75,8 @@ struct OrderDoubtsTests {
   @Test("the largest prices do not overflow")
   func largest() {
     let most = OrderDoubts.ClassPrices(ask: .max)
-    #expect(OrderDoubts.price("bid", .max, among: [most]) == nil)
-    #expect(OrderDoubts.price("bid", 1, among: [most])?.contains("less than a thousandth of the best ask") == true)
-    #expect(OrderDoubts.price("bid", .max, among: [.init(ask: 1)])?.contains("times the best ask 0.000001.") == true)
+    #expect(OrderDoubts.price(.bid, .max, among: [most]) == nil)
+    #expect(OrderDoubts.price(.bid, 1, among: [most])?.contains("less than a thousandth of the best ask") == true)
+    #expect(OrderDoubts.price(.bid, .max, among: [.init(ask: 1)])?.contains("times the best ask 0.000001.") == true)
   }
 }

@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("The grammar of how an order works and what it demands")

@@ -5,14 +5,14 @@ import Testing
 @Suite("The grammar of orders")
 struct OrderGrammarTests {
   private func offer(_ change: (inout OrderRequest) -> Void = { _ in }) -> OrderRequest {
-    var request = OrderRequest(side: "offer", gpuClasses: ["h100-sxm-80g"], gpus: 8, priceMicros: 2_100_000)
+    var request = OrderRequest(side: .offer, gpuClasses: ["h100-sxm-80g"], gpus: 8, priceMicros: 2_100_000)
     request.durationMs = 12 * hour
     change(&request)
     return request
   }
 
   private func bid(_ change: (inout OrderRequest) -> Void = { _ in }) -> OrderRequest {
-    var request = OrderRequest(side: "bid", gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 2_400_000)
+    var request = OrderRequest(side: .bid, gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 2_400_000)
     request.durationMs = 3 * hour
     change(&request)
     return request

@@ -10,21 +10,21 @@ struct OrderTextTests {
       $0.expiryMs = noon.milliseconds + 6 * hour
     }
     #expect(text().order(gtt).contains("(12h), gtt: open until Mon 18:00:00; worth"))
-    for state in ["open", "reserved", "filled", "cancelled"] {
-      let ioc = orderDocument(side: "bid") {
+    for state in [OrderDocument.State.open, .reserved, .filled, .cancelled] {
+      let ioc = orderDocument(side: .bid) {
         $0.timeInForce = "ioc"
         $0.state = state
       }
       #expect(text().order(ioc).contains(", whatever is not filled at once is cancelled; costs"))
       #expect(!text().order(ioc).contains("open until"))
     }
-    let fok = orderDocument(side: "bid") {
+    let fok = orderDocument(side: .bid) {
       $0.timeInForce = "fok"
       $0.minimumGpus = 8
       $0.allOrNone = true
     }
     #expect(text().order(fok).contains(", all 8 in one piece, filled completely at once, or not at all; costs"))
-    let whole = orderDocument(side: "bid") {
+    let whole = orderDocument(side: .bid) {
       $0.minimumGpus = 2
       $0.allOrNone = true
     }
@@ -33,7 +33,7 @@ struct OrderTextTests {
 
   @Test("post-only and the pieces are echoed")
   func pieces() {
-    let split = orderDocument(side: "bid") {
+    let split = orderDocument(side: .bid) {
       $0.minimumGpus = 2
       $0.postOnly = true
     }
@@ -41,7 +41,7 @@ struct OrderTextTests {
       text().order(split).contains(
         "Tue 00:00:00, split in pieces of 2 GPUs or more, post-only: waits in the book, gtc: open until"))
     for (isApart, words) in [(true, "possibly for different hours"), (false, "all for the same hours")] {
-      let own = orderDocument(side: "bid") {
+      let own = orderDocument(side: .bid) {
         $0.minimumGpus = 2
         $0.apart = isApart
       }
@@ -57,7 +57,7 @@ struct OrderTextTests {
 
   @Test("every demand is echoed")
   func demands() {
-    let order = orderDocument(side: "bid") {
+    let order = orderDocument(side: .bid) {
       $0.gpuClasses = network.gpuClasses.map(\.id)
       var requirements = RequirementsDocument()
       requirements.regions = ["EU"]
@@ -118,7 +118,7 @@ struct OrderTextTests {
       $0.allOrNone = true
     }
     #expect(text().orders([offer], scope: .mine).hasSuffix("gtt, post-only, all or none"))
-    let bid = orderDocument(side: "bid") { $0.timeInForce = "ioc" }
+    let bid = orderDocument(side: .bid) { $0.timeInForce = "ioc" }
     #expect(text().orders([bid], scope: .mine).hasSuffix("ioc, split"))
   }
 
@@ -129,7 +129,7 @@ struct OrderTextTests {
       "record", "window", "gpus", "stale_owner", "already_tried", "later", "post_only",
     ]
     let document = WhyDocument(
-      order: orderDocument(side: "bid"), counterOrders: 17,
+      order: orderDocument(side: .bid), counterOrders: 17,
       conditions: names.map { .init(condition: $0, ruledOut: 1) }, matching: 0, bestCounterPriceMicros: nil,
       undecided: 0)
     let lines = text().why(document).split(separator: "\n").dropFirst(2).dropLast()

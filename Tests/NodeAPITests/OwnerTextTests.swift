@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("Silent owners in words")
@@ -37,9 +38,9 @@ struct OwnerTextTests {
 
   @Test("why says for whom an order waits: the owner of a matching offer, or one that has a proposal")
   func why() {
-    func lines(_ state: String, _ owners: AwaitedOwnerDocument...) -> [Substring] {
+    func lines(_ state: OrderDocument.State, _ owners: AwaitedOwnerDocument...) -> [Substring] {
       var document = WhyDocument(
-        order: orderDocument(side: "bid") { $0.state = state }, counterOrders: 0, conditions: [], matching: 0,
+        order: orderDocument(side: .bid) { $0.state = state }, counterOrders: 0, conditions: [], matching: 0,
         bestCounterPriceMicros: nil, undecided: 1)
       document.waitsForOwners = owners
       return text().why(document).split(separator: "\n").dropFirst().map { $0 }
@@ -49,16 +50,16 @@ struct OwnerTextTests {
         owner: "3f2a", because: because, lastEntryMs: noon.milliseconds, retryMs: retry, trades: trades)
     }
     #expect(
-      lines("open", owner("silent"), owner("no_answer", retry: noon.milliseconds + hour)).prefix(2) == [
+      lines(.open, owner("silent"), owner("no_answer", retry: noon.milliseconds + hour)).prefix(2) == [
         "Waiting for 3f2a, silent since Mon 12:00:00: its matching offer is skipped until it is back.",
         "Waiting for 3f2a, which did not answer this node: its matching offer is skipped until Mon 13:00:00.",
       ])
     #expect(
-      lines("reserved", owner("silent", trades: 1)) == [
+      lines(.reserved, owner("silent", trades: 1)) == [
         "Waiting for 3f2a, silent since Mon 12:00:00: 1 trade proposed to it is still undecided."
       ])
     let one = owner("silent")
-    #expect(lines("reserved", one, one, one, one, one).last == "Waiting for 2 other nodes as well.")
+    #expect(lines(.reserved, one, one, one, one, one).last == "Waiting for 2 other nodes as well.")
   }
 
   @Test("stale offers are neither the best price nor the spread, and are counted")
@@ -73,7 +74,7 @@ struct OwnerTextTests {
     func ladder(_ offers: OrderDocument...) -> String {
       text().book(
         BookDocument(
-          gpuClass: "h100-sxm-80g", offers: offers, bids: [orderDocument(side: "bid") { $0.priceMicros = 2_000_000 }]))
+          gpuClass: "h100-sxm-80g", offers: offers, bids: [orderDocument(side: .bid) { $0.priceMicros = 2_000_000 }]))
     }
     let silent = orderDocument {
       $0.priceMicros = 1_000_000

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("Machines and terms as text")
@@ -61,9 +62,9 @@ struct ProviderTextTests {
   @Test("a waiting bid repeats its figures and says that its providers are fixed")
   func bid() throws {
     let asked = try order("bid 1 h100-sxm-80g at 2 for 1h ram 64g cuda 12.8").requirements
-    let shown = text().order(orderDocument(side: "bid") { $0.requirements = asked })
+    let shown = text().order(orderDocument(side: .bid) { $0.requirements = asked })
     #expect(shown.contains("at least 64 GB RAM, CUDA 12.8 or later") && shown.contains("list of providers is fixed"))
-    #expect(!text().order(orderDocument(side: "bid")).contains("fixed"))
+    #expect(!text().order(orderDocument(side: .bid)).contains("fixed"))
   }
 
   @Test("a profile that is missing is unknown")

@@ -1,6 +1,7 @@
+import NodeAPI
 import Testing
 
-@testable import NodeAPI
+@testable import NodeConsole
 
 @Suite("Reachability and round trips as text")
 struct ReachabilityTextTests {
@@ -8,7 +9,7 @@ struct ReachabilityTextTests {
 
   private func lines(_ reachability: ReachabilityDocument, _ relaying: RelayingDocument? = nil) -> [String] {
     var status = StatusDocument(
-      node: "", network: "", networkName: "", version: "", state: "running", trouble: nil, listen: nil, timeMs: 0,
+      node: "", network: "", networkName: "", version: "", state: .running, trouble: nil, listen: nil, timeMs: 0,
       uptimeMs: 0, bookDigest: "", bookTimeMs: 0, orders: 0, feeds: 0, entries: 0, ownSequence: 0, peers: 0, trades: 0,
       ownTrades: 0, undecided: 0, frozenFeeds: 0)
     status.reachability = reachability

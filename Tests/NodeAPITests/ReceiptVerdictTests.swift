@@ -1,5 +1,6 @@
 import Foundation
 import Market
+import NodeConsole
 import NodeCrypto
 import Settlement
 import Testing

@@ -22,14 +22,14 @@ let nodes = ["3f2a01", "3f2a02", "77bc01", "aabb01"].compactMap {
 let resolver = OrderResolver(genesis: genesis, now: noon, nodes: nodes)
 
 func offerRequest(_ change: (inout OrderRequest) -> Void = { _ in }) -> OrderRequest {
-  var request = OrderRequest(side: "offer", gpuClasses: ["h100-sxm-80g"], gpus: 8, priceMicros: 2_100_000)
+  var request = OrderRequest(side: .offer, gpuClasses: ["h100-sxm-80g"], gpus: 8, priceMicros: 2_100_000)
   request.durationMs = 12 * hour
   change(&request)
   return request
 }
 
 func bidRequest(_ change: (inout OrderRequest) -> Void = { _ in }) -> OrderRequest {
-  var request = OrderRequest(side: "bid", gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 2_400_000)
+  var request = OrderRequest(side: .bid, gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 2_400_000)
   request.durationMs = 3 * hour
   request.withinMs = 24 * hour
   change(&request)

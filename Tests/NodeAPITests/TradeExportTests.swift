@@ -93,7 +93,7 @@ struct TradeExportTests {
     let export = TradeExport(
       of: new.hex, predecessors: [Self.provider.nodeID.hex], network: Self.networkID.hex, receipts: receipts, from: nil,
       to: nil)
-    #expect(export.trades.map(\.role) == ["provider"] && export.trades[0].counterparty == Self.buyer.nodeID.hex)
+    #expect(export.trades.map(\.role) == [.provider] && export.trades[0].counterparty == Self.buyer.nodeID.hex)
   }
 
   private func export(
@@ -115,9 +115,9 @@ struct TradeExportTests {
   func roles() throws {
     let receipts = [try receipt(noon)]
     let sold = try #require(export(receipts).trades.first)
-    #expect(sold.role == "provider" && sold.counterparty == Self.buyer.nodeID.hex)
+    #expect(sold.role == .provider && sold.counterparty == Self.buyer.nodeID.hex)
     let bought = try #require(export(receipts, of: Self.buyer.nodeID).trades.first)
-    #expect(bought.role == "buyer" && bought.counterparty == Self.provider.nodeID.hex)
+    #expect(bought.role == .buyer && bought.counterparty == Self.provider.nodeID.hex)
     #expect(bought.gpuSeconds == 4 * 3 * 3600 && bought.totalMicros == 25_200_000)
     #expect(export(receipts, of: Identity(seed: [UInt8](repeating: 3, count: 32)).nodeID).trades.isEmpty)
   }

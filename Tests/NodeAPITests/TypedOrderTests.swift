@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeConsole
 import Testing
 
 @Suite("Orders as people type them")

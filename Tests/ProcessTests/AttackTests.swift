@@ -28,7 +28,7 @@ extension MeasuredNodeTests {
       let after = try await agreement(of: [node, honest], trades: before[0].trades + 1)
       #expect(after.map(\.frozenFeeds) == [0, 0])
       #expect(after.map(\.trouble) == [nil, nil])
-      let peer = try await node.client.peers().first { $0.node == after[1].node }
+      let peer = try await node.client.call(API.peers).first { $0.node == after[1].node }
       #expect(try #require(peer).connectedMs > after[0].timeMs - before[0].timeMs)
     }
 
@@ -65,15 +65,15 @@ extension MeasuredNodeTests {
     }
 
     @Test("strangers who want to use the node as a relay") func relayRequests() async throws {
-      let relay = try #require(NodeID(hex: try await node.client.status().node))
+      let relay = try #require(NodeID(hex: try await node.client.call(API.status).node))
       try await expectEndurance { .relayRequests(to: relay, on: $0) }
-      let relaying = try #require(try await node.client.status().relaying)
+      let relaying = try #require(try await node.client.call(API.status).relaying)
       #expect(relaying.circuits == 0 && relaying.monthBytes == 0)
     }
 
     @Test("peers that ask and do not read") func deafness() async throws {
-      let author = try #require(NodeID(hex: try await node.client.status().node))
-      let last = try await node.client.status().ownSequence
+      let author = try #require(NodeID(hex: try await node.client.call(API.status).node))
+      let last = try await node.client.call(API.status).ownSequence
       try await expectEndurance { _ in .deafness(to: author, through: last) }
     }
   }

@@ -77,14 +77,14 @@ extension NodeProcessTests {
       try await TestMarket.with { market in
         let node = try await restoredNode(in: market)
         try node.launch()
-        let status = try await eventually("the node answers") { try await node.client.status() }
-        #expect(status.state == "recovering" && status.waitsFor == "feed-end")
+        let status = try await eventually("the node answers") { try await node.client.call(API.status) }
+        #expect(status.state == .recovering && status.waitsFor == "feed-end")
         #expect(status.trouble?.contains("p2pnode key resume") == true)
         let refused = try await node.command("offer", "2", "h100-sxm-80g", "at", "1", "for", "1h")
         #expect(refused.error.contains("is waiting for a peer to confirm where its feed ends"), "\(refused)")
         let resumed = try await node.command("key", "resume")
         #expect(resumed.isSuccess, "\(resumed)")
-        try await eventually("the node runs") { try await node.client.status().state == "running" }
+        try await eventually("the node runs") { try await node.client.call(API.status).state == .running }
         _ = try await node.client.place(.offer(gpus: 2, priceMicros: 1_000_000))
       }
     }
@@ -98,7 +98,7 @@ extension NodeProcessTests {
         let serve = ["network", "serve", "--data", node.directory]
         let served = try await FinishedCommand.run(
           NodeBinary.path, serve, environment: environment, within: .seconds(300))
-        let status = try? await node.client.status()
+        let status = try? await node.client.call(API.status)
         let stopped = try await NodeBinary.run(serve + ["--undo"], environment: environment)
 
         #expect(served.isSuccess && served.error.contains("as soon as another node connects"), "\(served)")

@@ -63,7 +63,7 @@ extension NodeProcessTests {
 
     @Test("the error names the value and what is allowed, and the node keeps running", arguments: lines)
     func refused(_ line: Line) async throws {
-      let before = try await node.client.orders(.mine)
+      let before = try await node.client.call(API.orders)
       let words = line.words.split(separator: " ").map(String.init)
       let result = try await NodeBinary.run(words + ["--data", node.directory])
       #expect(result.exit == .status(1))
@@ -74,8 +74,8 @@ extension NodeProcessTests {
       } else {
         #expect(message == "error: " + line.start)
       }
-      #expect(try await node.client.orders(.mine) == before)
-      #expect(try await node.client.status().state == "running")
+      #expect(try await node.client.call(API.orders) == before)
+      #expect(try await node.client.call(API.status).state == .running)
     }
 
     @Test("with --json the error is one problem document")
@@ -110,7 +110,7 @@ extension NodeProcessTests {
         let error = await #expect(throws: NodeClientError.self) { try await node.client.place(request) }
         #expect(error?.problem.detail == detail)
       }
-      #expect(try await node.client.status().state == "running")
+      #expect(try await node.client.call(API.status).state == .running)
     }
   }
 }

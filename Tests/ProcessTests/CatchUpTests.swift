@@ -23,18 +23,22 @@ extension NodeProcessTests {
         for node in [renter, silent] { try await node.start(peers: [address]) }
         _ = try await silent.client.place(.offer(gpus: 1, priceMicros: 900_000_000))
         try await trade(provider, renter, known: [provider, renter, silent])
-        let sequence = try await silent.client.status().ownSequence
+        let sequence = try await silent.client.call(API.status).ownSequence
 
         silent.send(SIGSTOP)
         try await trade(provider, renter, known: [provider, renter])
         // Its orders stay in the book, but no node takes them.
         try await eventually("the others see that the owner of the order is silent") {
-          try await provider.client.orders(.all).filter(\.stale).map(\.staleBecause) == ["silent"]
+          try await provider.client.call(API.orders, query: ["scope": "all"]).filter(\.stale).map(\.staleBecause) == [
+            "silent"
+          ]
         }
-        let classes = try await provider.client.book()
+        let classes = try await provider.client.call(API.bookSummaries)
         #expect(classes.compactMap(\.staleOffers) == [1] && classes.allSatisfy { $0.bestOfferMicros != 900_000_000 })
         try await eventually("the others have dropped the silent peer") {
-          let counts = [try await provider.client.status().peers, try await renter.client.status().peers]
+          let counts = [
+            try await provider.client.call(API.status).peers, try await renter.client.call(API.status).peers,
+          ]
           return counts == [1, 1]
         }
         try await late.start(peers: [address])
@@ -49,7 +53,7 @@ extension NodeProcessTests {
         // In the end all nodes are connected, although only one address was given.
         try await eventually("each is connected to each") {
           var counts: [Int] = []
-          for node in nodes { counts.append(try await node.client.status().peers) }
+          for node in nodes { counts.append(try await node.client.call(API.status).peers) }
           return counts == [3, 3, 3, 3]
         }
       }
@@ -71,7 +75,7 @@ extension NodeProcessTests {
         let old = try await renter.start(peers: [address])
         try await trade(provider, renter, known: nodes)
         let receipts = try await renter.client.receipts(.mine)
-        let sequence = try await renter.client.status().ownSequence
+        let sequence = try await renter.client.call(API.status).ownSequence
         try #require(receipts.count == 2 && sequence > old.ownSequence)
         #expect(try await renter.stop() == .status(0))
         try FileManager.default.removeItem(atPath: renter.directory)

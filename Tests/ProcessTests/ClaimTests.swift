@@ -88,7 +88,7 @@ private struct Financing {
     -> ClaimDocument
   {
     try await eventually("at \(node.name), the \(claim.kind) \(what)", within: .seconds(180)) {
-      let present = try await node.client.call(.claim(claim.id))
+      let present = try await node.client.call(API.claim, claim.id)
       return holds(present) ? present : nil
     }
   }
@@ -105,7 +105,7 @@ private struct Financing {
 
   func rent() async throws -> LeaseDocument {
     let _: OrderDocument = try await rental.renter.document("bid", "2 h100-sxm-80g at 9 for 30m within 1h")
-    let lease = try await rental.lease(at: rental.renter, "ready") { $0.state == "ready" }
+    let lease = try await rental.lease(at: rental.renter, "ready") { $0.state == .ready }
     _ = try await rental.shell(lease, "echo mine > /workspace/secret")
     return lease
   }
@@ -122,13 +122,13 @@ private struct Financing {
     let known = try await buyer.client.leases().map(\.id)
     // The renter's container restarts first, which can take half a minute on a busy machine.
     let _: OrderDocument = try await buyer.document("bid", "1 h100-sxm-80g at \(price) for 1m within 10m")
-    let lease = try await rental.lease(at: buyer, "ready") { $0.state == "ready" && !known.contains($0.id) }
+    let lease = try await rental.lease(at: buyer, "ready") { $0.state == .ready && !known.contains($0.id) }
     #expect(try await !rental.shell(lease, "ls /workspace", as: buyer).contains("secret"))
     return try await eventually("the sale is reported as paid", within: .seconds(120)) {
-      let signed = try await buyer.client.lease(lease.id).reading?.agreedMicros ?? 0
-      let reported = try await rental.provider.client.call(.claim(claim.id)).sales?.first { $0.trade == lease.id }
+      let signed = try await buyer.client.call(API.lease, lease.id).reading?.agreedMicros ?? 0
+      let reported = try await rental.provider.client.call(API.claim, claim.id).sales?.first { $0.trade == lease.id }
       // A sale can be reported before the buyer has signed the final reading, which then raises the amount.
-      let meter = try await rental.provider.client.lease(lease.id).reading
+      let meter = try await rental.provider.client.call(API.lease, lease.id).reading
       let isFinal = meter?.claimedMicros == 0 && meter?.agreedMicros == signed
       return signed > 0 && isFinal && reported?.paidMicros == signed ? signed : nil
     }
@@ -142,7 +142,7 @@ private struct Financing {
   }
 
   func expectLenderHas(_ gainMicros: Int64) async throws {
-    let address = try #require(try await lender.client.call(.wallet()).address)
+    let address = try #require(try await lender.client.call(API.wallet).address)
     try await eventually("the lender's wallet has its gain", within: .seconds(120)) {
       try chain.tokens(of: address) == Self.fundsMicros + gainMicros
     }
@@ -151,11 +151,11 @@ private struct Financing {
 
   /// The loan is in a statement that a stranger can verify, and the share in the earnings of both sides.
   func expectRecords(of pledge: ClaimDocument, sharedMicros: Int64) async throws {
-    let statement = try await lender.client.call(.invoice(Month(of: .zero + pledge.createdMs)))
+    let statement = try await lender.client.call(API.statementDocument, Month(of: .zero + pledge.createdMs).description)
     #expect(statement.lines.contains { $0.kind == "claim" && $0.grossMicros == -Self.loanMicros })
     #expect(try await NodeBinary.run(["verify", "-"], input: NodeJSON.text(statement)).isSuccess)
     for (node, expected) in [(lender, sharedMicros), (rental.provider, -sharedMicros)] {
-      let shares = try await node.client.call(.earnings()).filter { $0.source == .shares }
+      let shares = try await node.client.call(API.earnings).filter { $0.source == .shares }
       #expect(shares.map(\.agreedMicros).reduce(0, +) == expected)
     }
   }
@@ -176,7 +176,7 @@ private struct Financing {
         try await NodeBinary.run(["verify", "-"], input: edited).output.contains(
           "the visible page does not match the signed documents"))
     }
-    var evidence = try await lender.client.call(.evidence(.id(share.id)))
+    var evidence = try await lender.client.call(API.evidenceDocument, query: ["id": share.id])
     #expect(evidence.summary?.claims.map(\.distributedMicros) == [proceedsMicros])
     evidence.summary?.signed.revenueMicros += 1
     let raised = try await NodeBinary.run(["verify", "-"], input: NodeJSON.text(evidence))

@@ -57,12 +57,13 @@ extension ContainerTests {
 
     private func waitForOffers(of sizes: [Int64], in rental: Rental) async throws {
       try await eventually("the offers are of \(sizes) GPUs", within: .seconds(120)) {
-        try await rental.renter.client.book(gpuClass: "h100-sxm-80g", limit: 10).offers.map(\.gpus).sorted() == sizes
+        try await rental.renter.client.call(API.classBook, query: ["gpu_class": "h100-sxm-80g", "limit": 10]).offers
+          .map(\.gpus).sorted() == sizes
       }
     }
 
     private func machines(in rental: Rental) async throws -> [ClusterMachineDocument] {
-      try await rental.provider.client.call(.standing()).machines ?? []
+      try await rental.provider.client.call(API.standing).machines ?? []
     }
 
     private func followOwner(in cluster: TestCluster, _ rental: Rental) async throws {
@@ -100,15 +101,15 @@ extension ContainerTests {
       let worker = ["worker", "--storage", rental.worker.storage, "--machine", "gpu2"]
       #expect(try await NodeBinary.run(worker + ["--drain", "new fans"]).isSuccess)
       try await waitForOffers(of: [2], in: rental)
-      var bid = OrderRequest(side: "bid", gpuClasses: ["h100-sxm-80g"], gpus: 2, priceMicros: 2_000_000)
-      bid.startMs = try await rental.renter.client.status().timeMs + 50_000
+      var bid = OrderRequest(side: .bid, gpuClasses: ["h100-sxm-80g"], gpus: 2, priceMicros: 2_000_000)
+      bid.startMs = try await rental.renter.client.call(API.status).timeMs + 50_000
       bid.durationMs = 30_000
       _ = try await rental.renter.client.place(bid)
       try await rental.lease(at: rental.provider, "sold") { $0.gpus == 2 }
 
       try await cluster.kubectl("cordon", "gpu1")
       #expect(try await NodeBinary.run(worker + ["--resume"]).isSuccess)
-      let lease = try await rental.lease(at: rental.renter, "ready") { $0.state == "ready" }
+      let lease = try await rental.lease(at: rental.renter, "ready") { $0.state == .ready }
       #expect(lease.devices.map(\.id) == ["gpu2/0", "gpu2/1"])
       #expect(lease.terms?.pauseRestarts == true && lease.machine?.largestMachineGpus == 2)
       try await cluster.kubectl("uncordon", "gpu1")
@@ -134,7 +135,9 @@ extension ContainerTests {
 
     private func runGroupJob(in cluster: TestCluster, _ rental: Rental) async throws {
       try await eventually("both machines are for sale", within: .seconds(120)) {
-        let offers = try await rental.renter.client.book(gpuClass: "h100-sxm-80g", limit: 10).offers
+        let offers = try await rental.renter.client.call(
+          API.classBook, query: ["gpu_class": "h100-sxm-80g", "limit": 10]
+        ).offers
         return offers.count { $0.gpus == 2 } >= 2
       }
       let project = try Project(rental.renter)
@@ -149,24 +152,24 @@ extension ContainerTests {
       }
 
       try await cluster.order("cut 2")
-      let cutMs = try await rental.renter.client.status().timeMs
+      let cutMs = try await rental.renter.client.call(API.status).timeMs
       for leaseID in first.leases {
         let lease = try await rental.lease(at: rental.renter, "ended by both") {
           $0.id == leaseID && $0.isAgreed == true
         }
         #expect(lease.reason?.hasPrefix("the provider could not deliver") == true, "\(lease)")
         guard lease.devices.first?.id.hasPrefix("gpu2") == true else { continue }
-        let billedSeconds = try await rental.provider.client.lease(leaseID).reading?.gpuSeconds ?? 0
+        let billedSeconds = try await rental.provider.client.call(API.lease, leaseID).reading?.gpuSeconds ?? 0
         #expect(billedSeconds <= lease.gpus * (cutMs - lease.startMs) / 1000, "a dead machine is not billed")
       }
 
       try await cluster.order("boot 2")
       let done = try await eventually("the job has succeeded", within: .seconds(400)) {
         let job: Project.Job = try await rental.renter.document("job", id)
-        return ["succeeded", "failed"].contains(job.state) ? job : nil
+        return [.succeeded, .failed].contains(job.state) ? job : nil
       }
       let log = try await rental.renter.command("job", id, "logs").output
-      #expect(done.state == "succeeded" && done.leases.count == 4, "\(log)")
+      #expect(done.state == .succeeded && done.leases.count == 4, "\(log)")
       #expect(try String(contentsOfFile: done.results + "/outputs/visits", encoding: .utf8) == "II")
       #expect(
         log.contains("(rank 1) rank 1 of 2 has no visits") && log.contains("(rank 1) rank 1 of 2 has I visits"),

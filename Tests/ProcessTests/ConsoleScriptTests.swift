@@ -59,7 +59,7 @@ extension NodeProcessTests {
       try #require(lines.count == 6)
       let problem = try NodeJSON.decode(ProblemDocument.self, from: lines[1].utf8)
       #expect(problem.type == "urn:p2pnode:bad-command")
-      #expect(try NodeJSON.decode(OrderDocument.self, from: lines[2].utf8).state == "open")
+      #expect(try NodeJSON.decode(OrderDocument.self, from: lines[2].utf8).state == .open)
     }
 
     @Test("the same GPUs offered twice are placed with a warning, and the answer says how many are on offer now")
@@ -78,7 +78,7 @@ extension NodeProcessTests {
       let result = try await node.command("console", "--json", input: "cancel \(order.id.prefix(10).uppercased())\n")
       #expect(result.isSuccess, "\(result)")
       let cancelled = try NodeJSON.decode(OrderDocument.self, from: result.output.utf8)
-      #expect([cancelled.id, cancelled.state] == [order.id, "cancelled"])
+      #expect(cancelled.id == order.id && cancelled.state == .cancelled)
       let again = try await node.command("console", input: "cancel \(order.id)\n")
       #expect(
         again

@@ -37,7 +37,7 @@ extension NodeProcessTests {
               group.addTask { _ = try? await node.client.place(order) }
             }
             // A random number of requests makes the moment of the kill random without a clock.
-            for _ in 0..<questions { _ = try await steady.client.status() }
+            for _ in 0..<questions { _ = try await steady.client.call(API.status) }
             for victim in victims {
               seen[victim.name, default: []].formUnion(try await victim.client.receipts(.mine))
               try await victim.kill()

@@ -25,8 +25,8 @@ extension NodeProcessTests {
         let node = try market.node("node")
         try await node.start()
         #expect(!FileManager.default.fileExists(atPath: node.file("api.cookie")))
-        async let one = node.client.dashboard()
-        async let another = node.client.dashboard()
+        async let one = node.client.call(API.dashboard)
+        async let another = node.client.call(API.dashboard)
         let links = try await [one.url, another.url]
         let listener = try await HTTPListener(of: node)
         let link = "http://127.0.0.1:\(listener.port)/?token=\(listener.token)"
@@ -53,7 +53,7 @@ extension NodeProcessTests {
         for name in ["first", "second"] {
           let node = try market.node(name)
           try await node.start()
-          _ = try await node.client.dashboard()
+          _ = try await node.client.call(API.dashboard)
           let listener = try await HTTPListener(of: node)
           #expect(try await listener.ask("GET", "/v1/status", listener.bearer).status == 200)
           #expect(!node.log.contains("already in use"))
@@ -85,7 +85,7 @@ extension NodeProcessTests {
         let printed = try await NodeBinary.run(["dashboard", "--data", node.directory], environment: session)
         let port = try await HTTPListener(of: node).port
         #expect(printed.error.hasSuffix("ssh -N -L \(port):127.0.0.1:\(port) -p 2222 owner@192.0.2.2\n"), "\(printed)")
-        #expect(try await printed.output == node.client.dashboard().url + "\n")
+        #expect(try await printed.output == node.client.call(API.dashboard).url + "\n")
       }
     }
 

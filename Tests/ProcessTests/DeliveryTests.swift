@@ -14,13 +14,13 @@ extension ContainerTests {
         #expect(quote.cheapest.pieces.map(\.delivery) == [.worker])
         let lease = try await rental.buy()
         let device = try #require(lease.devices.first)
-        #expect(lease.role == "renter" && lease.devices.count == 1 && lease.checkMs != nil)
+        #expect(lease.role == .renter && lease.devices.count == 1 && lease.checkMs != nil)
         #expect(
           try await rental.shell(lease, "nvidia-smi -L | tee file") == "GPU 0: \(device.name) (UUID: \(device.id))\n")
         let oversold = try await provider.command("offer", "1 h100-sxm-80g at 2 for 1h")
         #expect(oversold.error.contains("the worker has only 2"))
         for node in [provider, renter] {
-          #expect(try await node.client.load(ofLease: lease.id).map(\.id) == [device.id])
+          #expect(try await node.client.call(API.leaseLoad, lease.id).map(\.id) == [device.id])
         }
 
         await rental.worker.kill()
@@ -31,7 +31,7 @@ extension ContainerTests {
 
         #expect(try await renter.command("end", lease.name).isSuccess)
         for node in [provider, renter] {
-          try await rental.lease(at: node, "ended by both") { $0.state == "ended" && $0.isAgreed == true }
+          try await rental.lease(at: node, "ended by both") { $0.state == .ended && $0.isAgreed == true }
         }
         #expect(
           try await rental.shell(lease, "! nvidia-smi 2> /dev/null && ls") == "file\n", "its files can still be fetched"
@@ -45,14 +45,14 @@ extension ContainerTests {
         let (renter, lease) = (rental.renter, try await rental.buy())
         for word in ["first", "second"] {
           #expect(try await renter.command("lease", lease.name, "command", "echo \(word)").isSuccess)
-          try await eventually("the log has it") { try await renter.client.log(ofLease: lease.id).contains(word) }
+          try await eventually("the log has it") { try await renter.client.text(API.leaseLog, lease.id).contains(word) }
         }
         #expect(
           try await NodeBinary.run(["worker", "--storage", rental.worker.storage, "--drain", "new fans"]).isSuccess)
         let ended = try await rental.lease(at: renter, "ended") { $0.isAgreed == true }
         #expect(ended.reason == "the provider could not deliver: the machine is drained: new fans")
-        try await eventually("the offer is gone") { try await renter.client.status().orders == 0 }
-        let log = try await renter.client.log(ofLease: lease.id)
+        try await eventually("the offer is gone") { try await renter.client.call(API.status).orders == 0 }
+        let log = try await renter.client.text(API.leaseLog, lease.id)
         #expect(log.split(separator: "\n").filter { !$0.hasPrefix("[") } == ["first", "second"])
       }
     }
@@ -108,7 +108,7 @@ extension ContainerTests {
         let extended = try await rental.renter.command("extend", lease.name, "by", "1h")
         try #require(extended.isSuccess, "\(extended)")
         let next = try await rental.lease(at: rental.renter, "the next one") {
-          $0.id != lease.id && $0.state == "ready"
+          $0.id != lease.id && $0.state == .ready
         }
         #expect(next.devices == lease.devices)
         #expect(try await rental.shell(lease, "ls /dev/shm") == "memory\n")
@@ -129,12 +129,12 @@ extension NodeProcessTests {
         for node in [hidden, buyer] { try await node.start(peers: [try await open.address()], options: nobodyAnswers) }
         let _: OrderDocument = try await open.document("offer", "1 h100-sxm-80g at 2 for 2h")
         let _: OrderDocument = try await hidden.document("offer", "2 h100-sxm-80g at 2.1 for 2h")
-        try await eventually("the buyer has both") { try await buyer.client.status().orders == 2 }
+        try await eventually("the buyer has both") { try await buyer.client.call(API.status).orders == 2 }
         for (gpus, words) in [(1, "sets up access manually"), (2, "has no relay")] {
           #expect(try await buyer.command("quote", "\(gpus) h100-sxm-80g for 1h").output.contains(words))
-          var bid = OrderRequest(side: "bid", gpuClasses: ["h100-sxm-80g"], gpus: Int64(gpus), priceMicros: 2_100_000)
+          var bid = OrderRequest(side: .bid, gpuClasses: ["h100-sxm-80g"], gpus: Int64(gpus), priceMicros: 2_100_000)
           bid.durationMs = 3_600_000
-          #expect(try await buyer.client.check(bid).warnings.joined().contains(words))
+          #expect(try await buyer.client.call(API.checkOrder, body: bid).warnings.joined().contains(words))
         }
         let silent = try await buyer.command("ping", hidden.id())
         #expect(silent.exit == .status(1) && silent.output.contains("it has no known relay"), "\(silent)")

@@ -75,11 +75,11 @@ extension NodeProcessTests {
       mi300x.uuid = "0xab"
       mi300x.driver = "6.8.5"
       mi300x.wattsPerGpu = 750
-      let classes = try await node.client.network().gpuClasses
+      let classes = try await node.client.call(API.network).gpuClasses
       small.advice = GPUClassMatching.advice(name: small.name, memoryMiB: small.vramMib, among: classes)
       mi300x.advice = GPUClassMatching.advice(name: mi300x.name, memoryMiB: mi300x.vramMib, among: classes)
       #expect(Array(document.devices.dropFirst()) == [h100, small, mi300x])
-      #expect(document.sources.map(\.state) == ["read", "read"] && document.sources.allSatisfy { $0.problems.isEmpty })
+      #expect(document.sources.map(\.state) == [.read, .read] && document.sources.allSatisfy { $0.problems.isEmpty })
 
       let text = try await run(["devices"], on: gpus)
       #expect(text.isSuccess)
@@ -103,7 +103,7 @@ extension NodeProcessTests {
       let typed = try await offer("from-hardware 2 h100-sxm-80g at 9.20 for 12h watts 650", on: gpus)
       #expect(typed.gpus == 2 && typed.attributes?.wattsPerGpu == 650)
       #expect(typed.attributes?.probed == ["interconnect", "driver", "vram"])
-      for order in [order, typed] { _ = try await node.client.cancel(order.id) }
+      for order in [order, typed] { _ = try await node.client.call(API.cancelOrder, order.id) }
     }
 
     @Test("the console has the same words and options")
@@ -117,7 +117,7 @@ extension NodeProcessTests {
         try NodeJSON.decode(OrderDocument.self, from: $0.utf8)
       }
       #expect(orders.map(\.gpuClasses) == [["a100-sxm-80g"], ["a100-sxm-80g"]])
-      for order in orders { _ = try await node.client.cancel(order.id) }
+      for order in orders { _ = try await node.client.call(API.cancelOrder, order.id) }
     }
 
     @Test("with GPUs of several classes one must be named, and a machine without a known class is refused")
@@ -132,7 +132,7 @@ extension NodeProcessTests {
               + "from-hardware h100-sxm-80g at …"))
       let order = try await offer("--from-hardware a100-sxm-80g at 9 for 1h", on: gpus)
       #expect(order.gpus == 2)
-      _ = try await node.client.cancel(order.id)
+      _ = try await node.client.call(API.cancelOrder, order.id)
 
       let smallA100 = "gpu 40960 400000 0 0 NVIDIA A100-SXM4-40GB\n"
       let advice =
@@ -147,7 +147,7 @@ extension NodeProcessTests {
       #expect(placed.error.contains("warning: \(advice)"))
       let partial = try NodeJSON.decode(OrderDocument.self, from: placed.output.utf8)
       #expect(partial.gpus == 1)
-      _ = try await node.client.cancel(partial.id)
+      _ = try await node.client.call(API.cancelOrder, partial.id)
     }
 
     @Test("GPUs that are divided into instances are shown but not offered")
@@ -159,7 +159,7 @@ extension NodeProcessTests {
       #expect(document.devices.map(\.gpuClass) == [nil, "h100-sxm-80g"])
       let order = try await offer("--from-hardware at 9 for 1h", on: gpus)
       #expect(order.gpus == 1)
-      _ = try await node.client.cancel(order.id)
+      _ = try await node.client.call(API.cancelOrder, order.id)
     }
 
     @Test(
@@ -182,7 +182,7 @@ extension NodeProcessTests {
       let (result, document) = try await devices(gpus)
       #expect(result.exit == .status(1))
       #expect(document.devices.isEmpty)
-      #expect(document.sources.first?.state == "failed" && document.sources.first?.detail == detail)
+      #expect(document.sources.first?.state == .failed && document.sources.first?.detail == detail)
       let refused = try await run(["offer", "--from-hardware", "at", "9", "for", "1h"], on: gpus)
       #expect(refused.error.hasPrefix("error: no GPU was found on this machine (nvml: \(detail)"))
     }
@@ -210,7 +210,7 @@ extension NodeProcessTests {
           nvml: "driver 1\ngpu 81559 700000 1 18 NVIDIA H100 80GB HBM3\nfail nvmlDeviceGetMemoryInfo 4\n",
           rocmSMI: "echo 'ERROR:root:Driver not initialized (amdgpu not found in modules)' >&2"))
       #expect(result.isSuccess && document.devices.map(\.partitioned) == [true])
-      #expect(document.sources.map(\.state) == ["read", "absent"])
+      #expect(document.sources.map(\.state) == [.read, .absent])
     }
 
     @Test("a failing rocm-smi is reported and does not hide the other source's GPUs")

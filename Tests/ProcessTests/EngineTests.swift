@@ -28,13 +28,14 @@ extension ContainerTests {
       await rental.worker.kill()
       try await rental.worker.start()
       try await eventually("the offer is back after the worker's trial", within: .seconds(120)) {
-        try await !rental.provider.client.book(gpuClass: "h100-sxm-80g", limit: 10).offers.isEmpty
+        try await !rental.provider.client.call(API.classBook, query: ["gpu_class": "h100-sxm-80g", "limit": 10]).offers
+          .isEmpty
       }
       try await agreement(of: [rental.provider, rental.renter])
       try await runJob(in: rental)
 
       let next = try await eventually("the extension has begun", within: .seconds(240)) {
-        try await rental.renter.client.leases().first { $0.startMs == lease.endMs && $0.state == "ready" }
+        try await rental.renter.client.leases().first { $0.startMs == lease.endMs && $0.state == .ready }
       }
       #expect(next.devices == lease.devices)
       #expect(try await rental.shell(next, "ls /dev/shm") == "memory\n", "the same container has run on")
@@ -57,7 +58,7 @@ extension ContainerTests {
       #expect(
         try await rental.shell(lease, "test -f ~/.bashrc && echo has the image\\'s home") == "has the image's home\n")
       #expect(try await rental.renter.command("lease", lease.name, "check").output.contains("The check passed"))
-      #expect(try await rental.renter.client.load(ofLease: lease.id).map(\.id) == [device.id])
+      #expect(try await rental.renter.client.call(API.leaseLoad, lease.id).map(\.id) == [device.id])
     }
 
     private func copyFilesAndForwardPort(_ lease: LeaseDocument, in rental: Rental) async throws {
@@ -88,13 +89,13 @@ extension ContainerTests {
     }
 
     private func changeImageAndCommand(_ lease: LeaseDocument, in rental: Rental) async throws {
-      var setup = try #require(try await rental.renter.client.lease(lease.id).setup)
+      var setup = try #require(try await rental.renter.client.call(API.lease, lease.id).setup)
       setup.image = "localhost/none"
       setup.command = "echo \"started with $WORD\""
       setup.environment = ["WORD": "$(it's) $$"]
-      _ = try await rental.renter.client.setUp(lease.id, setup)
+      _ = try await rental.renter.client.call(API.setUpLease, lease.id, body: setup)
       let log = try await eventually("the log has the command's line") {
-        let log = try await rental.renter.client.log(ofLease: lease.id)
+        let log = try await rental.renter.client.text(API.leaseLog, lease.id)
         return log.contains("started with $(it's) $$\n") ? log : nil
       }
       #expect(log.contains("The image localhost/none does not run here: its registry is not public."))

@@ -7,13 +7,13 @@ extension NodeProcessTests {
   struct EventTests {
     private static let http = ["--http", "127.0.0.1:0"]
 
-    private func isOrder(_ event: EventStream.Event, _ id: String, _ state: String) throws -> Bool {
+    private func isOrder(_ event: EventStream.Event, _ id: String, _ state: OrderDocument.State) throws -> Bool {
       guard event.name == "orders" else { return false }
       let order = try event.document(OrderDocument.self)
       return order.id == id && order.state == state
     }
 
-    private func isTrade(_ event: EventStream.Event, _ state: String) throws -> Bool {
+    private func isTrade(_ event: EventStream.Event, _ state: TradeDocument.State) throws -> Bool {
       try event.name == "trades" && event.document(TradeDocument.self).state == state
     }
 
@@ -32,16 +32,16 @@ extension NodeProcessTests {
         try await stream.wait(for: "a peer") { $0.name == "peers" && $0.data == #"{"peers":1}"# }
         try await agreement(of: [provider, renter])
         let offer = try await provider.client.place(.offer(gpus: 8, priceMicros: 2_000_000))
-        try await stream.wait(for: "the own offer") { try isOrder($0, offer.id, "open") }
+        try await stream.wait(for: "the own offer") { try isOrder($0, offer.id, .open) }
         try await stream.wait(for: "the offer in the book") {
           try $0.name == "book" && $0.document(BookEventDocument.self).order?.id == offer.id
         }
         try await agreement(of: [provider, renter])
         _ = try await renter.client.place(.bid(gpus: 2, priceMicros: 2_000_000))
-        let settled = try await stream.wait(for: "the trade") { try isTrade($0, "settled") }
+        let settled = try await stream.wait(for: "the trade") { try isTrade($0, .settled) }
         try await agreement(of: [provider, renter], trades: 1)
         let trade = try settled.document(TradeDocument.self)
-        #expect(trade.offer == offer.id && trade.role == "provider")
+        #expect(trade.offer == offer.id && trade.role == .provider)
         try await stream.wait(for: "what the trade takes of the offer") { event in
           guard event.name == "book" else { return false }
           return try event.document(BookEventDocument.self).order?.calendar?.first?.usedGpus == 2
@@ -57,11 +57,11 @@ extension NodeProcessTests {
           },
           uniquingKeysWith: { $1 })
         #expect(all.count == 1 && all.map { latest[$0.id] } == all.map { $0 })
-        _ = try await provider.client.cancel(offer.id)
+        _ = try await provider.client.call(API.cancelOrder, offer.id)
         try await stream.wait(for: "the offer is gone") {
           $0.name == "book" && $0.data == #"{"gone":"\#(offer.id)","gpu_class":"h100-sxm-80g"}"#
         }
-        try await stream.wait(for: "the own offer is cancelled") { try isOrder($0, offer.id, "cancelled") }
+        try await stream.wait(for: "the own offer is cancelled") { try isOrder($0, offer.id, .cancelled) }
         let numbers = stream.events.compactMap { Int($0.id.split(separator: "-").last ?? "") }
         #expect(numbers == numbers.sorted() && Set(numbers).count == numbers.count)
         let starts = Set(stream.events.map { $0.id.split(separator: "-")[0] })
@@ -78,13 +78,13 @@ extension NodeProcessTests {
         let first = try await EventStream(of: listener, query: "?topics=orders")
         try await first.wait(for: "reset") { $0.name == "reset" }
         let one = try await node.client.place(.offer(gpus: 1, priceMicros: 1_000_000))
-        let seen = try await first.wait(for: "the first order") { try isOrder($0, one.id, "open") }
+        let seen = try await first.wait(for: "the first order") { try isOrder($0, one.id, .open) }
         try await first.close()
         let two = try await node.client.place(.offer(gpus: 2, priceMicros: 2_000_000))
         let three = try await node.client.place(.offer(gpus: 3, priceMicros: 3_000_000))
 
         let second = try await EventStream(of: listener, query: "?topics=orders", after: seen.id)
-        try await second.wait(for: "the third order") { try isOrder($0, three.id, "open") }
+        try await second.wait(for: "the third order") { try isOrder($0, three.id, .open) }
         #expect(!second.events.contains { $0.name == "reset" })
         let placed = try second.events.map { try $0.document(OrderDocument.self).id }
         // The first order may come again as a new event, once the node's profile has changed its document.
@@ -98,7 +98,7 @@ extension NodeProcessTests {
           of: try await HTTPListener(of: node), query: "?topics=orders", after: second.events.last?.id)
         #expect(try await third.wait(for: "the first") { _ in true }.name == "reset")
         let four = try await node.client.place(.offer(gpus: 4, priceMicros: 4_000_000))
-        try await third.wait(for: "the fourth order") { try isOrder($0, four.id, "open") }
+        try await third.wait(for: "the fourth order") { try isOrder($0, four.id, .open) }
       }
     }
 
@@ -116,7 +116,7 @@ extension NodeProcessTests {
         try await stream.wait(for: "the silence") {
           try $0.name == "owners" && $0.document(OwnerEventDocument.self).silent
         }
-        #expect(try await renter.client.order(offer.id).stale)
+        #expect(try await renter.client.call(API.order, offer.id).stale)
         provider.send(SIGCONT)
         try await stream.wait(for: "the return") {
           try $0.name == "owners" && !$0.document(OwnerEventDocument.self).silent
@@ -136,7 +136,7 @@ extension NodeProcessTests {
         let stream = try await EventStream(of: listener, query: "?topics=book&gpu_class=a100-sxm-80g")
         try await stream.wait(for: "reset") { $0.name == "reset" }
         _ = try await node.client.place(.offer(gpus: 1, priceMicros: 1_000_000))
-        var bid = OrderRequest(side: "bid", gpuClasses: ["any"], gpus: 1, priceMicros: 1)
+        var bid = OrderRequest(side: .bid, gpuClasses: ["any"], gpus: 1, priceMicros: 1)
         bid.durationMs = 600_000
         let placed = try await node.client.place(bid)
         try await stream.wait(for: "the bid for any class") {

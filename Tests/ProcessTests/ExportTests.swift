@@ -17,7 +17,7 @@ extension NodeProcessTests.TradeMade {
       let sold = try await provider.command("export", "--format", "json")
       let bought = try await renter.command("export", "--format", "json")
       let rows = try [sold, bought].map { try NodeJSON.decode(TradeExport.self, from: $0.output.utf8).trades }
-      #expect(rows.map { $0.map(\.role) } == [["provider"], ["buyer"]])
+      #expect(rows.map { $0.map(\.role) } == [[.provider], [.buyer]])
       #expect(rows[0].map(\.receipt) == rows[1].map(\.receipt))
     }
 

@@ -34,12 +34,12 @@ extension NodeProcessTests.TradeMade {
     @Test("an order is shown as it was understood")
     func echo() {
       let offer = trade.offer
-      #expect([offer.side, offer.state] == ["offer", "open"] && offer.own)
+      #expect(offer.side == .offer && offer.state == .open && offer.own)
       #expect(offer.gpuClasses == ["h100-sxm-80g"])
       #expect([offer.gpus, offer.gpusLeft, offer.priceMicros] == [8, 8, 2_100_000])
       #expect(offer.endMs - offer.startMs == 12 * 3_600_000)
       let bid = trade.bid
-      #expect([bid.side, bid.owner] == ["bid", trade.created[1].node] && bid.own)
+      #expect(bid.side == .bid && bid.owner == trade.created[1].node && bid.own)
       #expect([bid.gpus, bid.minimumGpus, bid.priceMicros] == [4, 4, 2_400_000])
       #expect(bid.durationMs == 3 * 3_600_000 && bid.endMs - bid.startMs == 24 * 3_600_000)
     }
@@ -60,8 +60,8 @@ extension NodeProcessTests.TradeMade {
     @Test("both nodes list the trade, each with its own role")
     func trades() async throws {
       let lists: [[TradeDocument]] = [try await provider.document("trades"), try await renter.document("trades")]
-      #expect(lists.map { $0.map(\.role) } == [["provider"], ["buyer"]])
-      #expect(lists.map { $0.map(\.state) } == [["settled"], ["settled"]])
+      #expect(lists.map { $0.map(\.role) } == [[.provider], [.buyer]])
+      #expect(lists.map { $0.map(\.state) } == [[.settled], [.settled]])
       #expect(lists[0].map(\.id) == lists[1].map(\.id))
       #expect(lists[0].map(\.taker) == ["buyer"])
     }

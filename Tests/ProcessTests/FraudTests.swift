@@ -31,7 +31,9 @@ extension NodeProcessTests {
         maker.push(first)
         for renter in renters {
           try await eventually("\(renter.name) sees the offer") {
-            try await renter.client.orders(.all).contains { $0.side == "offer" && $0.state == "open" }
+            try await renter.client.call(API.orders, query: ["scope": "all"]).contains {
+              $0.side == .offer && $0.state == .open
+            }
           }
         }
       }
@@ -54,13 +56,16 @@ extension NodeProcessTests {
       func expectProven(_ kind: String, at sequence: UInt64) async throws {
         for renter in renters {
           let proofs = try await eventually("\(renter.name) holds a proof") {
-            let proofs = try await renter.client.proofs()
+            let proofs = try await renter.client.call(API.proofs)
             return proofs.isEmpty ? nil : proofs
           }
           #expect(proofs.map(\.decoded.author) == [maker.identity.nodeID.hex])
           #expect(proofs.map(\.decoded.kind) == [kind])
           #expect(proofs.map(\.decoded.sequence) == [sequence])
-          #expect(try await renter.client.orders(.all).allSatisfy { $0.owner != maker.identity.nodeID.hex })
+          #expect(
+            try await renter.client.call(API.orders, query: ["scope": "all"]).allSatisfy {
+              $0.owner != maker.identity.nodeID.hex
+            })
           #expect(try await renter.command("proofs").output.contains(kind))
           let file = renter.file("proofs.json")
           try await renter.command("proofs", "--json").output.write(toFile: file, atomically: true, encoding: .utf8)
@@ -92,7 +97,7 @@ extension NodeProcessTests {
         scene.maker.push(scene.maker.write([], after: scene.first.head), to: [scene.ids[1]])
         try await scene.expectProven("fork", at: 2)
         #expect(try await scene.renters[0].client.receipts(.mine).map(\.decoded.bid) == [bid.id])
-        #expect(try await scene.renters[1].client.trades(.all).map(\.state) == ["settled"])
+        #expect(try await scene.renters[1].client.trades(.all).map(\.state) == [.settled])
         await scene.maker.shutdown()
       }
     }
@@ -113,7 +118,7 @@ extension NodeProcessTests {
             let trades = try await renter.client.trades(.all)
             return trades.count == 2 && trades.allSatisfy { $0.settledMs != nil } ? trades.map(\.state) : nil
           }
-          #expect(states.sorted() == ["disputed", "settled"])
+          #expect(states.map(\.rawValue).sorted() == ["disputed", "settled"])
           #expect(try await renter.client.receipts(.mine).count == 1)
         }
         await scene.maker.shutdown()
@@ -133,7 +138,7 @@ extension NodeProcessTests {
         scene.maker.push(try scene.maker.restate(scene.first, after: accept.head, sold: 1))
         try await scene.expectProven("false-checkpoint", at: 3)
         #expect(try await scene.renters[0].client.receipts(.mine).map(\.decoded.bid) == [bid.id])
-        #expect(try await scene.renters[1].client.trades(.all).map(\.state) == ["settled"])
+        #expect(try await scene.renters[1].client.trades(.all).map(\.state) == [.settled])
         await scene.maker.shutdown()
       }
     }
@@ -174,7 +179,9 @@ extension NodeProcessTests {
         let offered = silent.write([silent.offer(gpus: 4)], after: nil)
         silent.push(offered)
         try await eventually("the renter sees both offers") {
-          try await renter.client.orders(.all).count { $0.side == "offer" && $0.state == "open" } == 2
+          try await renter.client.call(API.orders, query: ["scope": "all"]).count {
+            $0.side == .offer && $0.state == .open
+          } == 2
         }
         var bid = OrderRequest.bid(gpus: 8, priceMicros: 2_400_000)
         bid.split = true
@@ -192,7 +199,7 @@ extension NodeProcessTests {
         scene.maker.push(scene.maker.accept(try #require(scene.maker.proposals.last), after: last))
         let held = try await eventually("the accepted leg is held") {
           try await renter.client.trades(.mine).first {
-            $0.state == "held" && $0.provider == scene.maker.identity.nodeID.hex
+            $0.state == .held && $0.provider == scene.maker.identity.nodeID.hex
           }
         }
         #expect(held.purchase != nil && held.heldBecause == TradeDocument.purchaseUndecided)
@@ -208,14 +215,14 @@ extension NodeProcessTests {
         let deadline = scene.maker.proposals[0].statement.deadline
         try await eventually("the deadline has passed", within: .seconds(30)) { Timestamp.machine > deadline + 1 }
         let held = try await eventually("the trade is held") {
-          try await scene.renters[0].client.trades(.mine).first { $0.state == "held" }
+          try await scene.renters[0].client.trades(.mine).first { $0.state == .held }
         }
         #expect(held.heldBecause == TradeDocument.makerSilent)
         scene.maker.push(scene.maker.write([], after: scene.first.head))
         try await eventually("the renter takes its reservation back") {
-          try await scene.renters[0].client.trades(.mine).first?.state == "released"
+          try await scene.renters[0].client.trades(.mine).first?.state == .released
         }
-        #expect(try await scene.renters[0].client.order(bid.id).state == "open")
+        #expect(try await scene.renters[0].client.call(API.order, bid.id).state == .open)
         #expect(try await agreement(of: scene.renters).map(\.frozenFeeds) == [0, 0])
         await scene.maker.shutdown()
       }

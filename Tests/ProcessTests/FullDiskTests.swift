@@ -28,7 +28,7 @@ extension NodeProcessTests {
         try disk.fill()
         let why = "the disk that holds \(provider.file("store.sqlite")) is full; free some space"
         // The offer is open, so the node has a tick to write every second.
-        try await eventually("the node notices") { try await provider.client.status().trouble == why }
+        try await eventually("the node notices") { try await provider.client.call(API.status).trouble == why }
         let refused = try await provider.command("offer", "1 h100-sxm-80g at 5 for 1h", "--json")
         #expect(refused.exit == .status(1))
         #expect(
@@ -38,20 +38,20 @@ extension NodeProcessTests {
               detail: "cannot write to the database: \(why). Nothing was placed"))
         // The provider cannot answer this bid yet. It must not get lost.
         let waiting = try await renter.client.place(.bid(gpus: 2, priceMicros: 1_000_000))
-        let state = try await provider.client.status().state
-        #expect(state == "running")
+        let state = try await provider.client.call(API.status).state
+        #expect(state == .running)
 
         disk.free()
-        try await eventually("the node has recovered") { try await provider.client.status().trouble == nil }
+        try await eventually("the node has recovered") { try await provider.client.call(API.status).trouble == nil }
         try await agreement(of: nodes, trades: 2)
-        #expect(try await renter.client.order(waiting.id).state == "filled")
-        #expect(try await provider.client.order(offer.id).state == "open")
-        #expect(try await provider.client.orders(.mine).map(\.id) == [offer.id])
+        #expect(try await renter.client.call(API.order, waiting.id).state == .filled)
+        #expect(try await provider.client.call(API.order, offer.id).state == .open)
+        #expect(try await provider.client.call(API.orders).map(\.id) == [offer.id])
         #expect(Set(try await provider.client.receipts(.mine)).isSuperset(of: receipts))
 
         // A node that cannot write can still be stopped.
         try disk.fill()
-        try await eventually("the node notices again") { try await provider.client.status().trouble == why }
+        try await eventually("the node notices again") { try await provider.client.call(API.status).trouble == why }
         #expect(try await provider.stop() == .status(0))
         disk.free()
         try await provider.start(peers: [try await renter.address()])
@@ -78,10 +78,10 @@ extension NodeProcessTests {
             == "cannot write to the database: the disk that holds \(node.file("store.sqlite")) is full; "
             + "free some space. The order is queued and takes effect if writing succeeds later; check `orders`")
         disk.free()
-        try await eventually("the node has recovered") { try await node.client.status().trouble == nil }
+        try await eventually("the node has recovered") { try await node.client.call(API.status).trouble == nil }
         try await node.kill()
         try await node.start()
-        #expect(try await node.client.orders(.mine).map(\.state) == ["open"])
+        #expect(try await node.client.call(API.orders).map(\.state) == [.open])
       }
     }
   }

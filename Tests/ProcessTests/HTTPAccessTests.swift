@@ -70,7 +70,7 @@ extension NodeProcessTests {
         #expect(head.status == 401 && head.body.isEmpty)
         let status = try await listener.ask("GET", "/v1/status", listener.bearer)
         #expect(status.status == 200)
-        #expect(try NodeJSON.decode(StatusDocument.self, from: status.body.utf8).state == "running")
+        #expect(try NodeJSON.decode(StatusDocument.self, from: status.body.utf8).state == .running)
       }
     }
 

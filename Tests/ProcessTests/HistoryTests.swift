@@ -55,14 +55,14 @@ extension MeasuredNodeTests {
         _ = try await server.client.place(.offer(gpus: 2, priceMicros: 1_000_000))
         _ = try await trader.client.place(.bid(gpus: 2, priceMicros: 1_000_000))
         try await eventually("the trade settles while history is served") {
-          try await trader.client.status().trades == 1
+          try await trader.client.call(API.status).trades == 1
         }
         // There is only one trade, so the maker answered within the deadline and the taker did not retry.
         let trades = try await trader.client.trades(.all)
-        #expect(trades.map(\.state) == ["settled"])
+        #expect(trades.map(\.state) == [.settled])
         try await eventually("all joiners have the history", within: .seconds(600)) {
           for joiner in joiners {
-            guard try await joiner.client.status().entries > Self.entries else { return false }
+            guard try await joiner.client.call(API.status).entries > Self.entries else { return false }
           }
           return true
         }

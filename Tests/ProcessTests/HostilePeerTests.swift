@@ -30,13 +30,13 @@ extension NodeProcessTests {
       try await attack(try #require(before[0].listen))
       let order = try await node.client.place(.offer(gpus: 1, priceMicros: 3_000_000))
       let after = try await agreement(of: [node, honest])
-      #expect(try await honest.client.order(order.id).state == "open")
+      #expect(try await honest.client.call(API.order, order.id).state == .open)
       #expect(after.map(\.peers) == [1, 1])
       #expect(after.map(\.feeds) == before.map { $0.feeds + newFeeds })
       #expect(after.map(\.frozenFeeds) == [0, 0])
       #expect(after.map(\.trouble) == [nil, nil])
       // The connection is older than the attack.
-      let peers = try await node.client.peers()
+      let peers = try await node.client.call(API.peers)
       #expect(peers.map(\.node) == [after[1].node])
       #expect(try #require(peers.first).connectedMs > after[0].timeMs - before[0].timeMs)
     }
@@ -110,7 +110,7 @@ extension NodeProcessTests {
           let stranger = try other.node("stranger")
           try stranger.launch(peers: [address], options: ["--log-level", "debug"])
           try await eventually("the stranger has been turned away") { stranger.log.contains("handshake failed") }
-          let status = try await eventually("the stranger answers") { try await stranger.client.status() }
+          let status = try await eventually("the stranger answers") { try await stranger.client.call(API.status) }
           #expect(status.peers == 0)
           #expect(try await stranger.stop() == .status(0))
         }

@@ -25,12 +25,12 @@ extension NodeProcessTests {
         #expect(try await node.client.place(request, key: "monday/1").id == id)
         #expect(try await node.client.place(request, key: "monday/2").id != id)
         #expect(try await node.client.place(request).id != id)
-        _ = try await node.client.cancel(id)
+        _ = try await node.client.call(API.cancelOrder, id)
         try await node.kill()
         try await node.start()
         let again = try await node.client.place(request, key: "monday/1")
-        #expect(again.id == id && again.state == "cancelled", "the order as it is now")
-        #expect(try await node.client.orders(.mine).count == 3)
+        #expect(again.id == id && again.state == .cancelled, "the order as it is now")
+        #expect(try await node.client.call(API.orders).count == 3)
 
         for (key, other, kind) in [
           ("monday/1", OrderRequest.offer(gpus: 7, priceMicros: 2_000_000), "idempotency"),
@@ -70,7 +70,7 @@ extension NodeProcessTests {
               group.addTask { _ = try? await node.client.place(request, key: key) }
             }
             // A random number of requests makes the moment of the kill random without a clock.
-            for _ in 0..<questions { _ = try? await node.client.status() }
+            for _ in 0..<questions { _ = try? await node.client.call(API.status) }
             try? await node.kill()
             _ = try? await node.start(peers: [address])
           }
@@ -79,7 +79,7 @@ extension NodeProcessTests {
             let request = OrderRequest.offer(gpus: Int64(number + 1), priceMicros: Int64(round + 1) * 1_000_000)
             _ = try await node.client.place(request, key: key)
           }
-          #expect(try await node.client.orders(.mine).count == expected, "round \(round)")
+          #expect(try await node.client.call(API.orders).count == expected, "round \(round)")
         }
       }
     }
@@ -100,8 +100,8 @@ extension NodeProcessTests {
         try await eventually("the request is on its way") { try node.hasWaitingConnection }
         try await node.kill()
         try await node.start()
-        #expect(try await placed.state == "open")
-        #expect(try await node.client.orders(.mine).count == 1)
+        #expect(try await placed.state == .open)
+        #expect(try await node.client.call(API.orders).count == 1)
       }
     }
   }

@@ -40,7 +40,7 @@ private struct SellerAndCustomer {
 
     let debt: AccountLineDocument = try await customer.document("correct", sellerID, "11.90", "by hand")
     try await eventually("the seller has signed the debt") {
-      try await seller.client.call(.accounts()).first?.agreed.netMicros == 11_900_000
+      try await seller.client.call(API.accounts).first?.agreed.netMicros == 11_900_000
     }
     self.seller = seller
     self.customer = customer
@@ -56,7 +56,7 @@ private struct SellerAndCustomer {
   /// The HTML and XML of every document that a node has.
   func files(at node: TestNode) async throws -> [String] {
     var files: [String] = []
-    for invoice in try await node.client.call(.salesInvoices()) {
+    for invoice in try await node.client.call(API.salesInvoices) {
       for format in SalesInvoiceFormat.allCases {
         files.append(try await node.command("invoices", format.rawValue, invoice.number).output)
       }
@@ -66,13 +66,13 @@ private struct SellerAndCustomer {
 
   func waitUntilCustomerHas(_ count: Int) async throws {
     try await eventually("the customer has \(count) documents") {
-      try await customer.client.call(.salesInvoices()).count == count
+      try await customer.client.call(API.salesInvoices).count == count
     }
   }
 
   /// The tax in the month's sales according to the seller's earnings and to its statement of account.
   func taxMicros() async throws -> [Int64] {
-    let earnings = try await seller.client.call(.earnings())
+    let earnings = try await seller.client.call(API.earnings)
     let statement = try await seller.command("invoice", "--month", month, "--format", "json").output
     #expect(try await seller.command("verify", "-", input: statement).isSuccess)
     let stated: InvoiceDocument = try NodeJSON.decode(from: statement.utf8)
@@ -155,7 +155,7 @@ extension NodeProcessTests {
         try await restartSeller(rate: 19)
         #expect(try await pair.seller.command("correct", pair.customerID, "2.38", "slow disk").isSuccess)
         try await eventually("the correction is agreed") {
-          try await pair.seller.client.call(.accounts()).first?.agreed.netMicros == 9_520_000
+          try await pair.seller.client.call(API.accounts).first?.agreed.netMicros == 9_520_000
         }
         let documents = try await pair.issue().invoices
         #expect(documents.map(\.kind) == [.invoice, .creditNote])
@@ -165,11 +165,11 @@ extension NodeProcessTests {
         try await restartSeller(rate: 7)
         #expect(try await pair.issue().invoices == documents)
         #expect(try await pair.taxMicros() == [1_520_000, 1_520_000])
-        let earnings = try await pair.seller.client.call(.earnings())
+        let earnings = try await pair.seller.client.call(API.earnings)
         #expect(earnings.map(\.agreedMicros) == [11_900_000, -2_380_000])
-        let standing = try await pair.seller.client.call(.standing())
+        let standing = try await pair.seller.client.call(API.standing)
         #expect(standing.today.first?.earnedMicros == 8_000_000)
-        #expect(try await pair.customer.client.call(.earnings()).isEmpty)
+        #expect(try await pair.customer.client.call(API.earnings).isEmpty)
       }
     }
   }

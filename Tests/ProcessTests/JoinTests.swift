@@ -22,7 +22,7 @@ extension NodeProcessTests {
     private func run(_ node: TestNode, catalogueSize: String = "") async throws {
       let environment = TestNode.environment.merging(["P2PNODE_CATALOGUE_SIZE": catalogueSize]) { $1 }
       try node.launch(listen: "none", environment: environment) { $0.filter { !["--listen", "none"].contains($0) } }
-      try await eventually("\(node.name) runs") { try await node.client.status().state == "running" }
+      try await eventually("\(node.name) runs") { try await node.client.call(API.status).state == .running }
     }
 
     @Test("a market outlives its server, and a node with an older catalogue keeps the same book")

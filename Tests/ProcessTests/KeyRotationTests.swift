@@ -16,7 +16,7 @@ extension NodeProcessTests {
       _ = try await provider.client.place(.offer(gpus: 4, priceMicros: 1_000_000))
       _ = try await renter.client.place(.bid(gpus: 2, priceMicros: 1_500_000))
       try await agreement(of: [provider, renter], trades: 1)
-      let old = try await provider.client.status().node
+      let old = try await provider.client.call(API.status).node
       let command = try await NodeBinary.run(
         ["key", "rotate", "--data", provider.directory, "--json"], environment: TestNode.environment)
       guard command.isSuccess else { throw UnexpectedResult(command: ["key", "rotate"], result: command) }
@@ -28,26 +28,26 @@ extension NodeProcessTests {
     private func restart(_ provider: TestNode, _ renter: TestNode) async throws {
       let status = try await provider.start(peers: [try await renter.address()])
       try await agreement(of: [provider, renter], trades: 1)
-      #expect(status.state == "running")
+      #expect(status.state == .running)
     }
 
     @Test("orders end, the new key continues record and receipts, and the old one writes no more")
     func rotate() async throws {
       try await TestMarket.with { market in
         let (provider, renter, keys) = try await rotated(in: market)
-        #expect(try await provider.client.status().state == "rotated")
+        #expect(try await provider.client.call(API.status).state == .rotated)
         let refused = try await provider.command("offer", "1 h100-sxm-80g at 1 for 1h")
         #expect(refused.error.contains("restart the node"), "\(refused)")
         let again = try await NodeBinary.run(
           ["key", "rotate", "--data", provider.directory], environment: TestNode.environment)
         #expect(!again.isSuccess && again.error.contains("restart the node"), "\(again)")
         try await eventually("the renter sees no order of the old key") {
-          try await renter.client.orders(.all).allSatisfy { $0.owner != keys.node }
+          try await renter.client.call(API.orders, query: ["scope": "all"]).allSatisfy { $0.owner != keys.node }
         }
         #expect(try await provider.stop() == .status(0))
         try await restart(provider, renter)
-        #expect(try await provider.client.status().node == keys.successor)
-        #expect(try await renter.client.record(keys.successor).record.settled == 1)
+        #expect(try await provider.client.call(API.status).node == keys.successor)
+        #expect(try await renter.client.call(API.record, keys.successor).record.settled == 1)
         let receipts = try await provider.client.receipts(.mine)
         #expect(receipts.count == 1 && receipts[0].decoded.provider == keys.node)
         #expect(try receipts[0].verify().trade.hex == receipts[0].decoded.trade)
@@ -58,11 +58,11 @@ extension NodeProcessTests {
           "\(verified)")
         let exported = try await provider.command("export", "--format", "json")
         let rows = try NodeJSON.decode(TradeExport.self, from: exported.output.utf8).trades
-        #expect(rows.map(\.role) == ["provider"], "\(exported)")
+        #expect(rows.map(\.role) == [.provider], "\(exported)")
         _ = try await provider.client.place(.offer(gpus: 4, priceMicros: 1_000_000))
         try await eventually("the renter buys of the new key") {
           _ = try? await renter.client.place(.bid(gpus: 1, priceMicros: 1_500_000))
-          return try await renter.client.record(keys.successor).record.settled >= 2
+          return try await renter.client.call(API.record, keys.successor).record.settled >= 2
         }
         let retired = provider.file(try #require(NodeID(hex: keys.node).map(IdentityFile.retiredName)))
         #expect(FileManager.default.fileExists(atPath: retired))
@@ -87,7 +87,7 @@ extension NodeProcessTests {
           try files.moveItem(atPath: retired, toPath: key)
         }
         try await restart(provider, renter)
-        #expect(try await provider.client.status().node == keys.successor)
+        #expect(try await provider.client.call(API.status).node == keys.successor)
         #expect(try await provider.client.receipts(.mine).count == 1)
         #expect(files.fileExists(atPath: retired))
       }

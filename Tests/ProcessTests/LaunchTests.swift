@@ -45,7 +45,7 @@ extension ContainerTests {
           try await project.job(id, "has trained on elsewhere") { hasEpoch($0, 8) && Set($0.providers).count == 2 }
           try await expectServer()
           let stopped: Project.Job = try await renter.document("job", id, "stop")
-          #expect(stopped.state == "stopped")
+          #expect(stopped.state == .stopped)
           let log = try await renter.command("job", id, "logs", "--follow").output
           #expect(log.contains("going on after epoch 4") && log.ranges(of: "it's 1").count == 2, "\(log)")
           try await eventually("its machines are given back") { try await renter.client.leases().allSatisfy(\.isOver) }
@@ -66,7 +66,7 @@ extension ContainerTests {
             ],
             environment: ["P2PNODE_TOKEN": token, "PYTHONPATH": TestPython.root + "/Packaging/python"])
           #expect(result.exit == .status(0), "\(result.error.suffix(1500))")
-          #expect(try await Set(rental.renter.client.orders(.mine).map(\.token)) == ["agent"])
+          #expect(try await Set(rental.renter.client.call(API.orders).map(\.token)) == ["agent"])
         }
       }
     }
@@ -95,17 +95,19 @@ extension NodeProcessTests {
           "token", "create", "--spend", "3/day", "--class", "h100-sxm-80g", "--expires", "30d")
         var client = NodeClient(dataDirectory: renter.directory)
         client.token = token.secret
-        var bid = OrderRequest(side: "bid", gpuClasses: ["any"], gpus: 1, priceMicros: 2_000_000)
+        var bid = OrderRequest(side: .bid, gpuClasses: ["any"], gpus: 1, priceMicros: 2_000_000)
         bid.durationMs = 3_600_000
         #expect(await refusal { try await client.place(bid) }.contains("fok or ioc"))
         bid.timeInForce = "fok"
         #expect(await refusal { try await client.place(bid) }.contains("cannot buy a100-sxm-80g"))
         bid.gpuClasses = ["h100-sxm-80g"]
         let lease = try #require(try await renter.client.leases().first)
-        #expect(await refusal { try await client.end(lease.id, note: nil) }.contains("no lease starts with"))
-        #expect(await refusal { try await client.order(owners.id) }.contains("was not found; `orders`"))
         #expect(
-          await refusal { try await client.call(.create(TokenRequest(spendMicros: 9))) }.contains(
+          await refusal { try await client.call(API.endLease, lease.id, body: LeaseNote(note: nil)) }.contains(
+            "no lease starts with"))
+        #expect(await refusal { try await client.call(API.order, owners.id) }.contains("was not found; `orders`"))
+        #expect(
+          await refusal { try await client.call(API.createToken, body: TokenRequest(spendMicros: 9)) }.contains(
             "cannot use this route"))
         let overTCP = """
           import http.client, sys

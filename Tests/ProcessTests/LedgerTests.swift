@@ -30,7 +30,7 @@ extension ContainerTests {
         let before = try await provider.account("all is signed") { $0.claimed.netMicros == 0 }
         #expect(before.agreed.soldMicros < lease.totalMicros / 2 && before.agreed.receivedMicros == 7_000_000)
         try await eventually("the renter knows the new key") {
-          try await renter.client.call(.accounts()).first?.node == provider.id()
+          try await renter.client.call(API.accounts).first?.node == provider.id()
         }
 
         _ = try await provider.stop()

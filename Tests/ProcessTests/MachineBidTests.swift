@@ -25,7 +25,7 @@ extension NodeProcessTests {
       await node.begin()
       node.runtime.updateProfile { [machine] in $0.machines = [machine] }
       try await eventually("the provider runs") { await node.runtime.read { core, _ in core.state == .running } }
-      var request = OrderRequest(side: "offer", gpuClasses: [Self.gpuClass], gpus: 8, priceMicros: priceMicros)
+      var request = OrderRequest(side: .offer, gpuClasses: [Self.gpuClass], gpus: 8, priceMicros: priceMicros)
       request.durationMs = 4 * 3_600_000
       let offer = try OrderResolver(genesis: market.genesis, now: NodeRuntime.now).resolve(request)
       _ = try await node.runtime.submit(.place(offer, isApart: false)).get()
@@ -41,9 +41,11 @@ extension NodeProcessTests {
         let small = try await provider(in: market, peer: address, priceMicros: 1_000_000, gigabytes: 16, largest: 2)
         let large = try await provider(in: market, peer: address, priceMicros: 2_000_000, gigabytes: 128, largest: 8)
         try await eventually("the renter knows both machines") {
-          try await renter.client.book(gpuClass: Self.gpuClass, limit: 2).offers.compactMap(\.machine).count == 2
+          try await renter.client.call(API.classBook, query: ["gpu_class": Self.gpuClass, "limit": 2]).offers
+            .compactMap(\.machine).count == 2
         }
-        let owners = try await renter.client.book(gpuClass: Self.gpuClass, limit: 2).offers.map(\.owner)
+        let owners = try await renter.client.call(API.classBook, query: ["gpu_class": Self.gpuClass, "limit": 2]).offers
+          .map(\.owner)
         #expect(try await renter.command("book", Self.gpuClass).output.contains("137 GB  107 GB*"))
         let profile: ProfileDocument = try await renter.document("profile", String(owners[0].prefix(12)))
         #expect(profile.machines.map(\.machine.memoryMib) == [16 << 10])
@@ -62,7 +64,7 @@ extension NodeProcessTests {
         try await renter.start(peers: [small.address.description, large.address.description])
         let _: OrderDocument = try await renter.document("amend", "\(waiting.id) at 2")
         try await eventually("the bid has bought") {
-          try await renter.client.trades(.mine).contains { $0.state == "settled" }
+          try await renter.client.trades(.mine).contains { $0.state == .settled }
         }
         #expect(try await renter.client.trades(.mine).allSatisfy { $0.provider == owners[1] })
         for node in [small, large] { await node.runtime.stop(seconds: 0) }

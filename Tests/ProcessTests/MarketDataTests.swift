@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeClient
 import Testing
 
 extension NodeProcessTests.TradeMade {
@@ -16,12 +17,19 @@ extension NodeProcessTests.TradeMade {
     @Test("both nodes show the same candle, with the price of the trade")
     func candles() async throws {
       let range = try #require(IntervalRange(spanMs: 86_400_000, intervalMs: 3_600_000))
-      let candles = try await renter.client.candles(gpuClass: "h100-sxm-80g", range)
+      let candles = try await renter.client.call(
+        API.candles, query: ["gpu_class": "h100-sxm-80g", "interval_ms": range.intervalMs, "count": range.count])
       #expect(candles.map(\.closeMicros).allSatisfy { $0 == 2_100_000 })
       #expect(candles.reduce(0) { $0 + $1.gpuSeconds } == 4 * 3 * 3600)
       #expect(candles.reduce(0) { $0 + $1.trades } == 1)
-      #expect(try await provider.client.candles(gpuClass: "h100-sxm-80g", range) == candles)
-      #expect(try await renter.client.candles(gpuClass: "a100-sxm-80g", range).isEmpty)
+      #expect(
+        try await provider.client.call(
+          API.candles, query: ["gpu_class": "h100-sxm-80g", "interval_ms": range.intervalMs, "count": range.count])
+          == candles)
+      #expect(
+        try await renter.client.call(
+          API.candles, query: ["gpu_class": "a100-sxm-80g", "interval_ms": range.intervalMs, "count": range.count]
+        ).isEmpty)
       let text = try await renter.command("candles", "h100-sxm-80g", "for", "6h")
       #expect(text.isSuccess)
       #expect(text.output.contains("2.10"))
@@ -31,16 +39,17 @@ extension NodeProcessTests.TradeMade {
     func index() async throws {
       // The window ends at the last full minute, and the trade may be more recent.
       let known = try await eventually("the trade is in the window", within: .seconds(90)) {
-        let index = try await renter.client.index().first { $0.gpuClass == "h100-sxm-80g" }
+        let index = try await renter.client.call(API.currentIndex).first { $0.gpuClass == "h100-sxm-80g" }
         return index?.receipts == 1 ? index : nil
       }
       #expect(known.valueMicros == nil)
       #expect(known.identities == 2)
       #expect(known.gpuSeconds == 4 * 3 * 3600)
       #expect(known.timeMs % 60_000 == 0)
-      #expect(try await renter.client.index().map(\.gpuClass) == ["h100-sxm-80g", "a100-sxm-80g"])
+      #expect(try await renter.client.call(API.currentIndex).map(\.gpuClass) == ["h100-sxm-80g", "a100-sxm-80g"])
       let range = try #require(IntervalRange(spanMs: 300_000, intervalMs: 60_000))
-      let series = try await renter.client.index(gpuClass: "h100-sxm-80g", range)
+      let series = try await renter.client.call(
+        API.indexHistory, query: ["gpu_class": "h100-sxm-80g", "interval_ms": range.intervalMs, "count": range.count])
       #expect(series.count == 5)
       #expect(series.map(\.timeMs) == series.map(\.timeMs).sorted())
       #expect(series.last?.receipts == 1)
@@ -60,5 +69,13 @@ extension NodeProcessTests.TradeMade {
       await #expect(throws: (any Error).self) { try await renter.client.verify(Array("[{".utf8)) }
       #expect(try await renter.client.verify(Array("[]".utf8)).isEmpty)
     }
+  }
+}
+
+extension NodeClient {
+  fileprivate func verify(_ file: [UInt8]) async throws -> [ReceiptVerdict] {
+    var request = APIRequest(API.verify)
+    request.body = file
+    return try await answer(to: request)
   }
 }

@@ -21,8 +21,8 @@ extension TestNode {
   {
     let identity = try IdentityFile.load(
       fromDirectory: directory, passphrase: SecretBytes(copying: Array(Self.passphrase.utf8)))
-    let network = try #require(NetworkID(hex: try await other.client.status().network))
-    try await eventually("the real node is gone") { try await other.client.status().peers == 0 }
+    let network = try #require(NetworkID(hex: try await other.client.call(API.status).network))
+    try await eventually("the real node is gone") { try await other.client.call(API.status).peers == 0 }
     // The second hello ends the connection, after all before it was read.
     _ = try await HandMadePeer(network: network, identity: identity).talk(
       to: other.address(), [HandMadePeer.hello] + messages(identity, network) + [HandMadePeer.hello])
@@ -66,7 +66,7 @@ extension ContainerTests {
             /Your credit limit with \w+ is 1\.00 USD/)
         }
         let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 900 for 30m within 2h")
-        let lease = try await rental.lease(at: renter, "paused") { $0.state == "paused" }
+        let lease = try await rental.lease(at: renter, "paused") { $0.state == .paused }
         try await eventually("its processes are frozen") {
           try await ChildProcess.run(["podman", "ps", "--all", "--filter", "status=paused"]).contains(
             lease.id)
@@ -79,10 +79,10 @@ extension ContainerTests {
 
         var bill: BillDocument = try await renter.document("pay", payee, "300")
         try chain.call("test_payLink", #require(bill.link))
-        _ = try await renter.client.call(.note(payee, bill.payment))
+        _ = try await renter.client.call(API.notePayment, payee, body: bill.payment)
         // The same transfer once more, under a new reference.
         bill.payment.reference = "AGAIN"
-        _ = try await renter.client.call(.note(payee, bill.payment))
+        _ = try await renter.client.call(API.notePayment, payee, body: bill.payment)
         #expect(try await rental.shell(lease, "echo back") == "back\n")
         try await renter.pay(renter.document("pay", payee, "5", "by", "other", "to", "cash"), to: provider)
         #expect(try await provider.command("correct", renter.id(), "0.25", "slow start").isSuccess)
@@ -98,14 +98,13 @@ extension ContainerTests {
           try await [provider.recomputed(lease), -renter.recomputed(lease)] == [
             account.agreed.netMicros, account.agreed.netMicros,
           ])
-        let path = try "accounts/\(renter.id())"
-        func lines(_ query: String) async throws -> [String] {
-          try await provider.client.call(APIRoute<AccountHistoryDocument>(target: path + query)).lines.map(\.id)
+        func lines(_ query: APIRequest.Query) async throws -> [String] {
+          try await provider.client.call(API.account, renter.id(), query: query).lines.map(\.id)
         }
-        let (all, latest) = try await (lines(""), lines("?limit=2"))
+        let (all, latest) = try await (lines([:]), lines(["limit": 2]))
         try #require(latest.count == 2 && all.count > 2)
-        #expect(try await latest + lines("?before=\(latest[1])") == all)
-        #expect(try await provider.client.call(.earnings()).first?.agreedMicros == account.agreed.soldMicros)
+        #expect(try await latest + lines(["before": latest[1]]) == all)
+        #expect(try await provider.client.call(API.earnings).first?.agreedMicros == account.agreed.soldMicros)
         #expect(provider.log.components(separatedBy: "Sold 1 x h100-sxm-80g").count == 2, "the sale is told once")
       }
     }
@@ -118,7 +117,7 @@ extension ContainerTests {
       try await Rental.with(price: 36, settings: settings(credit: "20")) { rental in
         let provider = rental.provider
         func waitForTrouble(_ text: String) async throws {
-          try await eventually(text) { try await provider.client.status().trouble?.contains(text) == true }
+          try await eventually(text) { try await provider.client.call(API.status).trouble?.contains(text) == true }
         }
         // The credit runs out only after something is owed, however long the container takes to start.
         _ = try await rental.buy(for: "30m")
@@ -127,10 +126,10 @@ extension ContainerTests {
         provider.send(SIGHUP)
         try await waitForTrouble("ended unpaid")
         let bill: BillDocument = try await rental.renter.document("pay", provider.id(), "20")
-        let payment = try await rental.renter.client.call(.note(bill.node, bill.payment))
+        let payment = try await rental.renter.client.call(API.notePayment, bill.node, body: bill.payment)
         try await waitForTrouble("says it has paid you 20.00 USD")
         #expect(try await provider.command("confirm", payment.id).isSuccess)
-        try await eventually("the trouble is over") { try await provider.client.status().trouble == nil }
+        try await eventually("the trouble is over") { try await provider.client.call(API.status).trouble == nil }
       }
     }
 
@@ -140,10 +139,10 @@ extension ContainerTests {
         let (provider, renter, lease) = (rental.provider, rental.renter, try await rental.buy())
         try await provider.account("a reading is agreed") { $0.agreed.soldMicros > 0 }
         try await renter.kill()
-        let paused = try await rental.lease(at: provider, "paused") { $0.state == "paused" }
+        let paused = try await rental.lease(at: provider, "paused") { $0.state == .paused }
         #expect(paused.reading?.pauseReason == "unsigned" && paused.reading?.claimedMicros != 0)
         try await eventually("the pause is trouble") {
-          try await provider.client.status().trouble?.contains("is not signing") == true
+          try await provider.client.call(API.status).trouble?.contains("is not signing") == true
         }
         try await provider.kill()
         try await renter.start()

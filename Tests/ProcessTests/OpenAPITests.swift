@@ -36,7 +36,7 @@ extension NodeProcessTests {
         offer.attributes?.region = "EU-FR"
         _ = try await provider.client.place(offer)
         let cancelled = try await provider.client.place(.offer(gpus: 1, priceMicros: 9_000_000))
-        _ = try await provider.client.cancel(cancelled.id)
+        _ = try await provider.client.call(API.cancelOrder, cancelled.id)
         try await agreement(of: [provider, renter])
         for gpus: Int64 in [2, 1, 1] { _ = try await renter.client.place(.bid(gpus: gpus, priceMicros: 1_000_000)) }
         _ = try await renter.client.place(.bid(gpus: 2, priceMicros: 1000))
@@ -71,7 +71,7 @@ extension NodeProcessTests {
           ] + (TestLength.isFull ? [] : ["--max-examples", "3"]), environment: ["NO_COLOR": "1", "HOME": reports.path],
           within: Self.toolLimit)
         #expect(found.exit == .status(0), "\(found.output.suffix(6000))\n\(found.error.suffix(2000))")
-        #expect(try await provider.client.status().state == "running")
+        #expect(try await provider.client.call(API.status).state == .running)
         #expect(!provider.log.contains("a request failed"))
       }
     }

@@ -46,7 +46,9 @@ extension NodeProcessTests {
 
         try configure("log_level: loud\n")
         node.send(SIGHUP)
-        let trouble = try await eventually("status tells of the bad file") { try await node.client.status().trouble }
+        let trouble = try await eventually("status tells of the bad file") {
+          try await node.client.call(API.status).trouble
+        }
         #expect(
           trouble
             == "the configuration was not reloaded, so the previous settings still apply: \(node.file("config.yaml")), line 1: log_level "
@@ -58,7 +60,7 @@ extension NodeProcessTests {
 
         try configure("offers:\n  accept: false\nkeep_history: true\n")
         node.send(SIGHUP)
-        try await eventually("the trouble is over") { try await node.client.status().trouble == nil }
+        try await eventually("the trouble is over") { try await node.client.call(API.status).trouble == nil }
         try await eventually("the configuration is read again") { reloads() == 2 }
         #expect(
           try await offer("2.50").error.contains(
@@ -66,7 +68,7 @@ extension NodeProcessTests {
         try await eventually("the log names what waits") {
           node.log.contains("settings that change at the next start settings=keep_history")
         }
-        #expect(try await node.client.orders(.mine).count == 2)
+        #expect(try await node.client.call(API.orders).count == 2)
         #expect(try await node.stop() == .status(0))
       }
     }
@@ -137,7 +139,7 @@ extension NodeProcessTests {
         let node = try market.node("node")
         try await node.start()
         _ = try await node.client.place(.offer(gpus: 2, priceMicros: 2_000_000))
-        let status = try await node.client.status()
+        let status = try await node.client.call(API.status)
         let queues = try #require(status.queues)
         #expect(
           Set(queues.map(\.name)).isSuperset(of: ["writer_messages", "verification", "store_bytes", "sending_bytes"]))
@@ -147,7 +149,8 @@ extension NodeProcessTests {
         #expect(try #require(status.disk).freeBytes > 0)
         #expect(try #require(status.residentBytes) > 1 << 20)
         try await eventually("the rates show the offer") {
-          try await node.client.status().rates.map { $0.commandsPerSecond > 0 && $0.entriesPerSecond > 0 } == true
+          try await node.client.call(API.status).rates.map { $0.commandsPerSecond > 0 && $0.entriesPerSecond > 0 }
+            == true
         }
       }
     }

@@ -16,8 +16,8 @@ extension NodeProcessTests {
     /// Cancels all open orders, so that the next test begins with an empty book.
     private func clear() async throws {
       for node in [provider, renter] {
-        for order in try await node.client.orders(.mine) where order.state == "open" {
-          _ = try await node.client.cancel(order.id)
+        for order in try await node.client.call(API.orders) where order.state == .open {
+          _ = try await node.client.call(API.cancelOrder, order.id)
         }
       }
       try await agreement(of: [provider, renter])
@@ -26,14 +26,14 @@ extension NodeProcessTests {
     /// An order after its end, when nothing of it is open or undecided.
     private func end(of order: OrderDocument, on node: TestNode) async throws -> OrderDocument {
       try await eventually("order \(order.id) comes to its end") {
-        let now = try await node.client.order(order.id)
-        return ["open", "reserved"].contains(now.state) ? nil : now
+        let now = try await node.client.call(API.order, order.id)
+        return [.open, .reserved].contains(now.state) ? nil : now
       }
     }
 
     /// The settled trades of a bid.
     private func trades(of bid: OrderDocument) async throws -> [TradeDocument] {
-      try await renter.client.trades(.mine).filter { $0.bid == bid.id && $0.state == "settled" }
+      try await renter.client.trades(.mine).filter { $0.bid == bid.id && $0.state == .settled }
     }
 
     @Test("an amend that only reduces keeps the priority, any other loses it, and every node sees the new terms")
@@ -47,7 +47,7 @@ extension NodeProcessTests {
       #expect(cheaper.priceMicros == 8_500_000 && cheaper.gpus == 4 && cheaper.keptPriority == false)
       #expect(cheaper.timeInForce == "gtt" && cheaper.attributes?.wattsPerGpu == 700)
       try await agreement(of: [provider, renter])
-      let seen = try await renter.client.order(placed.id)
+      let seen = try await renter.client.call(API.order, placed.id)
       #expect(seen.gpus == 4 && seen.priceMicros == 8_500_000 && seen.keptPriority == nil)
 
       let text = try await provider.command("amend", "\(id) gtc without watts")
@@ -66,11 +66,12 @@ extension NodeProcessTests {
       try await agreement(of: [provider, renter])
       let bid: OrderDocument = try await renter.document("bid", "6 a100-sxm-80g at 1.20 for 10m split ioc")
       #expect(bid.timeInForce == "ioc" && bid.minimumGpus == 1)
-      #expect(try await end(of: bid, on: renter).state == "cancelled")
+      #expect(try await end(of: bid, on: renter).state == .cancelled)
       #expect(try await trades(of: bid).map(\.gpus) == [4])
       try await agreement(of: [provider, renter])
       for node in [provider, renter] {
-        #expect(try await node.client.book(gpuClass: "a100-sxm-80g", limit: 10).bids.isEmpty)
+        #expect(
+          try await node.client.call(API.classBook, query: ["gpu_class": "a100-sxm-80g", "limit": 10]).bids.isEmpty)
       }
       try await clear()
     }
@@ -81,14 +82,14 @@ extension NodeProcessTests {
       try await agreement(of: [provider, renter])
       let tooMuch: OrderDocument = try await renter.document("bid", "6 a100-sxm-80g at 1.20 for 10m fok")
       #expect(tooMuch.timeInForce == "fok" && tooMuch.allOrNone)
-      #expect(try await end(of: tooMuch, on: renter).state == "cancelled")
+      #expect(try await end(of: tooMuch, on: renter).state == .cancelled)
       #expect(try await trades(of: tooMuch).isEmpty)
       let fitting: OrderDocument = try await renter.document("bid", "3 a100-sxm-80g at 1.20 for 10m fok")
       _ = try await end(of: fitting, on: renter)
       #expect(try await trades(of: fitting).map(\.gpus) == [3])
       let split: OrderDocument = try await renter.document("bid", "9 a100-sxm-80g at 1.20 for 10m fok split")
       #expect(split.timeInForce == "fok" && split.allOrNone && split.minimumGpus == 1)
-      #expect(try await end(of: split, on: renter).state == "cancelled")
+      #expect(try await end(of: split, on: renter).state == .cancelled)
       try await clear()
     }
 
@@ -100,7 +101,7 @@ extension NodeProcessTests {
       #expect(taking.exit == .status(1))
       #expect(taking.error.contains(String(offer.id.prefix(10))) && taking.error.contains("1.25"), "\(taking.error)")
       let waiting: OrderDocument = try await renter.document("bid", "2 a100-sxm-80g at 1.20 for 10m post-only")
-      #expect(waiting.postOnly && waiting.state == "open")
+      #expect(waiting.postOnly && waiting.state == .open)
       try await agreement(of: [provider, renter])
       // The later of two crossing orders takes, and this one is later than the bid.
       let crossing: OrderDocument = try await provider.document("offer", "2 a100-sxm-80g at 1.10 for 4h")
@@ -114,7 +115,7 @@ extension NodeProcessTests {
       let cheap: OrderDocument = try await provider.document("offer", "8 h100-sxm-80g at 2.00 from +2h for 6h")
       let soon: OrderDocument = try await provider.document("offer", "8 h100-sxm-80g at 3.00 for 8h")
       try await agreement(of: [provider, renter])
-      let before = try await renter.client.status()
+      let before = try await renter.client.call(API.status)
       let quote: QuoteDocument = try await renter.document("quote", "4 h100-sxm-80g for 1h within 7h")
       #expect(quote.available == "all" && quote.priceMicros == nil)
       #expect(quote.cheapest.pieces.map(\.offer) == [cheap.id] && quote.cheapest.totalMicros == 8_000_000)
@@ -137,7 +138,7 @@ extension NodeProcessTests {
       #expect(Set(together.cheapest.pieces.map(\.startMs)).count == 1)
       let part: QuoteDocument = try await renter.document("quote", "20 h100-sxm-80g for 1h within 90m split")
       #expect(part.available == "part" && part.cheapest.gpus == 8 && part.cheapest.totalMicros == 24_000_000)
-      let after = try await renter.client.status()
+      let after = try await renter.client.call(API.status)
       #expect(after.orders == before.orders && after.bookDigest == before.bookDigest)
       try await clear()
     }

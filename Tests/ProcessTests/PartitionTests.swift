@@ -17,7 +17,7 @@ extension NodeProcessTests {
       }
       try await eventually("each node is connected to each") {
         var counts: [Int] = []
-        for node in nodes { counts.append(try await node.client.status().peers) }
+        for node in nodes { counts.append(try await node.client.call(API.status).peers) }
         return counts.allSatisfy { $0 == nodes.count - 1 }
       }
     }
@@ -53,11 +53,11 @@ extension NodeProcessTests {
         _ = try await east[2].client.place(.bid(gpus: 5, priceMicros: 2_000_000))
         try await agreement(of: west, trades: 3)
         _ = try await east[0].client.place(.offer(gpus: 1, priceMicros: 900_000_000))
-        let apart = [try await west[0].client.status(), try await east[0].client.status()]
+        let apart = [try await west[0].client.call(API.status), try await east[0].client.call(API.status)]
         #expect(apart[0].bookDigest != apart[1].bookDigest)
         try await eventually("each side has given up on the other") {
           var counts: [Int] = []
-          for node in nodes { counts.append(try await node.client.status().peers) }
+          for node in nodes { counts.append(try await node.client.call(API.status).peers) }
           return counts.allSatisfy { $0 == 2 }
         }
 

@@ -24,7 +24,7 @@ extension ContainerTests {
           }
           func settings() throws -> String { try String(contentsOfFile: provider.file("config.yaml"), encoding: .utf8) }
           func prices() async throws -> [Int64] {
-            try await provider.client.orders(.mine).filter { $0.state == "open" }.map(\.priceMicros)
+            try await provider.client.call(API.orders).filter { $0.state == .open }.map(\.priceMicros)
           }
           let original = try settings()
 
@@ -37,7 +37,7 @@ extension ContainerTests {
           let first = try await provide("--yes", "--price", "2", "--iban", Self.iban, "--holder", "Example: Ltd")
           #expect(first.output.contains("Your GPUs are on sale.") && first.output.contains("bank transfer"), "\(first)")
           #expect(try await prices() == [2_000_000])
-          #expect(try await provider.client.paymentMethods().bank?.holder == "Example: Ltd")
+          #expect(try await provider.client.call(API.paymentMethods).bank?.holder == "Example: Ltd")
           let configured = try settings()
           #expect(configured.hasPrefix(original) && configured.contains(/strangers: "?100/))
 
@@ -45,7 +45,7 @@ extension ContainerTests {
           let second = try await provide("--yes", "--price", "h100-sxm-80g=3", passphrase: "wrong")
           #expect(second.exit == .status(0), "\(second)")
           try await eventually("the offer has the new price") { try await prices() == [3_000_000] }
-          #expect(try await provider.client.paymentMethods().bank?.iban == Self.iban)
+          #expect(try await provider.client.call(API.paymentMethods).bank?.iban == Self.iban)
 
           try await agreement(of: [provider, renter])
           let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 3 from +2h for 1h")
@@ -54,8 +54,8 @@ extension ContainerTests {
           #expect(early.output.contains("keep running"), "\(early)")
           #expect(try await prices().isEmpty)
 
-          _ = try await provider.client.end(lease.id, note: nil)
-          try await eventually("the lease is over") { try await provider.client.lease(lease.id).isOver }
+          _ = try await provider.client.call(API.endLease, lease.id, body: LeaseNote(note: nil))
+          try await eventually("the lease is over") { try await provider.client.call(API.lease, lease.id).isOver }
           let undone = try await provide("--undo", "--yes")
           #expect(undone.output.contains("are stopped"), "\(undone)")
           #expect(try await provider.command("status").exit == .status(1))

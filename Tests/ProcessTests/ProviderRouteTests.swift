@@ -21,13 +21,13 @@ extension NodeProcessTests {
         try await first.start()
         try await second.start(peers: [try await first.address()])
         let reference = SuggestedPriceDocument(gpuClass: "h100-sxm-80g", priceMicros: 1_870_000, basis: .reference)
-        #expect(try await second.client.suggestedPrices() == [reference])
+        #expect(try await second.client.call(API.suggestedPrices).prices == [reference])
 
         _ = try await first.client.place(.offer(gpus: 1, priceMicros: 2_345_678))
         try await agreement(of: [first, second])
         let asked = SuggestedPriceDocument(gpuClass: "h100-sxm-80g", priceMicros: 2_350_000, basis: .offers)
-        #expect(try await second.client.suggestedPrices() == [asked])
-        #expect(try await first.client.suggestedPrices() == [reference], "its own offer does not count")
+        #expect(try await second.client.call(API.suggestedPrices).prices == [asked])
+        #expect(try await first.client.call(API.suggestedPrices).prices == [reference], "its own offer does not count")
       }
     }
 
@@ -42,19 +42,19 @@ extension NodeProcessTests {
         try await provider.start()
         try await renter.start(peers: [try await provider.address()])
         _ = try await provider.client.place(.offer(gpus: 1, priceMicros: 1_000_000))
-        #expect(try await provider.client.paymentMethods() == PaymentMethodsDocument(other: "cash"))
+        #expect(try await provider.client.call(API.paymentMethods) == PaymentMethodsDocument(other: "cash"))
 
         let wanted = PaymentMethodsDocument(bank: Self.bank, bitcoin: .init(lightning: "gpus@wallet.example"))
-        #expect(try await provider.client.setPaymentMethods(wanted) == wanted)
+        #expect(try await provider.client.call(API.setPaymentMethods, body: wanted) == wanted)
         let text = try configuration(of: provider)
         #expect(text.hasPrefix(head) && text.hasSuffix(tail) && !text.contains("cash"), "\(text)")
         try await eventually("the renter sees the new methods") {
-          try await renter.client.call(.profile(provider.id())).terms?.payments.sorted() == ["bank", "lightning"]
+          try await renter.client.call(API.profile, provider.id()).terms?.payments.sorted() == ["bank", "lightning"]
         }
 
         _ = try await provider.stop()
         try await provider.start()
-        #expect(try await provider.client.paymentMethods() == wanted)
+        #expect(try await provider.client.call(API.paymentMethods) == wanted)
       }
     }
 
@@ -78,14 +78,15 @@ extension NodeProcessTests {
         let overridden = try await put(#"{"other": "gold"}"#, as: listener.bearer)
         #expect(overridden.status == 409 && overridden.body.contains("P2PNODE_PAY_OTHER"), "\(overridden)")
 
-        let secret = try #require(try await node.client.call(.create(TokenRequest(spendMicros: 1))).secret)
+        let secret = try #require(
+          try await node.client.call(API.createToken, body: TokenRequest(spendMicros: 1)).secret)
         let scoped = ["Authorization: Bearer \(secret)"]
         #expect(try await put(#"{"other": "cash"}"#, as: scoped).status == 403)
         #expect(try await listener.ask("GET", "/v1/payment-methods", scoped).status == 403)
         #expect(try await put(#"{"other": "cash"}"#, as: []).status == 401)
 
         #expect(try configuration(of: node) == original)
-        let methods = try await node.client.paymentMethods()
+        let methods = try await node.client.call(API.paymentMethods)
         #expect(methods.other == "cash" && methods.overriddenBy == ["P2PNODE_PAY_OTHER"])
       }
     }

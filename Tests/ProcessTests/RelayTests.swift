@@ -61,15 +61,16 @@ extension ContainerTests {
       #expect(try await rental.shell(lease, "cat file") == "one\n")
       let replacement = try second.id()
       try await eventually("the link for readings is back") {
-        try await renter.client.peers().contains { $0.relay == replacement }
+        try await renter.client.call(API.peers).contains { $0.relay == replacement }
       }
-      #expect(try await provider.client.leases().map(\.state) == ["ready"])
+      #expect(try await provider.client.leases().map(\.state) == [.ready])
 
       #expect(try await renter.command("end", lease.name).isSuccess)
-      try await rental.lease(at: provider, "ended by both") { $0.state == "ended" && $0.isAgreed == true }
+      try await rental.lease(at: provider, "ended by both") { $0.state == .ended && $0.isAgreed == true }
       for node in [provider, renter, second] { try await node.kill() }
       try await first.start(on: .server(0), in: lab)
-      #expect(try #require(try await first.client.status().relaying).monthBytes > 0, "the budget survives a restart")
+      #expect(
+        try #require(try await first.client.call(API.status).relaying).monthBytes > 0, "the budget survives a restart")
       try await startMembers(of: rental, in: lab)
       try await renter.pay(renter.document("pay", provider.id(), "5", "by", "other", "to", "cash"), to: provider)
       try await renter.account("the payment is agreed") { $0.agreed.paidMicros == 8_000_000 }
@@ -80,16 +81,16 @@ extension ContainerTests {
       try await rental.provider.start(
         on: .home(0), in: lab, peers: servers, options: ["--worker", rental.worker.socket])
       try await rental.renter.start(on: .home(1), in: lab, peers: servers)
-      try await eventually("the renter runs") { try await rental.renter.client.status().state == "running" }
+      try await eventually("the renter runs") { try await rental.renter.client.call(API.status).state == .running }
     }
 
     private func expectStatus(of rental: Rental, relay: TestNode, in lab: NATLab) async throws {
       let address = "\(lab.address(of: .server(0))):\(TestNode.labPort)"
       try await eventually("the server knows its address") {
-        try await relay.client.status().reachability?.address == address
+        try await relay.client.call(API.status).reachability?.address == address
       }
       try await eventually("the provider knows that it needs the relay") {
-        try await rental.provider.client.status().reachability?.relays.map(\.address) == [address]
+        try await rental.provider.client.call(API.status).reachability?.relays.map(\.address) == [address]
       }
       #expect(try await rental.provider.command("status").output.contains("forward TCP port \(TestNode.labPort)"))
     }

@@ -42,7 +42,7 @@ extension NodeProcessTests {
     }
 
     private func expectSameInvoices(at node: TestNode) async throws {
-      for invoice in try await node.client.call(.salesInvoices()) {
+      for invoice in try await node.client.call(API.salesInvoices) {
         for format in ["html", "xml"] {
           let printed = try await node.command("invoices", format, invoice.number).output
           #expect(try printed == ReleasedFixtures.text("printed/\(invoice.number).\(format)"))

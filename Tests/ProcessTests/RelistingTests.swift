@@ -7,7 +7,7 @@ extension ContainerTests {
   @Suite("Hours that a lease releases", .serialized)
   struct RelistingTests {
     private func openOffers(of node: TestNode) async throws -> [OrderDocument] {
-      try await node.client.orders(.mine).filter { $0.state == "open" }
+      try await node.client.call(API.orders).filter { $0.state == .open }
     }
 
     @Test("an offer placed by hand gets them back once, also across crashes")
@@ -27,7 +27,7 @@ extension ContainerTests {
           try await provider.kill()
           try await provider.start(options: ["--worker", rental.worker.socket])
           try await eventually("the worker has reported") {
-            try await provider.client.call(.standing()).classes.first?.devices.isEmpty == false
+            try await provider.client.call(API.standing).classes.first?.devices.isEmpty == false
           }
           #expect(try await provider.command("standing", "power", "0.30").isSuccess)
         }
@@ -47,7 +47,7 @@ extension ContainerTests {
         let lease = try await rental.buy()
         #expect(try await rental.provider.command("end", lease.name).isSuccess)
         let _: OrderDocument = try await rental.renter.document("bid", "2 h100-sxm-80g at 2 for 90m within 2h")
-        try await rental.lease(at: rental.renter, "ready on both GPUs") { $0.gpus == 2 && $0.state == "ready" }
+        try await rental.lease(at: rental.renter, "ready on both GPUs") { $0.gpus == 2 && $0.state == .ready }
       }
     }
   }

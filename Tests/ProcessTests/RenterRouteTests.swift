@@ -24,21 +24,21 @@ extension NodeProcessTests {
       try await TestMarket.with { market in
         let node = try market.node("node")
         try await node.start()
-        #expect(try await node.client.jobs().isEmpty)
+        #expect(try await node.client.call(API.jobs).jobs.isEmpty)
         try addJob("abcd0001", createdMs: 1, log: "\u{1B}[31mloss\u{1B}[0m 0.25\n", to: node)
         try addJob("abcd0002", createdMs: 2, log: String(repeating: "a", count: 100_000) + "end", to: node)
 
-        let listed = try await node.client.jobs()
+        let listed = try await node.client.call(API.jobs).jobs
         #expect(listed.map(\.id) == ["abcd0002", "abcd0001"])
         #expect(try await node.document("jobs") == listed)
-        #expect(try await node.client.log(ofJob: "ABCD0001") == "loss 0.25\n")
-        let long = try await node.client.log(ofJob: "abcd0002")
+        #expect(try await node.client.text(API.jobLog, "ABCD0001") == "loss 0.25\n")
+        let long = try await node.client.text(API.jobLog, "abcd0002")
         #expect(long.utf8.count == 65_536 && long.hasSuffix("end"))
         let short = try RawRequest.get("/v1/jobs/abcd0002/log?bytes=4", from: node)
         #expect(short.body == "aend" && short.head.contains("nosniff"), "\(short)")
 
         try "{".write(toFile: node.file("jobs/abcd0001/job.json"), atomically: true, encoding: .utf8)
-        #expect(try await node.client.jobs().map(\.id) == ["abcd0002"])
+        #expect(try await node.client.call(API.jobs).jobs.map(\.id) == ["abcd0002"])
         #expect(try RawRequest.get("/v1/jobs", from: node).body.contains("abcd0001/job.json is damaged"))
       }
     }
@@ -54,7 +54,8 @@ extension NodeProcessTests {
         for (id, status) in ["abcd0001": 200, "abcd": 400, "ffff": 404, "..": 400, "abcd0001%2F..": 400] {
           #expect(try await listener.ask("GET", "/v1/jobs/\(id)/log", listener.bearer).status == status, "\(id)")
         }
-        let secret = try #require(try await node.client.call(.create(TokenRequest(spendMicros: 1))).secret)
+        let secret = try #require(
+          try await node.client.call(API.createToken, body: TokenRequest(spendMicros: 1)).secret)
         for path in ["/v1/jobs", "/v1/jobs/abcd0001/log", "/v1/ssh-command"] {
           #expect(try await listener.ask("GET", path, ["Authorization: Bearer \(secret)"]).status == 403, "\(path)")
         }
@@ -82,7 +83,7 @@ extension NodeProcessTests {
         let answer = try RawRequest.get("/v1/ssh-command", from: node)
         let command = try NodeJSON.decode(SSHCommandDocument.self, from: answer.body.utf8).sshCommand
         let pasted = try await FinishedCommand.run("/bin/sh", ["-c", command + " lease-52c1"])
-        let refusal = await #expect(throws: NodeClientError.self) { try await node.client.lease("52c1") }
+        let refusal = await #expect(throws: NodeClientError.self) { try await node.client.call(API.lease, "52c1") }
         #expect(pasted.error.contains(try #require(refusal).description), "\(pasted)")
       }
     }

@@ -3,6 +3,7 @@ import Logging
 import Market
 import NIOCore
 import NIOPosix
+import NodeAPI
 import NodeCore
 import NodeCrypto
 import Synchronization
@@ -34,7 +35,7 @@ extension MeasuredNodeTests {
         try await eventually("the node compares what both hold", within: .seconds(60)) { slow.counts.comparisons > 0 }
         let counts = slow.counts
         #expect(slow.isConnected && counts.entries > 0 && counts.entries < sent, "\(counts)")
-        #expect(try await node.client.peers().count == 1)
+        #expect(try await node.client.call(API.peers).count == 1)
         await slow.shutdown()
       }
     }
@@ -52,11 +53,11 @@ extension MeasuredNodeTests {
         source.send(HandMadePeer.push([entry]))
       }
       try await eventually("the node holds all entries", within: .seconds(120)) {
-        try await node.client.status().entries >= Int64(count)
+        try await node.client.call(API.status).entries >= Int64(count)
       }
-      #expect(try await node.client.peers().count == 2)
+      #expect(try await node.client.call(API.peers).count == 2)
       await source.shutdown()
-      try await eventually("the node has the slow peer alone") { try await node.client.peers().count == 1 }
+      try await eventually("the node has the slow peer alone") { try await node.client.call(API.peers).count == 1 }
     }
 
     private static func hasShedEntries(_ node: TestNode) throws -> Bool {

@@ -31,14 +31,14 @@ extension NodeProcessTests {
         let node = try market.node("node")
         try await node.start()
         let offer = try await node.client.place(.offer(gpus: 8, priceMicros: 1_000_000))
-        let author = try await node.client.status().node
+        let author = try await node.client.call(API.status).node
         let run = try await FinishedCommand.run(
           python, ["-B", Self.program, market.networkFile, try await node.address()])
         #expect(run.isSuccess, "\(run)")
         #expect(run.output.contains("linked with \(author)\n"))
         #expect(run.output.contains("entry 1 of \(author) is signed by its author\n"))
         let placed = try #require(run.output.split(separator: "\n").last { $0.hasPrefix("placed ") }).dropFirst(7)
-        let orders = try await node.client.orders(.all)
+        let orders = try await node.client.call(API.orders, query: ["scope": "all"])
         #expect(Set(orders.map(\.id)) == [offer.id, String(placed)])
       }
     }

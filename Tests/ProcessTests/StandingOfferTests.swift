@@ -9,14 +9,14 @@ extension TestNode {
   @discardableResult
   fileprivate func offers(_ cents: Int64...) async throws -> [OrderDocument] {
     try await eventually("\(name) offers at \(cents)") {
-      let open = try await client.orders(.mine).filter { $0.state == "open" }
+      let open = try await client.call(API.orders).filter { $0.state == .open }
       return open.map { $0.priceMicros / 10_000 }.sorted() == cents ? open : nil
     }
   }
 
   fileprivate func uses(_ wanted: String...) async throws {
     try await eventually("the GPUs do \(wanted)") {
-      try await client.call(.standing()).classes.first?.devices.map(\.use.rawValue) == wanted
+      try await client.call(API.standing).classes.first?.devices.map(\.use.rawValue) == wanted
     }
   }
 }
@@ -139,9 +139,9 @@ extension ContainerTests {
         unlink(provider.file("shed"))
         try await eventually("the work is back") { running() == 1 }
         try await eventually("the free GPU is on sale") {
-          try await provider.client.call(.standing()).classes[0].hours.contains { ($0.sold, $0.onSale) == (1, 1) }
+          try await provider.client.call(API.standing).classes[0].hours.contains { ($0.sold, $0.onSale) == (1, 1) }
         }
-        var report = try await provider.client.call(.shedReports())[0]
+        var report = try await provider.client.call(API.shedReports)[0]
         #expect(report.gpus.map(\.wattsBefore) == [700] && report.watts > 0 && report.endMs != nil)
         #expect(try await provider.command("verify", provider.file("shed-reports")).isSuccess)
         report.watts += 1

@@ -145,7 +145,7 @@ extension NodeProcessTests {
               "error: \(node.directory) is in use by process \(process.identifier). Only one node can use a data "
                 + "directory at a time; stop that process, or choose another directory with --data"))
         #expect(throws: DirectoryLockError.self) { try DirectoryLock(directory: node.directory) }
-        #expect(try await node.client.status().listen == address)
+        #expect(try await node.client.call(API.status).listen == address)
         // A process that could not start leaves nothing behind that would stop the next one.
         try await other.start(peers: [address])
       }

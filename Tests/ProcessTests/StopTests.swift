@@ -45,9 +45,9 @@ extension NodeProcessTests {
         #expect(try await node.command("status").exit == .status(1))
 
         // The order stays open for the peer, and for the node after a restart.
-        #expect(try await peer.client.order(order.id).state == "open")
+        #expect(try await peer.client.call(API.order, order.id).state == .open)
         try await node.start(peers: [try await peer.address()])
-        #expect(try await node.client.order(order.id).state == "open")
+        #expect(try await node.client.call(API.order, order.id).state == .open)
       }
     }
   }

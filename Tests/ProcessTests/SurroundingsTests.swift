@@ -43,7 +43,7 @@ extension NodeProcessTests {
         try await eventually("the node says why it is alone") {
           try await stranger.command("peers").output.contains("it belongs to a different market")
         }
-        let status = try await stranger.client.status()
+        let status = try await stranger.client.call(API.status)
         #expect(status.unreached?.count == 1 && made.output.contains(status.network))
       }
     }

@@ -60,11 +60,11 @@ extension NodeProcessTests {
       try await session.see("the offer as understood") {
         $0.joined().contains("77.77") && $0.last?.hasSuffix("running>") == true
       }
-      let orders: [OrderDocument] = try await seller.client.orders(.mine)
-      let placed = try #require(orders.last { $0.priceMicros == 77_770_000 && $0.state == "open" })
+      let orders: [OrderDocument] = try await seller.client.call(API.orders)
+      let placed = try #require(orders.last { $0.priceMicros == 77_770_000 && $0.state == .open })
       #expect(placed.gpus == 3 && placed.attributes?.region == "EU-FR")
       // The same offer a second time would be asked about.
-      _ = try await seller.client.cancel(placed.id)
+      _ = try await seller.client.call(API.cancelOrder, placed.id)
     }
 
     @Test("an offer for GPUs that are on offer already is placed only after a yes", arguments: ["n", "y"])
@@ -79,19 +79,21 @@ extension NodeProcessTests {
       try await session.press("Enter")
       try await session.see("the prompt") { $0.last?.hasSuffix("running>") == true }
       let micros: Int64 = answer == "y" ? 8_010_000 : 8_020_000
-      let placed = try await seller.client.orders(.mine).filter { $0.priceMicros == micros }
+      let placed = try await seller.client.call(API.orders).filter { $0.priceMicros == micros }
       #expect(placed.count == (answer == "y" ? 1 : 0))
-      for order in [first] + placed { _ = try await seller.client.cancel(order.id) }
+      for order in [first] + placed { _ = try await seller.client.call(API.cancelOrder, order.id) }
     }
 
     /// Makes one trade between two nodes.
     private static func trade(_ seller: TestNode, _ buyer: TestNode, priceMicros: Int64) async throws {
       let before = try await buyer.client.trades(.mine).count
       let offer = try await seller.client.place(.offer(gpus: 2, priceMicros: priceMicros))
-      try await eventually("the offer reaches the buyer") { try await buyer.client.order(offer.id).state == "open" }
+      try await eventually("the offer reaches the buyer") {
+        try await buyer.client.call(API.order, offer.id).state == .open
+      }
       _ = try await buyer.client.place(.bid(gpus: 2, priceMicros: priceMicros))
       try await eventually("they trade") {
-        try await buyer.client.trades(.mine).filter { $0.state == "settled" }.count > before
+        try await buyer.client.trades(.mine).filter { $0.state == .settled }.count > before
       }
     }
 
@@ -127,11 +129,11 @@ extension NodeProcessTests {
       try await session.see("the live screen") { $0.first?.hasPrefix("book a100-sxm-80g  q leaves") == true }
       let price = key == "q" ? "41.41" : "42.42"
       var offer = OrderRequest(
-        side: "offer", gpuClasses: ["a100-sxm-80g"], gpus: 5, priceMicros: key == "q" ? 41_410_000 : 42_420_000)
+        side: .offer, gpuClasses: ["a100-sxm-80g"], gpus: 5, priceMicros: key == "q" ? 41_410_000 : 42_420_000)
       offer.durationMs = 3_600_000
       let order = try await seller.client.place(offer)
       try await session.see("the new offer") { $0.contains { $0.contains(price) } }
-      _ = try await seller.client.cancel(order.id)
+      _ = try await seller.client.call(API.cancelOrder, order.id)
       try await session.see("that it has gone") { !$0.contains { $0.contains(price) } }
       try await session.press(key)
       let after = try await session.see("the prompt") { $0.last?.hasSuffix("running>") == true }

@@ -32,7 +32,7 @@ extension NodeProcessTests {
 
       /// Reports a payment, and returns the id of its line.
       func report(_ payment: PaymentRequest) async throws -> String {
-        try await payer.client.call(.note(payeeID, payment)).id
+        try await payer.client.call(API.notePayment, payeeID, body: payment).id
       }
 
       /// Waits until the payee's line for a payment meets a condition.
@@ -41,7 +41,7 @@ extension NodeProcessTests {
         -> AccountLineDocument
       {
         try await eventually(what) {
-          try await payee.client.call(.account(payerID)).lines.first { $0.id == id && holds($0) }
+          try await payee.client.call(API.account, payerID).lines.first { $0.id == id && holds($0) }
         }
       }
     }
@@ -53,14 +53,14 @@ extension NodeProcessTests {
         let bill = try await parties.bill("50")
         try #require(bill.sent == "40.000001 USDC")
         let id = try await parties.report(bill.payment)
-        try await parties.line(id, "the payment waits") { $0.state == "claimed" }
+        try await parties.line(id, "the payment waits") { $0.state == .claimed }
         for rate in ["1.25 from our exchange, Tuesday", "1.20 from our exchange, Wednesday"] {
           try await parties.payee.kill()
           try parties.payee.configure(parties.chain.settings(rate: rate))
           try await parties.payee.start()
         }
         try await parties.chain.send(units: 40_000_001)
-        try await parties.line(id, "the payment is confirmed") { $0.state == "agreed" }
+        try await parties.line(id, "the payment is confirmed") { $0.state == .agreed }
       }
     }
 
@@ -76,7 +76,7 @@ extension NodeProcessTests {
 
         let id = try await parties.report(bill.payment)
         let line = try await parties.line(id, "the program has looked at it") { $0.warnings?.count == 2 }
-        #expect(line.state == "claimed")
+        #expect(line.state == .claimed)
         let shown = try await parties.payee.command("accounts", parties.payerID).output
         #expect(shown.contains("may already have used it"))
         #expect(shown.contains("You already confirmed my-wallet for about the same amount"))
@@ -90,11 +90,11 @@ extension NodeProcessTests {
         let id = try await parties.report(try await parties.bill("20").payment)
         try await parties.chain.send(units: 20_000_000)
         let rounded = try await parties.line(id, "the rounded transfer is reported") { $0.warnings != nil }
-        #expect(rounded.state == "claimed")
+        #expect(rounded.state == .claimed)
         #expect(rounded.warnings?.first?.hasPrefix("20.00 arrived from 0x") == true)
 
         try await parties.chain.send(units: 25_000_001)
-        let overpaid = try await parties.line(id, "the payment is confirmed") { $0.state == "agreed" }
+        let overpaid = try await parties.line(id, "the payment is confirmed") { $0.state == .agreed }
         #expect(overpaid.warnings?.first?.hasPrefix("5.00 more arrived") == true)
         #expect(parties.payee.log.contains("a payment needs your attention"))
       }

@@ -28,7 +28,7 @@ extension ContainerTests {
         #expect(ended.reason?.contains("work is done") == true && ended.reading?.claimedMicros ?? 0 > 0, "\(ended)")
         try await renter.start(peers: [try await rental.provider.address()])
         let job = try await project.job(id, "is over") { $0.status != nil }
-        #expect(job.state == "succeeded" && job.leases.count == 1, "\(job.note)")
+        #expect(job.state == .succeeded && job.leases.count == 1, "\(job.note)")
         #expect(try String(contentsOfFile: job.results + "/outputs/answer", encoding: .utf8) == "42\n")
         let lines = try await renter.command("job", id, "logs").output.split(separator: "\n")
         #expect(lines.filter { $0.hasPrefix("line") } == (1...40).map { "line \($0)" })
@@ -87,15 +87,15 @@ extension ContainerTests {
     private func stopGracefully(in project: Project, _ rental: Rental) async throws {
       let saving = "trap 'sleep 1; echo saved > outputs/model; exit' TERM; echo waiting; sleep 999 & wait"
       let (id, _) = try await project.detach("--env", "WORD=shared", "--", saving)
-      let job = try await project.job(id, "runs") { $0.state == "running" }
-      let lease = try await rental.renter.client.lease(job.leases[0])
+      let job = try await project.job(id, "runs") { $0.state == .running }
+      let lease = try await rental.renter.client.call(API.lease, job.leases[0])
       try await eventually("a shell has the job's variables") {
         try await rental.shell(lease, "echo $WORD") == "shared\n"
       }
       let raised: Project.Job = try await rental.renter.document("job", id, "budget", "99")
       #expect(raised.budgetMicros == 99_000_000)
       let stopped: Project.Job = try await rental.renter.document("job", id, "stop")
-      #expect(stopped.state == "stopped" && access(job.results + "/outputs/model", F_OK) == 0, "\(stopped.note)")
+      #expect(stopped.state == .stopped && access(job.results + "/outputs/model", F_OK) == 0, "\(stopped.note)")
     }
   }
 }

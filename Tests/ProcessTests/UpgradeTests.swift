@@ -35,10 +35,10 @@ extension NodeProcessTests {
           netMicros: 6_750_000)
         #expect(account.agreed == agreed && account.claimed.receivedMicros == 2_000_000 && account.leasesKept == 2)
         #expect(account.doubt != nil, "the store is a copy, and the other node is not there")
-        let lines = try await node.client.call(.account(account.node)).lines
-        #expect(try await node.command("confirm", #require(lines.first { $0.state == "claimed" }).id).isSuccess)
+        let lines = try await node.client.call(API.account, account.node).lines
+        #expect(try await node.command("confirm", #require(lines.first { $0.state == .claimed }).id).isSuccess)
         #expect(try await node.command("accept", account.node).isSuccess)
-        #expect(try await node.client.call(.accounts()).map(\.doubt) == [nil])
+        #expect(try await node.client.call(API.accounts).map(\.doubt) == [nil])
         try await node.kill()
         try node.launch()
         try await node.account("the confirmation is kept") { $0.agreed.netMicros == 4_750_000 }
@@ -59,8 +59,8 @@ extension NodeProcessTests {
         }
         #expect(resumed.output.hasPrefix("The node has resumed after entry "))
         let status = try await eventually("the node runs") {
-          let status = try await node.client.status()
-          return status.state == "running" ? status : nil
+          let status = try await node.client.call(API.status)
+          return status.state == .running ? status : nil
         }
         #expect(status.ownTrades == 7 && status.feeds == 4 && status.ownSequence >= 24)
         let receipts = try await node.client.receipts(.mine)
@@ -70,7 +70,7 @@ extension NodeProcessTests {
         let offer = try await node.client.place(.offer(gpus: 8, priceMicros: 1_000_000))
         try await node.kill()
         try await node.start()
-        #expect(try await node.client.order(offer.id).state == "open")
+        #expect(try await node.client.call(API.order, offer.id).state == .open)
         #expect(Set(try await node.client.receipts(.mine)).isSuperset(of: receipts))
       }
     }

@@ -30,8 +30,8 @@ extension ContainerTests {
         guard result.exit == .status(0) else { throw UnexpectedResult(command: [agent], result: result) }
 
         let bill: Int64 = try await eventually("the payout address has the bill", within: .seconds(120)) {
-          let isOver = try await provider.client.leases().allSatisfy { $0.reason != nil || $0.state == "ended" }
-          let account = try #require(try await provider.client.call(.accounts()).first)
+          let isOver = try await provider.client.leases().allSatisfy { $0.reason != nil || $0.state == .ended }
+          let account = try #require(try await provider.client.call(API.accounts).first)
           let isSettled = isOver && account.claimed.netMicros == 0 && account.agreed.netMicros == 0
           let sold = account.agreed.soldMicros
           return try isSettled && sold > 0 && chain.tokens(of: LocalChain.payout) == sold ? sold : nil
@@ -60,7 +60,7 @@ extension ContainerTests {
     private func expectRecords(of bill: Int64, _ rental: Rental) async throws {
       let renter = try rental.renter.id()
       let lines: [AccountLineDocument] = try await eventually("the claim is in the account") {
-        let lines = try await rental.provider.client.call(.account(renter)).lines.filter { $0.kind == "voucher" }
+        let lines = try await rental.provider.client.call(API.account, renter).lines.filter { $0.kind == "voucher" }
         let claimed = Set(lines.flatMap { $0.claims ?? [] }).reduce(0) { $0 + $1.amountMicros }
         return claimed == bill ? lines : nil
       }
@@ -69,7 +69,8 @@ extension ContainerTests {
       #expect(try await rental.provider.command("accounts", renter).output.contains(hash))
       #expect(try await rental.provider.command("wallet").output.contains(hash))
 
-      var statement = try await rental.provider.client.call(.invoice(Month(of: .zero + lines[0].timeMs)))
+      var statement = try await rental.provider.client.call(
+        API.statementDocument, Month(of: .zero + lines[0].timeMs).description)
       let index = try #require(statement.lines.firstIndex { $0.kind == "voucher" })
       #expect(statement.lines[index].paidMicros == -lines[0].amountMicros)
       #expect(try await NodeBinary.run(["verify", "-"], input: NodeJSON.text(statement)).isSuccess)

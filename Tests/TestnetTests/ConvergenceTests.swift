@@ -54,7 +54,7 @@ import Testing
     var check = ConvergenceCheck()
     var troubled = status()
     troubled.trouble = "the disk is full"
-    troubled.state = "stopping"
+    troubled.state = .stopping
     _ = check.look(at: answers(status(), troubled))
     let silent = ConvergenceCheck.Answer(node: 3, status: .failure(.noNode(dataDirectory: "d")))
     #expect(

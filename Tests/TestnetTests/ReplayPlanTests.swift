@@ -110,7 +110,7 @@ import Testing
     #expect(plan.offers[0].standing.line == "8 h100-sxm-80g at 2.1325 ahead 12h in AS-VN")
 
     let bid = plan.bids[1].request(now: 7)
-    #expect(bid.side == "bid")
+    #expect(bid.side == .bid)
     #expect(bid.gpuClasses == ["h100-sxm-80g"])
     #expect(bid.gpus == 8)
     #expect(bid.minimumGpus == nil)

@@ -51,7 +51,7 @@ let smallFiles = MarketData.Files(
 /// The status of a node without undecided trades.
 func status(digest: String = "aa", trades: Int = 3, entries: Int64 = 10, undecided: Int = 0) -> StatusDocument {
   StatusDocument(
-    node: "n", network: "w", networkName: "local testnet", version: "0.1.0", state: "running", trouble: nil,
+    node: "n", network: "w", networkName: "local testnet", version: "0.1.0", state: .running, trouble: nil,
     listen: nil, timeMs: 0, uptimeMs: 0, bookDigest: digest, bookTimeMs: 0, orders: 0, feeds: 0, entries: entries,
     ownSequence: 0, peers: 1, trades: trades, ownTrades: 0, undecided: undecided, frozenFeeds: 0)
 }

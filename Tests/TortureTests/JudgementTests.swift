@@ -7,18 +7,20 @@ import Testing
 struct JudgementTests {
   private static let slot: Int64 = 10_000
 
-  private func order(_ id: String, side: String, state: String = "open", gpus: Int64 = 8, left: Int64 = 8)
+  private func order(
+    _ id: String, side: OrderDocument.Side, state: OrderDocument.State = .open, gpus: Int64 = 8, left: Int64 = 8
+  )
     -> OrderDocument
   {
     OrderDocument(
       id: id, side: side, state: state, owner: "o", own: true, stale: false, gpuClasses: ["h100-sxm-80g"], gpus: gpus,
       gpusLeft: left, startMs: 0, endMs: 60_000, durationMs: nil, priceMicros: 1, minimumGpus: 1, minimumMs: nil,
-      attributes: nil, requirements: nil, placedMs: 0, expiryMs: 60_000, calendar: side == "offer" ? [] : nil)
+      attributes: nil, requirements: nil, placedMs: 0, expiryMs: 60_000, calendar: side == .offer ? [] : nil)
   }
 
-  private func trade(_ id: String, _ state: String = "settled", gpus: Int64 = 3) -> TradeDocument {
+  private func trade(_ id: String, _ state: TradeDocument.State = .settled, gpus: Int64 = 3) -> TradeDocument {
     TradeDocument(
-      id: id, state: state, role: "provider", offer: "offer", bid: "bid", provider: "p", buyer: "b", taker: "buyer",
+      id: id, state: state, role: .provider, offer: "offer", bid: "bid", provider: "p", buyer: "b", taker: "buyer",
       gpuClass: "h100-sxm-80g", gpus: gpus, startMs: 10_000, endMs: 30_000, priceMicros: 1, totalMicros: 1,
       currency: "USD", deadlineMs: 0, settledMs: 0)
   }
@@ -29,18 +31,18 @@ struct JudgementTests {
 
   @Test("orders whose trades account for all that is not free are in order")
   func accounted() {
-    var offer = order("offer", side: "offer")
+    var offer = order("offer", side: .offer)
     offer.calendar = [CalendarRunDocument(startMs: 10_000, endMs: 30_000, usedGpus: 3)]
-    #expect(find([offer, order("bid", side: "bid", left: 5)], [trade("t")]) == [])
-    #expect(find([order("bid", side: "bid", state: "filled", left: 0)], [trade("t", "released")]) == [])
+    #expect(find([offer, order("bid", side: .bid, left: 5)], [trade("t")]) == [])
+    #expect(find([order("bid", side: .bid, state: .filled, left: 0)], [trade("t", .released)]) == [])
   }
 
   @Test("what is held, reserved, oversold, or missing from a remainder without a trade is found")
   func unaccounted() {
-    #expect(find([], [trade("t", "held")]) == ["the trade t is held"])
-    #expect(find([order("bid", side: "bid", state: "reserved")], []) == ["the bid bid is reserved"])
-    #expect(find([order("bid", side: "bid", left: 5)], []) == ["the bid bid has 5 GPUs left; its trades leave 8"])
-    var offer = order("offer", side: "offer", gpus: 2)
+    #expect(find([], [trade("t", .held)]) == ["the trade t is held"])
+    #expect(find([order("bid", side: .bid, state: .reserved)], []) == ["the bid bid is reserved"])
+    #expect(find([order("bid", side: .bid, left: 5)], []) == ["the bid bid has 5 GPUs left; its trades leave 8"])
+    var offer = order("offer", side: .offer, gpus: 2)
     offer.calendar = [CalendarRunDocument(startMs: 10_000, endMs: 30_000, usedGpus: 3)]
     #expect(find([offer], [trade("t")]) == ["the offer offer is oversold"])
     #expect(find([offer], []).first == "the calendar of the offer offer is not what its trades took")

@@ -6,7 +6,6 @@ struct NVMLStatus: RawRepresentable, Hashable, CustomStringConvertible {
   static let invalidArgument = NVMLStatus(rawValue: 2)
   static let notSupported = NVMLStatus(rawValue: 3)
   static let insufficientSize = NVMLStatus(rawValue: 7)
-  static let driverNotLoaded = NVMLStatus(rawValue: 9)
 
   /// Each status by its number: its name in the reference without `NVML_ERROR_`, and its meaning.
   private static let names: [Int32: (name: String, meaning: String)] = [

@@ -116,7 +116,7 @@ extension Job {
     guard span > 0, hourly <= machine.resources.hourlyMicros ?? .max, piece.priceMicros <= first + first / 4 else {
       return nil
     }
-    var bid = OrderRequest(side: "bid", gpuClasses: [piece.gpuClass], gpus: piece.gpus, priceMicros: price)
+    var bid = OrderRequest(side: .bid, gpuClasses: [piece.gpuClass], gpus: piece.gpus, priceMicros: price)
     bid.durationMs = span
     bid.timeInForce = "fok"
     bid.requirements = RequirementsDocument(provider: piece.provider)

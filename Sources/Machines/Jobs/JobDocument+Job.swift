@@ -6,7 +6,7 @@ extension JobDocument {
     // The lines before the last usually only prepare the shell.
     let lastCommand = job.task.run.replacing("\\\n", with: "").split(whereSeparator: \.isNewline).last
     let name = job.task.name.isEmpty ? String(lastCommand ?? "") : job.task.name
-    self.init(id: job.id, name: name, state: job.state.rawValue, createdMs: job.createdMs)
+    self.init(id: job.id, name: name, state: State(name: job.state.rawValue), createdMs: job.createdMs)
     note = job.note
     currency = job.currency
     results = job.results

@@ -80,8 +80,6 @@ package struct JobTask: Codable, Hashable, Sendable {
   package static let machineCounts = 1...Int(OrderRequest.maximumMachines)
   /// The name of the working directory, in `/workspace` and in the home of the machine's user.
   package static let workdir = "sky_workdir"
-  /// Where the task runs. Only `/workspace` can be read after the end of a lease.
-  package static let workdirPath = "/workspace/\(workdir)"
 
   private static let usualGraceMs: Int64 = 60_000
 

@@ -30,7 +30,7 @@ package enum MachineOutcome: Equatable, Sendable {
       return
     }
     let reason = lease.reason ?? "the lease was ended"
-    let provider = DocumentText.short(lease.counterparty)
+    let provider = IdentifierPrefix.short(lease.counterparty)
     self =
       switch (ending.fault, ending.by, ending.reason) {
       case (.provider, _, _): .left(reason, .provider)

@@ -20,7 +20,7 @@ extension LeaseSetupDocument {
   ///
   /// - Throws: ``LeaseSetupError`` with the first value that is not allowed.
   public func check() throws(LeaseSetupError) {
-    if let image, !Self.isImage(image) { throw .image(image) }
+    if let image, !image.isPlainName || image.utf8.count > Self.maximumImageBytes { throw .image(image) }
     if let command, !Self.isText(command, 1...Self.maximumCommandBytes) {
       throw .command(byteCount: command.utf8.count)
     }
@@ -33,13 +33,6 @@ extension LeaseSetupDocument {
     }
     guard keys.count <= Self.maximumKeys else { throw .tooMany("keys", keys.count) }
     for key in keys where SSHPublicKey(key) == nil { throw .key(key) }
-  }
-
-  /// Whether a registry may have an image of this name. It never begins with a hyphen, so that no program takes it for an
-  /// option.
-  private static func isImage(_ name: String) -> Bool {
-    (1...maximumImageBytes).contains(name.utf8.count) && name.first?.isLetterOrDigit == true
-      && name.allSatisfy { $0.isLetterOrDigit || "._-/:@".contains($0) }
   }
 
   private static func isGroup(_ name: String) -> Bool {

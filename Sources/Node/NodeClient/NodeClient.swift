@@ -31,14 +31,27 @@ public struct NodeClient: NodeAPIClient {
     self.retryPauses = retryPauses
   }
 
-  /// The bytes of the answer to a request. An answer that is no success is thrown as an error.
-  func send(
-    _ method: HTTPMethod, _ target: String, body: [UInt8]? = nil, headers: HTTPHeaders = [:]
-  ) async throws(NodeClientError) -> [UInt8] {
-    var headers = headers
-    if body != nil { headers.add(name: "Content-Type", value: "application/json") }
-    return try await exchange(method, target, accepts: "application/json", headers: headers, body: body) { answer in
-      try await answer.bytes(upTo: Self.maximumAnswerBytes)
+  /// The bytes of the answer to a request. If the connection is lost, a request with an idempotency key is repeated
+  /// for some seconds, in which a node can restart.
+  public func send(_ request: APIRequest) async throws(NodeClientError) -> [UInt8] {
+    var pauses = request.idempotencyKey == nil ? [] : retryPauses[...]
+    var firstLoss: NodeClientError?
+    while true {
+      do throws(NodeClientError) {
+        return try await exchange(request, accepts: "application/json") { answer in
+          try await answer.bytes(upTo: Self.maximumAnswerBytes)
+        }
+      } catch {
+        switch error {
+        case .connectionLost: firstLoss = firstLoss ?? error
+        // After a lost connection the node may be restarting.
+        case .noNode where firstLoss != nil: break
+        default: throw error
+        }
+        guard let pause = pauses.popFirst(), (try? await Task.sleep(for: pause)) != nil else {
+          throw firstLoss ?? error
+        }
+      }
     }
   }
 
@@ -46,10 +59,9 @@ public struct NodeClient: NodeAPIClient {
   ///
   /// - Parameter read: reads the answer if it is a success; any other is thrown as an error.
   func exchange<Output: Sendable>(
-    _ method: HTTPMethod, _ target: String, accepts type: String, headers: HTTPHeaders,
-    body: [UInt8]? = nil, _ read: (inout HTTPAnswer) async throws -> Output
+    _ request: APIRequest, accepts type: String, headers: HTTPHeaders = [:],
+    _ read: (inout HTTPAnswer) async throws -> Output
   ) async throws(NodeClientError) -> Output {
-    let request = "\(method.rawValue) \(target)"
     let path: String
     do { path = try NodeSocket.path(inDataDirectory: dataDirectory) } catch { throw .socket(error) }
     do {
@@ -58,11 +70,14 @@ public struct NodeClient: NodeAPIClient {
       var headers = headers
       if let token { headers.add(name: "Authorization", value: "Bearer \(token)") }
       headers.add(name: "Accept", value: "\(type), application/problem+json")
-      return try await exchange.send(method, target, headers: headers, body: body) { answer in
-        guard (200..<300).contains(answer.status) else { throw try await problem(in: &answer, to: request) }
+      if request.body != nil { headers.add(name: "Content-Type", value: "application/json") }
+      if let key = request.idempotencyKey { headers.add(name: "Idempotency-Key", value: key) }
+      let method = HTTPMethod(rawValue: request.method.rawValue)
+      return try await exchange.send(method, request.target, headers: headers, body: request.body) { answer in
+        guard (200..<300).contains(answer.status) else { throw try await problem(in: &answer, to: request.description) }
         return try await read(&answer)
       }
-    } catch { throw failure(error, request: request) }
+    } catch { throw failure(error, request: request.description) }
   }
 
   /// The error in an answer that reports a failure.
@@ -92,16 +107,6 @@ public struct NodeClient: NodeAPIClient {
       .connectionLost(request: request, reason: "it closed the connection")
     case let error as HTTPParserError: .unexpectedAnswer(request: request, reason: "invalid HTTP: \(error)")
     default: .connectionLost(request: request, reason: "\(error)")
-    }
-  }
-
-  /// `text` with every byte but letters, digits, `-`, `.` and `_` as a percent escape (RFC 3986, section 2.1).
-  static func percentEncoded(_ text: String) -> String {
-    text.utf8.reduce(into: "") { out, byte in
-      switch byte {
-      case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2D, 0x2E, 0x5F: out.append(Character(Unicode.Scalar(byte)))
-      default: out += (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-      }
     }
   }
 }

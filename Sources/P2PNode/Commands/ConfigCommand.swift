@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import NodeAPI
+import NodeConsole
 import NodeServer
 
 /// `p2pnode config`: shows the settings that a node started now would have, and where each value comes from.

@@ -23,7 +23,9 @@ struct ConnectCommand: AsyncParsableCommand {
         do throws(NodeClientError) { return try connect(directory) } catch {
           guard case .noStream = error else { throw error }
           // A lease that has just become ready may still have to download its image.
-          if hasWaited, (try? await client.lease(LeaseDocument.digits(of: lease)))?.download == nil { throw error }
+          if hasWaited, (try? await client.call(API.lease, LeaseDocument.digits(of: lease)))?.download == nil {
+            throw error
+          }
         }
         // It may not be ready yet, which the node's API explains.
         _ = try await LeaseEntry.wait(for: lease, client)

@@ -50,7 +50,7 @@ struct DashboardCommand: ReportingCommand {
 
   private func link(_ client: NodeClient) async -> Result<String, DashboardError> {
     do throws(NodeClientError) {
-      return .success(try await client.dashboard().url)
+      return .success(try await client.call(API.dashboard).url)
     } catch {
       guard case .problem(let problem) = error, problem.status == 404 else { return .failure(.node(error)) }
     }

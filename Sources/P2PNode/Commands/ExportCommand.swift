@@ -2,6 +2,7 @@ import ArgumentParser
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// `p2pnode export`: the node's settled trades and their receipts, for bookkeeping.
 struct ExportCommand: AsyncParsableCommand {

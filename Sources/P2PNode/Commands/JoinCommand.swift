@@ -101,7 +101,7 @@ struct JoinCommand: AsyncParsableCommand {
   /// - Returns: what is left for its owner to do.
   private func notifyNode(in directory: DataDirectory, hasMoved: Bool) async -> String {
     do throws(NodeClientError) {
-      _ = try await NodeClient(dataDirectory: directory.path).call(.reloadPeers())
+      _ = try await NodeClient(dataDirectory: directory.path).call(API.reloadPeers)
     } catch {
       if case .noNode = error { return setup.runAdvice }
       let reason = TerminalText.clean(error.description)

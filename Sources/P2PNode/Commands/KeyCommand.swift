@@ -88,7 +88,7 @@ struct KeyExchange {
   var isForced = false
 
   func run(passphrase: PassphraseSource, cost: IdentityFile.Cost = .standard) async throws -> RotationDocument {
-    let key = try await client.key()
+    let key = try await client.call(API.key)
     let old = try IdentityFile.nodeID(inDirectory: directory.path)
     guard key.node == old.hex else { throw KeyExchangeError.otherKey(node: key.node, file: old.hex) }
     if let successor = key.successor { throw KeyExchangeError.handedOver(to: successor) }
@@ -119,13 +119,14 @@ struct KeyExchange {
     var attempt = 0
     while true {
       attempt += 1
-      let key = try await client.key()
+      let key = try await client.call(API.key)
       let previous = EntryID(hex: key.previous) ?? EntryID(bytes: network.bytes)
       guard let previous else { preconditionFailure("an id of 32 bytes") }
       let signed = Handover(author: old, sequence: key.sequence, previous: previous).signed(by: new, network: network)
       do {
-        return try await client.rotate(
-          RotationRequest(
+        return try await client.call(
+          API.rotateKey,
+          body: RotationRequest(
             successor: new.nodeID.hex, sequence: key.sequence, previous: key.previous,
             signature: Hex.encode(signed.signature.bytes), force: isForced ? true : nil))
       } catch {

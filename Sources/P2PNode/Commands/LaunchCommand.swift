@@ -5,6 +5,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 import NodeFiles
 
 /// `p2pnode launch`: from a task to its result.
@@ -85,7 +86,7 @@ struct JobsCommand: ReportingCommand {
     for job in jobs {
       let amounts = [job.spentMicros, job.budgetMicros].map { Market.Decimal.format(micros: $0) }
       table.append(
-        ([job.id, job.state] + amounts + [job.host ?? "", job.token ?? "", String(job.name.prefix(24))]).map {
+        ([job.id, job.state.rawValue] + amounts + [job.host ?? "", job.token ?? "", String(job.name.prefix(24))]).map {
           .init($0)
         })
     }
@@ -158,7 +159,7 @@ struct JobCommand: ReportingCommand {
       throw JobError("this job's provider does not support unattended leases, so keep your node running")
     }
     let spanMs = try LaunchOptions.span(value, "the span") ?? 0
-    let untilMs = try await data.tokenClient().status().timeMs + spanMs + job.task.graceMs
+    let untilMs = try await data.tokenClient().call(API.status).timeMs + spanMs + job.task.graceMs
     try await folder.wish { $0.unattendedUntilMs = untilMs }
     try await folder.wait(seconds: 20) { $0.state.isOver || $0.note.hasPrefix(JobRunner.unattendedNote) }
   }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// A command that does one thing on a running node. Its words are those of a line of the console, and
 /// ``CommandInterpreter`` runs them.

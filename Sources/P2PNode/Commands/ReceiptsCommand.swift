@@ -1,6 +1,7 @@
 import ArgumentParser
 import NodeAPI
 import NodeClient
+import NodeConsole
 import NodeServer
 
 /// `p2pnode receipts`: the console's command, which can also read the store of a stopped node.

@@ -3,6 +3,7 @@ import Foundation
 import Jobs
 import NodeAPI
 import NodeClient
+import NodeConsole
 import Programs
 import WorkerProtocol
 
@@ -48,7 +49,7 @@ struct RentCommand: ReportingCommand {
     let hasStarted = try await BackgroundNode(directory: data.directory).ensureRunning(passphrase: passphrase.source)
     let hosts = try SSHHosts(data.directory)
     let client = hosts.client
-    let (task, variables) = try task(classes: try await client.network().gpuClasses)
+    let (task, variables) = try task(classes: try await client.call(API.network).gpuClasses)
     let tunnel = detach || json ? nil : try template.flatMap(TemplateTunnel.init)
 
     let choice = try await RentalChoice(for: task, client, patience: hasStarted ? Self.discoveryTime : .zero)
@@ -105,13 +106,15 @@ struct RentCommand: ReportingCommand {
     draft.template = template
     draft.image = image
     draft.environment = variables
-    while true {
-      let lease = try await client.lease(bought.id)
-      if let setup = lease.setup { return try await client.setUp(lease.id, draft.applied(to: setup)) }
+    return try await client.wait(on: [.leases]) { () -> LeaseDocument? in
+      let lease = try await client.call(API.lease, bought.id)
+      if let setup = lease.setup {
+        return try await client.call(API.setUpLease, lease.id, body: draft.applied(to: setup))
+      }
       guard !lease.isOver, lease.byHand != true else {
         throw JobError("lease \(lease.name) cannot be set up. To see why: p2pnode lease \(lease.name)")
       }
-      try await Task.sleep(for: .milliseconds(100))
+      return nil
     }
   }
 }

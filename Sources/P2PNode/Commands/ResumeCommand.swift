@@ -25,7 +25,8 @@ struct ResumeCommand: AsyncParsableCommand {
     let client = NodeClient(dataDirectory: data.directory.path)
     let key: KeyDocument
     do throws(NodeClientError) {
-      key = try await client.resume(after: try await client.key().sequence - 1)
+      key = try await client.call(
+        API.resumeKey, body: ResumeRequest(sequence: try await client.call(API.key).sequence - 1))
     } catch {
       if isJSON { try Terminal.put(NodeJSON.text(error.problem, layout: .pretty), to: .output) }
       Terminal.write("error: \(TerminalText.clean(error.description))", to: .error)

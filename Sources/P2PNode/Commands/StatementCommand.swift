@@ -28,9 +28,10 @@ struct StatementCommand: ReportingCommand {
       throw ValidationError("--month is \"\(month ?? "")\"; allowed: \(Month.allowed)")
     }
     let client = NodeClient(dataDirectory: data.directory.path)
-    var result = CommandResult(output: try format.text(await client.call(.invoice(wanted, node: node))))
+    var result = CommandResult(
+      output: try format.text(await client.call(API.statementDocument, wanted.description, query: ["node": node])))
     let accounts =
-      if let node { [try await client.call(.account(node)).account] } else { try await client.call(.accounts()) }
+      if let node { [try await client.call(API.account, node).account] } else { try await client.call(API.accounts) }
     result.warnings = accounts.compactMap(\.doubt).map { "warning: \($0)" }
     try result.finish()
   }

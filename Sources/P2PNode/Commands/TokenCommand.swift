@@ -3,6 +3,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 import NodeFiles
 
 /// `p2pnode token`: API tokens with a budget.
@@ -36,7 +37,7 @@ struct TokenCommand: AsyncParsableCommand {
         LaunchOptions.span(period, "the period of --spend"), LaunchOptions.span(expires, "--expires")
       )
       (request.name, request.gpuClasses) = (name, classes?.lowercased().components(separatedBy: ","))
-      let token = try await data.tokenClient().call(.create(request))
+      let token = try await data.tokenClient().call(API.createToken, body: request)
       try show(token, asJSON: json, token.secret ?? "")
     }
   }
@@ -48,7 +49,7 @@ struct TokenCommand: AsyncParsableCommand {
     @Flag(help: "Print one JSON document.") var json = false
 
     func perform() async throws {
-      let tokens = try await data.tokenClient().call(.tokens())
+      let tokens = try await data.tokenClient().call(API.tokens)
       let time = TimeText(calendar: LocalCalendar(), now: CommandInterpreter.systemClock(), showsSeconds: false)
       var table = TextTable([
         .init("TOKEN"), .init("LEFT", .decimal), .init("OF", .decimal), .init("IN"), .init("VALID"), .init("CLASSES"),
@@ -79,7 +80,7 @@ struct TokenCommand: AsyncParsableCommand {
     @Argument(help: "The token's name.") var name: String
 
     func perform() async throws {
-      try await CommandResult(output: "\(data.tokenClient().call(.revoke(name)).name) is revoked.").finish()
+      try await CommandResult(output: "\(data.tokenClient().call(API.revokeToken, name).name) is revoked.").finish()
     }
   }
 }

@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeConsole
 import Synchronization
 
 /// Information for the console while a line is being typed: notices to show, and completions for the Tab key.

@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// Runs the lines that a user types, or those of a script.
 struct ConsoleSession: Sendable {
@@ -15,7 +16,7 @@ struct ConsoleSession: Sendable {
   func converse(_ lines: some LineSource) async -> Bool {
     let status: StatusDocument
     do {
-      status = try await interpreter.client.status()
+      status = try await interpreter.client.call(API.status)
     } catch {
       _ = write(.error, "error: \(TerminalText.clean(error.description))")
       return false
@@ -63,8 +64,8 @@ struct ConsoleSession: Sendable {
 
   private func nextLine(_ lines: some LineSource) async -> String? {
     let client = interpreter.client
-    async let status = try? client.status()
-    async let orders = try? client.orders(.mine)
+    async let status = try? client.call(API.status)
+    async let orders = try? client.call(API.orders)
     async let leases = try? client.leases()
     async let network = try? interpreter.network()
     let completion = CommandCompletion(
@@ -78,8 +79,8 @@ struct ConsoleSession: Sendable {
     let colours = interpreter.colours
     guard let status else { return TextStyle.red.apply(to: "no node", colours: colours) + "> " }
     let name = TextStyle.bold.apply(to: TerminalText.clean(status.networkName), colours: colours)
-    let state = status.trouble == nil ? status.state : "trouble"
-    let style: TextStyle = state == "running" ? .green : .yellow
+    let state = status.trouble == nil ? status.state.rawValue : "trouble"
+    let style: TextStyle = status.trouble == nil && status.state == .running ? .green : .yellow
     return "\(name) \(style.apply(to: TerminalText.clean(state), colours: colours))> "
   }
 }

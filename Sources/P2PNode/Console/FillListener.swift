@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// Announces fills, leases and silent owners on the console as they happen, and keeps what is completed up to date.
 struct FillListener {
@@ -80,10 +81,10 @@ struct FillListener {
       guard fills == nil else { return }
       fills = FillNotices(after: try await interpreter.client.trades(.mine))
       leases = LeaseNotices(after: (try? await interpreter.client.leases()) ?? [])
-      guard let known = try? await interpreter.client.call(.accounts()) else { return }
+      guard let known = try? await interpreter.client.call(API.accounts) else { return }
       accounts = AccountNotices(after: known)
       topics.append(.accounts)
-      guard let granted = try? await interpreter.client.call(.claims()) else { return }
+      guard let granted = try? await interpreter.client.call(API.claims) else { return }
       claims = ClaimNotices(after: granted)
       topics.append(.claims)
     }

@@ -1,5 +1,7 @@
 import Dispatch
 import NodeAPI
+import NodeConsole
+import Synchronization
 
 /// A source of lines for the console.
 protocol LineSource: Sendable {
@@ -9,26 +11,21 @@ protocol LineSource: Sendable {
 
 /// Lines that a user types. libedit blocks until a line is complete, so it runs on a separate queue.
 final class EditedLines: LineSource {
-  /// Lets the editor be stored in a `Sendable` type; it is used on ``queue`` only.
-  private struct Confined: @unchecked Sendable {
-    let editor: LineEditor
-  }
-
   private let queue = DispatchQueue(label: "p2pnode.console")
-  private let confined: Confined
+  private let editor: Mutex<LineEditor>
   private let feed: ConsoleFeed
 
   /// Lines from the terminal, with the notices of `feed`; nil when libedit cannot use the terminal.
   init?(historyPath: String, feed: ConsoleFeed) {
     guard let editor = LineEditor(historyPath: historyPath, feed: feed) else { return nil }
-    confined = Confined(editor: editor)
+    self.editor = Mutex(editor)
     self.feed = feed
   }
 
   func next(prompt: String, completion: CommandCompletion) async -> String? {
     feed.completion = completion
     return await withCheckedContinuation { continuation in
-      queue.async { continuation.resume(returning: self.confined.editor.readLine(prompt: prompt)) }
+      queue.async { continuation.resume(returning: self.editor.withLock { $0.readLine(prompt: prompt) }) }
     }
   }
 }

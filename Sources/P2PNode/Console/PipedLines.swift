@@ -1,21 +1,18 @@
 import Dispatch
 import Glibc
 import NodeAPI
+import NodeConsole
+import Synchronization
 
 /// Lines of a file or pipe on standard input, as editors and Windows save them. Each is given out as soon as it is
 /// complete, because a program may write the next one only after it has read the answer.
 final class PipedLines: LineSource {
-  /// Lets the reader be stored in a `Sendable` type; it is used on ``queue`` only.
-  private final class Confined: @unchecked Sendable {
-    var reader = LineReader(descriptor: STDIN_FILENO)
-  }
-
   private let queue = DispatchQueue(label: "p2pnode.script")
-  private let confined = Confined()
+  private let reader = Mutex(LineReader(descriptor: STDIN_FILENO))
 
   func next(prompt: String, completion: CommandCompletion) async -> String? {
     await withCheckedContinuation { continuation in
-      queue.async { continuation.resume(returning: self.confined.reader.next()) }
+      queue.async { continuation.resume(returning: self.reader.withLock { $0.next() }) }
     }
   }
 }

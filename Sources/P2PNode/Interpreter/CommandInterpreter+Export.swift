@@ -20,7 +20,7 @@ extension CommandInterpreter {
           of: keys[0].hex, predecessors: keys.dropFirst().map(\.hex), network: network.hex, receipts: receipts,
           from: from, to: to)
       } else {
-        let status = try await client.status()
+        let status = try await client.call(API.status)
         export = TradeExport(
           of: status.node, predecessors: status.predecessors ?? [], network: status.network,
           receipts: try await client.receipts(.mine), from: from, to: to)

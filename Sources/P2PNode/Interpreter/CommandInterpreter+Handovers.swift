@@ -12,7 +12,7 @@ extension CommandInterpreter {
     var handovers: [String: ReceiptVerdict.Handover] = [:]
     for key in keys.prefix(Self.maximumKeys) {
       do throws(NodeClientError) {
-        let record = try await client.record(key)
+        let record = try await client.call(API.record, key)
         guard let successor = record.successor, let time = record.handedOverMs else { continue }
         handovers[key] = ReceiptVerdict.Handover(key: key, successor: successor, handedOverMs: time)
       } catch {

@@ -1,6 +1,7 @@
 import Hardware
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// The GPUs of this machine. It is also the node's machine, because a client reaches its node over a Unix socket.
 extension CommandInterpreter {
@@ -13,7 +14,7 @@ extension CommandInterpreter {
     var result = show(document) {
       DocumentText.devices($0, hasNetwork: classes != nil, colours: colours, width: width())
     }
-    result.isSuccess = !document.sources.contains { $0.state == "failed" }
+    result.isSuccess = !document.sources.contains { $0.state == .failed }
     return result
   }
 
@@ -54,11 +55,11 @@ extension CommandInterpreter {
   }
 
   private static func document(_ report: SourceReport) -> DeviceSourceDocument {
-    let (state, detail): (String, String?) =
+    let (state, detail): (DeviceSourceDocument.State, String?) =
       switch report.outcome {
-      case .read: ("read", nil)
-      case .absent(let what): ("absent", what)
-      case .failed(let why): ("failed", why)
+      case .read: (.read, nil)
+      case .absent(let what): (.absent, what)
+      case .failed(let why): (.failed, why)
       }
     return DeviceSourceDocument(
       source: report.source.rawValue, state: state, detail: detail, problems: report.problems)

@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 import WorkerProtocol
 
 /// What the node rents and lets.
@@ -8,12 +9,10 @@ extension CommandInterpreter {
   func perform(_ command: LeaseCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
     switch command {
     case .list(let isAll): show(try await leases(isAll: isAll)) { text.leases($0, isAll: isAll) }
-    case .show(let id): show(try await client.lease(id), text)
+    case .show(let id): show(try await client.call(API.lease, id), text)
     case .setUp(let id, let draft): try await setUp(id, draft, text)
     case .log(let id): try await log(ofLease: id)
-    case .load(let id): show(try await client.load(ofLease: id), text.load)
-    case .check(let id): try await check(lease: id, text)
-    case .report(let id, let note): show(try await client.report(id, note: note), text)
+    case .report(let id, let note): show(try await client.call(API.reportLease, id, body: LeaseNote(note: note)), text)
     case .extend(let id, let span, let price): try await extend(id, by: span, at: price, text)
     case .end(let id, let note): try await end(id, note: note, text)
     }
@@ -34,13 +33,13 @@ extension CommandInterpreter {
   func setUp(
     _ id: String, _ draft: SetupDraft, _ text: DocumentText
   ) async throws(NodeClientError) -> CommandResult {
-    let lease = try await client.lease(id)
+    let lease = try await client.call(API.lease, id)
     let setup = draft.applied(to: lease.setup ?? LeaseSetupDocument())
     var warnings: [String] = []
     if let template = draft.template, setup.image == template.image {
       warnings = try await self.warnings(about: template, on: lease)
     }
-    var result = show(try await client.setUp(lease.id, setup), text)
+    var result = show(try await client.call(API.setUpLease, lease.id, body: setup), text)
     if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: lease, text) }
     result.warnings = labelled(warnings)
     return result
@@ -53,16 +52,16 @@ extension CommandInterpreter {
     var last = lease
     var micros = lease.totalMicros - (lease.reading?.agreedMicros ?? 0)
     while let next = last.extendedBy {
-      last = try await client.lease(next)
+      last = try await client.call(API.lease, next)
       micros += last.totalMicros
     }
     var warnings = [
       "You agree to pay up to \(text.money(micros)) for time in which your node cannot check the machine."
     ]
     if lease.readyMs == nil { warnings.append("Keep your node running until the lease is ready.") }
-    let lacking = try await client.call(.account(lease.counterparty)).account.lackingCoverMicros
+    let lacking = try await client.call(API.account, lease.counterparty).account.lackingCoverMicros
     if lacking > 0 {
-      let payment = "pay \(DocumentText.short(lease.counterparty)) \(Decimal.format(micros: lacking))"
+      let payment = "pay \(IdentifierPrefix.short(lease.counterparty)) \(Decimal.format(micros: lacking))"
       warnings.append(
         "The provider will pause the lease when your credit and prepayments run out. To pay for all of it: \(payment)")
     }
@@ -78,11 +77,11 @@ extension CommandInterpreter {
       return ["The template \(template.rawValue) does not support the \(gpuClass.vendor) \(gpuClass.model)."]
     }
     // A node of an earlier version has no profiles.
-    let profile = try? await client.call(.profile(lease.counterparty))
+    let profile = try? await client.call(API.profile, lease.counterparty)
     var driver = profile?.machines.first { $0.gpuClass == lease.gpuClass }?.machine.driver
     if driver == nil, let trade = try await client.trades(.mine).first(where: { $0.id == lease.id }) {
       // The offer may have left the book.
-      driver = try? await client.order(trade.offer).attributes?.driver
+      driver = try? await client.call(API.order, trade.offer).attributes?.driver
     }
     return template.warning(aboutDriver: driver).map { [$0] } ?? []
   }
@@ -91,9 +90,9 @@ extension CommandInterpreter {
   func extend(
     _ id: String, by milliseconds: Int64, at priceMicros: Int64?, _ text: DocumentText
   ) async throws(NodeClientError) -> CommandResult {
-    var lease = try await client.lease(id)
-    while let next = lease.extendedBy { lease = try await client.lease(next) }
-    guard lease.role == "renter", !lease.isOver else {
+    var lease = try await client.call(API.lease, id)
+    while let next = lease.extendedBy { lease = try await client.call(API.lease, next) }
+    guard lease.role == .renter, !lease.isOver else {
       let what = lease.isOver ? "it has ended" : "you are its provider"
       return CommandResult(
         failure: "Lease \(lease.name) cannot be extended: \(what).", isSuccess: false)
@@ -107,7 +106,7 @@ extension CommandInterpreter {
       question.startMs = lease.endMs
       question.withinMs = milliseconds
       question.requirements = provider
-      price = try await client.quote(question).cheapest.pieces.map(\.priceMicros).max()
+      price = try await client.call(API.quote, body: question).cheapest.pieces.map(\.priceMicros).max()
     }
     guard let price else {
       return CommandResult(
@@ -115,7 +114,7 @@ extension CommandInterpreter {
           "The GPUs of lease \(lease.name) are not available right after it ends. Run `quote` to price other GPUs.",
         isSuccess: false)
     }
-    var bid = OrderRequest(side: "bid", gpuClasses: [lease.gpuClass], gpus: lease.gpus, priceMicros: price)
+    var bid = OrderRequest(side: .bid, gpuClasses: [lease.gpuClass], gpus: lease.gpus, priceMicros: price)
     bid.durationMs = milliseconds
     bid.startMs = lease.endMs
     bid.withinMs = milliseconds
@@ -127,7 +126,7 @@ extension CommandInterpreter {
 
   /// Ends a lease. A person is asked first, since nothing brings it back.
   func end(_ id: String, note: String?, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
-    let lease = try await client.lease(id)
+    let lease = try await client.call(API.lease, id)
     let resale = await resale(insteadOfEnding: lease)
     var warnings: [String] = []
     if let question, !lease.isOver {
@@ -140,7 +139,7 @@ extension CommandInterpreter {
       }
       if let resale, await question("\(text.facts(of: resale.preview))\nYou owe these hours anyway. Put them on sale?")
       {
-        let claim = try await client.call(.grant(resale.request))
+        let claim = try await client.call(API.grantClaim, body: resale.request)
         guard claim.state == .active else {
           return CommandResult(failure: "The provider has not answered, so the lease was not ended.", isSuccess: false)
         }
@@ -151,30 +150,22 @@ extension CommandInterpreter {
         "You still owe the remaining hours. Next time, run `resell LEASE at PRICE` first to keep them on sale."
       ]
     }
-    var result = show(try await client.end(lease.id, note: note), text)
+    var result = show(try await client.call(API.endLease, lease.id, body: LeaseNote(note: note)), text)
     result.warnings = labelled(warnings)
     return result
   }
 
   private static func costOfEnding(_ lease: LeaseDocument) -> String {
-    guard lease.role == "renter" else { return "" }
+    guard lease.role == .renter else { return "" }
     if lease.earlyEnd == .used { return " \(EarlyEndDocument.used.text)" }
     return lease.problem == nil
       ? " You still owe the full price, unless the machine has failed and you report that first."
       : " If the provider finds that the machine works, it will charge the rest of the price."
   }
 
-  /// Checks a rented machine again; fails when it is not what was bought.
-  func check(lease id: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
-    let found = try await client.check(lease: id)
-    var result = show(found, text.check)
-    result.isSuccess = found.problem == nil
-    return result
-  }
-
   /// The end of what the start command has written, which a program of the renter's or of its image wrote.
   func log(ofLease id: String) async throws(NodeClientError) -> CommandResult {
-    show(try await client.log(ofLease: id)) { log in
+    show(try await client.text(API.leaseLog, id)) { log in
       guard !log.isEmpty else { return "The start command has no output yet." }
       let lines = log.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
       // The output ends with a line break of its own.
@@ -188,7 +179,7 @@ extension CommandInterpreter {
   func fill(_ trade: TradeDocument, _ text: DocumentText) async -> String {
     let line = text.fill(trade)
     // A node of an earlier version has no leases.
-    guard trade.role == "buyer", let lease = try? await client.lease(trade.id) else { return line }
+    guard trade.role == .buyer, let lease = try? await client.call(API.lease, trade.id) else { return line }
     return "\(line). \(text.use(lease, login: login(lease)))"
   }
 }

@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// Placing and amending orders: a question before what looks like a mistake, and afterwards what an order has bought.
 extension CommandInterpreter {
@@ -16,7 +17,7 @@ extension CommandInterpreter {
   /// a bid with the cheapest hours of its window, which may be tomorrow's.
   private func startingSoonest(_ request: OrderRequest) async -> OrderRequest {
     let namesTime = request.startMs != nil || request.endMs != nil || request.withinMs != nil
-    guard request.side == "bid", !namesTime, request.postOnly != true, request.apart != true else { return request }
+    guard request.side == .bid, !namesTime, request.postOnly != true, request.apart != true else { return request }
     var question = QuoteRequest(gpuClasses: request.gpuClasses, gpus: request.gpus)
     question.durationMs = request.durationMs
     question.priceMicros = request.priceMicros
@@ -25,7 +26,7 @@ extension CommandInterpreter {
     question.split = request.split
     question.requirements = request.requirements
     // If the bid is invalid or the node is down, placing it says so.
-    guard let quote = try? await client.quote(question), let slotMs = try? await network().slotMs,
+    guard let quote = try? await client.call(API.quote, body: question), let slotMs = try? await network().slotMs,
       quote.soonest.gpus == request.gpus, let soonestMs = quote.soonest.startMs,
       soonestMs < quote.cheapest.startMs ?? soonestMs
     else { return request }
@@ -44,7 +45,7 @@ extension CommandInterpreter {
 
   /// Amends an order. The allowed changes depend on its side, so the order is fetched first.
   private func amend(_ id: String, _ draft: AmendDraft) async throws(CommandFailure) -> CommandResult {
-    let order = try await ask { () async throws(NodeClientError) in try await self.client.order(id) }
+    let order = try await ask { () async throws(NodeClientError) in try await self.client.call(API.order, id) }
     let changes: AmendRequest
     do { changes = try draft.request(for: order.side) } catch { throw .line(error) }
     return try await ask { () async throws(NodeClientError) in
@@ -56,22 +57,24 @@ extension CommandInterpreter {
   func place(_ request: OrderRequest, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
     var doubts: [String] = []
     // Only the check knows about a bid's credit and whether its provider can be reached.
-    if question != nil || request.side == "bid" {
-      doubts = try await self.doubts { () async throws(NodeClientError) in try await self.client.check(request) }
+    if question != nil || request.side == .bid {
+      doubts = try await self.doubts { () async throws(NodeClientError) in
+        try await self.client.call(API.checkOrder, body: request)
+      }
     }
     if let question, await !isWanted(doubts, "Place it?", question) { return declined("The order was not placed.") }
     var order = try await client.place(request)
     let unasked = question == nil ? doubts.filter { order.warnings?.contains($0) != true } : []
     let warnings = self.warnings(about: order) + labelled(unasked)
-    if let patience, order.side == "bid" {
+    if let patience, order.side == .bid {
       let start = ContinuousClock.now
       while order.undecided ?? 0 > 0, .now - start < patience {
         guard (try? await Task.sleep(for: pollInterval)) != nil else { break }
-        order = try await client.order(order.id)
+        order = try await client.call(API.order, order.id)
       }
       if case .text = format {
         let trades = order.gpusTraded ?? 0 > 0 ? try await client.trades(.mine) : []
-        let settled = trades.filter { $0.bid == order.id && $0.state == "settled" }
+        let settled = trades.filter { $0.bid == order.id && $0.state == .settled }
         var fills: [String] = []
         for trade in settled { fills.append(await fill(trade, text)) }
         return show(order) { text.placed($0, fills: fills) }.with(warnings)
@@ -82,7 +85,7 @@ extension CommandInterpreter {
 
   /// Cancels the one order whose id begins with `id`.
   func cancel(_ id: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
-    let order = try await client.cancel(try await client.order(id).id)
+    let order = try await client.call(API.cancelOrder, try await client.call(API.order, id).id)
     return show(order, text.order).with(labelled(order.warnings))
   }
 
@@ -92,11 +95,11 @@ extension CommandInterpreter {
   ) async throws(NodeClientError) -> CommandResult {
     if let question {
       let doubts = try await self.doubts { () async throws(NodeClientError) in
-        try await self.client.check(id, changes)
+        try await self.client.call(API.checkAmendment, id, body: changes)
       }
       guard await isWanted(doubts, "Change it?", question) else { return declined("The order was not changed.") }
     }
-    let order = try await client.amend(id, changes)
+    let order = try await client.call(API.amendOrder, id, body: changes)
     return show(order, text.amended).with(warnings(about: order))
   }
 

@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// Resales, shares, pledges and evidence.
 extension CommandInterpreter {
@@ -10,7 +11,6 @@ extension CommandInterpreter {
     case .holdings(let isAll, let provider): try await holdings(isAll: isAll, provider: provider, text)
     case .grant(let request): try await grant(request, text)
     case .stopReselling(let lease): try await stopReselling(lease, text)
-    case .show(let id): show(try await client.call(.claim(id)), text.claim)
     case .instruct(let id, let request): try await instruct(id, request, text)
     case .prove(let subject, let file): try await prove(subject, to: file)
     }
@@ -19,14 +19,14 @@ extension CommandInterpreter {
   private func holdings(isAll: Bool, provider: String?, _ text: DocumentText) async throws(NodeClientError)
     -> CommandResult
   {
-    let claims = try await client.call(.claims(isAll: isAll, provider: provider))
-    let holdings = try await client.call(.holdings()).filter { $0.provider.hasPrefix(provider ?? "") }
+    let claims = try await client.call(API.claims, query: ["scope": isAll ? "all" : nil, "provider": provider])
+    let holdings = try await client.call(API.holdings).filter { $0.provider.hasPrefix(provider ?? "") }
     let portfolio = PortfolioDocument(holdings: holdings, claims: claims)
     guard let provider else { return show(portfolio, text.portfolio) }
-    let profile = try await client.call(.profile(provider))
+    let profile = try await client.call(API.profile, provider)
     let promised = Market.Decimal.percent(basisPoints: profile.promisedBasisPoints ?? 0)
     let line = profile.signedMs == nil ? "has published no profile" : "has promised \(promised) of its earnings"
-    return show(portfolio) { "\(text.portfolio($0))\n\(DocumentText.short(profile.node)) \(line)." }
+    return show(portfolio) { "\(text.portfolio($0))\n\(IdentifierPrefix.short(profile.node)) \(line)." }
   }
 
   private func grant(_ request: ClaimRequest, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
@@ -38,13 +38,13 @@ extension CommandInterpreter {
       if !onSale.isEmpty { return try await instruct(all: onSale, reprice, text) }
     }
     if let question {
-      let preview = try await client.call(.grant(request.asDryRun))
+      let preview = try await client.call(API.grantClaim, body: request.asDryRun)
       let verb = request.kind == .resale ? "Put it on sale" : "Offer this \(request.kind.rawValue)"
       guard await question(([text.facts(of: preview)] + preview.warnings + ["\(verb)?"]).joined(separator: "\n")) else {
         return CommandResult(failure: "Nothing was offered.", isSuccess: false)
       }
     }
-    return show(try await client.call(.grant(request)), text.claim)
+    return show(try await client.call(API.grantClaim, body: request), text.claim)
   }
 
   private func stopReselling(_ lease: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
@@ -57,15 +57,15 @@ extension CommandInterpreter {
   }
 
   private func openResales(of lease: String) async throws(NodeClientError) -> [ClaimDocument] {
-    let id = try await client.lease(lease).id
-    return try await client.call(.claims()).filter { $0.hours?.lease == id && $0.actions.contains(.reprice) }
+    let id = try await client.call(API.lease, lease).id
+    return try await client.call(API.claims).filter { $0.hours?.lease == id && $0.actions.contains(.reprice) }
   }
 
   private func instruct(all claims: [ClaimDocument], _ request: ClaimInstructionRequest, _ text: DocumentText)
     async throws(NodeClientError) -> CommandResult
   {
     var changed: [ClaimDocument] = []
-    for claim in claims { changed.append(try await client.call(.instruct(claim.id, request))) }
+    for claim in claims { changed.append(try await client.call(API.instructClaim, claim.id, body: request)) }
     guard changed.count > 1 else { return show(changed[0], text.claim) }
     return show(changed) { $0.map(text.claim).joined(separator: "\n\n") }
   }
@@ -75,20 +75,20 @@ extension CommandInterpreter {
     async throws(NodeClientError) -> CommandResult
   {
     if let question, [.accept, .repay, .foreclose, .transfer].contains(request.action) {
-      let claim = try await client.call(.claim(id))
+      let claim = try await client.call(API.claim, id)
       let lines =
         [text.facts(of: claim)] + claim.warnings.map(TerminalText.clean) + [Self.question(request, claim, text)]
       if claim.actions.contains(request.action), await !question(lines.joined(separator: "\n")) {
         return CommandResult(failure: "Nothing was changed.", isSuccess: false)
       }
     }
-    return show(try await client.call(.instruct(id, request)), text.claim)
+    return show(try await client.call(API.instructClaim, id, body: request), text.claim)
   }
 
   private static func question(_ request: ClaimInstructionRequest, _ claim: ClaimDocument, _ text: DocumentText)
     -> String
   {
-    let provider = DocumentText.short(claim.provider)
+    let provider = IdentifierPrefix.short(claim.provider)
     switch request.action {
     case .accept where claim.priceMicros > 0 && claim.transferee == nil:
       return "Accept it, and pay \(provider) \(text.money(claim.priceMicros))?"
@@ -102,16 +102,21 @@ extension CommandInterpreter {
   /// The resale of a lease's free hours that would make up for what ending it costs; nil if there can be none.
   func resale(insteadOfEnding lease: LeaseDocument) async -> (request: ClaimRequest, preview: ClaimDocument)? {
     let owesRest = lease.earlyEnd != .used || now.milliseconds < lease.startMs
-    guard lease.role == "renter", !lease.isOver, lease.problem == nil, owesRest else { return nil }
+    guard lease.role == .renter, !lease.isOver, lease.problem == nil, owesRest else { return nil }
     var request = ClaimRequest(.resale)
     request.lease = lease.id
     request.askMicros = lease.priceMicros
-    return (try? await client.call(.grant(request.asDryRun))).map { (request, $0) }
+    return (try? await client.call(API.grantClaim, body: request.asDryRun)).map { (request, $0) }
   }
 
   private func prove(_ subject: EvidenceSubject, to file: String?) async throws(NodeClientError) -> CommandResult {
-    let evidence = try await client.call(.evidence(subject))
-    let name = evidence.subject.map(DocumentText.short) ?? "\(Month(of: Timestamp(milliseconds: evidence.startMs)))"
+    let query: APIRequest.Query =
+      switch subject {
+      case .id(let id): ["id": id]
+      case .period(let start, let end): ["start_ms": start, "end_ms": end]
+      }
+    let evidence = try await client.call(API.evidenceDocument, query: query)
+    let name = evidence.subject.map(IdentifierPrefix.short) ?? "\(Month(of: Timestamp(milliseconds: evidence.startMs)))"
     let path = file ?? "evidence-\(name).html"
     do {
       if let present = FileManager.default.contents(atPath: path), !present.isEmpty,

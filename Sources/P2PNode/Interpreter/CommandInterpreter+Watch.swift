@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// A screen that shows changing text until the user leaves it.
 protocol LiveScreen: Sendable {
@@ -54,23 +55,21 @@ extension CommandInterpreter {
 extension Command {
   /// The topics that the answer depends on.
   fileprivate var topics: [EventTopic] {
-    switch self {
+    let book: [EventTopic] = [.book, .trades, .owners]
+    return switch self {
+    case .route(let command): command.topics ?? book
     case .inspection(.peers): [.peers]
-    case .inspection(.status): [.status]
     case .lease: [.leases]
-    case .market(.trades), .market(.index), .market(.candles), .inspection(.record), .inspection(.brokenLeases),
-      .inspection(.proofs):
-      [.trades]
-    case .market(.orders(.mine)): [.orders, .trades]
-    default: [.book, .trades, .owners]
+    case .market(.trades): [.trades]
+    default: book
     }
   }
 
   /// The only class that the answer depends on; nil for several.
   fileprivate var watchedClass: String? {
     switch self {
-    case .market(.book(let gpuClass, _)), .market(.depth(let gpuClass, _, _)), .market(.candles(let gpuClass, _)):
-      gpuClass
+    case .route(let command): command.request.query["gpu_class"]
+    case .market(.book(let gpuClass, _)): gpuClass
     default: nil
     }
   }

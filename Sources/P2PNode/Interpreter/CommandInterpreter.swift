@@ -3,6 +3,7 @@ import Hardware
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 import Synchronization
 
 /// Runs command lines on a node and renders the answers, for the console, for scripts and for single commands.
@@ -126,7 +127,7 @@ final class CommandInterpreter: Sendable {
   /// The network, asked for once.
   func network() async throws(NodeClientError) -> NetworkDocument {
     if let network = knownNetwork.withLock({ $0 }) { return network }
-    let network = try await client.network()
+    let network = try await client.call(API.network)
     knownNetwork.withLock { $0 = network }
     return network
   }
@@ -145,13 +146,13 @@ final class CommandInterpreter: Sendable {
 
   private func perform(_ command: Command, words: [String]) async throws(CommandFailure) -> CommandResult {
     switch command {
+    case .route(let command): try await onNode(command, perform)
     case .order(let command): try await perform(command)
     case .market(let command): try await onNode(command, perform)
     case .lease(let command): try await onNode(command, perform)
     case .standing(let command): try await onNode(command, perform)
     case .money(let command): try await onNode(command, perform)
     case .portfolio(let command): try await onNode(command, perform)
-    case .wallet(let command): try await onNode(command, perform)
     case .invoices(let command): try await onNode(command, perform)
     case .inspection(let command): try await onNode(command, perform)
     case .verify(let file): try await verify(file)
@@ -161,6 +162,13 @@ final class CommandInterpreter: Sendable {
     case .stop: try await stop()
     case .quit: CommandResult(endsSession: true)
     }
+  }
+
+  private func perform(_ command: RouteCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+    let output = try await command.run(client, text)
+    var result = show(output.document) { _ in output.text() }
+    result.isSuccess = output.isSuccess
+    return result
   }
 
   /// Runs an action that needs the node, and hands it the renderer for the node's documents.
@@ -211,7 +219,7 @@ final class CommandInterpreter: Sendable {
   /// Asks the node to stop, and returns when it no longer answers.
   private func stop() async throws(CommandFailure) -> CommandResult {
     let leases = (try? await client.leases()) ?? []
-    let orders = (try? await client.orders(.mine)) ?? []
+    let orders = (try? await client.call(API.orders)) ?? []
     // The question already mentions the leases.
     let left = DocumentText.leftBehind(orders: orders, leases: question == nil ? leases : [])
     let dependent = DocumentText.leftBehind(orders: [], leases: leases)

@@ -21,8 +21,8 @@ struct JobMarket {
   init(for job: Job, _ client: NodeClient) async throws {
     let bytes = job.task.resources.first?.dataBytes ?? 0
     placement = Placement(workMs: job.workLeftMs, dataBytes: bytes * Int64(job.task.machineCount))
-    network = try await client.network()
-    token = client.token == nil ? nil : try await client.call(.tokens()).first
+    network = try await client.call(API.network)
+    token = client.token == nil ? nil : try await client.call(API.tokens).first
     var classes = Set(job.task.resources.flatMap(\.gpuClasses))
     if let token, let allowed = token.gpuClasses {
       classes.formIntersection(allowed)
@@ -31,7 +31,7 @@ struct JobMarket {
           "the token \(token.name) cannot buy these GPUs; it is limited to \(allowed.joined(separator: ", "))")
       }
     }
-    let (leases, now, slot) = try await (client.leases(), client.status().timeMs, network.slotMs)
+    let (leases, now, slot) = try await (client.leases(), client.call(API.status).timeMs, network.slotMs)
     var offers = try await Self.offers(of: classes, client)
     if await Self.fetchProfiles(for: job.task, of: offers, client) {
       offers = try await Self.offers(of: classes, client)
@@ -44,7 +44,9 @@ struct JobMarket {
     var asked: Set<[String]> = []
     for one in placement.sorted(all) where candidates.count < Self.finalists && asked.count < Self.mostQuestions {
       guard asked.insert([one.offer.owner] + one.offer.gpuClasses).inserted else { continue }
-      if let quoted = one.quoted(try await client.quote(one.question), now: now) { candidates.append(quoted) }
+      if let quoted = one.quoted(try await client.call(API.quote, body: one.question), now: now) {
+        candidates.append(quoted)
+      }
     }
     candidates = placement.sorted(candidates)
     if candidates.isEmpty, job.task.machineCount > 1, shortfall == nil {
@@ -55,7 +57,9 @@ struct JobMarket {
 
   private static func offers(of classes: Set<String>, _ client: NodeClient) async throws -> [OrderDocument] {
     var offers: [OrderDocument] = []
-    for gpuClass in classes.sorted() { offers += try await client.book(gpuClass: gpuClass, limit: 1000).offers }
+    for gpuClass in classes.sorted() {
+      offers += try await client.call(API.classBook, query: ["gpu_class": gpuClass, "limit": 1000]).offers
+    }
     return offers
   }
 
@@ -69,7 +73,7 @@ struct JobMarket {
     return await withTaskGroup(of: Bool.self) { group in
       for provider in Set(cheapest.map(\.owner)) {
         // A node of an earlier version has no such route. The offer's machine then stays unknown.
-        group.addTask { (try? await client.call(.profile(provider)))?.machines.isEmpty == false }
+        group.addTask { (try? await client.call(API.profile, provider))?.machines.isEmpty == false }
       }
       return await group.reduce(false) { $0 || $1 }
     }
@@ -95,7 +99,7 @@ struct JobMarket {
     var question = candidate.question
     question.durationMs = spanMs
     question.withinMs = question.withinMs.map { $0 + spanMs }
-    guard var piece = try await client.quote(question).soonest.pieces.first,
+    guard var piece = try await client.call(API.quote, body: question).soonest.pieces.first,
       piece.startMs <= step.startMs + network.slotMs
     else { return nil }
     // A group's bid has to reach its most expensive machine.

@@ -52,7 +52,7 @@ extension JobRunner {
       try tell("the machine of job \(id) is no longer available")
       return false
     }
-    let lease = try await owner.lease(inherited.leases[0].id)
+    let lease = try await owner.call(API.lease, inherited.leases[0].id)
     if lease.setup?.image == inherited.resources.image {
       inherited.inheritance?.outOfMemoryKills = lease.outOfMemoryKills
     }
@@ -109,7 +109,7 @@ extension JobRunner {
   /// Buys the planned time that the machine lacks, or its next step when that is due.
   func extend() async throws {
     let now = try await now()
-    let slotMs = try await client.network().slotMs
+    let slotMs = try await client.call(API.network).slotMs
     do {
       if job.missingMs(now: now) > 0, now >= observed.nextPurchaseAheadMs ?? 0 {
         if try await buyAhead(job.missingMs(now: now), slotMs: slotMs) { return }
@@ -138,7 +138,7 @@ extension JobRunner {
 
   private func quoteExtension(by spanMs: Int64) async throws -> QuoteDocument.Piece? {
     guard let question = job.extending(by: spanMs) else { return nil }
-    return try await client.quote(question).cheapest.pieces.first
+    return try await client.call(API.quote, body: question).cheapest.pieces.first
   }
 
   private func buy(_ piece: QuoteDocument.Piece, slotMs: Int64) async throws -> Bool {
@@ -191,7 +191,7 @@ extension JobRunner {
     let span = DurationText.format(milliseconds: lease.endMs - lease.startMs)
     let cost = money(leases.map(\.totalMicros).reduce(0, +))
     try tell(
-      "bought \(span) from \(DocumentText.short(lease.counterparty)) for \(cost): \(hosts)",
+      "bought \(span) from \(IdentifierPrefix.short(lease.counterparty)) for \(cost): \(hosts)",
       job.state == .buying ? .starting : nil)
     return true
   }

@@ -56,7 +56,7 @@ extension JobRunner {
     if !isMachineBroken, !isFinished { try await terminate() }
     let fetchFailure = try await fetchAtLast(isPatient: !isMachineBroken && outcome != .stopped)
     for held in machine.members.flatMap({ $0.leases.suffix(8) }) {
-      if let lease = try? await owner.lease(held.id) { machine.update(lease) }
+      if let lease = try? await owner.call(API.lease, held.id) { machine.update(lease) }
     }
 
     let now = try await now()
@@ -126,8 +126,8 @@ extension JobRunner {
     var lease: LeaseDocument?
     if let id = machine.members[rank].lease(at: now)?.id {
       // Asking for the load makes the node refresh what it knows of killed programs.
-      _ = try? await owner.load(ofLease: id)
-      lease = try? await owner.lease(id)
+      _ = try? await owner.call(API.leaseLoad, id)
+      lease = try? await owner.call(API.lease, id)
     }
     if lease?.outOfMemoryKills == machine.inheritance?.outOfMemoryKills { lease?.outOfMemoryKills = nil }
     return FailureAdvice(image: machine.resources.image, lease: lease, isDiskFull: machine.isDiskFull == true)
@@ -148,7 +148,7 @@ extension JobRunner {
       try Program.remove(job.outbox)
       if state == .succeeded, let missing = await missingOutputs() { sentences.append(missing) }
       if machine.members.allSatisfy({ $0.leases.last?.ending == nil }) {
-        keptUntilMs = try await job.keepingEndMs(after: state, now: now, slotMs: client.network().slotMs)
+        keptUntilMs = try await job.keepingEndMs(after: state, now: now, slotMs: client.call(API.network).slotMs)
       }
     }
     if let keptUntilMs {

@@ -79,7 +79,7 @@ extension JobRunner {
 
   private func watchLeases() async throws -> MachineOutcome {
     while !folder.isToStop {
-      let status = try await client.status()
+      let status = try await client.call(API.status)
       for rank in machine.members.indices {
         if let outcome = try await watchLease(of: rank, status) { return outcome }
       }
@@ -97,7 +97,7 @@ extension JobRunner {
   private func outcome(ofSilence why: String, now: Int64) async -> MachineOutcome {
     var isServed = machine.hasTask || machine.resources.image != nil
     for lease in machine.members.compactMap({ $0.lease(at: now) }) where isServed {
-      isServed = (try? await owner.load(ofLease: lease.id)) != nil
+      isServed = (try? await owner.call(API.leaseLoad, lease.id)) != nil
     }
     guard isServed else { return .left("it is not responding (\(why))", .provider) }
     return .failed(
@@ -110,7 +110,7 @@ extension JobRunner {
   /// - Returns: nil while the job can stay.
   private func watchLease(of rank: Int, _ status: StatusDocument) async throws -> MachineOutcome? {
     guard let held = machine.members[rank].lease(at: status.timeMs) else { return .timeOver }
-    let lease = try await owner.lease(held.id)
+    let lease = try await owner.call(API.lease, held.id)
     machine.update(lease)
     guard status.timeMs < lease.endMs, !lease.isOver else { return try await outcome(afterEndOf: lease, rank: rank) }
 
@@ -124,7 +124,7 @@ extension JobRunner {
       observed.downloadInterval = interval
     }
     // Without any peer it is this node that is cut off.
-    if lease.state == "paused" || status.timeMs < lease.startMs || status.peers == 0 { observed.trouble = nil }
+    if lease.state == .paused || status.timeMs < lease.startMs || status.peers == 0 { observed.trouble = nil }
     return nil
   }
 
@@ -137,16 +137,16 @@ extension JobRunner {
       wanted.unattended = nil
     }
     guard wanted != present else { return }
-    _ = try await client.setUp(lease.id, wanted)
+    _ = try await client.call(API.setUpLease, lease.id, body: wanted)
     if let image = wanted.image, image != present.image { try tell("the provider is pulling \(image)") }
   }
 
   private func notePause(of lease: LeaseDocument) throws {
-    let isPaused = lease.state == "paused"
+    let isPaused = lease.state == .paused
     if isPaused || lease.stages != nil { machine.wasSuspended = true }
     observed.fatalPauseMs = lease.terms?.pauseRestarts == true && !isPaused ? lease.reading?.deadlineMs : nil
     guard let reason = lease.reading?.pauseReason, reason == "credit" || isPaused else { return }
-    let remedy = reason == "credit" ? "pay \(DocumentText.short(lease.counterparty))" : "lease \(lease.name)"
+    let remedy = reason == "credit" ? "pay \(IdentifierPrefix.short(lease.counterparty))" : "lease \(lease.name)"
     try tell("\(isPaused ? "paused" : "your credit is running out"); see: p2pnode \(remedy)", isPaused ? .paused : nil)
   }
 }

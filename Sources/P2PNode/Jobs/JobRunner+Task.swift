@@ -148,7 +148,7 @@ extension JobRunner {
       let now = try await now()
       if job.isReadyToRunUnattended(now: now) {
         for lease in machine.members.compactMap({ $0.lease(at: now) }) {
-          try await setUp(client.lease(lease.id), isUnattended: true)
+          try await setUp(client.call(API.lease, lease.id), isUnattended: true)
         }
       }
       for rank in ranks {
@@ -177,9 +177,9 @@ extension JobRunner {
     let now = try await now()
     let isBuying = job.missingMs(now: now) > 0 && observed.nextPurchaseAheadMs == nil
     guard job.isReadyToRunUnattended(now: now), !isBuying, let lease = machine.members[0].lease(at: now),
-      try await client.lease(lease.id).setup?.unattended == true
+      try await client.call(API.lease, lease.id).setup?.unattended == true
     else { return }
-    let account = try await owner.call(.account(lease.counterparty)).account
+    let account = try await owner.call(API.account, lease.counterparty).account
     let coveredEndMs = min(endMs, job.coveredEndMs(by: account))
     let untilMs = min(coveredEndMs, job.signalMs(forEndAt: endMs))
     guard coveredEndMs > newsFromMs, untilMs > now else { return }

@@ -4,6 +4,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 import NodeFiles
 import Store
 
@@ -109,13 +110,13 @@ actor JobRunner {
   var owner: NodeClient { NodeClient(dataDirectory: client.dataDirectory) }
 
   /// The node's time.
-  func now() async throws -> Int64 { try await client.status().timeMs }
+  func now() async throws -> Int64 { try await client.call(API.status).timeMs }
 
   func money(_ micros: Int64) -> String { "\(Market.Decimal.format(micros: micros)) \(job.currency)" }
 
   func time(_ milliseconds: Int64) async throws -> String {
     let text = try await DocumentText(
-      network: client.network(), now: .zero + now(), calendar: LocalCalendar(), colours: false)
+      network: client.call(API.network), now: .zero + now(), calendar: LocalCalendar(), colours: false)
     return text.time.short(milliseconds: milliseconds)
   }
 
@@ -125,8 +126,9 @@ actor JobRunner {
   private func keepMachine() async throws {
     guard let last = job.machines.last, !last.isReleased, let keptUntilMs = last.keptUntilMs else { return }
     while !folder.isToRelease, !folder.isMachineClaimed {
-      let now = try await owner.status().timeMs
-      guard now < keptUntilMs, let lease = last.members[0].lease(at: now), try await !owner.lease(lease.id).isOver
+      let now = try await owner.call(API.status).timeMs
+      guard now < keptUntilMs, let lease = last.members[0].lease(at: now),
+        try await !owner.call(API.lease, lease.id).isOver
       else { return }
       try await Task.sleep(for: .seconds(1))
     }
@@ -135,15 +137,17 @@ actor JobRunner {
   /// Ends the leases of the last machine, unless another job has taken them over.
   private func release() async throws {
     guard job.machines.last?.isReleased == false else { return }
-    let now = try await owner.status().timeMs
+    let now = try await owner.call(API.status).timeMs
     let isOwn = try !job.state.isOver || folder.claimMachine(for: job.id)
     if isOwn {
       for lease in machine.members.flatMap({ $0.leases.reversed() }) where now < lease.endMs {
         do throws(NodeClientError) {
           if let problem = machine.problem {
-            _ = try await owner.report(lease.id, note: String(problem.unicodeScalars.filter(\.isASCII).prefix(200)))
+            _ = try await owner.call(
+              API.reportLease, lease.id,
+              body: LeaseNote(note: String(problem.unicodeScalars.filter(\.isASCII).prefix(200))))
           }
-          _ = try await owner.end(lease.id, note: nil)
+          _ = try await owner.call(API.endLease, lease.id, body: LeaseNote(note: nil))
         } catch { if error.isPassing { throw error } }
       }
     }

@@ -1,6 +1,7 @@
 import Jobs
 import Market
 import NodeAPI
+import NodeConsole
 
 /// The plan for a person.
 extension LaunchPlan {
@@ -23,7 +24,7 @@ extension LaunchPlan {
     let words = words
     let machines = plan.nodes == 1 ? "" : "\(plan.nodes) machines with "
     let what =
-      "\(machines)\(plan.gpus) x \(plan.gpuClass) from \(DocumentText.short(plan.provider)) "
+      "\(machines)\(plan.gpus) x \(plan.gpuClass) from \(IdentifierPrefix.short(plan.provider)) "
       + "at \(words.money(plan.priceMicros)) per GPU-hour"
     let stepMicros = Job.micros(hourly: plan.priceMicros * plan.gpus * Int64(plan.nodes), for: plan.stepMs)
     let billing = plan.terms?.earlyEnd == .timeUsed ? "you pay only for the time used" : "you pay for each step in full"

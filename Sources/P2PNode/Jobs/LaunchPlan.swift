@@ -92,7 +92,7 @@ struct LaunchPlan {
     let limit = min(atMost ?? .max, market.token?.leftMicros ?? .max)
     job.budgetMicros = limit
 
-    let now = try await client.status().timeMs
+    let now = try await client.call(API.status).timeMs
     if !options.newMachine, let (earlier, machine) = Self.keptMachine(for: job, in: directory, now: now) {
       job.predecessor = earlier
       let workMs = max(job.task.workMs, job.task.unattendedMs ?? 0).roundedUp(to: machine.stepMs)
@@ -101,7 +101,7 @@ struct LaunchPlan {
       reusing.machines = [machine]
       var nextStep: QuoteDocument.Piece?
       if let question = reusing.extending(by: machine.stepMs) {
-        nextStep = try await client.quote(question).cheapest.pieces.first
+        nextStep = try await client.call(API.quote, body: question).cheapest.pieces.first
       }
       isPaidByWallet = nextStep?.isPaidByWallet == true
       document = Document(reusing: machine, of: earlier, for: reusing, nextStep: nextStep, now: now)

@@ -8,17 +8,16 @@ extension NodeClient {
   /// - Returns: a lease for each machine of the bid; none if it has bought nothing.
   func leases(boughtWith bid: OrderRequest, key: String?) async throws -> [LeaseDocument] {
     let count = Int(bid.machines ?? 1)
-    var bought: [LeaseDocument] = []
-    var order = if let key { try await place(bid, key: key) } else { try await place(bid) }
-    // A provider that has died with the proposal may have accepted it. That matters until the lease would be over.
-    while bought.count < count, order.state == "open" || order.undecided != 0 || order.gpusTraded != 0,
-      try await status().timeMs < order.endMs
-    {
-      try await Task.sleep(for: .milliseconds(100))
-      bought = try await leases().filter { $0.bid == order.id }
-      order = try await self.order(order.id)
+    let id = try await place(bid, key: key).id
+    return try await wait(on: [.orders, .leases]) { () -> [LeaseDocument]? in
+      let now = try await call(API.status).timeMs
+      let order = try await call(API.order, id)
+      let hasTraded = order.gpusTraded != 0
+      let bought = hasTraded ? try await leases().filter { $0.bid == id } : []
+      let mayGetMore = order.state == .open || order.undecided != 0 || hasTraded
+      // A provider that has died with the proposal may have accepted it. That matters until the lease would be over.
+      let isPending = bought.count < count && mayGetMore && now < order.endMs
+      return isPending ? nil : bought
     }
-    guard bought.count < count, order.gpusTraded != 0 else { return bought }
-    return try await leases().filter { $0.bid == order.id }
   }
 }

@@ -17,7 +17,7 @@ struct TaskDraft {
     yaml: [UInt8]?, command: String?, _ options: LaunchOptions, _ client: NodeClient,
     for requester: LaunchPlan.Requester
   ) async throws {
-    var file = TaskFile(classes: try await client.network().gpuClasses)
+    var file = TaskFile(classes: try await client.call(API.network).gpuClasses)
     try file.read(yaml ?? Array("workdir: .".utf8))
     file.task.run = command ?? file.task.run
     guard yaml != nil || !file.task.run.isEmpty else {

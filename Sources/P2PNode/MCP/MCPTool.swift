@@ -109,7 +109,7 @@ enum MCPTool: String, CaseIterable {
       try Task.checkCancellation()
       return try self == .quote ? NodeJSON.text(plan.document) : NodeJSON.text(JobDocument(plan.launch().job()))
     }
-    let token = try await client.call(.tokens())[0]
+    let token = try await client.call(API.tokens)[0]
     let directory = DataDirectory(path: client.dataDirectory)
     let listing = JobListing(in: directory)
     let own = listing.jobs.filter { $0.token == token.name }

@@ -22,7 +22,7 @@ struct MachineSale {
       return dialog.say("Your standing offers stay as they are. \(advice)")
     }
 
-    let suggestions = try await node.client.suggestedPrices()
+    let suggestions = try await node.client.call(API.suggestedPrices).prices
     var offers: [StandingOfferDocument] = []
     for gpus in standing.classes {
       let current = standing.offers.first { $0.gpus == gpus.gpuClass || $0.gpus == "all" }
@@ -40,7 +40,7 @@ struct MachineSale {
     }
     var request = StandingRequest()
     request.offers = offers
-    _ = try await node.client.call(.standing(request))
+    _ = try await node.client.call(API.changeStanding, body: request)
   }
 
   private func price(
@@ -69,7 +69,7 @@ struct MachineSale {
   private func waitForGPUs() async throws -> StandingDocument {
     let deadline = ContinuousClock.now + Self.longestWait
     while true {
-      let standing = try await node.client.call(.standing())
+      let standing = try await node.client.call(API.standing)
       if standing.classes.contains(where: { $0.gpus > 0 }) { return standing }
       guard ContinuousClock.now < deadline else {
         throw JobError("the worker reports no GPU that this market trades. To see why: \(node.command("status"))")

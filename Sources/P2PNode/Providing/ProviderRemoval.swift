@@ -49,25 +49,25 @@ struct ProviderRemoval {
   private func withdrawOffers() async throws {
     var request = StandingRequest()
     request.offers = []
-    _ = try await node.client.call(.standing(request))
-    for order in try await node.client.orders(.mine) where order.isOpenOffer {
-      _ = try await node.client.cancel(order.id)
+    _ = try await node.client.call(API.changeStanding, body: request)
+    for order in try await node.client.call(API.orders) where order.isOpenOffer {
+      _ = try await node.client.call(API.cancelOrder, order.id)
     }
   }
 
   private func reasonToKeepRunning() async throws -> String? {
     let client = node.client
-    let nowMs = try await client.status().timeMs
+    let nowMs = try await client.call(API.status).timeMs
     let time = TimeText(calendar: LocalCalendar(), now: .zero + nowMs, showsSeconds: false)
     let leases = try await client.leases()
     if let endMs = leases.filter({ !$0.isOver }).map(\.endMs).max() {
       return "the last lease ends \(time.short(milliseconds: endMs))"
     }
-    let sold = leases.filter { $0.role == "provider" }
+    let sold = leases.filter { $0.role == .provider }
     if let endMs = sold.compactMap(\.fetchEndMs).max(), endMs > nowMs {
       return "a renter can fetch files until \(time.short(milliseconds: endMs))"
     }
-    let channels = try await client.call(.wallet()).channels
+    let channels = try await client.call(API.wallet).channels
     if channels.contains(where: { $0.role == .provider && $0.spentMicros > $0.claimedMicros }) {
       return "the wallet has not yet collected all that you have earned (see `\(node.command("wallet"))`)"
     }

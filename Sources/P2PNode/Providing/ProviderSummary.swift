@@ -28,14 +28,16 @@ struct ProviderSummary {
   /// - Returns: why nothing is on sale; empty once something is.
   private func waitForOffers() async throws -> [String] {
     let deadline = ContinuousClock.now + Self.longestWait
-    while true {
-      let orders = try await node.client.orders(.mine)
+    return try await node.client.wait(on: [.orders]) { () -> [String]? in
+      let orders = try await node.client.call(API.orders)
       if orders.contains(where: \.isOpenOffer) { return [] }
-      if try await node.client.status().isWaitingForPeer { return ["Selling starts when another node connects."] }
-      guard ContinuousClock.now < deadline else {
-        return try await node.client.call(.standing()).troubles + ["For details: \(node.command("status"))"]
+      if try await node.client.call(API.status).isWaitingForPeer {
+        return ["Selling starts when another node connects."]
       }
-      try await Task.sleep(for: .milliseconds(250))
+      guard ContinuousClock.now < deadline else {
+        return try await node.client.call(API.standing).troubles + ["For details: \(node.command("status"))"]
+      }
+      return nil
     }
   }
 
@@ -46,7 +48,7 @@ struct ProviderSummary {
     }
     let sentence = "Renters pay you by \(methods.joined(separator: " or "))."
     guard settings[PaymentSetting.payout] != nil else { return sentence }
-    let wallet = try await node.client.call(.wallet())
+    let wallet = try await node.client.call(API.wallet)
     guard wallet.settings?.takesDeposits != true, let chain = wallet.chain, let address = wallet.address else {
       return sentence
     }
@@ -68,5 +70,5 @@ struct ProviderSummary {
 }
 
 extension OrderDocument {
-  var isOpenOffer: Bool { side == "offer" && state == "open" }
+  var isOpenOffer: Bool { side == .offer && state == .open }
 }

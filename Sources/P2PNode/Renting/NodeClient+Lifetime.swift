@@ -10,7 +10,7 @@ extension NodeClient {
 
   /// Nil if no node runs.
   func statusIfRunning() async throws -> StatusDocument? {
-    do { return try await status() } catch {
+    do { return try await call(API.status) } catch {
       switch error {
       case .noNode, .noDataDirectory, .connectionLost: return nil
       default: throw error
@@ -25,7 +25,7 @@ extension NodeClient {
     let deadline = ContinuousClock.now + Self.longestStart
     while true {
       let status = try await statusIfRunning()
-      if status?.state == "running" { return }
+      if status?.state == .running { return }
       if let status, status.isWaitingForPeer {
         return Terminal.write("Your node has started. It can trade as soon as another node connects.", to: .error)
       }
@@ -49,13 +49,13 @@ extension StatusDocument {
 extension NodeAPIClient {
   /// Asks the node to stop, and returns when it no longer answers.
   func stopAndWait(pause: Duration, limit: Duration) async throws(NodeClientError) {
-    do { try await stop() } catch {
+    do { _ = try await send(APIRequest(API.stop)) } catch {
       // A node that stops quickly may close the connection before its answer arrives.
       guard case .connectionLost = error else { throw error }
     }
     let deadline = ContinuousClock.now + limit
     while true {
-      do { _ = try await status() } catch {
+      do { _ = try await call(API.status) } catch {
         switch error {
         case .noNode: return
         case .connectionLost, .timeout, .problem: break

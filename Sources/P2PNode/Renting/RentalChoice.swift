@@ -2,6 +2,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// The best machines for a rental. They are ranked like those of a job that takes a single step.
 struct RentalChoice {
@@ -72,7 +73,7 @@ struct RentalChoice {
       figures.memoryMib.map(MachineDocument.size), figures.diskMib.map(MachineDocument.size),
       candidate.offer.attributes?.region, candidate.piece.map { words.time.short(milliseconds: $0.startMs) },
       Decimal.format(micros: hourlyMicros), candidate.piece.map { Decimal.format(micros: $0.totalMicros) },
-      DocumentText.short(candidate.offer.owner),
+      IdentifierPrefix.short(candidate.offer.owner),
     ]
     return texts.map { .init($0 ?? "") }
   }

@@ -61,7 +61,7 @@ struct TemplateTunnel {
       let current = try await LeaseEntry.wait(for: lease.id, client, waitsForStart: true)
       let probe = ["ssh"] + hosts.arguments + ["-W", "127.0.0.1:\(remotePort)", lease.host]
       if (try? await BackgroundProgram.run(probe, within: .seconds(60))) != nil { return }
-      let log = try await client.log(ofLease: lease.id)
+      let log = try await client.text(API.leaseLog, lease.id)
       guard !current.isOver, !log.contains("[the start command has ended") else {
         let state = current.isOver ? "the lease is over" : "you still have the lease"
         throw JobError(

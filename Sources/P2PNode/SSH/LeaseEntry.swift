@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeClient
+import NodeConsole
 
 /// Whether a shell can be opened in a lease now.
 enum LeaseEntry: Equatable {
@@ -21,23 +22,23 @@ enum LeaseEntry: Equatable {
     let reason = lease.reason.map { ": \($0)" } ?? ""
     let start = time.short(milliseconds: lease.startMs)
     switch lease.state {
-    case _ where lease.role == "provider": self = .closed("you are the provider of \(name); only its renter can log in")
-    case "ended" where lease.fetchEndMs != nil: self = .open
-    case "ended": self = .closed("\(name) has ended\(reason)")
-    case "failed": self = .closed("\(name) has failed\(reason)")
-    case "withheld" where lease.readyMs != nil: self = .open
-    case "withheld": self = .closed("the hours of \(name) are resold or pledged at the moment")
-    case "paused": self = .closed("\(name) is paused; run `p2pnode \(name)` to see how to resume it")
+    case _ where lease.role == .provider: self = .closed("you are the provider of \(name); only its renter can log in")
+    case .ended where lease.fetchEndMs != nil: self = .open
+    case .ended: self = .closed("\(name) has ended\(reason)")
+    case .failed: self = .closed("\(name) has failed\(reason)")
+    case .withheld where lease.readyMs != nil: self = .open
+    case .withheld: self = .closed("the hours of \(name) are resold or pledged at the moment")
+    case .paused: self = .closed("\(name) is paused; run `p2pnode \(name)` to see how to resume it")
     case _ where lease.download?.isOverdue == true:
       self = .closed(
         "the image download for \(name) has stalled or is taking too long; change the image, "
           + "or report and end the lease"
       )
     case _ where lease.download != nil: self = .soon("Waiting for \(name), \(lease.download?.text ?? "")")
-    case "ready": self = .open
+    case .ready: self = .open
     case _ where lease.byHand == true:
       self = .closed("the provider of \(name) sets up access manually; ask it how to log in")
-    case "preparing": self = .soon("Waiting until \(name) is prepared\(reason)")
+    case .preparing: self = .soon("Waiting until \(name) is prepared\(reason)")
     case _ where lease.startMs - time.now.milliseconds > LeaseDocument.earlyMs:
       self = .later(start: start)
     default: self = .soon("Waiting for \(name), which begins \(start), or earlier if its GPUs are free")
@@ -57,13 +58,15 @@ enum LeaseEntry: Equatable {
     pause: Duration = .milliseconds(100),
     tell: (String) -> Void = { Terminal.write(TerminalText.clean($0), to: .error) }
   ) async throws -> LeaseDocument {
-    let network = try await client.network()
-    var lease = try await client.lease(LeaseDocument.digits(of: name))
+    let network = try await client.call(API.network)
+    var lease = try await client.call(API.lease, LeaseDocument.digits(of: name))
     var isTold = false
     var isStartTold = false
     var toldInterval: Int64?
     while true {
-      while lease.isOver, lease.fetchEndMs == nil, let next = lease.extendedBy { lease = try await client.lease(next) }
+      while lease.isOver, lease.fetchEndMs == nil, let next = lease.extendedBy {
+        lease = try await client.call(API.lease, next)
+      }
       let text = DocumentText(
         network: network, now: CommandInterpreter.systemClock(), calendar: LocalCalendar(), colours: false)
       switch LeaseEntry(lease, time: text.time) {
@@ -86,7 +89,7 @@ enum LeaseEntry: Equatable {
         isTold = true
       }
       try await Task.sleep(for: pause)
-      lease = try await client.lease(lease.id)
+      lease = try await client.call(API.lease, lease.id)
     }
   }
 }

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import NodeAPI
+import NodeConsole
 
 /// The process's standard streams.
 enum Terminal {

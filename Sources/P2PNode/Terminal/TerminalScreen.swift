@@ -1,6 +1,7 @@
 import Dispatch
 import Foundation
 import NodeAPI
+import NodeConsole
 import Synchronization
 
 /// The terminal's alternate screen as a ``LiveScreen``, which restores the former text at the end. q and ^C leave it.

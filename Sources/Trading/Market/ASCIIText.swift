@@ -4,6 +4,12 @@ extension StringProtocol {
 
   /// Whether there are characters, and all are hexadecimal digits, the letters in lower case.
   package var isLowercaseHexadecimal: Bool { !isEmpty && utf8.allSatisfy { $0.isDigit || (0x61...0x66).contains($0) } }
+
+  /// Whether it can name an image or a class. Such a name has no spaces or quotes and does not begin with a hyphen, so it
+  /// cannot pass for other arguments or for an option.
+  package var isPlainName: Bool {
+    first?.isLetterOrDigit == true && allSatisfy { $0.isLetterOrDigit || "._-/:@".contains($0) }
+  }
 }
 
 extension UInt8 {

@@ -49,12 +49,7 @@ public struct MachineProfile: Hashable, Sendable {
   }
 
   /// Whether a text is an image name that a profile can carry.
-  public static func isImage(_ text: String) -> Bool { imageBytes.contains(text.utf8.count) && isName(text) }
-
-  /// Names have no spaces or quotes, so that they cannot pass for other columns or arguments.
-  private static func isName(_ text: String) -> Bool {
-    text.first?.isLetterOrDigit == true && text.allSatisfy { $0.isLetterOrDigit || "._-/:@".contains($0) }
-  }
+  public static func isImage(_ text: String) -> Bool { imageBytes.contains(text.utf8.count) && text.isPlainName }
 }
 
 extension MachineProfile {
@@ -75,7 +70,7 @@ extension MachineProfile {
   }
 
   init(wire: WireMachineProfile) throws(DocumentError) {
-    guard Self.classBytes.contains(wire.gpuClass.utf8.count), Self.isName(wire.gpuClass) else {
+    guard Self.classBytes.contains(wire.gpuClass.utf8.count), wire.gpuClass.isPlainName else {
       throw .field("gpu_class", value: "a text of \(wire.gpuClass.utf8.count) bytes", allowed: "the id of a class")
     }
     guard wire.images.count <= Self.maximumImages, wire.images.allSatisfy(Self.isImage) else {

@@ -1,4 +1,5 @@
 import Foundation
+import NodeAPI
 import NodeProcesses
 import Synchronization
 
@@ -152,6 +153,6 @@ extension TestNode {
     try launch(
       peers: peers.map { "\(lab.address(of: $0)):\(Self.labPort)" }, listen: "0.0.0.0:\(Self.labPort)",
       options: options, through: { lab.commandLine(on: host, $0) })
-    _ = try await eventually("\(name) answers") { try await client.status() }
+    _ = try await eventually("\(name) answers") { try await client.call(API.status) }
   }
 }

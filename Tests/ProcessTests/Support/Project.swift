@@ -1,10 +1,12 @@
 import Foundation
+import NodeAPI
 import NodeProcesses
 
 /// A copy of the example, and the jobs that are launched in it.
 final class Project {
   struct Job: Decodable {
-    let state, note, results: String
+    let state: JobDocument.State
+    let note, results: String
     let status: Int32?
     let budgetMicros: Int64
     let providers, leases: [String]

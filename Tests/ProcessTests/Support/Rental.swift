@@ -72,7 +72,7 @@ struct Rental {
 
   func buy(for duration: String = "1h") async throws -> LeaseDocument {
     let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at \(price) for \(duration) within 2h")
-    return try await lease(at: renter, "ready") { $0.state == "ready" }
+    return try await lease(at: renter, "ready") { $0.state == .ready }
   }
 
   @discardableResult

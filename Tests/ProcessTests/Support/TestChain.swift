@@ -29,7 +29,7 @@ extension LocalChain {
   /// - Returns: its address.
   @discardableResult
   func fund(_ node: TestNode, micros: Int64) async throws -> String {
-    let address = try #require(try await node.client.call(.wallet()).address)
+    let address = try #require(try await node.client.call(API.wallet).address)
     try fund(address, micros: micros)
     try await node.wallet("it is funded") { $0.gasTransactions ?? 0 > 0 }
     return address
@@ -40,7 +40,7 @@ extension TestNode {
   @discardableResult
   func wallet(_ what: String, _ holds: (WalletDocument) -> Bool) async throws -> WalletDocument {
     try await eventually("in the wallet of \(name), \(what)", within: .seconds(120)) {
-      let wallet = try await client.call(.wallet())
+      let wallet = try await client.call(API.wallet)
       return holds(wallet) ? wallet : nil
     }
   }

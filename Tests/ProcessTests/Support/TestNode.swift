@@ -71,8 +71,8 @@ final class TestNode: Sendable {
     let started = try launch(peers: peers, options: options)
     let first: Result<StatusDocument, TimeoutError> = try await eventually("\(name) runs") {
       if let exit = started.exit { return .failure(TimeoutError(description: "\(name) ended with \(exit)")) }
-      let status = try await client.status()
-      return status.state == "running" ? .success(status) : nil
+      let status = try await client.call(API.status)
+      return status.state == .running ? .success(status) : nil
     }
     return try first.get()
   }
@@ -114,7 +114,7 @@ final class TestNode: Sendable {
 
   /// Stops the node with a request.
   func stop() async throws -> ChildProcess.Exit {
-    try await client.stop()
+    _ = try await client.call(API.stop)
     return try await exit()
   }
 
@@ -167,7 +167,9 @@ final class TestNode: Sendable {
 
   /// The address at which peers reach the node.
   func address() async throws -> String {
-    guard let address = try await client.status().listen else { throw TimeoutError(description: "\(name) is deaf") }
+    guard let address = try await client.call(API.status).listen else {
+      throw TimeoutError(description: "\(name) is deaf")
+    }
     return address
   }
 }

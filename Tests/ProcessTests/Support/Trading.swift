@@ -6,14 +6,14 @@ extension OrderRequest {
 
   /// An offer of H100 for the hours that begin now.
   static func offer(gpus: Int64, priceMicros: Int64, hours: Int64 = 1) -> OrderRequest {
-    var request = OrderRequest(side: "offer", gpuClasses: ["h100-sxm-80g"], gpus: gpus, priceMicros: priceMicros)
+    var request = OrderRequest(side: .offer, gpuClasses: ["h100-sxm-80g"], gpus: gpus, priceMicros: priceMicros)
     request.durationMs = hours * hour
     return request
   }
 
   /// A bid for H100 during ten minutes of the next hour.
   static func bid(gpus: Int64, priceMicros: Int64) -> OrderRequest {
-    var request = OrderRequest(side: "bid", gpuClasses: ["h100-sxm-80g"], gpus: gpus, priceMicros: priceMicros)
+    var request = OrderRequest(side: .bid, gpuClasses: ["h100-sxm-80g"], gpus: gpus, priceMicros: priceMicros)
     request.durationMs = 600_000
     request.withinMs = hour
     return request
@@ -33,8 +33,8 @@ func agreement(of nodes: [TestNode], trades: Int = 0) async throws -> [StatusDoc
   var agreed: (contents: Set<String>, entries: Int64)?
   return try await eventually("\(names) agree on \(trades) trades or more", within: .seconds(90)) {
     var statuses: [StatusDocument] = []
-    for node in nodes { statuses.append(try await node.client.status()) }
-    let isSettled = statuses.allSatisfy { $0.state == "running" && $0.undecided == 0 && $0.trades >= trades }
+    for node in nodes { statuses.append(try await node.client.call(API.status)) }
+    let isSettled = statuses.allSatisfy { $0.state == .running && $0.undecided == 0 && $0.trades >= trades }
     let contents = Set(statuses.map { "\($0.bookDigest) \($0.trades)" })
     guard isSettled, contents.count == 1 else {
       agreed = nil
@@ -69,13 +69,13 @@ private struct Disagreement: Error, CustomStringConvertible {
 func checkReceipts(of nodes: [TestNode]) async throws -> [TradeDocument] {
   var receipts: [String: [String: ReceiptDocument]] = [:]
   for node in nodes {
-    let own = try await node.client.status().node
+    let own = try await node.client.call(API.status).node
     for receipt in try await node.client.receipts(.mine) {
       #expect(try receipt.verify().trade.hex == receipt.decoded.trade)
       receipts[own, default: [:]][receipt.decoded.trade] = receipt
     }
   }
-  let trades = try await nodes[0].client.trades(.all).filter { $0.state == "settled" }
+  let trades = try await nodes[0].client.trades(.all).filter { $0.state == .settled }
   for trade in trades {
     let sold = receipts[trade.provider]?[trade.id]
     #expect(sold != nil, "the provider has no receipt of \(trade.id)")

@@ -15,3 +15,12 @@ public struct SSHCommandDocument: Codable, Hashable, Sendable {
   /// A command.
   public init(sshCommand: String) { self.sshCommand = sshCommand }
 }
+
+extension API {
+  /// The dashboard's link. The node starts serving the page if necessary.
+  public static let dashboard = APIRoute<NoBody, DashboardDocument>(.post, "dashboard")
+  /// How the owner runs ssh to reach a lease.
+  public static let sshCommand = APIRoute<NoBody, SSHCommandDocument>(.get, "ssh-command")
+  /// The description of this API.
+  public static let openAPI = APIRoute<NoBody, RawContent>(.get, "openapi.json")
+}

@@ -71,17 +71,22 @@ public struct DeviceDocument: Codable, Hashable, Sendable {
 
 /// What one source of GPUs said.
 public struct DeviceSourceDocument: Codable, Hashable, Sendable {
+  /// Whether a source answered.
+  public enum State: String, OpenEnum {
+    case read, absent, failed, unknown
+  }
+
   /// `nvml` or `rocm-smi`.
   public var source: String
   /// `read` (it answered, and may have no GPU), `absent` (it is not installed) or `failed`.
-  public var state: String
+  public var state: State
   /// Why it is absent or failed.
   public var detail: String?
   /// Problems with single GPUs.
   public var problems: [String]
 
   /// A source in `state`.
-  public init(source: String, state: String, detail: String? = nil, problems: [String] = []) {
+  public init(source: String, state: State, detail: String? = nil, problems: [String] = []) {
     self.source = source
     self.state = state
     self.detail = detail

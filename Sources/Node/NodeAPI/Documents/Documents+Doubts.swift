@@ -9,3 +9,10 @@ public struct OrderCheckDocument: Codable, Hashable, Sendable {
     self.warnings = warnings
   }
 }
+
+extension API {
+  /// Looks for mistakes in an order, without placing it.
+  public static let checkOrder = APIRoute<OrderRequest, OrderCheckDocument>(.post, "check")
+  /// Looks for mistakes in a change, without making it.
+  public static let checkAmendment = APIRoute<AmendRequest, OrderCheckDocument>(.post, "orders/:id/check")
+}

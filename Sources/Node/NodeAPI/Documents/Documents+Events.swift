@@ -54,3 +54,8 @@ public struct OwnerEventDocument: Codable, Hashable, Sendable {
     self.gpuClasses = gpuClasses
   }
 }
+
+extension API {
+  /// Server-sent events about the given `topics`.
+  public static let events = APIRoute<NoBody, RawContent>(.get, "events")
+}

@@ -46,3 +46,8 @@ public struct FraudProofDocument: Codable, Hashable, Sendable {
     self.decoded = decoded
   }
 }
+
+extension API {
+  /// The proofs of fraud.
+  public static let proofs = APIRoute<NoBody, [FraudProofDocument]>(.get, "proofs")
+}

@@ -9,12 +9,17 @@ public struct JobsDocument: Codable, Hashable, Sendable {
 
 /// A job as the API, `--json` and the tools of `mcp` show it. It never contains the job's variables.
 public struct JobDocument: Codable, Hashable, Sendable {
+  /// Where a job is in its life.
+  public enum State: String, OpenEnum {
+    case buying, starting, running, paused, succeeded, failed, stopped, unknown
+  }
+
   /// The job's id.
   public var id: String
   /// The task's name, or its last command if it has none.
   public var name: String
-  /// `buying`, `starting`, `running`, `paused`, `succeeded`, `failed` or `stopped`.
-  public var state: String
+  /// Its current state.
+  public var state: State
   /// The last thing that happened, in words.
   public var note = ""
   /// The currency of the amounts.
@@ -41,10 +46,17 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var boughtUntilMs: Int64?
 
   /// A job that has rented nothing yet.
-  public init(id: String, name: String, state: String, createdMs: Int64) {
+  public init(id: String, name: String, state: State, createdMs: Int64) {
     self.id = id
     self.name = name
     self.state = state
     self.createdMs = createdMs
   }
+}
+
+extension API {
+  /// The jobs that were launched from the node's directory.
+  public static let jobs = APIRoute<NoBody, JobsDocument>(.get, "jobs")
+  /// The end of a job's log.
+  public static let jobLog = APIRoute<NoBody, RawContent>(.get, "jobs/:id/log")
 }

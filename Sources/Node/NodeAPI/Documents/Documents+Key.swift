@@ -3,7 +3,7 @@ public struct KeyDocument: Codable, Hashable, Sendable {
   /// The node's id, which is its public key.
   public var node: String
   /// The node's state, as in its status.
-  public var state: String
+  public var state: StatusDocument.State
   /// The sequence of the next entry of its feed.
   public var sequence: UInt64
   /// The id of the entry before that one.
@@ -12,7 +12,7 @@ public struct KeyDocument: Codable, Hashable, Sendable {
   public var successor: String?
 
   /// A key and where its feed stands.
-  public init(node: String, state: String, sequence: UInt64, previous: String, successor: String?) {
+  public init(node: String, state: StatusDocument.State, sequence: UInt64, previous: String, successor: String?) {
     self.node = node
     self.state = state
     self.sequence = sequence
@@ -68,4 +68,13 @@ public struct RotationDocument: Codable, Hashable, Sendable {
     self.successor = successor
     self.sequence = sequence
   }
+}
+
+extension API {
+  /// The node's key and the end of its feed.
+  public static let key = APIRoute<NoBody, KeyDocument>(.get, "key")
+  /// Confirms where the node's feed ends.
+  public static let resumeKey = APIRoute<ResumeRequest, KeyDocument>(.post, "key/resume")
+  /// Hands the node's feed over to a new key.
+  public static let rotateKey = APIRoute<RotationRequest, RotationDocument>(.post, "key/rotate")
 }

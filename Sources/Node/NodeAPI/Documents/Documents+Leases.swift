@@ -2,6 +2,16 @@ import WorkerProtocol
 
 /// A lease, which is what a settled trade gives: the element of `GET /v1/leases`.
 public struct LeaseDocument: Codable, Hashable, Sendable {
+  /// A node's part in a lease.
+  public enum Role: String, OpenEnum {
+    case provider, renter, unknown
+  }
+
+  /// Where a lease is in its life.
+  public enum State: String, OpenEnum {
+    case scheduled, preparing, ready, paused, withheld, ended, failed, unknown
+  }
+
   /// How a lease was ended before the end of its window.
   public struct Ending: Codable, Hashable, Sendable {
     /// One side of a lease.
@@ -42,12 +52,12 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var host: String
   /// The id of the bid that has bought it.
   public var bid: String?
-  /// This node's part: `provider` or `renter`.
-  public var role: String
+  /// This node's part.
+  public var role: Role
   /// The other party's node id.
   public var counterparty: String
-  /// `scheduled`, `preparing`, `ready`, `paused`, `withheld`, `ended` or `failed`.
-  public var state: String
+  /// Its current state.
+  public var state: State
   /// Why it is over before its end, or what it waits for; nil when there is nothing to say.
   public var reason: String?
   /// How it was ended early; nil if it was not.
@@ -109,7 +119,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
 
   /// A lease with the given facts.
   public init(
-    id: String, host: String, role: String, counterparty: String, state: String, gpuClass: String, gpus: Int64,
+    id: String, host: String, role: Role, counterparty: String, state: State, gpuClass: String, gpus: Int64,
     startMs: Int64, endMs: Int64, priceMicros: Int64, totalMicros: Int64, currency: String
   ) {
     self.id = id
@@ -138,11 +148,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
     name.lowercased().hasPrefix(hostPrefix) ? String(name.dropFirst(hostPrefix.count)) : name
   }
 
-  /// The names of all states.
-  public static let states = ["scheduled", "preparing", "ready", "paused", "withheld", "ended", "failed"]
-
   /// Whether the lease is over.
-  public var isOver: Bool { state == "ended" || state == "failed" }
+  public var isOver: Bool { state == .ended || state == .failed }
 
   /// How long before its end a user is told that a lease ends, in milliseconds.
   public static let noticeMs: Int64 = 600_000
@@ -152,7 +159,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
 
   /// Whether it is time to tell the lease's users that it ends.
   public func isEndingSoon(atMs now: Int64) -> Bool {
-    state == "ready" && extendedBy == nil && endMs - startMs > Self.noticeMs && now >= endMs - Self.noticeMs
+    state == .ready && extendedBy == nil && endMs - startMs > Self.noticeMs && now >= endMs - Self.noticeMs
   }
 }
 
@@ -203,4 +210,23 @@ public struct LeaseCheckDocument: Codable, Hashable, Sendable {
     self.checkMs = checkMs
     self.problem = problem
   }
+}
+
+extension API {
+  /// What the node rents and rents out.
+  public static let leases = APIRoute<NoBody, [LeaseDocument]>(.get, "leases", access: .token)
+  /// One lease.
+  public static let lease = APIRoute<NoBody, LeaseDocument>(.get, "leases/:id", access: .token)
+  /// Changes what a rented lease runs.
+  public static let setUpLease = APIRoute<LeaseSetupDocument, LeaseDocument>(.put, "leases/:id/setup", access: .token)
+  /// Ends a lease early.
+  public static let endLease = APIRoute<LeaseNote, LeaseDocument>(.post, "leases/:id/end", access: .token)
+  /// Tells the provider what is wrong with the machine.
+  public static let reportLease = APIRoute<LeaseNote, LeaseDocument>(.post, "leases/:id/report", access: .token)
+  /// Checks a rented machine again.
+  public static let checkLease = APIRoute<NoBody, LeaseCheckDocument>(.post, "leases/:id/check")
+  /// How busy a lease's GPUs are.
+  public static let leaseLoad = APIRoute<NoBody, [GPULoadDocument]>(.get, "leases/:id/load")
+  /// The end of the start command's output.
+  public static let leaseLog = APIRoute<NoBody, RawContent>(.get, "leases/:id/log", access: .token)
 }

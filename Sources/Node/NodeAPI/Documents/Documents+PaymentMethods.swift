@@ -80,3 +80,11 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     self.other = other
   }
 }
+
+extension API {
+  /// How renters can pay the node.
+  public static let paymentMethods = APIRoute<NoBody, PaymentMethodsDocument>(.get, "payment-methods")
+  /// Replaces all payment methods.
+  public static let setPaymentMethods = APIRoute<PaymentMethodsDocument, PaymentMethodsDocument>(
+    .put, "payment-methods")
+}

@@ -260,3 +260,10 @@ public struct DepthDocument: Codable, Hashable, Sendable {
     self.hours = hours
   }
 }
+
+extension API {
+  /// Prices a bid without placing it.
+  public static let quote = APIRoute<QuoteRequest, QuoteDocument>(.post, "quote", access: .token)
+  /// The depth of one `gpu_class` by delivery hour.
+  public static let depth = APIRoute<NoBody, DepthDocument>(.get, "depth", access: .token)
+}

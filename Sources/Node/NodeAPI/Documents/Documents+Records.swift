@@ -106,3 +106,10 @@ public struct NewcomerDocument: Codable, Hashable, Sendable {
     self.maximumGpus = maximumGpus
   }
 }
+
+extension API {
+  /// This node's public record.
+  public static let ownRecord = APIRoute<NoBody, NodeRecordDocument>(.get, "records")
+  /// Any node's public record.
+  public static let record = APIRoute<NoBody, NodeRecordDocument>(.get, "records/:node")
+}

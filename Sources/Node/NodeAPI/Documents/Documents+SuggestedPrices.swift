@@ -33,3 +33,8 @@ public struct SuggestedPriceDocument: Codable, Hashable, Sendable {
     self.basis = basis
   }
 }
+
+extension API {
+  /// What a provider could ask for each class.
+  public static let suggestedPrices = APIRoute<NoBody, SuggestedPricesDocument>(.get, "suggested-prices")
+}

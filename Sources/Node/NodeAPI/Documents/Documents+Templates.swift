@@ -28,3 +28,8 @@ public struct TemplatesDocument: Codable, Hashable, Sendable {
     }
   }
 }
+
+extension API {
+  /// The templates that a lease can run.
+  public static let templates = APIRoute<NoBody, TemplatesDocument>(.get, "templates")
+}

@@ -41,3 +41,12 @@ public struct TokenDocument: Codable, Hashable, Sendable {
     self.leftMicros = leftMicros
   }
 }
+
+extension API {
+  /// The API tokens. A token sees only itself.
+  public static let tokens = APIRoute<NoBody, [TokenDocument]>(.get, "tokens", access: .token)
+  /// Creates a token, and reveals its secret once.
+  public static let createToken = APIRoute<TokenRequest, TokenDocument>(.post, "tokens")
+  /// Revokes a token.
+  public static let revokeToken = APIRoute<NoBody, TokenDocument>(.post, "tokens/:name/revoke")
+}

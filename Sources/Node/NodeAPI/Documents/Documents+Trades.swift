@@ -1,13 +1,23 @@
 /// A trade: the element of `GET /v1/trades`.
 public struct TradeDocument: Codable, Hashable, Sendable {
+  /// A node's part in a trade.
+  public enum Role: String, OpenEnum {
+    case provider, buyer, observer, unknown
+  }
+
+  /// How far settlement has come.
+  public enum State: String, OpenEnum {
+    case proposed, held, settled, disputed, rejected, released, unknown
+  }
+
   /// The trade's id: BLAKE2b-256 of the terms, in hexadecimal.
   public var id: String
-  /// `proposed`, `held`, `settled`, `disputed`, `rejected` or `released`.
-  public var state: String
+  /// Its current state.
+  public var state: State
   /// What a held trade waits for, ``makerSilent`` or ``purchaseUndecided``; nil in any other state.
   public var heldBecause: String?
-  /// This node's part: `provider`, `buyer` or `observer`.
-  public var role: String
+  /// This node's part.
+  public var role: Role
   /// The offer's id.
   public var offer: String
   /// The bid's id.
@@ -48,7 +58,7 @@ public struct TradeDocument: Codable, Hashable, Sendable {
 
   /// A trade with the given facts.
   public init(
-    id: String, state: String, role: String, offer: String, bid: String, provider: String, buyer: String,
+    id: String, state: State, role: Role, offer: String, bid: String, provider: String, buyer: String,
     taker: String, gpuClass: String, gpus: Int64, startMs: Int64, endMs: Int64, priceMicros: Int64,
     totalMicros: Int64, currency: String, deadlineMs: Int64, settledMs: Int64?
   ) {
@@ -187,6 +197,11 @@ public struct PeerDocument: Codable, Hashable, Sendable {
 
 /// The node at a glance: `GET /v1/status`.
 public struct StatusDocument: Codable, Hashable, Sendable {
+  /// Whether a node can trade.
+  public enum State: String, OpenEnum {
+    case recovering, running, stopping, rotated, frozen, copied, unknown
+  }
+
   /// The node's id.
   public var node: String
   /// The network's id.
@@ -195,8 +210,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var networkName: String
   /// The software's version.
   public var version: String
-  /// `recovering`, `running`, `stopping`, `rotated`, `frozen` or `copied`.
-  public var state: String
+  /// Its current state.
+  public var state: State
   /// What is wrong with the node now, such as a full disk; nil when nothing is.
   public var trouble: String?
   /// The same, one problem an element.
@@ -258,7 +273,7 @@ public struct StatusDocument: Codable, Hashable, Sendable {
 
   /// A node's state.
   public init(
-    node: String, network: String, networkName: String, version: String, state: String, trouble: String?,
+    node: String, network: String, networkName: String, version: String, state: State, trouble: String?,
     listen: String?, timeMs: Int64, uptimeMs: Int64, bookDigest: String, bookTimeMs: Int64, orders: Int, feeds: Int,
     entries: Int64, prunedEntries: Int64 = 0, ownSequence: UInt64, peers: Int, trades: Int, ownTrades: Int,
     undecided: Int, frozenFeeds: Int
@@ -305,4 +320,21 @@ public struct ProblemDocument: Codable, Hashable, Sendable {
     self.status = status
     self.detail = detail
   }
+}
+
+extension API {
+  /// The trades of a `scope`.
+  public static let trades = APIRoute<NoBody, [TradeDocument]>(.get, "trades")
+  /// One trade.
+  public static let trade = APIRoute<NoBody, TradeDocument>(.get, "trades/:id")
+  /// Why an order has not traded.
+  public static let why = APIRoute<NoBody, WhyDocument>(.get, "orders/:id/why")
+  /// The connected peers.
+  public static let peers = APIRoute<NoBody, [PeerDocument]>(.get, "peers")
+  /// Reads the market's addresses again, and connects to them.
+  public static let reloadPeers = APIRoute<NoBody, [String]>(.post, "peers/reload")
+  /// The node at a glance.
+  public static let status = APIRoute<NoBody, StatusDocument>(.get, "status", access: .token)
+  /// Stops the node, a moment after the answer.
+  public static let stop = APIRoute<NoBody, StatusDocument>(.post, "stop")
 }

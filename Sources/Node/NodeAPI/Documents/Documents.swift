@@ -129,8 +129,8 @@ public struct RequirementsDocument: Codable, Hashable, Sendable {
 /// An order to place: `POST /v1/orders`. Left-out times mean what a person means: an offer without a start starts
 /// now, a bid without an end may be delivered within a day or its duration, whichever is longer.
 public struct OrderRequest: Codable, Hashable, Sendable {
-  /// `offer` or `bid`.
-  public var side: String
+  /// Its side of the book.
+  public var side: OrderDocument.Side
   /// Class ids: one for an offer, one or more for a bid, or ``anyClass`` alone for all of the network's.
   public var gpuClasses: [String]
   /// GPUs for sale or wanted.
@@ -182,7 +182,7 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   public static let anyClass = Genesis.anyClass
 
   /// An order with only what every order needs.
-  public init(side: String, gpuClasses: [String], gpus: Int64, priceMicros: Int64) {
+  public init(side: OrderDocument.Side, gpuClasses: [String], gpus: Int64, priceMicros: Int64) {
     self.side = side
     self.gpuClasses = gpuClasses
     self.gpus = gpus
@@ -209,13 +209,26 @@ public struct CalendarRunDocument: Codable, Hashable, Sendable {
 
 /// An order as the node understood it: the answer to `POST /v1/orders`, and the element of `GET /v1/orders`.
 public struct OrderDocument: Codable, Hashable, Sendable {
+  /// Whether an order sells or buys.
+  public enum Side: String, OpenEnum {
+    case offer, bid, unknown
+
+    /// The side of a signed order.
+    public init(_ side: Market.Side) { self = side == .offer ? .offer : .bid }
+  }
+
+  /// Whether an order can still trade.
+  public enum State: String, OpenEnum {
+    case open, reserved, filled, cancelled, suspended, expired, unknown
+  }
+
   /// The order's id in hexadecimal.
   public var id: String
-  /// `offer` or `bid`.
-  public var side: String
+  /// Its side of the book.
+  public var side: Side
   /// `open`, `reserved` (all that is left is in trades that are proposed and not decided), `filled`, `cancelled`,
   /// `suspended` (withdrawn until the machine can deliver it) or `expired`.
-  public var state: String
+  public var state: State
   /// The owner's node id.
   public var owner: String
   /// Whether this node is the owner.
@@ -288,7 +301,7 @@ public struct OrderDocument: Codable, Hashable, Sendable {
 
   /// An order with the given facts.
   public init(
-    id: String, side: String, state: String, owner: String, own: Bool, stale: Bool, gpuClasses: [String],
+    id: String, side: Side, state: State, owner: String, own: Bool, stale: Bool, gpuClasses: [String],
     gpus: Int64, gpusLeft: Int64, startMs: Int64, endMs: Int64, durationMs: Int64?, priceMicros: Int64,
     minimumGpus: Int64, minimumMs: Int64?, attributes: AttributesDocument?, requirements: RequirementsDocument?,
     placedMs: Int64, expiryMs: Int64, calendar: [CalendarRunDocument]?
@@ -367,4 +380,23 @@ public struct BookSummaryDocument: Codable, Hashable, Sendable {
     self.gpusWanted = gpusWanted
     self.bestBidMicros = bestBidMicros
   }
+}
+
+extension API {
+  /// The market's rules and classes.
+  public static let network = APIRoute<NoBody, NetworkDocument>(.get, "network", access: .token)
+  /// Places an order, once for each `Idempotency-Key`.
+  public static let placeOrder = APIRoute<OrderRequest, OrderDocument>(.post, "orders", access: .token)
+  /// The orders of a `scope`.
+  public static let orders = APIRoute<NoBody, [OrderDocument]>(.get, "orders")
+  /// One order.
+  public static let order = APIRoute<NoBody, OrderDocument>(.get, "orders/:id", access: .token)
+  /// Cancels one of this node's orders.
+  public static let cancelOrder = APIRoute<NoBody, OrderDocument>(.delete, "orders/:id")
+  /// The order book, as ``bookSummaries`` or ``classBook``.
+  public static let book = APIRoute<NoBody, RawContent>(.get, "book", access: .token)
+  /// Every class at a glance.
+  public static let bookSummaries = book.answering([BookSummaryDocument].self)
+  /// The orders of one `gpu_class`, at most `limit` on each side.
+  public static let classBook = book.answering(BookDocument.self)
 }

@@ -5,3 +5,11 @@ public enum ListPage {
   /// The highest limit that a request may name.
   public static let maximumLimit = 10_000
 }
+
+/// Whose orders, trades or receipts a list shows.
+public enum ListScope: String, Codable, Sendable {
+  /// Only this node's.
+  case mine
+  /// Everything the node knows.
+  case all
+}

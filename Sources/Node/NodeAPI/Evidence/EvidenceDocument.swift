@@ -7,7 +7,7 @@ public enum EvidenceSubject: Hashable, Sendable {
 }
 
 /// The signed documents about a lease, a claim or a period, for somebody who puts up money: `GET /v1/evidence`.
-public struct EvidenceDocument: Codable, Hashable, Sendable {
+public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// The name and version of the format.
   public static let formatName = "p2pnode-evidence-v1"
 
@@ -203,4 +203,11 @@ public struct EvidenceFileDocument: Codable, Hashable, Sendable {
     self.file = file
     self.summary = summary
   }
+}
+
+extension API {
+  /// The evidence for an `id`, or from `start_ms` to `end_ms`, in any `format`.
+  public static let evidence = APIRoute<NoBody, RawContent>(.get, "evidence")
+  /// The evidence as JSON.
+  public static let evidenceDocument = evidence.answering(EvidenceDocument.self)
 }

@@ -39,3 +39,8 @@ public struct NoticeDocument: Codable, Hashable, Sendable {
     self.timeMs = timeMs
   }
 }
+
+extension API {
+  /// Sends a test notice.
+  public static let testNotice = APIRoute<NoBody, NoticeDocument>(.post, "notify/test")
+}

@@ -123,3 +123,16 @@ public enum SalesInvoiceFormat: String, CaseIterable, Sendable {
   /// EN 16931, in the Cross Industry Invoice syntax.
   case xml
 }
+
+extension API {
+  /// The invoices and credit notes, with all nodes or one `node`.
+  public static let salesInvoices = APIRoute<NoBody, [SalesInvoiceDocument]>(.get, "sales-invoices")
+  /// One invoice or credit note, in any `format`.
+  public static let salesInvoice = APIRoute<NoBody, RawContent>(.get, "sales-invoices/:invoice")
+  /// The invoice as JSON.
+  public static let salesInvoiceDocument = salesInvoice.answering(SalesInvoiceDocument.self)
+  /// Issues a month's invoices to a renter.
+  public static let issueInvoices = APIRoute<InvoiceRequest, InvoicingResultDocument>(.post, "accounts/:node/invoices")
+  /// Cancels an invoice with a credit note.
+  public static let cancelInvoice = APIRoute<NoBody, InvoicingResultDocument>(.post, "sales-invoices/:invoice/cancel")
+}

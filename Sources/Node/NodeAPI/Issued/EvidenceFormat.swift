@@ -34,7 +34,7 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
 
   private static func escaped(_ text: String) -> String {
     let printable: [Unicode.Scalar] = text.unicodeScalars.map { $0.isUnprintable ? "\u{FFFD}" : $0 }
-    return printable.map { "<>&\"".unicodeScalars.contains($0) ? "&#\($0.value);" : String($0) }.joined()
+    return IssuedText.html(printable, escaping: "<>&\"")
   }
 
   private static func page(_ evidence: EvidenceDocument) throws -> String {

@@ -1,10 +1,10 @@
 /// An evidence file's figures as rows of text, which are part of the page's format. The terminal shows them too.
 extension EvidenceSummary {
   /// A heading with its rows.
-  typealias Section = (title: String, rows: [(name: String, value: String)])
+  package typealias Section = (title: String, rows: [(name: String, value: String)])
 
   /// The sections that have rows.
-  var sections: [Section] {
+  package var sections: [Section] {
     let all: [(String, [(String, String?)])] = [
       ("Signed by two parties", signedRows + claimRows(isCountersigned: true)),
       ("Only the provider's word", statedRows + statusRows),

@@ -78,9 +78,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
   }
 
   private static func page(_ invoice: InvoiceDocument, _ parts: [String]) -> String {
-    func escaped(_ text: String) -> String {
-      text.unicodeScalars.map { "<>&".unicodeScalars.contains($0) ? "&#\($0.value);" : String($0) }.joined()
-    }
+    func escaped(_ text: String) -> String { IssuedText.html(text.unicodeScalars, escaping: "<>&") }
     func block(_ party: InvoicePartyDocument) -> String {
       let tax =
         party.taxBasisPoints > 0

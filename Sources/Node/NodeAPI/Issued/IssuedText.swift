@@ -62,6 +62,11 @@ package enum IssuedText {
     return "\"\((isFormula ? "'" : "") + value.replacing("\"", with: "\"\""))\""
   }
 
+  /// Text for a page, with each of the `special` characters as a numeric reference.
+  static func html(_ text: some Sequence<Unicode.Scalar>, escaping special: String) -> String {
+    text.map { special.unicodeScalars.contains($0) ? "&#\($0.value);" : String($0) }.joined()
+  }
+
   private static func utc(_ milliseconds: Int64) -> tm {
     var seconds = time_t(max(0, min(milliseconds, Timestamp.maximum.milliseconds)) / 1000)
     var parts = tm()

@@ -26,7 +26,7 @@ extension [QuoteDocument.Piece] {
   public var deliveryWarnings: [String] {
     var seen: Set<String> = []
     return filter { seen.insert($0.provider).inserted }.compactMap { piece in
-      piece.delivery?.warning.map { "Provider \(DocumentText.short(piece.provider)) \($0)." }
+      piece.delivery?.warning.map { "Provider \(IdentifierPrefix.short(piece.provider)) \($0)." }
     }
   }
 }

@@ -12,7 +12,7 @@ extension DownloadDocument {
 
 extension LeaseDocument {
   /// The container's memory limit, such as `64.0 GB`; nil when it is not known.
-  var memoryLimitText: String? { memoryLimitBytes.map(byteCount) }
+  package var memoryLimitText: String? { memoryLimitBytes.map(byteCount) }
 
   /// Explains that programs were killed for lack of memory, and what to do; nil when none was.
   public var outOfMemoryText: String? {

@@ -21,7 +21,7 @@ public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
     }
   }
 
-  var command: String? {
+  package var command: String? {
     switch self {
     case .pytorch, .cuda: nil
     case .vllm: #"vllm serve "${MODEL:?name one with: env MODEL=NAME}" --host 127.0.0.1 --port 8000"#

@@ -9,14 +9,14 @@ extension [QuoteDocument.Piece] {
   /// The warnings for pieces that are all from one provider.
   private var warningsAboutProvider: [String] {
     guard let piece = first, let account = piece.account else { return [] }
-    let provider = DocumentText.short(account.node)
+    let provider = IdentifierPrefix.short(account.node)
     let aboutDeposit = piece.deposit?.warning(provider: provider, currency: account.currency).map { [$0] } ?? []
     return piece.isPaidByWallet ? aboutDeposit : aboutDeposit + warningsAboutCredit(account)
   }
 
   private func warningsAboutCredit(_ account: AccountDocument) -> [String] {
     guard let credit = account.credit else { return [] }
-    let provider = DocumentText.short(account.node)
+    let provider = IdentifierPrefix.short(account.node)
     guard credit.admission != .refused else { return ["Provider \(provider) does not sell to this node."] }
     let cover = account.spareCoverMicros
     let lacking = reduce(Int128(0)) { $0 + Int128($1.totalMicros) } - Int128(cover)
@@ -63,5 +63,17 @@ extension EarlyEndDocument {
     case .window: "If you end a lease early, you still pay for all of it."
     case .used: "If you end a lease early after it has started, you pay only for the time used."
     }
+  }
+}
+
+extension DepositDocument {
+  /// What a buyer is told before the wallet makes the deposit; nil if nothing is deposited.
+  func warning(provider: String, currency: String) -> String? {
+    if let problem { return "Provider \(provider) takes deposits, but your wallet cannot make one. \(problem)" }
+    guard amountMicros > 0 else { return nil }
+    let amount = "\(Decimal.format(micros: amountMicros)) \(currency)"
+    let gas = "\(Decimal.format(micros: gasMicros)) \(currency)"
+    return "Your wallet will deposit \(amount) with provider \(provider), for about \(gas) in gas. The unused part is "
+      + "returned automatically, with at most \(DurationText.format(milliseconds: noticeMs)) of notice."
   }
 }

@@ -125,12 +125,17 @@ public struct AccountHistoryDocument: Codable, Hashable, Sendable {
 
 /// A lease or a payment in an account. A lease has a second line for what is only claimed.
 public struct AccountLineDocument: Codable, Hashable, Sendable {
+  /// Whether both parties have signed a line.
+  public enum State: String, OpenEnum {
+    case agreed, claimed, declined, unknown
+  }
+
   /// The lease's id, or the payment's.
   public var id: String
   /// `lease`, `payment`, `voucher`, `refund`, `correction` or `claim`.
   public var kind: String
-  /// `agreed`, `claimed` or `declined`.
-  public var state: String
+  /// Its current state.
+  public var state: State
   /// When it was read or noted.
   public var timeMs: Int64
   /// By how much the other node owes more; negative for less.
@@ -147,7 +152,7 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   public var claims: [TransactionDocument]?
 
   /// One with the fields that are always there.
-  public init(id: String, kind: String, state: String, timeMs: Int64, amountMicros: Int64, text: String) {
+  public init(id: String, kind: String, state: State, timeMs: Int64, amountMicros: Int64, text: String) {
     self.id = id
     self.kind = kind
     self.state = state
@@ -304,4 +309,25 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
     self.taxMicros = taxMicros
     self.claimedMicros = claimedMicros
   }
+}
+
+extension API {
+  /// The account with each counterparty.
+  public static let accounts = APIRoute<NoBody, [AccountDocument]>(.get, "accounts")
+  /// One account and its history.
+  public static let account = APIRoute<NoBody, AccountHistoryDocument>(.get, "accounts/:node")
+  /// How to pay a counterparty.
+  public static let bill = APIRoute<PaymentRequest, BillDocument>(.post, "accounts/:node/bill")
+  /// Records a payment, refund or correction.
+  public static let notePayment = APIRoute<PaymentRequest, AccountLineDocument>(.post, "accounts/:node/payments")
+  /// Waives charges that the renter has not signed.
+  public static let waive = APIRoute<WaiverRequest, AccountHistoryDocument>(.post, "accounts/:node/waive")
+  /// Accepts the counterparty's balance.
+  public static let acceptBalance = APIRoute<NoBody, AccountHistoryDocument>(.post, "accounts/:node/accept")
+  /// Confirms that a payment arrived.
+  public static let confirmPayment = APIRoute<NoBody, AccountLineDocument>(.post, "payments/:id/confirm")
+  /// Reports that a payment did not arrive.
+  public static let declinePayment = APIRoute<NoBody, AccountLineDocument>(.post, "payments/:id/decline")
+  /// What the node has earned.
+  public static let earnings = APIRoute<NoBody, [EarningsDocument]>(.get, "earnings")
 }

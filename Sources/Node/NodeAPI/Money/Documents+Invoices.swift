@@ -1,5 +1,5 @@
 /// The statement of account: what both sides have signed in a month, with the proofs. `GET /v1/invoices/{month}`.
-public struct InvoiceDocument: Codable, Hashable, Sendable {
+public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// `p2pnode-invoice-v1`, or `p2pnode-invoice-v2` if a line is a voucher or a claim, or has a tax rate of its own.
   public var format: String
   /// The network's id.
@@ -134,4 +134,11 @@ public struct InvoiceSumDocument: Codable, Hashable, Sendable {
     self.grossMicros = grossMicros
     self.paidMicros = paidMicros
   }
+}
+
+extension API {
+  /// A month's statement, with all nodes or one `node`, in any `format`.
+  public static let statement = APIRoute<NoBody, RawContent>(.get, "invoices/:month")
+  /// The statement as JSON.
+  public static let statementDocument = statement.answering(InvoiceDocument.self)
 }

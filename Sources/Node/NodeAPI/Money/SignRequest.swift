@@ -8,3 +8,8 @@ public struct SignRequest: Codable, Hashable, Sendable {
     self.claimedMicros = claimedMicros
   }
 }
+
+extension API {
+  /// Signs the provider's meter reading.
+  public static let signLease = APIRoute<SignRequest, LeaseDocument>(.post, "leases/:id/sign")
+}

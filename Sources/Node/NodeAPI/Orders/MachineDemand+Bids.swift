@@ -90,7 +90,7 @@ extension MachineDemand {
   }
 
   private func refusal(of bid: Bid, among listings: [OfferListing]) -> OrderError {
-    let gpus = DocumentText.count(bid.minimumGPUs, "GPU")
+    let gpus = counted(bid.minimumGPUs, "GPU")
     let lease = bid.minimumGPUs < bid.gpus ? "each piece of \(gpus)" : "one machine with \(gpus)"
     let wanted = ([lease] + phrases).joined(separator: ", ")
     let named = bid.requirements.providers.isEmpty ? "no provider" : "none of the bid's providers"

@@ -68,7 +68,7 @@ extension MachineDemand {
       let reasons = figures.compactMap { shortfall(in: $0, among: fitting) }
       return reasons.isEmpty ? "no single machine meets all the requirements" : reasons.joined(separator: "; ")
     }
-    return "the largest machine has \(DocumentText.count(largest, "GPU"))"
+    return "the largest machine has \(counted(largest, "GPU"))"
   }
 
   /// Nil if some machine meets the demand for this figure.
@@ -83,7 +83,7 @@ extension MachineDemand {
       return "no offer states its \(figure.noun)"
     }
     let unknown = machines.count - stated.count
-    let others = unknown == 0 ? "" : " (unknown for \(DocumentText.count(unknown, "offer")))"
+    let others = unknown == 0 ? "" : " (unknown for \(counted(unknown, "offer")))"
     return "the best on offer is \(best)\(others)"
   }
 }

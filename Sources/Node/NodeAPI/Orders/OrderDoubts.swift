@@ -51,7 +51,7 @@ public enum OrderDoubts {
   /// - Parameters:
   ///   - side: `offer` or `bid`.
   ///   - micros: the order's price in micro-units per GPU-hour.
-  public static func price(_ side: String, _ micros: Int64, among classes: [ClassPrices]) -> String? {
+  public static func price(_ side: OrderDocument.Side, _ micros: Int64, among classes: [ClassPrices]) -> String? {
     let known: [(name: String, micros: Int64)] =
       classes.compactMap { $0.ask.map { ("best ask", $0) } } + classes.compactMap { $0.bid.map { ("best bid", $0) } }
       + classes.compactMap { $0.lastTrade.map { ("last trade", $0) } }
@@ -61,7 +61,7 @@ public enum OrderDoubts {
     let compared = isHigh ? times(micros, other) : fraction(micros, of: other)
     let sentence = "\(Decimal.format(micros: micros)) is \(compared) the \(name) \(Decimal.format(micros: other))"
     // The other direction costs the owner nothing, but the order may wait for ever.
-    if isHigh == (side == "bid") { return sentence + "." }
+    if isHigh == (side == .bid) { return sentence + "." }
     return sentence + ", so perhaps nobody \(isHigh ? "buys" : "sells") at that price."
   }
 

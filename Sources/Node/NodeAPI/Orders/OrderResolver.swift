@@ -29,9 +29,9 @@ public struct OrderResolver: Sendable {
   /// - Throws: ``OrderError`` with the field that is invalid, its value and what is allowed.
   public func resolve(_ request: OrderRequest) throws(OrderError) -> OrderBody {
     switch request.side {
-    case "offer": .offer(try offer(request))
-    case "bid": .bid(try bid(request))
-    default: throw .field("side", value: "\"\(request.side)\"", allowed: "offer or bid")
+    case .offer: .offer(try offer(request))
+    case .bid: .bid(try bid(request))
+    case .unknown: throw .field("side", value: "unknown", allowed: "offer or bid")
     }
   }
 
@@ -41,7 +41,7 @@ public struct OrderResolver: Sendable {
   public func resolve(_ request: QuoteRequest) throws(OrderError) -> Bid {
     let highest = genesis.limits.priceMicros - genesis.limits.priceMicros % genesis.limits.priceTickMicros
     var order = OrderRequest(
-      side: "bid", gpuClasses: request.gpuClasses, gpus: request.gpus, priceMicros: request.priceMicros ?? highest)
+      side: .bid, gpuClasses: request.gpuClasses, gpus: request.gpus, priceMicros: request.priceMicros ?? highest)
     order.durationMs = request.durationMs
     order.startMs = request.startMs
     order.endMs = request.endMs

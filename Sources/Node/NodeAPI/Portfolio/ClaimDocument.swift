@@ -181,3 +181,14 @@ public struct ShareStatementDocument: Codable, Hashable, Sendable {
     self.proceedsMicros = proceedsMicros
   }
 }
+
+extension API {
+  /// The claims of a `scope`, or those with one `provider`.
+  public static let claims = APIRoute<NoBody, [ClaimDocument]>(.get, "claims")
+  /// One claim.
+  public static let claim = APIRoute<NoBody, ClaimDocument>(.get, "claims/:id")
+  /// Grants a resale, share or pledge.
+  public static let grantClaim = APIRoute<ClaimRequest, ClaimDocument>(.post, "claims")
+  /// Acts on a claim.
+  public static let instructClaim = APIRoute<ClaimInstructionRequest, ClaimDocument>(.post, "claims/:id/instructions")
+}

@@ -53,3 +53,8 @@ public struct PortfolioDocument: Codable, Hashable, Sendable {
     self.claims = claims
   }
 }
+
+extension API {
+  /// The GPU time that the node holds.
+  public static let holdings = APIRoute<NoBody, [HoldingDocument]>(.get, "holdings")
+}

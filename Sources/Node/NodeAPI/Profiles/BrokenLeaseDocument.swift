@@ -53,23 +53,7 @@ public struct BrokenLeaseDocument: Codable, Hashable, Sendable {
   }
 }
 
-extension DocumentText {
-  /// The list that `proofs NODE` shows.
-  public func brokenLeases(_ proofs: [BrokenLeaseDocument]) -> String {
-    guard !proofs.isEmpty else { return "This node has no known broken leases." }
-    var table = TextTable([.init("LEASE"), .init("ENDED"), .init("GPUS"), .init("RENTER"), .init("REASON")])
-    for lease in proofs.map(\.decoded) {
-      table.append([
-        .init(Self.short(lease.trade), .cyan), .init(time.short(milliseconds: lease.endedMs)),
-        .init("\(lease.gpus) x \(lease.gpuClass)"), .init(Self.short(lease.renter)), .init(lease.reason),
-      ])
-    }
-    return table.render(colours: colours, width: width)
-  }
-
-  /// The line for the proof of a broken lease in a file that `verify` checks.
-  static func verdict(_ lease: BrokenLeaseDocument.Decoded, time: TimeText) -> String {
-    "lease \(short(lease.trade)): provider \(short(lease.provider)) and renter \(short(lease.renter)) both signed "
-      + "that the provider failed, \(time.short(milliseconds: lease.endedMs)): \(lease.reason)"
-  }
+extension API {
+  /// The proofs that a provider broke leases.
+  public static let brokenLeases = APIRoute<NoBody, [BrokenLeaseDocument]>(.get, "records/:node/broken-leases")
 }

@@ -39,3 +39,10 @@ public struct ProfileDocument: Codable, Hashable, Sendable {
     self.own = own
   }
 }
+
+extension API {
+  /// This node's profile.
+  public static let ownProfile = APIRoute<NoBody, ProfileDocument>(.get, "profiles")
+  /// Any provider's profile.
+  public static let profile = APIRoute<NoBody, ProfileDocument>(.get, "profiles/:node", access: .token)
+}

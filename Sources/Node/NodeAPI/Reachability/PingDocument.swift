@@ -47,3 +47,8 @@ public struct PingDocument: Codable, Hashable, Sendable {
     self.problem = problem
   }
 }
+
+extension API {
+  /// Measures the round trip to other nodes.
+  public static let ping = APIRoute<PingRequest, [PingDocument]>(.post, "ping", access: .token)
+}

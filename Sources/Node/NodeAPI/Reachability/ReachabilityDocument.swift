@@ -1,7 +1,7 @@
 /// Whether other nodes can dial this one, and how they reach it if they cannot.
 public struct ReachabilityDocument: Codable, Hashable, Sendable {
   /// What peers have found by dialling the node.
-  public enum State: String, Codable, CaseIterable, Sendable {
+  public enum State: String, OpenEnum {
     /// They can dial it.
     case reachable
     /// They cannot.

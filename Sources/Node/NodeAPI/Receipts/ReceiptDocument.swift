@@ -212,3 +212,12 @@ public enum ReceiptFileError: Error, Equatable, CustomStringConvertible {
     }
   }
 }
+
+extension API {
+  /// The receipts of a `scope`.
+  public static let receipts = APIRoute<NoBody, [ReceiptDocument]>(.get, "receipts")
+  /// One trade's receipt.
+  public static let receipt = APIRoute<NoBody, ReceiptDocument>(.get, "receipts/:id")
+  /// Checks a receipt or a proof of fraud, or a list of them.
+  public static let verify = APIRoute<RawContent, [ReceiptVerdict]>(.post, "verify")
+}

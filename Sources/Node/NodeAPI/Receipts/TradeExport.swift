@@ -8,7 +8,7 @@ public struct TradeExport: Codable, Hashable, Sendable {
     /// The trade's id.
     public var trade: String
     /// This node's part: `provider` or `buyer`.
-    public var role: String
+    public var role: TradeDocument.Role
     /// The other party's node id.
     public var counterparty: String
     /// When the trade became final: when the maker accepted it or, for a leg of a purchase, when the taker confirmed
@@ -44,7 +44,7 @@ public struct TradeExport: Codable, Hashable, Sendable {
     init(_ receipt: ReceiptDocument, isProvider: Bool) {
       let lease = receipt.decoded
       trade = lease.trade
-      role = isProvider ? "provider" : "buyer"
+      role = isProvider ? .provider : .buyer
       counterparty = isProvider ? lease.buyer : lease.provider
       finalMs = lease.confirmedMs ?? lease.acceptedMs
       acceptedMs = lease.acceptedMs
@@ -110,7 +110,7 @@ public struct TradeExport: Codable, Hashable, Sendable {
     ]
     let lines = trades.map { row in
       [
-        row.trade, row.role, row.counterparty, UTCText.format(Timestamp(milliseconds: row.finalMs)),
+        row.trade, row.role.rawValue, row.counterparty, UTCText.format(Timestamp(milliseconds: row.finalMs)),
         UTCText.format(Timestamp(milliseconds: row.acceptedMs)), row.purchase ?? "",
         row.gpuClass, "\(row.gpus)",
         UTCText.format(Timestamp(milliseconds: row.startMs)), UTCText.format(Timestamp(milliseconds: row.endMs)),

@@ -1,7 +1,7 @@
 /// One machine of a provider's cluster, as its owner sees it.
 public struct ClusterMachineDocument: Codable, Hashable, Sendable {
   /// Whether a machine sells.
-  public enum State: String, Codable, Hashable, Sendable, CaseIterable {
+  public enum State: String, OpenEnum {
     case selling
     /// Its trial lease has no result yet.
     case testing
@@ -9,6 +9,8 @@ public struct ClusterMachineDocument: Codable, Hashable, Sendable {
     case drained
     /// It does not answer, or has failed its trial lease.
     case down
+    /// A newer node has sent a state that this version does not know.
+    case unknown
   }
 
   /// Its name.

@@ -12,7 +12,7 @@ public struct ShedRequest: Codable, Hashable, Sendable {
 }
 
 /// What load a node has shed in a power event, signed by it.
-public struct ShedReportDocument: Codable, Hashable, Sendable {
+public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
   /// `p2pnode-shed-v1`.
   public var format: String
   /// The network's id.
@@ -82,4 +82,13 @@ public struct ShedGPUDocument: Codable, Hashable, Sendable {
     self.joules = joules
     self.observedMs = observedMs
   }
+}
+
+extension API {
+  /// The reports of power events.
+  public static let shedReports = APIRoute<NoBody, [ShedReportDocument]>(.get, "shed")
+  /// Starts a power event.
+  public static let shed = APIRoute<ShedRequest, ShedReportDocument>(.post, "shed")
+  /// Ends the power event early.
+  public static let endShed = APIRoute<NoBody, ShedReportDocument>(.post, "shed/end")
 }

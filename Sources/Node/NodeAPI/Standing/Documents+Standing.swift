@@ -197,3 +197,10 @@ public struct PlannedOfferDocument: Codable, Hashable, Sendable {
     self.priceMicros = priceMicros
   }
 }
+
+extension API {
+  /// The standing offers and their plan.
+  public static let standing = APIRoute<NoBody, StandingDocument>(.get, "standing")
+  /// Changes a standing offer.
+  public static let changeStanding = APIRoute<StandingRequest, StandingDocument>(.post, "standing")
+}

@@ -19,10 +19,4 @@ extension ShedReportDocument {
     else { return false }
     return (try? VerifyingKey(node).isValid(signature, over: signedBytes(), domain: .shed, network: network)) == true
   }
-
-  private func signedBytes() throws -> [UInt8] {
-    var unsigned = self
-    unsigned.signature = nil
-    return Array(try NodeJSON.encode(unsigned))
-  }
 }

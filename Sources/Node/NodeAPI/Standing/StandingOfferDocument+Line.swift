@@ -1,25 +1,6 @@
 import Foundation
 import Market
 
-/// A parsed line about standing offers or power.
-public enum StandingLine: Hashable, Sendable {
-  /// `standing`, with or without a change.
-  case week(StandingRequest?)
-  /// `standing why [CLASS]`.
-  case why(gpuClass: String?)
-  /// `standing machines`.
-  case machines
-  /// `shed now` or `shed for DURATION`.
-  case shed(ShedRequest)
-  /// `shed off`.
-  case endShed
-  /// `shed`.
-  case reports
-
-  /// The word that makes a line a dry run.
-  public static let dryRun = "--dry-run"
-}
-
 extension StandingOfferDocument {
   /// The keys in `config.yaml`, each with the word that begins its part of a line.
   package static let parts: [(key: String, word: String)] = [

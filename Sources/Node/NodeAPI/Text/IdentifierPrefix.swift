@@ -5,6 +5,9 @@ public struct IdentifierPrefix: Hashable, Sendable {
   /// The fewest digits that are accepted.
   public static let shortest = 4
 
+  /// The first digits of an id, as a table or a sentence shows them.
+  public static func short(_ id: String) -> String { String(id.prefix(10)) }
+
   private let digits: [UInt8]
 
   /// The digits, in upper or lower case; nil when they are too few, too many or not hexadecimal.

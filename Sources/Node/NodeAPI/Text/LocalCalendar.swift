@@ -27,18 +27,28 @@ public struct LocalCalendar: Sendable {
   }
 
   /// What a calendar and a clock show at one moment.
-  struct Reading: Hashable {
-    var year: Int
-    var month: Int
-    var day: Int
-    var hour = 0
-    var minute = 0
-    var second = 0
+  package struct Reading: Hashable {
+    package var year: Int
+    package var month: Int
+    package var day: Int
+    package var hour: Int
+    package var minute: Int
+    package var second: Int
     /// From 1, Sunday, to 7, Saturday.
-    var weekday = 1
+    package var weekday: Int
+
+    package init(year: Int, month: Int, day: Int, hour: Int, minute: Int, second: Int, weekday: Int = 1) {
+      self.year = year
+      self.month = month
+      self.day = day
+      self.hour = hour
+      self.minute = minute
+      self.second = second
+      self.weekday = weekday
+    }
   }
 
-  func reading(at moment: Timestamp) -> Reading {
+  package func reading(at moment: Timestamp) -> Reading {
     var local = time_t(self.local(moment))
     var parts = tm()
     gmtime_r(&local, &parts)
@@ -49,7 +59,7 @@ public struct LocalCalendar: Sendable {
 
   /// The first moment after `moment` at which the clock shows the given time; on a day that skips that time, the next
   /// one that exists.
-  func next(hour: Int, minute: Int, second: Int, after moment: Timestamp) -> Timestamp? {
+  package func next(hour: Int, minute: Int, second: Int, after moment: Timestamp) -> Timestamp? {
     let today = day(of: moment)
     let clock = Int64(hour * 3600 + minute * 60 + second)
     for day in today...today + 2 {
@@ -65,7 +75,7 @@ public struct LocalCalendar: Sendable {
 
   /// The moment at which calendar and clock show `reading`, the first one in the hour that comes twice; nil when there is
   /// no such day or time.
-  func moment(of reading: Reading) -> Timestamp? {
+  package func moment(of reading: Reading) -> Timestamp? {
     var parts = tm()
     parts.tm_year = Int32(reading.year - 1900)
     parts.tm_mon = Int32(reading.month - 1)
@@ -174,7 +184,7 @@ public struct TimeText: Sendable {
 
   private static func padded(_ number: Int) -> String { number < 10 ? "0\(number)" : String(number) }
 
-  static let weekdays = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"]
+  package static let weekdays = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"]
   private static let months = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
   ]

@@ -1,7 +1,7 @@
 /// The node's wallet: the answer of `GET /v1/wallet`.
 public struct WalletDocument: Codable, Hashable, Sendable {
   /// What the wallet is doing.
-  public enum State: String, Codable, Sendable {
+  public enum State: String, OpenEnum {
     /// No chain is set.
     case off
     /// The chain has not been read since the node started.
@@ -12,6 +12,8 @@ public struct WalletDocument: Codable, Hashable, Sendable {
     case searching
     /// It is sending everything to `withdrawalAddress`.
     case withdrawing
+    /// A newer node has sent a state that this version does not know.
+    case unknown
   }
 
   /// What the wallet is doing. When it is off, all optional fields are nil.
@@ -77,12 +79,12 @@ public struct ChainDocument: Codable, Hashable, Sendable {
 /// A payment channel from a renter to a provider.
 public struct ChannelDocument: Codable, Hashable, Sendable {
   /// This node's part in a channel.
-  public enum Role: String, Codable, Sendable {
-    case renter, provider
+  public enum Role: String, OpenEnum {
+    case renter, provider, unknown
   }
 
   /// Where a channel is in its life.
-  public enum State: String, Codable, Sendable {
+  public enum State: String, OpenEnum {
     /// The deposit is not confirmed, or the provider has not acknowledged it.
     case opening
     /// It pays for leases.
@@ -91,6 +93,8 @@ public struct ChannelDocument: Codable, Hashable, Sendable {
     case closing
     /// Nothing unspent is left.
     case closed
+    /// A newer node has sent a state that this version does not know.
+    case unknown
   }
 
   /// The channel's id in the contract.
@@ -142,8 +146,8 @@ public struct TransactionDocument: Codable, Hashable, Sendable {
   }
 
   /// What has become of a transaction.
-  public enum State: String, Codable, Sendable {
-    case pending, confirmed, failed
+  public enum State: String, OpenEnum {
+    case pending, confirmed, failed, unknown
   }
 
   /// Its hash.
@@ -218,4 +222,13 @@ public struct WithdrawalRequest: Codable, Hashable, Sendable {
 
   /// A request for this address.
   public init(address: String) { self.address = address }
+}
+
+extension API {
+  /// The wallet's balances, channels and transactions.
+  public static let wallet = APIRoute<NoBody, WalletDocument>(.get, "wallet")
+  /// Starts moving the wallet's funds to an address.
+  public static let withdraw = APIRoute<WithdrawalRequest, WalletDocument>(.post, "wallet/withdraw")
+  /// Stops a withdrawal.
+  public static let cancelWithdrawal = APIRoute<NoBody, WalletDocument>(.post, "wallet/withdraw/cancel")
 }

@@ -1,3 +1,5 @@
+import NodeAPI
+
 extension DocumentText {
   /// What an evidence file shows.
   public static func evidence(_ summary: EvidenceSummary, colours: Bool) -> String {

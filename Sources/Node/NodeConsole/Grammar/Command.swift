@@ -1,27 +1,19 @@
-/// Whose orders, trades or receipts a list shows.
-public enum ListScope: String, Codable, Sendable {
-  /// Only this node's.
-  case mine
-  /// Everything the node knows.
-  case all
-}
-
 /// A parsed command line.
-public enum Command: Hashable, Sendable {
+public enum Command: Equatable, Sendable {
+  /// A line that calls one route and prints the answer. The other cases need more, which the interpreter does.
+  case route(RouteCommand)
   /// A line that places or changes an order.
   case order(TradingCommand)
   /// A line that shows the market.
   case market(MarketCommand)
   /// A line about leases.
   case lease(LeaseCommand)
-  /// A line about standing offers or power.
+  /// A line about standing offers.
   case standing(StandingLine)
   /// A line about money.
   case money(MoneyCommand)
   /// A line about resales, shares, pledges or evidence.
   case portfolio(PortfolioCommand)
-  /// A line about the wallet.
-  case wallet(WalletCommand)
   /// A line about invoices.
   case invoices(InvoicesCommand)
   /// A line that shows the state of the node or the network.

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// What the Tab key offers for the line up to the cursor.
 public struct CommandCompletion: Sendable {
@@ -29,7 +30,7 @@ public struct CommandCompletion: Sendable {
   /// Adds an own order while it is open, and removes it afterwards.
   public mutating func note(_ order: OrderDocument) {
     let id = String(order.id.prefix(Self.orderDigits))
-    guard ["open", "suspended"].contains(order.state) else { return ownOrders.removeAll { $0 == id } }
+    guard [.open, .suspended].contains(order.state) else { return ownOrders.removeAll { $0 == id } }
     if !ownOrders.contains(id) { ownOrders.append(id) }
   }
 

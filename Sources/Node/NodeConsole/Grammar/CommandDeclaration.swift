@@ -1,4 +1,4 @@
-/// Everything about one command except what it does: its name, help, parser and completion.
+/// One command: its name, help, parser and completion. If the parser returns `.call`, it is the whole command.
 ///
 /// The console's `help` and Tab key and the subcommand of `p2pnode` are all derived from the declaration. It lives in
 /// its topic's folder and is listed in that ``CommandTopic``.

@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// Why a command line was not understood, and at which word.
 public struct CommandError: Error, Equatable, Sendable {
   /// What can be wrong with a line.

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// The grammar of the console, the one-shot commands and scripts. Times are not rounded to slots here: the node does
 /// that, and answers with the order as it understood it.

@@ -1,5 +1,6 @@
 import Foundation
 import Market
+import NodeAPI
 
 /// A moment as a person writes it, before it is resolved with a clock.
 public enum TimeExpression: Hashable, Sendable {

@@ -1,23 +1,11 @@
+import NodeAPI
+
 /// A parsed line that shows the state of the node or the network.
 public enum InspectionCommand: Hashable, Sendable {
-  /// `why ORDER`.
-  case why(order: String)
-  /// `record`: one node's, or without a name this node's.
-  case record(node: String?)
-  /// `proofs`.
-  case proofs
-  /// `proofs NODE`.
-  case brokenLeases(node: String)
   /// `peers`.
   case peers
-  /// `ping`: ids of nodes or offers.
-  case ping(targets: [String])
-  /// `status`.
-  case status
   /// `classes`.
   case classes
-  /// `notify test`.
-  case testNotice
 }
 
 extension CommandTopic {
@@ -43,7 +31,7 @@ struct WhyDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .inspection(.why(order: try parser.orderID(&reader)))
+    .call(API.why, try parser.orderID(&reader)) { $0.why($1) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -67,7 +55,8 @@ struct RecordDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .inspection(.record(node: reader.isAtEnd ? nil : try parser.nodeID(&reader)))
+    guard !reader.isAtEnd else { return .call(API.ownRecord, topics: [.trades]) { $0.record($1) } }
+    return .call(API.record, try parser.nodeID(&reader), topics: [.trades]) { $0.record($1) }
   }
 }
 
@@ -109,7 +98,8 @@ struct ProofsDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .inspection(reader.isAtEnd ? .proofs : .brokenLeases(node: try parser.nodeID(&reader)))
+    guard !reader.isAtEnd else { return .call(API.proofs, topics: [.trades]) { $0.proofs($1) } }
+    return .call(API.brokenLeases, try parser.nodeID(&reader), topics: [.trades]) { $0.brokenLeases($1) }
   }
 }
 
@@ -129,7 +119,7 @@ struct StatusDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
-    .inspection(.status)
+    .call(API.status, topics: [.status]) { $0.status($1) }
   }
 }
 
@@ -170,7 +160,7 @@ struct NotifyDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     _ = try reader.expect("test")
-    return .inspection(.testNotice)
+    return .call(API.testNotice) { _, _ in "The notify command accepted the test notice." }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// Invoices and credit notes.
 extension DocumentText {

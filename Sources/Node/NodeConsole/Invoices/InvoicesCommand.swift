@@ -1,11 +1,8 @@
 import Market
+import NodeAPI
 
 /// A parsed line about invoices. An invoice is named by its number or by its id.
 public enum InvoicesCommand: Hashable, Sendable {
-  /// `invoices [NODE]`.
-  case list(node: String?)
-  /// `invoices issue NODE MONTH [supplement]`.
-  case issue(node: String, InvoiceRequest)
   /// `invoices html INVOICE` or `invoices xml INVOICE`.
   case export(invoice: String, SalesInvoiceFormat)
   /// `invoices cancel INVOICE`.
@@ -35,9 +32,9 @@ struct InvoicesDeclaration: CommandDeclaration {
     """
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    guard let word = reader.upcoming else { return .invoices(.list(node: nil)) }
-    if word.isLowercaseHexadecimal { return .invoices(.list(node: try parser.nodeID(&reader))) }
-    if reader.accept("issue") { return .invoices(try issue(&reader, with: parser)) }
+    guard let word = reader.upcoming else { return list(node: nil) }
+    if word.isLowercaseHexadecimal { return list(node: try parser.nodeID(&reader)) }
+    if reader.accept("issue") { return try issue(&reader, with: parser) }
     if reader.accept("cancel") { return .invoices(.cancel(invoice: try invoice(&reader))) }
 
     let action = try reader.next("an action")
@@ -52,13 +49,18 @@ struct InvoicesDeclaration: CommandDeclaration {
     return arguments.first == "issue" && arguments.count == 3 ? ["supplement"] : []
   }
 
-  private func issue(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> InvoicesCommand {
+  private func list(node: String?) -> Command {
+    .call(API.salesInvoices, query: ["node": node]) { $0.invoices($1) }
+  }
+
+  private func issue(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let node = try parser.nodeID(&reader)
     let month = try reader.next(Month.allowed)
     guard Month(month) != nil else {
       throw reader.failure(.notAllowed(name: "month", value: month, allowed: Month.allowed))
     }
-    return .issue(node: node, InvoiceRequest(month: month, supplement: reader.accept("supplement")))
+    let request = InvoiceRequest(month: month, supplement: reader.accept("supplement"))
+    return .call(API.issueInvoices, node, body: request) { $0.issued($1, month: month) }
   }
 
   private func invoice(_ reader: inout WordReader) throws(CommandError) -> String {

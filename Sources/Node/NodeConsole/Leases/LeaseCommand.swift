@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 import WorkerProtocol
 
 /// A parsed line about leases.
@@ -11,10 +12,6 @@ public enum LeaseCommand: Hashable, Sendable {
   case setUp(lease: String, SetupDraft)
   /// `lease LEASE log`.
   case log(String)
-  /// `lease LEASE load`.
-  case load(String)
-  /// `lease LEASE check`.
-  case check(String)
   /// `lease LEASE report TEXT`.
   case report(lease: String, note: String)
   /// `extend LEASE by DURATION`, with or without a price.
@@ -94,8 +91,8 @@ struct LeaseDeclaration: CommandDeclaration {
     _ = reader.accept(action.rawValue)
     switch action {
     case .log: return .lease(.log(id))
-    case .load: return .lease(.load(id))
-    case .check: return .lease(.check(id))
+    case .load: return .call(API.leaseLoad, id) { $0.load($1) }
+    case .check: return .call(API.checkLease, id, succeeds: { $0.problem == nil }, render: { $0.check($1) })
     case .sign: return .money(.sign(lease: id))
     case .report:
       guard let note = reader.rest() else {

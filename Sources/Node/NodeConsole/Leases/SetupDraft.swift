@@ -1,3 +1,4 @@
+import NodeAPI
 import WorkerProtocol
 
 /// The changes that a line states for what a lease runs.

@@ -1,23 +1,13 @@
 import Market
+import NodeAPI
+import NodeClient
 
 /// A parsed line that shows the market.
 public enum MarketCommand: Hashable, Sendable {
-  /// `quote …`.
-  case quote(QuoteRequest)
   /// `book`.
   case summary
   /// `book CLASS`, with at most `limit` orders on each side.
   case book(gpuClass: String, limit: Int)
-  /// `profile`: one node's, or without a name this node's.
-  case profile(node: String?)
-  /// `depth CLASS` for the next `spanMs` milliseconds, with the cost of `gpus` GPUs.
-  case depth(gpuClass: String, spanMs: Int64?, gpus: Int64?)
-  /// `index`.
-  case index
-  /// `candles CLASS` for the given intervals.
-  case candles(gpuClass: String, IntervalRange)
-  /// `orders`.
-  case orders(ListScope)
   /// `trades`.
   case trades(ListScope)
   /// `receipts`.
@@ -54,7 +44,7 @@ struct QuoteDeclaration: CommandDeclaration {
   let splitsShellArguments = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .market(.quote(try parser.quote(&reader)))
+    .call(API.quote, body: try parser.quote(&reader)) { $0.quote($1) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -118,7 +108,8 @@ struct ProfileDeclaration: CommandDeclaration {
     """
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .market(.profile(node: reader.isAtEnd ? nil : try parser.nodeID(&reader)))
+    guard !reader.isAtEnd else { return .call(API.ownProfile) { $0.profile($1) } }
+    return .call(API.profile, try parser.nodeID(&reader)) { $0.profile($1) }
   }
 }
 
@@ -151,7 +142,7 @@ struct DepthDeclaration: CommandDeclaration {
         gpus = try reader.number("number of GPUs", in: 1...Int64(Int32.max))
       }
     }
-    return .market(.depth(gpuClass: gpuClass, spanMs: span, gpus: gpus))
+    return .call(API.depth, query: ["gpu_class": gpuClass, "span_ms": span, "gpus": gpus]) { $0.depth($1) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -175,7 +166,7 @@ struct IndexDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
-    .market(.index)
+    .call(API.currentIndex, topics: [.trades]) { $0.index($1) }
   }
 }
 
@@ -218,7 +209,8 @@ struct CandlesDeclaration: CommandDeclaration {
           name: "span", value: DurationText.format(milliseconds: whole),
           allowed: "at most \(IntervalRange.maximumCount) rows"))
     }
-    return .market(.candles(gpuClass: gpuClass, range))
+    let query: APIRequest.Query = ["gpu_class": gpuClass, "interval_ms": range.intervalMs, "count": range.count]
+    return .call(API.candles, query: query, topics: [.trades]) { $0.candles($1, gpuClass: gpuClass, range: range) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -235,7 +227,9 @@ struct OrdersDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .market(.orders(try parser.scope(&reader)))
+    let scope = try parser.scope(&reader)
+    let topics: [EventTopic]? = scope == .mine ? [.orders, .trades] : nil
+    return .call(API.orders, query: ["scope": scope.rawValue], topics: topics) { $0.orders($1, scope: scope) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {

@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// Decides what to tell a person of an account: what it newly waits for, and a payment that has become final.
 public struct AccountNotices: Sendable {
   private var known: [String: AccountDocument]

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// Accounts, bills and earnings.
 extension DocumentText {
@@ -71,7 +72,7 @@ extension DocumentText {
       lines.append("To waive the unconfirmed amount: waive \(Self.short(account.node))")
     }
     for line in history.lines
-    where line.state == "claimed" && line.amountMicros < 0 && ["payment", "refund"].contains(line.kind) {
+    where line.state == .claimed && line.amountMicros < 0 && ["payment", "refund"].contains(line.kind) {
       lines.append("Once you have received \(line.reference ?? ""): confirm \(Self.short(line.id))")
     }
     return lines.joined(separator: "\n")
@@ -79,10 +80,10 @@ extension DocumentText {
 
   /// A lease or a payment, in two lines, and its warnings.
   public func line(_ line: AccountLineDocument) -> String {
-    let state = line.state == "claimed" ? "unconfirmed" : line.state
+    let state = line.state == .claimed ? "unconfirmed" : line.state.rawValue
     let name = "\(line.kind) \(style(Self.short(line.id), .cyan))"
     return "\(time.short(milliseconds: line.timeMs))  \(name)  \(money(line.amountMicros))  "
-      + "\(style(state, line.state == "agreed" ? .green : .yellow))\n  \(style(line.text, .dim))"
+      + "\(style(state, line.state == .agreed ? .green : .yellow))\n  \(style(line.text, .dim))"
       + warningLines(line.warnings).map { "\n  " + $0 }.joined()
       + (line.claims ?? []).map { "\n  " + transaction($0).replacing("\n", with: "\n  ") }.joined()
   }
@@ -208,17 +209,17 @@ extension DocumentText {
     let objection = lease.reading?.objection.map { "\($0); to sign anyway: lease \(lease.name) sign" }
     if let deadline = lease.coverDeadlineMs {
       let lapse = "the booking will be cancelled \(time.short(milliseconds: deadline))"
-      return lease.role == "provider"
+      return lease.role == .provider
         ? "\(lapse) unless its renter pays"
         : "\(lapse) unless you pay for it: pay \(Self.short(lease.counterparty)) AMOUNT"
     }
     guard let deadline = lease.reading?.deadlineMs else { return objection }
     let moment = time.short(milliseconds: deadline)
-    let what = lease.state == "paused" ? "it will be ended \(moment)" : "it may be paused as early as \(moment)"
+    let what = lease.state == .paused ? "it will be ended \(moment)" : "it may be paused as early as \(moment)"
     guard lease.reading?.pauseReason == "credit" else {
       return "\(what): \(objection ?? "the renter has not signed for its usage")"
     }
-    return lease.role == "provider"
+    return lease.role == .provider
       ? "\(what) unless its renter pays" : "\(what) unless you pay: pay \(Self.short(lease.counterparty))"
   }
 

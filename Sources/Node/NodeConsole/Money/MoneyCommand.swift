@@ -1,25 +1,16 @@
 import Market
+import NodeAPI
 
 /// A parsed line about money.
 public enum MoneyCommand: Hashable, Sendable {
   /// `accounts`.
   case accounts
-  /// `accounts NODE`.
-  case account(String)
   /// `pay NODE …`.
   case pay(String, PaymentRequest)
-  /// `paid NODE …` or `correct NODE …`.
-  case note(String, PaymentRequest)
-  /// `confirm PAYMENT` or `decline PAYMENT`.
-  case answer(String, hasCome: Bool)
   /// `lease LEASE sign`.
   case sign(lease: String)
-  /// `waive NODE [LEASE]`.
-  case waive(String, lease: String?)
-  /// `accept NODE`.
-  case accept(String)
-  /// `earnings`.
-  case earnings
+  /// `wallet withdraw ADDRESS`.
+  case withdraw(to: String)
 
   /// The words that begin the parts of a payment.
   static let parts = ["by", "rate", "from", "to", "reference", "refund", "note"]
@@ -47,7 +38,8 @@ struct AccountsDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .money(reader.isAtEnd ? .accounts : .account(try parser.nodeID(&reader)))
+    guard !reader.isAtEnd else { return .money(.accounts) }
+    return .call(API.account, try parser.nodeID(&reader)) { $0.history($1) }
   }
 }
 
@@ -75,7 +67,7 @@ struct PaidDeclaration: CommandDeclaration {
   let needsNetwork = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .money(.note(try parser.nodeID(&reader), try parser.payment(&reader)))
+    .call(API.notePayment, try parser.nodeID(&reader), body: try parser.payment(&reader)) { $0.line($1) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -90,7 +82,7 @@ struct ConfirmDeclaration: CommandDeclaration {
   let details = "\(paymentIDHelp)\nA confirmed payment is final.\n\nExample: confirm 9c1e"
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .money(.answer(try parser.paymentID(&reader), hasCome: true))
+    .call(API.confirmPayment, try parser.paymentID(&reader)) { $0.line($1) }
   }
 }
 
@@ -101,7 +93,7 @@ struct DeclineDeclaration: CommandDeclaration {
   let details = "\(paymentIDHelp)\n\nExample: decline 9c1e"
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .money(.answer(try parser.paymentID(&reader), hasCome: false))
+    .call(API.declinePayment, try parser.paymentID(&reader)) { $0.line($1) }
   }
 }
 
@@ -123,7 +115,7 @@ struct CorrectDeclaration: CommandDeclaration {
     request.kind = "correction"
     request.amountMicros = try parser.amount("amount", &reader)
     request.note = reader.rest()
-    return .money(.note(node, request))
+    return .call(API.notePayment, node, body: request) { $0.line($1) }
   }
 }
 
@@ -140,7 +132,8 @@ struct WaiveDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let node = try parser.nodeID(&reader)
-    return .money(.waive(node, lease: reader.isAtEnd ? nil : try parser.leaseID(&reader)))
+    let lease = reader.isAtEnd ? nil : try parser.leaseID(&reader)
+    return .call(API.waive, node, body: WaiverRequest(lease: lease)) { $0.history($1) }
   }
 }
 
@@ -156,7 +149,7 @@ struct AcceptDeclaration: CommandDeclaration {
     """
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .money(.accept(try parser.nodeID(&reader)))
+    .call(API.acceptBalance, try parser.nodeID(&reader)) { $0.history($1) }
   }
 }
 
@@ -167,7 +160,7 @@ struct EarningsDeclaration: CommandDeclaration {
   let details = "A lease counts toward the month (UTC) in which it is scheduled to end.\n\nExample: earnings"
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
-    .money(.earnings)
+    .call(API.earnings) { $0.earnings($1) }
   }
 }
 

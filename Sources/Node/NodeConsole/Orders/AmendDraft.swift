@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// The changes that a line states for an order. Which of them are allowed depends on the order's side, which only the
 /// node knows.
@@ -16,11 +17,11 @@ public struct AmendDraft: Hashable, Sendable {
       ("failures", .failures, .failures), ("post-only", .postOnly, nil),
     ]
 
-  /// The request for an order on `side`, which is `offer` or `bid`.
+  /// The request for an order on `side`.
   ///
   /// - Throws: ``CommandError`` at the first clause that an order on that side cannot have.
-  public func request(for side: String) throws(CommandError) -> AmendRequest {
-    let market: Side = side == "offer" ? .offer : .bid
+  public func request(for side: OrderDocument.Side) throws(CommandError) -> AmendRequest {
+    let market: Side = side == .offer ? .offer : .bid
     try check(on: market)
     var request = AmendRequest()
     request.gpuClasses = clauses.gpuClasses

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// Completion of the lines that describe an order.
 extension CommandCompletion {

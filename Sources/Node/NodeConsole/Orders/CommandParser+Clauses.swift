@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 extension CommandParser {
   /// Reads the clauses of an order up to the end of the line.

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 extension CommandParser {
   /// Reads an offer that names its GPUs, or one `from-hardware` that takes them from the machine. The command line's
@@ -39,7 +40,7 @@ extension CommandParser {
     try checkLength(OrderForm(side), clauses, reader)
 
     var request = OrderRequest(
-      side: side == .offer ? "offer" : "bid", gpuClasses: classes, gpus: gpus, priceMicros: price)
+      side: OrderDocument.Side(side), gpuClasses: classes, gpus: gpus, priceMicros: price)
     request.durationMs = clauses.durationMs
     request.startMs = times.startMs
     request.endMs = times.endMs

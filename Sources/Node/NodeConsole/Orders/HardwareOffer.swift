@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// An offer of this machine's GPUs: `offer from-hardware at 2.10 for 12h`. What the line leaves out is read from the
 /// machine and marked as probed; what it states is declared, as in every offer.

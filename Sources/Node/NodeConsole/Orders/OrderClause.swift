@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// A command whose line states an order, or a part of one.
 enum OrderForm: Sendable {

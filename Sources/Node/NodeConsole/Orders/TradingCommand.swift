@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// A parsed line that places or changes an order.
 public enum TradingCommand: Hashable, Sendable {

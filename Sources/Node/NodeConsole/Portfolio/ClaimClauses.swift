@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// The clauses of a line that grants a claim. They may come in any order, so times are resolved at the end.
 struct ClaimClauses {

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// Holdings and claims.
 extension DocumentText {
@@ -96,7 +97,7 @@ extension DocumentText {
     var lines = [heading(of: claim) + (claim.note.map { ": \(TerminalText.clean($0))" } ?? ""), facts(of: claim)]
     if let sales = claim.sales, !sales.isEmpty { lines += ["", self.sales(sales)] }
     lines += (claim.statements ?? []).map {
-      "Statement for \($0.month): \(Self.count($0.sales, "sale")), \(money($0.proceedsMicros))."
+      "Statement for \($0.month): \(counted($0.sales, "sale")), \(money($0.proceedsMicros))."
     }
     lines += claim.warnings.map { style($0, .yellow) } + [nextStep(of: claim)].compactMap { $0.map(TerminalText.clean) }
     return lines.joined(separator: "\n")
@@ -117,7 +118,7 @@ extension DocumentText {
 
   /// Some GPUs and their time, such as `2 GPUs, 14:00 to 18:00`.
   func block(_ block: GPUBlockDocument) -> String {
-    "\(Self.count(block.gpus, "GPU")), \(time.short(milliseconds: block.startMs)) to \(time.short(milliseconds: block.endMs))"
+    "\(counted(block.gpus, "GPU")), \(time.short(milliseconds: block.startMs)) to \(time.short(milliseconds: block.endMs))"
   }
 
   private func rows(of claim: ClaimDocument, hours: ClaimHoursDocument) -> [(String, String?)] {
@@ -174,7 +175,7 @@ extension DocumentText {
     let figures = ["PRICE", "PAID", "PROCEEDS"].map { TextTable.Column($0, .decimal) }
     var table = TextTable([.init("SALE"), .init("GPUS", .right), .init("FROM"), .init("TO")] + figures, spare: ["TO"])
     if sales.count > Self.shownSales {
-      table.appendRule("\(Self.count(sales.count - Self.shownSales, "earlier sale"))")
+      table.appendRule("\(counted(sales.count - Self.shownSales, "earlier sale"))")
     }
     for sale in sales.suffix(Self.shownSales) {
       table.append([

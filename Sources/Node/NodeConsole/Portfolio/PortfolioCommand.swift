@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// A parsed line about resales, shares, pledges or evidence.
 public enum PortfolioCommand: Hashable, Sendable {
@@ -8,8 +9,6 @@ public enum PortfolioCommand: Hashable, Sendable {
   case grant(ClaimRequest)
   /// `resell LEASE off`.
   case stopReselling(lease: String)
-  /// `claim CLAIM`.
-  case show(claim: String)
   /// `claim CLAIM ACTION`.
   case instruct(claim: String, ClaimInstructionRequest)
   /// `prove`, with the file to write.
@@ -228,7 +227,7 @@ struct ClaimDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let id = try parser.identifier(try reader.next("a claim's id"), name: "claim's id", reader)
-    guard !reader.isAtEnd else { return .portfolio(.show(claim: id)) }
+    guard !reader.isAtEnd else { return .call(API.claim, id) { $0.claim($1) } }
     let word = try reader.next("an action")
     guard let action = ClaimDocument.Action(rawValue: word.lowercased()) else {
       throw reader.failure(.unknownWord(word, allowed: ClaimDocument.Action.allCases.map(\.rawValue)))

@@ -1,3 +1,5 @@
+import NodeAPI
+
 extension DocumentText {
   /// A line of `status`: its name, which is empty if it continues the line before, its text and its style.
   typealias StatusLine = (name: String, text: String, style: TextStyle)

@@ -1,3 +1,5 @@
+import NodeAPI
+
 struct PingDeclaration: CommandDeclaration {
   let name = "ping"
   let usage = "ping NODE-OR-OFFER..."
@@ -16,6 +18,8 @@ struct PingDeclaration: CommandDeclaration {
       let word = try reader.next("a node's or an offer's id")
       targets.append(try parser.identifier(word, name: "node's or offer's id", reader))
     } while !reader.isAtEnd
-    return .inspection(.ping(targets: targets))
+    return .call(
+      API.ping, body: PingRequest(targets: targets), succeeds: { $0.allSatisfy { $0.path != .unreachable } },
+      render: { $0.pings($1) })
   }
 }

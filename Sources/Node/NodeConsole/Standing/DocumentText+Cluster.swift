@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// The machines of a cluster.
 extension DocumentText {
   /// How many machines `standing` lists. `standing machines` lists all.

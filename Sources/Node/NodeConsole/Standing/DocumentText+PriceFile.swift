@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 extension DocumentText {
   /// How a price file was read, so that the owner can compare it with the supplier's figures.
@@ -21,12 +22,12 @@ extension DocumentText {
     var lines = [table.render(colours: colours)]
     if let stepMs = file.stepMs {
       let span = "from \(time.short(milliseconds: file.startMs)) until \(time.short(milliseconds: file.endMs))"
-      let gaps = file.gaps == 0 ? "" : ", with \(Self.count(file.gaps, "gap"))"
+      let gaps = file.gaps == 0 ? "" : ", with \(counted(file.gaps, "gap"))"
       let prices = file.firstPrices.map {
         "  \(time.short(milliseconds: $0.startMs))  \(Decimal.format(micros: $0.priceMicros))"
       }
       lines.append(
-        "\(Self.count(file.count, "price")) in steps of \(DurationText.format(milliseconds: stepMs)), \(span)\(gaps).")
+        "\(counted(file.count, "price")) in steps of \(DurationText.format(milliseconds: stepMs)), \(span)\(gaps).")
       lines.append("The first prices per kWh, in local time, before power.rate and power.surcharge:")
       lines += prices
     } else {

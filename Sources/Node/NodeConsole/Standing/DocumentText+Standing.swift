@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// The owner's screen.
 extension DocumentText {
@@ -94,7 +95,7 @@ extension DocumentText {
     }
     return """
       \(run.offers.isEmpty ? "It would offer nothing now." : table.render(colours: colours))
-      It could have won \(run.trades) of last week's \(Self.count(run.marketTrades, "trade")): \
+      It could have won \(run.trades) of last week's \(counted(run.marketTrades, "trade")): \
       \(Self.hundredths(run.gpuSeconds * 2500 / 9)) GPU-hours, \(Self.hundredths(run.earnedMicros)) \(currency).
       This was a dry run: nothing has changed.
       """
@@ -141,7 +142,7 @@ extension DocumentText {
     ]
     if !report.gpus.isEmpty {
       lines.append(
-        "  idle work on \(count(report.gpus.count, "GPU")) "
+        "  idle work on \(counted(report.gpus.count, "GPU")) "
           + (report.idleEndedMs.map { "ended \(moment($0))" } ?? "is ending"))
     }
     if report.gpus.contains(where: { $0.observedMs > 0 }) {

@@ -1,4 +1,16 @@
 import Market
+import NodeAPI
+
+/// A parsed line that shows a part of the standing offers' plan.
+public enum StandingLine: Hashable, Sendable {
+  /// `standing why [CLASS]`.
+  case why(gpuClass: String?)
+  /// `standing machines`.
+  case machines
+
+  /// The word that makes a line a dry run.
+  public static let dryRun = "--dry-run"
+}
 
 extension CommandTopic {
   /// Commands for standing offers and power events.
@@ -40,34 +52,19 @@ struct StandingDeclaration: CommandDeclaration {
   let splitsShellArguments = true
   let isWatchable = true
 
-  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .standing(try line(&reader, with: parser))
-  }
+  private var week: Command { .call(API.standing) { $0.standing($1) } }
 
-  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    guard !arguments.isEmpty else {
-      return ["all", "why", "machines", "remove", "power", "idle", "reload"] + completion.gpuClasses
-    }
-    let keywords = StandingOfferDocument.parts.dropFirst().map(\.word)
-    return completion.unusedKeywords(keywords, after: arguments.dropFirst())
-  }
-
-  /// Only the bare command can be watched, because further words would change something.
-  func parseWatched(_ reader: inout WordReader, with parser: CommandParser) -> Command {
-    .standing(.week(nil))
-  }
-
-  private func line(_ whole: inout WordReader, with parser: CommandParser) throws(CommandError) -> StandingLine {
-    guard whole.rest() != nil else { return .week(nil) }
+  func parse(_ whole: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    guard whole.rest() != nil else { return week }
     var reader = WordReader(whole.words.filter { $0 != StandingLine.dryRun })
     var change = StandingRequest()
     if reader.words != whole.words { change.dryRun = true }
     if reader.accept("why") {
-      guard let name = reader.rest() else { return .why(gpuClass: nil) }
-      return .why(gpuClass: try parser.gpuClass(name, reader))
+      guard let name = reader.rest() else { return .standing(.why(gpuClass: nil)) }
+      return .standing(.why(gpuClass: try parser.gpuClass(name, reader)))
     } else if reader.accept("machines") {
       try reader.finish(usage: usage)
-      return .machines
+      return .standing(.machines)
     } else if reader.accept("remove") {
       if reader.accept("all") {
         change.offers = []
@@ -84,7 +81,20 @@ struct StandingDeclaration: CommandDeclaration {
       }
     }
     try reader.finish(usage: usage)
-    return .week(change)
+    return .call(API.changeStanding, body: change) { $0.standing($1) }
+  }
+
+  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
+    guard !arguments.isEmpty else {
+      return ["all", "why", "machines", "remove", "power", "idle", "reload"] + completion.gpuClasses
+    }
+    let keywords = StandingOfferDocument.parts.dropFirst().map(\.word)
+    return completion.unusedKeywords(keywords, after: arguments.dropFirst())
+  }
+
+  /// Only the bare command can be watched, because further words would change something.
+  func parseWatched(_ reader: inout WordReader, with parser: CommandParser) -> Command {
+    week
   }
 
   private func setting(_ what: String, _ reader: inout WordReader) throws(CommandError) -> String {
@@ -109,15 +119,15 @@ struct ShedDeclaration: CommandDeclaration {
     """
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    guard !reader.isAtEnd else { return .standing(.reports) }
+    guard !reader.isAtEnd else { return .call(API.shedReports) { $0.shed(reports: $1) } }
     let machines = reader.accept("on") ? try reader.next("the machines").split(separator: ",").map(String.init) : nil
     let word = try machines == nil ? reader.expect("now", "for", "off") : reader.expect("now", "for")
-    if word == "off" { return .standing(.endShed) }
+    if word == "off" { return .call(API.endShed) { $0.shed($1) } }
     var request = ShedRequest()
     request.machines = machines
     if word == "for" || reader.accept("for") { request.durationMs = try reader.duration() }
     request.note = reader.rest()
-    return .standing(.shed(request))
+    return .call(API.shed, body: request) { $0.shed($1) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {

@@ -1,3 +1,5 @@
+import NodeAPI
+
 extension DocumentText {
   /// The market at a glance, followed by a note if orders are missing because their GPU classes are unknown.
   public func summary(_ classes: [BookSummaryDocument], unknownClasses: Int?) -> String {

@@ -1,3 +1,5 @@
+import NodeAPI
+
 extension DocumentText {
   /// The GPUs of this machine.
   ///
@@ -14,9 +16,9 @@ extension DocumentText {
     var sources = TextTable([.init(""), .init(""), .init("")])
     for source in document.sources {
       let count = document.devices.count { $0.source == source.source }
-      let found = count == 0 ? "no GPU" : Self.count(count, "GPU")
+      let found = count == 0 ? "no GPU" : counted(count, "GPU")
       sources.append([
-        .init(source.source, .dim), .init(source.state, source.state == "failed" ? .red : .plain),
+        .init(source.source, .dim), .init(source.state.rawValue, source.state == .failed ? .red : .plain),
         .init(source.detail ?? found),
       ])
       for problem in source.problems { sources.append(["", .init("problem", .yellow), .init(problem)]) }

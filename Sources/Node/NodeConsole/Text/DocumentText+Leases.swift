@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 import WorkerProtocol
 
 /// What a node rents and lets.
@@ -13,11 +14,11 @@ extension DocumentText {
     var table = TextTable([
       .init("LEASE"), .init("STATE"), .init("YOU"), .init("CLASS"), .init("GPUS", .right), .init("FROM"), .init("TO"),
     ])
-    func isInUse(_ lease: LeaseDocument) -> Bool { !lease.isOver && lease.state != "scheduled" }
+    func isInUse(_ lease: LeaseDocument) -> Bool { !lease.isOver && lease.state != .scheduled }
     let latest = leases.sorted { $0.startMs < $1.startMs }.reversed()
     for lease in latest.filter(isInUse) + latest.filter({ !isInUse($0) }) {
       table.append([
-        .init(lease.name, .cyan), .init(lease.state, leaseState(lease.state)), .init(Self.verb(lease)),
+        .init(lease.name, .cyan), .init(lease.state.rawValue, leaseState(lease.state)), .init(Self.verb(lease)),
         .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: lease.startMs)),
         .init(time.short(milliseconds: lease.endMs)),
       ])
@@ -34,7 +35,7 @@ extension DocumentText {
   ///
   /// - Parameter login: the command that opens a shell in it.
   public func lease(_ lease: LeaseDocument, login: String) -> String {
-    let other = "\(lease.role == "provider" ? "rented to" : "rented from") \(Self.short(lease.counterparty))"
+    let other = "\(lease.role == .provider ? "rented to" : "rented from") \(Self.short(lease.counterparty))"
     var rows: [(String, String)] = [
       ("from", time.short(milliseconds: lease.startMs)),
       ("to", "\(time.short(milliseconds: lease.endMs))\(left(lease))"),
@@ -55,7 +56,7 @@ extension DocumentText {
     let notes = [reason(lease), lease.download?.text, lease.outOfMemoryText, problem(lease)]
     lines += notes.compactMap { $0 }.map(TerminalText.clean)
     lines.append(table.render(colours: colours, width: width))
-    if lease.role != "provider", !lease.isOver, lease.state != "paused", lease.state != "withheld", lease.stages != [] {
+    if lease.role != .provider, !lease.isOver, lease.state != .paused, lease.state != .withheld, lease.stages != [] {
       lines.append(use(lease, login: login))
     }
     if let line = fetching(lease) { lines.append(line) }
@@ -67,12 +68,12 @@ extension DocumentText {
     var line = heading(lease)
     if lease.endsSoon == true, lease.reading?.deadlineMs == nil {
       line += ", and ends \(time.short(milliseconds: lease.endMs))"
-      if lease.role != "provider" { line += ": copy any files that you want to keep" }
+      if lease.role != .provider { line += ": copy any files that you want to keep" }
     } else if let reason = reason(lease) {
       line += ": \(TerminalText.clean(reason))"
-    } else if lease.role == "provider", !lease.isOver, let problem = problem(lease) {
+    } else if lease.role == .provider, !lease.isOver, let problem = problem(lease) {
       line += "; \(TerminalText.clean(problem))"
-    } else if lease.role != "provider", !lease.isOver {
+    } else if lease.role != .provider, !lease.isOver {
       line += ". \(use(lease, login: login))"
     }
     return [line, fetching(lease)].compactMap { $0 }.joined(separator: ". ")
@@ -98,7 +99,7 @@ extension DocumentText {
   }
 
   private func fetching(_ lease: LeaseDocument) -> String? {
-    guard lease.role != "provider" else { return nil }
+    guard lease.role != .provider else { return nil }
     return lease.fetchEndMs.map { "You can download /workspace until \(time.short(milliseconds: $0))." }
   }
 
@@ -107,12 +108,12 @@ extension DocumentText {
   /// - Parameter login: the command that opens a shell in it.
   public func use(_ lease: LeaseDocument, login: String) -> String {
     if lease.byHand == true { return "The provider sets up access manually. Ask it how to log in." }
-    let isLater = lease.startMs - time.now.milliseconds > LeaseDocument.earlyMs && lease.state == "scheduled"
+    let isLater = lease.startMs - time.now.milliseconds > LeaseDocument.earlyMs && lease.state == .scheduled
     return "Use it\(isLater ? " from \(time.short(milliseconds: lease.startMs)) on" : ""): \(TerminalText.clean(login))"
   }
 
   private func heading(_ lease: LeaseDocument) -> String {
-    "lease \(style(lease.name, .cyan)) \(style(lease.state, leaseState(lease.state))): "
+    "lease \(style(lease.name, .cyan)) \(style(lease.state.rawValue, leaseState(lease.state))): "
       + "\(lease.gpus) x \(TerminalText.clean(lease.gpuClass))"
   }
 
@@ -125,7 +126,7 @@ extension DocumentText {
 
   /// What the renter says to be wrong with the machine.
   private func problem(_ lease: LeaseDocument) -> String? {
-    lease.problem.map { lease.role == "provider" ? "its renter reports: \($0)" : "you have reported: \($0)" }
+    lease.problem.map { lease.role == .provider ? "its renter reports: \($0)" : "you have reported: \($0)" }
   }
 
   private func left(_ lease: LeaseDocument) -> String {
@@ -146,13 +147,13 @@ extension DocumentText {
     ].filter { !$0.1.isEmpty }
   }
 
-  private static func verb(_ lease: LeaseDocument) -> String { lease.role == "provider" ? "sell" : "rent" }
+  private static func verb(_ lease: LeaseDocument) -> String { lease.role == .provider ? "sell" : "rent" }
 
-  private func leaseState(_ state: String) -> TextStyle {
+  private func leaseState(_ state: LeaseDocument.State) -> TextStyle {
     switch state {
-    case "ready": .green
-    case "preparing", "scheduled", "paused", "withheld": .yellow
-    case "failed": .red
+    case .ready: .green
+    case .preparing, .scheduled, .paused, .withheld: .yellow
+    case .failed: .red
     default: .dim
     }
   }

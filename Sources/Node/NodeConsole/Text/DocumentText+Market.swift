@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 extension DocumentText {
   /// The market at a glance: the classes that have orders.
@@ -21,7 +22,7 @@ extension DocumentText {
     }
     let count = stale.reduce(0, +)
     let leftOut =
-      count == 0 ? "" : " \(Self.count(count, "order")) from silent nodes \(count == 1 ? "is" : "are") hidden."
+      count == 0 ? "" : " \(counted(count, "order")) from silent nodes \(count == 1 ? "is" : "are") hidden."
     return table.render(colours: colours, width: width) + "\n"
       + style("Prices in \(currency) per GPU-hour.\(leftOut)", .dim)
   }
@@ -53,7 +54,7 @@ extension DocumentText {
     let others = order.gpuClasses.count > 1 ? (accepted == "any class" ? accepted : "any of \(accepted)") : ""
     let details = [others, details(order)].filter { !$0.isEmpty }.joined(separator: ", ")
     return [
-      .init(order.side, side(order.side)),
+      .init(order.side.rawValue, side(order.side)),
       .init(Decimal.format(micros: order.priceMicros), order.stale ? .dim : order.own ? .bold : side(order.side)),
       left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(DurationText.format(milliseconds: duration)),
       .init(time.short(milliseconds: order.startMs)), .init(time.short(milliseconds: order.endMs)), owner(order),
@@ -88,7 +89,7 @@ extension DocumentText {
       ], spare: ["TO", "BUYER", "PROVIDER", "PURCHASE", "FOR", "TOTAL"])
     for trade in trades.reversed() {
       table.append([
-        .init(Self.short(trade.id), .cyan), .init(trade.state, state(trade.state)),
+        .init(Self.short(trade.id), .cyan), .init(trade.state.rawValue, state(trade.state)),
         .init(Self.role(trade.role)), .init(trade.gpuClass), .init(trade.gpus),
         .init(Decimal.format(micros: trade.priceMicros)), .init(Decimal.format(micros: trade.totalMicros)),
         .init(time.short(milliseconds: trade.startMs)), .init(time.short(milliseconds: trade.endMs)),
@@ -114,7 +115,7 @@ extension DocumentText {
 
   /// A fill in one line.
   public func fill(_ trade: TradeDocument) -> String {
-    let isSale = trade.role == "provider"
+    let isSale = trade.role == .provider
     let (order, other) = isSale ? (trade.offer, trade.buyer) : (trade.bid, trade.provider)
     let what = "\(trade.gpus) x \(trade.gpuClass) at \(Decimal.format(micros: trade.priceMicros))"
     let lease = "\(time.short(milliseconds: trade.startMs)) to \(time.short(milliseconds: trade.endMs))"
@@ -124,11 +125,20 @@ extension DocumentText {
       + TerminalText.clean("\(what), \(lease), for \(money(trade.totalMicros)), \(sides)")
   }
 
+  private func state(_ state: TradeDocument.State) -> TextStyle {
+    switch state {
+    case .settled: .green
+    case .proposed, .held: .yellow
+    case .rejected, .disputed: .red
+    default: .dim
+    }
+  }
+
   /// What this node did in a trade.
-  static func role(_ role: String) -> String {
+  static func role(_ role: TradeDocument.Role) -> String {
     switch role {
-    case "provider": "sold"
-    case "buyer": "bought"
+    case .provider: "sold"
+    case .buyer: "bought"
     default: ""
     }
   }

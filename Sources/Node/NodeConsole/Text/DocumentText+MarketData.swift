@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 extension DocumentText {
   /// The spot index of each class that was traded.

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 extension DocumentText {
   /// The node at a glance.
@@ -21,13 +22,13 @@ extension DocumentText {
     line("book", status.bookDigest)
     // The book of a new market has no time until the first entry arrives.
     let bookTime = status.bookTimeMs > 0 ? " as of \(time.short(milliseconds: status.bookTimeMs))" : ""
-    line("", Self.count(status.orders, "open order") + bookTime)
+    line("", counted(status.orders, "open order") + bookTime)
     if let count = status.unknownClasses { line("", Self.updateAdvice(unknownClasses: count), .yellow) }
-    let frozen = status.frozenFeeds == 0 ? "" : ", \(Self.count(status.frozenFeeds, "feed")) frozen for fraud"
+    let frozen = status.frozenFeeds == 0 ? "" : ", \(counted(status.frozenFeeds, "feed")) frozen for fraud"
     let pruned = status.prunedEntries == 0 ? "" : " (\(status.prunedEntries) of them pruned)"
     line(
       "feeds",
-      "\(Self.count(status.feeds, "feed")), \(entries(status.entries))\(pruned), own at \(status.ownSequence)\(frozen)")
+      "\(counted(status.feeds, "feed")), \(entries(status.entries))\(pruned), own at \(status.ownSequence)\(frozen)")
     let undecided = status.undecided == 0 ? "" : ", \(status.undecided) undecided"
     line("trades", "\(status.trades) settled, \(status.ownTrades) of them yours\(undecided)")
     return table.render(colours: colours, width: width)
@@ -68,27 +69,35 @@ extension DocumentText {
   /// What the console says when it opens.
   public func welcome(_ status: StatusDocument) -> String {
     let node = style(Self.short(status.node), .cyan)
-    let peers = Self.count(status.peers, "peer")
-    return "\(style(status.networkName, .bold)): node \(node), \(peers), \(Self.count(status.orders, "open order"))\n"
+    let peers = counted(status.peers, "peer")
+    return "\(style(status.networkName, .bold)): node \(node), \(peers), \(counted(status.orders, "open order"))\n"
       + style("Press Tab to complete, or type help. quit leaves the node running.", .dim)
+  }
+
+  private func state(_ state: StatusDocument.State) -> TextStyle {
+    switch state {
+    case .running: .green
+    case .recovering, .stopping: .yellow
+    default: .dim
+    }
   }
 
   /// What a node that has stopped leaves on offer, sold and rented, a line each.
   public static func leftBehind(orders: [OrderDocument], leases: [LeaseDocument]) -> [String] {
-    func open(_ side: String) -> Int { orders.count { $0.side == side && $0.state == "open" } }
+    func open(_ side: OrderDocument.Side) -> Int { orders.count { $0.side == side && $0.state == .open } }
     let running = leases.filter { !$0.isOver }
     return [
-      (open("offer"), "offer", "open: nobody can buy until the node runs again."),
-      (open("bid"), "bid", "open: nothing is bought until the node runs again."),
+      (open(.offer), "offer", "open: nobody can buy until the node runs again."),
+      (open(.bid), "bid", "open: nothing is bought until the node runs again."),
       (
-        running.count { $0.role == "provider" }, "lease",
+        running.count { $0.role == .provider }, "lease",
         "sold and not finished. You still owe these hours, and renters can only log in while your node is running."
       ),
       (
-        running.count { $0.role == "renter" && $0.byHand != true && $0.setup?.unattended != true }, "lease",
+        running.count { $0.role == .renter && $0.byHand != true && $0.setup?.unattended != true }, "lease",
         "still rented to you. Providers pause a lease while your node is off, unless you first run "
           + "`lease LEASE unattended`."
       ),
-    ].filter { $0.0 > 0 }.map { "\(count($0, $1)) \($0 == 1 ? "is" : "are") \($2)" }
+    ].filter { $0.0 > 0 }.map { "\(counted($0, $1)) \($0 == 1 ? "is" : "are") \($2)" }
   }
 }

@@ -1,15 +1,16 @@
 import Market
+import NodeAPI
 
 extension DocumentText {
   /// An order as the node understood it, in one sentence.
   public func order(_ order: OrderDocument) -> String {
-    let name = "\(order.side) \(style(Self.short(order.id), .cyan)) \(style(order.state, state(order.state)))"
-    return "\(name): \(order.side == "offer" ? offer(order) : bid(order))" + progress(order) + fixedProviders(order)
+    let name = "\(order.side) \(style(Self.short(order.id), .cyan)) \(style(order.state.rawValue, state(order.state)))"
+    return "\(name): \(order.side == .offer ? offer(order) : bid(order))" + progress(order) + fixedProviders(order)
   }
 
   /// A line for a waiting bid whose required figures have just become its list of providers; otherwise empty.
   private func fixedProviders(_ order: OrderDocument) -> String {
-    guard order.state == "open", !requiredFigures(order.requirements).isEmpty else { return "" }
+    guard order.state == .open, !requiredFigures(order.requirements).isEmpty else { return "" }
     return "\nIts list of providers is fixed: providers that qualify later are not added."
   }
 
@@ -27,12 +28,12 @@ extension DocumentText {
   /// What became of an own order so far; empty where that is all or nothing.
   private func progress(_ order: OrderDocument) -> String {
     var parts: [String] = []
-    if let traded = order.gpusTraded, traded > 0, order.state != "filled" {
+    if let traded = order.gpusTraded, traded > 0, order.state != .filled {
       parts.append(
-        "; \(traded) of \(Self.count(order.gpus, "GPU")) \(traded == 1 ? "is" : "are") \(Self.traded(order))")
+        "; \(traded) of \(counted(order.gpus, "GPU")) \(traded == 1 ? "is" : "are") \(Self.traded(order))")
     }
-    if let undecided = order.undecided, undecided > 0, order.state == "cancelled" || order.state == "expired" {
-      parts.append("; \(Self.count(undecided, "trade")) proposed earlier may still settle")
+    if let undecided = order.undecided, undecided > 0, order.state == .cancelled || order.state == .expired {
+      parts.append("; \(counted(undecided, "trade")) proposed earlier may still settle")
     }
     if let gpus = order.gpusOnOffer {
       parts.append("; you now have \(gpus) x \(TerminalText.clean(classes(order.gpuClasses))) on offer for that time")
@@ -40,7 +41,7 @@ extension DocumentText {
     return parts.joined()
   }
 
-  private static func traded(_ order: OrderDocument) -> String { order.side == "offer" ? "sold" : "bought" }
+  private static func traded(_ order: OrderDocument) -> String { order.side == .offer ? "sold" : "bought" }
 
   /// A new bid, and what it has bought so far.
   ///
@@ -48,11 +49,11 @@ extension DocumentText {
   public func placed(_ bid: OrderDocument, fills: [String]) -> String {
     let next: String? =
       switch bid.state {
-      case "open" where fills.isEmpty:
+      case .open where fills.isEmpty:
         "Nothing has been bought yet. The bid stays open; run `why \(Self.short(bid.id))` to see why."
-      case "open": "The bid is partly filled, and stays open for the rest."
-      case "reserved": "A provider has not answered yet. Run `orders` to see the result."
-      case "filled": nil
+      case .open: "The bid is partly filled, and stays open for the rest."
+      case .reserved: "A provider has not answered yet. Run `orders` to see the result."
+      case .filled: nil
       default: fills.isEmpty ? "Nothing was bought." : "The bid was partly filled, and is now closed."
       }
     return ([order(bid)] + [next].compactMap { $0 } + fills).joined(separator: "\n")
@@ -100,7 +101,7 @@ extension DocumentText {
 
   /// In which pieces an order may be filled; empty when there is no limit.
   private func pieces(_ order: OrderDocument) -> [String] {
-    guard order.side == "offer" else {
+    guard order.side == .offer else {
       let isWhole = order.allOrNone && order.minimumGpus < order.gpus
       let hours = order.apart.map { $0 ? "possibly for different hours" : "all for the same hours" }
       return [pieces(gpus: order.gpus, minimum: order.minimumGpus, isWhole: isWhole), hours].compactMap { $0 }
@@ -120,7 +121,7 @@ extension DocumentText {
   func pieces(gpus: Int64, minimum: Int64, isWhole: Bool = false) -> String? {
     guard gpus > 1 else { return nil }
     guard minimum < gpus else { return "all \(gpus) in one piece" }
-    return (isWhole ? "all \(gpus) or none, " : "") + "split in pieces of \(Self.count(minimum, "GPU")) or more"
+    return (isWhole ? "all \(gpus) or none, " : "") + "split in pieces of \(counted(minimum, "GPU")) or more"
   }
 
   /// Whether an order takes at once or waits, and how long it is open.
@@ -132,7 +133,7 @@ extension DocumentText {
     case "fok": parts.append("filled completely at once, or not at all")
     default:
       let until = time.short(milliseconds: order.expiryMs)
-      if order.state == "open" { parts.append("\(TerminalText.clean(order.timeInForce)): open until \(until)") }
+      if order.state == .open { parts.append("\(TerminalText.clean(order.timeInForce)): open until \(until)") }
     }
     return parts
   }
@@ -184,7 +185,7 @@ extension DocumentText {
       requirements.probedOnly == true ? "measured, not declared" : nil,
       requirements.providers.map { "only from \(nodes($0))" },
       requirements.excludedProviders.map { "not from \(nodes($0))" },
-      requirements.minimumSettledTrades.map { "providers with \(Self.count($0, "settled trade")) or more" },
+      requirements.minimumSettledTrades.map { "providers with \(counted($0, "settled trade")) or more" },
       requirements.maximumFailurePercent.map { "providers with a failure rate of at most \($0)%" },
     ]
     return ofMachine.compactMap { $0 } + requiredFigures(requirements) + ofProvider.compactMap { $0 }
@@ -193,26 +194,25 @@ extension DocumentText {
   /// The notes about an order in a table.
   func details(_ order: OrderDocument) -> String {
     var parts: [String] = []
-    if let traded = order.gpusTraded, traded > 0, order.state == "cancelled" || order.state == "expired" {
+    if let traded = order.gpusTraded, traded > 0, order.state == .cancelled || order.state == .expired {
       parts.append("\(traded) \(Self.traded(order))")
     }
     if order.timeInForce != "gtc" { parts.append(TerminalText.clean(order.timeInForce)) }
     if order.postOnly { parts.append("post-only") }
-    if order.side == "bid", order.minimumGpus < order.gpus {
+    if order.side == .bid, order.minimumGpus < order.gpus {
       parts.append(order.apart == true ? "split apart" : "split")
     }
-    if order.allOrNone, order.side == "offer" || order.minimumGpus < order.gpus { parts.append("all or none") }
+    if order.allOrNone, order.side == .offer || order.minimumGpus < order.gpus { parts.append("all or none") }
     parts += attributeWords(order)
     parts += order.requirements.map(words) ?? []
     return parts.joined(separator: ", ")
   }
 
-  func state(_ state: String) -> TextStyle {
+  func state(_ state: OrderDocument.State) -> TextStyle {
     switch state {
-    case "open", "running", "settled": .green
-    case "filled": .cyan
-    case "proposed", "held", "reserved", "suspended", "recovering", "stopping": .yellow
-    case "rejected", "disputed": .red
+    case .open: .green
+    case .filled: .cyan
+    case .reserved, .suspended: .yellow
     default: .dim
     }
   }
@@ -233,8 +233,9 @@ extension DocumentText {
       ], spare: ["TRADES", "EXPIRES", "TO", "GPUH LEFT", "LEFT", "FOR", "FROM"])
     for order in scope == .mine ? orders.reversed() : orders {
       table.append([
-        .init(Self.short(order.id), .cyan), .init(order.side, side(order.side)),
-        .init(order.state, state(order.state)), .init(classes(order.gpuClasses, separator: ",")), .init(order.gpus),
+        .init(Self.short(order.id), .cyan), .init(order.side.rawValue, side(order.side)),
+        .init(order.state.rawValue, state(order.state)), .init(classes(order.gpuClasses, separator: ",")),
+        .init(order.gpus),
         left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(Decimal.format(micros: order.priceMicros)),
         .init(time.short(milliseconds: order.startMs)), .init(time.short(milliseconds: order.endMs)),
         .init(DurationText.format(milliseconds: order.durationMs ?? order.endMs - order.startMs)),
@@ -250,7 +251,7 @@ extension DocumentText {
     gpuSeconds.map { Decimal.format(micros: $0 * 100 / 3600 * 10_000) } ?? ""
   }
 
-  func side(_ side: String) -> TextStyle { side == "offer" ? .red : .green }
+  func side(_ side: OrderDocument.Side) -> TextStyle { side == .offer ? .red : .green }
 
   func ownerName(_ order: OrderDocument) -> String { order.own ? "own" : Self.short(order.owner) }
 
@@ -262,13 +263,13 @@ extension DocumentText {
   /// Why an order has not traded.
   public func why(_ document: WhyDocument) -> String {
     let order = document.order
-    let counter = order.side == "offer" ? "bid" : "offer"
+    let counter = order.side == .offer ? "bid" : "offer"
     var lines = [self.order(order)]
-    if order.side == "offer", !order.own { lines += offerFacts(of: order) }
+    if order.side == .offer, !order.own { lines += offerFacts(of: order) }
     if let purchase = document.purchase { lines.append(purchaseText(purchase)) }
     if let newcomer = document.newcomer { lines.append(newcomerText(newcomer)) }
     lines += awaited(document)
-    guard order.state == "open" else { return lines.joined(separator: "\n") }
+    guard order.state == .open else { return lines.joined(separator: "\n") }
     if document.waitsForPurchase == true {
       lines.append("This order is waiting for your node's other purchase, because a node makes one purchase at a time.")
     }
@@ -276,7 +277,7 @@ extension DocumentText {
       lines.append("There is no \(counter) in the book to trade with. Run `orders all` to see all open orders.")
       return lines.joined(separator: "\n")
     }
-    lines.append("Of \(Self.count(document.counterOrders, counter)) in the book:")
+    lines.append("Of \(counted(document.counterOrders, counter)) in the book:")
     var table = TextTable([.init("", .right), .init("")])
     for condition in document.conditions where condition.ruledOut > 0 {
       table.append([.init(condition.ruledOut), .init("ruled out by " + Self.condition(condition.condition))])
@@ -288,17 +289,17 @@ extension DocumentText {
     lines.append(table.render(colours: colours, width: width))
     if let best = document.bestCounterPriceMicros {
       lines.append("The best \(counter) in an acceptable class is at \(price(best)).")
-      if order.own, document.matching == 0, order.side == "bid" ? best > order.priceMicros : best < order.priceMicros {
+      if order.own, document.matching == 0, order.side == .bid ? best > order.priceMicros : best < order.priceMicros {
         lines.append("To match it: amend \(Self.short(order.id)) at \(Decimal.format(micros: best))")
       }
     }
-    if document.undecided > 0 { lines.append("\(Self.count(document.undecided, "trade")) proposed and undecided.") }
+    if document.undecided > 0 { lines.append("\(counted(document.undecided, "trade")) proposed and undecided.") }
     return lines.joined(separator: "\n")
   }
 
   /// The progress of an open purchase.
   private func purchaseText(_ purchase: PurchaseDocument) -> String {
-    "Purchase \(Self.short(purchase.id)) over \(Self.count(purchase.legs, "offer")) is open: "
+    "Purchase \(Self.short(purchase.id)) over \(counted(purchase.legs, "offer")) is open: "
       + "\(purchase.accepted) of \(purchase.legs) accepted. All must accept by "
       + "\(time.short(milliseconds: purchase.confirmMs)), or nothing is bought."
   }

@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// Owners whose orders are not taken.
 extension DocumentText {
   /// That an owner has fallen silent or is back, in one line.
@@ -9,7 +11,7 @@ extension DocumentText {
       : style("back", .green)
     guard event.orders > 0 else { return "\(name) is \(state)" }
     let orders =
-      "\(Self.count(event.orders, "order")) for \(TerminalText.clean(classes(event.gpuClasses, separator: ", ")))"
+      "\(counted(event.orders, "order")) for \(TerminalText.clean(classes(event.gpuClasses, separator: ", ")))"
     let isOne = event.orders == 1
     return "\(name) is \(state): its \(orders) "
       + (event.silent
@@ -22,11 +24,11 @@ extension DocumentText {
   /// For whom an order waits, a line for each owner.
   func awaited(_ document: WhyDocument) -> [String] {
     let owners = document.waitsForOwners ?? []
-    let counter = document.order.side == "offer" ? "bid" : "offer"
+    let counter = document.order.side == .offer ? "bid" : "offer"
     let lines = owners.prefix(Self.maximumAwaited).map { owner in
       let effect =
         if owner.trades > 0 {
-          "\(Self.count(owner.trades, "trade")) proposed to it \(owner.trades == 1 ? "is" : "are") still undecided"
+          "\(counted(owner.trades, "trade")) proposed to it \(owner.trades == 1 ? "is" : "are") still undecided"
         } else if owner.because == AwaitedOwnerDocument.credit {
           "its matching \(counter) is skipped until the debt is paid"
         } else if let retry = owner.retryMs {
@@ -37,7 +39,7 @@ extension DocumentText {
       return "Waiting for \(style(Self.short(owner.owner), .cyan)), \(state(of: owner)): \(effect)."
     }
     let others = owners.count - lines.count
-    return others > 0 ? lines + ["Waiting for \(Self.count(others, "other node")) as well."] : lines
+    return others > 0 ? lines + ["Waiting for \(counted(others, "other node")) as well."] : lines
   }
 
   private func state(of owner: AwaitedOwnerDocument) -> String {

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 extension DocumentText {
   /// What a bid would cost now.
@@ -19,7 +20,7 @@ extension DocumentText {
     }
     if quote.available == "part" {
       let most = max(quote.cheapest.gpus, quote.soonest.gpus)
-      lines.append("Only \(most) of \(Self.count(quote.gpus, "GPU")) can be bought now; a bid would wait for the rest.")
+      lines.append("Only \(most) of \(counted(quote.gpus, "GPU")) can be bought now; a bid would wait for the rest.")
     }
     let isOnePlan = quote.cheapest.pieces == quote.soonest.pieces
     var table = TextTable(
@@ -61,7 +62,7 @@ extension DocumentText {
     if isOnePlan { return "It costs \(cost(quote.cheapest)). Waiting would save nothing." }
     let both = "The cheapest costs \(cost(quote.cheapest)), the soonest \(cost(quote.soonest))."
     guard let saving = quote.waitingSavesMicros, let wait = quote.waitingMs else {
-      return "\(both) They are for \(quote.cheapest.gpus) and \(Self.count(quote.soonest.gpus, "GPU"))."
+      return "\(both) They are for \(quote.cheapest.gpus) and \(counted(quote.soonest.gpus, "GPU"))."
     }
     guard saving > 0 else { return "\(both) Waiting would save nothing." }
     return wait > 0
@@ -79,7 +80,7 @@ extension DocumentText {
     var table = TextTable(
       [
         .init("FROM"), .init("TO"), .init("OFFERED", .right), .init("BEST OFFER", .decimal),
-        .init("cost of \(Self.count(depth.gpus, "GPU"))".uppercased(), .decimal), .init("WANTED", .right),
+        .init("cost of \(counted(depth.gpus, "GPU"))".uppercased(), .decimal), .init("WANTED", .right),
         .init("BEST BID", .decimal),
       ], spare: ["TO"])
     for hour in depth.hours {

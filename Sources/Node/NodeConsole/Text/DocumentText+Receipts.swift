@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 extension DocumentText {
   /// The list that `receipts` shows.
@@ -44,7 +45,7 @@ extension DocumentText {
     let file = verdict.file.map { "\(TerminalText.clean($0)) " } ?? ""
     if let invoice = verdict.invoice {
       let text =
-        "statement \(invoice.month) of \(short(invoice.issuer)): \(count(invoice.lines, "line")), "
+        "statement \(invoice.month) of \(short(invoice.issuer)): \(counted(invoice.lines, "line")), "
         + "\(Decimal.format(micros: invoice.grossMicros)) \(invoice.currency) charged, \(Decimal.format(micros: invoice.paidMicros)) paid"
       return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"
     }

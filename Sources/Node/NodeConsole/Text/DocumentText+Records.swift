@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// Public records.
 extension DocumentText {
@@ -27,10 +28,10 @@ extension DocumentText {
     line("trades", "\(record.settled) settled", record.settled > 0 ? .green : .plain)
     if let broken = record.brokenLeases {
       let listing = broken > 0 ? "; see: proofs \(Self.short(document.node))" : ""
-      let text = "\(Self.count(broken, "lease"))\(share(record.brokenPercent, "of its trades"))\(listing)"
+      let text = "\(counted(broken, "lease"))\(share(record.brokenPercent, "of its trades"))\(listing)"
       line("broken", text, broken > 0 ? .red : .plain)
     }
-    let notTraded = "\(Self.count(record.failed, "proposal")) declined or unanswered"
+    let notTraded = "\(counted(record.failed, "proposal")) declined or unanswered"
     line("not traded", notTraded + share(record.failurePercent, "of these and its trades"))
     line("GPU-hours", "\(gpuHours(record.soldGpuSeconds)) sold, \(gpuHours(record.boughtGpuSeconds)) bought")
     line("accepts", "\(record.accepts)\(share(record.acceptPercent, "of the proposals it received"))")
@@ -40,7 +41,7 @@ extension DocumentText {
     line("releases", "\(record.releases)\(share(record.releasePercent, "of its proposals"))")
     line("holds lapsed", "\(record.holdsLapsed) for purchases that it did not complete")
     line(
-      "fraud", record.proofs == 0 ? "none proven" : "proven, \(Self.count(record.proofs, "proof"))",
+      "fraud", record.proofs == 0 ? "none proven" : "proven, \(counted(record.proofs, "proof"))",
       record.proofs == 0 ? .plain : .red)
     let lines = [table.render(colours: colours, width: width)] + (document.newcomer.map { [newcomerText($0)] } ?? [])
     return (lines + (document.account.map { [balance($0), conduct($0)] } ?? [])).joined(separator: "\n")
@@ -59,7 +60,7 @@ extension DocumentText {
 
   /// What a newcomer may have open.
   func newcomerText(_ newcomer: NewcomerDocument) -> String {
-    "This node is a newcomer with \(Self.count(newcomer.settled, "settled trade")). "
+    "This node is a newcomer with \(counted(newcomer.settled, "settled trade")). "
       + "Until it has \(newcomer.trades), its open orders "
       + "are limited to \(newcomer.maximumGpus) GPUs; they now have \(newcomer.openGpus)."
   }

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// The node's documents as a person reads them: sentences and tables, ids short, times local.
 ///
@@ -28,11 +29,7 @@ public struct DocumentText: Sendable {
     self.colours = colours
   }
 
-  /// How many digits of an id are shown in a table or sentence.
-  static let idDigits = 10
-
-  /// The first digits of an id.
-  package static func short(_ id: String) -> String { String(id.prefix(idDigits)) }
+  static func short(_ id: String) -> String { IdentifierPrefix.short(id) }
 
   func style(_ text: String, _ style: TextStyle) -> String {
     style.apply(to: TerminalText.clean(text), colours: colours)
@@ -52,11 +49,6 @@ public struct DocumentText: Sendable {
 
   /// The length of a span, such as `3h`.
   func span(_ startMs: Int64, _ endMs: Int64) -> String { DurationText.format(milliseconds: max(0, endMs - startMs)) }
-
-  /// `1 offer`, `3 offers`.
-  static func count(_ number: some BinaryInteger, _ noun: String) -> String {
-    "\(number) \(noun)\(number == 1 ? "" : "s")"
-  }
 
   /// The classes of the network.
   public static func classes(_ gpuClasses: [NetworkDocument.GPUClassDocument], colours: Bool, width: Int? = nil)

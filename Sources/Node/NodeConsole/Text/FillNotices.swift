@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// Decides which fills to tell a person of: each own trade once, when it is settled.
 public struct FillNotices: Sendable {
   private var known: Set<String> = []
@@ -9,6 +11,6 @@ public struct FillNotices: Sendable {
 
   /// Whether `trade` is an own settled trade that was not told of before.
   public mutating func isNews(_ trade: TradeDocument) -> Bool {
-    trade.state == "settled" && trade.role != "observer" && known.insert(trade.id).inserted
+    trade.state == .settled && trade.role != .observer && known.insert(trade.id).inserted
   }
 }

@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// Decides what to tell a person of a lease: that it is ready, that it ends soon, and that it is over, each once; and to the
 /// provider whatever its renter reports. Each step towards a pause and back is told too.
 public struct LeaseNotices: Sendable {
@@ -17,8 +19,8 @@ public struct LeaseNotices: Sendable {
   /// Whether `lease` has come to a point that was not told of before.
   public mutating func isNews(_ lease: LeaseDocument) -> Bool {
     let step: Step =
-      lease.isOver ? .over : lease.endsSoon == true ? .endsSoon : lease.state == "ready" ? .ready : .nothing
-    let isReported = lease.role == "provider" && lease.problem != nil && problems[lease.id] != lease.problem
+      lease.isOver ? .over : lease.endsSoon == true ? .endsSoon : lease.state == .ready ? .ready : .nothing
+    let isReported = lease.role == .provider && lease.problem != nil && problems[lease.id] != lease.problem
     problems[lease.id] = lease.problem
     let deadline = lease.coverDeadlineMs ?? lease.reading?.deadlineMs
     let hasNewDeadline = !lease.isOver && deadlines[lease.id] != deadline

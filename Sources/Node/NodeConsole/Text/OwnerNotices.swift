@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// Decides of which silent owners to tell a person: of some a minute, since the whole market falls silent for a node that is
 /// cut off. That an owner is back is told to whoever was told that it was silent.

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// A table in plain text. Columns are as wide as their widest cell, counted as the terminal shows it, without colour
 /// codes; a column that is empty in every row is left out.

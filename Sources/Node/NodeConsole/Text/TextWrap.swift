@@ -1,3 +1,5 @@
+import NodeAPI
+
 /// Breaks text into lines for a terminal. It never breaks a word, or a command that the reader may want to paste.
 public enum TextWrap {
   /// Text that stays on one line, and the blanks in front of it.

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// The wallet as text.
 extension DocumentText {
@@ -61,17 +62,5 @@ extension DocumentText {
     let state = style(transaction.state.rawValue, transaction.state == .confirmed ? .green : .yellow)
     let reference = style(TerminalText.clean(transaction.link ?? transaction.hash), .dim)
     return "\(time.short(milliseconds: transaction.timeMs))  \(kind)\(amount)  \(state)\n  \(reference)"
-  }
-}
-
-extension DepositDocument {
-  /// What a buyer is told before the wallet makes the deposit; nil if nothing is deposited.
-  func warning(provider: String, currency: String) -> String? {
-    if let problem { return "Provider \(provider) takes deposits, but your wallet cannot make one. \(problem)" }
-    guard amountMicros > 0 else { return nil }
-    let amount = "\(Decimal.format(micros: amountMicros)) \(currency)"
-    let gas = "\(Decimal.format(micros: gasMicros)) \(currency)"
-    return "Your wallet will deposit \(amount) with provider \(provider), for about \(gas) in gas. The unused part is "
-      + "returned automatically, with at most \(DurationText.format(milliseconds: noticeMs)) of notice."
   }
 }

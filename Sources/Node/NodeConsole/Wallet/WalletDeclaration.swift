@@ -1,12 +1,4 @@
-/// A parsed line about the wallet.
-public enum WalletCommand: Hashable, Sendable {
-  /// `wallet`.
-  case show
-  /// `wallet withdraw ADDRESS`.
-  case withdraw(to: String)
-  /// `wallet withdraw cancel`.
-  case cancelWithdrawal
-}
+import NodeAPI
 
 struct WalletDeclaration: CommandDeclaration {
   let name = "wallet"
@@ -25,9 +17,10 @@ struct WalletDeclaration: CommandDeclaration {
     """
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    guard !reader.isAtEnd else { return .wallet(.show) }
+    guard !reader.isAtEnd else { return .call(API.wallet) { $0.wallet($1) } }
     _ = try reader.expect("withdraw")
-    return .wallet(reader.accept("cancel") ? .cancelWithdrawal : .withdraw(to: try reader.next("an address")))
+    if reader.accept("cancel") { return .call(API.cancelWithdrawal) { $0.wallet($1) } }
+    return .money(.withdraw(to: try reader.next("an address")))
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {

@@ -1,0 +1,47 @@
+/// The node's routes. Each is declared in the file of its documents, and the server, the client and the permissions
+/// of API tokens all follow that declaration.
+public enum API {
+  /// An HTTP method.
+  public enum Method: String, Sendable {
+    case get = "GET"
+    case post = "POST"
+    case put = "PUT"
+    case patch = "PATCH"
+    case delete = "DELETE"
+  }
+
+  /// Who may use a route.
+  public enum Access: Sendable {
+    /// Only the node's owner.
+    case owner
+    /// The owner, and anyone who has an API token.
+    case token
+  }
+}
+
+/// A route, with the types of its request body and its answer.
+public struct APIRoute<Body, Answer>: Sendable {
+  /// The HTTP method.
+  public let method: API.Method
+  /// The path behind `/v1/`, with at most one parameter, as in `orders/:id`.
+  public let path: String
+  /// Who may use it.
+  public let access: API.Access
+
+  init(_ method: API.Method, _ path: String, access: API.Access = .owner) {
+    self.method = method
+    self.path = path
+    self.access = access
+  }
+
+  /// The same route, for a client whose query selects one type of document.
+  func answering<Document>(_ type: Document.Type) -> APIRoute<Body, Document> where Answer == RawContent {
+    APIRoute<Body, Document>(method, path, access: access)
+  }
+}
+
+/// Marks a route that takes no body.
+public enum NoBody: Sendable {}
+
+/// Marks a body or an answer that is not one type of JSON document.
+public enum RawContent: Sendable {}

@@ -1,0 +1,29 @@
+extension MachineDocument {
+  /// One figure with its unit, such as `16 cores` or `CUDA 12.8`; nil when it is not stated.
+  public func text(of figure: Figure) -> String? {
+    switch figure {
+    case .cores: millicores.map { Self.tenths($0 / 100) + ($0 / 100 == 10 ? " core" : " cores") }
+    case .memory: memoryMib.map { Self.size(mebibytes: $0) + " RAM" }
+    case .disk: diskMib.map { Self.size(mebibytes: $0) + " disk" }
+    case .bandwidth: bandwidthText
+    case .driver: driver.map { "driver \($0)" }
+    case .cuda: cuda.map { "CUDA \($0)" }
+    }
+  }
+
+  /// An amount in decimal units. It is rounded down, so that requiring what is shown always finds the machine.
+  public static func size(mebibytes: Int64) -> String {
+    let megabytes = Int64(clamping: Int128(mebibytes) * (1 << 20) / 1_000_000)
+    if megabytes < 1000 { return "\(megabytes) MB" }
+    return megabytes < 10_000 ? "\(tenths(megabytes / 100)) GB" : "\(megabytes / 1000) GB"
+  }
+
+  private var bandwidthText: String? {
+    let directions = [downloadMbps.map { "\($0) Mbit/s down" }, uploadMbps.map { "\($0) Mbit/s up" }].compactMap { $0 }
+    return directions.isEmpty ? nil : directions.joined(separator: " and ")
+  }
+
+  private static func tenths(_ count: Int64) -> String {
+    count % 10 == 0 ? "\(count / 10)" : "\(count / 10).\(count % 10)"
+  }
+}

@@ -1,0 +1,55 @@
+import NodeAPI
+import NodeClient
+
+/// A command that calls one route and prints the answer. Its declaration is all the code it needs.
+public struct RouteCommand: Equatable, Sendable {
+  /// The node's answer.
+  package struct Output {
+    /// What `--json` prints.
+    package let document: any Encodable
+    package let text: () -> String
+    package let isSuccess: Bool
+  }
+
+  package let request: APIRequest
+  /// The events after which `watch` repeats the command; nil for those of the book.
+  package let topics: [EventTopic]?
+  package let run: @Sendable (any NodeAPIClient, DocumentText) async throws(NodeClientError) -> Output
+
+  fileprivate init<Answer: Codable & Sendable>(
+    _ request: APIRequest, topics: [EventTopic]?, succeeds: @escaping @Sendable (Answer) -> Bool,
+    render: @escaping @Sendable (DocumentText, Answer) -> String
+  ) {
+    self.request = request
+    self.topics = topics
+    run = { client, text async throws(NodeClientError) in
+      let answer: Answer = try await client.answer(to: request)
+      return Output(document: answer, text: { render(text, answer) }, isSuccess: succeeds(answer))
+    }
+  }
+
+  /// Whether two commands make the same request.
+  public static func == (left: Self, right: Self) -> Bool { left.request == right.request }
+}
+
+extension Command {
+  /// Calls a route that takes no body, and prints the answer with `render` or as JSON.
+  ///
+  /// `succeeds` decides the exit status. `watch` repeats the command after each event of `topics`.
+  static func call<Answer: Codable & Sendable>(
+    _ route: APIRoute<NoBody, Answer>, _ id: String? = nil, query: APIRequest.Query = [:], topics: [EventTopic]? = nil,
+    succeeds: @escaping @Sendable (Answer) -> Bool = { _ in true },
+    render: @escaping @Sendable (DocumentText, Answer) -> String
+  ) -> Command {
+    .route(RouteCommand(APIRequest(route, id, query: query), topics: topics, succeeds: succeeds, render: render))
+  }
+
+  /// Sends a document to a route, and prints the answer with `render` or as JSON.
+  static func call<Body: Encodable, Answer: Codable & Sendable>(
+    _ route: APIRoute<Body, Answer>, _ id: String? = nil, body: Body,
+    succeeds: @escaping @Sendable (Answer) -> Bool = { _ in true },
+    render: @escaping @Sendable (DocumentText, Answer) -> String
+  ) -> Command {
+    .route(RouteCommand(APIRequest(route, id, body: body), topics: nil, succeeds: succeeds, render: render))
+  }
+}

@@ -1,0 +1,61 @@
+import NodeAPI
+import NodeClient
+
+extension FakeNode {
+  func send(_ request: APIRequest) async throws(NodeClientError) -> [UInt8] {
+    if API.leaseLog ~= request { return Array(try await log(ofLease: request.id ?? "").utf8) }
+    do {
+      return Array(try NodeJSON.encode(try await document(for: request)))
+    } catch {
+      throw error as? NodeClientError ?? .unexpectedAnswer(request: request.description, reason: "\(error)")
+    }
+  }
+
+  private func document(for request: APIRequest) async throws -> any Encodable {
+    func body<Body: Decodable>() throws -> Body { try NodeJSON.decode(from: request.body ?? []) }
+    func number(_ name: String) -> Int64? { request.query[name].flatMap { Int64($0) } }
+    let id = request.id ?? ""
+    let scope = request.query["scope"] ?? "mine"
+    let gpuClass = request.query["gpu_class"] ?? ""
+    switch request {
+    case API.network: return try answer("network") { _ in Self.network }
+    case API.status: return try answer("status") { _ in Self.status }
+    case API.placeOrder: return try await accept(body())
+    case API.amendOrder: return try await amend(id, body())
+    case API.checkOrder: return try answer("check") { OrderCheckDocument(warnings: $0.warnings) }
+    case API.checkAmendment: return try answer("check \(id)") { OrderCheckDocument(warnings: $0.warnings) }
+    case API.quote: return try await quote(body())
+    case API.depth: return try await depth(gpuClass: gpuClass, spanMs: number("span_ms"), gpus: number("gpus"))
+    case API.orders: return try answer("orders \(scope)") { $0.orders }
+    case API.order: return try await order(id)
+    case API.cancelOrder: return try await cancel(id)
+    case API.why: return try await why(id)
+    case API.book where !gpuClass.isEmpty:
+      let book = BookDocument(gpuClass: gpuClass, offers: [], bids: [])
+      return try answer("book \(gpuClass) \(number("limit") ?? 0)") { _ in book }
+    case API.book, API.index, API.candles, API.peers: return try answer(request.path) { _ in [String]() }
+    case API.trades: return try answer("trades \(scope)") { $0.trades }
+    case API.receipts: return try answer("receipts \(scope)") { $0.receipts }
+    case API.proofs: return try answer("proofs") { $0.proofs }
+    case API.record, API.ownRecord: return try await record(request.id)
+    case API.leases: return try answer("leases") { $0.leases }
+    case API.lease: return try await lease(id)
+    case API.setUpLease: return try await setUp(id, body())
+    case API.endLease: return try await end(id, note: (body() as LeaseNote).note)
+    case API.reportLease: return try await report(id, note: (body() as LeaseNote).note ?? "")
+    case API.checkLease: return try await check(lease: id)
+    case API.leaseLoad: return try await load(ofLease: id)
+    case API.stop:
+      try answer("stop") { $0.answersLeft = 2 }
+      return Self.status
+    default:
+      // Like a node of an earlier release, it has no accounts or profiles.
+      let problem = ProblemDocument(type: "urn:p2pnode:http", title: "Not Found", status: 404, detail: request.path)
+      throw NodeClientError.problem(problem)
+    }
+  }
+}
+
+private func ~= <Body, Answer>(route: APIRoute<Body, Answer>, request: APIRequest) -> Bool {
+  route.method == request.method && route.path == request.path
+}
