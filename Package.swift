@@ -26,8 +26,9 @@ let topLevel: [Target] = [
   .executableTarget(
     name: "P2PNode",
     dependencies: [
-      "ArgumentParser", "CLibedit", "Gossip", "Hardware", "Jobs", "Logging", "Market", "NodeAPI", "NodeClient",
-      "NodeCrypto", "NodeServer", "Programs", "Settlement", "Store", "Worker", "WorkerProtocol", "Yams",
+      "ArgumentParser", "CLibedit", "Files", "Gossip", "Hardware", "Jobs", "Logging", "Market", "NodeAPI", "NodeClient",
+      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Settlement", "Store", "Worker",
+      "WorkerProtocol", "Yams",
     ]),
 ]
 
@@ -49,6 +50,7 @@ let systemLibraries = group(
     .systemLibrary(name: "COpenCL"),
     .target(name: "CVersion", cSettings: commit),
     .target(name: "CHTTP"),
+    .target(name: "Files", dependencies: []),
     .target(name: "Programs", dependencies: ["CLinux"]),
   ])
 
@@ -108,8 +110,8 @@ let machines = group(
     .target(
       name: "Worker",
       dependencies: [
-        "CLinux", "Hardware", "Leases", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "Programs",
-        "WorkerProtocol", "Yams",
+        "CLinux", "Files", "Hardware", "Leases", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket",
+        "Programs", "WorkerProtocol", "Yams",
       ]),
   ])
 
@@ -119,8 +121,13 @@ let node = group(
   [
     .target(name: "Store", dependencies: ["GRDB", "GRDBSQLite", "Market", "NodeCrypto"]),
     .target(name: "NodeAPI", dependencies: ["Market", "NodeCrypto", "Settlement", "WorkerProtocol"]),
+    .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
+    .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "WorkerProtocol"]),
     .target(
-      name: "NodeClient", dependencies: ["Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
+      name: "NodeFiles",
+      dependencies: [
+        "CVersion", "Files", "Gossip", "Jobs", "Market", "NodeAPI", "NodeCrypto", "WorkerProtocol", "Yams",
+      ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),
     // The page is served as it stands: no build step, no dependency.
@@ -128,11 +135,11 @@ let node = group(
     .target(
       name: "NodeServer",
       dependencies: [
-        "Accounts", "CQREncode", "CVersion", "ChainClient", "Channels", "Configuration", "Dashboard", "EVM", "Gossip",
-        "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Leases", "Logging", "Market", "MarketData",
-        "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto", "NodeMetrics",
-        "OrderBook", "PriceFiles", "Profiles", "Programs", "Records", "Relaying", "ServiceLifecycle", "Settlement",
-        "Standing", "Store", "Transport", "UnixSignals", "WorkerProtocol", "Yams", "var",
+        "Accounts", "CQREncode", "ChainClient", "Channels", "Configuration", "Dashboard", "EVM", "Files", "Gossip",
+        "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Leases", "Logging", "Market", "MarketData",
+        "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto", "NodeFiles",
+        "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Records", "Relaying", "ServiceLifecycle",
+        "Settlement", "Standing", "Store", "Transport", "UnixSignals", "WorkerProtocol", "Yams", "var",
       ]),
   ])
 
@@ -208,8 +215,8 @@ let tests: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Accounts", "Gossip", "Invoicing", "Leases", "Market", "NIOCore", "NodeAPI", "NodeCore", "NodeCrypto", "Profiles",
-      "Records", "Relaying", "Settlement", "Transport", "Wire",
+      "Accounts", "Gossip", "Invoicing", "Leases", "Market", "NIOCore", "NodeAPI", "NodeConsole", "NodeCore",
+      "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "Transport", "Wire",
     ],
     path: "Tests/FuzzTargets"),
   .testTarget(
@@ -244,10 +251,12 @@ let tests: [Target] = [
   .testTarget(
     name: "SimulatorTests",
     dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength"]),
-  .testTarget(name: "StoreTests", dependencies: ["GRDB", "NodeCrypto", "Store"]),
+  .testTarget(name: "StoreTests", dependencies: ["Files", "GRDB", "NodeCrypto", "Store"]),
   .testTarget(
     name: "TransportTests", dependencies: ["Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "NodeCrypto", "Transport"]),
-  .testTarget(name: "NodeAPITests", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Settlement", "WorkerProtocol"]),
+  .testTarget(
+    name: "NodeAPITests",
+    dependencies: ["Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "Settlement", "WorkerProtocol"]),
   .testTarget(
     name: "StandingTests",
     dependencies: [
@@ -258,21 +267,22 @@ let tests: [Target] = [
   .testTarget(
     name: "WorkerTests",
     dependencies: [
-      "Hardware", "Leases", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestLength", "Worker", "WorkerProtocol",
+      "Files", "Hardware", "Leases", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestLength", "Worker",
+      "WorkerProtocol",
     ],
     exclude: ["Client"]),
   .testTarget(
     name: "ConsoleTests",
     dependencies: [
-      "Jobs", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeCrypto", "NodeServer",
-      "P2PNode", "Programs", "WorkerProtocol",
+      "Jobs", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto",
+      "NodeFiles", "P2PNode", "Programs", "WorkerProtocol",
     ]),
   .testTarget(
     name: "NodeServerTests",
     dependencies: [
-      "Accounts", "Gossip", "Invoicing", "Leases", "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI",
-      "NodeClient", "NodeCore", "NodeCrypto", "NodeMetrics", "NodeServer", "Profiles", "Records", "Relaying",
-      "Settlement", "Store", "Transport", "WorkerProtocol",
+      "Accounts", "Files", "Gossip", "Invoicing", "Leases", "Logging", "Market", "Metrics", "NIOCore", "NIOPosix",
+      "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "NodeServer", "Profiles",
+      "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
     ]),
   .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
   .testTarget(
@@ -286,17 +296,18 @@ let tests: [Target] = [
   .testTarget(
     name: "DocsTests",
     dependencies: [
-      "Gossip", "Leases", "Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Records",
-      "Settlement", "Wire",
+      "Gossip", "Leases", "Market", "MarketData", "NodeAPI", "NodeConsole", "NodeCore", "NodeCrypto", "OrderBook",
+      "Records", "Settlement", "Wire",
     ],
     exclude: ["vectors"]),
   .testTarget(name: "StyleTests"),
   .testTarget(
     name: "ProcessTests",
     dependencies: [
-      "Accounts", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient",
-      "NodeCore", "NodeCrypto", "NodeProcesses", "NodeServer", "OrderBook", "Profiles", "Programs", "Records",
-      "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire", "Worker", "WorkerProtocol",
+      "Accounts", "Files", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI",
+      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "OrderBook", "Profiles",
+      "Programs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire", "Worker",
+      "WorkerProtocol",
     ],
     exclude: ["API", "Client"]),
 ]
