@@ -139,7 +139,7 @@ let node = group(
         "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Leases", "Logging", "Market", "MarketData",
         "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto", "NodeFiles",
         "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Records", "Relaying", "ServiceLifecycle",
-        "Settlement", "Standing", "Store", "Transport", "UnixSignals", "WorkerProtocol", "Yams", "var",
+        "Settlement", "Standing", "Store", "Transport", "UnixSignals", "WorkerProtocol", "Yams",
       ]),
   ])
 
