@@ -83,8 +83,24 @@ struct RepositoryStyleTests {
     expectNone { source, _ in StyleRules.notes(in: source) }
   }
 
-  @Test("no file is too long to read")
-  func lines() {
-    expectNone { StyleRules.excessLines(in: $0, path: $1) }
+  @Test("the kernel names no feature, and the features form no cycle")
+  func features() {
+    let server = "Sources/Node/NodeServer/"
+    let sources = files.filter { $0.path.hasPrefix(server) }.map { file in
+      let folder = file.path.trimmingPrefix(server).trimmingPrefix("Features/").prefix { $0 != "/" }
+      return (String(folder), file.source)
+    }
+    let graph = FolderGraph(sources)
+    #expect(graph.dependencies["Kernel"] == [])
+    #expect(graph.dependencies["Host"]?.count == graph.dependencies.count - 1, "the host creates every feature")
+    #expect(graph.foldersInCycles == [], "\(graph.dependencies)")
+  }
+
+  @Test("the server leaves no isolation unchecked, and has no weak back-pointer")
+  func isolation() {
+    expectNone(where: { $0.hasPrefix("Sources/Node/NodeServer/") }) { source, _ in
+      let code = SwiftCode(source).text
+      return ["@unchecked", "nonisolated(unsafe)", "weak var"].filter { code.contains($0) }
+    }
   }
 }

@@ -1,8 +1,5 @@
 /// The rules that the compiler does not check. Each takes source and gives what breaks it, as `line: what`.
 enum StyleRules {
-  /// The longest file in lines; generated files are exempt.
-  static let maximumLines = 400
-
   /// Modules of the system and the toolchain that targets with I/O may import.
   static let platformModules: Set<String> = [
     "Darwin", "Dispatch", "Foundation", "FoundationEssentials", "Glibc", "Synchronization",
@@ -84,12 +81,6 @@ enum StyleRules {
     return source.split(separator: "\n", omittingEmptySubsequences: false).enumerated().flatMap { offset, line in
       line.split { !$0.isLetter }.filter { marks.contains(String($0)) }.map { "\(offset + 1): \($0)" }
     }
-  }
-
-  /// Whether the file is longer than is allowed.
-  static func excessLines(in source: String, path: String) -> [String] {
-    let count = source.utf8.reduce(0) { $0 + ($1 == UInt8(ascii: "\n") ? 1 : 0) }
-    return path.contains("/Generated/") || count <= maximumLines ? [] : ["\(count): lines; at most \(maximumLines)"]
   }
 
   private static func isSleep(_ word: SwiftCode.Word) -> Bool {

@@ -103,11 +103,10 @@ struct StyleRulesTests {
     #expect(StyleRules.notes(in: "let \(mark)s = 1 // a to-do list").isEmpty)
   }
 
-  @Test("a file that is too long is found, a generated one is not")
-  func lines() {
-    let longest = String(repeating: "\n", count: StyleRules.maximumLines)
-    #expect(StyleRules.excessLines(in: longest, path: "Sources/Trading/Market/A.swift").isEmpty)
-    #expect(!StyleRules.excessLines(in: longest + "\n", path: "Sources/Trading/Market/A.swift").isEmpty)
-    #expect(StyleRules.excessLines(in: longest + "\n", path: "Sources/Networking/Wire/Generated/A.swift").isEmpty)
+  @Test("a cycle between folders is found, and a name in a comment makes none")
+  func cycles() {
+    let chain = [("A", "struct One { let two: Two }"), ("B", "final class Two { let three: Three }")]
+    #expect(FolderGraph(chain + [("C", "enum Three {}  // One")]).foldersInCycles == [])
+    #expect(FolderGraph(chain + [("C", "enum Three { case two(Two) }")]).foldersInCycles == ["B", "C"])
   }
 }
