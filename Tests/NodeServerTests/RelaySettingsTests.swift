@@ -42,6 +42,6 @@ struct RelaySettingsTests {
 
   @Test("each refusal has a label in the metrics")
   func labels() {
-    #expect(Set(RelayRefusal.allCases.map(\.metricLabel)).isSubset(of: NodeMetricsCatalog.relayResults))
+    #expect(Set(RelayRefusal.allCases.map(\.metricLabel)).isSubset(of: RelayRuntime.relayResults))
   }
 }

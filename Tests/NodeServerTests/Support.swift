@@ -1,5 +1,7 @@
 import Foundation
 import Market
+import NodeCore
+import Relaying
 
 @testable import NodeServer
 
@@ -66,4 +68,28 @@ final class SettingsDirectory {
       "bootstrap": []
     }
     """
+}
+
+extension NodeSettings {
+  var offers: OfferPolicy { section() }
+  var money: MoneySettings { section() }
+  var wallet: WalletSettings? { optionalSection() }
+  var profile: ProfileSettings { section() }
+  var standing: StandingSettings { section() }
+  var relay: RelayLimits { section() }
+}
+
+extension NodeSettings: Equatable {
+  /// Compares each of the kernel's settings, and each section.
+  package static func == (left: NodeSettings, right: NodeSettings) -> Bool {
+    func isEqual<Value: Equatable>(_ value: Value, _ other: Any) -> Bool { other as? Value == .some(value) }
+    return left.values.elementsEqual(right.values) { value, other in
+      guard let value = value as? any Equatable else { return false }
+      return isEqual(value, other)
+    }
+  }
+
+  private var values: [Any] {
+    Mirror(reflecting: self).children.flatMap { $0.value as? [any SettingsSection] ?? [$0.value] }
+  }
 }

@@ -26,13 +26,13 @@ struct EarlyPeerTests {
       let logger = Logger(label: "early")
       let store = try EntryStore(
         path: directory.file("store.sqlite"), network: genesis.networkID, node: identity.nodeID)
-      runtime = NodeRuntime(
+      runtime = await NodeRuntime(
         configuration: NodeConfiguration(
           genesis: genesis, identity: identity, agent: "", listenPort: 0, advertisedHost: nil, bootstrap: others,
           seed: 1),
         store: store, directory: DataDirectory(path: directory.file("")),
         memory: try MachineMemory(of: identity.nodeID),
-        logger: logger, instruments: NodeInstruments())
+        clock: NodeClock(), logger: logger, instruments: NodeInstruments())
       try await runtime.restore()
       transport = Transport(
         identity: identity, network: genesis.networkID, eventLoopGroup: MultiThreadedEventLoopGroup.singleton,

@@ -27,7 +27,7 @@ extension NodeProcessTests {
       try await eventually("the provider runs") { await node.runtime.read { core, _ in core.state == .running } }
       var request = OrderRequest(side: .offer, gpuClasses: [Self.gpuClass], gpus: 8, priceMicros: priceMicros)
       request.durationMs = 4 * 3_600_000
-      let offer = try OrderResolver(genesis: market.genesis, now: NodeRuntime.now).resolve(request)
+      let offer = try OrderResolver(genesis: market.genesis, now: NodeClock().now).resolve(request)
       _ = try await node.runtime.submit(.place(offer, isApart: false)).get()
       return node
     }

@@ -48,24 +48,6 @@ extension NodeMetricsCatalog {
       "Connections that this node closed, by the cause that the gossip layer gave"),
     MetricDefinition("p2pnode_connections", .gauge, "Established connections"),
     MetricDefinition("p2pnode_streams", .gauge, "Open streams between this node and others"),
-    MetricDefinition(
-      "p2pnode_leases", .gauge,
-      labels: [
-        .init("role", ["provider", "renter"]),
-        .init("state", ["scheduled", "preparing", "ready", "paused", "withheld", "ended", "failed"]),
-      ],
-      "This node's leases, including those that ended in the last week"),
-    MetricDefinition(
-      "p2pnode_lease_problems", .gauge, "Unfinished leases whose renter has reported a problem"),
-    MetricDefinition(
-      "p2pnode_money_micros", .gauge,
-      labels: [.init("kind", ["sold", "bought", "received", "paid"]), .init("state", ["agreed", "claimed"])],
-      "Totals of all accounts, in millionths of the market's currency"),
-    MetricDefinition(
-      "p2pnode_debt_micros", .gauge, labels: [.init("debtor", ["others", "own"])],
-      "Agreed balances, in millionths of the market's currency"),
-    MetricDefinition("p2pnode_credit_stops", .gauge, "Accounts in which one side has used up its credit"),
-    MetricDefinition("p2pnode_worker_connected", .gauge, "Whether the node is connected to a worker"),
     MetricDefinition("p2pnode_peers", .gauge, "Connected peers"),
     MetricDefinition("p2pnode_peers_agreeing", .gauge, "Connected peers whose book is known to equal this node's"),
     MetricDefinition(

@@ -1,8 +1,8 @@
-/// Every metric of the node. `docs/reference/METRICS.md` has them as a table, which a test compares.
+/// The kernel's metrics. Each feature declares its own. `docs/reference/METRICS.md` lists them all.
 public enum NodeMetricsCatalog {
   /// All of them.
-  public static let all: [MetricDefinition] =
-    feeds + settlement + connections + relays + store + queues + api + market + notices + process
+  public static let kernel: [MetricDefinition] =
+    feeds + settlement + connections + store + queues + api + market + process
 
   /// The kinds of operations, in the order of the feed's protocol.
   public static let operations = [
@@ -113,33 +113,9 @@ public enum NodeMetricsCatalog {
       "p2pnode_state", .gauge,
       labels: [.init("state", ["recovering", "running", "stopping", "rotated", "frozen", "copied"])],
       "1 for the node's current state, 0 for the others"),
-    MetricDefinition(
-      "p2pnode_trouble", .gauge,
-      labels: [.init("kind", ["store", "clock", "configuration"] + problemNotices + ["notify"])],
-      "1 while status reports this kind of problem"),
     MetricDefinition("p2pnode_ready", .gauge, "1 while /ready answers with 200"),
     MetricDefinition(
       "p2pnode_configuration_reloads_total", .counter, labels: [.init("result", ["done", "refused"])],
       "Configuration reloads triggered by SIGHUP, by result"),
-  ]
-
-  // MARK: Notices
-
-  /// The kinds of notices about something that happened once.
-  public static let eventNotices = ["sale", "lease_failed", "claim", "test"]
-  /// The kinds of notices about a problem that lasts.
-  public static let problemNotices = [
-    "machine_down", "gpu_withheld", "gpu_without_class", "machine_warning", "maintenance_conflict", "machine_shrank",
-    "leases_failing", "lease_paused", "debt", "payment_waiting", "wallet_gas", "wallet_chain", "wallet_blocked",
-    "claim_warning", "payout_due",
-  ]
-
-  static let notices = [
-    MetricDefinition(
-      "p2pnode_notices_total", .counter, labels: [.init("kind", eventNotices + problemNotices)],
-      "Notices for the owner, by kind"),
-    MetricDefinition(
-      "p2pnode_notify_results_total", .counter, labels: [.init("result", ["sent", "failed", "dropped"])],
-      "Runs of the notify command that succeeded or failed, and notices that were dropped"),
   ]
 }

@@ -68,7 +68,7 @@ struct JobsCommand: ReportingCommand {
 
   func perform() async throws {
     let notResumed = JobFolder.resumeAll(in: data.directory)
-    let listing = JobListing(in: data.directory)
+    let listing = JobsDocument(in: data.directory)
     for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
     }

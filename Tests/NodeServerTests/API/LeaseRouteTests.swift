@@ -10,12 +10,12 @@ import WorkerProtocol
 struct LeaseRouteTests {
   private let api: TestAPI
 
-  init() throws {
-    api = try TestAPI()
+  init() async throws {
+    api = try await TestAPI(usesDesk: true)
     api.desk.all.withLock {
       $0 = [
-        TestDesk.lease("52c1", "ready", hours: 3), TestDesk.lease("9be1", "failed", hours: 1),
-        TestDesk.lease("52d2", "scheduled", hours: 5),
+        TestDesk.lease("52c1", .ready, hours: 3), TestDesk.lease("9be1", .failed, hours: 1),
+        TestDesk.lease("52d2", .scheduled, hours: 5),
       ]
     }
   }
@@ -32,18 +32,17 @@ struct LeaseRouteTests {
   func list() async throws {
     try await api.serve { client async throws in
       #expect(try await client.leases().map(\.name) == ["9be1", "52c1", "52d2"])
-      let target = "/v1/leases?limit=1"
-      let last: [LeaseDocument] = try await client.get(target)
+      let last: [LeaseDocument] = try await client.call(API.leases, query: ["limit": 1])
       #expect(last.map(\.name) == ["52d2"])
-      let before: [LeaseDocument] = try await client.get("\(target)&before=\(last[0].id)")
+      let before: [LeaseDocument] = try await client.call(API.leases, query: ["limit": 1, "before": last[0].id])
       #expect(before.map(\.name) == ["52c1"])
-      let open: [LeaseDocument] = try await client.get("/v1/leases?state=ready,scheduled")
+      let open: [LeaseDocument] = try await client.call(API.leases, query: ["state": "ready,scheduled"])
       #expect(open.map(\.name) == ["52c1", "52d2"])
-      for query in ["state=gone", "before=52c1", "limit=0"] {
+      for (name, value) in ["state": "gone", "before": "52c1", "limit": "0"] {
         let problem = await problem {
-          try await client.get("/v1/leases?\(query)") as [LeaseDocument]
+          try await client.call(API.leases, query: [name: value])
         }
-        #expect(problem?.status == 400, "\(query)")
+        #expect(problem?.status == 400, "\(name)")
       }
     }
   }
@@ -51,10 +50,10 @@ struct LeaseRouteTests {
   @Test("a lease is named by its first digits, if they are its alone")
   func prefix() async throws {
     try await api.serve { client async throws in
-      #expect(try await client.lease("52C1").id == TestDesk.lease("52c1", "", hours: 0).id)
-      #expect(await problem { try await client.lease("52c") }?.status == 400)
+      #expect(try await client.call(API.lease, "52C1").id == TestDesk.lease("52c1", .ready, hours: 0).id)
+      #expect(await problem { try await client.call(API.lease, "52c") }?.status == 400)
       #expect(
-        await problem { try await client.lease("aaaa") }?.detail
+        await problem { try await client.call(API.lease, "aaaa") }?.detail
           == "no lease starts with aaaa; `leases` lists them")
     }
   }
@@ -63,40 +62,41 @@ struct LeaseRouteTests {
   func setup() async throws {
     try await api.serve { client async throws in
       let setup = LeaseSetupDocument(image: "debian", environment: ["HF_TOKEN": "x"], keys: [])
-      #expect(try await client.setUp("52c1", setup).setup == setup)
+      #expect(try await client.call(API.setUpLease, "52c1", body: setup).setup == setup)
       let bad = await problem {
-        try await client.setUp("52c1", LeaseSetupDocument(image: "--privileged"))
+        try await client.call(API.setUpLease, "52c1", body: LeaseSetupDocument(image: "--privileged"))
       }
       #expect(bad?.status == 400)
       #expect(bad?.detail.hasPrefix("image is \"--privileged\"; allowed: ") == true)
-      #expect(try await client.lease("52c1").setup == setup)
+      #expect(try await client.call(API.lease, "52c1").setup == setup)
       #expect(
-        await problem { try await client.setUp("9be1", setup) }?.status == 409)
+        await problem { try await client.call(API.setUpLease, "9be1", body: setup) }?.status == 409)
     }
   }
 
   @Test("a lease ends with a note or without, and a report needs one")
   func notes() async throws {
     try await api.serve { client async throws in
-      #expect(try await client.report("52c1", note: "GPU 3 is hot").reason == "GPU 3 is hot")
       #expect(
-        await problem { try await client.report("52c1", note: "") }?.status == 400)
+        try await client.call(API.reportLease, "52c1", body: LeaseNote(note: "GPU 3 is hot")).reason == "GPU 3 is hot")
+      #expect(
+        await problem { try await client.call(API.reportLease, "52c1", body: LeaseNote(note: "")) }?.status == 400)
       let long = String(repeating: "a", count: 257)
       #expect(
-        await problem { try await client.end("52c1", note: long) }?.detail
+        await problem { try await client.call(API.endLease, "52c1", body: LeaseNote(note: long)) }?.detail
           == "note has 257 bytes; allowed: at most 256")
-      #expect(try await client.end("52c1", note: nil).state == "ended")
-      #expect(try await client.end("52d2", note: "done").reason == "done")
+      #expect(try await client.call(API.endLease, "52c1", body: LeaseNote(note: nil)).state == .ended)
+      #expect(try await client.call(API.endLease, "52d2", body: LeaseNote(note: "done")).reason == "done")
     }
   }
 
   @Test("a log is text, and as long as it is asked for")
   func log() async throws {
     try await api.serve { client async throws in
-      #expect(try await client.log(ofLease: "52c1") == "a line\n")
-      #expect(try await client.send(.GET, "/v1/leases/52c1/log?bytes=3") == Array("ne\n".utf8))
+      #expect(try await client.text(API.leaseLog, "52c1") == "a line\n")
+      #expect(try await client.text(API.leaseLog, "52c1", query: ["bytes": 3]) == "ne\n")
       #expect(
-        await problem { try await client.log(ofLease: "9be1") }?.detail
+        await problem { try await client.text(API.leaseLog, "9be1") }?.detail
           == "there is no log")
     }
   }
@@ -108,7 +108,7 @@ struct LeaseRouteTests {
       let listener = Task {
         try await client.events([.leases], gpuClass: nil, after: nil) { event in
           switch event.news {
-          case .reset: _ = try? await client.end("52c1", note: "over")
+          case .reset: _ = try? await client.call(API.endLease, "52c1", body: LeaseNote(note: "over"))
           case .lease(let lease): heard.withLock { $0.append(lease) }
           default: break
           }
@@ -116,7 +116,7 @@ struct LeaseRouteTests {
       }
       while heard.withLock(\.isEmpty) { await Task.yield() }
       listener.cancel()
-      #expect(heard.withLock { $0.map(\.state) } == ["ended"])
+      #expect(heard.withLock { $0.map(\.state) } == [.ended])
     }
   }
 }

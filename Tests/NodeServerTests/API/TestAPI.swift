@@ -1,50 +1,46 @@
 import Logging
+import NIOPosix
 import NodeClient
 import NodeCore
 import NodeCrypto
 import NodeFiles
 import Store
+import Transport
 
 @testable import NodeServer
 
 /// The API of a node that has no peers and has never traded.
 struct TestAPI {
   let server: APIServer
+  let features: Features
   let desk = TestDesk()
   private let directory: SettingsDirectory
 
-  init() throws {
+  /// - Parameter usesDesk: whether it serves only the leases of ``desk``, instead of all features.
+  init(usesDesk: Bool = false, clock: NodeClock = NodeClock()) async throws {
     directory = try SettingsDirectory()
     let identity = Identity.generate()
     let instruments = NodeInstruments()
-    let store = try EntryStore(
-      path: directory.path + "/store.sqlite", network: directory.genesis.networkID, node: identity.nodeID)
-    let runtime = NodeRuntime(
+    let data = DataDirectory(path: directory.path)
+    let logger = Logger(label: "routes")
+    let network = directory.genesis.networkID
+    let node = try await NodeRuntime(
       configuration: NodeConfiguration(
         genesis: directory.genesis, identity: identity, agent: "", listenPort: 0, advertisedHost: nil, bootstrap: [],
         seed: 1),
-      store: store, directory: DataDirectory(path: directory.path), memory: try MachineMemory(of: identity.nodeID),
-      logger: Logger(label: "routes"), instruments: instruments)
-    let (data, logger) = (DataDirectory(path: directory.path), Logger(label: "routes"))
-    let ledger = try LedgerRuntime(
-      node: runtime, identity: identity, settings: MoneySettings(), origin: .latest, directory: data, logger: logger)
-    let leases = try LeaseRuntime(
-      ledger: ledger, directory: data, workerSocket: nil, declared: ProfileSettings(), logger: logger)
-    let operations = NodeOperations(
-      runtime: runtime, instruments: instruments,
-      notices: try NoticeRuntime(leases: leases, command: nil, directory: data, logger: logger),
-      log: NodeLog(level: .critical, format: .json, instruments: instruments), directory: directory.path,
-      isBootstrap: false)
-    let status = StatusSource(networkName: "", listen: nil, startedAt: NodeRuntime.now, operations: operations)
-    let source = ConfigurationSource(
-      flags: [:], environment: [:], path: data.path + "/config.yaml", genesis: directory.genesis)
-    let standing = try StandingRuntime(leases: leases, source: source, settings: source.settings(), directory: data)
-    let wallet = try WalletRuntime(ledger: ledger, settings: source.settings().wallet, directory: data, logger: logger)
-    server = APIServer(
-      runtime: runtime, status: status, events: EventHub(runtime: runtime, status: status, leases: desk),
-      keyedOrders: KeyedOrders(runtime: runtime), tokens: try TokenBook(runtime: runtime, directory: directory.path),
-      leases: desk,
-      ledger: ledger, wallet: wallet, standing: standing, requestStop: {})
+      store: EntryStore(path: data.resolve("store.sqlite"), network: network, node: identity.nodeID), directory: data,
+      memory: MachineMemory(of: identity.nodeID), clock: clock, logger: logger, instruments: instruments)
+    let transport = Transport(
+      identity: identity, network: network, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: logger,
+      delegate: node)
+    let context = NodeContext(
+      node: node, identity: identity, origin: .latest, directory: data, configuration: directory.source(),
+      settings: try directory.settings(), transport: transport, listening: HostPort(host: "127.0.0.1", port: 1))
+    features = try await Features(context)
+    let deskFeature = DeskFeature(routes: LeaseRoutes(desk: desk, tokens: features.tokens, clock: clock))
+    server = await APIServer(
+      context, features: usesDesk ? [deskFeature] : features.all, tokens: features.tokens,
+      log: NodeLog(level: .critical, format: .json, instruments: instruments), isBootstrap: false, requestStop: {})
   }
 
   /// Calls `body` with a client while the API is served.

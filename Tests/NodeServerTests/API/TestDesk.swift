@@ -10,9 +10,9 @@ final class TestDesk: LeaseDesk {
   let all = Mutex<[LeaseDocument]>([])
 
   /// A lease of an hour, `hours` after the epoch.
-  static func lease(_ digits: String, _ state: String, hours: Int64) -> LeaseDocument {
+  static func lease(_ digits: String, _ state: LeaseDocument.State, hours: Int64) -> LeaseDocument {
     LeaseDocument(
-      id: digits + String(repeating: "0", count: 64 - digits.count), host: "lease-\(digits)", role: "renter",
+      id: digits + String(repeating: "0", count: 64 - digits.count), host: "lease-\(digits)", role: .renter,
       counterparty: String(repeating: "1", count: 64), state: state, gpuClass: "h100-sxm-80g", gpus: 1,
       startMs: hours * 3_600_000, endMs: (hours + 1) * 3_600_000, priceMicros: 1, totalMicros: 1, currency: "USD")
   }
@@ -37,10 +37,8 @@ final class TestDesk: LeaseDesk {
     try change(lease) { $0.setup = setup }
   }
 
-  func extend(_ lease: TradeID?, by bid: OrderID) {}
-
   func end(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
-    try change(lease) { ($0.state, $0.reason) = ("ended", note) }
+    try change(lease) { ($0.state, $0.reason) = (.ended, note) }
   }
 
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8] {
@@ -60,5 +58,16 @@ final class TestDesk: LeaseDesk {
 
   func load(of lease: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] { throw .notNow("there is no machine") }
 
-  func outlooks(of providers: Set<NodeID>) async -> [NodeID: DeliveryOutlook] { [:] }
+}
+
+struct DeskFeature: NodeFeature {
+  let routes: LeaseRoutes
+
+  func addRoutes(to all: inout Routes) { routes.addRoutes(to: &all) }
+
+  func makeEventSource() async -> (any EventSource)? {
+    DocumentEvents<LeaseDocument>(.leases) { _ in
+      Dictionary(uniqueKeysWithValues: await routes.desk.leases(matching: "").map { ($0.id, $0) })
+    }
+  }
 }

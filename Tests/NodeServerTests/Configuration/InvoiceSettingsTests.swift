@@ -12,7 +12,8 @@ struct InvoiceSettingsTests {
 
   private func settings(_ file: String) throws(ConfigurationError) -> InvoiceSettings {
     try InvoiceSettings(
-      ConfigurationLayers(flags: [:], environment: [:], path: "config.yaml", draft: file, classes: []))
+      ConfigurationLayers(
+        flags: [:], environment: [:], path: "config.yaml", draft: file, classes: [], sections: [MoneySettings.self]))
   }
 
   @Test("every setting is read, including Norway's code and the entries for customers")

@@ -105,7 +105,8 @@ struct InvitationTests {
     member.serve(
       StreamServer(
         gate: TwoNodes.Gate(renter: member.id, refusal: nil), workerSocket: nil, tickets: tickets,
-        networkFile: NetworkFileServer(file: file), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }))
+        networkFile: NetworkFileServer(file: file, clock: NodeClock()),
+        logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }))
     let result: Result<Genesis, JoinError>
     do throws(JoinError) {
       result = .success(try await InvitationClient(Invitation(address: member.address, network: id)).fetchNetwork())

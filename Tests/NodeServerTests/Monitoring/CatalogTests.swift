@@ -17,7 +17,7 @@ struct CatalogTests {
   @Test("the table of metrics matches the node's")
   func metrics() throws {
     let rows = try Repository.table("| metric | type | labels | what it tells |", in: Self.metricsPage)
-    let known = NodeMetricsCatalog.all.sorted { $0.name < $1.name }.map { metric in
+    let known = Features.metrics.sorted { $0.name < $1.name }.map { metric in
       [
         "`\(metric.name)`", metric.kind.name, metric.labels.map { "`\($0.name)`" }.joined(separator: ", "),
         metric.help,
@@ -30,7 +30,7 @@ struct CatalogTests {
   @Test("the table of settings matches the node's")
   func settings() throws {
     let rows = try Repository.table("| key | default | allowed | what it does |", in: "docs/reference/SETTINGS.md")
-    let known = ConfigurationKey.all.map { key in
+    let known = ConfigurationKey.all(with: Features.settingsSections).map { key in
       ["`\(key.name)`", key.standard.map { "`\($0)`" } ?? "-", key.allowed, key.summary]
     }
     #expect(rows == known)
@@ -38,7 +38,7 @@ struct CatalogTests {
 
   @Test("metrics follow Prometheus' conventions")
   func conventions() {
-    for metric in NodeMetricsCatalog.all {
+    for metric in Features.metrics {
       #expect(metric.name.hasPrefix("p2pnode_") || metric.name.hasPrefix("process_"), "\(metric.name)")
       #expect(metric.name.allSatisfy { $0.isLowercase || $0.isNumber || $0 == "_" }, "\(metric.name)")
       #expect((metric.kind == .counter) == metric.name.hasSuffix("_total"), "\(metric.name)")
@@ -46,7 +46,7 @@ struct CatalogTests {
       #expect(!metric.help.isEmpty && !metric.help.contains("\n") && !metric.help.contains("|"), "\(metric.name)")
       for label in metric.labels { #expect(Set(label.values).count == label.values.count, "\(metric.name)") }
     }
-    #expect(Set(NodeMetricsCatalog.all.map(\.name)).count == NodeMetricsCatalog.all.count)
+    #expect(Set(Features.metrics.map(\.name)).count == Features.metrics.count)
   }
 
   @Test("every expression of the dashboard and of the alerts refers to existing metrics")
@@ -57,7 +57,7 @@ struct CatalogTests {
     #expect(shown.count > 30)
     #expect(alerts.count > 5)
     let known = Set(
-      NodeMetricsCatalog.all.flatMap { metric -> [String] in
+      Features.metrics.flatMap { metric -> [String] in
         if case .histogram = metric.kind { return ["_bucket", "_sum", "_count"].map { metric.name + $0 } }
         return [metric.name]
       })
@@ -67,7 +67,7 @@ struct CatalogTests {
       #expect(!names.isEmpty, "\(expression)")
       for name in names { #expect(known.contains(String(name)), "\(name) in \(expression)") }
       for (name, value) in Self.matchers(expression) where name != "instance" {
-        let metric = NodeMetricsCatalog.all.first { metric in
+        let metric = Features.metrics.first { metric in
           names.contains { $0.hasPrefix(metric.name) } && metric.labels.contains { $0.name == name }
         }
         #expect(metric?.labels.first { $0.name == name }?.values.contains(value) == true, "\(value) in \(expression)")
@@ -92,7 +92,7 @@ struct CatalogTests {
     ]
     #expect(causes.map(\.metricLabel) == NodeMetricsCatalog.disconnectCauses)
     let reasons = [RejectReason.orderClosed, .noCapacity, .badTerms, .stopping, .noHold].map(\.metricLabel)
-    let rejects = NodeMetricsCatalog.all.first { $0.name == "p2pnode_trade_rejects_total" }
+    let rejects = Features.metrics.first { $0.name == "p2pnode_trade_rejects_total" }
     #expect(reasons == rejects?.labels.last?.values)
     let (id, node) = (OrderID(word0: 1, word1: 2, word2: 3, word3: 4), NodeID(word0: 1, word1: 2, word2: 3, word3: 4))
     let refusals: [CommandRefusal] = [

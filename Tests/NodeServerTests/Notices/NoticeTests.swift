@@ -1,7 +1,6 @@
 import Market
 import NodeAPI
 import NodeCrypto
-import NodeMetrics
 import Testing
 
 @testable import NodeServer
@@ -95,11 +94,9 @@ struct NoticeTests {
     #expect(outbox.next(now: now)?.message == "2")
   }
 
-  @Test("the metrics and the manual have every kind")
+  @Test("the manual has every kind")
   func kinds() throws {
     let kinds = Notice.Kind.allCases
-    #expect(kinds.filter(\.isTrouble).map(\.rawValue) == NodeMetricsCatalog.problemNotices)
-    #expect(kinds.filter { !$0.isTrouble }.map(\.rawValue) == NodeMetricsCatalog.eventNotices)
     let rows = try Repository.table("| kind | when | trouble until |", in: "docs/reference/NOTICES.md")
     #expect(rows.map { $0[0] } == kinds.map { "`\($0.rawValue)`" })
   }

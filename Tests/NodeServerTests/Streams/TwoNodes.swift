@@ -108,7 +108,7 @@ struct TwoNodes {
     }
   }
 
-  private struct Routes: LeaseRoutes {
+  private struct Routes: LeaseLocator {
     let route: LeaseRoute
 
     func route(to lease: String) async throws -> LeaseRoute {

@@ -2,6 +2,8 @@
 public struct JobsDocument: Codable, Hashable, Sendable {
   /// The jobs, newest first.
   public var jobs: [JobDocument]
+  /// Why each of the other jobs cannot be read; nil if there are none.
+  public var unreadable: [String]?
 
   /// A list of jobs.
   public init(jobs: [JobDocument]) { self.jobs = jobs }

@@ -8,7 +8,6 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import NodeFiles
-import Records
 import ServiceLifecycle
 import Store
 import Synchronization
@@ -81,17 +80,12 @@ package struct NodeHost {
     let identity = try IdentityFile.load(fromDirectory: directory.path, passphrase: passphrase)
     let memory = try MachineMemory(of: identity.nodeID)
     let origin = try StoreOrigin(of: store, node: identity.nodeID, in: directory, memory: memory)
-    let runtime = NodeRuntime(
+    let runtime = await NodeRuntime(
       configuration: configuration(genesis: genesis, addresses: addresses, identity: identity, store: origin),
-      store: store,
-      directory: directory, memory: memory, logger: logger, instruments: instruments)
+      store: store, directory: directory, memory: memory, clock: log.clock, logger: logger, instruments: instruments)
 
     for warning in settings.warnings {
       logger.warning("a setting looks like a mistake", metadata: ["what": "\(warning)"])
-    }
-    // For a node that an earlier version made.
-    do { try LeaseKeys(directory).prepare() } catch {
-      logger.warning("the ssh key for rented machines could not be created", metadata: ["why": "\(error)"])
     }
     try await runtime.restore()
 
@@ -105,97 +99,47 @@ package struct NodeHost {
     let endpoint = try await listen(on: transport, at: plan.candidates)
     let listening = HostPort(host: endpoint.host, port: endpoint.port)
     let known = try store.addresses().compactMap { PeerAddress($0) }
-    let leases = try await leases(of: runtime, identity: identity, origin: origin, over: transport)
+    let context = NodeContext(
+      node: runtime, identity: identity, origin: origin, directory: directory, configuration: options.source,
+      settings: settings, transport: transport, listening: listening)
     try prepareSocket(socketPath)
     // A killed node may have left its address and token, which are no longer valid.
     unlink(directory.accessFile)
-    try await serve(
-      runtime, leases, transport: transport, genesis: genesis, listening: listening, known: known,
-      isBootstrap: addresses.own != nil || genesis.bootstrap.contains(listening.description), socketPath: socketPath,
-      hangups: hangups)
+    let isBootstrap = addresses.own != nil || genesis.bootstrap.contains(listening.description)
+    try await serve(context, known: known, isBootstrap: isBootstrap, socketPath: socketPath, hangups: hangups)
   }
 
   private func serve(
-    _ runtime: NodeRuntime, _ leases: LeaseRuntime, transport: Transport, genesis: Genesis, listening: HostPort,
-    known: [PeerAddress], isBootstrap: Bool,
-    socketPath: String, hangups: UnixSignalsSequence
+    _ context: NodeContext, known: [PeerAddress], isBootstrap: Bool, socketPath: String, hangups: UnixSignalsSequence
   ) async throws {
     let stop = StopTrigger()
-    let relays = try RelayRuntime(
-      node: runtime, transport: transport, listening: listening, settings: settings, directory: options.directory,
-      logger: logger)
-    await runtime.onQueue { runtime.relays = relays }
-    let wallet = try WalletRuntime(
-      ledger: leases.ledger, settings: settings.wallet, directory: options.directory, logger: logger)
-    let notices = try NoticeRuntime(
-      leases: leases, command: settings.notifyCommand, directory: options.directory, logger: logger)
-    let operations = NodeOperations(
-      runtime: runtime, instruments: instruments, notices: notices, log: log, directory: options.directory.path,
-      isBootstrap: isBootstrap)
-    let status = StatusSource(
-      networkName: genesis.name, listen: listening.description, startedAt: NodeRuntime.now, operations: operations)
-    let standing = try StandingRuntime(
-      leases: leases, source: options.source, settings: settings, directory: options.directory)
-    await standing.imposePolicy()
+    let features = try await Features(context)
+    let api = await APIServer(
+      context, features: features.all, tokens: features.tokens, log: log, isBootstrap: isBootstrap,
+      requestStop: stop.pull)
     let reloader = ConfigurationReloader(
-      source: options.source, settings: settings, runtime: runtime, standing: standing, wallet: wallet,
-      operations: operations, log: log, hangups: hangups, terminalIsGone: stop.pull)
-    let events = EventHub(runtime: runtime, status: status, leases: leases)
-    operations.observe(events)
-    let api = APIServer(
-      runtime: runtime, status: status, events: events, keyedOrders: KeyedOrders(runtime: runtime),
-      tokens: try TokenBook(runtime: runtime, directory: options.directory.path), leases: leases,
-      ledger: leases.ledger, wallet: wallet, standing: standing, requestStop: stop.pull)
+      source: options.source, settings: settings, operations: api.operations, log: log, hangups: hangups,
+      terminalIsGone: stop.pull)
     let node = NodeService(
-      runtime: runtime, transport: transport, port: listening.port, known: known, events: events)
+      runtime: context.node, transport: context.transport, port: context.listening.port, known: known,
+      events: api.events)
     let announcements = Announcements()
-    let group = ServiceGroup(
-      configuration: .init(
-        // They stop in reverse order: first the node, which answers the waiting requests, then the API.
-        services: [
-          .init(
-            service: api.application(socketPath: socketPath, logger: quietLogger) {
-              announcements.first { announce(runtime, genesis: genesis, listening: listening) }
-            },
-            successTerminationBehavior: .gracefullyShutdownGroup),
-          .init(service: httpService(of: api, announcements), successTerminationBehavior: .gracefullyShutdownGroup),
-          .init(service: node, successTerminationBehavior: .gracefullyShutdownGroup),
-          .init(service: leases, successTerminationBehavior: .ignore),
-          .init(service: try leases.streamSocket(of: options.directory), successTerminationBehavior: .ignore),
-          .init(service: leases.ledger, successTerminationBehavior: .ignore),
-          .init(service: wallet, successTerminationBehavior: .ignore),
-          .init(service: relays, successTerminationBehavior: .ignore),
-          .init(service: standing, successTerminationBehavior: .ignore),
-          .init(service: notices, successTerminationBehavior: .ignore),
-          .init(service: reloader, successTerminationBehavior: .ignore),
-          .init(service: operations, successTerminationBehavior: .ignore),
-        ],
-        gracefulShutdownSignals: [.sigterm, .sigint], logger: quietLogger))
+    let socket = api.application(socketPath: socketPath, logger: quietLogger) {
+      announcements.first { announce(context.node, genesis: context.node.genesis, listening: context.listening) }
+    }
+
+    // Services stop in reverse order: the node, which answers the waiting requests, stops before the API.
+    let essential: [any Service] = [socket, httpService(of: api, announcements), node]
+    let others: [any Service] = features.all + [reloader, api.operations]
+    var configuration = ServiceGroupConfiguration(
+      services: essential.map { .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup) },
+      gracefulShutdownSignals: [.sigterm, .sigint], logger: quietLogger)
+    configuration.services += others.map { .init(service: $0, successTerminationBehavior: .ignore) }
+    let group = ServiceGroup(configuration: configuration)
     stop.arm { await group.triggerGracefulShutdown() }
     if options.stopsWithStandardInput { watchStandardInput(stop) }
     defer { unlink(socketPath) }
     try await group.run()
-  }
-
-  /// The node's leases, with the streams to them.
-  private func leases(of runtime: NodeRuntime, identity: Identity, origin: StoreOrigin, over transport: Transport)
-    async throws
-    -> LeaseRuntime
-  {
-    let ledger = try LedgerRuntime(
-      node: runtime, identity: identity, settings: settings.money, origin: origin, directory: options.directory,
-      logger: logger)
-    let leases = try LeaseRuntime(
-      ledger: ledger, directory: options.directory, workerSocket: settings.worker, declared: settings.profile,
-      logger: logger)
-    leases.connect(over: transport)
-
-    let delivery: Delivery = settings.worker == nil ? .byHand : .worker
-    await runtime.onQueue {
-      runtime.leases = leases
-      runtime.core.delivers(delivery, ledgerVersion: LedgerVersion.current.rawValue)
-    }
-    return leases
   }
 
   /// Announces that the node runs, with its id, network and addresses.

@@ -8,65 +8,63 @@ import NodeCore
 import NodeCrypto
 import Profiles
 
-/// Holdings, claims and evidence.
-extension APIServer {
-  func addClaimRoutes(_ api: RouterGroup<BasicRequestContext>, _ portfolio: Portfolio) {
-    api.get("holdings") { _, _ in try await json(portfolio.holdings()) }
-    api.get("claims") { request, _ in
-      try await json(page(of: claims(request, portfolio), request, id: \.id))
+/// Holdings and claims.
+struct ClaimRoutes: Sendable {
+  let portfolio: Portfolio
+
+  private var ledger: LedgerRuntime { portfolio.ledger }
+  private var node: NodeRuntime { portfolio.node }
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.holdings) { _ in await portfolio.holdings() }
+    routes.add(API.claims) { request in
+      try await request.page(of: claims(request), id: \.id)
     }
-    api.post("claims") { request, _ in
-      let asked = try await document(ClaimRequest.self, of: request)
+    routes.addResponse(API.grantClaim) { request in
+      let asked = try await request.body()
       let isDryRun = asked.dryRun == true
-      let granted = try await portfolio.grant(draft(asked, portfolio.ledger), isDryRun: isDryRun)
-      var response = try json(granted, status: isDryRun ? .ok : .created)
+      let granted = try await portfolio.grant(draft(asked), isDryRun: isDryRun)
+      var response = try Response.json(granted, status: isDryRun ? .ok : .created)
       if !isDryRun { response.headers[.location] = "/v1/claims/\(granted.id)" }
       return response
     }
-    api.get("claims/:id") { _, context in try await json(portfolio.document(of: claim(context, portfolio.ledger))) }
-    api.post("claims/:id/instructions") { request, context in
-      let file = try await claim(context, portfolio.ledger)
-      let asked = try await document(ClaimInstructionRequest.self, of: request)
+    routes.add(API.claim) { request in try await portfolio.document(of: claim(request)) }
+    routes.add(API.instructClaim) { request in
+      let file = try await claim(request)
+      let asked = try await request.body()
       guard (asked.askMicros != nil) == (asked.action == .reprice), (asked.node != nil) == (asked.action == .transfer)
       else {
         throw Problem.badRequest(
           "ask_micros is required for reprice and node is required for transfer; other actions take neither")
       }
       var transferee: NodeID?
-      if let node = asked.node { transferee = try await party(node, portfolio.ledger) }
+      if let other = asked.node { transferee = try await party(other) }
       let ask = try asked.askMicros.map(askPrice)
-      return try await json(portfolio.perform(ClaimAction(asked.action), on: file, ask: ask, transferee: transferee))
+      return try await portfolio.perform(ClaimAction(asked.action), on: file, ask: ask, transferee: transferee)
     }
-    api.get("evidence") { request, _ in try await evidence(request, portfolio.ledger) }
   }
 
-  private func claims(_ request: Request, _ portfolio: Portfolio) async throws -> [ClaimDocument] {
-    let isAll = try !isOwnScope(request)
-    guard let digits = request.uri.queryParameters["provider"] else { return await portfolio.claims(isAll: isAll) }
-    let ledger = portfolio.ledger
-    let provider = try await counterparty(String(digits), ledger)
-    _ = await ledger.leases?.outlooks(of: [provider])
+  private func claims(_ request: APIRequest<some Any>) async throws -> [ClaimDocument] {
+    let isAll = try !request.isOwnScope()
+    guard let digits = request.query("provider") else { return await portfolio.claims(isAll: isAll) }
+    let provider = try await ledger.counterparty(digits)
+    await ledger.outlooks(of: [provider])
     await ledger.ask([provider], opens: false)
     let keys = await ledger.read { $0.keys(of: provider).map(\.hex) }
     return await portfolio.claims(isAll: isAll).filter { keys.contains($0.provider) }
   }
 
-  private func claim(_ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws -> ClaimFile {
-    let text = try context.parameters.require("id").lowercased()
-    let found = await claims(matching: try prefix("claim", named: text), ledger)
-    _ = try only("claim", named: text, hint: "; `holdings all` lists them", found: found.map(\.id))
+  private func claim(_ request: APIRequest<some Any>) async throws -> ClaimFile {
+    let query = try IdentifierQuery("claim", request.parameter("id"))
+    let found = await portfolio.files(matching: query)
+    try query.only(among: found.map(\.id), hint: "`holdings all` lists them")
     return found[0]
   }
 
-  private func claims(matching prefix: IdentifierPrefix, _ ledger: LedgerRuntime) async -> [ClaimFile] {
-    await ledger.read { accounts in accounts.claims.all.filter { prefix.matches($0.id) && accounts.role(in: $0) != nil }
-    }
-  }
-
   /// A lender or an investor. It may never have been seen, since it needs no feed.
-  private func party(_ text: String, _ ledger: LedgerRuntime) async throws -> NodeID {
-    guard let node = NodeID(hex: text.lowercased()) else { return try await counterparty(text, ledger) }
-    return await runtime.read { core, _ in core.succession(from: node).last ?? node }
+  private func party(_ text: String) async throws -> NodeID {
+    guard let other = NodeID(hex: text.lowercased()) else { return try await ledger.counterparty(text) }
+    return await node.read { core, _ in core.succession(from: other).last ?? other }
   }
 
   // MARK: Requests
@@ -74,39 +72,39 @@ extension APIServer {
   /// A machine of this node's cluster; nil without a name.
   private func machine(named text: String?) async throws -> MachineName? {
     guard let text else { return nil }
-    guard await standing.machine.cluster?[MachineName(text)] != nil else {
+    guard await portfolio.leases.machine.cluster?[MachineName(text)] != nil else {
       throw Problem.badRequest("machine is \"\(text.excerpt)\"; allowed: one that `standing machines` lists")
     }
     return MachineName(text)
   }
 
-  private func draft(_ request: ClaimRequest, _ ledger: LedgerRuntime) async throws -> ClaimDraft {
+  private func draft(_ request: ClaimRequest) async throws -> ClaimDraft {
     try request.checkFields()
     let start = try request.startMs.map { try time($0, "start_ms") }
     let end = try request.endMs.map { try time($0, "end_ms") }
     guard request.kind != .share else {
-      let gpuClass = try request.gpuClass.map { runtime.genesis.gpuClass(at: try self.gpuClass(named: $0)).id }
-      let period = Period(since: max(start ?? .zero, NodeRuntime.now), until: try required(end, "end_ms"))
+      let gpuClass = try request.gpuClass.map { node.genesis.gpuClass(at: try node.genesis.requireClass(named: $0)).id }
+      let period = Period(since: max(start ?? .zero, node.clock.now), until: try required(end, "end_ms"))
       guard period.since < period.until, period.until - period.since <= Claim.Earnings.longestMilliseconds else {
         throw Problem.badRequest(
           "the period must end in the future and last at most ten years")
       }
       return .share(
         Claim.Earnings(period: period, gpuClass: gpuClass, machine: try await machine(named: request.machine)),
-        investor: try await party(required(request.node, "node"), ledger),
+        investor: try await party(required(request.node, "node")),
         basisPoints: try required(request.basisPoints, "basis_points"), capMicros: request.capMicros,
         priceMicros: request.priceMicros ?? 0)
     }
-    let sale = try await sale(try required(request.lease, "lease").lowercased(), ledger)
+    let sale = try await sale(try required(request.lease, "lease").lowercased())
     let provider = sale.terms.provider
-    await runtime.fetchProfiles(of: [provider])
-    await runtime.waitForProfiles(of: [provider])
-    let terms = await runtime.read { core, _ in core.profile(of: provider)?.profile.terms?.resale }
+    await node.fetchProfiles(of: [provider])
+    await node.waitForProfiles(of: [provider])
+    let terms = await node.read { core, _ in core.profile(of: provider)?.profile.terms?.resale }
     var selection = HoursSelection()
     selection.gpus = request.gpus
     selection.start = start
     selection.end = end
-    let lot = Int64(runtime.genesis.limits.lotGPUs)
+    let lot = Int64(node.genesis.limits.lotGPUs)
     if let gpus = request.gpus, gpus < 1 || gpus % lot != 0 {
       throw Problem.badRequest("gpus is \(gpus); allowed: \(lot) or more\(lot > 1 ? ", in multiples of \(lot)" : "")")
     }
@@ -119,15 +117,15 @@ extension APIServer {
       dueTime: try time(required(request.dueMs, "due_ms"), "due_ms"),
       warningBasisPoints: request.warningBasisPoints ?? ClaimRequest.defaultWarningBasisPoints)
     return .pledge(
-      sale.trade, selection, lender: try await party(required(request.node, "node"), ledger), loan,
+      sale.trade, selection, lender: try await party(required(request.node, "node")), loan,
       loanMicros: loanMicros,
       debtMicros: request.capMicros ?? loanMicros, ask: ask, terms: terms)
   }
 
-  private func sale(_ digits: String, _ ledger: LedgerRuntime) async throws -> Sale {
-    _ = try prefix("lease", named: digits)
-    let found = await ledger.onQueue { ledger.core.sales.matching(digits) }
-    _ = try only("lease", named: digits, hint: "; `leases` lists them", found: found.map(\.trade))
+  private func sale(_ digits: String) async throws -> Sale {
+    let query = try IdentifierQuery("lease", digits)
+    let found = await LedgerActor.run { ledger.core.sales.matching(digits) }
+    try query.only(among: found.map(\.trade), hint: "`leases` lists them")
     return found[0]
   }
 
@@ -145,50 +143,13 @@ extension APIServer {
 
   private func askPrice(_ micros: Int64) throws -> Price {
     do {
-      try OrderRules.check(Price(micros: micros), genesis: runtime.genesis)
+      try OrderRules.check(Price(micros: micros), genesis: node.genesis)
     } catch {
       throw Problem.badRequest(error.description)
     }
     return Price(micros: micros)
   }
 
-  // MARK: Evidence
-
-  private func evidence(_ request: Request, _ ledger: LedgerRuntime) async throws -> Response {
-    let query = request.uri.queryParameters
-    let name = String(query["format"] ?? "json")
-    guard let format = EvidenceFormat(rawValue: name) else {
-      throw Problem.badRequest("format is \"\(name.excerpt)\"; allowed: json, html")
-    }
-    let times = 0...Int(Timestamp.maximum.milliseconds)
-    let start = try number(request, "start_ms", allowed: times)
-    let end = try number(request, "end_ms", allowed: times)
-    let subject: EvidenceWriter.Subject
-    if let text = query["id"]?.lowercased(), start == nil, end == nil {
-      subject = try await self.subject(named: text, ledger)
-    } else if query["id"] == nil, let start, let end, start < end {
-      subject = .period(
-        Period(since: Timestamp(milliseconds: Int64(start)), until: Timestamp(milliseconds: Int64(end))))
-    } else {
-      throw Problem.badRequest("set either id, or start_ms and a later end_ms")
-    }
-    let evidence = try await EvidenceWriter(ledger: ledger).evidence(of: subject)
-    guard format == .html else { return try json(evidence) }
-    let file = "evidence-\(evidence.subject.map(DocumentText.short) ?? "period").html"
-    return Response(
-      status: .ok,
-      headers: [.contentType: "text/html; charset=utf-8", .contentDisposition: "attachment; filename=\(file)"],
-      body: .init(byteBuffer: ByteBuffer(string: try format.text(evidence) + "\n")))
-  }
-
-  private func subject(named text: String, _ ledger: LedgerRuntime) async throws -> EvidenceWriter.Subject {
-    let prefix = try prefix("lease or claim", named: text)
-    let files = await claims(matching: prefix, ledger)
-    let charges = await ledger.read { $0.charges.filter { prefix.matches($0.sale.trade) } }
-    let ids = files.map(\.id) + charges.compactMap { Digest(bytes: $0.sale.trade.bytes) }
-    _ = try only("lease or claim", named: text, hint: "; `leases all` and `holdings all` list them", found: ids)
-    return files.first.map(EvidenceWriter.Subject.claim) ?? .lease(charges[0])
-  }
 }
 
 extension ClaimRequest {

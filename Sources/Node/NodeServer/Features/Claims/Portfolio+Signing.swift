@@ -15,7 +15,7 @@ extension Portfolio {
     _ = await ledger.wait(atMost: Self.patience) { $0.isFeedRecovering ? nil : true }
     let file = try await onLedger { core, effects throws(ClaimRefusal) in
       isDryRun
-        ? try core.preview(draft, now: NodeRuntime.now) : try core.grant(draft, now: NodeRuntime.now, into: &effects)
+        ? try core.preview(draft, now: clock.now) : try core.grant(draft, now: clock.now, into: &effects)
     }
     guard !isDryRun else { return try await document(of: file) }
     try await ledger.whenStored("the \(file.claim.kind)") { $0.isStored(file) ? true : nil }
@@ -27,7 +27,7 @@ extension Portfolio {
       throw Problem.notNow(
         "The provider declined", "the provider declined the \(file.claim.kind): \(status.note)")
     }
-    if let offer = status?.offers.first { await waitForBook { $0.order(offer) != nil } }
+    if let offer = status?.offers.first { await node.waitUntil(atMost: Self.patience) { $0.book.order(offer) != nil } }
     return try await document(of: file)
   }
 
@@ -35,7 +35,7 @@ extension Portfolio {
     -> ClaimDocument
   {
     try await onLedger { core, effects throws(ClaimRefusal) in
-      try core.perform(action, on: file.id, ask: ask, transferee: transferee, now: NodeRuntime.now, into: &effects)
+      try core.perform(action, on: file.id, ask: ask, transferee: transferee, now: clock.now, into: &effects)
     }
     try await ledger.whenStored("the instruction") { $0.isStored(file) ? true : nil }
     let answer = await ledger.wait(atMost: Self.patience) { accounts -> ClaimStatus? in
@@ -43,7 +43,8 @@ extension Portfolio {
       return status != file.status || (action == .reprice && status.ask == ask) ? status : nil
     }
     if action == .reprice, let offers = answer?.offers {
-      await waitForBook { book in offers.allSatisfy { book.state(of: $0).map { !$0.isOpen || $0.price == ask } ?? true }
+      await node.waitUntil(atMost: Self.patience) { core in
+        offers.allSatisfy { core.book.state(of: $0).map { !$0.isOpen || $0.price == ask } ?? true }
       }
     }
     var document = try await document(of: file)
@@ -62,20 +63,13 @@ extension Portfolio {
   }
 
   private func onLedger<Value: Sendable>(
-    _ body: @escaping @Sendable (inout LedgerCore, inout [LedgerEffect]) throws(ClaimRefusal) -> Value
+    _ body: @Sendable (inout LedgerCore, inout [LedgerEffect]) throws(ClaimRefusal) -> Value
   ) async throws -> Value {
-    let result = await ledger.onQueue { [ledger] in Result { try ledger.change(body) } }
     do {
-      return try result.get()
+      return try await ledger.change(body)
     } catch {
       throw Problem.notNow("The claim was rejected", "\(error)")
     }
   }
 
-  private func waitForBook(until condition: @escaping @Sendable (OrderBook) -> Bool) async {
-    let deadline = ContinuousClock.now + Self.patience
-    while await !node.read({ core, _ in condition(core.book) }), ContinuousClock.now < deadline {
-      guard (try? await Task.sleep(for: .milliseconds(25))) != nil else { return }
-    }
-  }
 }

@@ -9,8 +9,8 @@ import Settlement
 import Synchronization
 
 /// Puts the ledger's claims and leases together with what the market says about them: prices, profiles and public sales.
-struct Portfolio: Sendable {
-  struct Audit {
+final class Portfolio: Sendable {
+  private struct Audit {
     let fileVersion: Int
     let time: Timestamp
     let findings: [ClaimFinding]
@@ -18,14 +18,22 @@ struct Portfolio: Sendable {
 
   /// For how long a closed claim is listed.
   private static let listedMilliseconds: Int64 = 30 * 86_400_000
-  /// How long an audit is used. Each one reads all trades that the node knows.
+  /// How long an audit is used.
   private static let auditMilliseconds: Int64 = 60_000
   /// The same once the claim has changed.
   private static let changedAuditMilliseconds: Int64 = 5000
 
-  let ledger: LedgerRuntime
+  let leases: LeaseRuntime
+  /// The latest checks of what providers have reported.
+  private let audits = Mutex<[ClaimID: Audit]>([:])
+  /// The settled sales of audited providers, and how many trades each had when they were collected.
+  @WriterActor private var knownSales: [NodeID: (tradeCount: Int, sales: [Sale])] = [:]
 
+  init(leases: LeaseRuntime) { self.leases = leases }
+
+  var ledger: LedgerRuntime { leases.ledger }
   var node: NodeRuntime { ledger.node }
+  var clock: NodeClock { ledger.clock }
 
   // MARK: Claims
 
@@ -33,10 +41,14 @@ struct Portfolio: Sendable {
   func claims(isAll: Bool = false) async -> [ClaimDocument] { await views(isAll: isAll).map(\.document) }
 
   /// The same with their files.
-  func views(isAll: Bool = false) async -> [ClaimView] {
-    let now = NodeRuntime.now
+  ///
+  /// - Parameter changed: limits them to these and the live ones.
+  func views(isAll: Bool = false, changed: Set<ClaimID>? = nil) async -> [ClaimView] {
+    let now = clock.now
     let views = await ledger.read { accounts in
-      let listed = accounts.claims.all.filter { file in
+      let wanted = changed?.union(accounts.claims.live.map(\.id))
+      let files = wanted?.sorted().compactMap { accounts.claims[$0] } ?? accounts.claims.all
+      let listed = files.filter { file in
         isAll || now < max(file.status?.closedAt ?? now, file.soldUntil) + Self.listedMilliseconds
       }
       return listed.compactMap { ClaimView($0, in: accounts, now: now) }
@@ -44,9 +56,15 @@ struct Portfolio: Sendable {
     return await completed(views, isFresh: false)
   }
 
+  func files(matching query: IdentifierQuery) async -> [ClaimFile] {
+    await ledger.read { accounts in
+      accounts.claims.all.filter { query.matches($0.id) && accounts.role(in: $0) != nil }
+    }
+  }
+
   /// One claim with its sales and statements, checked against the feed as it is now.
   func claim(_ file: ClaimFile) async -> ClaimDocument? {
-    guard let view = await ledger.read({ ClaimView($0.claims[file.id] ?? file, in: $0, now: NodeRuntime.now) }) else {
+    guard let view = await ledger.read({ ClaimView($0.claims[file.id] ?? file, in: $0, now: clock.now) }) else {
       return nil
     }
     return await completed([view], isFresh: true).first?.detailedDocument
@@ -55,11 +73,10 @@ struct Portfolio: Sendable {
   private func completed(_ views: [ClaimView], isFresh: Bool) async -> [ClaimView] {
     guard !views.isEmpty else { return [] }
     await audit(views.filter { $0.isAudited && (isFresh || isAuditDue(of: $0.file)) })
-    let findings = ledger.audits.withLock { $0.mapValues(\.findings) }
     return await node.read { core, now in
       views.map { view in
         var completed = view
-        completed.findings = findings[view.file.id] ?? []
+        completed.findings = audits.withLock { $0[view.file.id]?.findings } ?? []
         completed.addMarket(core, now: now)
         return completed
       }
@@ -67,41 +84,59 @@ struct Portfolio: Sendable {
   }
 
   private func isAuditDue(of file: ClaimFile) -> Bool {
-    guard let audit = ledger.audits.withLock({ $0[file.id] }) else { return true }
+    guard let audit = audits.withLock({ $0[file.id] }) else { return true }
+    // A closed claim may not be looked at again soon.
+    if !file.isOpen, audit.fileVersion != file.version { return true }
     let life = audit.fileVersion == file.version ? Self.auditMilliseconds : Self.changedAuditMilliseconds
-    return abs(NodeRuntime.now - audit.time) >= life
+    return abs(clock.now - audit.time) >= life
   }
 
   private func audit(_ views: [ClaimView]) async {
-    guard !views.isEmpty else { return }
-    let providers = Set(views.map(\.file.claim.provider))
-    let (trades, keys, promised) = await node.read { core, _ in
-      let keys = Dictionary(uniqueKeysWithValues: providers.map { ($0, core.succession(from: $0)) })
-      let allKeys = Set(keys.values.joined())
-      let trades = core.ledger.latest(.max, before: nil) { $0.state == .settled && allKeys.contains($0.terms.provider) }
-      let profiles = keys.compactMapValues { $0.last.flatMap(core.profile(of:))?.profile }
-      return (trades.map(\.terms), keys, profiles.mapValues { $0.claims?.promisedBasisPoints ?? 0 })
-    }
-    let now = NodeRuntime.now
+    let now = clock.now
     for view in views {
-      let provider = view.file.claim.provider
+      let record = await publicRecord(of: view.file.claim.provider)
       var audit = ClaimAudit(of: view.file, for: view.ownKeys, now: now)
-      audit.publicSales = trades.filter { keys[provider]?.contains($0.provider) == true }.map { Sale($0, memoryMiB: 0) }
-      audit.publishedBasisPoints = promised[provider]
+      audit.publicSales = record.sales
+      audit.publishedBasisPoints = record.promisedBasisPoints
       audit.lease = view.lease
       let result = Audit(fileVersion: view.file.version, time: now, findings: audit.findings)
-      ledger.audits.withLock { $0[view.file.id] = result }
+      audits.withLock { $0[view.file.id] = result }
     }
+  }
+
+  /// Reads all known trades, but only if the provider has traded since the last call.
+  @WriterActor private func publicRecord(of provider: NodeID) -> (sales: [Sale], promisedBasisPoints: Int64?) {
+    let core = node.core
+    let keys = core.succession(from: provider)
+    let tradeCount = keys.reduce(0) { $0 + core.ledger.settledCount(of: $1) }
+    if knownSales[provider]?.tradeCount != tradeCount {
+      let trades = core.ledger.latest(.max, before: nil) { $0.state == .settled && keys.contains($0.terms.provider) }
+      knownSales[provider] = (tradeCount, trades.map { Sale($0.terms, memoryMiB: 0) })
+    }
+    let profile = keys.last.flatMap(core.profile(of:))?.profile
+    return (knownSales[provider]?.sales ?? [], profile.map { $0.claims?.promisedBasisPoints ?? 0 })
   }
 
   // MARK: Holdings
 
   /// The rented leases that still have hours ahead, or whose hours were sold, in the order of their starts.
   func holdings() async -> [HoldingDocument] {
-    let holdings = await ledger.onQueue { [ledger] in
-      ledger.core.leases.leases.compactMap { Holding($0, in: ledger.core, now: NodeRuntime.now) }
+    let holdings = await LedgerActor.run {
+      ledger.core.leases.leases.compactMap { Holding($0, in: ledger.core, now: clock.now) }
     }
     return await node.read { core, now in holdings.map { $0.document(core, now: now) } }
+  }
+}
+
+extension Portfolio: NodeFeature {
+  func addRoutes(to routes: inout Routes) { ClaimRoutes(portfolio: self).addRoutes(to: &routes) }
+
+  func makeEventSource() async -> (any EventSource)? {
+    let watch = await LedgerWatch(ledger) { $0.claims }
+    return DocumentEvents<ClaimDocument>(.claims) { _ in
+      let views = await self.views(changed: watch.take())
+      return Dictionary(uniqueKeysWithValues: views.map { ($0.file.id.hex, $0.document) })
+    }
   }
 }
 
@@ -117,12 +152,4 @@ extension NodeCore {
     let presentKey = succession(from: provider).last ?? provider
     return valuation(of: blocks, gpuClass: index, provider: presentKey, ownOffers: offers, holder: holder, now: now)
   }
-}
-
-extension GPUBlockDocument {
-  init(_ block: GPUBlock) {
-    self.init(gpus: block.gpus, startMs: block.start.milliseconds, endMs: block.end.milliseconds)
-  }
-
-  init(_ terms: Terms) { self.init(GPUBlock(gpus: Int64(terms.gpus), start: terms.start, end: terms.end)) }
 }

@@ -1,22 +1,30 @@
+import Accounts
 import Hummingbird
+import Leases
+import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
 
-/// Whether receipts and proofs of fraud are valid, and the proofs that this node has.
-extension APIServer {
+/// Exports evidence and proofs of fraud, and verifies signed documents.
+struct EvidenceFeature: NodeFeature {
+  let portfolio: Portfolio
+
+  private var ledger: LedgerRuntime { portfolio.ledger }
+  private var node: NodeRuntime { portfolio.node }
+
   /// The largest body of a request to verify, in bytes: more than a thousand receipts.
   static let maximumVerifyBytes = ReceiptVerdict.maximumDocumentBytes
   /// The most documents of a request to verify.
   static let maximumVerifyDocuments = 2048
 
-  func addVerificationRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("proofs") { _, _ in
-      try await json(
-        runtime.read { core, _ in core.fraudProofs.map { FraudProofDocument($0, genesis: core.genesis) } })
+  func addRoutes(to routes: inout Routes) {
+    routes.addResponse(API.evidence) { try await evidence($0) }
+    routes.add(API.proofs) { _ in
+      await node.read { core, _ in core.fraudProofs.map { FraudProofDocument($0, genesis: core.genesis) } }
     }
-    api.post("verify") { request, _ in
-      let body = try await bytes(of: request, limit: Self.maximumVerifyBytes)
+    routes.add(API.verify) { request in
+      let body = try await request.bytes(limit: Self.maximumVerifyBytes)
       let documents: [ArraySlice<UInt8>]
       do throws(NodeJSONError) {
         documents = try ReceiptVerdict.documents(in: body, atMost: Self.maximumVerifyDocuments)
@@ -27,21 +35,55 @@ extension APIServer {
       var verdicts = await ReceiptChecks.verdicts(of: documents)
       let handovers = await handovers(of: Set(verdicts.flatMap(\.parties)))
       for index in verdicts.indices { verdicts[index].note(handovers) }
-      return try json(verdicts)
+      return verdicts
     }
   }
 
   /// Which of these keys were handed over, as far as this node knows.
   private func handovers(of keys: Set<String>) async -> [String: ReceiptVerdict.Handover] {
     guard !keys.isEmpty else { return [:] }
-    return await runtime.read { core, _ in
+    return await node.read { core, _ in
       var known: [String: ReceiptVerdict.Handover] = [:]
       for key in keys {
-        guard let node = NodeID(hex: key), let next = core.successor(of: node) else { continue }
+        guard let other = NodeID(hex: key), let next = core.successor(of: other) else { continue }
         known[key] = ReceiptVerdict.Handover(
           key: key, successor: next.key.hex, handedOverMs: next.time.milliseconds)
       }
       return known
     }
+  }
+
+  // MARK: Evidence
+
+  private func evidence(_ request: APIRequest<some Any>) async throws -> Response {
+    let name = request.query("format") ?? "json"
+    guard let format = EvidenceFormat(rawValue: name) else {
+      throw Problem.badRequest("format is \"\(name.excerpt)\"; allowed: json, html")
+    }
+    let times = 0...Int(Timestamp.maximum.milliseconds)
+    let start = try request.number("start_ms", allowed: times)
+    let end = try request.number("end_ms", allowed: times)
+    let subject: EvidenceWriter.Subject
+    if let text = request.query("id")?.lowercased(), start == nil, end == nil {
+      subject = try await self.subject(named: text)
+    } else if request.query("id") == nil, let start, let end, start < end {
+      subject = .period(
+        Period(since: Timestamp(milliseconds: Int64(start)), until: Timestamp(milliseconds: Int64(end))))
+    } else {
+      throw Problem.badRequest("set either id, or start_ms and a later end_ms")
+    }
+    let evidence = try await EvidenceWriter(ledger: ledger).evidence(of: subject)
+    guard format == .html else { return try Response.json(evidence) }
+    let file = "evidence-\(evidence.subject.map(IdentifierPrefix.short) ?? "period").html"
+    return .download(try format.text(evidence), named: file, mediaType: "text/html")
+  }
+
+  private func subject(named text: String) async throws -> EvidenceWriter.Subject {
+    let query = try IdentifierQuery("lease or claim", text)
+    let files = await portfolio.files(matching: query)
+    let charges = await ledger.read { $0.charges.filter { query.matches($0.sale.trade) } }
+    let ids = files.map(\.id) + charges.compactMap { Digest(bytes: $0.sale.trade.bytes) }
+    try query.only(among: ids, hint: "`leases all` and `holdings all` list them")
+    return files.first.map(EvidenceWriter.Subject.claim) ?? .lease(charges[0])
   }
 }

@@ -25,9 +25,9 @@ struct EvidenceWriter {
 
   /// The signed file.
   func evidence(of subject: Subject) async throws -> EvidenceDocument {
-    let now = NodeRuntime.now
+    let now = node.clock.now
     let network = node.genesis.networkID
-    let (service, accounts) = await ledger.onQueue { [ledger] in (ledger.service, ledger.core.accounts) }
+    let (service, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }
     var evidence = EvidenceDocument(
       network: network.hex, currency: accounts.currency, issuer: node.own.hex, writtenMs: now.milliseconds)
     var provider = node.own

@@ -165,12 +165,6 @@ struct VerifiedEvidence {
 }
 
 extension EvidenceDocument {
-  /// What the issuer signs.
-  func signedBytes() throws -> [UInt8] {
-    var rest = self
-    rest.signature = nil
-    return Array(try NodeJSON.encode(rest))
-  }
 
   /// Checks all signatures, and that the summary follows from what is signed.
   func verify() throws -> EvidenceSummary {

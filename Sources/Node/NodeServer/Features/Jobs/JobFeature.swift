@@ -4,24 +4,22 @@ import NIOPosix
 import NodeAPI
 import NodeFiles
 
-/// The jobs that were launched from this node's directory. ``TokenMiddleware`` keeps API tokens out of these routes.
-extension APIServer {
-  func addJobRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    let directory = standing.directory
-    api.get("jobs") { _, _ in
-      try await json(NIOThreadPool.singleton.runIfActive { JobListing(in: directory) })
+/// The jobs that were launched from this node's directory.
+struct JobFeature: NodeFeature {
+  let directory: DataDirectory
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.jobs) { _ in
+      try await NIOThreadPool.singleton.runIfActive { JobsDocument(in: directory) }
     }
-    api.get("jobs/:id/log") { request, context in
-      let digits = try context.parameters.require("id")
-      _ = try prefix("job", named: digits)
-      let limit = try number(request, "bytes", allowed: 1...Self.maximumLogBytes) ?? Self.defaultLogBytes
+    routes.addResponse(API.jobLog) { request in
+      let digits = try request.parameter("id")
+      _ = try IdentifierQuery("job", digits)
+      let limit = try request.logBytes()
       let log = try await NIOThreadPool.singleton.runIfActive {
         try Self.job(beginningWith: digits, in: directory).logTail(bytes: limit)
       }
-      // A stranger's machine has written the log, so a browser must not take it for a page.
-      return Response(
-        status: .ok, headers: [.contentType: "text/plain; charset=utf-8", .xContentTypeOptions: "nosniff"],
-        body: .init(byteBuffer: ByteBuffer(string: log)))
+      return .log(log.utf8)
     }
   }
 

@@ -9,10 +9,12 @@ final class NetworkFileServer: Sendable {
   /// How long a stream may take to receive the file.
   static let transferSeconds: Int64 = 20
 
+  private let clock: NodeClock
   private let answer: ByteBuffer
   private let budget = Mutex(NetworkFileBudget())
 
-  init(file: [UInt8]) {
+  init(file: [UInt8], clock: NodeClock) {
+    self.clock = clock
     var answer = ByteBuffer(integer: UInt32(file.count))
     answer.writeBytes(file)
     self.answer = answer
@@ -22,7 +24,7 @@ final class NetworkFileServer: Sendable {
   ///
   /// - Throws: ``StreamError/refused(_:)`` if the budget is used up. Nothing has been sent then.
   func serve(on stream: any Channel) async throws {
-    let now = NodeRuntime.now
+    let now = clock.now
     guard budget.withLock({ $0.spend(bytes: answer.readableBytes, now: now) }) else {
       throw StreamError.refused("too many nodes are joining; try again in a minute, or ask another member")
     }

@@ -29,12 +29,6 @@ protocol LeaseDesk: Sendable {
   /// How busy the GPUs of a lease are.
   func load(of lease: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument]
 
-  /// How this node would get at the machines of these providers.
-  func outlooks(of providers: Set<NodeID>) async -> [NodeID: DeliveryOutlook]
-
-  /// Says that a bid of this node buys the hours after a rented lease, or with nil a new machine.
-  func extend(_ lease: TradeID?, by bid: OrderID)
-
   /// Tells the provider what is wrong with the machine of a rented lease.
   func report(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument
 }
@@ -65,10 +59,15 @@ extension LeaseRefusal: CustomStringConvertible {
 extension LeaseDesk {
   /// The leases as clients get them, in the order of their starts.
   func documents(matching digits: String = "", nowMs: Int64) async -> [LeaseDocument] {
-    await leases(matching: digits).map { lease in
-      var lease = lease
-      if lease.isEndingSoon(atMs: nowMs) { lease.endsSoon = true }
-      return lease
-    }.sorted { ($0.startMs, $0.id) < ($1.startMs, $1.id) }
+    let leases = await leases(matching: digits)
+    return leases.map { $0.markedIfEndingSoon(atMs: nowMs) }.sorted { ($0.startMs, $0.id) < ($1.startMs, $1.id) }
+  }
+}
+
+extension LeaseDocument {
+  func markedIfEndingSoon(atMs nowMs: Int64) -> LeaseDocument {
+    var lease = self
+    if isEndingSoon(atMs: nowMs) { lease.endsSoon = true }
+    return lease
   }
 }

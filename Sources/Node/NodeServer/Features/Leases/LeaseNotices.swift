@@ -6,22 +6,38 @@ import Records
 import Settlement
 import WorkerProtocol
 
-extension LeaseRuntime {
-  /// What the machine and the ledger have to tell the owner.
-  struct Findings: Sendable {
-    var events: [(notice: Notice, time: Timestamp)] = []
-    var problems: [Notice] = []
-    var isMachineSelling = true
-  }
-
+/// What the owner is told about the machine, its leases and their payments.
+@LedgerActor
+final class LeaseNotices: NoticeSource {
   /// How long the program in `pay.confirm` gets to confirm a payment before the owner is asked.
   private static let confirmationMilliseconds: Int64 = 3_600_000
 
-  /// The present problems, and the events that `board` has not announced. On the queue only.
-  ///
-  /// - Complexity: O(recent leases + accounts).
-  func findings(unknownTo board: NoticeBoard, now: Timestamp) -> Findings {
-    let sold = sales.all.filter { $0.terms.provider == own }.map { soldLease($0, now: now) }
+  private let leases: LeaseRuntime
+  private let watch: LedgerWatch<TradeID>
+  /// The finished leases that a notice may still rest on.
+  private var noteworthy: [TradeID] = []
+
+  private var ledger: LedgerRuntime { leases.ledger }
+  private var core: LeaseCore { leases.core }
+  private var machine: WorkerMachine { leases.machine }
+
+  init(leases: LeaseRuntime) {
+    self.leases = leases
+    watch = LedgerWatch(leases.ledger) { $0.leases }
+  }
+
+  /// The sold leases that are live, changed or noteworthy.
+  private func takeSoldLeases(now: Timestamp) -> [SoldLease] {
+    let live = Set(ledger.core.liveSales.map(\.trade))
+    let sales = live.union(watch.take()).union(noteworthy).sorted().compactMap { leases.sales[$0] }
+    let sold = sales.filter { $0.terms.provider == leases.own }.map { soldLease($0, now: now) }
+    noteworthy = sold.filter { !live.contains($0.trade) }.noteworthy(now: now).map(\.trade)
+    return sold
+  }
+
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) -> Findings? {
+    guard leases.supply.isReady else { return nil }
+    let sold = takeSoldLeases(now: now)
     var findings = Findings(isMachineSelling: machine.availability.state == .selling)
     for lease in sold {
       let subject = lease.trade.hex
@@ -46,13 +62,12 @@ extension LeaseRuntime {
     findings.problems += sold.compactMap(\.pauseNotice)
     findings.problems += accounts.debtNotices(after: sold, now: now)
     findings.problems += accounts.waitingPaymentNotices(datedUntil: latestPayment)
-    findings.problems += ledger.wallet?.notices(accounts) ?? []
     return findings
   }
 
   /// The maintenance that concerns a lease. In a cluster, one that has not started moves away from a machine's own.
   private func maintenance(of trade: TradeID) -> [MaintenanceWindow] {
-    let name = machine.cluster == nil ? nil : core.lease(trade).flatMap(Self.machine(of:))
+    let name = machine.cluster == nil ? nil : core.lease(trade).flatMap(LeaseRuntime.machine(of:))
     let status = name.flatMap { machine.cluster?[$0]?.status } ?? machine.status
     return status?.maintenance ?? []
   }

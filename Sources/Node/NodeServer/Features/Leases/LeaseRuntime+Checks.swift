@@ -8,7 +8,7 @@ import WorkerProtocol
 
 /// Looking at a leased machine: whether it is what was bought, and how busy it is.
 extension LeaseRuntime {
-  /// Checks the machine that a ready describes. On the queue only.
+  /// Checks the machine that a ready describes.
   func check(_ ready: Ready) {
     guard let lease = core.lease(ready.trade) else { return }
     // In an extension the renter's own programs may have all the memory of GPUs that were tried before.
@@ -19,7 +19,7 @@ extension LeaseRuntime {
     Task {
       // First, since the result of the check ends the review.
       if lease.isUnderReview, let allocation = try? await workerProgress(of: lease.sale).allocation {
-        queue.async { self.handle(.allocated(ready.trade, LeaseResources(allocation))) }
+        handle(.allocated(ready.trade, LeaseResources(allocation)))
       }
       let result: CheckResult
       do { result = try await inspect(lease.sale, ready, computes: computes) } catch {
@@ -28,12 +28,12 @@ extension LeaseRuntime {
           metadata: ["lease": "\(ready.trade.short())", "why": "\(error)"])
         result = .unreachable
       }
-      queue.async { self.handle(.checked(ready, result)) }
+      handle(.checked(ready, result))
     }
   }
 
   func check(_ trade: TradeID) async throws(LeaseRefusal) -> LeaseCheckDocument {
-    let (lease, ready) = try await usable(trade)
+    let (lease, ready) = try usable(trade)
     guard lease.own == .renter else { throw .rentersOnly(trade) }
     let problem: String
     switch try? await inspect(lease.sale, ready, computes: true) {
@@ -50,7 +50,7 @@ extension LeaseRuntime {
   }
 
   func load(of trade: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] {
-    let (lease, ready) = try await usable(trade)
+    let (lease, ready) = try usable(trade)
     // Whoever asks about a machine should also learn of programs that have just been killed.
     if lease.own == .renter { await refreshProgress(of: lease.sale) }
     return try await load(of: lease, ready)
@@ -63,7 +63,7 @@ extension LeaseRuntime {
       let said = try await stream.line([GPULoadDocument].self, within: StreamServer.workerSeconds)
       // A later stage of a lease runs on GPUs that no ready names.
       let reported = said.prefix(Int(lease.sale.terms.gpus)).map { Field.ascii($0.id, maximumBytes: 64) }
-      let ids = lease.sale.isDescribed(by: ready, at: NodeRuntime.now) ? ready.gpus.map(\.id) : reported
+      let ids = lease.sale.isDescribed(by: ready, at: clock.now) ? ready.gpus.map(\.id) : reported
       return ids.map { id in
         GPULoadDocument(
           id: id, loadPercent: said.first { $0.id == id }?.loadPercent.map { max(0, min($0, 100)) })
@@ -75,12 +75,12 @@ extension LeaseRuntime {
   func look(at trade: TradeID) {
     Task {
       var answers = false
-      if let (lease, ready) = try? await usable(trade) { answers = (try? await load(of: lease, ready)) != nil }
-      queue.async { [answers] in self.handle(.looked(trade, answers: answers)) }
+      if let (lease, ready) = try? usable(trade) { answers = (try? await load(of: lease, ready)) != nil }
+      handle(.looked(trade, answers: answers))
     }
   }
 
-  /// Asks this node's worker whether the renter of a sold lease has marked its work as done. On the queue only.
+  /// Asks this node's worker whether the renter of a sold lease has marked its work as done.
   func askWhetherDone(_ trade: TradeID) {
     guard let sale = sales[trade] else { return }
     Task {
@@ -88,23 +88,22 @@ extension LeaseRuntime {
       guard let stream = try? await open(.done, of: sale) else { return }
       defer { stream.close(promise: nil) }
       let isDone = try? await stream.line(Bool.self, within: StreamServer.workerSeconds)
-      if isDone == true { queue.async { self.handle(.done(trade)) } }
+      if isDone == true { handle(.done(trade)) }
     }
   }
 
   /// Sees whether the renter can get in again. The opener reports the attempt.
   func probe(_ trade: TradeID) {
-    guard let opener else { return }
     Task {
       let stream = try? await opener.open(.ssh, of: trade.hex)
       stream?.close(promise: nil)
     }
   }
 
-  private func usable(_ trade: TradeID) async throws(LeaseRefusal) -> (LeaseView, Ready) {
-    let (sale, lease) = await onQueue { (self.sales[trade], self.core.lease(trade)) }
-    guard sale != nil else { throw .unknown(trade) }
-    let state = lease?.state(now: NodeRuntime.now)
+  private func usable(_ trade: TradeID) throws(LeaseRefusal) -> (LeaseView, Ready) {
+    guard sales[trade] != nil else { throw .unknown(trade) }
+    let lease = core.lease(trade)
+    let state = lease?.state(now: clock.now)
     guard let lease, state == .ready, let ready = lease.record.ready?.ready else {
       throw .notNow(
         "lease \(trade.short()) is \(state?.name ?? "without a worker"); its machine can only be checked while the "
@@ -117,15 +116,14 @@ extension LeaseRuntime {
     let stream = try await open(.check, of: sale)
     defer { stream.close(promise: nil) }
     let classes = node.genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init)
-    return try await MachineInspection(sale: sale, ready: ready, time: NodeRuntime.now, classes: classes).run(
+    return try await MachineInspection(sale: sale, ready: ready, time: clock.now, classes: classes).run(
       on: stream, computes: computes)
   }
 
   /// A service of a lease: through the provider's node, or from this node's own worker.
   func open(_ service: WorkerStream.Service, of sale: Sale) async throws -> any Channel {
-    guard let opener, let server else { preconditionFailure("a stream before the node has begun") }
     guard sale.terms.provider == own else {
-      return try await questionQuota.open(to: sale.terms.provider) {
+      return try await questionQuota.open(to: sale.terms.provider) { @Sendable [opener] in
         try await opener.open(service, of: sale.trade.hex)
       }
     }

@@ -10,10 +10,8 @@ import WorkerProtocol
 
 extension LeaseRuntime: LeaseDesk {
   func leases(matching digits: String) async -> [LeaseDocument] {
-    await onQueue {
-      let now = NodeRuntime.now
-      return self.sales.matching(digits).map { self.document($0, now: now) }
-    }
+    let now = clock.now
+    return sales.matching(digits).map { document($0, now: now) }
   }
 
   func setUp(_ lease: TradeID, _ setup: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument {
@@ -22,7 +20,7 @@ extension LeaseRuntime: LeaseDesk {
       throw .notNow("the setup is \(length) bytes in total; allowed: at most \(Setup.maximumBytes)")
     }
     // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
-    let terms = await onQueue { self.ledger.core.profile(of: lease)?.profile.terms }
+    let terms = ledger.core.profile(of: lease)?.profile.terms
     guard setup.unattended != true || terms?.unattendedKeepMilliseconds != nil else {
       throw .notNow("the provider of lease \(lease.short()) does not run leases unattended, so keep your node running")
     }
@@ -31,100 +29,93 @@ extension LeaseRuntime: LeaseDesk {
         "the provider of lease \(lease.short()) does not support networking between leases, so the setup cannot have "
           + "a group")
     }
-    return try await change(lease, by: .renter) { leases in
+    return try change(lease, by: .renter) {
       // Also for its extensions, or the container would go back to the old setup when they begin.
-      var next = leases.core.lease(lease)
+      var next = core.lease(lease)
       while let known = next {
-        leases.handle(.setUp(Setup(known.sale.trade, setup, problem: known.record.setup?.setup.problem ?? "")))
-        next = leases.core.successor(of: known.sale)
+        handle(.setUp(Setup(known.sale.trade, setup, problem: known.record.setup?.setup.problem ?? "")))
+        next = core.successor(of: known.sale)
       }
     }
   }
 
   func report(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
-    try await change(lease, by: .renter) { leases in
-      let setup = leases.core.lease(lease)?.record.setup.map { LeaseSetupDocument($0.setup) } ?? LeaseSetupDocument()
-      leases.handle(.setUp(Setup(lease, setup, problem: note)))
+    try change(lease, by: .renter) {
+      let setup = core.lease(lease)?.record.setup.map { LeaseSetupDocument($0.setup) } ?? LeaseSetupDocument()
+      handle(.setUp(Setup(lease, setup, problem: note)))
     }
   }
 
   func end(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
-    let pledge = await onQueue { self.core.lease(lease).flatMap(self.ledger.core.pledge(blockingEndOf:))?.id }
+    let pledge = core.lease(lease).flatMap(ledger.core.pledge(blockingEndOf:))?.id
     if let pledge {
       throw .notNow(
         "lease \(lease.short()) cannot be ended because some of its hours are pledged; see `claim \(pledge.short())`")
     }
-    return try await change(lease, by: nil) { $0.handle(.givenUp(lease, note: note)) }
+    return try change(lease, by: nil) { handle(.givenUp(lease, note: note)) }
   }
 
   func sign(_ trade: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {
-    let refusal = await onQueue { () -> LeaseRefusal? in
-      guard let lease = self.core.lease(trade), let claim = lease.record.claimedReading else {
-        return .notNow("lease \(trade.short()) has no meter reading waiting for your signature")
-      }
-      guard lease.own == .renter else { return .rentersOnly(trade) }
-      let claimed = self.ledger.core.claim(for: lease)
-      guard
-        claimed == lease.sale.micros(for: claim.reading) - lease.sale.micros(for: lease.record.agreedReading?.reading)
-      else {
-        return .notNow(
-          "the charge for lease \(trade.short()) is already settled or waived, at least in part; use `correct` to "
-            + "accept the remainder")
-      }
-      guard claimed <= micros else {
-        return .notNow(
-          "the charge has grown to \(Decimal.format(micros: claimed)) \(lease.sale.terms.currency); review it again")
-      }
-      self.handle(.accepted(claim.reading))
-      return nil
+    guard let lease = core.lease(trade), let claim = lease.record.claimedReading else {
+      throw .notNow("lease \(trade.short()) has no meter reading waiting for your signature")
     }
-    return try await document(of: trade, unless: refusal)
+    guard lease.own == .renter else { throw .rentersOnly(trade) }
+    let claimed = ledger.core.claim(for: lease)
+    guard
+      claimed == lease.sale.micros(for: claim.reading) - lease.sale.micros(for: lease.record.agreedReading?.reading)
+    else {
+      throw .notNow(
+        "the charge for lease \(trade.short()) is already settled or waived, at least in part; use `correct` to "
+          + "accept the remainder")
+    }
+    guard claimed <= micros else {
+      throw .notNow(
+        "the charge has grown to \(Decimal.format(micros: claimed)) \(lease.sale.terms.currency); review it again")
+    }
+    handle(.accepted(claim.reading))
+    return try document(of: trade)
   }
 
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8] {
-    guard let sale = await onQueue({ self.sales[lease] }) else { throw .unknown(lease) }
+    guard let sale = sales[lease] else { throw .unknown(lease) }
     guard sale.terms.buyer == own else { throw .rentersOnly(lease) }
     return await logs.tail(of: lease, limit: limit)
   }
 
   /// Changes a lease that is not over, and gives its new document.
   private func change(
-    _ lease: TradeID, by party: Party?, _ body: @escaping @Sendable (LeaseRuntime) -> Void
-  ) async throws(LeaseRefusal) -> LeaseDocument {
-    let refusal = await onQueue { () -> LeaseRefusal? in
-      guard let sale = self.sales[lease] else { return .unknown(lease) }
-      if let party, sale.node(party) != self.own { return .rentersOnly(lease) }
-      guard NodeRuntime.now < sale.terms.end else { return .over(lease) }
-      guard let known = self.core.lease(lease) else {
-        return .notNow(
-          "the provider of lease \(lease.short()) delivers the machine manually; arrange this with the provider "
-            + "directly")
-      }
-      guard !known.state(now: NodeRuntime.now).isOver else { return .over(lease) }
-      body(self)
-      return nil
+    _ lease: TradeID, by party: Party?, _ body: () -> Void
+  ) throws(LeaseRefusal) -> LeaseDocument {
+    guard let sale = sales[lease] else { throw .unknown(lease) }
+    if let party, sale.node(party) != own { throw .rentersOnly(lease) }
+    guard clock.now < sale.terms.end else { throw .over(lease) }
+    guard let known = core.lease(lease) else {
+      throw .notNow(
+        "the provider of lease \(lease.short()) delivers the machine manually; arrange this with the provider "
+          + "directly")
     }
-    return try await document(of: lease, unless: refusal)
+    guard !known.state(now: clock.now).isOver else { throw .over(lease) }
+    body()
+    return try document(of: lease)
   }
 
-  private func document(of lease: TradeID, unless refusal: LeaseRefusal?) async throws(LeaseRefusal) -> LeaseDocument {
-    if let refusal { throw refusal }
-    guard let document = await leases(matching: lease.hex).first else { throw .unknown(lease) }
-    return document
+  private func document(of lease: TradeID) throws(LeaseRefusal) -> LeaseDocument {
+    guard let sale = sales[lease] else { throw .unknown(lease) }
+    return document(sale, now: clock.now)
   }
 
   // MARK: Documents
 
-  private func document(_ sale: Sale, now: Timestamp) -> LeaseDocument {
+  func document(_ sale: Sale, now: Timestamp) -> LeaseDocument {
     let terms = sale.terms
     let isProvider = terms.provider == own
     let lease = core.lease(sale.trade)
     let state = lease?.state(now: now)
     let next = core.successor(of: sale)?.sale.trade
     var document = LeaseDocument(
-      id: sale.trade.hex, host: host(of: sale.trade), role: isProvider ? "provider" : "renter",
+      id: sale.trade.hex, host: host(of: sale.trade), role: isProvider ? .provider : .renter,
       counterparty: (isProvider ? terms.buyer : terms.provider).hex,
-      state: state?.name ?? handState(of: terms, now: now),
+      state: state.map { .init(name: $0.name) } ?? handState(of: terms, now: now),
       gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start.milliseconds,
       endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
@@ -176,8 +167,8 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   /// The state of a lease whose machine people hand over: only time says anything.
-  private func handState(of terms: Terms, now: Timestamp) -> String {
-    now < terms.start ? "scheduled" : now < terms.end ? "preparing" : "ended"
+  private func handState(of terms: Terms, now: Timestamp) -> LeaseDocument.State {
+    now < terms.start ? .scheduled : now < terms.end ? .preparing : .ended
   }
 
   /// What a lease waits for, for people.
@@ -192,7 +183,7 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   /// Why a lease is over, and whether both parties have signed it.
-  static func reason(_ state: LeaseState, wasPaused: Bool) -> (String?, Bool?) {
+  nonisolated static func reason(_ state: LeaseState, wasPaused: Bool) -> (String?, Bool?) {
     let text = { (end: End) in Self.text(end, wasPaused: wasPaused) }
     return switch state {
     case .scheduled, .preparing, .ready, .paused, .withheld: (nil, nil)
@@ -209,7 +200,7 @@ extension LeaseRuntime: LeaseDesk {
     }
   }
 
-  private static func text(_ end: End, wasPaused: Bool) -> String {
+  private nonisolated static func text(_ end: End, wasPaused: Bool) -> String {
     let reason =
       switch end.reason {
       case .renterAbsent: "the renter did not show up"

@@ -1,14 +1,63 @@
-import Hummingbird
 import NodeAPI
+import NodeMetrics
+import ServiceLifecycle
 
-/// What a client needs to set up a lease and to tell a person how to get into it.
-extension APIServer {
-  func addRentingRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("templates") { _, _ in
-      let network = await runtime.read { DocumentBuilder(core: $0, now: $1).network() }
-      return try json(TemplatesDocument(classes: network.gpuClasses))
+nonisolated extension LeaseRuntime: NodeFeature {
+  static let settingsSections: [any SettingsSection.Type] = [ProfileSettings.self]
+  static let metrics = [
+    MetricDefinition(
+      "p2pnode_leases", .gauge,
+      labels: [
+        .init("role", LeaseDocument.Role.knownCases.map(\.rawValue)),
+        .init("state", LeaseDocument.State.knownCases.map(\.rawValue)),
+      ],
+      "This node's leases, including those that ended in the last week"),
+    MetricDefinition(
+      "p2pnode_lease_problems", .gauge, "Unfinished leases whose renter has reported a problem"),
+    MetricDefinition("p2pnode_worker_connected", .gauge, "Whether the node is connected to a worker"),
+  ]
+
+  func addRoutes(to routes: inout Routes) {
+    LeaseRoutes(desk: self, tokens: tokens, clock: clock).addRoutes(to: &routes)
+    routes.add(API.templates) { [node] _ in TemplatesDocument(classes: await node.document { $0.network().gpuClasses })
     }
-    let command = OwnersShell(environment: standing.source.environment).sshCommand(for: standing.directory)
-    api.get("ssh-command") { _, _ in try json(SSHCommandDocument(sshCommand: command)) }
+    let command = OwnersShell(environment: context.configuration.environment).sshCommand(for: context.directory)
+    routes.add(API.sshCommand) { _ in SSHCommandDocument(sshCommand: command) }
+  }
+
+  func apply(_ settings: NodeSettings) async { await declare(settings.section()) }
+
+  func samples() async -> [MetricSample] {
+    let leases = await leases(matching: "")
+    let counts = LeaseDocument.Role.knownCases.flatMap { role in
+      LeaseDocument.State.knownCases.map { state in
+        let count = leases.count { $0.role == role && $0.state == state }
+        return MetricSample("p2pnode_leases", [role.rawValue, state.rawValue], count)
+      }
+    }
+    return counts + [
+      MetricSample("p2pnode_lease_problems", leases.count { !$0.isOver && $0.problem != nil }),
+      MetricSample("p2pnode_worker_connected", isTrue: worker?.isConnected ?? false),
+    ]
+  }
+
+  func makeEventSource() async -> (any EventSource)? {
+    let watch = await LedgerWatch(ledger) { $0.leases }
+    return DocumentEvents<LeaseDocument>(.leases, changes: ledger.changes) { @LedgerActor [self] isTick in
+      let now = clock.now
+      let trades = watch.take().union(isTick ? ledger.core.liveSales.map(\.trade) : [])
+      let documents = trades.map { trade in
+        (trade.hex, sales[trade].map { document($0, now: now).markedIfEndingSoon(atMs: now.milliseconds) })
+      }
+      return Dictionary(uniqueKeysWithValues: documents)
+    }
+  }
+
+  func run() async throws {
+    async let worker: Void = followWorker()
+    async let progress: Void = cancelWhenGracefulShutdown { await self.followProgress() }
+    let path = try NodeSocket.streamPath(inDataDirectory: context.directory.path)
+    try await StreamSocket(path: path, opener: opener, logger: logger).run()
+    _ = await (worker, progress)
   }
 }

@@ -33,29 +33,27 @@ private struct ProgressSchedule {
 
 /// Asks providers how far an image has been downloaded, and whether programs have run out of memory.
 extension LeaseRuntime {
-  /// Follows each rented lease from its opening to its end, for as long as this runtime exists.
-  func followProgress() {
-    Task { [weak self] in
-      var schedules: [TradeID: ProgressSchedule] = [:]
-      let questions = LeaseTasks()
-      while (try? await Task.sleep(for: .seconds(1))) != nil, let self {
-        let leases = await onQueue { self.core.activeRentals(now: NodeRuntime.now) }
-        let trades = Set(leases.map(\.sale.trade))
-        schedules = schedules.filter { trades.contains($0.key) }
-        for lease in leases {
-          guard schedules[lease.sale.trade, default: ProgressSchedule()].takeTurn(for: lease, now: NodeRuntime.now)
-          else { continue }
-          questions.start(for: lease.sale.trade) { await self.refreshProgress(of: lease.sale) }
-        }
-        for lease in leases where lease.state(now: NodeRuntime.now) == .ready { keepLog(of: lease) }
+  /// Follows each rented lease from its opening to its end, until the task is cancelled.
+  func followProgress() async {
+    var schedules: [TradeID: ProgressSchedule] = [:]
+    let questions = LeaseTasks()
+    while (try? await Task.sleep(for: .seconds(1))) != nil {
+      let leases = core.activeRentals(now: clock.now)
+      let trades = Set(leases.map(\.sale.trade))
+      schedules = schedules.filter { trades.contains($0.key) }
+      for lease in leases {
+        guard schedules[lease.sale.trade, default: ProgressSchedule()].takeTurn(for: lease, now: clock.now)
+        else { continue }
+        questions.start(for: lease.sale.trade) { await self.refreshProgress(of: lease.sale) }
       }
+      for lease in leases where lease.state(now: clock.now) == .ready { keepLog(of: lease) }
     }
   }
 
   /// Asks once, and tells the core. Providers of earlier versions refuse, and then there is nothing to show.
   func refreshProgress(of sale: Sale) async {
     let progress = try? await progress(of: sale)
-    await onQueue { self.handle(.progressed(sale.trade, progress)) }
+    handle(.progressed(sale.trade, progress))
   }
 
   /// What the lease's worker reports now.

@@ -5,7 +5,7 @@ import NodeCrypto
 import Settlement
 import WorkerProtocol
 
-/// Commands to the worker, and its reports. On the queue only.
+/// Commands to the worker, and its reports.
 extension LeaseRuntime {
   /// Gives the worker a lease.
   ///
@@ -14,7 +14,7 @@ extension LeaseRuntime {
   ///   - former: the lease whose container it takes over.
   func prepare(_ sale: Sale, on ids: [String], _ setup: Setup, after former: TradeID?, isPaused: Bool) {
     let view = core.lease(sale.trade)
-    let stage = view?.stageToRun(now: NodeRuntime.now) ?? sale.stage(at: NodeRuntime.now)
+    let stage = core.stageToRun(of: sale, now: clock.now)
     var lease = WorkerLease(
       lease: sale.trade.hex, gpus: stage.gpus, among: ids, endMs: stage.end.milliseconds,
       setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former?.hex)
@@ -34,12 +34,13 @@ extension LeaseRuntime {
 
   /// Only the node's core knows which machine has room, so the command goes by way of its queue.
   private func prepareInCluster(_ wanted: WorkerLease, of sale: Sale, after former: MachineName?) {
-    supply.sold(sale.trade, terms: sale.terms)
-    node.queue.async { [self, machine] in
-      let now = NodeRuntime.now
+    supply.report(.sold(sale.trade, sale.terms))
+    WriterActor.post { [self, machine] in
+      let now = clock.now
       var lease = wanted
       let given = lease.among.first.map(MachineName.init(ofGPU:))
-      let name = given ?? node.core.machineToStart(sale.trade, after: former, now: now)
+      if given == nil { node.handle(.supply(.leaseStarting(sale.trade, after: former))) }
+      let name = given ?? node.core.machine.machine(running: sale.trade)
       lease.machine = name.description
       if given == nil { lease.among = machine.ids(of: sale.terms.gpuClass, on: name) }
 
@@ -56,7 +57,7 @@ extension LeaseRuntime {
     let command = WorkerCommand.stop(lease: trade.hex)
     guard machine.cluster != nil else { return worker?.send(command) ?? () }
     // It must not overtake the lease's start.
-    node.queue.async { self.worker?.send(command) }
+    WriterActor.post { self.worker?.send(command) }
   }
 
   /// The machine that a lease's ready names.
@@ -75,7 +76,7 @@ extension LeaseRuntime {
       changeUses(to: report.uses)
       metered(report.meters, machine: report.machine)
     case .machine(let report):
-      changeMachine { $0.update(report, now: NodeRuntime.now) }
+      changeMachine { $0.update(report, now: clock.now) }
       if isFirst { workerConnected(running: report.running) }
     case .lease(let id, let outcome):
       guard let trade = TradeID(hex: id) else { return }
@@ -101,11 +102,12 @@ extension LeaseRuntime {
 
   private func noteStart(of trade: TradeID, on name: MachineName) {
     guard name != .sole, let sale = sales[trade] else { return }
-    supply.started(trade, terms: sale.terms, on: name)
+    supply.report(.sold(trade, sale.terms))
+    supply.report(.leaseStarted(trade, on: name))
   }
 
   private func metered(_ meters: [String: LeaseMeter], machine name: String) {
-    let now = NodeRuntime.now
+    let now = clock.now
     for time in ledger.service.note(machine.idsByClass, machine: name, nowMs: now.milliseconds) {
       node.writer.keep(.service(time)) {}
     }

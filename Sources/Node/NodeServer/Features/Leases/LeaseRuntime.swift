@@ -16,13 +16,18 @@ import Store
 import WorkerProtocol
 
 /// Carries out what the ledger wants done with machines: it drives the worker, checks rented machines, and keeps logs.
-final class LeaseRuntime: @unchecked Sendable {
+@LedgerActor
+final class LeaseRuntime {
   /// How long a new offer waits for the machine. It is shorter than a client's timeout.
-  private static let offerPatience = Duration.seconds(25)
+  private nonisolated static let offerPatience = Duration.seconds(25)
 
   let node: NodeRuntime
   let ledger: LedgerRuntime
   let supply: SupplyRuntime
+  let relays: RelayRuntime
+  let tokens: TokenBook
+  let context: NodeContext
+  let clock: NodeClock
   let keys: LeaseKeys
   let logs: LeaseLogs
   /// The streams that follow logs, and those that ask a machine something.
@@ -32,109 +37,110 @@ final class LeaseRuntime: @unchecked Sendable {
   let logger: Logger
   /// The connection to this machine's worker; nil without one.
   let worker: WorkerLink?
-  /// Opens the streams for checks and logs. Set once, before the first event.
-  var opener: StreamOpener?
-  /// Serves the streams of renters. Set once, before the first event.
-  var server: StreamServer?
+  private let machineChanges = ChangeSignal()
+  private let tickets: StreamTickets
+  /// Opens the streams for shells, checks and logs.
+  private(set) lazy var opener = StreamOpener(transport: context.transport, routes: self, tickets: tickets)
+  /// Serves the streams of renters.
+  private(set) lazy var server = StreamServer(
+    gate: self, workerSocket: worker?.path, tickets: tickets,
+    networkFile: NetworkFileServer(file: node.genesis.file, clock: clock), logger: logger)
 
-  /// The properties below are used on this queue only.
-  var queue: DispatchQueue { ledger.queue }
   var core: LeaseCore { ledger.core.leases }
   var sales: RecentSales { ledger.core.sales }
   /// The GPUs of this machine, as its worker knows them.
   private(set) var machine: WorkerMachine
   /// This node's part of its profile as a provider.
   private var listing: ProviderListing
-  /// The providers that a buyer has asked about, and when first.
-  private var interests: [NodeID: Timestamp] = [:]
 
-  /// - Parameter workerSocket: the path of the worker's socket; nil without a worker.
-  init(
-    ledger: LedgerRuntime, directory: DataDirectory, workerSocket: String?, declared: ProfileSettings, logger: Logger
-  ) throws {
-    listing = ProviderListing(declared: declared)
+  init(_ context: NodeContext, ledger: LedgerRuntime, supply: SupplyRuntime, relays: RelayRuntime, tokens: TokenBook)
+    async
+  {
+    self.context = context
     self.ledger = ledger
-    self.logger = logger
-    node = ledger.node
-    supply = try SupplyRuntime(node: node, directory: directory, logger: logger)
-    machine = WorkerMachine(node.genesis, health: workerSocket.map { MachineHealth(socket: $0, now: NodeRuntime.now) })
-    keys = LeaseKeys(directory)
-    logs = LeaseLogs(directory)
-    worker = workerSocket.map { WorkerLink(path: $0, logger: logger) }
-    ledger.leases = self
+    self.supply = supply
+    self.relays = relays
+    self.tokens = tokens
+    node = context.node
+    clock = context.clock
+    logger = context.logger
+    listing = ProviderListing(declared: context.settings.section())
+    keys = LeaseKeys(context.directory)
+    logs = LeaseLogs(context.directory)
+    tickets = StreamTickets(node: node)
+    let socket = context.settings.worker
+    machine = WorkerMachine(node.genesis, health: socket.map { MachineHealth(socket: $0, now: context.clock.now) })
+    worker = socket.map { WorkerLink(path: $0, clock: context.clock, logger: context.logger) }
+
+    // For a node that an earlier version made.
+    do { try keys.prepare() } catch {
+      logger.warning("the ssh key for rented machines could not be created", metadata: ["why": "\(error)"])
+    }
     // Before the node begins to trade, so that it accepts nothing until the worker has reported.
-    if worker != nil { supply.machineChanged(machine.sellable) }
+    if worker != nil { reportMachine() }
+    ledger.observe { self.ledgerUpdated($0) }
+    node.acceptStream.set { [server] in server.accept($0.stream, from: $0.node) }
+    await node.observe { self.nodeUpdated($0) }
+    await node.handle(.delivering(worker == nil ? .byHand : .worker, ledgerVersion: LedgerVersion.current.rawValue))
   }
 
   var own: NodeID { node.own }
 
-  // MARK: Input, from any thread
+  // MARK: Input
 
-  /// A peer has sent a message about a lease or an account.
-  func heard(_ message: CounterpartyMessage, from node: NodeID) {
-    if case .streamRequest(let ticket) = message {
-      call(node, ticket)
-    } else {
-      ledger.post(.received(message, from: node))
+  @WriterActor private func nodeUpdated(_ update: NodeUpdate) {
+    switch update {
+    case .beginning:
+      let hasOffer = node.core.book.orders(ownedBy: node.own).contains { $0.order.side == .offer }
+      if hasOffer { LedgerActor.post { self.noteOffer() } }
+    case .offered: LedgerActor.post { self.noteOffer() }
+    case .heard(.streamRequest(let ticket), let renter): Task { await call(renter, ticket) }
+    default: break
+    }
+  }
+
+  private func ledgerUpdated(_ update: LedgerUpdate) {
+    switch update {
+    case .started:
+      supply.leasesRestored()
+      publishListing()
+    case .termsChanged: publishListing()
+    case .sold(let sale): supply.report(.sold(sale.trade, sale.terms))
+    case .lease(let effect): perform(effect)
+    case .needsSetup(let trade): setUpByDefault(trade)
+    case .counterparties, .traded, .needsWallet, .changed: break
     }
   }
 
   /// A bid buys the hours after a lease.
-  func extend(_ lease: TradeID?, by bid: OrderID) {
+  nonisolated func extend(_ lease: TradeID?, by bid: OrderID) {
     // No bid is open for longer than the horizon.
-    ledger.post(.extends(bid, lease: lease, expiry: NodeRuntime.now + node.genesis.limits.horizonMilliseconds))
+    ledger.post(.extends(bid, lease: lease, expiry: clock.now + node.genesis.limits.horizonMilliseconds))
   }
 
   /// Takes the owner's new settings.
   func declare(_ settings: ProfileSettings) {
-    queue.async {
-      self.listing.declared = settings
-      self.publishListing()
-    }
+    listing.declared = settings
+    publishListing()
   }
 
   /// This node has an offer, so its profile should state its terms.
-  func noteOffer() {
-    queue.async {
-      self.listing.hasOffered = true
-      self.publishListing()
-    }
+  private func noteOffer() {
+    listing.hasOffered = true
+    publishListing()
   }
-
-  func onQueue<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value { await ledger.onQueue(body) }
 
   /// Waits a while for a worker that is starting or running its trial lease, since scripts offer right after a start.
-  func waitWhileMachineIsUndecided() async {
+  nonisolated func waitWhileMachineIsUndecided() async {
     guard worker != nil else { return }
-    let deadline = ContinuousClock.now + Self.offerPatience
-    while await onQueue({ self.machine.health?.isUndecided == true }), ContinuousClock.now < deadline {
-      guard (try? await Task.sleep(for: .milliseconds(50))) != nil else { return }
-    }
+    await machineChanges.waitUntil(atMost: Self.offerPatience) { await machine.health?.isUndecided != true }
   }
-
-  // MARK: On the queue
 
   /// Gives the core an event.
   func handle(_ event: LeaseEvent) { ledger.handle(.lease(event)) }
 
-  /// Connects with providers that a buyer asks about.
-  ///
-  /// - Returns: since when each is being dialled.
-  func ask(about providers: Set<NodeID>) -> [NodeID: Timestamp] {
-    for provider in providers where interests[provider] == nil { interests[provider] = NodeRuntime.now }
-    ledger.updatePeers()
-    return interests.filter { providers.contains($0.key) }
-  }
-
-  /// The providers that a buyer has asked about lately, ascending.
-  func interestingProviders() -> [NodeID] {
-    let now = NodeRuntime.now
-    interests = interests.filter { now < $0.value + Self.interestMilliseconds }
-    return interests.keys.sorted()
-  }
-
   /// Updates the machines and terms in this node's profile, if they have changed.
-  func publishListing() {
+  private func publishListing() {
     listing.deposits = ledger.depositTerms
     guard let strangers = ledger.strangerAllowance,
       let change = listing.takeChange(machine: machine, policy: ledger.settings.policy, strangers: strangers)
@@ -143,7 +149,7 @@ final class LeaseRuntime: @unchecked Sendable {
   }
 
   /// Lets a rented lease run the provider's own image, until its renter says something else.
-  func setUpByDefault(_ trade: TradeID) {
+  private func setUpByDefault(_ trade: TradeID) {
     var authorized: [String] = []
     do { authorized = try keys.authorized() } catch {
       logger.error(
@@ -153,7 +159,7 @@ final class LeaseRuntime: @unchecked Sendable {
     handle(.setUp(Setup(trade: trade, revision: 1, keys: authorized)))
   }
 
-  func perform(_ effect: LeaseEffect) {
+  private func perform(_ effect: LeaseEffect) {
     switch effect {
     case .prepare(let sale, let ids, let setup, let former, let isPaused):
       prepare(sale, on: ids, setup, after: former, isPaused: isPaused)
@@ -175,7 +181,7 @@ final class LeaseRuntime: @unchecked Sendable {
       keepLog(of: lease)
     }
     if lease.own == .provider, let time = lease.endTime {
-      supply.leaseEnded(trade, terms: lease.sale.terms, at: min(time, NodeRuntime.now))
+      supply.leaseEnded(trade, terms: lease.sale.terms, at: min(time, clock.now))
     }
     logger.info("a lease has changed", metadata: ["lease": "\(trade.short())", "what": "\(notice.name)"])
   }
@@ -188,29 +194,32 @@ final class LeaseRuntime: @unchecked Sendable {
     change(&machine)
     // Before offers go back on sale, so that they are not bought by an outdated profile.
     publishListing()
-    let after = machine.sellable
-    if after != before { supply.machineChanged(after) }
+    if machine.sellable != before { reportMachine() }
+    machineChanges.signal()
+  }
+
+  private func reportMachine() {
+    let sellable = machine.sellable
+    supply.report(.machineChanged(gpus: sellable.gpus, availability: sellable.availability, cluster: sellable.cluster))
   }
 
   /// Notes what the GPUs do; nil leaves that as it is.
   func changeUses(to uses: [GPUUseDocument]?) {
     if let uses { machine.uses = uses }
   }
-}
 
-extension LeaseRuntime: Service {
   /// Keeps the connection to the worker until the node stops. Leases go on without the node.
-  func run() async throws {
+  nonisolated func followWorker() async {
     guard let worker else { return }
     async let timing: Void = Periodic.run(every: .seconds(1)) {
-      await self.onQueue { self.changeMachine { $0.health?.advance(to: NodeRuntime.now) } }
+      await LedgerActor.run { self.changeMachine { $0.health?.advance(to: self.clock.now) } }
     }
     await cancelWhenGracefulShutdown {
       await worker.run(
         nodeIDs: { await self.node.read { core, _ in core.ownKeys.map(\.hex) } },
-        report: { report, isFirst in self.queue.async { self.workerSaid(report, isFirst: isFirst) } },
+        report: { report, isFirst in LedgerActor.post { self.workerSaid(report, isFirst: isFirst) } },
         lost: { problem in
-          self.queue.async { self.changeMachine { $0.health?.disconnected(problem, now: NodeRuntime.now) } }
+          LedgerActor.post { self.changeMachine { $0.health?.disconnected(problem, now: self.clock.now) } }
         })
     }
     await timing

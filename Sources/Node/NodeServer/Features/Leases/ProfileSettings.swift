@@ -3,7 +3,7 @@ import NodeAPI
 import Profiles
 
 /// The settings under `profile`, checked: what the owner declares about its machines.
-struct ProfileSettings: Equatable, Sendable {
+struct ProfileSettings: Equatable, SettingsSection {
   /// The classes to which the figures apply without a worker, ascending.
   var classes: [String] = []
   /// The declared figures, without a class.
@@ -18,7 +18,7 @@ struct ProfileSettings: Equatable, Sendable {
 }
 
 extension ProfileSettings {
-  init(_ layers: ConfigurationLayers, genesis: Genesis, hasWorker: Bool) throws(ConfigurationError) {
+  init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
     func count(_ key: ConfigurationKey) throws(ConfigurationError) -> UInt32? {
       try layers.number(key).map { UInt32(clamping: $0) }
     }
@@ -40,7 +40,7 @@ extension ProfileSettings {
     guard classes.count <= Profile.maximumMachines else {
       throw layers.refusal(of: Self.classList, because: "a profile can list at most \(Profile.maximumMachines) classes")
     }
-    if !hasWorker, classes.isEmpty, figures != MachineProfile(gpuClass: "") {
+    if !layers.isSet(.worker), classes.isEmpty, figures != MachineProfile(gpuClass: "") {
       throw layers.refusal(of: Self.classList, because: "the other profile settings require it when there is no worker")
     }
   }

@@ -26,6 +26,7 @@ struct SoldLease: Sendable {
 
   var isOver: Bool { state?.isOver ?? false }
   var end: Timestamp { endTime ?? terms.end }
+  var deliveryTime: Timestamp { min(terms.start, end) }
 
   /// The early ends that either party has signed.
   private var ends: [End] {
@@ -132,10 +133,18 @@ struct SoldLease: Sendable {
 }
 
 extension [SoldLease] {
+  /// The leases that notices about debts and failure streaks depend on.
+  func noteworthy(now: Timestamp) -> [SoldLease] {
+    let last = lastDelivered?.trade
+    return filter { $0.trade == last || $0.isMachineBlamed || $0.unsignedMicros > 0 || $0.hasEndedUnpaid(now: now) }
+  }
+
+  private var lastDelivered: SoldLease? { filter(\.isDelivered).max { $0.deliveryTime < $1.deliveryTime } }
+
   /// Says that the latest leases have all failed because of the machine. A trial lease cannot find every fault, and an
   /// older worker runs none.
   func failureStreakNotice(now: Timestamp) -> Notice? {
-    let lastDelivery = filter(\.isDelivered).map { Swift.min($0.terms.start, $0.end) }.max() ?? .zero
+    let lastDelivery = lastDelivered?.deliveryTime ?? .zero
     let since = Swift.max(lastDelivery, now - 86_400_000)
     let failed = filter { $0.isMachineBlamed && $0.end > since }
     guard failed.count >= 2 else { return nil }

@@ -1,6 +1,8 @@
 import Leases
 import Market
+import NodeAPI
 import NodeCrypto
+import Settlement
 import WorkerProtocol
 
 // Conversions between what a worker says and what the parties of a lease sign.
@@ -72,4 +74,12 @@ extension Usage {
     }
     self.init(since: .zero + meter.sinceMs, until: .zero + meter.untilMs, evidence: evidence)
   }
+}
+
+extension GPUBlockDocument {
+  init(_ block: GPUBlock) {
+    self.init(gpus: block.gpus, startMs: block.start.milliseconds, endMs: block.end.milliseconds)
+  }
+
+  init(_ terms: Terms) { self.init(GPUBlock(gpus: Int64(terms.gpus), start: terms.start, end: terms.end)) }
 }

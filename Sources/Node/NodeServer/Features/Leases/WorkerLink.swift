@@ -15,10 +15,12 @@ final class WorkerLink: Sendable {
   private static let silence = TimeAmount.seconds(30)
 
   let path: String
+  private let clock: NodeClock
   private let logger: Logger
   private let channel = Mutex<(any Channel)?>(nil)
 
-  init(path: String, logger: Logger) {
+  init(path: String, clock: NodeClock, logger: Logger) {
+    self.clock = clock
     self.path = path
     self.logger = logger
   }
@@ -28,7 +30,7 @@ final class WorkerLink: Sendable {
 
   /// Sends a command; without a connection it is lost, and the core repeats it when there is one.
   func send(_ command: WorkerCommand) {
-    let command = TimedCommand(command, nowMs: NodeRuntime.now.milliseconds)
+    let command = TimedCommand(command, nowMs: clock.now.milliseconds)
     channel.withLock { $0 }?.writeAndFlush(Self.line(command), promise: nil)
   }
 

@@ -65,18 +65,19 @@ extension AccountCore {
       + journal.payments.values.map { line($0, now: now) }
       + journal.channels.channels.values.flatMap(Self.lines(of:)) + Self.postingLines(in: journal)
     return AccountHistoryDocument(
-      account: document(of: node), lines: lines.sorted { ($0.timeMs, $0.id, $0.state) > ($1.timeMs, $1.id, $1.state) })
+      account: document(of: node),
+      lines: lines.sorted { ($0.timeMs, $0.id, $0.state.rawValue) > ($1.timeMs, $1.id, $1.state.rawValue) })
   }
 
   private func lines(_ charge: Charge, in journal: Journal, unpaid: Int64) -> [AccountLineDocument] {
     let sign: Int64 = journal.isSold(charge) ? 1 : -1
     var agreed = AccountLineDocument(
-      id: charge.sale.trade.hex, kind: "lease", state: "agreed",
+      id: charge.sale.trade.hex, kind: "lease", state: .agreed,
       timeMs: (charge.reading?.time ?? charge.sale.terms.start).milliseconds,
       amountMicros: sign * charge.agreedMicros, text: charge.text)
     var claimed = agreed
     agreed.unpaidMicros = unpaid
-    claimed.state = "claimed"
+    claimed.state = .claimed
     claimed.amountMicros = sign * journal.claim(for: charge)
     claimed.text = "the renter has not signed this part"
     return claimed.amountMicros == 0 ? [agreed] : [agreed, claimed]
@@ -85,7 +86,7 @@ extension AccountCore {
   private static func postingLines(in journal: Journal) -> [AccountLineDocument] {
     journal.postingsOfClaims.map(\.statement).filter { $0.micros > 0 }.map { posting in
       AccountLineDocument(
-        id: posting.id.hex, kind: ClaimPosting.lineKind, state: "agreed", timeMs: posting.time.milliseconds,
+        id: posting.id.hex, kind: ClaimPosting.lineKind, state: .agreed, timeMs: posting.time.milliseconds,
         amountMicros: journal.isIncoming(posting) ? posting.micros : -posting.micros, text: posting.text)
     }
   }
@@ -98,7 +99,7 @@ extension AccountCore {
       let before = total
       total += payment.micros
       var line = AccountLineDocument(
-        id: payment.id.hex, kind: ChannelPayment.kind, state: "agreed",
+        id: payment.id.hex, kind: ChannelPayment.kind, state: .agreed,
         timeMs: payment.voucher.statement.time.milliseconds,
         amountMicros: ledger.isIncoming ? -payment.micros : payment.micros, text: payment.text)
       let claims = (ledger.status?.claims ?? []).filter {
@@ -112,7 +113,8 @@ extension AccountCore {
   func line(_ signed: SignedPayment, now: Timestamp) -> AccountLineDocument {
     let payment = signed.payment
     var line = AccountLineDocument(
-      id: payment.id.hex, kind: "\(payment.kind)", state: "\(signed.state)", timeMs: payment.time.milliseconds,
+      id: payment.id.hex, kind: "\(payment.kind)", state: .init(name: "\(signed.state)"),
+      timeMs: payment.time.milliseconds,
       amountMicros: ownKeys.contains(payment.payer) ? payment.micros : -payment.micros, text: payment.text)
     line.reference = payment.reference
     guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return line }

@@ -11,87 +11,74 @@ import NodeCrypto
 import Settlement
 
 /// Accounts, payments, earnings and statements of account.
-extension APIServer {
-  func addMoneyRoutes(_ api: RouterGroup<BasicRequestContext>, _ ledger: LedgerRuntime) {
-    api.get("accounts") { request, _ in
-      try await json(page(of: ledger.read { $0.documents() }, request, id: \.node))
+struct AccountRoutes: Sendable {
+  let ledger: LedgerRuntime
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.accounts) { request in
+      try await request.page(of: ledger.read { $0.documents() }, id: \.node)
     }
-    api.get("accounts/:node") { request, context in
-      let node = try await counterparty(context, ledger)
-      var history = await ledger.history(of: node)
-      history.lines = try page(of: history.lines.reversed(), request, id: \.id).reversed()
-      return try json(history)
+    routes.add(API.account) { request in
+      let other = try await ledger.counterparty(request.parameter("node"))
+      var history = await ledger.history(of: other)
+      history.lines = try request.page(of: history.lines.reversed(), id: \.id).reversed()
+      return history
     }
-    api.post("accounts/:node/bill") { request, context in
-      try await json(ledger.bill(counterparty(context, ledger), document(of: request)))
+    routes.add(API.bill) { request in
+      try await ledger.bill(ledger.counterparty(request.parameter("node")), request.body())
     }
-    api.post("accounts/:node/payments") { request, context in
-      try await json(ledger.note(counterparty(context, ledger), document(of: request)))
+    routes.add(API.notePayment) { request in
+      try await ledger.note(ledger.counterparty(request.parameter("node")), request.body())
     }
-    api.post("accounts/:node/waive") { request, context in
-      let body = try await document(WaiverRequest.self, of: request)
-      return try await json(ledger.waive(claimsAgainst: counterparty(context, ledger), lease: body.lease))
+    routes.add(API.waive) { request in
+      let body = try await request.body()
+      return try await ledger.waive(claimsAgainst: ledger.counterparty(request.parameter("node")), lease: body.lease)
     }
-    api.post("accounts/:node/accept") { _, context in
-      try await json(ledger.acceptBalance(with: counterparty(context, ledger)))
+    routes.add(API.acceptBalance) { request in
+      try await ledger.acceptBalance(with: ledger.counterparty(request.parameter("node")))
     }
-    api.post("payments/:id/confirm") { _, context in
-      try await json(ledger.answer(payment(context, ledger), wasReceived: true))
+    routes.add(API.confirmPayment) { request in
+      try await ledger.answer(payment(request), wasReceived: true)
     }
-    api.post("payments/:id/decline") { _, context in
-      try await json(ledger.answer(payment(context, ledger), wasReceived: false))
+    routes.add(API.declinePayment) { request in
+      try await ledger.answer(payment(request), wasReceived: false)
     }
-    api.get("earnings") { _, _ in
-      let (log, accounts) = await ledger.onQueue { (ledger.service, ledger.core.accounts) }
-      return try json(log.earnings(accounts.ownSales, distributions: accounts.distributions))
+    routes.add(API.earnings) { _ in
+      let (log, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }
+      return log.earnings(accounts.ownSales, distributions: accounts.distributions)
     }
-    api.get("invoices/:month") { request, context in try await statement(request, context, ledger) }
+    routes.addResponse(API.statement) { request in try await statement(request) }
   }
 
-  /// The present key of the node that the path names.
-  func counterparty(_ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws -> NodeID {
-    try await counterparty(context.parameters.require("node"), ledger)
-  }
-
-  func counterparty(_ text: String, _ ledger: LedgerRuntime) async throws -> NodeID {
-    let (known, ownKeys) = await ledger.read { ($0.counterparties, $0.ownKeys) }
-    let node: NodeID = try await only("other node", named: text.lowercased(), hint: "; `accounts` lists them") {
-      core, _ in
-      (core.feeds.sorted.map(\.author) + core.peers.map(\.node) + known).filter { !ownKeys.contains($0) }
-    }
-    return await ledger.read { $0.presentKey(of: node) }
-  }
-
-  private func payment(_ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws -> Payment {
-    let text = try context.parameters.require("id").lowercased()
-    let prefix = try prefix("payment", named: text)
+  private func payment(_ request: APIRequest<some Any>) async throws -> Payment {
+    let query = try IdentifierQuery("payment", request.parameter("id"))
     let accounts = await ledger.snapshot
     let found = accounts.counterparties.flatMap { accounts.journal(of: $0).payments.values }.map(\.payment)
-      .filter { prefix.matches($0.id) }
-    _ = try only("payment", named: text, hint: "; `accounts NODE` lists them", found: found.map(\.id))
+      .filter { query.matches($0.id) }
+    try query.only(among: found.map(\.id), hint: "`accounts NODE` lists them")
     return found[0]
   }
 
-  private func statement(_ request: Request, _ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws
+  private func statement(_ request: APIRequest<some Any>) async throws
     -> Response
   {
-    let (text, query) = (try context.parameters.require("month"), request.uri.queryParameters)
+    let text = try request.parameter("month")
     guard let month = Month(text) else {
       throw Problem.badRequest("month is \"\(text.excerpt)\"; allowed: \(Month.allowed)")
     }
-    let name = String(query["format"] ?? "json")
+    let name = request.query("format") ?? "json"
     guard let format = InvoiceFormat(rawValue: name) else {
       throw Problem.badRequest(
         "format is \"\(name.excerpt)\"; allowed: \(InvoiceFormat.allCases.map(\.rawValue).joined(separator: ", "))")
     }
-    var node: NodeID?
-    if let digits = query["node"] { node = try await counterparty(String(digits), ledger) }
+    var other: NodeID?
+    if let digits = request.query("node") { other = try await ledger.counterparty(digits) }
     let accounts = await ledger.snapshot
     let statement = try InvoiceDocument(
-      month, with: node, of: accounts, by: ledger.identity, network: runtime.genesis.networkID)
-    var response = format == .json ? try json(statement) : try file(of: statement, as: format)
+      month, with: other, of: accounts, by: ledger.identity, network: ledger.node.genesis.networkID)
+    var response = format == .json ? try Response.json(statement) : try file(of: statement, as: format)
     // The format has no field for it, and a new one would not verify with the first release.
-    let doubtful = (node.map { [$0] } ?? accounts.counterparties).count { accounts.doubt(about: $0) != nil }
+    let doubtful = (other.map { [$0] } ?? accounts.counterparties).count { accounts.doubt(about: $0) != nil }
     if doubtful > 0 { response.headers[Self.accountsInDoubt] = "\(doubtful)" }
     return response
   }
@@ -100,12 +87,17 @@ extension APIServer {
 
   private func file(of statement: InvoiceDocument, as format: InvoiceFormat) throws -> Response {
     let ending = format == .html ? "html" : "csv"
-    return Response(
-      status: .ok,
-      headers: [
-        .contentType: "text/\(ending); charset=utf-8",
-        .contentDisposition: "attachment; filename=invoice-\(statement.month).\(ending)",
-      ],
-      body: .init(byteBuffer: ByteBuffer(string: try format.text(statement) + "\n")))
+    return .download(
+      try format.text(statement), named: "invoice-\(statement.month).\(ending)", mediaType: "text/\(ending)")
+  }
+}
+
+extension LedgerRuntime {
+  /// The present key of the node that a request names.
+  func counterparty(_ digits: String) async throws -> NodeID {
+    let query = try IdentifierQuery("other node", digits)
+    let seen = await node.read { core, _ in core.feeds.sorted.map(\.author) + core.peers.map(\.node) }
+    let others = (seen + core.accounts.counterparties).filter { !core.accounts.ownKeys.contains($0) }
+    return core.accounts.presentKey(of: try query.only(among: others, hint: "`accounts` lists them"))
   }
 }

@@ -133,12 +133,6 @@ extension InvoiceDocument {
     (lines.sum(\.grossMicros), lines.sum(\.taxMicros), lines.sum(\.paidMicros))
   }
 
-  private func signedBytes() throws -> [UInt8] {
-    var rest = self
-    rest.signature = nil
-    return Array(try NodeJSON.encode(rest))
-  }
-
   // MARK: Lines
 
   private func line(_ charge: Charge, _ receipt: ReceiptDocument, taxBasisPoints: Int64?) throws -> InvoiceLineDocument

@@ -8,40 +8,42 @@ import NodeAPI
 import NodeCrypto
 
 /// Invoices and credit notes.
-extension APIServer {
-  func addInvoiceRoutes(_ api: RouterGroup<BasicRequestContext>, _ ledger: LedgerRuntime) {
-    api.get("sales-invoices") { request, _ in
-      var node: NodeID?
-      if let digits = request.uri.queryParameters["node"] { node = try await counterparty(String(digits), ledger) }
-      let documents = await ledger.snapshot.filedInvoices(with: node).map(\.document)
-      return try json(page(of: documents, request, id: \.id))
+struct InvoiceRoutes: Sendable {
+  let ledger: LedgerRuntime
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.salesInvoices) { request in
+      var other: NodeID?
+      if let digits = request.query("node") { other = try await ledger.counterparty(digits) }
+      let documents = await ledger.snapshot.filedInvoices(with: other).map(\.document)
+      return try request.page(of: documents, id: \.id)
     }
-    api.get("sales-invoices/:invoice") { request, context in
+    routes.addResponse(API.salesInvoice) { request in
       let format = try fileFormat(request)
-      let filed = try await findInvoice(context, ledger)
-      guard let format else { return try json(filed.document) }
+      let filed = try await findInvoice(request)
+      guard let format else { return try Response.json(filed.document) }
       return file(of: filed.invoice, as: format)
     }
-    api.post("accounts/:node/invoices") { request, context in
-      let wanted: InvoiceRequest = try await document(of: request)
+    routes.add(API.issueInvoices) { request in
+      let wanted: InvoiceRequest = try await request.body()
       guard let month = Month(wanted.month) else {
         throw Problem.badRequest("month is \"\(wanted.month.excerpt)\"; allowed: \(Month.allowed)")
       }
-      let node = try await counterparty(context, ledger)
-      return try await json(ledger.issue(.month(month, wanted.supplement == true ? .supplement : .once), to: node))
+      let other = try await ledger.counterparty(request.parameter("node"))
+      return try await ledger.issue(.month(month, wanted.supplement == true ? .supplement : .once), to: other)
     }
-    api.post("sales-invoices/:invoice/cancel") { _, context in
-      let filed = try await findInvoice(context, ledger)
+    routes.add(API.cancelInvoice) { request in
+      let filed = try await findInvoice(request)
       guard filed.seller == .own else {
         throw Problem.notNow("You did not issue this invoice", "only the seller can cancel \(filed.invoice.number)")
       }
-      return try await json(ledger.issue(.cancellation(of: filed.invoice), to: filed.node))
+      return try await ledger.issue(.cancellation(of: filed.invoice), to: filed.node)
     }
   }
 
   /// The file format that a request asks for; nil for JSON.
-  private func fileFormat(_ request: Request) throws -> SalesInvoiceFormat? {
-    guard let name = request.uri.queryParameters["format"].map(String.init), name != "json" else { return nil }
+  private func fileFormat(_ request: APIRequest<some Any>) throws -> SalesInvoiceFormat? {
+    guard let name = request.query("format"), name != "json" else { return nil }
     guard let format = SalesInvoiceFormat(rawValue: name) else {
       throw Problem.badRequest("format is \"\(name.excerpt)\"; allowed: json, html, xml")
     }
@@ -49,8 +51,8 @@ extension APIServer {
   }
 
   /// The invoice that a path names by its number, or by the first digits of its id.
-  private func findInvoice(_ context: BasicRequestContext, _ ledger: LedgerRuntime) async throws -> FiledInvoice {
-    let text = try context.parameters.require("invoice")
+  private func findInvoice(_ request: APIRequest<some Any>) async throws -> FiledInvoice {
+    let text = try request.parameter("invoice")
     let number = InvoiceNumber(text)
     let prefix = IdentifierPrefix(text.lowercased())
     guard number != nil || prefix != nil else {
@@ -77,10 +79,6 @@ extension APIServer {
       case .html: ("text/html", invoice.html())
       case .xml: ("application/xml", invoice.xml())
       }
-    let headers: HTTPFields = [
-      .contentType: "\(mediaType); charset=utf-8",
-      .contentDisposition: "attachment; filename=\(invoice.number).\(format.rawValue)",
-    ]
-    return Response(status: .ok, headers: headers, body: .init(byteBuffer: ByteBuffer(string: text + "\n")))
+    return .download(text, named: "\(invoice.number).\(format.rawValue)", mediaType: mediaType)
   }
 }

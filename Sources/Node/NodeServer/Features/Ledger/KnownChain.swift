@@ -1,4 +1,7 @@
+import Channels
 import EVM
+import Market
+import NodeAPI
 
 /// A chain that can be chosen by its name. The addresses of USDC are those that x402's library uses.
 struct KnownChain: Equatable, Sendable {
@@ -42,4 +45,16 @@ extension KnownChain {
 
   /// What a chain is called, whether or not it is known.
   static func name(of id: Int64) -> String { KnownChain(id: id)?.name ?? "chain \(id)" }
+}
+
+extension TransactionDocument {
+  init(_ claim: ChannelClaim, chainID: Int64) {
+    self.init(
+      claim.transaction, kind: .claim, state: .confirmed, time: claim.time, micros: claim.addedMicros, chainID: chainID)
+  }
+
+  init(_ hash: Word, kind: Kind, state: State, time: Timestamp, micros: Int64, chainID: Int64) {
+    self.init(hash: hash.description, kind: kind, state: state, timeMs: time.milliseconds, amountMicros: micros)
+    link = KnownChain(id: chainID).map { $0.explorer + hash.description }
+  }
 }

@@ -9,9 +9,9 @@ extension LedgerRuntime {
   func issue(_ order: InvoiceOrder, to customer: NodeID) async throws -> InvoicingResultDocument {
     // A connected customer first states its present details, and returns any invoice that this node lacks.
     await ask([customer], opens: false)
-    let newIDs = try await perform { accounts in
+    let newIDs = try perform { accounts in
       do throws(InvoiceRefusal) {
-        let invoices = try accounts.newInvoices(to: customer, order, now: NodeRuntime.now)
+        let invoices = try accounts.newInvoices(to: customer, order, now: clock.now)
         return ([.issue(invoices)], invoices.map(\.id))
       } catch {
         throw Problem.notNow("The invoice cannot be issued", error.text(about: customer))

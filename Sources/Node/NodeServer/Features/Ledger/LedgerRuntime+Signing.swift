@@ -11,7 +11,7 @@ import Records
 extension LedgerRuntime {
   /// Asks nodes for their present conditions, and waits a moment for those that are connected.
   func ask(_ nodes: Set<NodeID>, opens: Bool) async {
-    await onQueue { for node in nodes.sorted() { self.handle(.asked(node, opens: opens)) } }
+    for node in nodes.sorted() { handle(.asked(node, opens: opens)) }
     let connected = await node.read { core, _ in
       nodes.intersection(core.peers.filter { $0.delivery != .unknown }.map(\.node))
     }
@@ -19,29 +19,18 @@ extension LedgerRuntime {
   }
 
   /// Looks at the accounts until `find` has a result.
-  func wait<Value: Sendable>(atMost limit: Duration, for find: @escaping @Sendable (AccountCore) -> Value?) async
+  nonisolated func wait<Value: Sendable>(atMost limit: Duration, for find: @Sendable (AccountCore) -> Value?) async
     -> Value?
   {
-    let deadline = ContinuousClock.now + limit
-    while true {
-      if let found = await read(find) { return found }
-      guard ContinuousClock.now < deadline, (try? await Task.sleep(for: .milliseconds(10))) != nil else { return nil }
-    }
+    await changes.wait(atMost: limit) { await read(find) }
   }
 
   /// Carries out the actions that `decide` chooses, with no event in between.
-  func perform<Value: Sendable>(_ decide: @escaping @Sendable (AccountCore) throws -> ([AccountAction], Value))
-    async throws -> Value
-  {
-    let result = await onQueue {
-      Result {
-        let (actions, value) = try decide(self.core.accounts)
-        for action in actions { try self.change { try $0.perform(action, now: NodeRuntime.now, into: &$1) } }
-        return value
-      }
-    }
+  func perform<Value: Sendable>(_ decide: (AccountCore) throws -> ([AccountAction], Value)) throws -> Value {
     do {
-      return try result.get()
+      let (actions, value) = try decide(core.accounts)
+      for action in actions { try change { try $0.perform(action, now: clock.now, into: &$1) } }
+      return value
     } catch let error as DocumentError {
       throw Problem.notNow("Not possible for this account", error.description)
     }
@@ -49,7 +38,7 @@ extension LedgerRuntime {
 
   /// Waits until what was signed counts.
   @discardableResult
-  func whenStored<Value: Sendable>(_ what: String, _ find: @escaping @Sendable (AccountCore) -> Value?) async throws
+  func whenStored<Value: Sendable>(_ what: String, _ find: @Sendable (AccountCore) -> Value?) async throws
     -> Value
   {
     guard let found = await wait(atMost: .seconds(10), for: find) else {
@@ -60,8 +49,8 @@ extension LedgerRuntime {
   }
 
   func note(_ other: NodeID, _ request: PaymentRequest) async throws -> AccountLineDocument {
-    let payment = try await perform { accounts in
-      let payment = try accounts.payment(with: other, request, now: NodeRuntime.now)
+    let payment = try perform { accounts in
+      let payment = try accounts.payment(with: other, request, now: clock.now)
       guard request.reference != nil || payment.kind == .correction else {
         throw Problem.badRequest(
           "the reference is required; use the one that you sent the money with, such as \(payment.reference)")
@@ -72,21 +61,21 @@ extension LedgerRuntime {
   }
 
   func answer(_ payment: Payment, wasReceived: Bool) async throws -> AccountLineDocument {
-    try await perform { _ in ([.answer(payment, wasReceived: wasReceived)], ()) }
+    try perform { _ in ([.answer(payment, wasReceived: wasReceived)], ()) }
     return try await line(of: payment, reaching: wasReceived ? .agreed : .declined)
   }
 
   private func line(of payment: Payment, reaching state: PaymentState) async throws -> AccountLineDocument {
     try await whenStored(payment.reference) { accounts in
       let signed = accounts.counterparty(of: payment).flatMap { accounts.journal(of: $0).payments[payment.key] }
-      return signed.flatMap { $0.state >= state ? accounts.line($0, now: NodeRuntime.now) : nil }
+      return signed.flatMap { $0.state >= state ? accounts.line($0, now: clock.now) : nil }
     }
   }
 
   /// Gives up the claims against a renter: all of them, or that of the lease whose id begins with `digits`.
   func waive(claimsAgainst renter: NodeID, lease digits: String?) async throws -> AccountHistoryDocument {
-    let trades = try await perform { accounts in
-      let trades = accounts.waivableClaims(against: renter, now: NodeRuntime.now).map(\.sale.trade)
+    let trades = try perform { accounts in
+      let trades = accounts.waivableClaims(against: renter, now: clock.now).map(\.sale.trade)
         .filter { $0.hex.hasPrefix(digits?.lowercased() ?? "") }
       guard !trades.isEmpty else {
         let which = digits.map { "no lease \($0.excerpt)" } ?? "no lease"
@@ -99,25 +88,25 @@ extension LedgerRuntime {
     }
     return try await whenStored("the waiver") { accounts in
       let isOpen = accounts.journal(of: renter).openClaims.contains { trades.contains($0.sale.trade) }
-      return isOpen ? nil : accounts.history(of: renter, now: NodeRuntime.now)
+      return isOpen ? nil : accounts.history(of: renter, now: clock.now)
     }
   }
 
   /// Takes an account that is in doubt as complete.
   func acceptBalance(with other: NodeID) async throws -> AccountHistoryDocument {
-    try await perform { accounts in
+    try perform { accounts in
       guard accounts.doubt(about: other) != nil || accounts.mayLackInvoices(to: other) else {
         throw Problem.notNow(
           "Nothing to accept", "the balance with \(other.short()) is complete and does not need to be accepted")
       }
       return ([.acceptBalance(other)], ())
     }
-    return await read { $0.history(of: other, now: NodeRuntime.now) }
+    return read { $0.history(of: other, now: clock.now) }
   }
 
   /// Why the node's key cannot be replaced yet; nil when nothing would be lost.
   func obstacleToRotation() async -> String? {
-    let unfinished = await onQueue { self.core.unfinishedBusiness(now: NodeRuntime.now) }
+    let unfinished = core.unfinishedBusiness(now: clock.now)
     guard !unfinished.isEmpty else { return nil }
     func list(_ names: [String]) -> String {
       names.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "")

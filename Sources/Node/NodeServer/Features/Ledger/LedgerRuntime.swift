@@ -15,26 +15,28 @@ import Settlement
 import Store
 import Synchronization
 
-/// The ledger's core with its I/O around it, as ``NodeRuntime`` is for the core of the node. What concerns machines is
-/// passed on to ``LeaseRuntime``, which shares the queue.
-final class LedgerRuntime: @unchecked Sendable {
+/// The ledger's core with its I/O around it, as ``NodeRuntime`` is for the core of the node. Other features carry
+/// out what concerns machines and wallets.
+@LedgerActor
+final class LedgerRuntime {
   private static let tick = Duration.seconds(5)
   /// The shortest time between two timers in milliseconds.
   private static let shortestWait: Int64 = 5
+  /// How long the node stays connected with a provider that was asked about, or keeps trying.
+  private static let interestMilliseconds: Int64 = 60_000
 
   let node: NodeRuntime
   let identity: Identity
-  let queue = DispatchQueue(label: "p2pnode.ledger")
-  /// Set once, before the first event.
-  weak var leases: LeaseRuntime?
-  /// Set once, before the ledger starts.
-  weak var wallet: WalletRuntime?
+  let clock: NodeClock
   let logger: Logger
-  /// The latest checks of what providers have reported for claims.
-  let audits = Mutex<[ClaimID: Portfolio.Audit]>([:])
+  let configuration: ConfigurationSource
+  /// Signals after each event.
+  let changes = ChangeSignal()
   private let isStoreCopied: Bool
 
-  /// The properties below are used on the queue only.
+  private var observers: [@LedgerActor (LedgerUpdate) -> Void] = []
+  /// The providers that a buyer has asked about, and when first.
+  private var interests: [NodeID: Timestamp] = [:]
   private(set) var core: LedgerCore
   var service: ServiceLog
   private(set) var settings: MoneySettings
@@ -48,130 +50,132 @@ final class LedgerRuntime: @unchecked Sendable {
   private var timerDeadline = Timestamp.maximum
   private var isStopped = false
 
-  /// Reads what was stored. To be called after the node has restored its feeds and before it begins.
-  init(
-    node: NodeRuntime, identity: Identity, settings: MoneySettings, origin: StoreOrigin, directory: DataDirectory,
-    logger: Logger
-  ) throws {
-    self.node = node
-    self.identity = identity
-    self.logger = logger
-    self.settings = settings
-    isStoreCopied = origin == .copied
-    payments = try PaymentTracker(directory: directory, logger: logger)
-    let policy = payments.effectivePolicy(settings.policy, now: NodeRuntime.now)
+  /// Reads what was stored.
+  init(_ context: NodeContext) async throws {
+    let (trades, formerKeys) = await context.node.read { core, _ in (core.ownTrades, core.predecessors(of: core.own)) }
+    node = context.node
+    identity = context.identity
+    clock = context.clock
+    logger = context.logger
+    configuration = context.configuration
+    settings = context.settings.section()
+    isStoreCopied = context.origin == .copied
+    payments = try PaymentTracker(directory: context.directory, logger: logger)
+    let policy = payments.effectivePolicy(settings.policy, now: clock.now)
     service = ServiceLog(try node.store.services())
     let stored = try node.store.ledgerRows()
     let rows = stored.compactMap { row in
       StoredRow.Kind(rawValue: row.kind).map { StoredRow($0, key: row.key, bytes: row.bytes) }
     }
-    let (trades, formerKeys) = node.queue.sync { (node.core.ownTrades, node.core.predecessors(of: node.own)) }
     core = LedgerCore(
       identity: identity, formerKeys: formerKeys, network: node.genesis.networkID, currency: node.genesis.currency,
-      policy: policy, rows: rows, trades: trades, now: NodeRuntime.now)
+      policy: policy, rows: rows, trades: trades, now: clock.now)
     let unreadable = stored.count - rows.count + core.storeFaults.count
     if unreadable > 0 {
       logger.error(
         "some lease or account records are unreadable; fetching them again from the counterparties",
         metadata: ["count": "\(unreadable)", "why": "\(core.storeFaults.first?.description ?? "an unknown kind")"])
     }
+    await node.observe { [weak self] in self?.nodeUpdated($0) }
   }
 
-  var portfolio: Portfolio { Portfolio(ledger: self) }
+  func observe(_ observer: @escaping @LedgerActor (LedgerUpdate) -> Void) { observers.append(observer) }
 
-  // MARK: Input, from any thread
-
-  /// Starts the ledger, and returns the limits within which the node may begin to trade. On the node's queue only.
-  func start(_ nodeCore: NodeCore) -> CreditLimits {
-    queue.sync {
-      for event in Self.keyEvents(nodeCore, watching: core.accounts.watchedKeys) { handle(event) }
-      if isStoreCopied || !core.storeFaults.isEmpty { noteRestore() }
-      handle(.feedRecovering(nodeCore.state == .recovering))
-      if let profile = nodeCore.profile(of: node.own) { handle(.profile(profile)) }
-      handle(.start)
-      leases?.supply.leasesRestored()
-      hasStarted = true
-      takeUpProfiles(of: nodeCore)
-      wallet?.start()
-      return limits
-    }
-  }
-
-  /// Catches up with the profiles that the node has restored, and brings its own up to date.
-  private func takeUpProfiles(of nodeCore: NodeCore) {
-    for provider in Set(core.providersWithoutProfile + [node.own]).sorted() {
-      if let profile = nodeCore.profile(of: provider) { handle(.profile(profile)) }
-    }
-    if nodeCore.book.orders(ownedBy: node.own).contains(where: { $0.order.side == .offer }) { leases?.noteOffer() }
-    leases?.publishListing()
-  }
+  // MARK: Input
 
   /// Gives the core an event.
-  func post(_ event: LedgerEvent) { queue.async { self.handle(event) } }
+  nonisolated func post(_ event: LedgerEvent) { LedgerActor.post { self.handle(event) } }
 
-  /// Trades of this node have settled.
-  func settled(_ trades: [SettledTrade]) {
-    queue.async {
-      self.change { core, effects in
-        for event in trades.flatMap(\.events) { core.handle(event, now: NodeRuntime.now, into: &effects) }
-      }
-      self.wallet?.noteTrades(trades.map(\.sale))
-      let unknown = trades.filter { $0.latestProfile == nil && $0.sale.terms.buyer == self.node.own }
-      for provider in Set(unknown.map(\.sale.terms.provider)) { self.node.post(.fetchProfile(provider)) }
+  @WriterActor private func nodeUpdated(_ update: NodeUpdate) {
+    switch update {
+    case .beginning:
+      let limits = LedgerActor.sync { [core = node.core] in self.start(core) }
+      node.handle(.creditLimits(limits))
+    case .greeted(let peer, let delivery, let version): post(.greeted(peer, delivery, version))
+    case .heard(.relay, _), .heard(.streamRequest, _), .disconnected, .offered: break
+    case .heard(let message, let peer): post(.received(message, from: peer))
+    case .profile(let profile): post(.profile(profile))
+    case .settled(let trades): LedgerActor.post { self.settled(trades) }
+    case .foundOwnEntry: LedgerActor.post { self.noteRestore() }
     }
   }
 
-  /// An entry of the own feed has come back from a peer, so the store was an old one.
-  func foundOwnEntry() { queue.async { self.noteRestore() } }
+  /// Returns the limits within which the node may begin to trade.
+  private func start(_ nodeCore: NodeCore) -> CreditLimits {
+    for event in Self.keyEvents(nodeCore, watching: core.accounts.watchedKeys) { handle(event) }
+    if isStoreCopied || !core.storeFaults.isEmpty { noteRestore() }
+    handle(.feedRecovering(nodeCore.state == .recovering))
+    if let profile = nodeCore.profile(of: node.own) { handle(.profile(profile)) }
+    handle(.start)
+    hasStarted = true
+    for provider in Set(core.providersWithoutProfile).sorted() {
+      if let profile = nodeCore.profile(of: provider) { handle(.profile(profile)) }
+    }
+    announce(.started)
+    return limits
+  }
+
+  private func settled(_ trades: [SettledTrade]) {
+    handle(trades.flatMap(\.events))
+    announce(.traded(trades.map(\.sale)))
+    let unknown = trades.filter { $0.latestProfile == nil && $0.sale.terms.buyer == node.own }
+    for provider in Set(unknown.map(\.sale.terms.provider)) { node.post(.fetchProfile(provider)) }
+  }
 
   /// Takes the owner's new settings.
-  func apply(_ settings: MoneySettings) {
-    queue.async {
-      // A worker is only taken on or given up by a restart.
-      let hasWorker = self.settings.policy.hasWorker
-      self.settings = settings
-      self.settings.policy.hasWorker = hasWorker
-      self.refreshPolicy()
-      self.leases?.publishListing()
-    }
+  func apply(money: MoneySettings) {
+    // A worker is only taken on or given up by a restart.
+    let hasWorker = settings.policy.hasWorker
+    settings = money
+    settings.policy.hasWorker = hasWorker
+    refreshPolicy()
+    announce(.termsChanged)
   }
 
   /// Puts the deposits that the wallet takes into the node's profile.
   func publishDepositTerms(_ terms: ChannelTerms?) {
-    queue.async {
-      guard terms != self.depositTerms else { return }
-      self.depositTerms = terms
-      self.leases?.publishListing()
-    }
+    guard terms != depositTerms else { return }
+    depositTerms = terms
+    announce(.termsChanged)
   }
 
-  func onQueue<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value {
-    await withCheckedContinuation { continuation in queue.async { continuation.resume(returning: body()) } }
+  /// Connects with providers that a buyer asks about.
+  ///
+  /// - Returns: since when each is being dialled.
+  @discardableResult
+  func connect(to providers: Set<NodeID>) -> [NodeID: Timestamp] {
+    for provider in providers where interests[provider] == nil { interests[provider] = clock.now }
+    updatePeers()
+    return interests.filter { providers.contains($0.key) }
   }
 
-  /// Looks at the accounts on the queue.
-  func read<Value: Sendable>(_ body: @escaping @Sendable (AccountCore) -> Value) async -> Value {
-    await onQueue { body(self.core.accounts) }
-  }
+  func read<Value: Sendable>(_ body: @Sendable (AccountCore) -> Value) -> Value { body(core.accounts) }
 
   /// A copy of the accounts, for work that would hold up the queue. An event that arrives while the copy exists has to
   /// copy the account that it changes, so frequent questions use ``read(_:)``.
-  var snapshot: AccountCore { get async { await read { $0 } } }
-
-  // MARK: On the queue
+  var snapshot: AccountCore { core.accounts }
 
   /// What a node may buy that this one has never dealt with; nil until the ledger has started.
   var strangerAllowance: CreditLimits.Allowance? { hasStarted ? limits.otherBuyers : nil }
 
-  func handle(_ event: LedgerEvent) { change { $0.handle(event, now: NodeRuntime.now, into: &$1) } }
+  func handle(_ event: LedgerEvent) { change { $0.handle(event, now: clock.now, into: &$1) } }
 
-  /// Changes the core, and carries out the effects.
+  private func handle(_ events: [LedgerEvent]) {
+    change { core, effects in
+      for event in events { core.handle(event, now: clock.now, into: &effects) }
+    }
+  }
+
+  /// Gives the core an event or a command, and carries out the effects.
   func change<Value>(_ body: (inout LedgerCore, inout [LedgerEffect]) throws -> Value) rethrows -> Value {
     var effects: [LedgerEffect] = []
     defer {
       for effect in effects { perform(effect) }
+      let changed = core.takeChanges()
+      if !changed.isEmpty { announce(.changed(changed)) }
       updatePeers()
       scheduleTimer()
+      changes.signal()
     }
     return try body(&core, &effects)
   }
@@ -200,30 +204,36 @@ final class LedgerRuntime: @unchecked Sendable {
       }
       limits = new
       if hasStarted { node.post(.creditLimits(new)) }
-      leases?.publishListing()
-    case .lease(let effect): leases?.perform(effect)
+      announce(.termsChanged)
+    case .lease(let effect): announce(.lease(effect))
     case .publish(let proof): node.post(.leaseBroken(proof))
-    case .wakeWallet: wallet?.wake()
-    case .needsSetup(let trade): leases?.setUpByDefault(trade)
-    case .sold(let sale): leases?.supply.sold(sale.trade, terms: sale.terms)
+    case .wakeWallet: announce(.needsWallet)
+    case .needsSetup(let trade): announce(.needsSetup(trade))
+    case .sold(let sale): announce(.sold(sale))
     }
   }
 
+  private func announce(_ update: LedgerUpdate) {
+    for observer in observers { observer(update) }
+  }
+
   /// Tells the node with whom it has to stay connected.
-  func updatePeers() {
-    let wanted = core.wantedPeers + (leases?.interestingProviders() ?? [])
+  private func updatePeers() {
+    interests = interests.filter { clock.now < $0.value + Self.interestMilliseconds }
+    let counterparties = core.wantedPeers
+    let wanted = counterparties + interests.keys.sorted()
     guard wanted != wantedPeers else { return }
     wantedPeers = wanted
     node.post(.leasesOpen(with: wanted))
-    node.relays?.post(.wanted(core.wantedPeers))
+    announce(.counterparties(counterparties))
   }
 
   /// A clock that jumps is noticed at the next tick, which also fires the timer.
   private func scheduleTimer() {
-    let now = NodeRuntime.now
+    let now = clock.now
     guard let due = core.nextWake, !isStopped, due < timerDeadline || timerDeadline < now else { return }
     timerDeadline = due
-    queue.asyncAfter(deadline: .now() + .milliseconds(Int(max(Self.shortestWait, due - now)))) {
+    LedgerActor.post(after: .milliseconds(Int(max(Self.shortestWait, due - now)))) {
       guard self.timerDeadline == due, !self.isStopped else { return }
       self.fireTimer()
     }
@@ -235,7 +245,7 @@ final class LedgerRuntime: @unchecked Sendable {
   }
 
   /// What the feeds say of this node's former keys, and of the successors of other keys.
-  private static func keyEvents(_ core: NodeCore, watching keys: [NodeID]) -> [LedgerEvent] {
+  private nonisolated static func keyEvents(_ core: NodeCore, watching keys: [NodeID]) -> [LedgerEvent] {
     let isPartial = core.ownKeys.contains { (core.feeds.feed(of: $0)?.base ?? 0) > 0 }
     var events = [LedgerEvent.history(formerKeys: core.predecessors(of: core.own), isFeedPartial: isPartial)]
     for first in keys {
@@ -246,30 +256,22 @@ final class LedgerRuntime: @unchecked Sendable {
   }
 
   private func tick() async {
-    let (watched, knownKeys) = await read { ($0.watchedKeys, $0.ownKeys) }
+    let (watched, knownKeys) = read { ($0.watchedKeys, $0.ownKeys) }
     let (events, trades, connected) = await node.read { core, _ in
       // After a restore, the former keys' trades arrive before anything says whose they are.
       let trades = core.ownKeys == knownKeys ? [] : core.ownTrades
       return (Self.keyEvents(core, watching: watched), trades, Set(core.peers.map(\.node)))
     }
-    await onQueue {
-      for event in events + trades.map({ .traded($0.sale, $0.receipt) }) { self.handle(event) }
-      self.handle(.tick(connected: connected))
-      if let wake = self.core.nextWake, wake <= NodeRuntime.now { self.fireTimer() }
-      self.refreshPolicy()
-      self.confirmReceivedPayments()
-    }
+    guard !isStopped else { return }
+    handle(events + trades.map { .traded($0.sale, $0.receipt) })
+    handle(.tick(connected: connected))
+    if let wake = core.nextWake, wake <= clock.now { fireTimer() }
+    refreshPolicy()
+    confirmReceivedPayments()
   }
-}
 
-extension LedgerRuntime: Service {
   func run() async throws {
-    try? await cancelWhenGracefulShutdown {
-      while true {
-        try await Task.sleep(for: Self.tick)
-        await self.tick()
-      }
-    }
-    await onQueue { self.isStopped = true }
+    await Periodic.run(every: Self.tick) { await self.tick() }
+    isStopped = true
   }
 }

@@ -1,13 +1,15 @@
 import Accounts
+import Foundation
 import Invoicing
 import Leases
 import Market
 import NodeAPI
 import NodeCrypto
 import Profiles
+import Yams
 
 /// The settings under `credit`, `resale`, `pay` and `invoice`, checked.
-struct MoneySettings: Equatable, Sendable {
+struct MoneySettings: Equatable, SettingsSection {
   var policy = MoneyPolicy()
   /// The command that says which payments have come.
   var confirmCommand: String?
@@ -29,6 +31,7 @@ extension MoneySettings {
     func span(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
       try layers.duration(key, in: Conditions.spans)
     }
+    policy.hasWorker = layers.isSet(.worker)
     policy.strangerMicros = try amount(Self.stranger)
     policy.knownMicros = try amount(Self.known)
     let budget = max(policy.strangersMicros, policy.strangerMicros * Self.strangersPerBudget)
@@ -142,5 +145,21 @@ extension ConfigurationLayers {
   /// A required duration, in milliseconds.
   func duration(_ key: ConfigurationKey, in allowed: ClosedRange<Int64>) throws(ConfigurationError) -> Int64 {
     try required(key) { DurationText.parse($0).flatMap { allowed.contains($0) ? $0 : nil } }
+  }
+}
+
+extension MoneySettings {
+  /// Turns each entry of `invoice.customers` into one line of YAML.
+  static func flatten(_ root: inout Node.Mapping, path: String) throws -> Bool {
+    guard var section = root["invoice"]?.mapping, let customers = section["customers"]?.sequence else { return false }
+    let lines = try customers.map { customer in
+      guard var fields = customer.mapping else { return customer }
+      fields.style = .flow
+      let line = try Yams.serialize(node: .mapping(fields), width: -1, allowUnicode: true)
+      return Node(line.trimmingCharacters(in: .newlines))
+    }
+    section["customers"] = Node(lines)
+    root["invoice"] = .mapping(section)
+    return true
   }
 }

@@ -43,7 +43,7 @@ struct PaymentMethodsDraft {
       guard Self.otherSettings(in: after) == Self.otherSettings(in: before) else {
         throw Refusal.file("rewriting its pay section would change other settings")
       }
-      money = try NodeSettings(after, genesis: source.genesis).money
+      money = try NodeSettings(after, genesis: source.genesis).section()
       guard money.policy.methods == wanted else {
         throw Refusal.overridden(by: PaymentMethodSettings.overridingVariables(in: source.environment))
       }
@@ -67,7 +67,8 @@ struct PaymentMethodsDraft {
       pairs.append((Node(key.name), quoted(text)))
     }
     let draft = try Yams.serialize(node: Node(pairs), width: -1, allowUnicode: true)
-    let isolated = ConfigurationSource(flags: [:], environment: [:], path: source.path, genesis: source.genesis)
+    let isolated = ConfigurationSource(
+      flags: [:], environment: [:], path: source.path, genesis: source.genesis, sections: source.sections)
     do throws(ConfigurationError) {
       let settings = PaymentMethodSettings(layers: try isolated.layers(draft: draft), currency: source.genesis.currency)
       let methods = try settings.methods()

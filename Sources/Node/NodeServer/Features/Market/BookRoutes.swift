@@ -6,18 +6,20 @@ import NodeCrypto
 import OrderBook
 
 /// The open orders of everybody.
-extension APIServer {
+struct BookRoutes: Sendable {
+  let node: NodeRuntime
+
   /// Orders of each side that a book answer has at most when the request does not say.
   private static let defaultBookLimit = 50
 
-  func addBookRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("book") { request, _ in
-      let limit = try number(request, "limit", allowed: 1...100_000) ?? Self.defaultBookLimit
-      guard let name = request.uri.queryParameters["gpu_class"].map(String.init) else {
-        return try await json(runtime.read { core, now in DocumentBuilder(core: core, now: now).bookSummaries() })
+  func addRoutes(to routes: inout Routes) {
+    routes.addResponse(API.book) { request in
+      let limit = try request.number("limit", allowed: 1...100_000) ?? Self.defaultBookLimit
+      guard let name = request.query("gpu_class") else {
+        return try await Response.json(node.document { $0.bookSummaries() })
       }
-      let gpuClass = try gpuClass(named: name)
-      let (offers, bids) = await runtime.read { core, now in
+      let gpuClass = try node.genesis.requireClass(named: name)
+      let (offers, bids) = await node.read { core, now in
         let builder = DocumentBuilder(core: core, now: now)
         let stale = core.ownersNotTaken(now: now)
         return (
@@ -25,7 +27,7 @@ extension APIServer {
           builder.openOrders(gpuClass, .bid, limit: limit, stale: stale)
         )
       }
-      return try json(
+      return try Response.json(
         BookDocument(gpuClass: name, offers: await openOrders(offers), bids: await openOrders(bids)))
     }
   }
@@ -39,7 +41,7 @@ extension APIServer {
     var documents: [OrderDocument] = []
     for start in stride(from: 0, to: ids.count, by: Self.ordersPerTurn) {
       let some = ids[start..<min(start + Self.ordersPerTurn, ids.count)]
-      documents += await runtime.read { core, now in
+      documents += await node.read { core, now in
         let builder = DocumentBuilder(core: core, now: now)
         return some.compactMap { builder.openOrder($0) }
       }
@@ -49,20 +51,10 @@ extension APIServer {
 
   /// All open orders, each once, although a bid is in the ladder of every class that it accepts.
   func openOrderIDs() async -> [OrderID] {
-    await runtime.read { core, now in
+    await node.read { core, now in
       var seen: Set<OrderID> = []
-      return Self.restingOrders(core, expiringAfter: now).filter { seen.insert($0).inserted }
+      return core.restingOrders(expiringAfter: now).filter { seen.insert($0).inserted }
     }
   }
 
-  /// The orders in the ladders of all classes.
-  static func restingOrders(_ core: borrowing NodeCore, expiringAfter time: Timestamp) -> [OrderID] {
-    var orders: [OrderID] = []
-    for gpuClass in core.genesis.gpuClassIndices {
-      for side in [Side.offer, .bid] {
-        orders += core.book.restingOrders(gpuClass: gpuClass, side: side, expiringAfter: time)
-      }
-    }
-    return orders
-  }
 }

@@ -8,9 +8,9 @@ import Settlement
 extension DocumentBuilder {
   func trade(_ trade: Trade) -> TradeDocument {
     let terms = trade.terms
-    let role = core.isOwn(terms.provider) ? "provider" : core.isOwn(terms.buyer) ? "buyer" : "observer"
+    let role: TradeDocument.Role = core.isOwn(terms.provider) ? .provider : core.isOwn(terms.buyer) ? .buyer : .observer
     let (state, heldBecause) = state(of: trade)
-    let isSettled = state == "settled" || state == "disputed"
+    let isSettled = state == .settled || state == .disputed
     var document = TradeDocument(
       id: trade.id.hex, state: state, role: role, offer: terms.offer.hex, bid: terms.bid.hex,
       provider: terms.provider.hex, buyer: terms.buyer.hex,
@@ -28,15 +28,15 @@ extension DocumentBuilder {
   }
 
   /// The state of a trade and, if it is held, what it waits for.
-  private func state(of trade: Trade) -> (name: String, heldBecause: String?) {
+  private func state(of trade: Trade) -> (state: TradeDocument.State, heldBecause: String?) {
     switch trade.state {
     case .settled where !core.isPublished(trade):
-      trade.terms.leg == nil ? ("proposed", nil) : ("held", TradeDocument.purchaseUndecided)
-    case .held: ("held", TradeDocument.purchaseUndecided)
-    case .settled: (core.isDisputed(trade) ? "disputed" : "settled", nil)
-    case .rejected: ("rejected", nil)
-    case .released: ("released", nil)
-    case .proposed: now > trade.terms.deadline ? ("held", TradeDocument.makerSilent) : ("proposed", nil)
+      trade.terms.leg == nil ? (.proposed, nil) : (.held, TradeDocument.purchaseUndecided)
+    case .held: (.held, TradeDocument.purchaseUndecided)
+    case .settled: (core.isDisputed(trade) ? .disputed : .settled, nil)
+    case .rejected: (.rejected, nil)
+    case .released: (.released, nil)
+    case .proposed: now > trade.terms.deadline ? (.held, TradeDocument.makerSilent) : (.proposed, nil)
     }
   }
 

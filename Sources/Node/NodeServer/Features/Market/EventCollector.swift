@@ -5,25 +5,16 @@ import NodeCrypto
 import OrderBook
 import Settlement
 
-/// Makes the documents of the core's changes. It is used on the writer's queue only.
-struct EventCollector: Sendable {
-  /// An event before its document is encoded.
-  enum News: Sendable {
-    case book(BookEventDocument)
-    case trade(TradeDocument)
-    case order(OrderDocument)
-    case peers(Int)
-    case owner(OwnerEventDocument)
-    /// There were too many changes to report each of them.
-    case lost
-  }
-
+/// Makes the documents of the core's changes.
+@WriterActor
+final class EventCollector: EventSource {
   /// The part of a peer's document whose change is an event.
   private struct PeerState: Equatable {
     let node: String
     let agrees: Bool?
   }
 
+  private let node: NodeRuntime
   /// The classes in which clients were told of each open order: the book no longer knows them when the order has left.
   /// For look-up only.
   private var shown: [OrderID: [GPUClassIndex]] = [:]
@@ -35,13 +26,40 @@ struct EventCollector: Sendable {
   /// had no open order. For look-up only.
   private var silent: [NodeID: Bool] = [:]
 
+  nonisolated var changes: ChangeSignal? { node.changes }
+  private var core: NodeCore { node.core }
+
+  init(node: NodeRuntime) { self.node = node }
+
+  func collect(isTick: Bool) async -> EventBatch {
+    let started = ContinuousClock.now
+    let log = node.takeChanges()
+    if log.isLost { reset() }
+    var batch = EventBatch(events: log.isLost ? [] : events(in: log, now: node.clock.now), isLost: log.isLost)
+    if isTick { batch.events += tick(now: node.clock.now) }
+    batch.cost = .now - started
+    return batch
+  }
+
+  func begin() async {
+    node.handle(.noteChanges(true))
+    reset()
+  }
+
+  func end() async {
+    node.handle(.noteChanges(false))
+    shown = [:]
+  }
+
   /// Begins with the present orders, trades and peers.
   ///
   /// - Complexity: O(orders + trades).
-  mutating func begin(_ core: inout NodeCore, now: Timestamp) {
-    core.notesChanges = true
-    _ = core.takeChanges()
-    self = EventCollector()
+  private func reset() {
+    let now = node.clock.now
+    _ = node.takeChanges()
+    shown = [:]
+    proposed = [:]
+    silent = [:]
     for gpuClass in core.genesis.gpuClassIndices {
       for side in [Side.offer, .bid] {
         for id in core.book.restingOrders(gpuClass: gpuClass, side: side) { shown[id, default: []].append(gpuClass) }
@@ -50,21 +68,15 @@ struct EventCollector: Sendable {
     for trade in core.ledger.sorted where trade.state == .proposed && now <= trade.terms.deadline {
       proposed[trade.id] = trade.terms.deadline
     }
-    peers = peerStates(&core, now: now)
+    peers = peerStates
     // Clients fetch the book now, which shows them.
     for owner in core.silentOwners(now: now) { silent[owner] = true }
   }
 
-  /// The changes that the core has noted since the last call.
-  mutating func changes(_ core: inout NodeCore, now: Timestamp) -> [News] {
-    let log = core.takeChanges()
+  private func events(in log: ChangeLog, now: Timestamp) -> [ServerEvent] {
     guard !log.isEmpty else { return [] }
-    guard !log.isLost else {
-      begin(&core, now: now)
-      return [.lost]
-    }
     let builder = DocumentBuilder(core: core, now: now)
-    var news: [News] = []
+    var news: [ServerEvent] = []
     for id in log.orders { tell(id, builder, into: &news) }
     var own = log.orders
     var seen = Set(own)
@@ -75,15 +87,15 @@ struct EventCollector: Sendable {
     }
     for id in own {
       if let order = core.ownOrderState(id, now: now) {
-        news.append(.order(builder.order(order.order, state: order.state)))
+        news.append(ServerEvent(.orders, builder.order(order.order, state: order.state)))
       }
     }
     return news
   }
 
   /// Changes of the peers, and those that are due to time alone.
-  mutating func tick(_ core: inout NodeCore, now: Timestamp) -> [News] {
-    var news: [News] = []
+  private func tick(now: Timestamp) -> [ServerEvent] {
+    var news: [ServerEvent] = []
     let overdue = proposed.filter { $0.value < now }.keys.sorted()
     if !overdue.isEmpty {
       let builder = DocumentBuilder(core: core, now: now)
@@ -92,27 +104,27 @@ struct EventCollector: Sendable {
         if let trade = core.ledger[id] { tell(trade, builder, into: &news) }
       }
     }
-    let states = peerStates(&core, now: now)
+    let states = peerStates
     if states != peers {
       peers = states
-      news.append(.peers(states.count))
+      news.append(ServerEvent(.peers, PeersEventDocument(peers: states.count)))
     }
-    return news + owners(core, now: now)
+    return news + owners(now: now)
   }
 
   /// The owners of open orders that have fallen silent since the last call, and those that are back.
-  private mutating func owners(_ core: NodeCore, now: Timestamp) -> [News] {
+  private func owners(now: Timestamp) -> [ServerEvent] {
     let fallen = core.silentOwners(now: now).filter { silent[$0] == nil }
     let back = silent.keys.filter { !core.isSilent($0, now: now) }.sorted()
     guard !fallen.isEmpty || !back.isEmpty else { return [] }
     let open = core.book.openOrders(of: Set(fallen + back), expiringAfter: now)
-    var news: [News] = []
+    var news: [ServerEvent] = []
     for owner in fallen {
       silent[owner] = open[owner] != nil
-      if let orders = open[owner] { news.append(.owner(document(owner, isSilent: true, orders, core))) }
+      if let orders = open[owner] { news.append(ServerEvent(.owners, document(owner, isSilent: true, orders, core))) }
     }
     for owner in back where silent.removeValue(forKey: owner) == true {
-      news.append(.owner(document(owner, isSilent: false, open[owner] ?? OpenOrders(), core)))
+      news.append(ServerEvent(.owners, document(owner, isSilent: false, open[owner] ?? OpenOrders(), core)))
     }
     return news
   }
@@ -125,21 +137,16 @@ struct EventCollector: Sendable {
       orders: orders.count, gpuClasses: orders.gpuClasses.map { core.genesis.gpuClass(at: $0).id })
   }
 
-  private func peerStates(_ core: inout NodeCore, now: Timestamp) -> [PeerState] {
-    let digest = core.bookDigest()
-    return DocumentBuilder(core: core, now: now).peers(bookDigest: digest).map {
-      PeerState(node: $0.node, agrees: $0.agrees)
-    }
-  }
+  private var peerStates: [PeerState] { node.peerDocuments().map { PeerState(node: $0.node, agrees: $0.agrees) } }
 
-  private mutating func tell(_ trade: Trade, _ builder: DocumentBuilder, into news: inout [News]) {
+  private func tell(_ trade: Trade, _ builder: DocumentBuilder, into news: inout [ServerEvent]) {
     let document = builder.trade(trade)
     proposed[trade.id] =
-      document.state == "proposed" && builder.now <= trade.terms.deadline ? trade.terms.deadline : nil
-    news.append(.trade(document))
+      document.state == .proposed && builder.now <= trade.terms.deadline ? trade.terms.deadline : nil
+    news.append(ServerEvent(.trades, document, gpuClass: document.gpuClass))
   }
 
-  private mutating func tell(_ id: OrderID, _ builder: DocumentBuilder, into news: inout [News]) {
+  private func tell(_ id: OrderID, _ builder: DocumentBuilder, into news: inout [ServerEvent]) {
     let genesis = builder.genesis
     let before = shown[id] ?? []
     var now: [GPUClassIndex] = []
@@ -157,4 +164,8 @@ struct EventCollector: Sendable {
     }
     shown[id] = now.isEmpty ? nil : now
   }
+}
+
+extension ServerEvent {
+  fileprivate static func book(_ event: BookEventDocument) -> Self { Self(.book, event, gpuClass: event.gpuClass) }
 }

@@ -1,23 +1,35 @@
-import Hummingbird
 import NodeAPI
 import NodeCore
 
-/// The node itself, its network and its peers.
-extension APIServer {
-  func addNodeRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("network") { _, _ in try await json(runtime.read { DocumentBuilder(core: $0, now: $1).network() }) }
-    api.get("status") { _, _ in try json(await status.document(runtime)) }
-    api.get("peers") { _, _ in
-      try await json(
-        runtime.read { core, now in
-          let digest = core.bookDigest()
-          return DocumentBuilder(core: core, now: now).peers(bookDigest: digest)
-        })
-    }
-    addJoiningRoutes(api)
-    api.post("stop") { _, _ in
-      requestStop()
-      return try json(await status.document(runtime))
-    }
+/// Shows what every node knows: the book, trades, prices, public records and peers.
+struct MarketFeature: NodeFeature {
+  let node: NodeRuntime
+  let ledger: LedgerRuntime
+  let spotIndex = SpotIndexSource()
+
+  func addRoutes(to routes: inout Routes) {
+    BookRoutes(node: node).addRoutes(to: &routes)
+    TradeRoutes(node: node).addRoutes(to: &routes)
+    PriceRoutes(node: node, spotIndex: spotIndex).addRoutes(to: &routes)
+    RecordRoutes(node: node, ledger: ledger).addRoutes(to: &routes)
+    routes.add(API.network) { _ in await node.document { $0.network() } }
+    routes.add(API.peers) { _ in await node.peerDocuments() }
+  }
+
+  func addStatus(to status: inout StatusDocument) async {
+    status.unknownClasses = await node.document { $0.unknownClasses() }
+  }
+
+  func makeEventSource() async -> (any EventSource)? { await EventCollector(node: node) }
+}
+
+extension NodeRuntime {
+  func document<Document: Sendable>(_ build: @Sendable (DocumentBuilder) -> Document) -> Document {
+    build(DocumentBuilder(core: core, now: clock.now))
+  }
+
+  func peerDocuments() -> [PeerDocument] {
+    let digest = bookDigest()
+    return document { $0.peers(bookDigest: digest) }
   }
 }

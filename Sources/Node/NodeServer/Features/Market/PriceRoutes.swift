@@ -7,30 +7,33 @@ import NodeCore
 import NodeCrypto
 
 /// What receipts say of prices: the spot index and candles.
-extension APIServer {
-  func addMarketDataRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("index") { request, _ in
+struct PriceRoutes: Sendable {
+  let node: NodeRuntime
+  let spotIndex: SpotIndexSource
+
+  func addRoutes(to routes: inout Routes) {
+    routes.addResponse(API.index) { request in
       let range = try intervals(request, step: SpotIndex.stepMilliseconds)
-      guard let name = request.uri.queryParameters["gpu_class"].map(String.init) else {
-        return try await json(indexes())
+      guard let name = request.query("gpu_class") else {
+        return try await Response.json(indexes())
       }
-      _ = try gpuClass(named: name)
-      return try await json(index(of: name, range))
+      try node.genesis.requireClass(named: name)
+      return try await Response.json(index(of: name, range))
     }
-    api.get("candles") { request, _ in
-      guard let name = request.uri.queryParameters["gpu_class"].map(String.init) else {
+    routes.add(API.candles) { request in
+      guard let name = request.query("gpu_class") else {
         throw Problem.badRequest("gpu_class is required")
       }
-      _ = try gpuClass(named: name)
-      return try await json(candles(of: name, try intervals(request, step: 1)))
+      try node.genesis.requireClass(named: name)
+      return try await candles(of: name, intervals(request, step: 1))
     }
   }
 
   private func indexes() async -> [IndexDocument] {
-    let time = SpotIndex.moment(atOrBefore: NodeRuntime.now)
+    let time = SpotIndex.moment(atOrBefore: node.clock.now)
     let start = time - SpotIndex.windowMilliseconds
-    let names = runtime.genesis.gpuClasses.map(\.id)
-    let (tape, withheld) = await runtime.read { core, _ in
+    let names = node.genesis.gpuClasses.map(\.id)
+    let (tape, withheld) = await node.read { core, _ in
       (core.ledger.tape, core.withheldTrades(of: names, from: start, until: time))
     }
     return names.flatMap { name in
@@ -44,10 +47,10 @@ extension APIServer {
   }
 
   private func index(of name: String, _ range: IntervalRange) async -> [IndexPointDocument] {
-    let last = NodeRuntime.now.start(ofInterval: range.intervalMs)
+    let last = node.clock.now.start(ofInterval: range.intervalMs)
     let times = (0..<range.count).reversed().map { last - Int64($0) * range.intervalMs }
     let start = times[0] - SpotIndex.windowMilliseconds
-    let (tape, withheld) = await runtime.read { core, _ in
+    let (tape, withheld) = await node.read { core, _ in
       (core.ledger.tape, core.withheldTrades(of: [name], from: start, until: last))
     }
     return spotIndex.points(of: name, at: times, tape: tape, withheld: withheld).map {
@@ -58,9 +61,9 @@ extension APIServer {
   }
 
   private func candles(of name: String, _ range: IntervalRange) async -> [CandleDocument] {
-    let end = NodeRuntime.now.start(ofInterval: range.intervalMs) + range.intervalMs
+    let end = node.clock.now.start(ofInterval: range.intervalMs) + range.intervalMs
     let start = end - Int64(range.count) * range.intervalMs
-    let (tape, withheld) = await runtime.read { core, _ in
+    let (tape, withheld) = await node.read { core, _ in
       (core.ledger.tape, core.withheldTrades(of: [name], from: start, until: end))
     }
     let trades = tape.trades(of: name, from: start, until: end).filter { withheld[$0.id] == nil }
@@ -73,15 +76,15 @@ extension APIServer {
   }
 
   /// The intervals that a request asks for, whose length is a multiple of `step`.
-  private func intervals(_ request: Request, step: Int64) throws -> IntervalRange {
+  private func intervals(_ request: APIRequest<some Any>, step: Int64) throws -> IntervalRange {
     let allowed = IntervalRange.intervals
     let lengths = Int(max(allowed.lowerBound, step))...Int(allowed.upperBound)
-    let interval = try number(request, "interval_ms", allowed: lengths).map(Int64.init)
+    let interval = try request.number("interval_ms", allowed: lengths).map(Int64.init)
     let length = interval ?? IntervalRange.defaultIntervalMs
     guard length % step == 0 else {
       throw Problem.badRequest("interval_ms is \"\(length)\"; allowed: multiples of \(step)")
     }
-    let count = try number(request, "count", allowed: 1...IntervalRange.maximumCount) ?? IntervalRange.defaultCount
+    let count = try request.number("count", allowed: 1...IntervalRange.maximumCount) ?? IntervalRange.defaultCount
     guard let range = IntervalRange(spanMs: Int64(count) * length, intervalMs: length) else {
       preconditionFailure("as many intervals as are allowed are too many")
     }

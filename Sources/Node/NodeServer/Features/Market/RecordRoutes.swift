@@ -5,32 +5,41 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 
-/// Public records.
-extension APIServer {
-  func addRecordRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("records") { _, _ in
-      try await json(runtime.read { core, now in DocumentBuilder(core: core, now: now).nodeRecord(of: core.own) })
+/// Public records and profiles.
+struct RecordRoutes: Sendable {
+  let node: NodeRuntime
+  let ledger: LedgerRuntime
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.ownRecord) { _ in
+      await node.document { $0.nodeRecord(of: node.own) }
     }
-    api.get("records/:node") { _, context in
-      let node = try await node(context)
-      var record = await runtime.read { core, now in DocumentBuilder(core: core, now: now).nodeRecord(of: node) }
-      record.account = await ledger?.read { $0.counterparties.contains(node) ? $0.document(of: node) : nil }
-      return try json(record)
+    routes.add(API.record) { request in
+      let other = try await subject(of: request)
+      var record = await node.document { $0.nodeRecord(of: other) }
+      record.account = await ledger.read { $0.counterparties.contains(other) ? $0.document(of: other) : nil }
+      return record
     }
-    api.get("records/:node/broken-leases") { _, context in
-      let node = try await node(context)
-      let proofs = await runtime.read { core, _ in core.brokenLeases(of: node) }
-      return try json(proofs.map { BrokenLeaseDocument($0, network: runtime.genesis.networkID) })
+    routes.add(API.ownProfile) { _ in await node.document { $0.profileDocument(of: node.own) } }
+    routes.add(API.profile) { request in
+      let other = try await subject(of: request)
+      await node.fetchProfiles(of: [other])
+      await node.waitForProfiles(of: [other])
+      return await node.document { $0.profileDocument(of: other) }
+    }
+    routes.add(API.brokenLeases) { request in
+      let other = try await subject(of: request)
+      let proofs = await node.read { core, _ in core.brokenLeases(of: other) }
+      return proofs.map { BrokenLeaseDocument($0, network: node.genesis.networkID) }
     }
   }
 
   /// The node in the path: an id, or the first digits of one whose feed is known.
-  func node(_ context: BasicRequestContext) async throws -> NodeID {
-    let text = try context.parameters.require("node").lowercased()
+  private func subject(of request: APIRequest<some Any>) async throws -> NodeID {
+    let text = try request.parameter("node").lowercased()
     if let id = NodeID(hex: text) { return id }
-    return try await only("node", named: text, hint: "; a prefix only matches nodes whose feed this node has") {
-      core, _ in
-      core.feeds.sorted.map(\.author)
-    }
+    let authors = await node.read { core, _ in core.feeds.sorted.map(\.author) }
+    return try IdentifierQuery("node", text).only(
+      among: authors, hint: "a prefix only matches nodes whose feed this node has")
   }
 }

@@ -6,44 +6,45 @@ import NodeCrypto
 import Settlement
 
 /// Trades and receipts, one page at a time, because their number only grows.
-extension APIServer {
-  func addTradeRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("trades") { request, _ in
-      let query = try TradeQuery(request, self)
-      let page = await runtime.read { core, now in
+struct TradeRoutes: Sendable {
+  let node: NodeRuntime
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.trades) { request in
+      let query = try TradeQuery(request)
+      let page = await node.read { core, now in
         query.page(core).map { page in
           let builder = DocumentBuilder(core: core, now: now)
           return builder.trades(page).map(builder.trade)
         }
       }
-      return try json(page.get())
+      return try page.get()
     }
-    api.get("receipts") { request, _ in
-      let query = try TradeQuery(request, self)
-      let page = await runtime.read { core, now in
+    routes.add(API.receipts) { request in
+      let query = try TradeQuery(request)
+      let page = await node.read { core, now in
         query.page(core).map { DocumentBuilder(core: core, now: now).receipts($0).compactMap(\.receipt) }
       }
-      let network = runtime.genesis.networkID
-      return try json(page.get().map { try ReceiptDocument($0, network: network) })
+      let network = node.genesis.networkID
+      return try page.get().map { try ReceiptDocument($0, network: network) }
     }
-    api.get("trades/:id") { _, context in try await json(trade(context).document) }
-    api.get("receipts/:id") { _, context in
-      let (document, receipt) = try await trade(context)
+    routes.add(API.trade) { request in try await trade(request).document }
+    routes.add(API.receipt) { request in
+      let (document, receipt) = try await trade(request)
       guard let receipt else {
         throw Problem.notFound("trade \(document.id) has no receipt because it is \(document.state)")
       }
-      return try json(ReceiptDocument(receipt, network: runtime.genesis.networkID))
+      return try ReceiptDocument(receipt, network: node.genesis.networkID)
     }
   }
 
   /// The trade that the path names. Its receipt leaves the node only when the own entry with it is on disk.
-  private func trade(_ context: BasicRequestContext) async throws -> (document: TradeDocument, receipt: Receipt?) {
-    let text = try context.parameters.require("id").lowercased()
-    let prefix = try prefix("trade", named: text)
-    let found = await runtime.read { core, now in
+  private func trade(_ request: APIRequest<some Any>) async throws -> (document: TradeDocument, receipt: Receipt?) {
+    let query = try IdentifierQuery("trade", request.parameter("id"))
+    let found = await node.read { core, now in
       let trades =
-        TradeID(hex: text).map { core.ledger[$0].map { [$0] } ?? [] }
-        ?? core.ledger.latest(.max, before: nil) { prefix.matches($0.id) }
+        TradeID(hex: query.text).map { core.ledger[$0].map { [$0] } ?? [] }
+        ?? core.ledger.latest(.max, before: nil) { query.matches($0.id) }
       return trades.map {
         (
           $0.id, DocumentBuilder(core: core, now: now).trade($0),
@@ -51,7 +52,7 @@ extension APIServer {
         )
       }
     }
-    _ = try only("trade", named: text, hint: "; `trades all` lists them", found: found.map(\.0))
+    try query.only(among: found.map(\.0), hint: "`trades all` lists them")
     return (found[0].1, found[0].2)
   }
 }
@@ -71,10 +72,10 @@ private struct TradeQuery: Sendable {
   let before: TradeID?
 
   /// - Throws: `Problem`, which names a value that is not allowed.
-  init(_ request: Request, _ server: APIServer) throws {
-    isOwnOnly = try server.isOwnScope(request)
-    limit = try server.number(request, "limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
-    guard let text = request.uri.queryParameters["before"].map(String.init) else {
+  init(_ request: APIRequest<some Any>) throws {
+    isOwnOnly = try request.isOwnScope()
+    limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
+    guard let text = request.query("before") else {
       before = nil
       return
     }

@@ -20,12 +20,14 @@ struct NoticeBoard: Sendable {
 
   /// How long an event is worth announcing.
   private static let eventLifeMilliseconds: Int64 = 7 * 86_400_000
+  private static let pruningMilliseconds: Int64 = 3_600_000
   /// How many problems of one kind `status` spells out. Strangers can cause some kinds in any number.
   private static let maximumShownPerKind = 8
 
   private(set) var memory: Memory
   /// The present problems. A restart forgets them, so they are announced again.
   private(set) var problems: [Notice] = []
+  private var prunedAt = Timestamp.zero
 
   init(memory: Memory) { self.memory = memory }
 
@@ -42,7 +44,10 @@ struct NoticeBoard: Sendable {
     events: [(notice: Notice, time: Timestamp)], problems present: [Notice], isMachineSelling: Bool, now: Timestamp
   ) -> [Notice] {
     var news: [Notice] = []
-    memory.events = memory.events.filter { now.milliseconds - $0.value < Self.eventLifeMilliseconds }
+    if abs(now - prunedAt) >= Self.pruningMilliseconds {
+      prunedAt = now
+      memory.events = memory.events.filter { now.milliseconds - $0.value < Self.eventLifeMilliseconds }
+    }
     for (notice, time) in events.sorted(by: { $0.time < $1.time }) where isNews(notice.key, at: time, now: now) {
       memory.events[Self.name(of: notice.key)] = time.milliseconds
       news.append(notice)

@@ -10,9 +10,11 @@ actor NoticeSender {
   /// Shorter than a client's timeout, so that `notify test` gets an answer.
   private static let deadline = Duration.seconds(20)
 
+  let noticeCounts: CounterFamily
+  private let results: CounterFamily
   private let node: NodeID
   private let directory: String
-  private let instruments: NodeInstruments
+  private let clock: NodeClock
   private let logger: Logger
   private var command: String?
   private var throttle = NoticeThrottle(burst: 10, intervalMilliseconds: 600_000)
@@ -20,15 +22,14 @@ actor NoticeSender {
   /// Why the command failed the last time it ran; nil if it succeeded.
   private(set) var trouble: String?
 
-  init(
-    command: String?, undelivered: [NoticeDocument], node: NodeID, directory: DataDirectory,
-    instruments: NodeInstruments, logger: Logger
-  ) {
-    self.command = command
-    self.node = node
-    self.directory = directory.path
-    self.instruments = instruments
-    self.logger = logger
+  init(_ context: NodeContext, undelivered: [NoticeDocument]) {
+    command = context.settings.section(NoticeSettings.self).command
+    node = context.node.own
+    directory = context.directory.path
+    clock = context.clock
+    logger = context.logger
+    noticeCounts = CounterFamily("p2pnode_notices_total", label: "kind", in: context.node.instruments.registry)
+    results = CounterFamily("p2pnode_notify_results_total", label: "result", in: context.node.instruments.registry)
     for notice in undelivered { _ = outbox.append(notice) }
   }
 
@@ -48,13 +49,13 @@ actor NoticeSender {
     guard command != nil else { return }
     for release in throttle.admit(notices, now: now) {
       let document = release.document(node: node)
-      if outbox.append(document) { instruments.notifyResults["dropped"].increment() }
+      if outbox.append(document) { results["dropped"].increment() }
     }
   }
 
   /// Sends the notices that are due. Calls must not overlap.
   func sendDue() async {
-    while !Task.isCancelled, let notice = outbox.next(now: NodeRuntime.now) {
+    while !Task.isCancelled, let notice = outbox.next(now: clock.now) {
       guard let command else {
         outbox = NoticeOutbox()
         return
@@ -63,8 +64,8 @@ actor NoticeSender {
         outbox.sent()
         continue
       }
-      let isDropped = outbox.failed(now: NodeRuntime.now)
-      if isDropped { instruments.notifyResults["dropped"].increment() }
+      let isDropped = outbox.failed(now: clock.now)
+      if isDropped { results["dropped"].increment() }
       logger.warning(
         "the notify command failed; \(isDropped ? "the notice is dropped" : "it will be retried")",
         metadata: ["kind": "\(notice.kind)", "why": "\(failure)"])
@@ -77,8 +78,8 @@ actor NoticeSender {
       throw .notNow("No notify command is configured", "set `notify` in config.yaml, and send the node SIGHUP")
     }
     let notice = Notice(.test, "This is a test notice from node \(node.short()).")
-    let document = notice.document(node: node, time: NodeRuntime.now)
-    instruments.notices[document.kind].increment()
+    let document = notice.document(node: node, time: clock.now)
+    noticeCounts[document.kind].increment()
     if let failure = await run(command, with: document) { throw .notNow("The notify command failed", failure) }
     outbox.retryNow()
     return document
@@ -101,7 +102,7 @@ actor NoticeSender {
         }
       }
     }
-    instruments.notifyResults[failure == nil ? "sent" : "failed"].increment()
+    results[failure == nil ? "sent" : "failed"].increment()
     if command == self.command {
       trouble = failure.map { "The notify command failed: \($0.asSentence) Fix it, then run `p2pnode notify test`." }
     }

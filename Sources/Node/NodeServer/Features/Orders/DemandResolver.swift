@@ -5,9 +5,18 @@ import NodeCrypto
 import OrderBook
 
 /// Applies what a request requires of a machine, with the offers and profiles that are known now.
-extension APIServer {
+struct DemandResolver: Sendable {
+  let node: NodeRuntime
+
   /// The most missing profiles that one request fetches. Each may make the node dial a provider.
   private static let maximumFetchedProfiles = 8
+
+  /// A resolver for an order. It gets the ids of all known nodes if the requirements name any.
+  func resolver(for requirements: RequirementsDocument?) async -> OrderResolver {
+    let namesNodes = requirements?.providers != nil || requirements?.excludedProviders != nil
+    let nodes = namesNodes ? await node.read { core, _ in core.feeds.sorted.map(\.author) } : []
+    return OrderResolver(genesis: node.genesis, now: node.clock.now, nodes: nodes)
+  }
 
   /// The order, limited to suitable providers if it is a bid.
   func applying(_ demand: MachineDemand, to body: OrderBody) async throws(OrderError) -> OrderBody {
@@ -21,24 +30,24 @@ extension APIServer {
     if demand.isEmpty, await !wouldExceedMachine(bid) { return bid }
     let listings = await listings(for: bid)
     let unknown = MachineDemand.providersWithoutFigures(among: listings, for: bid).prefix(Self.maximumFetchedProfiles)
-    await runtime.fetchProfiles(of: Array(unknown))
+    await node.fetchProfiles(of: Array(unknown))
     do throws(OrderError) {
       return try demand.applied(to: bid, among: listings)
     } catch {
       guard !unknown.isEmpty else { throw error }
-      await runtime.waitForProfiles(of: Array(unknown))
+      await node.waitForProfiles(of: Array(unknown))
       return try demand.applied(to: bid, among: await self.listings(for: bid))
     }
   }
 
   private func listings(for bid: Bid) async -> [OfferListing] {
-    await runtime.read { core, now in DocumentBuilder(core: core, now: now).listings(for: bid) }
+    await node.document { $0.listings(for: bid) }
   }
 
   /// Whether the bid would now buy more GPUs in one lease than the provider's largest machine has.
   private func wouldExceedMachine(_ bid: Bid) async -> Bool {
     guard bid.gpus > 1 else { return false }
-    return await runtime.read { core, now in
+    return await node.read { core, now in
       // An invalid bid is refused later, with its reason.
       guard (try? OrderRules.check(.bid(bid), placedAt: now, genesis: core.genesis)) != nil else { return false }
       let builder = DocumentBuilder(core: core, now: now)

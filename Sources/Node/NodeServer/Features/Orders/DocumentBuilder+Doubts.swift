@@ -39,7 +39,7 @@ extension DocumentBuilder {
 
   private func doubtsAboutPrice(of body: OrderBody) -> [String] {
     let doubt = OrderDoubts.price(
-      body.side == .offer ? "offer" : "bid", body.price.micros, among: body.gpuClasses.map(prices))
+      .init(body.side), body.price.micros, among: body.gpuClasses.map(prices))
     return doubt.map { [$0] } ?? []
   }
 

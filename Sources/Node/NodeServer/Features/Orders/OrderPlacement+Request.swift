@@ -4,7 +4,7 @@ import NodeCore
 import NodeCrypto
 
 /// What a bid asks of machines beyond its signed terms.
-extension APIServer {
+extension OrderFeature {
   func placement(for request: OrderRequest) async throws(OrderError) -> OrderPlacement {
     var placement = OrderPlacement()
     if let count = request.machines {
@@ -14,7 +14,7 @@ extension APIServer {
       placement.leases = Int(count)
     }
     if let extended = request.extends.flatMap({ TradeID(hex: $0) }) {
-      placement.preferredOffers = await standing.leases.offers(ofGroupWith: extended)
+      placement.preferredOffers = await leases.offers(ofGroupWith: extended)
     }
     return placement
   }
@@ -22,15 +22,13 @@ extension APIServer {
 
 extension LeaseRuntime {
   /// The offers that sold a rented lease and the other leases of its group.
-  fileprivate func offers(ofGroupWith trade: TradeID) async -> [OrderID] {
-    await onQueue {
-      guard let lease = self.core.lease(trade) else { return [] }
-      guard let group = lease.record.setup?.setup.group, !group.isEmpty else { return [lease.sale.terms.offer] }
-      let members = self.core.leases.filter { other in
-        other.sale.terms.end == lease.sale.terms.end && other.record.setup?.setup.group == group
-      }
-      return members.map(\.sale.terms.offer)
+  fileprivate func offers(ofGroupWith trade: TradeID) -> [OrderID] {
+    guard let lease = core.lease(trade) else { return [] }
+    guard let group = lease.record.setup?.setup.group, !group.isEmpty else { return [lease.sale.terms.offer] }
+    let members = core.leases.filter { other in
+      other.sale.terms.end == lease.sale.terms.end && other.record.setup?.setup.group == group
     }
+    return members.map(\.sale.terms.offer)
   }
 }
 

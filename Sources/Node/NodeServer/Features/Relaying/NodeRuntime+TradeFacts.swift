@@ -7,7 +7,7 @@ import Settlement
 
 extension NodeRuntime {
   /// What a request for a circuit rests on; nil if it is nothing. A receipt is verified on the caller's thread.
-  func tradeFacts(of request: CircuitRequest, from sender: NodeID) async -> TradeFacts? {
+  nonisolated func tradeFacts(of request: CircuitRequest, from sender: NodeID) async -> TradeFacts? {
     guard let receipt = request.receipt else {
       return await read { core, now in
         core.requiresCover(request.target) ? TradeFacts(beforeFirstTradeOf: [sender, request.target], now: now) : nil

@@ -1,6 +1,7 @@
+import Market
 import Relaying
 
-extension RelayLimits {
+extension RelayLimits: SettingsSection {
   private static let enabledKey = ConfigurationKey.live(
     "relay.enabled", kind: .flag, standard: "true", allowed: "true or false",
     "Whether the node relays for nodes behind NAT that trade with each other")
@@ -18,7 +19,7 @@ extension RelayLimits {
 
   static let keys = [enabledKey, circuitsKey, circuitsPerNodeKey, bandwidthKey, budgetKey]
 
-  init(_ layers: ConfigurationLayers) throws(ConfigurationError) {
+  init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
     self.init()
     if let value = try layers.flag(Self.enabledKey) { isEnabled = value }
     if let value = try layers.number(Self.circuitsKey) { circuits = Int(value) }

@@ -11,17 +11,23 @@ import Relaying
 import Settlement
 import Transport
 
+/// Opens streams through relays.
+protocol CircuitOpener: Sendable {
+  /// Opens a stream to a counterparty through the first relay that can reach it.
+  func openStream(to node: NodeID, on eventLoop: (any EventLoop)?) async throws(StreamError) -> any Channel
+}
+
 /// This node as an end of circuits.
 extension RelayRuntime: CircuitOpener {
   func openStream(to peer: NodeID, on eventLoop: (any EventLoop)?) async throws(StreamError) -> any Channel {
-    try await throughRelays(to: peer, for: .stream, reach: await reach(of: peer), on: eventLoop) { leg in
+    try await throughRelays(to: peer, for: .stream, reach: await node.reach(of: peer), on: eventLoop) { leg in
       try await self.transport.openStream(to: peer, through: leg)
     }
   }
 
   /// Connects to a counterparty: directly if it publishes an address that answers, otherwise through a relay.
   func link(with peer: NodeID) async {
-    let reach = await reach(of: peer)
+    let reach = await node.reach(of: peer)
     if await dial(peer, at: reach.addresses) { return }
     do {
       _ = try await throughRelays(to: peer, for: .link, reach: reach, on: nil) { leg in
@@ -30,13 +36,6 @@ extension RelayRuntime: CircuitOpener {
     } catch {
       logger.debug("could not reach a counterparty", metadata: ["node": "\(peer.short())", "why": "\(error)"])
     }
-  }
-
-  /// How a node's profile says that it is reached. A missing profile is requested for the next attempt.
-  func reach(of peer: NodeID) async -> Reach {
-    if let reach = await node.read({ core, _ in core.profile(of: peer)?.profile.reach }) { return reach }
-    node.post(.fetchProfile(peer))
-    return Reach()
   }
 
   /// Connects to a node at the first of its published addresses that answers.
@@ -51,7 +50,7 @@ extension RelayRuntime: CircuitOpener {
   }
 
   func routes(to peer: NodeID, reach: Reach) -> [NodeAddress] {
-    core.withLock { $0.routes(to: peer, published: reach.relays, now: NodeRuntime.now) }.filter { $0.node != node.own }
+    core.withLock { $0.routes(to: peer, published: reach.relays, now: clock.now) }.filter { $0.node != node.own }
   }
 
   /// Asks one relay after another for a circuit, until `use` succeeds on one.
@@ -84,7 +83,7 @@ extension RelayRuntime: CircuitOpener {
 
   /// The receipt of the trade with a node that ends last. Accounts keep receipts after the feeds have pruned them.
   private func latestReceipt(with peer: NodeID) async -> Receipt? {
-    await node.leases?.ledger.read { accounts in
+    await ledger.read { accounts in
       accounts.journal(of: peer).charges.values.max { $0.sale.terms.end < $1.sale.terms.end }?.receipt
     }
   }

@@ -4,9 +4,38 @@ import NodeCrypto
 import NodeMetrics
 import Relaying
 
-/// What `status` and the metrics show.
-extension RelayRuntime {
-  var reachability: ReachabilityDocument {
+extension RelayRuntime: NodeFeature {
+  static let settingsSections: [any SettingsSection.Type] = [RelayLimits.self]
+
+  /// What a relay does with a request for a circuit or a ping.
+  static let relayResults = [
+    "joined", "pinged", "disabled", "target_not_connected", "no_trade", "trade_not_live", "too_many_circuits",
+    "too_many_requests", "budget_spent", "target_silent", "unreadable",
+  ]
+
+  static let metrics = [
+    MetricDefinition(
+      "p2pnode_reachability", .gauge, labels: [.init("state", ["reachable", "unreachable", "unknown"])],
+      "Whether other nodes can connect to this one: 1 for the current state"),
+    MetricDefinition("p2pnode_relays", .gauge, "Relays through which this node can be reached"),
+    MetricDefinition("p2pnode_relay_circuits", .gauge, "Connections that this node is relaying for others"),
+    MetricDefinition(
+      "p2pnode_relay_requests_total", .counter, labels: [.init("result", relayResults)],
+      "Requests to this node as a relay, by result"),
+    MetricDefinition("p2pnode_relay_month_bytes", .gauge, "Bytes relayed for others in this calendar month"),
+    MetricDefinition("p2pnode_relay_month_limit_bytes", .gauge, "The monthly budget for relaying"),
+  ]
+
+  func addRoutes(to routes: inout Routes) { PingRoutes(relays: self).addRoutes(to: &routes) }
+
+  func apply(_ settings: NodeSettings) async { post(.limits(settings.section())) }
+
+  func addStatus(to status: inout StatusDocument) async {
+    status.reachability = reachability
+    status.relaying = relaying
+  }
+
+  private var reachability: ReachabilityDocument {
     let (reachability, relays) = core.withLock { ($0.reachability, $0.relays) }
     switch reachability {
     case .unknown: return ReachabilityDocument(state: .unknown)
@@ -17,7 +46,7 @@ extension RelayRuntime {
     }
   }
 
-  var relaying: RelayingDocument {
+  private var relaying: RelayingDocument {
     core.withLock { core in
       RelayingDocument(
         enabled: core.limits.isEnabled, circuits: core.circuitCount, maximumCircuits: core.limits.circuits,
@@ -26,7 +55,7 @@ extension RelayRuntime {
     }
   }
 
-  var samples: [MetricSample] {
+  func samples() async -> [MetricSample] {
     let reachability = reachability
     let relaying = relaying
     let states = ReachabilityDocument.State.allCases.map { state in

@@ -32,10 +32,9 @@ extension RelayRuntime {
   private static let pongPatience = Duration.seconds(3)
   /// No further relay is tried after this time, so that the answer comes before a client's timeout.
   private static let relayPatience = Duration.seconds(6)
-  private static let pollPause = Duration.milliseconds(10)
 
   func roundTrips(to peers: Set<NodeID>) async -> [NodeID: RoundTrip] {
-    if let leases = node.leases { _ = await leases.onQueue { leases.ask(about: peers) } }
+    await ledger.connect(to: peers)
     return await withTaskGroup(of: (NodeID, RoundTrip).self) { group in
       for peer in peers { group.addTask { (peer, await self.roundTrip(to: peer)) } }
       var roundTrips: [NodeID: RoundTrip] = [:]
@@ -47,10 +46,10 @@ extension RelayRuntime {
   private func roundTrip(to peer: NodeID) async -> RoundTrip {
     guard peer != node.own else { return .measured(0, relay: nil) }
     if let linked = await pingLink(to: peer) { return linked }
-    let published = await reach(of: peer)
+    let published = await node.reach(of: peer)
     if published.relays.isEmpty {
       Task { _ = await dial(peer, at: published.addresses) }
-      _ = await poll(peer, atMost: Self.dialPatience) { $0.hasGreeted }
+      _ = await wait(for: peer, atMost: Self.dialPatience) { $0.hasGreeted }
       if let linked = await pingLink(to: peer) { return linked }
     }
     let relayed = await pingThroughRelays(peer)
@@ -65,7 +64,7 @@ extension RelayRuntime {
     while samples.count < Self.sampleCount {
       let before = latest
       node.post(.ping(peer))
-      let answered = await poll(peer, atMost: Self.pongPatience) { $0.pongCount != before.pongCount }
+      let answered = await wait(for: peer, atMost: Self.pongPatience) { $0.pongCount != before.pongCount }
       guard let answered, answered.connection == before.connection, let time = answered.roundTripMilliseconds else {
         break
       }
@@ -75,19 +74,17 @@ extension RelayRuntime {
     return samples.min().map { .measured($0, relay: latest.relay) }
   }
 
-  private func poll(_ id: NodeID, atMost limit: Duration, until holds: (Peer) -> Bool) async -> Peer? {
-    let deadline = ContinuousClock.now + limit
-    repeat {
-      if let peer = await node.read({ core, _ in core.peer(id) }), holds(peer) { return peer }
-      guard (try? await Task.sleep(for: Self.pollPause)) != nil else { return nil }
-    } while ContinuousClock.now < deadline
-    return nil
+  private func wait(for id: NodeID, atMost limit: Duration, until holds: (Peer) -> Bool) async -> Peer? {
+    await node.changes.wait(atMost: limit) {
+      guard let peer = await node.read({ core, _ in core.peer(id) }), holds(peer) else { return nil }
+      return peer
+    }
   }
 
   private func pingThroughRelays(_ peer: NodeID) async -> RoundTrip {
     let deadline = ContinuousClock.now + Self.relayPatience
     var reasons = ["it does not accept direct connections"]
-    for relay in routes(to: peer, reach: await reach(of: peer)) where ContinuousClock.now < deadline {
+    for relay in routes(to: peer, reach: await node.reach(of: peer)) where ContinuousClock.now < deadline {
       var samples: [Int64] = []
       do {
         while samples.count < Self.sampleCount, samples.isEmpty || ContinuousClock.now < deadline {

@@ -17,12 +17,14 @@ import Transport
 ///
 /// Events are handled in order on a queue of their own. The core is behind a lock as well, because event loops charge
 /// each relayed chunk to it directly.
-final class RelayRuntime: @unchecked Sendable {
+final class RelayRuntime: Sendable {
   private static let tick = Duration.seconds(1)
   /// The usage is saved when it has grown by this much, so that a crash forgets little of it.
   private static let unsavedByteLimit: Int64 = 16 << 20
 
   let node: NodeRuntime
+  let ledger: LedgerRuntime
+  let clock: NodeClock
   let transport: Transport
   let listening: HostPort
   let advertisedHost: String?
@@ -33,35 +35,47 @@ final class RelayRuntime: @unchecked Sendable {
   private let usageFile: RelayUsageFile
   private let savedUsage: Mutex<RelayUsage>
   private let queue = DispatchQueue(label: "p2pnode.relay")
-  /// The connections of requests to this node. On the queue only.
-  private var legs: [RequestID: RelayLeg] = [:]
+  /// The connections of requests to this node.
+  private let legs = Mutex<[RequestID: RelayLeg]>([:])
 
-  init(
-    node: NodeRuntime, transport: Transport, listening: HostPort, settings: NodeSettings, directory: DataDirectory,
-    logger: Logger
-  ) throws {
-    self.node = node
-    self.transport = transport
-    self.listening = listening
-    self.logger = logger
-    advertisedHost = settings.advertise
-    usageFile = RelayUsageFile(directory, logger: logger)
-    let now = NodeRuntime.now
+  init(_ context: NodeContext, ledger: LedgerRuntime) async throws {
+    self.ledger = ledger
+    node = context.node
+    transport = context.transport
+    listening = context.listening
+    clock = context.clock
+    logger = context.logger
+    advertisedHost = context.settings.advertise
+    usageFile = RelayUsageFile(context.directory, logger: logger)
+    let now = clock.now
     let usage = try usageFile.load() ?? RelayUsage(month: Month(of: now))
     savedUsage = Mutex(usage)
     core = Mutex(
       RelayCore(
-        port: UInt16(clamping: listening.port), advertisedHost: settings.advertise, limits: settings.relay,
+        port: UInt16(clamping: listening.port), advertisedHost: advertisedHost, limits: context.settings.section(),
         usage: usage, seed: Sodium.randomNumber(), now: now))
-    results = CounterFamily("p2pnode_relay_requests_total", label: "result", fixed: [], in: node.instruments.registry)
+    results = CounterFamily("p2pnode_relay_requests_total", label: "result", in: node.instruments.registry)
+    node.acceptRelayLeg.set { self.accept($0) }
+    await node.observe { self.nodeUpdated($0) }
+    await ledger.observe { update in
+      if case .counterparties(let nodes) = update { self.post(.wanted(nodes)) }
+    }
   }
 
   // MARK: Input, from any thread
 
   func post(_ event: RelayEvent) { queue.async { self.handle(event) } }
 
-  /// A peer has sent its hello.
-  func greeted(_ peer: Peer) {
+  @WriterActor private func nodeUpdated(_ update: NodeUpdate) {
+    switch update {
+    case .greeted(let id, _, _): if let peer = node.core.peer(id), peer.hasGreeted { greeted(peer) }
+    case .heard(.relay(let bytes), let peer): received(bytes, from: peer)
+    case .disconnected(let connection): post(.disconnected(connection: connection))
+    default: break
+    }
+  }
+
+  private func greeted(_ peer: Peer) {
     post(
       .connected(
         RelayPeer(
@@ -70,13 +84,13 @@ final class RelayRuntime: @unchecked Sendable {
   }
 
   /// A peer has sent a relay message. One that cannot be read is ignored, since a later version may add kinds.
-  func received(_ bytes: [UInt8], from peer: NodeID) {
+  private func received(_ bytes: [UInt8], from peer: NodeID) {
     guard let message = try? RelayMessage(decoding: bytes) else { return results["unreadable"].increment() }
     post(.received(message, from: peer))
   }
 
   /// A node has opened a connection with the purpose "relay".
-  func accept(_ leg: RelayLeg) {
+  private func accept(_ leg: RelayLeg) {
     Task {
       guard let bytes = try? await leg.receive(), let request = try? RelayRequest(decoding: bytes) else {
         results["unreadable"].increment()
@@ -90,19 +104,22 @@ final class RelayRuntime: @unchecked Sendable {
   // MARK: On the queue
 
   private func serve(_ request: RelayRequest, from requester: Requester, on leg: RelayLeg) {
-    legs[requester.id] = leg
+    legs.withLock { $0[requester.id] = leg }
     handle(.requested(request, requester))
     leg.onClose {
       self.queue.async {
-        self.legs[requester.id] = nil
+        self.legs.withLock { $0[requester.id] = nil }
         self.handle(.closed(requester.id))
       }
     }
   }
 
+  private func leg(_ id: RequestID) -> RelayLeg? { legs.withLock { $0[id] } }
+
   private func handle(_ event: RelayEvent) {
+    dispatchPrecondition(condition: .onQueue(queue))
     var actions: [RelayAction] = []
-    core.withLock { $0.handle(event, now: NodeRuntime.now, into: &actions) }
+    core.withLock { $0.handle(event, now: clock.now, into: &actions) }
     for action in actions { perform(action) }
   }
 
@@ -114,14 +131,14 @@ final class RelayRuntime: @unchecked Sendable {
         let facts = await node.tradeFacts(of: request, from: requester.node)
         queue.async {
           // A caller that has left meanwhile must not hold a circuit.
-          if self.legs[requester.id] != nil { self.handle(.tradeChecked(request, requester, facts)) }
+          if self.leg(requester.id) != nil { self.handle(.tradeChecked(request, requester, facts)) }
         }
       }
     case .answer(let id, let refusal):
       results[refusal?.metricLabel ?? "pinged"].increment()
-      legs[id]?.finish(with: RelayAnswer(refusal: refusal).encoded())
+      leg(id)?.finish(with: RelayAnswer(refusal: refusal).encoded())
     case .join(let caller, let callee): join(caller, callee)
-    case .close(let id): legs[id]?.close()
+    case .close(let id): leg(id)?.close()
     case .accept(let ticket, let caller, let relay): Task { await acceptCall(ticket, from: caller, at: relay) }
     case .dialBack(let peer): Task { await dialBack(peer) }
     case .connect(let counterparty):
@@ -138,19 +155,19 @@ final class RelayRuntime: @unchecked Sendable {
   func send(_ message: RelayMessage, to peer: NodeID) { node.post(.tell(peer, .relay(message.encoded()))) }
 
   private func join(_ caller: RequestID, _ callee: RequestID) {
-    guard let callerLeg = legs[caller], let calleeLeg = legs[callee] else {
-      for id in [caller, callee] { legs[id]?.close() }
+    guard let callerLeg = leg(caller), let calleeLeg = leg(callee) else {
+      for id in [caller, callee] { leg(id)?.close() }
       return
     }
     results["joined"].increment()
     transport.join(caller: callerLeg, callee: calleeLeg, answer: RelayAnswer(refusal: nil).encoded()) { byteCount in
-      let pause = self.core.withLock { $0.charge(byteCount, to: caller, now: NodeRuntime.now) }
+      let pause = self.core.withLock { $0.charge(byteCount, to: caller, now: self.clock.now) }
       return pause.map { TimeAmount.milliseconds($0) }
     }
   }
 }
 
-extension RelayRuntime: Service {
+extension RelayRuntime {
   func run() async throws {
     await Periodic.run(every: Self.tick) {
       self.post(.timer)

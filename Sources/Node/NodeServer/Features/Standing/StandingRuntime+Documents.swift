@@ -16,11 +16,15 @@ extension StandingRuntime {
   }
 
   func change(_ request: StandingRequest) async throws -> StandingDocument {
-    let draft: ConfigurationDraft
-    do { draft = try ConfigurationDraft(request, to: source) } catch { throw Problem.badRequest("\(error)") }
-    if request.dryRun == true { return try await dryRun(draft.settings) }
-    do { try draft.save() } catch { throw Problem.notNow("Could not save the configuration", "\(error)") }
-    await go(by: draft.settings)
+    let new = try await source.edits.run { [source] in
+      let draft: ConfigurationDraft
+      do { draft = try ConfigurationDraft(request, to: source) } catch { throw Problem.badRequest("\(error)") }
+      if request.dryRun == true { return draft.settings }
+      do { try draft.save() } catch { throw Problem.notNow("Could not save the configuration", "\(error)") }
+      return draft.settings
+    }
+    if request.dryRun == true { return try await dryRun(new) }
+    await go(by: new)
     return try await document()
   }
 
@@ -28,7 +32,7 @@ extension StandingRuntime {
     await step()
     let polled = await polled(for: settings, isForced: true)
     var situation = situation(settings, curve: polled.curve.value, earnings: polled.earnings.value)
-    let now = NodeRuntime.now
+    let now = clock.now
     let start = now - Situation.pastMilliseconds
     let index = await index(of: situation.soldClasses, since: start)
     let names = situation.soldClasses.map { genesis.gpuClass(at: $0).id }
@@ -51,9 +55,10 @@ extension StandingRuntime {
     async throws
     -> StandingDocument
   {
-    let midnight = calendar.midnight(before: NodeRuntime.now)
-    let earned = await leases.ledger.snapshot.ownSales.sum { $0.netMicros(earnedSince: midnight) }
-    let now = NodeRuntime.now
+    let midnight = calendar.midnight(before: clock.now)
+    let accounts = await leases.ledger.snapshot
+    let earned = dailyEarnings.micros(in: accounts, since: midnight)
+    let now = clock.now
     var document = StandingDocument(
       offers: settings.offers.map(\.document),
       classes: situation.week(of: Array(supplies.values), devices: devices, at: now),

@@ -1,12 +1,26 @@
 import Hummingbird
+import NodeAPI
+import NodeCore
 
-/// Standing offers and power events.
-extension APIServer {
-  func addStandingRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("standing") { _, _ in try await json(standing.document()) }
-    api.post("standing") { request, _ in try await json(standing.change(document(of: request))) }
-    api.get("shed") { _, _ in try await json(standing.reports()) }
-    api.post("shed") { request, _ in try await json(standing.shed(document(of: request))) }
-    api.post("shed/end") { _, _ in try await json(standing.endShed()) }
+extension StandingRuntime: NodeFeature {
+  static let settingsSections: [any SettingsSection.Type] = [StandingSettings.self]
+
+  nonisolated func addRoutes(to routes: inout Routes) {
+    routes.add(API.standing) { _ in try await self.document() }
+    routes.add(API.changeStanding) { request in try await self.change(request.body()) }
+    routes.add(API.shedReports) { _ in try await self.reports() }
+    routes.add(API.shed) { request in try await self.shed(request.body()) }
+    routes.add(API.endShed) { _ in try await self.endShed() }
+    routes.add(API.suggestedPrices) { _ in await self.suggestedPrices() }
+  }
+
+  func apply(_ settings: NodeSettings) async { await go(by: settings.section(), settings.section(OfferPolicy.self)) }
+
+  func run() async throws {
+    // Apart, so that a slow command of the owner's does not hold up a power event.
+    async let polling: Void = Periodic.run(every: .seconds(1)) { await self.poll() }
+    await Periodic.run(every: .seconds(1)) { await self.step(isUrgent: false) }
+    await polling
+    try? save()
   }
 }

@@ -43,7 +43,7 @@ extension StandingRuntime {
       if isSelling, try await leases.supply.relist(except: Set(shareNumbers.map(\.key))) { continue }
 
       let cluster = machine.sellable.cluster
-      let changes = situation.changes(to: supplies, at: NodeRuntime.now).filter { name, change in
+      let changes = situation.changes(to: supplies, at: clock.now).filter { name, change in
         change.withdraws || isSelling && cluster?[name]?.availability.obstacle == nil
       }
       try await make(changes)
@@ -53,7 +53,7 @@ extension StandingRuntime {
 
   private func followIndex() async {
     var following = situation
-    let now = NodeRuntime.now
+    let now = clock.now
     let index = await index(of: following.soldClasses, since: now)
     following.follow(at: now) { index($0, now) }
     journal.followed = following.followed
@@ -67,7 +67,7 @@ extension StandingRuntime {
     var allowed: [(machine: MachineName, change: OfferChange, key: IdempotencyKey?)] = []
     for (name, change) in changes {
       let command = change.command(on: name)
-      if let refusal = await node.read({ core, now in core.refusal(ofTrying: command, now: now) }) {
+      if let refusal = await node.refusal(ofTrying: command) {
         failure = failure ?? refusal
         if let id = underpricedOffer(in: change, on: name) { allowed.append((name, .cancel(id), nil)) }
       } else if case .place(_, let number) = change {
@@ -86,7 +86,7 @@ extension StandingRuntime {
       case .failure(let refusal): failure = failure ?? refusal
       case .success(let id):
         if let key { journal.offers[id.hex] = journal.placing.removeValue(forKey: key.digest.hex) }
-        supplies[name]?.apply(change, to: id, at: NodeRuntime.now)
+        supplies[name]?.apply(change, to: id, at: clock.now)
       }
     }
     if let failure { throw failure }

@@ -13,7 +13,7 @@ extension StandingRuntime {
 
   /// Begins an event or changes its end, and returns when the unsold hours are withdrawn.
   func shed(_ request: ShedRequest) async throws -> ShedReportDocument {
-    let (now, longest) = (NodeRuntime.now, genesis.limits.horizonMilliseconds)
+    let (now, longest) = (clock.now, genesis.limits.horizonMilliseconds)
     if let span = request.durationMs, span < 1000 || span > longest {
       throw Problem.badRequest(
         "the duration is \(DurationText.format(milliseconds: span)); allowed: 1s to \(DurationText.format(milliseconds: longest))"
@@ -61,7 +61,7 @@ extension StandingRuntime {
     guard let event = journal.meter.event else {
       throw Problem.notNow("No power event", "no power event is active; `shed now` starts one")
     }
-    let report = try end(event, at: NodeRuntime.now)
+    let report = try end(event, at: clock.now)
     await step()
     return report
   }

@@ -6,22 +6,17 @@ import OrderBook
 import Standing
 
 /// What a provider could ask for its GPUs.
-extension APIServer {
+extension StandingRuntime {
   /// Only the cheapest offers of a class count, so that a large book does not hold up the writer.
   private static let mostAsks = 1000
 
-  func addSuggestedPriceRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("suggested-prices") { _, _ in try await json(suggestedPrices()) }
-  }
-
-  private func suggestedPrices() async -> SuggestedPricesDocument {
-    let genesis = runtime.genesis
-    let now = NodeRuntime.now
-    let index = await standing.index(of: genesis.gpuClassIndices, since: now)
-    let ignored = await runtime.read { core, now in core.ownersNotTaken(now: now).union(core.ownKeys) }
+  func suggestedPrices() async -> SuggestedPricesDocument {
+    let now = node.clock.now
+    let index = await index(of: genesis.gpuClassIndices, since: now)
+    let ignored = await node.read { core, now in core.ownersNotTaken(now: now).union(core.ownKeys) }
     var prices: [SuggestedPriceDocument] = []
     for gpuClass in genesis.gpuClassIndices {
-      let asks = await runtime.read { core, now in
+      let asks = await node.read { core, now in
         let offers = core.book.restingOrders(
           gpuClass: gpuClass, side: .offer, expiringAfter: now, limit: Self.mostAsks, share: 0, of: ignored)
         let orders = offers.compactMap { core.book.state(of: $0)?.order }

@@ -19,7 +19,8 @@ actor StandingRuntime {
   let source: ConfigurationSource
   let directory: DataDirectory
   let calendar = LocalCalendar()
-  let spotIndex = SpotIndexSource()
+  let clock: NodeClock
+  private let spotIndex: SpotIndexSource
   private let suspender: OfferSuspender
   private let reseller: Reseller
 
@@ -35,20 +36,25 @@ actor StandingRuntime {
   private(set) var trouble: String?
   private var saved: (journal: StandingJournal, time: Timestamp)
   private var planned = Timestamp.zero
-  private var lastTurn: Task<Void, any Error>?
+  /// Changes of offers run one after the other: two at once would offer the same hours.
+  private let turns = TaskQueue()
+  var dailyEarnings = DailyEarnings()
 
-  init(leases: LeaseRuntime, source: ConfigurationSource, settings: NodeSettings, directory: DataDirectory) throws {
+  init(_ context: NodeContext, leases: LeaseRuntime, spotIndex: SpotIndexSource) async throws {
     self.leases = leases
-    self.source = source
-    self.directory = directory
-    self.settings = settings.standing
-    policy = settings.offers
+    self.spotIndex = spotIndex
+    source = context.configuration
+    directory = context.directory
+    clock = context.clock
+    settings = context.settings.section()
+    policy = context.settings.section()
     machine = WorkerMachine(source.genesis)
     suspender = try OfferSuspender(node: leases.node, directory: directory, logger: leases.logger)
     reseller = Reseller(ledger: leases.ledger)
     let journal = try StandingJournal.file(in: directory).load() ?? StandingJournal()
     self.journal = journal
-    saved = (journal, NodeRuntime.now)
+    saved = (journal, clock.now)
+    await imposePolicy()
   }
 
   var node: NodeRuntime { leases.node }
@@ -86,7 +92,7 @@ actor StandingRuntime {
       return
     }
     // Between two steps, so that an offer cannot be suspended, and later come back, while it is being cancelled.
-    try await inTurn { [suspender] in try await suspender.cancel(order) }
+    try await turns.run { [suspender] in try await suspender.cancel(order) }
   }
 
   /// The offers that the node has placed by itself, and that a new order of the owner's would displace.
@@ -100,7 +106,7 @@ actor StandingRuntime {
   /// because the node has done so first.
   func makeRoom(for command: OrderCommand) async throws -> [OrderID] {
     let offers = try await offersGivingWay(to: command)
-    if !offers.isEmpty { try await inTurn { [suspender] in try await suspender.makeRoom(bySuspending: offers) } }
+    if !offers.isEmpty { try await turns.run { [suspender] in try await suspender.makeRoom(bySuspending: offers) } }
     return offers
   }
 
@@ -168,25 +174,15 @@ actor StandingRuntime {
 
   func save() throws {
     if journal != saved.journal { try StandingJournal.file(in: directory).save(journal) }
-    saved = (journal, NodeRuntime.now)
+    saved = (journal, clock.now)
   }
 
   // MARK: A step
 
   func step(isUrgent: Bool = true) async {
-    try? await inTurn {
+    try? await turns.run {
       do { try await self.takeStep(isUrgent: isUrgent) } catch { await self.complain("\(error)") }
     }
-  }
-
-  /// Changes of offers run one after the other: two at once would offer the same hours.
-  private func inTurn(_ change: @escaping @Sendable () async throws -> Void) async throws {
-    let task = Task { [lastTurn] in
-      _ = await lastTurn?.result
-      try await change()
-    }
-    lastTurn = task
-    try await task.value
   }
 
   private func complain(_ reason: String) {
@@ -198,10 +194,10 @@ actor StandingRuntime {
 
   private func takeStep(isUrgent: Bool) async throws {
     let sellableBefore = machine.sellable
-    machine = await leases.onQueue { [leases] in leases.machine }
+    machine = await leases.machine
     let hasMachineChanged = machine.sellable != sellableBefore
     if hasMachineChanged { forgetChanges() }
-    let (now, before) = (NodeRuntime.now, shedUntil)
+    let (now, before) = (clock.now, shedUntil)
     journal.idleEarnings = settings.earningsSource == nil ? nil : earnings.text ?? journal.idleEarnings
     if leases.worker != nil { journal.meter.note(devices, in: situation, at: now) }
     try followEvent(now: now)
@@ -288,7 +284,7 @@ actor StandingRuntime {
     for name in shedMachines ?? [] { policy.shedMachines[name] = shedEnd }
     guard policy != imposed else { return }
     imposed = policy
-    await node.go(by: policy)
+    await node.handle(.supply(.policy(policy)))
   }
 
   private func withdrawUnsold(until: Timestamp, now: Timestamp) async throws {
@@ -306,15 +302,5 @@ actor StandingRuntime {
   /// The supplies of the machines that the power event concerns.
   func shedSupplies() async -> [MachineName: Supply] {
     await currentSupplies().filter { journal.meter.event?.concerns($0.key) == true }
-  }
-}
-
-extension StandingRuntime: Service {
-  func run() async throws {
-    // Apart, so that a slow command of the owner's does not hold up a power event.
-    async let polling: Void = Periodic.run(every: .seconds(1)) { await self.poll() }
-    await Periodic.run(every: .seconds(1)) { await self.step(isUrgent: false) }
-    await polling
-    try? save()
   }
 }

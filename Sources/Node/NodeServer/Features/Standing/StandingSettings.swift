@@ -2,9 +2,10 @@ import Market
 import NodeAPI
 import PriceFiles
 import Standing
+import Yams
 
 /// The settings under `standing`, `idle` and `power`, checked.
-struct StandingSettings: Equatable, Sendable {
+struct StandingSettings: Equatable, SettingsSection {
   /// Where a text comes from that changes while the node runs.
   enum Source: Equatable {
     case file(String)
@@ -90,5 +91,28 @@ extension ConfigurationError {
     self = .value(
       name: "\(error.name) of standing offer \(index + 1)", location: location, value: error.value,
       allowed: error.allowed)
+  }
+}
+
+extension StandingSettings {
+  static func flatten(_ root: inout Node.Mapping, path: String) throws -> Bool {
+    guard let standing = root[list.name] else { return false }
+    if standing.null != nil { root[list.name] = nil }
+    if let offers = standing.sequence { root[list.name] = try lines(of: offers, path: path) }
+    return true
+  }
+
+  /// Standing offers as they are typed.
+  private static func lines(of offers: Node.Sequence, path: String) throws(ConfigurationError) -> Node {
+    Node(
+      try offers.enumerated().map { index, offer throws(ConfigurationError) in
+        guard let mapping = offer.mapping else { return offer }
+        let values = mapping.map { key, value in
+          (key.string ?? "", value.scalar?.string ?? value.array().compactMap(\.string).joined(separator: ", "))
+        }
+        do throws(ValueError) { return Node(try StandingOfferDocument(Dictionary(values) { $1 }).line) } catch {
+          throw ConfigurationError(error, ofOffer: index, location: ConfigurationFile.location(path, offer.mark?.line))
+        }
+      })
   }
 }

@@ -39,18 +39,24 @@ actor OfferSuspender {
     await publish()
     guard await node.canChangeOffers() else { return }
     try await recordUnrecordedReplacements()
-    for (order, gpus) in await node.read({ core, now in core.reviewOffers(now: now, yielding: standing) }) {
+    for (order, gpus) in await review(yielding: standing) {
       if standing.contains(order.id) {
         try await reduce(order, to: gpus)
       } else if !order.body.timeInForce.isImmediate {
         try await suspend(order.id)
       }
     }
-    if NodeRuntime.now >= roomKeptUntil {
+    if node.clock.now >= roomKeptUntil {
       for original in journal.offers.map(\.original) { try await resume(original, standing: standing) }
     }
     // Once the review finds nothing, proposals are no longer checked one by one.
-    _ = await node.read { core, now in core.reviewOffers(now: now, yielding: standing).isEmpty }
+    _ = await review(yielding: standing)
+  }
+
+  /// The offers that promise more than the machine has, with the GPUs that each can keep.
+  @WriterActor private func review(yielding standing: Set<OrderID>) -> [(offer: Order, gpus: Int32)] {
+    node.handle(.supply(.reviewOffers(yielding: standing)))
+    return node.core.machine.needsReview ? node.core.overpromised(now: node.clock.now, yielding: standing) : []
   }
 
   /// Cancels an order for the owner. For a suspended offer, that includes its replacements and the hours that wait.
@@ -73,7 +79,7 @@ actor OfferSuspender {
     guard await node.canChangeOffers() else { return }
     try await recordUnrecordedReplacements()
     for id in offers { try await suspend(id) }
-    roomKeptUntil = NodeRuntime.now + Self.roomMilliseconds
+    roomKeptUntil = node.clock.now + Self.roomMilliseconds
   }
 
   // MARK: Withdrawing
@@ -174,6 +180,6 @@ actor OfferSuspender {
   }
 
   private func publish() async {
-    await node.read { [offers = journal.offers] core, now in core.setSuspendedOffers(offers, now: now) }
+    await node.handle(.supply(.suspended(journal.offers)))
   }
 }

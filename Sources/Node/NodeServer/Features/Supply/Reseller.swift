@@ -32,10 +32,10 @@ actor Reseller {
     await publishSummary()
     for listing in await listings() {
       guard let placed = try node.store.orderKey(IdempotencyKey(reselling: listing).digest) else { continue }
-      await record(.listed(placed.order, for: listing.claim))
+      await ledger.handle(.listed(placed.order, for: listing.claim))
     }
     let listings = await listings()
-    await node.read { core, _ in core.setResaleListings(listings) }
+    await node.handle(.supply(.resales(listings)))
     let claims = Set(listings.map(\.claim))
     repricedAt = repricedAt.filter { claims.contains($0.key) }
     refused.formIntersection(claims)
@@ -45,9 +45,9 @@ actor Reseller {
 
   private func publishSummary() async {
     let isRecovering = await node.read { core, _ in core.state == .recovering }
-    let summary = await ledger.onQueue { [ledger] in
+    let summary = await LedgerActor.run { [ledger] in
       if isRecovering != ledger.core.accounts.isFeedRecovering { ledger.handle(.feedRecovering(isRecovering)) }
-      return ledger.core.accounts.claimSummary(now: NodeRuntime.now)
+      return ledger.core.accounts.claimSummary(now: ledger.clock.now)
     }
     guard let summary, summary != published else { return }
     published = summary
@@ -55,29 +55,27 @@ actor Reseller {
   }
 
   private func listings() async -> [ResaleListing] {
-    await ledger.onQueue { [ledger] in ledger.core.listings(now: NodeRuntime.now) }
+    await LedgerActor.run { [ledger] in ledger.core.listings(now: ledger.clock.now) }
   }
-
-  private func record(_ event: LedgerEvent) async { await ledger.onQueue { [ledger] in ledger.handle(event) } }
 
   private func follow(_ listing: ResaleListing) async {
     for _ in 0..<Self.maximumChanges {
       switch await node.read({ core, now in core.resaleStep(for: listing, now: now) }) {
       case .wait: return
-      case .delisted(let sales): return await record(.delisted(listing.claim, sales: sales))
+      case .delisted(let sales): return await ledger.handle(.delisted(listing.claim, sales: sales))
       case .cancel(let id):
         guard await submit(.cancel(id), for: listing) != nil else { return }
       case .shorten(let id, let offer):
         guard await submit(.amend(id, .offer(offer)), for: listing) != nil else { return }
       case .reprice(let ids):
-        guard NodeRuntime.now >= repricedAt[listing.claim, default: .zero] + Self.repricingMilliseconds else { return }
-        repricedAt[listing.claim] = NodeRuntime.now
+        guard ledger.clock.now >= repricedAt[listing.claim, default: .zero] + Self.repricingMilliseconds else { return }
+        repricedAt[listing.claim] = ledger.clock.now
         for (id, offer) in ids.sorted(by: { $0.key < $1.key }) { await submit(.amend(id, .offer(offer)), for: listing) }
       case .place(let offer):
         let command = OrderCommand.resell(offer, noticeMilliseconds: listing.noticeMilliseconds)
         guard let id = await submit(command, for: listing, under: IdempotencyKey(reselling: listing)) else { return }
         // The listing is outdated now. The next step continues with a new one.
-        return await record(.listed(id, for: listing.claim))
+        return await ledger.handle(.listed(id, for: listing.claim))
       }
     }
   }

@@ -12,7 +12,9 @@ import Synchronization
 /// The lease runtime reports changes. Each report costs O(1) and reaches the core in the order of the calls.
 /// ``StandingRuntime`` calls the methods that change offers, one at a time and before it plans, so that the two never
 /// offer the same hours.
-final class SupplyRuntime: Sendable {
+final class SupplyRuntime: NodeFeature {
+  static let settingsSections: [any SettingsSection.Type] = [OfferPolicy.self]
+
   private struct State {
     var areLeasesRestored = false
     /// The sales whose released hours are still to be offered again.
@@ -30,46 +32,27 @@ final class SupplyRuntime: Sendable {
   private let state: Mutex<State>
 
   /// - Throws: when the journal in the data directory cannot be read.
-  init(node: NodeRuntime, directory: DataDirectory, logger: Logger) throws {
-    self.node = node
-    self.logger = logger
-    placementJournal = PlacementJournal(directory, logger: logger)
+  init(_ context: NodeContext) throws {
+    node = context.node
+    logger = context.logger
+    placementJournal = PlacementJournal(context.directory, logger: logger)
     let placements = try placementJournal.load()
-    state = Mutex(State(journal: try RelistingJournal(directory), savedRevision: placements.revision))
-    node.queue.async { node.core.restorePlacements(placements) }
+    state = Mutex(State(journal: try RelistingJournal(context.directory), savedRevision: placements.revision))
+    report(.placementsRestored(placements))
   }
 
   // MARK: Reports, from any thread
 
-  /// What the machine can sell has changed.
-  func machineChanged(_ sellable: WorkerMachine.Sellable) {
-    node.queue.async { [node] in
-      node.core.updateMachine(gpus: sellable.gpus, availability: sellable.availability, cluster: sellable.cluster)
-    }
-  }
+  func report(_ event: SupplyEvent) { WriterActor.post { [node] in node.handle(.supply(event)) } }
 
-  /// A trade has settled. Purchases and repeated reports are ignored.
-  func sold(_ trade: TradeID, terms: Terms) {
-    guard terms.buyer != node.own, let sold = node.genesis.sold(by: terms) else { return }
-    let present = node.genesis.slot(containing: NodeRuntime.now)
-    updateMachine { $0.book(sold, trade: trade, buyer: terms.buyer, present: present) }
-  }
-
-  /// The lease of a sale has started on a machine of the cluster.
-  func started(_ trade: TradeID, terms: Terms, on machine: MachineName) {
-    sold(trade, terms: terms)
-    node.queue.async { [node] in node.core.noteStart(of: trade, on: machine) }
-  }
-
-  /// The lease of a sale that was reported to ``sold(_:terms:)`` has ended early, at `time`. Purchases and repeated
+  /// The lease of a sale that was reported as sold has ended early, at `time`. Purchases and repeated
   /// reports are ignored. Report it again after each restart.
   func leaseEnded(_ trade: TradeID, terms: Terms, at time: Timestamp) {
-    guard terms.buyer != node.own, NodeRuntime.now < terms.end else { return }
-    let slot = node.genesis.slot(startingFrom: time)
+    guard terms.buyer != node.own, node.clock.now < terms.end else { return }
     // Under one lock, so that whoever sees the release in the core also finds it waiting here, and the other way round.
     state.withLock { state in
       if !state.journal.contains(trade) { state.awaitingRelisting[trade] = terms }
-      updateMachine { $0.release(trade, from: slot) }
+      report(.leaseEnded(trade, at: time))
     }
   }
 
@@ -79,21 +62,15 @@ final class SupplyRuntime: Sendable {
     state.withLock { $0.areLeasesRestored = true }
   }
 
-  private func updateMachine(_ change: @escaping @Sendable (inout MachineCapacity) -> Void) {
-    node.queue.async { [node] in change(&node.core.machine) }
-  }
-
   // MARK: Changing offers, one call at a time
 
   /// Whether offers may be changed: ``leasesRestored()`` has been called.
   var isReady: Bool { state.withLock { $0.areLeasesRestored } }
 
   /// Gives another machine to the leases that have not started and cannot run on their own.
-  func moveStrandedLeases() async {
-    let moves = await node.read { core, now in
-      core.prunePlacements(now: now)
-      return core.moveStrandedLeases(now: now)
-    }
+  @WriterActor func moveStrandedLeases() {
+    let moves = node.core.strandedLeaseMoves(now: node.clock.now)
+    node.handle(.supply(.moveLeases(moves)))
     for move in moves {
       logger.notice(
         "a lease has moved to another machine", metadata: ["lease": "\(move.trade.short())", "to": "\(move.machine)"])
@@ -170,7 +147,7 @@ final class SupplyRuntime: Sendable {
   private func recordRelisted(_ trade: TradeID, terms: Terms) throws {
     // The disk is written outside the lock, so that reports never wait for it.
     var journal = state.withLock { $0.journal }
-    try journal.record(trade, leaseEnd: terms.end, now: NodeRuntime.now)
+    try journal.record(trade, leaseEnd: terms.end, now: node.clock.now)
     state.withLock { [journal] in $0.journal = journal }
     stopWaiting(for: trade)
   }

@@ -12,20 +12,17 @@ import Synchronization
 ///
 /// The most that a bid can cost is on disk before the bid is signed. So a crash can make a token spend less than it may,
 /// and never more.
-final class TokenBook: Sendable {
-  /// The name of the token under which the present request runs; nil for the owner.
-  @TaskLocal static var current: String?
-
+final class TokenBook: TokenAuthority {
   /// For how long a repeated request takes the place of one that a crash has left without an order.
   private static let repeatMilliseconds: Int64 = 3_600_000
 
   private let runtime: NodeRuntime
   private let store: Mutex<TokenStore>
-  private var now: Int64 { NodeRuntime.now.milliseconds }
+  private var now: Int64 { runtime.clock.now.milliseconds }
 
-  init(runtime: NodeRuntime, directory: String) throws {
-    self.runtime = runtime
-    store = Mutex(try TokenStore(directory: directory))
+  init(_ context: NodeContext) throws {
+    runtime = context.node
+    store = Mutex(try TokenStore(directory: context.directory.path))
   }
 
   private static func hash(_ secret: some StringProtocol) -> String { (Blake2b.hash(Array(secret.utf8)) as Digest).hex }
@@ -129,7 +126,7 @@ final class TokenBook: Sendable {
 
   /// Whether the present request may see an order and the leases that it has bought.
   func isVisible(order: String?) -> Bool {
-    Self.current.map { name in store.withLock { $0.owners[order ?? ""] } == name } ?? true
+    Caller.token.map { name in store.withLock { $0.owners[order ?? ""] } == name } ?? true
   }
 
   /// Takes the most that a bid can cost out of a token's budget.
@@ -215,5 +212,13 @@ final class TokenBook: Sendable {
       }
       return records
     }
+  }
+}
+
+extension TokenBook: NodeFeature {
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.tokens) { _ in await self.documents().filter { Caller.token == nil || Caller.token == $0.name } }
+    routes.add(API.createToken) { try await self.create($0.body()) }
+    routes.add(API.revokeToken) { try await self.revoke($0.parameter("name")) }
   }
 }

@@ -8,7 +8,7 @@ import OrderBook
 import Profiles
 
 /// Making deposits ahead of the purchases that need them.
-extension WalletRuntime {
+nonisolated extension WalletRuntime {
   /// What has become of the deposits for a bid.
   enum Prepayment: Equatable, Sendable {
     /// Nothing had to be deposited, or nothing could be.
@@ -38,22 +38,27 @@ extension WalletRuntime {
     }
     // A provider may give this node the credit that it denies to strangers, or refuse it altogether.
     let providers = Set(choice.purchases.map(\.provider))
-    _ = await ledger.leases?.outlooks(of: providers)
+    await ledger.outlooks(of: providers)
     await ledger.ask(providers, opens: false)
     choice = await choose(for: bid, isApart: isApart)
 
     let ticket = purchases.withLock { [planned = choice.purchases] in $0.add(planned) }
     defer { purchases.withLock { $0.remove(ticket: ticket) } }
     wake()
-    let deadline = ContinuousClock.now + Self.patience
-    while let waiting = await uncovered(choice.purchases).first {
-      if let problem = await deposits(for: [waiting])[waiting.provider]?.problem { return .refused(problem) }
-      purchases.withLock { $0.patience.noteWaiting(for: waiting.provider, now: NodeRuntime.now) }
-      guard ContinuousClock.now < deadline, (try? await Task.sleep(for: .milliseconds(25))) != nil else {
-        return .pending(waiting.provider)
-      }
+    var state = Prepayment.made
+    await ledger.changes.waitUntil(atMost: Self.patience) {
+      state = await progress(of: choice.purchases)
+      if case .pending = state { return false }
+      return true
     }
-    return .made
+    return state
+  }
+
+  private func progress(of planned: [Purchase]) async -> Prepayment {
+    guard let waiting = await uncovered(planned).first else { return .made }
+    if let problem = await deposits(for: [waiting])[waiting.provider]?.problem { return .refused(problem) }
+    purchases.withLock { $0.patience.noteWaiting(for: waiting.provider, now: clock.now) }
+    return .pending(waiting.provider)
   }
 
   /// Plans deposits for the bids in the book, since offers can appear long after a bid.
@@ -63,7 +68,7 @@ extension WalletRuntime {
     var planned: [Purchase] = []
     for (bid, isApart) in bids { planned += await choose(for: bid, isApart: isApart).purchases }
     let hasChanged = purchases.withLock { [planned] purchases in
-      for purchase in planned { purchases.patience.noteWaiting(for: purchase.provider, now: NodeRuntime.now) }
+      for purchase in planned { purchases.patience.noteWaiting(for: purchase.provider, now: clock.now) }
       return exchange(&purchases.resting, with: planned) != planned
     }
     guard hasChanged, !planned.isEmpty else { return }
@@ -90,7 +95,7 @@ extension WalletRuntime {
     for purchase in purchases {
       guard let rental = demand.rentals.first(where: { $0.provider == purchase.provider }) else { continue }
       var document = DepositDocument(noticeMs: purchase.terms.noticeMilliseconds)
-      switch view.wallet.plan(for: rental, demand, now: NodeRuntime.now) {
+      switch view.wallet.plan(for: rental, demand, now: clock.now) {
       case .covered: break
       case .deposit(let micros):
         document.amountMicros = micros
@@ -117,7 +122,7 @@ extension WalletRuntime {
   ///
   /// - Returns: those, and why the wallet cannot pay for a better plan.
   private func choose(for bid: Bid, isApart: Bool) async -> (purchases: [Purchase], refusal: String?) {
-    var skipped = purchases.withLock { $0.patience.skipped(now: NodeRuntime.now) }
+    var skipped = purchases.withLock { $0.patience.skipped(now: clock.now) }
     var refusal: String?
     for _ in 0...Self.maximumSkipped {
       let totals = await node.read { [skipped] core, now in
@@ -162,8 +167,8 @@ extension WalletRuntime {
   /// The purchases whose providers have not acknowledged enough, or have not got the latest voucher.
   private func uncovered(_ wanted: [Purchase]) async -> [Purchase] {
     guard !wanted.isEmpty else { return [] }
-    return await ledger.onQueue { [ledger] in
-      var demand = ledger.core.walletDemand(now: NodeRuntime.now)
+    return await LedgerActor.run {
+      var demand = ledger.core.walletDemand(now: clock.now)
       for purchase in wanted { demand.add(purchase) }
       let short = demand.rentals.filter { rental in
         rental.owedMicros > 0 || rental.requiredMicros > ledger.core.accounts.depositMicros(with: rental.provider)

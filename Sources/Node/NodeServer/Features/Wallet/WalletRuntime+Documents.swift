@@ -6,7 +6,7 @@ import NodeAPI
 import NodeCrypto
 
 /// The wallet as the API and the notices show it.
-extension WalletRuntime {
+nonisolated extension WalletRuntime: NoticeSource {
   private static let shownTransactions = 50
   /// How long a question waits for a fresh look at the chain.
   private static let refreshPatience = Duration.seconds(3)
@@ -16,8 +16,12 @@ extension WalletRuntime {
       connection: view.settings.connection, currency: node.genesis.currency, wallet: wallet ?? view.wallet.address)
   }
 
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
+    Findings(problems: await ledger.read { notices($0) })
+  }
+
   /// What needs the owner's attention.
-  func notices(_ accounts: AccountCore) -> [Notice] {
+  private func notices(_ accounts: AccountCore) -> [Notice] {
     var notices: [Notice] = []
     if let view {
       var seen: Set<Notice.Key> = []
@@ -71,13 +75,10 @@ extension WalletRuntime {
   }
 
   private func refresh() async {
-    let asked = NodeRuntime.now
+    let asked = clock.now
     guard let rounds = view?.wallet.roundStart, rounds < asked - 1000 else { return }
     wake()
-    let deadline = ContinuousClock.now + Self.refreshPatience
-    while view?.wallet.roundStart ?? asked < asked, ContinuousClock.now < deadline {
-      guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { return }
-    }
+    await ledger.changes.waitUntil(atMost: Self.refreshPatience) { view.map { $0.wallet.roundStart >= asked } ?? true }
   }
 }
 
@@ -154,15 +155,6 @@ extension TransactionDocument {
     self.init(record.hash, kind: kind, state: state, time: record.time, micros: record.micros, chainID: chainID)
   }
 
-  init(_ claim: ChannelClaim, chainID: Int64) {
-    self.init(
-      claim.transaction, kind: .claim, state: .confirmed, time: claim.time, micros: claim.addedMicros, chainID: chainID)
-  }
-
-  private init(_ hash: Word, kind: Kind, state: State, time: Timestamp, micros: Int64, chainID: Int64) {
-    self.init(hash: hash.description, kind: kind, state: state, timeMs: time.milliseconds, amountMicros: micros)
-    link = KnownChain(id: chainID).map { $0.explorer + hash.description }
-  }
 }
 
 extension WalletSettingsDocument {

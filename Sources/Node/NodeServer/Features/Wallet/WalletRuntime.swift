@@ -18,7 +18,7 @@ import Synchronization
 /// Runs the node's wallets against the chain in its settings. Without a chain it does nothing.
 ///
 /// Rounds block while they wait for the RPC server, so they have a queue of their own. Everything else reads ``view``.
-final class WalletRuntime: @unchecked Sendable {
+actor WalletRuntime {
   /// The wallets as they were after the last round.
   struct View: Sendable {
     let settings: WalletSettings
@@ -43,91 +43,82 @@ final class WalletRuntime: @unchecked Sendable {
   private static let restingBidsPause = Duration.seconds(5)
 
   let ledger: LedgerRuntime
+  let clock: NodeClock
   let logger: Logger
   /// What the node is about to buy.
   let purchases = Mutex(PlannedPurchases())
   /// The key of the node's present wallet, then those of replaced identities.
   private let keys: [WalletKey]
   private let files: WalletFiles
-  private let queue = DispatchQueue(label: "p2pnode.wallet")
+  private let executor = QueueExecutor(label: "p2pnode.wallet")
   private let published = Mutex<View?>(nil)
 
-  /// The properties below are used on the queue only.
   private var settings: WalletSettings?
   private var chain: RPCChain?
   private var wallets: [Wallet] = []
   private var isRunning = false
   private var timerDeadline = Timestamp.maximum
 
-  /// Reads what the wallets have stored. To be called before the ledger starts, which needs to know its cover.
-  init(ledger: LedgerRuntime, settings: WalletSettings?, directory: DataDirectory, logger: Logger) throws {
+  /// Reads what the wallets have stored, since the ledger needs to know its cover when it starts.
+  init(_ context: NodeContext, ledger: LedgerRuntime) async throws {
     self.ledger = ledger
-    self.logger = logger
-    files = WalletFiles(directory: directory)
-    let own = WalletKey(of: ledger.identity, network: ledger.node.genesis.networkID)
-    keys = [own] + (try files.formerKeys(of: ledger.identity))
-    queue.sync { configure(settings) }
-    ledger.queue.sync { ledger.wallet = self }
+    clock = context.clock
+    logger = context.logger
+    files = WalletFiles(directory: context.directory)
+    let own = WalletKey(of: context.identity, network: context.node.genesis.networkID)
+    keys = [own] + (try files.formerKeys(of: context.identity))
+    configure(context.settings.optionalSection())
+    await ledger.observe { self.ledgerUpdated($0) }
   }
 
-  var node: NodeRuntime { ledger.node }
+  nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+  nonisolated var node: NodeRuntime { ledger.node }
 
   /// The wallets as they were after the last round; nil without a chain.
-  var view: View? { published.withLock { $0 } }
+  nonisolated var view: View? { published.withLock { $0 } }
 
-  // MARK: Input, from any thread
+  // MARK: Input, without waiting for a round
 
-  /// The ledger has started, so it knows what has to be covered.
-  func start() {
-    queue.async {
-      self.isRunning = true
-      self.runDueRounds()
-    }
+  private nonisolated func post(_ body: @escaping @Sendable (isolated WalletRuntime) -> Void) {
+    executor.queue.async { self.assumeIsolated(body) }
   }
 
-  /// Takes the owner's new settings.
-  func apply(_ settings: WalletSettings?) {
-    queue.async {
-      self.configure(settings)
-      self.runDueRounds()
+  private nonisolated func ledgerUpdated(_ update: LedgerUpdate) {
+    switch update {
+    case .started:
+      post { wallet in
+        wallet.isRunning = true
+        wallet.runDueRounds()
+      }
+    case .traded(let sales):
+      let providers = sales.map(\.terms.provider).filter { $0 != node.own }
+      guard view != nil, !providers.isEmpty else { return }
+      purchases.withLock { $0.noteSales(by: providers) }
+      wake()
+    case .needsWallet: wake()
+    default: break
     }
   }
 
   /// Has the chain read as soon as the pace allows.
-  func wake() {
-    let now = NodeRuntime.now
-    queue.async { self.hurry(since: now) }
-  }
-
-  /// Trades of this node have settled.
-  func noteTrades(_ sales: [Sale]) {
-    let providers = sales.map(\.terms.provider).filter { $0 != node.own }
-    guard view != nil, !providers.isEmpty else { return }
-    purchases.withLock { $0.noteSales(by: providers) }
-    wake()
-  }
-
-  /// Begins to send everything to an address, or with nil stops that. Returns once that is on disk.
-  func withdraw(to address: EVMAddress?) async throws {
-    try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<Void, any Error>) in
-      queue.async { continuation.resume(with: Result { try self.setDestination(address) }) }
-    }
-    wake()
+  nonisolated func wake() {
+    let now = clock.now
+    post { $0.hurry(since: now) }
   }
 
   /// Leaves the wallets to the identity that is about to take over, which moves their money to its own.
-  func bequeath(to successor: NodeID) throws {
+  nonisolated func bequeath(to successor: NodeID) throws {
     guard view != nil || keys.count > 1 else { return }
     try files.seal(keys, for: successor)
   }
 
   /// What the ledger needs, without what the node is about to buy.
-  func ledgerDemand() async -> WalletDemand {
-    let demand = await ledger.onQueue { self.ledger.core.walletDemand(now: NodeRuntime.now) }
+  nonisolated func ledgerDemand() async -> WalletDemand {
+    let demand = await LedgerActor.run { ledger.core.walletDemand(now: clock.now) }
     return await node.read { core, _ in demand.completed(by: core) }
   }
 
-  // MARK: On the queue
+  // MARK: Rounds
 
   private func configure(_ new: WalletSettings?) {
     if new?.connection.asset != settings?.connection.asset {
@@ -141,7 +132,7 @@ final class WalletRuntime: @unchecked Sendable {
     }
     settings = new
     for index in wallets.indices {
-      wallets[index].core.policy = new?.policy ?? WalletPolicy()
+      wallets[index].core.apply(new?.policy ?? WalletPolicy())
       wallets[index].nextRound = .zero
       ledger.post(.wallet(wallets[index].core.report(isFresh: false)))
     }
@@ -161,12 +152,14 @@ final class WalletRuntime: @unchecked Sendable {
     }
   }
 
-  private func setDestination(_ address: EVMAddress?) throws {
+  /// Begins to send everything to an address, or with nil stops that. Returns once that is on disk.
+  func withdraw(to address: EVMAddress?) throws {
     guard var core = wallets.first?.core else { return }
-    core.withdraw(to: address, now: NodeRuntime.now)
+    core.withdraw(to: address, now: clock.now)
     try wallets[0].storage.save(core.memory)
     wallets[0].core = core
     publish()
+    wake()
   }
 
   /// One round serves all who have asked before it began.
@@ -180,28 +173,29 @@ final class WalletRuntime: @unchecked Sendable {
   private func runDueRounds() {
     guard isRunning, let chain else { return }
     // A clock that was set back must not put the next round off.
-    let latest = NodeRuntime.now + Self.emptiedPauseMilliseconds
-    for index in wallets.indices where wallets[index].nextRound <= NodeRuntime.now || wallets[index].nextRound > latest
-    {
+    let latest = clock.now + Self.emptiedPauseMilliseconds
+    for index in wallets.indices where wallets[index].nextRound <= clock.now || wallets[index].nextRound > latest {
       runRound(of: &wallets[index], on: chain)
     }
     publish()
     guard let due = wallets.map(\.nextRound).min(), due != timerDeadline else { return }
     timerDeadline = due
-    let pause = min(max(0, due - NodeRuntime.now), settings?.policy.pollMilliseconds ?? 0)
-    queue.asyncAfter(deadline: .now() + .milliseconds(Int(pause))) {
-      guard self.timerDeadline == due else { return }
-      self.timerDeadline = .maximum
-      self.runDueRounds()
+    let pause = min(max(0, due - clock.now), settings?.policy.pollMilliseconds ?? 0)
+    executor.queue.asyncAfter(deadline: .now() + .milliseconds(Int(pause))) {
+      self.assumeIsolated { wallet in
+        guard wallet.timerDeadline == due else { return }
+        wallet.timerDeadline = .maximum
+        wallet.runDueRounds()
+      }
     }
   }
 
   private func runRound(of wallet: inout Wallet, on chain: RPCChain) {
     let host = Host(runtime: self, storage: wallet.storage)
     let before = wallet.core.memory.transactions
-    wallet.core.runRound(on: chain, host: host, now: NodeRuntime.now)
+    wallet.core.runRound(on: chain, host: host, now: clock.now)
     log(wallet.core.memory.transactions.filter { !before.contains($0) })
-    let now = NodeRuntime.now
+    let now = clock.now
     let demand = host.demand(after: wallet.core.report(isFresh: false))
     wallet.problems = wallet.core.problems(demand, now: now)
     wallet.isEmptied = wallet.core.successor != nil && wallet.core.isEmptied(demand)
@@ -227,7 +221,11 @@ final class WalletRuntime: @unchecked Sendable {
       view = View(settings: settings, wallet: present.core, former: former.map(\.core), problems: problems)
     }
     published.withLock { $0 = view }
-    ledger.publishDepositTerms(view?.wallet.publishedTerms)
+    LedgerActor.post { [ledger, terms = view?.wallet.publishedTerms] in
+      ledger.publishDepositTerms(terms)
+      // A wait for a deposit depends on both the accounts and this view.
+      ledger.changes.signal()
+    }
   }
 
   private struct Host: WalletHost {
@@ -236,11 +234,11 @@ final class WalletRuntime: @unchecked Sendable {
 
     func demand(after report: WalletReport) -> WalletDemand {
       let ledger = runtime.ledger
-      var demand = ledger.queue.sync {
+      let needed = LedgerActor.sync {
         ledger.handle(.wallet(report))
-        return ledger.core.walletDemand(now: NodeRuntime.now)
+        return ledger.core.walletDemand(now: ledger.clock.now)
       }
-      demand = runtime.node.queue.sync { demand.completed(by: runtime.node.core) }
+      var demand = WriterActor.sync { needed.completed(by: ledger.node.core) }
       for purchase in runtime.purchases.withLock({ $0.all }) { demand.add(purchase) }
       return demand
     }
@@ -249,10 +247,21 @@ final class WalletRuntime: @unchecked Sendable {
   }
 }
 
-extension WalletRuntime: Service {
+nonisolated extension WalletRuntime: NodeFeature {
+  static let settingsSections: [any SettingsSection.Type] = [WalletSettings.self]
+
+  func addRoutes(to routes: inout Routes) { WalletRoutes(wallet: self).addRoutes(to: &routes) }
+
+  func apply(_ settings: NodeSettings) async {
+    post { wallet in
+      wallet.configure(settings.optionalSection())
+      wallet.runDueRounds()
+    }
+  }
+
   func run() async throws {
     await Periodic.run(every: Self.restingBidsPause) { await self.coverRestingBids() }
-    queue.async { self.isRunning = false }
+    post { $0.isRunning = false }
   }
 }
 

@@ -6,7 +6,7 @@ import Market
 import NodeAPI
 
 /// The settings under `wallet`, checked.
-struct WalletSettings: Equatable, Sendable {
+struct WalletSettings: Equatable, SettingsSection {
   /// Which chain the wallet is on, and how it is reached.
   struct Connection: Equatable, Sendable {
     let asset: Asset

@@ -34,7 +34,9 @@ struct ConfigurationFile: Sendable {
   /// Reads the file's text; nil when it is empty.
   ///
   /// - Parameter known: all settings; any other key is an error.
-  init?(_ text: String, path: String, known: [ConfigurationKey]) throws(ConfigurationError) {
+  init?(_ text: String, path: String, known: [ConfigurationKey], sections: [any SettingsSection.Type])
+    throws(ConfigurationError)
+  {
     // No setting has a dash.
     let text = PlainText.withHyphens(text)
     try Self.checkAliases(in: text, path: path)
@@ -44,57 +46,26 @@ struct ConfigurationFile: Sendable {
     guard var mapping = root.mapping else {
       throw .notYAML(path: path, why: "it has to be lines of \"key: value\"")
     }
-    let standing = mapping[StandingSettings.list.name]
-    if standing?.null != nil { mapping[StandingSettings.list.name] = nil }
-    var lines: [String: Int] = [:]
-    try Self.walk(mapping, path: path, section: [], known: known, into: &lines)
     self.path = path
-    self.lines = lines
-    if let offers = standing?.sequence { mapping[StandingSettings.list.name] = try Self.lines(of: offers, path: path) }
     do {
-      let hasCustomers = try Self.flattenCustomers(in: &mapping)
-      let isRewritten = standing != nil || hasCustomers
+      var isRewritten = false
+      for section in sections where try section.flatten(&mapping, path: path) { isRewritten = true }
+      var lines: [String: Int] = [:]
+      try Self.walk(mapping, path: path, section: [], known: known, into: &lines)
+      self.lines = lines
       let utf8 = Array((isRewritten ? try Yams.serialize(node: .mapping(mapping)) : text).utf8)
       values = try YAMLSnapshot(data: utf8.span.bytes, providerName: path, parsingOptions: .default)
+    } catch let error as ConfigurationError {
+      throw error
     } catch {
       throw .notYAML(path: path, why: YAMLErrorText.format(error))
     }
   }
 
-  /// Standing offers as they are typed, since the layers know only lists of texts.
-  private static func lines(of offers: Node.Sequence, path: String) throws(ConfigurationError) -> Node {
-    Node(
-      try offers.enumerated().map { index, offer throws(ConfigurationError) in
-        guard let mapping = offer.mapping else { return offer }
-        let values = mapping.map { key, value in
-          (key.string ?? "", value.scalar?.string ?? value.array().compactMap(\.string).joined(separator: ", "))
-        }
-        do throws(ValueError) { return Node(try StandingOfferDocument(Dictionary(values) { $1 }).line) } catch {
-          throw ConfigurationError(error, ofOffer: index, location: location(path, offer.mark?.line))
-        }
-      })
-  }
-
-  /// Turns each entry of `invoice.customers` into one line of YAML, for the same reason.
-  ///
-  /// - Returns: whether the file has that setting.
-  private static func flattenCustomers(in root: inout Node.Mapping) throws -> Bool {
-    guard var section = root["invoice"]?.mapping, let customers = section["customers"]?.sequence else { return false }
-    let lines = try customers.map { customer in
-      guard var fields = customer.mapping else { return customer }
-      fields.style = .flow
-      let line = try Yams.serialize(node: .mapping(fields), width: -1, allowUnicode: true)
-      return Node(line.trimmingCharacters(in: .newlines))
-    }
-    section["customers"] = Node(lines)
-    root["invoice"] = .mapping(section)
-    return true
-  }
-
   /// Where a setting is in the file, such as `config.yaml, line 3`.
   func location(of key: ConfigurationKey) -> String { Self.location(path, lines[key.name]) }
 
-  private static func location(_ path: String, _ line: Int?) -> String { line.map { "\(path), line \($0)" } ?? path }
+  static func location(_ path: String, _ line: Int?) -> String { line.map { "\(path), line \($0)" } ?? path }
 
   /// Notes the lines of a mapping's keys, and refuses unknown keys.
   private static func walk(

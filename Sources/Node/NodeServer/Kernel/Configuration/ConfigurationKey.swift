@@ -1,6 +1,5 @@
 import Logging
 import Market
-import Relaying
 
 /// A setting of the node. The names of its flag and of its variable follow from its name in `config.yaml`.
 package struct ConfigurationKey: Hashable, Sendable {
@@ -114,45 +113,9 @@ extension ConfigurationKey {
     name: "log_format", kind: .choice(["auto", "human", "json"]), standard: "auto", allowed: "auto, human, json",
     summary: "The log format; auto means human on a terminal and JSON lines elsewhere")
 
-  static let notify = live(
-    "notify", allowed: "a command for /bin/sh", "The command that receives each notice and forwards it to you")
-
-  static let acceptOffers = policy(
-    "accept", .flag, standard: "true", allowed: "true or false", "Whether the node allows new offers")
-  static let minimumPrice = policy(
-    "minimum_price.\(classPlaceholder)", .price, allowed: "a price in the market's currency, such as 2.10",
-    "The minimum price per GPU-hour for offers of this class")
-  static let maximumOpenGPUs = policy(
-    "maximum_open_gpus", .number(0...Int64(Int32.max)), allowed: "0 to \(Int32.max)",
-    "The maximum total number of GPUs in open offers")
-
-  /// What an offer says of an attribute of which it states nothing itself.
-  static func attribute(_ attribute: Attribute) -> ConfigurationKey {
-    let definition = attribute.definition
-    let name = "attributes.\(definition.field)"
-    return switch attribute {
-    case .region:
-      policy(
-        name, .attribute, allowed: "CONTINENT or CONTINENT-COUNTRY in capitals, such as EU or EU-FR",
-        "\(definition.setting), for offers that do not set it")
-    case .interconnect, .driver:
-      policy(
-        name, .attribute, allowed: "at most \(OrderRules.maximumTextBytes) lowercase letters, digits, dots and hyphens",
-        "\(definition.setting), for offers that do not set it")
-    case .number:
-      policy(
-        name, .number(1...Int64(UInt32.max)), allowed: "1 to \(UInt32.max)",
-        "\(definition.setting), for offers that do not set it")
-    }
-  }
-
-  /// All settings, in the order in which they are shown.
-  static let all =
-    [
-      listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, renters, logLevel, logFormat,
-      notify, acceptOffers, minimumPrice, maximumOpenGPUs,
-    ] + Attribute.allCases.map(attribute) + ProfileSettings.keys + MoneySettings.keys + WalletSettings.keys
-    + StandingSettings.keys + RelayLimits.keys
+  private static let kernel = [
+    listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, renters, logLevel, logFormat,
+  ]
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.
@@ -161,15 +124,9 @@ extension ConfigurationKey {
     "P2PNODE_TOKEN", "P2PNODE_WORKER_CONFIG",
   ]
 
-  /// All settings of a market with these GPU classes.
-  static func all(classes: [String]) -> [ConfigurationKey] {
-    all.flatMap { key in key.isPerClass ? classes.map(key.forClass) : [key] }
-  }
-
-  private static func policy(
-    _ name: String, _ kind: Kind, standard: String? = nil, allowed: String, _ summary: String
-  ) -> ConfigurationKey {
-    live("offers.\(name)", kind: kind, standard: standard, allowed: allowed, summary)
+  /// All settings, in the order in which they are shown.
+  static func all(with sections: [any SettingsSection.Type]) -> [ConfigurationKey] {
+    kernel + sections.flatMap { $0.keys }
   }
 
   /// A setting without a flag that a running node reads again.

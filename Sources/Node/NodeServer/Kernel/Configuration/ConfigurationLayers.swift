@@ -35,6 +35,7 @@ package struct ConfigurationLayers: Sendable {
 
   /// The settings, in the order in which they are shown.
   package let entries: [Entry]
+  let sections: [any SettingsSection.Type]
 
   /// - Parameters:
   ///   - flags: the values on the command line, by the settings' names.
@@ -43,13 +44,15 @@ package struct ConfigurationLayers: Sendable {
   ///   - draft: a text that counts in the place of the file's.
   ///   - classes: the ids of the market's GPU classes.
   init(
-    flags: [String: [String]], environment: [String: String], path: String, draft: String? = nil, classes: [String]
+    flags: [String: [String]], environment: [String: String], path: String, draft: String? = nil, classes: [String],
+    sections: [any SettingsSection.Type]
   ) throws(ConfigurationError) {
-    let known = ConfigurationKey.all(classes: classes)
+    self.sections = sections
+    let known = ConfigurationKey.all(with: sections).flatMap { $0.isPerClass ? classes.map($0.forClass) : [$0] }
     let variables = environment.filter { $0.key.hasPrefix(Self.prefix) && !$0.value.isEmpty }
     try Self.check(variables, known: known)
     let text = if let draft { draft } else { try ConfigurationFile.text(at: path) }
-    let file = try ConfigurationFile(text, path: path, known: known)
+    let file = try ConfigurationFile(text, path: path, known: known, sections: sections)
     let origins = OriginRecorder()
     let reader = ConfigReader(
       providers: [

@@ -3,27 +3,21 @@ import Yams
 
 /// Where the settings come from: read at the start, and again on SIGHUP.
 package struct ConfigurationSource: Sendable {
+  /// The values on the command line, by the settings' names.
   let flags: [String: [String]]
   let environment: [String: String]
   /// The path of the file, which may be missing.
   let path: String
   package let genesis: Genesis
-
-  /// - Parameters:
-  ///   - flags: the values on the command line, by the settings' names.
-  ///   - environment: the process's variables.
-  ///   - path: where the configuration file would be.
-  package init(flags: [String: [String]], environment: [String: String], path: String, genesis: Genesis) {
-    self.flags = flags
-    self.environment = environment
-    self.path = path
-    self.genesis = genesis
-  }
+  let sections: [any SettingsSection.Type]
+  /// Edits and reloads take turns here, so that none undoes another.
+  let edits = TaskQueue()
 
   /// What each layer says now, or would with `draft` as the file's text.
   package func layers(draft: String? = nil) throws(ConfigurationError) -> ConfigurationLayers {
     try ConfigurationLayers(
-      flags: flags, environment: environment, path: path, draft: draft, classes: genesis.gpuClasses.map(\.id))
+      flags: flags, environment: environment, path: path, draft: draft, classes: genesis.gpuClasses.map(\.id),
+      sections: sections)
   }
 
   /// The file with new values for some settings, by their names. An empty value removes its setting.

@@ -3,11 +3,10 @@ import Logging
 import Market
 import NodeAPI
 import NodeCore
-import Relaying
 import Transport
 
-/// A node's settings, checked.
-package struct NodeSettings: Equatable, Sendable {
+/// A node's settings, checked: those of the kernel, and each feature's section.
+package struct NodeSettings: Sendable {
   /// How log lines look.
   package enum LogFormat: String, Sendable {
     case human
@@ -28,15 +27,7 @@ package struct NodeSettings: Equatable, Sendable {
   package var logLevel = Logger.Level.notice
   /// Nil chooses the format that suits standard error.
   package var logFormat: LogFormat?
-  /// The command that receives notices; nil without one.
-  var notifyCommand: String?
-  var offers = OfferPolicy()
-  var money = MoneySettings()
-  /// Nil without a chain.
-  var wallet: WalletSettings?
-  var profile = ProfileSettings()
-  var standing = StandingSettings()
-  var relay = RelayLimits()
+  private var sections: [any SettingsSection] = []
 
   /// Reads the settings from the layers, and checks them by the market's rules.
   package init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
@@ -52,32 +43,8 @@ package struct NodeSettings: Equatable, Sendable {
     logLevel = try layers.value(.logLevel) { Logger.Level(rawValue: $0) } ?? .notice
     logFormat = try layers.value(.logFormat) { ["auto", "human", "json"].contains($0) ? $0 : nil }
       .flatMap(LogFormat.init(rawValue:))
-    notifyCommand = try layers.value(.notify) { $0.allSatisfy(\.isWhitespace) ? nil : $0 }
-    money = try MoneySettings(layers, genesis: genesis)
-    money.policy.hasWorker = worker != nil
-    wallet = try WalletSettings(layers, genesis: genesis)
-    profile = try ProfileSettings(layers, genesis: genesis, hasWorker: worker != nil)
-    standing = try StandingSettings(layers, genesis: genesis)
-    relay = try RelayLimits(layers)
-    offers.acceptsOffers = try layers.flag(.acceptOffers) ?? true
-    offers.maximumOpenGPUs = try layers.number(.maximumOpenGPUs)
-    for attribute in Attribute.allCases {
-      let key = ConfigurationKey.attribute(attribute)
-      switch attribute {
-      case .region:
-        let region = try layers.attribute(key) { Attributes(region: $0) } ?? ""
-        offers.attributes.region = (try? attribute.value(named: region)) ?? region
-      case .interconnect:
-        offers.attributes.interconnect = try layers.attribute(key) { Attributes(interconnect: $0) } ?? ""
-      case .driver: offers.attributes.driver = try layers.attribute(key) { Attributes(driver: $0) } ?? ""
-      case .number(let number):
-        offers.attributes.numbers[number] = UInt32(clamping: try layers.number(key) ?? 0)
-      }
-    }
-    for (index, gpuClass) in zip(genesis.gpuClassIndices, genesis.gpuClasses) {
-      let key = ConfigurationKey.minimumPrice.forClass(gpuClass.id)
-      guard let price = try layers.price(key, genesis: genesis) else { continue }
-      offers.minimumPrices[index] = price
+    for section in layers.sections {
+      if let values = try section.init(layers, genesis: genesis) { sections.append(values) }
     }
   }
 }
@@ -103,20 +70,14 @@ extension NodeSettings {
     text.hasPrefix("/") && (2...NodeSocket.maximumPathBytes).contains(text.utf8.count)
   }
 
-  /// Settings that hold, and are hardly what was meant: a region or an interconnect that no new bid can demand.
-  package var warnings: [String] {
-    let stated: [(Attribute, String)] = [
-      (.region, offers.attributes.region), (.interconnect, offers.attributes.interconnect),
-    ]
-    return stated.filter { !$0.1.isEmpty }.compactMap { attribute, text -> String? in
-      do throws(OrderError) {
-        _ = try attribute.value(named: text)
-        return nil
-      } catch {
-        return
-          "\(ConfigurationKey.attribute(attribute).name): \(error); offers will show it, but new bids cannot require it"
-      }
-    }
+  package var warnings: [String] { sections.flatMap(\.warnings) }
+
+  /// A feature's settings; nil if they turn it off.
+  func optionalSection<Section: SettingsSection>() -> Section? { sections.compactMap { $0 as? Section }.first }
+
+  func section<Section: SettingsSection>(_: Section.Type = Section.self) -> Section {
+    guard let section: Section = optionalSection() else { preconditionFailure("no feature declares \(Section.self)") }
+    return section
   }
 }
 
@@ -140,6 +101,8 @@ extension ConfigurationLayers {
     return values
   }
 
+  func isSet(_ key: ConfigurationKey) -> Bool { self[key]?.layer != nil }
+
   func flag(_ key: ConfigurationKey) throws(ConfigurationError) -> Bool? {
     try value(key) { ["true": true, "false": false][$0] }
   }
@@ -147,28 +110,6 @@ extension ConfigurationLayers {
   func number(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64? {
     guard case .number(let range) = key.kind else { preconditionFailure("\(key.name) is not a number") }
     return try value(key) { text in Int64(text).flatMap { range.contains($0) ? $0 : nil } }
-  }
-
-  fileprivate func attribute(
-    _ key: ConfigurationKey, _ attributes: (String) -> Attributes
-  ) throws(ConfigurationError) -> String? {
-    try value(key) { text in
-      text.isEmpty || (try? OrderRules.check(attributes(text))) == nil ? nil : text
-    }
-  }
-
-  fileprivate func price(_ key: ConfigurationKey, genesis: Genesis) throws(ConfigurationError) -> Price? {
-    guard let entry = self[key], let text = entry.texts.first else { return nil }
-    let limits = genesis.limits
-    if let micros = Decimal.parse(text), (1...limits.priceMicros).contains(micros), micros % limits.priceTickMicros == 0
-    {
-      return Price(micros: micros)
-    }
-    let tick = Decimal.format(micros: limits.priceTickMicros)
-    let multiples = limits.priceTickMicros == 1 ? "" : " in multiples of \(tick)"
-    throw refusal(
-      of: entry, text,
-      allowed: "\(tick) to \(Decimal.format(micros: limits.priceMicros)) \(genesis.currency) per GPU-hour\(multiples)")
   }
 
   /// The error for a setting whose value has the right form but cannot be used.
@@ -181,7 +122,7 @@ extension ConfigurationLayers {
     return .unusable(location: location, reason: "\(name) cannot be \"\(value.excerpt)\", because \(reason)")
   }
 
-  private func refusal(of entry: Entry, _ text: String, allowed: String) -> ConfigurationError {
+  func refusal(of entry: Entry, _ text: String, allowed: String) -> ConfigurationError {
     let (name, location) = origin(of: entry)
     return .value(name: name, location: location, value: text, allowed: allowed)
   }

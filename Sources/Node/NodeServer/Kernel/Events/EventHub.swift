@@ -1,6 +1,4 @@
-import Accounts
 import Foundation
-import Market
 import NIOCore
 import NodeAPI
 import NodeCore
@@ -9,12 +7,12 @@ import Synchronization
 
 /// Sends the clients of `GET /v1/events` what happens in the node.
 ///
-/// The core notes changes only while a client listens, and for some time after, so that a client can reconnect and
-/// resume. The changes are collected several times a second, so several changes of one order in between are one event.
+/// Sources are followed only while a client listens, and for some time after, so that a client can reconnect and
+/// resume. There is a short pause between two collections, so several changes of one order in between are one event.
 final class EventHub: Sendable {
   /// The most clients at a time.
   static let maximumListeners = 64
-  /// How long the core still notes changes after the last client has left, so that a client can resume.
+  /// How long the sources are still followed after the last client has left, so that a client can resume.
   static let resumableSpan = Duration.seconds(60)
   /// The shortest time between two collections, and the time between two looks at what only time changes.
   static let shortestPause = Duration.milliseconds(50)
@@ -26,26 +24,18 @@ final class EventHub: Sendable {
     var log: EventLog
     var listeners: [UInt64: AsyncStream<Void>.Continuation] = [:]
     var nextListener: UInt64 = 0
-    var isRunning = false
+    /// Ends when the sources have begun; nil while nothing is collected.
+    var beginning: Task<Void, Never>?
+    var collecting: Task<Void, Never>?
     var isClosed = false
     /// When the last client left.
     var idleSince = ContinuousClock.now
   }
 
-  private let runtime: NodeRuntime
-  private let status: StatusSource
-  private let leases: (any LeaseDesk)?
-  private let state: Mutex<State>
-  /// Used on the writer's queue only, so nobody waits for this lock while documents are made.
-  private let collector = Mutex(EventCollector())
+  private let instruments: NodeInstruments
+  private let state = Mutex(State(log: EventLog(start: Hex.encode(Sodium.randomBytes(count: 6)))))
 
-  /// A hub for the events of `runtime` and of the node's `leases`.
-  init(runtime: NodeRuntime, status: StatusSource, leases: (any LeaseDesk)?) {
-    self.runtime = runtime
-    self.status = status
-    self.leases = leases
-    state = Mutex(State(log: EventLog(start: Hex.encode(Sodium.randomBytes(count: 6)))))
-  }
+  init(instruments: NodeInstruments) { self.instruments = instruments }
 
   // MARK: Listening
 
@@ -71,35 +61,22 @@ final class EventHub: Sendable {
   /// Subscribes a client, which gets all events from here on.
   ///
   /// - Throws: a problem when the node is stopping or has too many clients.
-  func listen() async throws(Problem) -> Listener {
+  func listen(to sources: [any EventSource]) async throws(Problem) -> Listener {
     let (wakes, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    let added = state.withLock { state -> Result<(UInt64, Bool), Problem> in
+    let added = state.withLock { state -> Result<(UInt64, Task<Void, Never>), Problem> in
       guard !state.isClosed else { return .failure(Problem(.notWriting(.stopping))) }
       guard state.listeners.count < Self.maximumListeners else { return .failure(.tooManyListeners) }
       let number = state.nextListener
       state.nextListener += 1
       state.listeners[number] = continuation
-      defer { state.isRunning = true }
-      return .success((number, state.isRunning))
+      return .success((number, state.beginning ?? startCollecting(from: sources, &state)))
     }
-    let (number, isRunning) = try added.get()
+    let (number, beginning) = try added.get()
     let listener = Listener(hub: self, number: number, wakes: wakes)
-    await runtime.read { core, now in self.begin(&core, now: now) }
-    if !isRunning {
-      // Taken before the client fetches the leases, so that it misses no change.
-      let shown = await leaseDocuments()
-      let accounts = await accountDocuments()
-      let claims = await claimDocuments()
-      Task { await self.run(leases: shown, accounts: accounts, claims: claims) }
-    }
+    // Before the client fetches the present state, so that it misses no change.
+    await beginning.value
     continuation.yield()
     return listener
-  }
-
-  private func begin(_ core: inout NodeCore, now: Timestamp) {
-    guard !core.notesChanges else { return }
-    collector.withLock { $0.begin(&core, now: now) }
-    state.withLock { $0.log.breakOff() }
   }
 
   private func remove(_ number: UInt64) {
@@ -117,7 +94,7 @@ final class EventHub: Sendable {
   /// The next events for a client.
   func next(after position: UInt64?, filter: EventFilter) -> EventLog.Step {
     let step = state.withLock { $0.log.next(after: position, filter: filter) }
-    if case .reset = step, position != nil { runtime.instruments.eventResets.increment() }
+    if case .reset = step, position != nil { instruments.eventResets.increment() }
     return step
   }
 
@@ -141,120 +118,57 @@ final class EventHub: Sendable {
 
   // MARK: Collecting
 
-  private func run(leases: [LeaseDocument], accounts: [AccountDocument], claims: [ClaimDocument]) async {
-    var leases = leases
-    var accounts = accounts
-    var claims = claims
-    var nextTick = ContinuousClock.now
-    while true {
-      let started = ContinuousClock.now
-      let isTick = started >= nextTick
-      let (news, duration) = await runtime.read { core, now in self.collect(&core, now: now, isTick: isTick) }
-      guard let news else { return }
-      append(news)
-      if isTick {
-        nextTick = started + Self.tick
-        append(await status.document(runtime))
-        append(.leases, await leaseDocuments(), since: &leases)
-        append(.accounts, await accountDocuments(), since: &accounts)
-        append(.claims, await claimDocuments(), since: &claims)
-      }
-      if isTick || !news.isEmpty { wake() }
-      try? await Task.sleep(for: max(Self.shortestPause, duration * Self.pauseFactor))
+  private func startCollecting(from sources: [any EventSource], _ state: inout State) -> Task<Void, Never> {
+    let beginning = Task { [previous = state.collecting] in
+      await previous?.value
+      for source in sources { await source.begin() }
+      self.state.withLock { $0.log.breakOff() }
     }
+    state.beginning = beginning
+    state.collecting = Task {
+      await beginning.value
+      await withDiscardingTaskGroup { group in
+        for source in sources { group.addTask { await self.follow(source) } }
+        while !self.stopIfUnused() { try? await Task.sleep(for: Self.tick) }
+        group.cancelAll()
+      }
+    }
+    return beginning
   }
 
-  /// The new events, and how long it took to collect them; nil instead of events when no client needs them any more.
-  private func collect(_ core: inout NodeCore, now: Timestamp, isTick: Bool) -> ([EventCollector.News]?, Duration) {
-    let isOver = state.withLock { state in
-      guard state.isClosed || (state.listeners.isEmpty && .now - state.idleSince > Self.resumableSpan) else {
-        return false
-      }
-      state.isRunning = false
-      return true
-    }
-    return collector.withLock { collector in
-      guard !isOver else {
-        core.notesChanges = false
-        collector = EventCollector()
-        return (nil, .zero)
-      }
-      let started = ContinuousClock.now
-      var news = collector.changes(&core, now: now)
-      if isTick { news += collector.tick(&core, now: now) }
-      return (news, .now - started)
-    }
-  }
-
-  private func append(_ news: [EventCollector.News]) {
-    let encoded = news.map { ($0, $0.json) }
+  private func stopIfUnused() -> Bool {
     state.withLock { state in
-      for (news, json) in encoded {
-        switch news {
-        case .book(let event): state.log.append(.book, gpuClass: event.gpuClass, json: json)
-        case .trade(let trade): state.log.append(.trades, gpuClass: trade.gpuClass, json: json)
-        case .order: state.log.append(.orders, json: json)
-        case .peers: state.log.append(.peers, json: json)
-        case .owner: state.log.append(.owners, json: json)
-        case .lost: state.log.breakOff()
-        }
+      let isUnused = state.isClosed || (state.listeners.isEmpty && .now - state.idleSince > Self.resumableSpan)
+      if isUnused { state.beginning = nil }
+      return isUnused
+    }
+  }
+
+  private func follow(_ source: any EventSource) async {
+    let changes = source.changes ?? ChangeSignal()
+    while !Task.isCancelled {
+      var isTick = true
+      await changes.waitUntil(atMost: Self.tick - Self.shortestPause) {
+        let batch = await source.collect(isTick: isTick)
+        isTick = false
+        publish(batch)
+        try? await Task.sleep(for: max(Self.shortestPause, batch.cost * Self.pauseFactor))
+        return Task.isCancelled
       }
     }
+    await source.end()
   }
 
-  private func leaseDocuments() async -> [LeaseDocument] {
-    await leases?.documents(nowMs: NodeRuntime.now.milliseconds) ?? []
-  }
-
-  private func accountDocuments() async -> [AccountDocument] {
-    await runtime.leases?.ledger.read { $0.documents() } ?? []
-  }
-
-  private func claimDocuments() async -> [ClaimDocument] { await runtime.leases?.ledger.portfolio.claims() ?? [] }
-
-  /// The documents that are new or changed.
-  private func append<Document: Encodable & Hashable & Sendable>(
-    _ topic: EventTopic, _ documents: [Document], since before: inout [Document]
-  ) {
-    let changed = Set(documents).subtracting(before)
-    before = documents
-    let lines = documents.filter(changed.contains).map(EventCollector.json)
-    guard !lines.isEmpty else { return }
-    state.withLock { state in for json in lines { state.log.append(topic, json: json) } }
-  }
-
-  private func append(_ document: StatusDocument) {
-    let json = EventCollector.json(document)
-    state.withLock { $0.log.append(.status, json: json) }
-  }
-
-  private func wake() {
-    let listeners = state.withLock { $0.listeners }
+  private func publish(_ batch: EventBatch) {
+    guard batch.isLost || !batch.events.isEmpty else { return }
+    let lines = batch.events.map(\.json)
+    let listeners = state.withLock { state in
+      if batch.isLost { state.log.breakOff() }
+      for (event, json) in zip(batch.events, lines) {
+        state.log.append(event.topic, gpuClass: event.gpuClass, json: json)
+      }
+      return state.listeners
+    }
     for continuation in listeners.values { continuation.yield() }
-  }
-}
-
-extension EventCollector {
-  /// A document in one line.
-  static func json(_ document: some Encodable) -> Data {
-    do {
-      return try NodeJSON.encode(document)
-    } catch {
-      preconditionFailure("a document does not encode: \(error)")
-    }
-  }
-}
-
-extension EventCollector.News {
-  /// The event's document in one line.
-  fileprivate var json: Data {
-    switch self {
-    case .book(let document): EventCollector.json(document)
-    case .trade(let document): EventCollector.json(document)
-    case .order(let document): EventCollector.json(document)
-    case .peers(let count): EventCollector.json(PeersEventDocument(peers: count))
-    case .owner(let document): EventCollector.json(document)
-    case .lost: Data()
-    }
   }
 }

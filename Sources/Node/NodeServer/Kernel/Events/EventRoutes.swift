@@ -1,22 +1,27 @@
 import HTTPTypes
 import Hummingbird
+import Market
 import NIOCore
 import NodeAPI
 
 /// Server-sent events.
-extension APIServer {
+struct EventRoutes: Sendable {
+  let events: EventHub
+  let sources: [any EventSource]
+  let genesis: Genesis
+
   /// The longest silence on a connection; then a comment is sent, which shows both sides that the connection is alive.
   static let heartbeat = Duration.seconds(15)
 
-  func addEventRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("events") { request, _ in
+  func addRoutes(to routes: inout Routes) {
+    routes.addResponse(API.events) { request in
       let filter = try eventFilter(request)
-      let position = request.headers[.lastEventID].flatMap(events.position(ofID:))
-      let listener = try await events.listen()
+      let position = request.http.headers[.lastEventID].flatMap(events.position(ofID:))
+      let listener = try await events.listen(to: sources)
       return Response(
         status: .ok, headers: [.contentType: "text/event-stream", .cacheControl: "no-store"],
         body: ResponseBody { writer in
-          try await request.body.consumeWithInboundCloseHandler { _ in
+          try await request.http.body.consumeWithInboundCloseHandler { _ in
             try await tell(listener, from: position, filter: filter, &writer)
           } onInboundClosed: {
             listener.cancel()
@@ -56,9 +61,9 @@ extension APIServer {
     }
   }
 
-  private func eventFilter(_ request: Request) throws -> EventFilter {
+  private func eventFilter(_ request: APIRequest<some Any>) throws -> EventFilter {
     var filter = EventFilter()
-    if let text = request.uri.queryParameters["topics"].map(String.init) {
+    if let text = request.query("topics") {
       filter.topics = try Set(
         text.split(separator: ",", omittingEmptySubsequences: false).map { word in
           guard let topic = EventTopic(rawValue: String(word)) else {
@@ -68,8 +73,8 @@ extension APIServer {
           return topic
         })
     }
-    if let name = request.uri.queryParameters["gpu_class"].map(String.init) {
-      _ = try gpuClass(named: name)
+    if let name = request.query("gpu_class") {
+      try genesis.requireClass(named: name)
       filter.gpuClass = name
     }
     return filter

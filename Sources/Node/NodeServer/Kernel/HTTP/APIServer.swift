@@ -1,77 +1,70 @@
 import Hummingbird
+import NodeAPI
 
 /// The node's HTTP API: a fixed table of routes, served on a Unix socket that only the node's user can open, and on TCP
 /// to clients that ``HTTPAccess`` accepts.
-///
-/// The folders beside this file are the topics. Each adds its routes in an extension of this type, and its documents in
-/// one of ``DocumentBuilder``.
 struct APIServer: Sendable {
   /// The largest body of a request in bytes.
   static let maximumBodyBytes = 64 << 10
 
-  let runtime: NodeRuntime
-  let status: StatusSource
+  let operations: NodeOperations
   let events: EventHub
-  let keyedOrders: KeyedOrders
-  let tokens: TokenBook
-  /// The node's leases; without them there are no routes for them.
-  let leases: (any LeaseDesk)?
-  /// The same for its accounts.
-  var ledger: LedgerRuntime?
-  /// The same for its wallet.
-  var wallet: WalletRuntime?
-  let standing: StandingRuntime
   let dashboard = DashboardRequests()
-  let requestStop: @Sendable () -> Void
-  var spotIndex: SpotIndexSource { standing.spotIndex }
+  private let tokens: any TokenAuthority
+  private var routes = Routes()
+
+  /// - Parameter isBootstrap: whether the node listens on a bootstrap address of the network.
+  init(
+    _ context: NodeContext, features: [any NodeFeature], tokens: any TokenAuthority, log: NodeLog, isBootstrap: Bool,
+    requestStop: @escaping @Sendable () -> Void
+  ) async {
+    self.tokens = tokens
+    events = EventHub(instruments: context.node.instruments)
+    operations = NodeOperations(context, features: features, hub: events, log: log, isBootstrap: isBootstrap)
+    let status = StatusSource(
+      runtime: context.node, listen: context.listening.description, startedAt: context.clock.now, operations: operations
+    )
+    var sources: [any EventSource] = [status]
+    for feature in features {
+      feature.addRoutes(to: &routes)
+      if let source = await feature.makeEventSource() { sources.append(source) }
+    }
+    EventRoutes(events: events, sources: sources, genesis: context.node.genesis).addRoutes(to: &routes)
+    routes.add(API.status) { _ in await status.document() }
+    routes.add(API.stop) { _ in
+      requestStop()
+      return await status.document()
+    }
+  }
 
   /// The routes behind their middleware.
   ///
   /// - Parameter access: who may use the API; nil on the Unix socket, which only the node's user can open.
   func router(access: HTTPAccess?) -> Router<BasicRequestContext> {
-    let table = RouteTable(routes(in: Router(context: BasicRequestContext.self), access: access))
+    let table = RouteTable(addingRoutes(to: Router(context: BasicRequestContext.self), access: access))
     let router = Router(context: BasicRequestContext.self, options: .autoGenerateHeadEndpoints)
-    router.add(middleware: RequestMetricsMiddleware(instruments: status.operations.instruments))
+    router.add(middleware: RequestMetricsMiddleware(instruments: operations.instruments))
     if access != nil { router.add(middleware: BrowserRulesMiddleware()) }
     router.add(middleware: QueryMiddleware())
     router.add(middleware: ProblemMiddleware())
     if let access { router.add(middleware: AccessMiddleware(access: access)) }
-    router.add(middleware: TokenMiddleware(tokens: tokens))
+    router.add(middleware: TokenMiddleware(tokens: tokens, routes: routes))
     router.add(middleware: MethodMiddleware(table: table))
     if access != nil { router.add(middleware: JSONMiddleware()) }
-    return routes(in: router, access: access)
+    return addingRoutes(to: router, access: access)
   }
 
-  private func routes(in router: Router<BasicRequestContext>, access: HTTPAccess?) -> Router<BasicRequestContext> {
-    addSiteRoutes(router, access: access)
-    addOperationRoutes(router)
-    let api = router.group("v1")
-    addOrderRoutes(api)
-    addStandingRoutes(api)
-    addEventRoutes(api)
-    addBookRoutes(api)
-    addProfileRoutes(api)
-    addTradeRoutes(api)
-    if let leases { addLeaseRoutes(api, leases) }
-    addRentingRoutes(api)
-    addJobRoutes(api)
-    if let ledger {
-      addPaymentMethodRoutes(api, ledger)
-      addMoneyRoutes(api, ledger)
-      addInvoiceRoutes(api, ledger)
-      addClaimRoutes(api, ledger.portfolio)
+  private func addingRoutes(to router: Router<BasicRequestContext>, access: HTTPAccess?) -> Router<BasicRequestContext>
+  {
+    let site = SiteRoutes(dashboard: dashboard, access: access)
+    site.addFiles(to: router)
+    OperationRoutes(operations: operations).addRoutes(to: router)
+    var routes = routes
+    site.addRoutes(to: &routes)
+    for route in routes.entries {
+      guard let method = HTTPRequest.Method(route.method.rawValue) else { preconditionFailure("an invalid method") }
+      router.on(RouterPath("/v1/\(route.path)"), method: method, use: route.respond)
     }
-    if let wallet { addWalletRoutes(api, wallet) }
-    addQuoteRoutes(api)
-    addMarketDataRoutes(api)
-    addSuggestedPriceRoutes(api)
-    addRecordRoutes(api)
-    addKeyRoutes(api)
-    addTokenRoutes(api)
-    addNodeRoutes(api)
-    addPingRoutes(api)
-    addNoticeRoutes(api)
-    addVerificationRoutes(api)
     return router
   }
 }

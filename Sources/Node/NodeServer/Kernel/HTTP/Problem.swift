@@ -120,6 +120,11 @@ struct Problem: Error, HTTPResponseError {
   }
 }
 
+/// An error that a route can throw in place of its problem.
+protocol ProblemConvertible: Error {
+  var problem: Problem { get }
+}
+
 /// Turns every error that a route throws into a problem document.
 struct ProblemMiddleware<Context: RequestContext>: RouterMiddleware {
   func handle(
@@ -129,6 +134,8 @@ struct ProblemMiddleware<Context: RequestContext>: RouterMiddleware {
       return try await next(request, context)
     } catch let problem as Problem {
       return try problem.response(from: request, context: context)
+    } catch let error as any ProblemConvertible {
+      return try error.problem.response(from: request, context: context)
     } catch let error as any HTTPResponseError {
       let problem = Problem(
         status: error.status, kind: "http", title: error.status.reasonPhrase,

@@ -5,16 +5,22 @@ import NIOCore
 import NodeAPI
 
 /// The dashboard's files, each a route of its own, and the route that starts serving them over TCP.
-extension APIServer {
-  func addSiteRoutes(_ router: Router<BasicRequestContext>, access: HTTPAccess?) {
+struct SiteRoutes: Sendable {
+  let dashboard: DashboardRequests
+  let access: HTTPAccess?
+
+  func addRoutes(to routes: inout Routes) {
     if let description = DashboardSite.file(at: "/openapi.json") {
-      router.get("/v1/openapi.json") { request, _ in Self.answer(request, with: description) }
+      routes.addResponse(API.openAPI) { Self.answer($0.http, with: description) }
     }
-    router.post("/v1/dashboard") { _, _ in
+    routes.add(API.dashboard) { _ in
       // The answer contains the token, which a browser that has only the cookie must not learn.
       guard access == nil else { throw Problem.forbidden("This route is available only on the node's Unix socket.") }
-      return try await json(DashboardDocument(url: dashboard.access().link))
+      return try await DashboardDocument(url: dashboard.access().link)
     }
+  }
+
+  func addFiles(to router: Router<BasicRequestContext>) {
     for path in ["/"] + DashboardSite.paths {
       guard let file = DashboardSite.file(at: path) else { continue }
       router.get(RouterPath(path)) { request, _ in

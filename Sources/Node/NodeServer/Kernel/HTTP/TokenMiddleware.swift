@@ -1,26 +1,30 @@
 import HTTPTypes
 import Hummingbird
+import NodeAPI
 import NodeFiles
 
-/// API tokens with a budget.
-extension APIServer {
-  func addTokenRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.get("tokens") { _, _ in try await json(tokens.documents().filter { TokenBook.current ?? $0.name == $0.name }) }
-    api.post("tokens") { request, _ in try await json(tokens.create(document(of: request))) }
-    api.post("tokens/:name/revoke") { _, context in try await json(tokens.revoke(context.parameters.require("name"))) }
-  }
+/// Knows the API tokens.
+protocol TokenAuthority: Sendable {
+  /// The name of a valid token.
+  func name(of secret: Substring) throws(Problem) -> String
 }
 
-/// Holds a request with an API token to the routes that buying and using a machine takes.
-struct TokenMiddleware<Context: RequestContext>: RouterMiddleware {
-  let tokens: TokenBook
-  private let allowed: Set = [
-    "GET network", "GET status", "GET book", "GET depth", "GET index", "GET candles", "POST quote", "GET tokens",
-    "POST orders", "GET orders/*", "GET leases", "GET leases/*", "GET leases/*/log", "PUT leases/*/setup",
-    "POST leases/*/report", "POST leases/*/end", "GET profiles/*", "POST ping",
-  ]
+/// Who has made the present request.
+enum Caller {
+  /// The name of its API token; nil for the owner.
+  @TaskLocal static var token: String?
+}
 
-  init(tokens: TokenBook) { self.tokens = tokens }
+/// Holds a request with an API token to the routes whose declarations allow one.
+struct TokenMiddleware<Context: RequestContext>: RouterMiddleware {
+  private let tokens: any TokenAuthority
+  private let allowed: Set<String>
+
+  init(tokens: any TokenAuthority, routes: Routes) {
+    self.tokens = tokens
+    let open = routes.entries.filter { $0.access == .token }
+    allowed = Set(open.map { "\($0.method.rawValue) \($0.path.replacing(/:\w+/, with: "*"))" })
+  }
 
   func handle(_ request: Request, context: Context, next: (Request, Context) async throws -> Response) async throws
     -> Response
@@ -34,7 +38,7 @@ struct TokenMiddleware<Context: RequestContext>: RouterMiddleware {
     else {
       throw Problem.token(name, "cannot use this route; allowed: \(allowed.sorted().joined(separator: ", "))")
     }
-    return try await TokenBook.$current.withValue(name) { try await next(request, context) }
+    return try await Caller.$token.withValue(name) { try await next(request, context) }
   }
 }
 

@@ -7,6 +7,8 @@ import Synchronization
 package final class NodeLog: Sendable {
   /// The format of the lines.
   package let format: NodeSettings.LogFormat
+  /// The node's clock, which exists before the node so that the first lines have its time too.
+  let clock = NodeClock()
   let output: LogOutput
   private let levelIndex: Atomic<Int>
 
@@ -15,10 +17,10 @@ package final class NodeLog: Sendable {
     levelIndex = Atomic(Self.index(of: level))
     output = LogOutput(
       descriptor: STDERR_FILENO, droppedLines: instruments.logLinesDropped,
-      notice: { count in
+      notice: { [clock] count in
         LogLine(
           .warning, "log lines were dropped because the log's reader is too slow", ["count": "\(count)"],
-          at: NodeClock.now
+          at: clock.now
         ).text(format)
       })
   }
@@ -39,7 +41,7 @@ package final class NodeLog: Sendable {
 
   /// Writes a line of any level.
   package func write(_ level: Logger.Level, _ message: String, _ metadata: Logger.Metadata = [:]) {
-    output.write(LogLine(level, message, metadata, at: NodeClock.now).text(format))
+    output.write(LogLine(level, message, metadata, at: clock.now).text(format))
   }
 
   /// Waits until the lines so far are written, at most a second.

@@ -10,34 +10,15 @@ struct ConfigurationReloader: Service {
   let source: ConfigurationSource
   /// The settings at the start of the node.
   let settings: NodeSettings
-  let runtime: NodeRuntime
-  let standing: StandingRuntime
-  let wallet: WalletRuntime
   let operations: NodeOperations
   let log: NodeLog
   let hangups: UnixSignalsSequence
   /// Called when the signal means that the node's terminal was closed.
   let terminalIsGone: @Sendable () -> Void
 
-  private let logger: Logger
   private let hadTerminal = Self.hasTerminal
 
-  init(
-    source: ConfigurationSource, settings: NodeSettings, runtime: NodeRuntime, standing: StandingRuntime,
-    wallet: WalletRuntime, operations: NodeOperations,
-    log: NodeLog, hangups: UnixSignalsSequence, terminalIsGone: @escaping @Sendable () -> Void
-  ) {
-    self.source = source
-    self.settings = settings
-    self.runtime = runtime
-    self.standing = standing
-    self.wallet = wallet
-    self.operations = operations
-    self.log = log
-    self.hangups = hangups
-    self.terminalIsGone = terminalIsGone
-    logger = log.logger()
-  }
+  private var logger: Logger { log.logger() }
 
   func run() async throws {
     for await _ in hangups.cancelOnGracefulShutdown() {
@@ -58,10 +39,9 @@ struct ConfigurationReloader: Service {
   private func reload() async {
     let new: NodeSettings
     do {
-      // In one step, or payment methods that were set in between would be replaced by the old ones.
-      new = try await standing.withConfiguration { [runtime] source in
+      new = try await source.edits.run {
         let settings = try source.settings()
-        runtime.leases?.ledger.apply(settings.money)
+        for feature in operations.features { await feature.apply(settings) }
         return settings
       }
     } catch {
@@ -72,11 +52,6 @@ struct ConfigurationReloader: Service {
         "the configuration was not reloaded, so the previous settings still apply", metadata: ["why": "\(error)"])
       return
     }
-    await standing.go(by: new.standing, new.offers)
-    wallet.apply(new.wallet)
-    runtime.leases?.declare(new.profile)
-    runtime.relays?.post(.limits(new.relay))
-    await operations.notices.sender.setCommand(new.notifyCommand)
     log.level = new.logLevel
     operations.configurationTrouble.set(nil)
     operations.instruments.reloads["done"].increment()

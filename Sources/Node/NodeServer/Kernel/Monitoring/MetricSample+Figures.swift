@@ -16,18 +16,6 @@ extension MetricSample {
       + figures.gauges.map { MetricSample("p2pnode_gossip_limit", [$0.name], $0.limit) }
   }
 
-  static func leases(_ leases: [LeaseDocument], hasWorker: Bool) -> [MetricSample] {
-    let counts = ["provider", "renter"].flatMap { role in
-      LeaseDocument.states.map { state in
-        MetricSample("p2pnode_leases", [role, state], leases.count { $0.role == role && $0.state == state })
-      }
-    }
-    return counts + [
-      MetricSample("p2pnode_lease_problems", leases.count { !$0.isOver && $0.problem != nil }),
-      MetricSample("p2pnode_worker_connected", isTrue: hasWorker),
-    ]
-  }
-
   static func core(_ core: CoreFigures) -> [MetricSample] {
     [
       MetricSample("p2pnode_feeds", core.feedCount), MetricSample("p2pnode_feeds_frozen", core.frozenCount),
@@ -44,7 +32,7 @@ extension MetricSample {
       MetricSample("p2pnode_own_offers_gpus", core.ownOfferedGPUs), MetricSample("p2pnode_peers", core.peerCount),
       MetricSample("p2pnode_peers_agreeing", core.agreeingCount),
     ]
-      + ["recovering", "running", "stopping", "rotated", "frozen", "copied"].map {
+      + StatusDocument.State.knownCases.map(\.rawValue).map {
         MetricSample("p2pnode_state", [$0], isTrue: $0 == core.state.rawValue)
       }
   }

@@ -11,7 +11,7 @@ import Transport
 /// Counting is an addition without a lock, so it is cheap enough for the hot paths.
 package final class NodeInstruments: Sendable {
   /// The registry that renders the metrics.
-  let registry = MetricsRegistry(NodeMetricsCatalog.all)
+  let registry: MetricsRegistry
 
   let entriesVerified: CounterFamily
   let signaturesVerified: CounterFamily
@@ -28,8 +28,6 @@ package final class NodeInstruments: Sendable {
   let ownEntry: Timer
   let ownEntryOperations: Recorder
   let reloads: CounterFamily
-  let notices: CounterFamily
-  let notifyResults: CounterFamily
 
   let dials: CounterFamily
   let handshakeFailures: CounterFamily
@@ -57,8 +55,9 @@ package final class NodeInstruments: Sendable {
   private let requests: [String: CounterFamily]
   private let requestSeconds: [String: Timer]
 
-  package init() {
-    let registry = registry
+  init(metrics: [MetricDefinition]) {
+    let registry = MetricsRegistry(metrics)
+    self.registry = registry
     func counter(_ name: String) -> Counter { Counter(label: name, factory: registry) }
     func timer(_ name: String) -> Timer { Timer(label: name, factory: registry) }
     func family(_ name: String, _ label: String, _ fixed: [(String, String)] = []) -> CounterFamily {
@@ -87,8 +86,6 @@ package final class NodeInstruments: Sendable {
     ownEntryOperations = Recorder(
       label: "p2pnode_own_entry_operations", dimensions: [], aggregate: true, factory: registry)
     reloads = family("p2pnode_configuration_reloads_total", "result")
-    notices = family("p2pnode_notices_total", "kind")
-    notifyResults = family("p2pnode_notify_results_total", "result")
     dials = family("p2pnode_dials_total", "result")
     handshakeFailures = family("p2pnode_handshake_failures_total", "reason")
     connectionsOpened = family("p2pnode_connections_opened_total", "direction")
@@ -169,7 +166,7 @@ struct CounterFamily: Sendable {
   private let counters: [String: Counter]
   private let fallback: Counter
 
-  init(_ name: String, label: String, fixed: [(String, String)], in registry: MetricsRegistry) {
+  init(_ name: String, label: String, fixed: [(String, String)] = [], in registry: MetricsRegistry) {
     let definition = registry.definitions.first { $0.name == name }
     let values = definition?.labels.first { $0.name == label }?.values ?? []
     func counter(_ value: String) -> Counter {

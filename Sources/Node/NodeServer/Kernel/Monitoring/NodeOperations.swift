@@ -11,47 +11,31 @@ import Synchronization
 final class NodeOperations: Service {
   let instruments: NodeInstruments
   let configurationTrouble = TroubleNote()
-  let notices: NoticeRuntime
-  let probe: WriterProbe
-  let directory: String
+  let features: [any NodeFeature]
+  let probe = WriterProbe { answer in WriterActor.post { answer() } }
   private let runtime: NodeRuntime
   private let log: NodeLog
   private let machine: MachineFigures
   private let isBootstrap: Bool
-  private let hub = Mutex<EventHub?>(nil)
+  private let hub: EventHub
   private let sampler: RateSampler
 
-  /// - Parameters:
-  ///   - directory: the data directory.
-  ///   - isBootstrap: whether the node listens on a bootstrap address of the network.
-  init(
-    runtime: NodeRuntime, instruments: NodeInstruments, notices: NoticeRuntime, log: NodeLog, directory: String,
-    isBootstrap: Bool
-  ) {
-    self.notices = notices
-    self.directory = directory
-    self.runtime = runtime
-    self.instruments = instruments
+  /// - Parameter isBootstrap: whether the node listens on a bootstrap address of the network.
+  init(_ context: NodeContext, features: [any NodeFeature], hub: EventHub, log: NodeLog, isBootstrap: Bool) {
+    self.features = features
+    self.hub = hub
     self.log = log
     self.isBootstrap = isBootstrap
-    machine = MachineFigures(directory: directory)
-    probe = WriterProbe(ask: runtime.afterWaiting)
+    runtime = context.node
+    instruments = runtime.instruments
+    machine = MachineFigures(directory: context.directory.path)
     sampler = RateSampler(registry: instruments.registry)
   }
 
-  /// Adds the figures of `events` to status and metrics from here on.
-  func observe(_ events: EventHub) { hub.withLock { $0 = events } }
-
-  private var events: (listeners: Int, events: Int, byteCount: Int) { hub.withLock { $0 }?.figures ?? (0, 0, 0) }
-
   /// Samples the rates until the node stops.
   func run() async throws {
-    await cancelWhenGracefulShutdown {
-      while !Task.isCancelled {
-        self.sampler.sample()
-        try? await Task.sleep(for: RateSampler.pause)
-      }
-    }
+    sampler.sample()
+    await Periodic.run(every: RateSampler.pause) { self.sampler.sample() }
   }
 
   // MARK: Status
@@ -118,17 +102,13 @@ final class NodeOperations: Service {
       return instruments.registry.text(adding: samples)
     }
     let figures = await runtime.figures()
-    samples.append(MetricSample("p2pnode_event_listeners", events.listeners))
+    samples.append(MetricSample("p2pnode_event_listeners", hub.figures.listeners))
     samples += queueSamples(figures) + MetricSample.core(figures.core) + MetricSample.runtime(figures)
-    let desk = runtime.leases
-    samples += await desk?.ledger.samples ?? []
-    samples += await notices.samples()
-    samples += runtime.relays?.samples ?? []
-    samples += MetricSample.leases(
-      await desk?.leases(matching: "") ?? [], hasWorker: desk?.worker?.isConnected ?? false)
+    for feature in features { samples += await feature.samples() }
     samples.append(MetricSample("p2pnode_ready", isTrue: obstacles(figures.core).isEmpty))
     samples += [
-      ("store", figures.core.storeTrouble), ("clock", NodeClock.trouble), ("configuration", configurationTrouble.text),
+      ("store", figures.core.storeTrouble), ("clock", runtime.clock.trouble),
+      ("configuration", configurationTrouble.text),
     ].map { MetricSample("p2pnode_trouble", [$0.0], isTrue: $0.1 != nil) }
     return instruments.registry.text(adding: samples)
   }
@@ -147,7 +127,7 @@ final class NodeOperations: Service {
       ("writer_events", figures.inbox.events), ("writer_entries", figures.inbox.entries),
       ("writer_messages", figures.inbox.messages), ("verification", figures.verificationCount),
       ("store", figures.store.entries), ("parked_messages", figures.parkedCount), ("history", figures.historyCount),
-      ("commands", figures.commandCount), ("events", events.events),
+      ("commands", figures.commandCount), ("events", hub.figures.events),
     ]
   }
 
@@ -156,7 +136,7 @@ final class NodeOperations: Service {
     [
       ("store", figures.store.byteCount, StoreWriter.maximumBytes), ("sending", figures.sendingBytes, nil),
       ("log", log.output.waitingBytes, LogOutput.maximumBytes),
-      ("events", events.byteCount, EventLog.maximumBytes),
+      ("events", hub.figures.byteCount, EventLog.maximumBytes),
     ]
   }
 }

@@ -3,19 +3,20 @@ import NIOCore
 import NodeAPI
 
 /// `/health`, `/ready` and `/metrics`, for monitoring the node.
-extension APIServer {
+struct OperationRoutes: Sendable {
   /// The content type of the metrics.
   private static let metricsType = "text/plain; version=0.0.4; charset=utf-8"
 
-  func addOperationRoutes(_ router: Router<BasicRequestContext>) {
-    let operations = status.operations
+  let operations: NodeOperations
+
+  func addRoutes(to router: Router<BasicRequestContext>) {
     router.get("health") { _, _ in
       guard await operations.probe.responds() else {
         throw Problem(
           status: .serviceUnavailable, kind: "not-alive", title: "The node is not responding",
           detail: operations.probe.complaint)
       }
-      return try json(HealthDocument())
+      return try Response.json(HealthDocument())
     }
     router.get("ready") { _, _ in
       let obstacles = await operations.obstacles()
@@ -24,7 +25,7 @@ extension APIServer {
           status: .serviceUnavailable, kind: "not-ready", title: "The node is not ready to trade",
           detail: obstacles.joined(separator: "; "))
       }
-      return try json(HealthDocument())
+      return try Response.json(HealthDocument())
     }
     router.get("metrics") { _, _ in
       Response(

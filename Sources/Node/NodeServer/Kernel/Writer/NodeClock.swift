@@ -49,22 +49,30 @@ struct NodeTime {
   }
 }
 
-/// The process's ``NodeTime``.
-enum NodeClock {
-  private static let time = Mutex(NodeTime(machine: machine, steadyMilliseconds: steadyMilliseconds))
+/// A node's ``NodeTime``, for any thread.
+final class NodeClock: Sendable {
+  private let time: Mutex<NodeTime>
+  private let read: @Sendable (clockid_t) -> Int64
+
+  /// - Parameter read: reads one of the system's clocks, in milliseconds.
+  init(read: @escaping @Sendable (clockid_t) -> Int64 = NodeClock.systemMilliseconds) {
+    self.read = read
+    time = Mutex(
+      NodeTime(machine: Timestamp(milliseconds: read(CLOCK_REALTIME)), steadyMilliseconds: read(CLOCK_BOOTTIME)))
+  }
 
   /// The node's time.
-  static var now: Timestamp {
+  var now: Timestamp {
     time.withLock { $0.now(machine: machine, steadyMilliseconds: steadyMilliseconds) }
   }
 
   /// Notes the time of another node's entry that has just arrived.
-  static func hear(_ entry: Timestamp) {
+  func hear(_ entry: Timestamp) {
     time.withLock { $0.hear(entry, machine: machine, steadyMilliseconds: steadyMilliseconds) }
   }
 
   /// What is wrong with the machine's clock, and what to do; nil when nothing is known to be.
-  static var trouble: String? {
+  var trouble: String? {
     let jump = time.withLock { time in
       _ = time.now(machine: machine, steadyMilliseconds: steadyMilliseconds)
       return time.jumpMilliseconds
@@ -76,12 +84,12 @@ enum NodeClock {
       + "this node keeps using the old time. Correct the clock or, if it is already correct, restart the node"
   }
 
-  private static var machine: Timestamp { Timestamp(milliseconds: milliseconds(of: CLOCK_REALTIME)) }
+  private var machine: Timestamp { Timestamp(milliseconds: read(CLOCK_REALTIME)) }
 
   /// This clock also runs while the machine is suspended.
-  private static var steadyMilliseconds: Int64 { milliseconds(of: CLOCK_BOOTTIME) }
+  private var steadyMilliseconds: Int64 { read(CLOCK_BOOTTIME) }
 
-  private static func milliseconds(of clock: clockid_t) -> Int64 {
+  static func systemMilliseconds(of clock: clockid_t) -> Int64 {
     var time = timespec()
     clock_gettime(clock, &time)
     return Int64(time.tv_sec) * 1000 + Int64(time.tv_nsec) / 1_000_000

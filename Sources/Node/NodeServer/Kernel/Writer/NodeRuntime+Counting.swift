@@ -26,14 +26,14 @@ extension NodeRuntime {
   }
 
   /// Logs what was found wrong with entries.
-  func logFaults(_ outcomes: [VerificationPool.Outcome]) {
+  nonisolated func logFaults(_ outcomes: [VerificationPool.Outcome]) {
     for case .failure(let fault)? in outcomes.map(\.result) {
       logger.debug("invalid entry", metadata: ["why": "\(fault)"])
     }
   }
 
   /// Counts and times a command.
-  func timed<Value>(
+  nonisolated func timed<Value>(
     _ command: String, _ body: () async -> Result<Value, CommandRefusal>
   ) async -> Result<Value, CommandRefusal> {
     let started = MonotonicTime.nanoseconds

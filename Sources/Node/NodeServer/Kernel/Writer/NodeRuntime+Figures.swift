@@ -41,8 +41,7 @@ struct CoreFigures: Sendable {
   var agreeingCount: Int
   var hasNobodyToAsk: Bool
 
-  init(_ core: inout NodeCore, now: Timestamp) {
-    let digest = core.bookDigest()
+  init(_ core: NodeCore, digest: Digest, now: Timestamp) {
     state = core.state
     storeTrouble = core.storeTrouble
     obstacle = core.obstacle(now: now)
@@ -65,24 +64,15 @@ struct CoreFigures: Sendable {
 
 extension NodeRuntime {
   /// The present figures.
-  func figures() async -> RuntimeFigures {
-    await onQueue {
-      RuntimeFigures(
-        inbox: self.inbox.withLock { $0.counts }, verificationCount: self.pool.waitingCount,
-        store: self.writer.waiting, parkedCount: self.parked.count, historyCount: self.server.waitingCount,
-        commandCount: self.commands.count, connectionCount: self.connections.count,
-        streamCount: self.transport?.streamCount ?? 0,
-        sendingBytes: self.connections.values.reduce(0) { $0 + $1.queuedByteCount },
-        traffic: self.connections.values.reduce(self.formerTraffic) { $0 + $1.traffic }, gauges: self.core.gauges,
-        core: CoreFigures(&self.core, now: Self.now))
-    }
+  func figures() -> RuntimeFigures {
+    let digest = bookDigest()
+    return RuntimeFigures(
+      inbox: inbox.withLock { $0.counts }, verificationCount: pool.waitingCount,
+      store: writer.waiting, parkedCount: parked.count, historyCount: server.waitingCount,
+      commandCount: commands.count, connectionCount: connections.count,
+      streamCount: transport?.streamCount ?? 0,
+      sendingBytes: connections.values.reduce(0) { $0 + $1.queuedByteCount },
+      traffic: connections.values.reduce(formerTraffic) { $0 + $1.traffic }, gauges: core.gauges,
+      core: CoreFigures(core, digest: digest, now: clock.now))
   }
-
-  /// Applies `policy` to offers that are placed from now on.
-  func go(by policy: OfferPolicy) async {
-    await onQueue { self.core.offerPolicy = policy }
-  }
-
-  /// Calls `body` on the writer's queue, behind everything that is queued now.
-  func afterWaiting(_ body: @escaping @Sendable () -> Void) { queue.async(execute: body) }
 }

@@ -5,28 +5,42 @@ import NodeCrypto
 import Profiles
 import Store
 
-/// The own profile, and bulletins on disk.
+/// Profiles, and bulletins on disk.
 extension NodeRuntime {
   /// Changes a part of this node's profile; from any thread. The core publishes it when the rate allows.
-  func updateProfile(_ change: @escaping @Sendable (inout Profile) -> Void) { post(.changeProfile(change)) }
-
-  /// Gives the core the stored bulletins, and deletes those that are damaged or obsolete. Peers have them too.
-  func restoreBulletins() throws(StoreError) {
-    for stored in try store.bulletins() {
-      guard let bytes = stored.bytes, Bulletin.name(of: bytes) == stored.name,
-        let content = try? BulletinContent(decoding: bytes)
-      else {
-        logger.warning("a stored profile or proof is damaged; fetching it again")
-        deleteBulletin(named: stored.name)
-        continue
-      }
-      if let obsolete = core.restore(content) { deleteBulletin(named: obsolete.name) }
-    }
-  }
+  nonisolated func updateProfile(_ change: @escaping @Sendable (inout Profile) -> Void) { post(.changeProfile(change)) }
 
   func save(_ bulletin: Bulletin) {
     writer.keep(.bulletin(StoredBulletin(name: bulletin.name, bytes: bulletin.bytes))) {}
   }
 
   func deleteBulletin(named name: Bulletin.Name) { writer.keep(.bulletin(StoredBulletin(name: name, bytes: nil))) {} }
+
+  /// How a node's profile says that it is reached. A missing profile is requested for the next attempt.
+  func reach(of peer: NodeID) -> Reach {
+    if let reach = core.profile(of: peer)?.profile.reach { return reach }
+    post(.fetchProfile(peer))
+    return Reach()
+  }
+
+  /// Starts a search for those of the nodes' profiles that are missing.
+  func fetchProfiles(of nodes: [NodeID]) {
+    for node in core.missingProfiles(of: nodes) { post(.fetchProfile(node)) }
+  }
+
+  /// Returns when the profiles that are being fetched have arrived, or after a short time. The search continues.
+  func waitForProfiles(of nodes: [NodeID]) async {
+    await waitUntil(atMost: .seconds(2)) { $0.missingProfiles(of: nodes).isEmpty }
+  }
+}
+
+extension NodeCore {
+  /// The nodes whose profiles could still arrive: not those without a feed, or with a version that has no profiles.
+  fileprivate func missingProfiles(of nodes: [NodeID]) -> [NodeID] {
+    let older = Set(peers.filter { $0.hasGreeted && !$0.features.contains(.bulletins) }.map(\.node))
+    return nodes.filter { node in
+      let canPublish = node != own && !older.contains(node) && feeds.head(of: node).sequence > 0
+      return canPublish && board.profile(of: node) == nil
+    }
+  }
 }

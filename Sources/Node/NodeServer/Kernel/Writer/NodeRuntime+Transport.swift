@@ -5,7 +5,7 @@ import NodeCore
 import NodeCrypto
 import Transport
 
-extension NodeRuntime: TransportDelegate {
+nonisolated extension NodeRuntime: TransportDelegate {
   func connected(_ connection: Connection) {
     instruments.connectionsOpened[connection.direction.rawValue].increment()
     post([.connected(connection)])
@@ -33,15 +33,9 @@ extension NodeRuntime: TransportDelegate {
     post([.disconnected(connection)])
   }
 
-  func accepted(_ stream: any Channel, from node: NodeID) {
-    guard let server = leases?.server else { return stream.close(promise: nil) }
-    server.accept(stream, from: node)
-  }
+  func accepted(_ stream: any Channel, from node: NodeID) { acceptStream((stream, node)) }
 
-  func accepted(_ leg: RelayLeg) {
-    guard let relays else { return leg.close() }
-    relays.accept(leg)
-  }
+  func accepted(_ leg: RelayLeg) { acceptRelayLeg(leg) }
 
   func handshakeFailed(_ failure: HandshakeFailure) {
     instruments.handshakeFailures[failure.reason.label].increment()
@@ -53,7 +47,7 @@ extension NodeRuntime {
   /// Opens a connection, and tells the core whether it succeeded.
   func dial(_ address: PeerAddress) {
     guard let transport else { preconditionFailure("a node dials before it has begun") }
-    Task { [weak self] in
+    Task.detached { [weak self] in
       do throws(TransportError) {
         let connection = try await transport.dial(host: address.host, port: Int(address.port))
         self?.instruments.dials["connected"].increment()

@@ -7,6 +7,8 @@ import NIOCore
 import NodeCore
 import NodeCrypto
 import NodeFiles
+import OrderBook
+import Profiles
 import Records
 import Settlement
 import Store
@@ -19,19 +21,25 @@ import Transport
 /// |---|---|
 /// | decryption, framing, entries out of messages and their ids | event loops |
 /// | operations, signatures | ``VerificationPool``, all cores |
-/// | applying, matching | `queue`, one at a time |
+/// | applying, matching | ``WriterActor``, one at a time |
 /// | disk | ``StoreWriter``, group commit |
 ///
 /// Each received message holds ``Credit`` of its connection's window until it is dealt with, so a node that cannot keep
 /// up slows its peers down instead of using more memory.
-final class NodeRuntime: @unchecked Sendable {
+@WriterActor
+final class NodeRuntime {
   let genesis: Genesis
   let own: NodeID
   let logger: Logger
+  let clock: NodeClock
+  /// Signals after each batch of events.
+  let changes = ChangeSignal()
+  /// Take the connections that are not for gossip, on their event loops.
+  let acceptStream = Callback<(stream: any Channel, node: NodeID)> { $0.stream.close(promise: nil) }
+  let acceptRelayLeg = Callback<RelayLeg> { $0.close() }
 
-  /// The writer's queue. The properties below are used on this queue only.
-  let queue = DispatchQueue(label: "p2pnode.writer")
-  var core: NodeCore
+  private(set) var core: NodeCore
+  private var observers: [@WriterActor (NodeUpdate) -> Void] = []
   private var effects: [NodeEffect] = []
   private(set) var connections: [UInt64: Connection] = [:]
   /// The traffic of connections that have ended.
@@ -41,11 +49,10 @@ final class NodeRuntime: @unchecked Sendable {
   private var shedding: Set<UInt64> = []
   private var timer: (any DispatchSourceTimer)?
   private var timerDeadline: Timestamp?
-  private var stopWaiters: [CheckedContinuation<Void, Never>] = []
   /// Entries to hand to the disk after the present events, or earlier when something else must follow them.
   private var toWrite = EntryBatch()
   /// Whether ``tidy()`` is scheduled.
-  var isTidying = false
+  private var isTidying = false
   /// Entries to verify after the present events.
   private var toVerify: [VerificationPool.Job] = []
   /// The credit of the message that the core is handling.
@@ -58,22 +65,18 @@ final class NodeRuntime: @unchecked Sendable {
   private(set) var parked: [Credit] = []
   /// Trades of which it is not known yet whether they are settled.
   private var settling = SettlingTrades()
-  /// The node's leases. Set once, before the first event.
-  weak var leases: LeaseRuntime?
-  /// The node's relaying and reachability. Set once, before the first event.
-  weak var relays: RelayRuntime?
   /// The own entry on its way to the disk, and when it was signed.
   var signedEntry: (sequence: UInt64, nanoseconds: Int64)?
 
-  /// Set once, before the first event.
+  /// Nil until the node has begun.
   private(set) var transport: Transport?
   let store: EntryStore
-  private(set) var pool: VerificationPool!
-  let inbox = Mutex(Inbox())
+  let pool: VerificationPool
+  nonisolated let inbox = Mutex(Inbox())
   let commands = PendingCommands()
-  private(set) var writer: StoreWriter!
+  let writer: StoreWriter
   private let writeNotes: WriteNotes
-  private(set) var server: FeedServer!
+  let server: FeedServer
 
   /// How many events, and how many bytes of entries and of messages, the writer takes at a time. Small batches keep the
   /// waiting short for everything else.
@@ -89,8 +92,9 @@ final class NodeRuntime: @unchecked Sendable {
 
   init(
     configuration: NodeConfiguration, store: EntryStore, directory: DataDirectory, memory: MachineMemory,
-    logger: Logger, instruments: NodeInstruments
+    clock: NodeClock, logger: Logger, instruments: NodeInstruments
   ) {
+    self.clock = clock
     writeNotes = WriteNotes(own: configuration.identity.nodeID, directory: directory, memory: memory, logger: logger)
     self.instruments = instruments
     watch = SettlementWatch(own: configuration.identity.nodeID, timers: instruments.settlementSteps)
@@ -99,8 +103,13 @@ final class NodeRuntime: @unchecked Sendable {
     own = configuration.identity.nodeID
     self.logger = logger
     self.store = store
-    core = NodeCore(configuration, now: Self.now)
-    writer = StoreWriter(store: store, own: own, instruments: instruments) { [weak self] outcome in
+    core = NodeCore(configuration, now: clock.now)
+    let written = Callback<StoreWriter.Outcome>()
+    let verified = Callback<[VerificationPool.Outcome]>()
+    writer = StoreWriter(store: store, own: own, instruments: instruments) { written($0) }
+    pool = VerificationPool(genesis: genesis, instruments: instruments, watch: watch) { verified($0) }
+    server = FeedServer(writer: writer, refusals: instruments.historyRefusals)
+    written.set { [weak self] outcome in
       switch outcome {
       case .durable(let sequence):
         memory.wrote(sequence)
@@ -114,24 +123,34 @@ final class NodeRuntime: @unchecked Sendable {
       case .drained: self?.releaseParked()
       }
     }
-    pool = VerificationPool(genesis: configuration.genesis, instruments: instruments, watch: watch) {
-      [weak self] outcomes in
+    verified.set { [weak self] outcomes in
       self?.logFaults(outcomes)
       self?.post(outcomes.map { .verified($0) })
     }
-    server = FeedServer(writer: writer, refusals: instruments.historyRefusals)
   }
 
-  /// The node's clock.
-  static var now: Timestamp { NodeClock.now }
+  /// Has `observer` hear of what happens in the node. It holds up the writer, so it should only pass the news on.
+  func observe(_ observer: @escaping @WriterActor (NodeUpdate) -> Void) { observers.append(observer) }
 
   // MARK: Start and stop
 
   /// Restores the core from the store. Nothing is sent or written yet.
-  func restore() async throws {
-    try await onQueue {
-      try self.restoreBulletins()
-      try self.store.restore(into: &self.core, logger: self.logger)
+  func restore() throws {
+    try restoreBulletins()
+    try store.restore(into: &core, logger: logger)
+  }
+
+  /// Gives the core the stored bulletins, and deletes those that are damaged or obsolete. Peers have them too.
+  private func restoreBulletins() throws(StoreError) {
+    for stored in try store.bulletins() {
+      guard let bytes = stored.bytes, Bulletin.name(of: bytes) == stored.name,
+        let content = try? BulletinContent(decoding: bytes)
+      else {
+        logger.warning("a stored profile or proof is damaged; fetching it again")
+        deleteBulletin(named: stored.name)
+        continue
+      }
+      if let obsolete = core.restore(content) { deleteBulletin(named: obsolete.name) }
     }
   }
 
@@ -140,35 +159,22 @@ final class NodeRuntime: @unchecked Sendable {
   /// - Parameters:
   ///   - listenPort: where the transport accepts peers.
   ///   - known: addresses from an earlier run, the most trusted first.
-  func begin(transport: Transport, listenPort: UInt16, known: [PeerAddress]) async {
-    await onQueue {
-      self.transport = transport
-      self.core.listens(on: listenPort)
-      for address in known { self.core.learn(address, now: Self.now) }
-      self.core.finishRestore(now: Self.now, into: &self.effects)
-      if let limits = self.leases?.ledger.start(self.core) {
-        self.core.handle(.creditLimits(limits), now: Self.now, into: &self.effects)
-      }
-      self.core.handle(.timer, now: Self.now, into: &self.effects)
-      self.performAll()
-      self.drain()
-    }
+  func begin(transport: Transport, listenPort: UInt16, known: [PeerAddress]) {
+    handle(.listening(port: listenPort))
+    for address in known { core.restore(address, now: clock.now) }
+    core.finishRestore(now: clock.now, into: &effects)
+    announce(.beginning)
+    handle(.timer)
+    self.transport = transport
+    performAll()
+    drain()
   }
 
   /// Finishes open proposals, for at most `seconds`, then closes connections and store.
-  func stop(seconds: Int) async {
+  nonisolated func stop(seconds: Int) async {
     post(.stop)
-    await withCheckedContinuation { continuation in
-      queue.async {
-        self.stopWaiters.append(continuation)
-        self.resumeStopped(force: false)
-        self.queue.asyncAfter(deadline: .now() + .seconds(seconds)) { self.resumeStopped(force: true) }
-      }
-    }
-    await onQueue {
-      self.timer?.cancel()
-      self.timer = nil
-    }
+    await waitUntil(atMost: .seconds(seconds)) { ($0.state == .stopping && $0.hasFinished) || $0.state == .frozen }
+    await WriterActor.run { timer?.cancel() }
     await transport?.shutdown()
     writer.syncAfterCommits { store in
       do {
@@ -179,24 +185,24 @@ final class NodeRuntime: @unchecked Sendable {
     }
   }
 
-  private func resumeStopped(force: Bool) {
-    guard force || (core.state == .stopping && core.hasFinished) || core.state == .frozen else { return }
-    for waiter in stopWaiters { waiter.resume() }
-    stopWaiters = []
-  }
-
   // MARK: Input
 
   /// Hands an event to the writer; from any thread.
-  func post(_ event: NodeEvent) { post([.event(event)]) }
+  nonisolated func post(_ event: NodeEvent) { post([.event(event)]) }
 
-  func post(_ inputs: [Input]) {
+  nonisolated func post(_ inputs: [Input]) {
     let mustSchedule = inbox.withLock { inbox in
       for input in inputs { inbox.add(input) }
       defer { inbox.isScheduled = true }
       return !inbox.isScheduled
     }
-    if mustSchedule { queue.async { self.drain() } }
+    if mustSchedule { WriterActor.post { self.drain() } }
+  }
+
+  /// Gives the core an event ahead of those that were posted, also before the node has begun.
+  func handle(_ event: NodeEvent) {
+    take(.event(event))
+    if transport != nil, !effects.isEmpty { performAll() }
   }
 
   /// Handles one batch of inputs, and schedules the next behind whatever else waits in the queue.
@@ -210,23 +216,22 @@ final class NodeRuntime: @unchecked Sendable {
     }
     for input in inputs { take(input) }
     performAll()
-    resumeStopped(force: false)
-    addresses.keep(core.keptAddresses, by: writer, now: Self.now, logger: logger)
+    addresses.keep(core.keptAddresses, by: writer, now: clock.now, logger: logger)
     if hasMore {
-      queue.async { self.drain() }
+      WriterActor.post { self.drain() }
     } else {
       tidy()
     }
   }
 
   private func take(_ input: Input) {
-    let now = Self.now
+    let now = clock.now
     switch input {
     case .event(let event):
       if case .durable(let sequence) = event { timeOwnEntry(sequence) }
       core.handle(event, now: now, into: &effects)
     case .verified(let outcome):
-      if case .success = outcome.result, outcome.entry.author != own { NodeClock.hear(outcome.entry.time) }
+      if case .success = outcome.result, outcome.entry.author != own { clock.hear(outcome.entry.time) }
       core.handle(outcome.event, now: now, into: &effects)
       outcome.credit.release()
     case .connected(let connection):
@@ -248,24 +253,29 @@ final class NodeRuntime: @unchecked Sendable {
       formerTraffic = formerTraffic + connection.traffic
       shedding.remove(connection.id.rawValue)
       server.disconnected(connection.id.rawValue)
-      relays?.post(.disconnected(connection: connection.id.rawValue))
+      announce(.disconnected(connection: connection.id.rawValue))
       core.handle(.disconnected(connection.id.rawValue), now: now, into: &effects)
     }
   }
 
   // MARK: Effects
 
+  private func announce(_ update: NodeUpdate) {
+    for observer in observers { observer(update) }
+  }
+
   private func performAll() {
     performEffects()
     let trades = settling.take(from: core)
-    if !trades.isEmpty { leases?.ledger.settled(trades) }
+    if !trades.isEmpty { announce(.settled(trades)) }
     rebuildWhenDue()
-    writeNotes.follow(isFeedEndKnown: core.isFeedEndKnown, obstacle: core.obstacle(now: Self.now), writer: writer)
+    writeNotes.follow(isFeedEndKnown: core.isFeedEndKnown, obstacle: core.obstacle(now: clock.now), writer: writer)
     if !toVerify.isEmpty {
       pool.check(toVerify)
       toVerify = []
     }
     scheduleTimer()
+    changes.signal()
   }
 
   private func performEffects() {
@@ -280,8 +290,8 @@ final class NodeRuntime: @unchecked Sendable {
   /// Hands the entries so far to the disk.
   func keepEntries() { toWrite.write(to: writer) }
 
-  private func releaseParked() {
-    queue.async {
+  private nonisolated func releaseParked() {
+    WriterActor.post {
       for credit in self.parked { credit.release() }
       self.parked = []
     }
@@ -313,9 +323,9 @@ final class NodeRuntime: @unchecked Sendable {
       settling.note(operations)
       if entry.author == own {
         settling.noteProposals(in: operations, board: core.board)
-        if operations.contains(where: \.placesOffer) { leases?.noteOffer() }
+        if operations.contains(where: \.placesOffer) { announce(.offered) }
       }
-      if entry.author == own, core.state == .recovering { leases?.ledger.foundOwnEntry() }
+      if entry.author == own, core.state == .recovering { announce(.foundOwnEntry) }
       toWrite.append(entry, isOwn: entry.author == own)
     case .prune(let author, let first):
       keepEntries()
@@ -332,22 +342,20 @@ final class NodeRuntime: @unchecked Sendable {
       keepEntries()
       if let open = connections[connection] { server.serve(open, id: connection, request: request, ranges: ranges) }
     case .greeted(let node, let delivery, let version):
-      leases?.ledger.post(.greeted(node, delivery, LedgerVersion(announced: version)))
-      if let peer = core.peer(node), peer.hasGreeted { relays?.greeted(peer) }
-    case .heard(.relay(let bytes), let node): relays?.received(bytes, from: node)
-    case .heard(let message, let node): leases?.heard(message, from: node)
+      announce(.greeted(node, delivery, LedgerVersion(announced: version)))
+    case .heard(let message, let node): announce(.heard(message, from: node))
     case .verifyBulletin(let bytes, let connection):
       pool.check(bulletin: bytes) { [weak self] in self?.post(.bulletinVerified($0, connection: connection)) }
     case .keepBulletin(let bulletin):
       save(bulletin)
-      if let profile = bulletin.signedProfile { leases?.ledger.post(.profile(profile)) }
+      if let profile = bulletin.signedProfile { announce(.profile(profile)) }
     case .dropBulletin(let bulletin): deleteBulletin(named: bulletin.name)
     case .profileRefused(let reason): logger.error("could not publish the profile", metadata: ["why": "\(reason)"])
     case .dial(let address): dial(address)
     case .disconnect(let connection, let cause):
       instruments.disconnects[cause.metricLabel].increment()
       connections[connection]?.close(cause.description)
-      relays?.post(.disconnected(connection: connection))
+      announce(.disconnected(connection: connection))
     case .reply(let id, let result): commands.answer(id, result)
     case .rotated(let id, let result): commands.answer(id, result)
     }
@@ -356,8 +364,8 @@ final class NodeRuntime: @unchecked Sendable {
   /// Restores the core from the store, without what proofs of fraud have voided, when that is due. Everything that was
   /// handed to the disk before is written first.
   private func rebuildWhenDue() {
-    guard rebuild.isDue(now: Self.now), core.storeTrouble == nil else { return }
-    let started = Self.now
+    guard rebuild.isDue(now: clock.now), core.storeTrouble == nil else { return }
+    let started = clock.now
     let startedNanoseconds = MonotonicTime.nanoseconds
     var isWhole = true
     do {
@@ -368,28 +376,55 @@ final class NodeRuntime: @unchecked Sendable {
       isWhole = false
       logger.error("could not restore from the database", metadata: ["error": "\(error)"])
     }
-    core.finishRestore(now: Self.now, into: &effects)
-    rebuild.done(started: started, ended: Self.now, isWhole: isWhole)
+    core.finishRestore(now: clock.now, into: &effects)
+    rebuild.done(started: started, ended: clock.now, isWhole: isWhole)
     instruments.rebuilds.increment()
     instruments.rebuild.recordNanoseconds(MonotonicTime.nanoseconds - startedNanoseconds)
     performEffects()
   }
 
   private func scheduleTimer() {
-    let due = min(Self.nextWake(of: &core), rebuild.next ?? .maximum)
+    let due = min(core.nextWake, rebuild.next ?? .maximum)
     // A timer that fires too early sets the next one. Setting it anew here would happen with nearly every event.
     if let armed = timerDeadline, armed <= due { return }
     timerDeadline = due
     timer?.cancel()
-    let source = DispatchSource.makeTimerSource(queue: queue)
-    source.schedule(deadline: .now() + .milliseconds(Int(clamping: max(Self.shortestWait, due - Self.now))))
-    source.setEventHandler { [weak self] in
+    let source = DispatchSource.makeTimerSource(queue: WriterActor.executor.queue)
+    source.schedule(deadline: .now() + .milliseconds(Int(clamping: max(Self.shortestWait, due - clock.now))))
+    source.setEventHandler { @Sendable [weak self] in
       guard let self else { return }
-      self.timerDeadline = nil
-      self.take(.event(.timer))
-      self.performAll()
+      WriterActor.assumeIsolated {
+        self.timerDeadline = nil
+        self.take(.event(.timer))
+        self.performAll()
+      }
     }
     source.resume()
     timer = source
   }
+}
+
+/// Questions that fill or empty the core's caches, and decide nothing.
+extension NodeRuntime {
+  /// Orders that are hashed at a time, which takes less than a millisecond.
+  private static let tidiedOrderCount = 128
+
+  /// Works on the book's digest while the writer is idle: hashes a few of the changed orders, then checks for inputs.
+  /// Nobody waits for the digest, so entries that are being verified come first, too.
+  private func tidy() {
+    guard !isTidying, pool.isIdle, !core.reduceDigestBacklog(by: Self.tidiedOrderCount) else { return }
+    isTidying = true
+    WriterActor.post {
+      self.isTidying = false
+      if !self.inbox.withLock({ $0.isScheduled }) { self.tidy() }
+    }
+  }
+
+  func bookDigest() -> Digest { core.bookDigest() }
+
+  func takeChanges() -> ChangeLog { core.takeChanges() }
+
+  func explain(_ order: OrderID) -> MatchExplanation? { core.explain(order, now: clock.now) }
+
+  func refusal(ofTrying command: OrderCommand) -> CommandRefusal? { core.refusal(ofTrying: command, now: clock.now) }
 }

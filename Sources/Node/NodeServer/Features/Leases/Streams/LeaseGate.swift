@@ -14,7 +14,7 @@ protocol LeaseGate: Sendable {
 }
 
 /// Knows where the leases are that this node has rented.
-protocol LeaseRoutes: Sendable {
+protocol LeaseLocator: Sendable {
   /// The way to a lease.
   ///
   /// - Parameter lease: its id, or the first digits.
@@ -23,12 +23,6 @@ protocol LeaseRoutes: Sendable {
 
   /// Notes an attempt to reach a lease's ssh server. A renter does not sign for time in which that fails.
   func noteEntry(into lease: TradeID, _ outcome: EntryOutcome)
-}
-
-/// Opens streams through relays.
-protocol CircuitOpener: Sendable {
-  /// Opens a stream to a counterparty through the first relay that can reach it.
-  func openStream(to node: NodeID, on eventLoop: (any EventLoop)?) async throws(StreamError) -> any Channel
 }
 
 /// The way to the other party of a lease.

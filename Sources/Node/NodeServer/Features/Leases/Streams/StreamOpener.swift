@@ -13,11 +13,11 @@ struct StreamOpener: Sendable {
   static let answerSeconds = StreamServer.workerSeconds + 10
 
   private let transport: Transport
-  private let routes: any LeaseRoutes
+  private let routes: any LeaseLocator
   private let tickets: StreamTickets
 
   /// - Parameter tickets: asks providers that cannot be dialled to open the stream.
-  init(transport: Transport, routes: any LeaseRoutes, tickets: StreamTickets) {
+  init(transport: Transport, routes: any LeaseLocator, tickets: StreamTickets) {
     self.transport = transport
     self.routes = routes
     self.tickets = tickets

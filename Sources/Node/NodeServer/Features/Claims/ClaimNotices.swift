@@ -6,29 +6,41 @@ import NodeCrypto
 import Settlement
 
 /// What the owner is told about claims.
-extension Portfolio {
-  /// The events and the problems of all recent claims.
-  func findings(now: Timestamp) async -> LeaseRuntime.Findings {
-    var findings = LeaseRuntime.Findings()
-    let views = await views()
-    guard !views.isEmpty else { return findings }
-    let (payouts, changes, currency) = await ledger.onQueue { [ledger] in
-      let accounts = ledger.core.accounts
-      return (
-        accounts.payoutsByHand, ledger.core.leases.leases.compactMap { $0.stageNotice(now: now) }, accounts.currency
-      )
-    }
-    findings.events = changes
+@LedgerActor
+final class ClaimNotices: NoticeSource {
+  /// How often closed claims are checked. A provider's report about one becomes overdue only after a day or more.
+  private static let reviewMilliseconds: Int64 = 3_600_000
+
+  private let portfolio: Portfolio
+  private let watch: LedgerWatch<ClaimID>
+  private var warned: Set<ClaimID> = []
+  private var reviewedAt = Timestamp.zero
+
+  init(portfolio: Portfolio) {
+    self.portfolio = portfolio
+    watch = LedgerWatch(portfolio.ledger) { $0.claims }
+  }
+
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
+    let changed = watch.take().union(exchange(&warned, with: []))
+    let isReviewDue = abs(now - reviewedAt) >= Self.reviewMilliseconds
+    if isReviewDue { reviewedAt = now }
+    let views = await portfolio.views(changed: isReviewDue ? nil : changed)
+
+    let core = portfolio.ledger.core
+    let currency = core.accounts.currency
+    var findings = Findings(events: core.liveLeases.compactMap { $0.stageNotice(now: now) })
     for view in views {
       let claim = view.document
-      if claim.role != .provider { findings.events += view.events(claim, currency: currency) }
+      if claim.role != .provider { findings.events += view.events(claim, currency: currency, now: now) }
       guard !claim.warnings.isEmpty, claim.state != .pending else { continue }
       let message = "\(claim.title): \(claim.warnings.joined(separator: " ")) \(claim.hint)"
       var notice = Notice(.claimWarning, subject: claim.id, message)
       notice.revision = "\(claim.warnings.count) \(view.findings.count)"
       findings.problems.append(notice)
+      warned.insert(view.file.id)
     }
-    findings.problems += payouts.map { node, micros in
+    findings.problems += core.accounts.payoutsByHand.map { node, micros in
       let message =
         "You owe \(node.short()) \(Decimal.format(micros: micros)) \(currency) from claims, and no wallet can pay it. "
         + "`p2pnode pay \(node.short())` shows how to pay."
@@ -43,7 +55,9 @@ extension Portfolio {
 
 extension ClaimView {
   /// The latest change of the claim's state, each sale of its hours, and each statement.
-  fileprivate func events(_ claim: ClaimDocument, currency: String) -> [(notice: Notice, time: Timestamp)] {
+  fileprivate func events(_ claim: ClaimDocument, currency: String, now: Timestamp) -> [(
+    notice: Notice, time: Timestamp
+  )] {
     guard let status = file.status else { return [] }
     func event(_ subject: String, at time: Timestamp, _ message: String) -> (notice: Notice, time: Timestamp) {
       var notice = Notice(.claim, subject: "\(claim.id) \(subject)", "\(claim.title) \(message) \(claim.hint)")
@@ -54,7 +68,7 @@ extension ClaimView {
     let times = [status.closedAt, status.foreclosedAt, status.activatedAt, status.acceptedAt, status.offeredAt]
     if let time = times.compactMap({ $0 }).max(), status.stage != .closing {
       let state = claim.actions.contains(.accept) ? "offered to you" : claim.outcome?.rawValue ?? claim.state.rawValue
-      events.append(event(state, at: claim.transferee == nil ? time : NodeRuntime.now, "is \(state)."))
+      events.append(event(state, at: claim.transferee == nil ? time : now, "is \(state)."))
     }
     for sale in file.claim.hours == nil ? [] : file.sales {
       let terms = sale.terms
@@ -74,8 +88,8 @@ extension ClaimView {
 }
 
 extension ClaimDocument {
-  fileprivate var title: String { "The \(kind.rawValue) \(DocumentText.short(id))" }
-  fileprivate var hint: String { "See `p2pnode claim \(DocumentText.short(id))`." }
+  fileprivate var title: String { "The \(kind.rawValue) \(IdentifierPrefix.short(id))" }
+  fileprivate var hint: String { "See `p2pnode claim \(IdentifierPrefix.short(id))`." }
 }
 
 extension LeaseView {

@@ -6,61 +6,82 @@ import NodeCore
 import NodeCrypto
 
 /// Placing, amending, cancelling and explaining orders.
-extension APIServer {
+struct OrderFeature: NodeFeature {
   private static let standingWarning =
     "a standing offer keeps these hours on sale and will undo this change; use `standing` to change it"
 
-  func addOrderRoutes(_ api: RouterGroup<BasicRequestContext>) {
-    api.post("orders") { request, _ in try await place(request) }
-    api.get("orders") { request, _ in
-      guard try isOwnScope(request) else {
-        return try await json(openOrders(page(of: await openOrderIDs(), request, id: \.hex)))
+  let leases: LeaseRuntime
+  private let node: NodeRuntime
+  private let standing: StandingRuntime
+  private let wallet: WalletRuntime
+  private let tokens: TokenBook
+  private let keyedOrders: KeyedOrders
+  private let demands: DemandResolver
+  private let quotes: QuoteRoutes
+
+  init(standing: StandingRuntime, wallet: WalletRuntime, tokens: TokenBook) {
+    self.standing = standing
+    self.wallet = wallet
+    self.tokens = tokens
+    leases = standing.leases
+    node = leases.node
+    keyedOrders = KeyedOrders(runtime: node)
+    demands = DemandResolver(node: node)
+    quotes = QuoteRoutes(wallet: wallet)
+  }
+
+  func addRoutes(to routes: inout Routes) {
+    quotes.addRoutes(to: &routes)
+    routes.addResponse(API.placeOrder) { request in try await place(request) }
+    routes.add(API.orders) { request in
+      guard try request.isOwnScope() else {
+        let book = BookRoutes(node: node)
+        return try await book.openOrders(request.page(of: book.openOrderIDs(), id: \.hex))
       }
-      let own = try await page(
-        of: runtime.read { core, now in core.ownOrders(now: now).map(\.order.id) }, request, id: \.hex)
-      return try await json(
-        runtime.read { core, now in
-          let builder = DocumentBuilder(core: core, now: now)
-          return own.compactMap { core.ownOrderState($0, now: now) }.map { builder.order($0.order, state: $0.state) }
-        }.map(tokens.marked))
+      let own = try await request.page(
+        of: node.read { core, now in core.ownOrders(now: now).map(\.order.id) }, id: \.hex)
+      return await node.read { core, now in
+        let builder = DocumentBuilder(core: core, now: now)
+        return own.compactMap { core.ownOrderState($0, now: now) }.map { builder.order($0.order, state: $0.state) }
+      }.map(tokens.marked)
     }
-    api.get("orders/:id") { _, context in try await json(document(of: identifier(context))) }
-    api.delete("orders/:id") { _, context in
-      let id = try await identifier(context)
+    routes.add(API.order) { request in try await document(of: identifier(request)) }
+    routes.add(API.cancelOrder) { request in
+      let id = try await identifier(request)
       try await refuseIfResale(id)
       do { try await standing.cancel(id) } catch let refusal as CommandRefusal { throw Problem(refusal) }
       var answer = try await document(of: id)
       if await standing.keeps(id) { answer.warnings = [Self.standingWarning] }
-      return try json(answer)
+      return answer
     }
-    api.patch("orders/:id") { request, context in
-      let id = try await identifier(context)
+    routes.add(API.amendOrder) { request in
+      let id = try await identifier(request)
       try await refuseIfResale(id)
-      return try await json(amend(id, by: try await document(of: request)))
+      return try await amend(id, by: try await request.body())
     }
-    api.post("check") { request, _ in try await check(try await document(of: request)) }
-    api.post("orders/:id/check") { request, context in
-      let id = try await identifier(context)
-      return try await check(id, by: try await document(of: request))
+    routes.add(API.checkOrder) { request in try await check(try await request.body()) }
+    routes.add(API.checkAmendment) { request in
+      let id = try await identifier(request)
+      return try await check(id, by: try await request.body())
     }
-    api.get("orders/:id/why") { _, context in
-      let id = try await identifier(context)
-      let answer = await runtime.read { core, now in
-        let explanation = core.explain(id, now: now)
-        return DocumentBuilder(core: core, now: now).why(id, explanation: explanation)
+    routes.add(API.why) { request in
+      let id = try await identifier(request)
+      let answer = await WriterActor.run {
+        let explanation = node.explain(id)
+        return node.document { $0.why(id, explanation: explanation) }
       }
       guard let answer else {
         throw Problem.notFound("order \(id) is not open; `orders` shows what happened to it")
       }
-      return try json(answer)
+      return answer
     }
   }
 
   /// `POST /v1/orders`: 201 for a new order, 200 for one that was placed before under the same key.
-  func place(_ request: Request) async throws -> Response {
-    let asked = try await document(OrderRequest.self, of: request)
-    let (lease, token) = (try await extendedLease(of: asked), TokenBook.current)
-    let key = try request.headers[.idempotencyKey].map { try IdempotencyKey($0, request: asked, token: token) }
+  private func place(_ request: APIRequest<OrderRequest>) async throws -> Response {
+    let asked = try await request.body()
+    let (lease, token) = (try await extendedLease(of: asked), Caller.token)
+    let key = try request.http.headers[.idempotencyKey].map { try IdempotencyKey($0, request: asked, token: token) }
     let ticket = key?.digest.hex ?? Hex.encode(Sodium.randomBytes(count: 16))
     var found = DocumentBuilder.Doubts()
     func read() async -> Result<OrderCommand, Problem> {
@@ -78,21 +99,44 @@ extension APIServer {
     }
     let outcome = if let key { await keyedOrders.place(key, read) } else { await keyedOrders.place(read) }
     // A token's bid must not go on with a machine of the owner's by chance.
-    if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases?.extend(lease, by: id) }
+    if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases.extend(lease, by: id) }
     if let token { tokens.conclude(ticket, of: token, outcome) }
     switch outcome {
     case .placed(let id):
       let answer = try await document(of: id, found).repeatingFigures(of: asked.requirements)
-      var response = try json(answer, status: .created)
+      var response = try Response.json(answer, status: .created)
       response.headers[.location] = "/v1/orders/\(id.hex)"
       return response
-    case .known(let id): return try await json(document(of: id).repeatingFigures(of: asked.requirements))
+    case .known(let id): return try await Response.json(document(of: id).repeatingFigures(of: asked.requirements))
     case .refused(let refusal): throw Problem(refusal)
     case .invalid(let problem): throw problem
     case .otherRequest:
       throw Problem.idempotency(
         "this Idempotency-Key was already used for a different order; use a new key")
     case .unreadable(let why): throw Problem(.storeFailing(why))
+    }
+  }
+
+  /// Makes the deposits that a bid needs.
+  ///
+  /// - Returns: the warnings for the order, and whether time has passed.
+  private func prepay(for command: OrderCommand) async throws(Problem) -> (warnings: [String], hasWaited: Bool) {
+    guard case .place(.bid(let bid), let isApart, _) = command, wallet.view != nil else {
+      return ([], false)
+    }
+    if let refusal = await node.refusal(ofTrying: command) {
+      throw Problem(refusal)
+    }
+    switch await wallet.prepay(for: bid, isApart: isApart) {
+    case .notNeeded: return ([], false)
+    case .made: return ([], true)
+    case .refused(let reason): return (["The best offer needs a deposit. \(reason)"], false)
+    case .pending(let provider):
+      let waiting = "The deposit with \(provider.short()) is not confirmed yet"
+      guard command.isImmediate else { return (["\(waiting). The bid can buy from it afterwards."], true) }
+      throw Problem(
+        status: .serviceUnavailable, kind: "deposit", title: waiting,
+        detail: "nothing was bought; try again in a moment")
     }
   }
 
@@ -115,8 +159,8 @@ extension APIServer {
   /// The lease that a bid extends; nil for none.
   private func extendedLease(of request: OrderRequest) async throws -> TradeID? {
     guard let text = request.extends, text != OrderRequest.newMachine else { return nil }
-    let lease = await leases?.leases(matching: text).first { $0.id == text && tokens.isVisible(order: $0.bid) }
-    guard let lease, lease.role == "renter", request.side == "bid" else {
+    let lease = await leases.leases(matching: text).first { $0.id == text && tokens.isVisible(order: $0.bid) }
+    guard let lease, lease.role == .renter, request.side == .bid else {
       throw Problem.badRequest(
         "extends is \"\(text.excerpt)\", but it must be the id of a lease that this node rents, and only a bid can "
           + "have it")
@@ -128,7 +172,7 @@ extension APIServer {
   /// with itself.
   private func doubts(about command: OrderCommand) async -> DocumentBuilder.Doubts {
     guard case .place(let body, _, _) = command else { return DocumentBuilder.Doubts() }
-    return await runtime.read { core, now in DocumentBuilder(core: core, now: now).doubts(about: body) }
+    return await node.document { $0.doubts(about: body) }
   }
 
   /// A new order with what looks like a mistake in it.
@@ -140,31 +184,29 @@ extension APIServer {
   }
 
   /// `POST /v1/check`: refuses what would be refused, and places nothing.
-  private func check(_ request: OrderRequest) async throws -> Response {
+  private func check(_ request: OrderRequest) async throws -> OrderCheckDocument {
     let command = try await placing(request).get()
     let displaced = try await standing.offersGivingWay(to: command)
-    let refusal = await runtime.read { core, now in core.refusal(ofTrying: command, now: now) }
+    let refusal = await node.refusal(ofTrying: command)
     if let refusal, displaced.isEmpty || !refusal.isAboutOpenGPUs { throw Problem(refusal) }
     var warnings = await doubts(about: command).warnings + Self.warnings(displacing: displaced)
     if case .place(.bid(let bid), let isApart, _) = command {
-      let pieces = await quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces
+      let pieces = await quotes.quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces
       warnings += pieces.deliveryWarnings + pieces.creditWarnings
     }
-    return try json(OrderCheckDocument(warnings: warnings))
+    return OrderCheckDocument(warnings: warnings)
   }
 
   /// `POST /v1/orders/{id}/check`: the same for a change to an own order.
-  private func check(_ id: OrderID, by request: AmendRequest) async throws -> Response {
+  private func check(_ id: OrderID, by request: AmendRequest) async throws -> OrderCheckDocument {
     let (_, body, warnings) = try await amended(id, by: request)
-    let refusal = await runtime.read { core, now in
-      core.refusal(ofTrying: .amend(id, body, isApart: request.apart), now: now)
-    }
+    let refusal = await node.refusal(ofTrying: .amend(id, body, isApart: request.apart))
     if let refusal { throw Problem(refusal) }
-    return try await json(OrderCheckDocument(warnings: warnings + (standing.keeps(id) ? [Self.standingWarning] : [])))
+    return await OrderCheckDocument(warnings: warnings + (standing.keeps(id) ? [Self.standingWarning] : []))
   }
 
   private func refuseIfResale(_ id: OrderID) async throws(Problem) {
-    guard await runtime.read({ core, _ in core.isResale(id) }) else { return }
+    guard await node.read({ core, _ in core.isResale(id) }) else { return }
     throw .notNow(
       "The offer is a resale",
       "offer \(id.short()) resells a renter's hours and is managed through its claim; see `holdings`")
@@ -172,12 +214,12 @@ extension APIServer {
 
   /// The command that places what a request asks for.
   private func placing(_ request: OrderRequest) async -> Result<OrderCommand, Problem> {
-    if request.side == "offer" { await standing.leases.waitWhileMachineIsUndecided() }
-    let resolver = await resolver(for: request.requirements)
+    if request.side == .offer { await leases.waitWhileMachineIsUndecided() }
+    let resolver = await demands.resolver(for: request.requirements)
     do {
       let placement = try await placement(for: request)
-      let lease = try await applying(MachineDemand(request.requirements), to: resolver.resolve(request))
-      let body = try lease.repeated(placement.leases, limits: runtime.genesis.limits)
+      let lease = try await demands.applying(MachineDemand(request.requirements), to: resolver.resolve(request))
+      let body = try lease.repeated(placement.leases, limits: node.genesis.limits)
       return .success(.place(body, isApart: request.apart ?? false, placement: placement))
     } catch {
       return .failure(.badOrder(error.description))
@@ -188,9 +230,9 @@ extension APIServer {
   private func amended(_ id: OrderID, by request: AmendRequest) async throws -> (
     before: Order, body: OrderBody, warnings: [String]
   ) {
-    let before = await runtime.read { core, now in core.ownOrderState(id, now: now)?.order }
+    let before = await node.read { core, now in core.ownOrderState(id, now: now)?.order }
     guard let before else { throw Problem(CommandRefusal.noSuchOrder(id)) }
-    let resolver = await resolver(for: request.requirements)
+    let resolver = await demands.resolver(for: request.requirements)
     let demand: MachineDemand
     let body: OrderBody
     do {
@@ -198,11 +240,11 @@ extension APIServer {
       let changed = try resolver.resolve(request, of: before.body)
       // A change to its providers would cost a reduced bid its priority.
       let isOnlyReduced = demand.isEmpty && changed.isReduction(of: before.body)
-      body = isOnlyReduced ? changed : try await applying(demand, to: changed)
+      body = isOnlyReduced ? changed : try await demands.applying(demand, to: changed)
     } catch {
       throw Problem.badOrder(error.description)
     }
-    var warnings = await runtime.read { core, now in
+    var warnings = await node.read { core, now in
       DocumentBuilder(core: core, now: now).doubts(about: body, amending: before.body)
     }
     if case .bid(let old) = before.body, case .bid(let new) = body,
@@ -216,11 +258,11 @@ extension APIServer {
   /// Amends an own order; the answer says whether it kept its priority.
   private func amend(_ id: OrderID, by request: AmendRequest) async throws -> OrderDocument {
     let (before, body, warnings) = try await amended(id, by: request)
-    if case .failure(let refusal) = await runtime.submit(.amend(id, body, isApart: request.apart)) {
+    if case .failure(let refusal) = await node.submit(.amend(id, body, isApart: request.apart)) {
       throw Problem(refusal)
     }
     var answer = try await document(of: id).repeatingFigures(of: request.requirements)
-    let priority = await runtime.read { core, _ in core.book.order(id)?.priority }
+    let priority = await node.read { core, _ in core.book.order(id)?.priority }
     answer.keptPriority = priority.map { $0 == before.priority } ?? body.isReduction(of: before.body)
     answer.warnings = warnings.isEmpty ? nil : warnings
     if await standing.keeps(id) { answer.warnings = warnings + [Self.standingWarning] }
@@ -228,7 +270,7 @@ extension APIServer {
   }
 
   func document(of id: OrderID) async throws -> OrderDocument {
-    let found = await runtime.read { core, now -> OrderDocument? in
+    let found = await node.read { core, now -> OrderDocument? in
       let builder = DocumentBuilder(core: core, now: now)
       if let own = core.ownOrderState(id, now: now) { return builder.order(own.order, state: own.state) }
       return core.book.order(id).map { builder.order($0, state: nil) }
@@ -240,13 +282,14 @@ extension APIServer {
   }
 
   /// The order that the path names by its id or the beginning of it.
-  private func identifier(_ context: BasicRequestContext) async throws -> OrderID {
-    let text = try context.parameters.require("id").lowercased()
+  private func identifier(_ request: APIRequest<some Any>) async throws -> OrderID {
+    let text = try request.parameter("id").lowercased()
     if let id = OrderID(hex: text) { return id }
-    return try await only("order", named: text, hint: "; `orders` lists your orders and `book` lists everyone's") {
-      core, now in
-      core.ownOrders(now: now).map(\.order.id) + Self.restingOrders(core, expiringAfter: .zero)
+    let query = try IdentifierQuery("order", text)
+    let known = await node.read { core, now in
+      core.ownOrders(now: now).map(\.order.id) + core.restingOrders(expiringAfter: .zero)
     }
+    return try query.only(among: known, hint: "`orders` lists your orders and `book` lists everyone's")
   }
 }
 
@@ -267,5 +310,11 @@ extension OrderDocument {
     var order = self
     order.requirements = try MachineDemand(asked).added(to: requirements)
     return order
+  }
+}
+
+extension OrderCommand {
+  fileprivate var isImmediate: Bool {
+    if case .place(let body, _, _) = self { body.timeInForce.isImmediate } else { false }
   }
 }

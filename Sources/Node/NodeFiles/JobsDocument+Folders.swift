@@ -2,14 +2,10 @@ import Files
 import Jobs
 import NodeAPI
 
-/// The jobs of a node. A job that cannot be read does not hide the others.
-package struct JobListing: Encodable, Sendable {
-  /// Newest first.
-  package private(set) var jobs: [JobDocument] = []
-  /// Why each of the other jobs cannot be read; nil if there are none.
-  package private(set) var unreadable: [String]?
-
+extension JobsDocument {
+  /// The jobs of a node. A job that cannot be read does not hide the others.
   package init(in directory: DataDirectory) {
+    self.init(jobs: [])
     for folder in JobFolder.all(in: directory) {
       do {
         jobs.append(JobDocument(try folder.job()))

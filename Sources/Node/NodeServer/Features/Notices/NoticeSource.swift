@@ -1,0 +1,13 @@
+import Market
+
+/// What a feature has to tell the owner.
+struct Findings: Sendable {
+  var events: [(notice: Notice, time: Timestamp)] = []
+  var problems: [Notice] = []
+  var isMachineSelling = true
+}
+
+protocol NoticeSource: Sendable {
+  /// All present problems, and at least the events that `board` has not announced. Nil while the node is starting.
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings?
+}

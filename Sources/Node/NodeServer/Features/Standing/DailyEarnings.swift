@@ -1,0 +1,24 @@
+import Accounts
+import Market
+
+/// What leases have earned today. The page asks every few seconds, so all sales are added up only after a change.
+struct DailyEarnings {
+  private struct Inputs: Equatable {
+    let midnight: Timestamp
+    let journalVersion: Int
+    let policy: MoneyPolicy
+    let conditions: [Conditions?]
+  }
+
+  private var inputs: Inputs?
+  private var total: Int64 = 0
+
+  mutating func micros(in accounts: AccountCore, since midnight: Timestamp) -> Int64 {
+    let present = Inputs(
+      midnight: midnight, journalVersion: accounts.journalVersion, policy: accounts.policy,
+      conditions: accounts.counterparties.map(accounts.conditions(of:)))
+    if present != inputs { total = accounts.ownSales.sum { $0.netMicros(earnedSince: midnight) } }
+    inputs = present
+    return total
+  }
+}

@@ -1,0 +1,52 @@
+import Market
+import NodeMetrics
+
+/// The node's features. Each is created after those that it depends on.
+struct Features {
+  /// Settings and metrics are needed before any feature exists. `config` shows the settings in this order.
+  static let types: [any NodeFeature.Type] = [
+    NoticeRuntime.self, SupplyRuntime.self, LeaseRuntime.self, LedgerRuntime.self, WalletRuntime.self,
+    StandingRuntime.self, RelayRuntime.self, TokenBook.self, Portfolio.self, MarketFeature.self, OrderFeature.self,
+    EvidenceFeature.self, KeyFeature.self, JobFeature.self, JoiningFeature.self,
+  ]
+  static let settingsSections = types.flatMap { $0.settingsSections }
+  static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
+
+  /// They stop in reverse order.
+  let all: [any NodeFeature]
+  let tokens: TokenBook
+
+  init(_ context: NodeContext) async throws {
+    tokens = try TokenBook(context)
+    let notices = try NoticeRuntime(context)
+    let ledger = try await LedgerRuntime(context)
+    let market = MarketFeature(node: context.node, ledger: ledger)
+    let relays = try await RelayRuntime(context, ledger: ledger)
+    let supply = try SupplyRuntime(context)
+    let leases = await LeaseRuntime(context, ledger: ledger, supply: supply, relays: relays, tokens: tokens)
+    let wallet = try await WalletRuntime(context, ledger: ledger)
+    let portfolio = Portfolio(leases: leases)
+    let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex)
+    await notices.follow([LeaseNotices(leases: leases), wallet, ClaimNotices(portfolio: portfolio)])
+    all = [
+      leases, ledger, wallet, relays, supply, standing, notices, tokens, portfolio, market,
+      OrderFeature(standing: standing, wallet: wallet, tokens: tokens),
+      EvidenceFeature(portfolio: portfolio),
+      KeyFeature(node: context.node, ledger: ledger, wallet: wallet),
+      JobFeature(directory: context.directory),
+      JoiningFeature(node: context.node, directory: context.directory),
+    ]
+  }
+}
+
+extension ConfigurationSource {
+  /// The source of all features' settings.
+  package init(flags: [String: [String]], environment: [String: String], path: String, genesis: Genesis) {
+    self.init(flags: flags, environment: environment, path: path, genesis: genesis, sections: Features.settingsSections)
+  }
+}
+
+extension NodeInstruments {
+  /// The instruments of a node with all features.
+  package convenience init() { self.init(metrics: Features.metrics) }
+}

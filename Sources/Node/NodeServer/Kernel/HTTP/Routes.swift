@@ -1,0 +1,53 @@
+import Hummingbird
+import NIOCore
+import NodeAPI
+
+/// The handlers of the routes that `API` declares.
+struct Routes: Sendable {
+  struct Entry: Sendable {
+    let method: API.Method
+    let path: String
+    let access: API.Access
+    let respond: @Sendable (Request, BasicRequestContext) async throws -> Response
+  }
+
+  private(set) var entries: [Entry] = []
+
+  /// Answers a route with its document.
+  mutating func add<Body, Answer: Encodable & SendableMetatype>(
+    _ route: APIRoute<Body, Answer>, _ answer: @escaping @Sendable (APIRequest<Body>) async throws -> Answer
+  ) {
+    addResponse(route) { try await .json(answer($0)) }
+  }
+
+  /// Answers a route that chooses its status, headers or format.
+  mutating func addResponse<Body>(
+    _ route: APIRoute<Body, some Any>, _ respond: @escaping @Sendable (APIRequest<Body>) async throws -> Response
+  ) {
+    let entry = Entry(method: route.method, path: route.path, access: route.access) { request, context in
+      try await respond(APIRequest(http: request, parameters: context.parameters))
+    }
+    entries.append(entry)
+  }
+}
+
+extension Response {
+  static func json(_ document: some Encodable, status: HTTPResponse.Status = .ok) throws -> Response {
+    let body = ByteBuffer(bytes: try NodeJSON.encode(document))
+    return Response(status: status, headers: [.contentType: "application/json"], body: .init(byteBuffer: body))
+  }
+
+  /// A file that a browser saves.
+  static func download(_ text: String, named name: String, mediaType: String) -> Response {
+    let headers: HTTPFields = [
+      .contentType: "\(mediaType); charset=utf-8", .contentDisposition: "attachment; filename=\(name)",
+    ]
+    return Response(status: .ok, headers: headers, body: .init(byteBuffer: ByteBuffer(string: text + "\n")))
+  }
+
+  /// What a stranger's machine has written, which a browser must not take for a page.
+  static func log(_ bytes: some Sequence<UInt8>) -> Response {
+    let headers: HTTPFields = [.contentType: "text/plain; charset=utf-8", .xContentTypeOptions: "nosniff"]
+    return Response(status: .ok, headers: headers, body: .init(byteBuffer: ByteBuffer(bytes: bytes)))
+  }
+}

@@ -1,0 +1,19 @@
+import Gossip
+import NodeCrypto
+import Profiles
+import Records
+
+/// What the writer tells its observers.
+enum NodeUpdate {
+  /// The node is about to trade. An event that an observer hands it now comes before all others.
+  case beginning
+  case greeted(NodeID, Delivery, LedgerVersion)
+  case heard(CounterpartyMessage, from: NodeID)
+  case disconnected(connection: UInt64)
+  case profile(SignedProfile)
+  /// This node has placed an offer.
+  case offered
+  case settled([SettledTrade])
+  /// An entry of the own feed has come back from a peer, so the store was an old one.
+  case foundOwnEntry
+}
