@@ -195,7 +195,7 @@ struct ProviderTests {
     encumbrance.withheld = Timetable(GPUBlock(gpus: 1, start: start + 15 * minute, end: start + 30 * minute))
     let acts = desk.post(.encumbered(sale.trade, encumbrance)).acts
     #expect(acts.first == .stop(next.trade) && acts.count == 2)
-    #expect(desk.core.lease(sale.trade)?.stageToRun(now: start).end == start + 15 * minute)
+    #expect(desk.core.stageToRun(of: sale, now: start).end == start + 15 * minute)
     #expect(desk.post(.worker(next.trade, .stopped)).acts == [])
     #expect(desk.wait(until: start + minute).acts == [])
   }
