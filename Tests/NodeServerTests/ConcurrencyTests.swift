@@ -45,9 +45,12 @@ struct ConcurrencyTests {
 
   @Test("an actor's posted blocks run in order, and before a later call")
   func order() async {
-    let numbers = Mutex<[Int]>([])
-    for number in 0..<200 { LedgerActor.post { numbers.withLock { $0.append(number) } } }
-    let seen = await LedgerActor.run { numbers.withLock { $0 } }
+    @LedgerActor final class Record {
+      var numbers: [Int] = []
+    }
+    let record = Record()
+    for number in 0..<200 { LedgerActor.post { record.numbers.append(number) } }
+    let seen = await record.numbers
     #expect(seen == Array(0..<200))
   }
 }

@@ -81,7 +81,7 @@ extension NodeSettings {
 
 extension NodeSettings: Equatable {
   /// Compares each of the kernel's settings, and each section.
-  package static func == (left: NodeSettings, right: NodeSettings) -> Bool {
+  public static func == (left: NodeSettings, right: NodeSettings) -> Bool {
     func isEqual<Value: Equatable>(_ value: Value, _ other: Any) -> Bool { other as? Value == .some(value) }
     return left.values.elementsEqual(right.values) { value, other in
       guard let value = value as? any Equatable else { return false }
@@ -90,6 +90,9 @@ extension NodeSettings: Equatable {
   }
 
   private var values: [Any] {
-    Mirror(reflecting: self).children.flatMap { $0.value as? [any SettingsSection] ?? [$0.value] }
+    Mirror(reflecting: self).children.flatMap { child -> [Any] in
+      guard let sections = child.value as? [any SettingsSection] else { return [child.value] }
+      return sections
+    }
   }
 }
