@@ -1,5 +1,4 @@
 import Accounts
-import Leases
 import Market
 import NodeAPI
 import NodeCore

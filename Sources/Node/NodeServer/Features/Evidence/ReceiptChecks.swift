@@ -1,6 +1,5 @@
 import Dispatch
 import NodeAPI
-import NodeCrypto
 
 /// Checks receipts and proofs of fraud on all cores.
 package enum ReceiptChecks {

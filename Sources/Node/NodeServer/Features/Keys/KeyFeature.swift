@@ -1,5 +1,4 @@
 import Hummingbird
-import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto

@@ -2,7 +2,6 @@ import Accounts
 import Leases
 import Market
 import NodeCrypto
-import Records
 import Settlement
 import WorkerProtocol
 

@@ -6,8 +6,6 @@ import NIOPosix
 import NodeAPI
 import NodeCore
 import NodeCrypto
-import NodeFiles
-import Transport
 import WorkerProtocol
 
 /// What a lease's streams are for: the renter's way in and the log.

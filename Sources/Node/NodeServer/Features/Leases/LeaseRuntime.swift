@@ -4,15 +4,11 @@ import Gossip
 import Leases
 import Logging
 import Market
-import NodeAPI
 import NodeCore
 import NodeCrypto
 import NodeFiles
-import Profiles
 import Records
 import ServiceLifecycle
-import Settlement
-import Store
 import WorkerProtocol
 
 /// Carries out what the ledger wants done with machines: it drives the worker, checks rented machines, and keeps logs.

@@ -2,7 +2,6 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
-import Records
 import Settlement
 import WorkerProtocol
 

@@ -4,7 +4,6 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
-import Records
 import Settlement
 
 /// Accounts as the API shows them.

@@ -2,13 +2,11 @@ import Accounts
 import Gossip
 import HTTPTypes
 import Hummingbird
-import Leases
 import Market
 import NIOCore
 import NodeAPI
 import NodeCore
 import NodeCrypto
-import Settlement
 
 /// Accounts, payments, earnings and statements of account.
 struct AccountRoutes: Sendable {

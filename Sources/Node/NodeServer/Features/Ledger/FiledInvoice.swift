@@ -1,6 +1,5 @@
 import Accounts
 import Invoicing
-import Market
 import NodeAPI
 import NodeCrypto
 

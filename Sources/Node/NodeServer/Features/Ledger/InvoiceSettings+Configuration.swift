@@ -1,6 +1,5 @@
 import Invoicing
 import Market
-import NodeAPI
 import NodeCrypto
 import Records
 import Yams

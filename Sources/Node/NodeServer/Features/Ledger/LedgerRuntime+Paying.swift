@@ -1,6 +1,5 @@
 import Accounts
 import Dispatch
-import Market
 import NodeAPI
 import NodeCrypto
 

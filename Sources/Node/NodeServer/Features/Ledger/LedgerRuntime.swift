@@ -7,8 +7,6 @@ import Logging
 import Market
 import NodeCore
 import NodeCrypto
-import NodeFiles
-import Profiles
 import Records
 import ServiceLifecycle
 import Settlement

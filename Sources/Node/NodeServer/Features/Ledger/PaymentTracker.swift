@@ -2,7 +2,6 @@ import Accounts
 import Files
 import Logging
 import Market
-import NodeAPI
 import NodeCrypto
 import NodeFiles
 

@@ -3,7 +3,6 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
-import OrderBook
 
 /// The open orders of everybody.
 struct BookRoutes: Sendable {

@@ -1,5 +1,4 @@
 import NodeAPI
-import NodeCore
 
 /// Shows what every node knows: the book, trades, prices, public records and peers.
 struct MarketFeature: NodeFeature {

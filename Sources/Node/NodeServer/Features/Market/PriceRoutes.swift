@@ -4,7 +4,6 @@ import MarketData
 import NIOCore
 import NodeAPI
 import NodeCore
-import NodeCrypto
 
 /// What receipts say of prices: the spot index and candles.
 struct PriceRoutes: Sendable {

@@ -3,7 +3,6 @@ import Logging
 import Market
 import NodeAPI
 import NodeFiles
-import NodeMetrics
 import ServiceLifecycle
 
 /// Asks the other features, and tells the owner what is new: in the log, in `status`, in the metrics and

@@ -2,7 +2,6 @@ import Market
 import MarketData
 import NodeAPI
 import NodeCore
-import NodeCrypto
 import OrderBook
 
 /// What looks like a mistake in an order, by the rules of ``OrderDoubts``.

@@ -5,7 +5,6 @@ import Market
 import NIOCore
 import NodeCore
 import NodeCrypto
-import NodeFiles
 import Profiles
 import Records
 import Relaying

@@ -1,5 +1,4 @@
 import Files
-import NodeAPI
 import NodeFiles
 import Standing
 

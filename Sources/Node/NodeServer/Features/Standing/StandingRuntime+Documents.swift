@@ -1,5 +1,3 @@
-import Accounts
-import Leases
 import Market
 import NodeAPI
 import NodeCore

@@ -1,5 +1,4 @@
 import Market
-import NodeAPI
 import NodeCore
 
 /// The settings under `offers`.

@@ -2,7 +2,6 @@ import Logging
 import Market
 import NodeCore
 import NodeCrypto
-import NodeFiles
 import Settlement
 import Synchronization
 

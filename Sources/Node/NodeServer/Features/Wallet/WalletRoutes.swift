@@ -3,8 +3,6 @@ import EVM
 import Hummingbird
 import Market
 import NodeAPI
-import NodeCore
-import NodeCrypto
 
 /// Showing and emptying the wallet.
 struct WalletRoutes: Sendable {

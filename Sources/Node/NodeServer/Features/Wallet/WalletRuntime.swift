@@ -9,7 +9,6 @@ import Logging
 import Market
 import NodeCore
 import NodeCrypto
-import NodeFiles
 import Profiles
 import ServiceLifecycle
 import Settlement

@@ -3,7 +3,6 @@ import ChainClient
 import Channels
 import EVM
 import Market
-import NodeAPI
 
 /// The settings under `wallet`, checked.
 struct WalletSettings: Equatable, SettingsSection {

@@ -1,5 +1,4 @@
 import Logging
-import Market
 
 /// A setting of the node. The names of its flag and of its variable follow from its name in `config.yaml`.
 package struct ConfigurationKey: Hashable, Sendable {

@@ -2,7 +2,6 @@ import Gossip
 import Logging
 import Market
 import NodeAPI
-import NodeCore
 import Transport
 
 /// A node's settings, checked: those of the kernel, and each feature's section.

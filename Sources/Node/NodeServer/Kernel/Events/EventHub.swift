@@ -1,6 +1,5 @@
 import Foundation
 import NIOCore
-import NodeAPI
 import NodeCore
 import NodeCrypto
 import Synchronization

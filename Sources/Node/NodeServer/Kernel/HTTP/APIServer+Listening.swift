@@ -3,7 +3,6 @@ import Hummingbird
 import HummingbirdCore
 import Logging
 import NIOCore
-import NodeAPI
 import Transport
 
 /// The API's listeners and their limits.

@@ -1,7 +1,6 @@
 import Dashboard
 import HTTPTypes
 import Hummingbird
-import NodeAPI
 
 /// Refuses requests without the access that ``HTTPAccess`` defines. Every path needs it except those in `isOpen`.
 struct AccessMiddleware<Context: RequestContext>: RouterMiddleware {

@@ -1,6 +1,5 @@
 import Glibc
 import Logging
-import NodeMetrics
 import Synchronization
 
 /// The node's log: the one output of all loggers, with one level that can change while the node runs.

@@ -1,7 +1,6 @@
 import Gossip
 import NodeCore
 import Settlement
-import Transport
 
 /// The labels of the metrics: names that never change, from fixed sets.
 extension RejectReason {

@@ -2,8 +2,6 @@ import Gossip
 import Metrics
 import NodeCore
 import NodeMetrics
-import Settlement
-import Transport
 
 /// Everything that the running node counts and times. The core has no metrics; the runtime counts its inputs and
 /// effects.

@@ -1,8 +1,6 @@
-import Gossip
 import Metrics
 import NodeCore
 import NodeCrypto
-import NodeMetrics
 import Settlement
 import Synchronization
 

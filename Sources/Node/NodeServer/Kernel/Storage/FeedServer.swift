@@ -1,7 +1,6 @@
 import Dispatch
 import Gossip
 import Metrics
-import NodeCrypto
 import Store
 import Synchronization
 import Transport

@@ -1,5 +1,4 @@
 import Foundation
-import Leases
 import NIOCore
 import NodeAPI
 import Transport

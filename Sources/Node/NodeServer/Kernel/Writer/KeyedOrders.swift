@@ -1,4 +1,3 @@
-import Market
 import NodeCore
 import NodeCrypto
 import Store

@@ -10,7 +10,6 @@ import NodeFiles
 import OrderBook
 import Profiles
 import Records
-import Settlement
 import Store
 import Synchronization
 import Transport

@@ -1,7 +1,6 @@
 import Gossip
 import Leases
 import NIOCore
-import NodeAPI
 import NodeCrypto
 import WorkerProtocol
 

@@ -1,8 +1,6 @@
 import Gossip
 import Leases
 import NIOCore
-import NodeAPI
-import NodeCrypto
 import Records
 import Transport
 import WorkerProtocol

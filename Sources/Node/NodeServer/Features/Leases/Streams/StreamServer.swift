@@ -2,7 +2,6 @@ import Leases
 import Logging
 import NIOCore
 import NIOPosix
-import NodeAPI
 import NodeCrypto
 import Records
 import Transport
