@@ -50,9 +50,6 @@ struct Blocks: ~Copyable, Sendable {
     vacant = other.vacant
   }
 
-  /// The bytes in use.
-  var usedBytes: Int { blocks.usedBytes + keys.usedBytes + members.usedBytes }
-
   /// The block with the given index.
   subscript(block: Int32) -> Block {
     @inline(__always)

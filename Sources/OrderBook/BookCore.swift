@@ -86,12 +86,6 @@ struct BookCore: ~Copyable {
     digestState = other.digestState
   }
 
-  /// The bytes in use for orders, but for the details that few have and lists of slots.
-  var usedBytes: Int {
-    records.usedBytes + extras.usedBytes + calendars.usedBytes + orders.usedBytes + owners.usedBytes
-      + ownerCounts.usedBytes + wheel.usedBytes + blocks.usedBytes + rows.usedBytes
-  }
-
   /// Where a ladder is in `ladders`, which grows to the highest class that had an order.
   static func ladderIndex(of gpuClass: GPUClassIndex, isBid: Bool) -> Int {
     2 * Int(gpuClass.position) + (isBid ? 1 : 0)

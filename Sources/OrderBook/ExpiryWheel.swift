@@ -35,9 +35,6 @@ struct ExpiryWheel: ~Copyable, Sendable {
     time = other.time
   }
 
-  /// The bytes allocated.
-  var usedBytes: Int { links.usedBytes }
-
   /// Makes room for the order of one slot more.
   @inline(__always)
   mutating func addSlot() { _ = links.append(ExpiryLink(previous: -1, next: -1)) }

@@ -43,9 +43,6 @@ struct IdentifierTable<Tag>: ~Copyable {
     key = other.key
   }
 
-  /// The bytes in use.
-  var usedBytes: Int { identifiers.usedBytes + entries.usedBytes }
-
   /// The identifier in `slot`.
   subscript(slot: Int32) -> Identifier<Tag> {
     @inline(__always)

@@ -10,9 +10,6 @@ extension OrderBook {
     read { side == .offer ? $0.restingOffers : $0.restingBids }
   }
 
-  /// The bytes of memory in use for orders, but for the details that few have and lists of slots.
-  public var usedBytes: Int { read { $0.usedBytes } }
-
   /// The order named `id`, or nil when it is not in the book.
   public func order(_ id: OrderID) -> Order? {
     read { core in core.orders.slot(of: id).map { core.order($0) } }

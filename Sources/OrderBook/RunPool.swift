@@ -18,9 +18,6 @@ struct RunPool<Element: BitwiseCopyable>: ~Copyable {
     free = other.free
   }
 
-  /// The bytes allocated.
-  var usedBytes: Int { slab.usedBytes + free.reduce(0) { $0 + $1.capacity * MemoryLayout<Int32>.stride } }
-
   /// The k of the smallest run that holds `count` elements.
   static func exponent(for count: Int) -> Int {
     count <= 1 ? 0 : Int.bitWidth - (count - 1).leadingZeroBitCount

@@ -46,9 +46,6 @@ struct Slab<Element: BitwiseCopyable>: ~Copyable {
     release()
   }
 
-  /// The bytes of memory that hold elements.
-  var usedBytes: Int { Int(count) * MemoryLayout<Element>.stride }
-
   /// The element at `index`, which must be below ``count``.
   subscript(index: Int32) -> Element {
     @inline(__always)

@@ -19,9 +19,6 @@ struct StepCalendars: ~Copyable, Sendable {
   /// The same calendars in memory of their own.
   init(copying other: borrowing StepCalendars) { pool = RunPool(copying: other.pool) }
 
-  /// The bytes in use.
-  var usedBytes: Int { pool.usedBytes }
-
   /// Lends the steps of a calendar to `body`.
   @inline(__always)
   func withSteps<Result>(of run: StepRun, _ body: (Span<CalendarStep>) -> Result) -> Result {

@@ -10,7 +10,7 @@ struct StorageTests {
   @Test("a slab keeps its elements while it grows, and so does a copy when the original changes")
   func slab() {
     var slab = Slab<UInt64>()
-    #expect(slab.count == 0 && slab.usedBytes == 0)
+    #expect(slab.count == 0)
     for number in 0..<10_000 as Range<UInt64> { #expect(slab.append(number) == Int32(number)) }
     let copy = Slab(copying: slab)
     for number in 0..<10_000 as Range<Int32> { slab[number] += 1 }
@@ -20,7 +20,7 @@ struct StorageTests {
       sums.1 += copy[number]
     }
     #expect(sums == (50_005_000, 49_995_000))
-    #expect(copy.count == 10_000 && copy.usedBytes == 80_000)
+    #expect(copy.count == 10_000)
     let nothing = Slab(copying: Slab<UInt64>())
     #expect(nothing.count == 0)
   }

@@ -79,7 +79,7 @@ extension GossipCore {
       punish(peer.connection, error.description, now: now, into: &effects)
       return
     }
-    guard message.reply ? peer.comparedSalt == message.salt : mayAnswer(message, parts, of: peer, now: now) else {
+    guard message.reply ? peer.comparedSalt == message.salt : mayAnswer(message, of: peer, now: now) else {
       return
     }
     let outcome = comparison(salt: message.salt).answer(parts)
@@ -96,9 +96,7 @@ extension GossipCore {
   }
 
   /// Whether to answer a peer's comparison. There is a limit, because each answer takes a pass over all feeds.
-  private mutating func mayAnswer(
-    _ message: WireCompare, _ parts: [ComparisonPart], of peer: Peer, now: Timestamp
-  ) -> Bool {
+  private mutating func mayAnswer(_ message: WireCompare, of peer: Peer, now: Timestamp) -> Bool {
     if peer.answeredSalt != message.salt {
       guard now >= peer.nextComparison else { return false }
       peers[peer.connection]?.nextComparison = now + parameters.comparisonMilliseconds

@@ -126,9 +126,6 @@ struct Broadcast: Sendable {
     }
   }
 
-  /// Whether there is a neighbour at this connection.
-  func isNeighbour(_ connection: UInt64) -> Bool { neighbours[connection] != nil }
-
   // MARK: Entries
 
   /// A neighbour has sent an entry that is new here: it is not asked for any more.

@@ -178,14 +178,11 @@ public final class Connection: Sendable {
     send(ByteBuffer(bytes: message), priority: priority)
   }
 
-  /// Tells that the layer above is done with received messages, so that more may be read. Takes O(1).
+  /// Tells that the layer above is done with a received message, so that more may be read. Takes O(1).
   ///
-  /// - Parameters:
-  ///   - byteCount: the messages' lengths together.
-  ///   - messageCount: how many they were.
-  /// - Precondition: they were received on this connection and not consumed before.
-  public func consumed(_ byteCount: Int, messageCount: Int = 1) {
-    let mayResume = inbound.withLock { $0.window.consume(byteCount: byteCount, messageCount: messageCount) }
+  /// - Precondition: a message of `byteCount` bytes was received on this connection and not consumed before.
+  public func consumed(_ byteCount: Int) {
+    let mayResume = inbound.withLock { $0.window.consume(byteCount: byteCount, messageCount: 1) }
     if mayResume { eventLoop.execute { self.handler.value?.resumeReading() } }
   }
 

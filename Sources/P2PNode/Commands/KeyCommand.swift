@@ -87,7 +87,7 @@ struct KeyExchange {
   /// Whether leases and payments that are under way are abandoned.
   var isForced = false
 
-  func run(passphrase: PassphraseSource, cost: IdentityFile.Cost = .standard) async throws -> RotationDocument {
+  func run(passphrase: PassphraseSource) async throws -> RotationDocument {
     let key = try await client.call(API.key)
     let old = try IdentityFile.nodeID(inDirectory: directory.path)
     guard key.node == old.hex else { throw KeyExchangeError.otherKey(node: key.node, file: old.hex) }
@@ -95,8 +95,7 @@ struct KeyExchange {
     let network = try directory.genesis().networkID
     let new = Identity.generate()
     let name = IdentityFile.waitingName(of: new.nodeID)
-    try IdentityFile.create(
-      new, inDirectory: directory.path, passphrase: try passphrase.read(isNew: true), cost: cost, name: name)
+    try IdentityFile.create(new, inDirectory: directory.path, passphrase: try passphrase.read(isNew: true), name: name)
     let document: RotationDocument
     do throws(NodeClientError) {
       document = try await rotate(from: old, to: new, network: network)

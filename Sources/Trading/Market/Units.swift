@@ -126,9 +126,6 @@ public enum Side: UInt8, Hashable, Sendable {
   case offer = 0
   /// An order to buy GPU time; its owner is the buyer.
   case bid = 1
-
-  /// The side that trades with this one.
-  @inlinable public var opposite: Side { self == .offer ? .bid : .offer }
 }
 
 /// A GPU class as its number in the market.

@@ -4,16 +4,12 @@ import NodeCrypto
 
 /// Measures how long a network takes to agree on one book after a partition in which both halves kept trading.
 public struct HealingFigures: Sendable {
-  /// Number of nodes, and length of the partition in seconds.
-  public let nodes: Int, apartSeconds: Int64
   /// Milliseconds from the end of the partition until all nodes have the same digest; nil when that did not happen in
   /// time.
   public let healedAfterMilliseconds: Int64?
 
-  /// Runs the measurement.
+  /// Runs the measurement, with a partition that lasts `apartSeconds`.
   public init(nodes: Int, apartSeconds: Int64, seed: UInt64 = 1) {
-    self.nodes = nodes
-    self.apartSeconds = apartSeconds
     let network = VirtualNetwork(genesis: SimulatedMarket.figures, seed: seed, conditions: .figures)
     var chance = SplitMix64(seed: seed)
     for index in 0..<nodes {

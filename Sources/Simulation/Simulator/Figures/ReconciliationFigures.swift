@@ -13,8 +13,6 @@ public struct ReconciliationFigures: Sendable {
   public let comparingBytes: Int64, askingBytes: Int64
   /// Bytes of the answers, without the entries and signatures in them.
   public let framingBytes: Int64
-  /// Bytes of the missing entries and their signatures.
-  public let entryBytes: Int64
   /// Round trips from the first comparison of heads until both nodes were equal.
   public let roundTrips: Double
   /// Whether the nodes became equal in time.
@@ -49,7 +47,6 @@ public struct ReconciliationFigures: Sendable {
         if offset == 0 { lacking.store.keep(entry) } else { bytes += Int64(entry.bytes.count + 64) }
       }
     }
-    entryBytes = bytes
     for node in [full, lacking] { _ = node.store.commitAll(own: node.nodeID) }
     full.start()
     let probe = BroadcastProbe(network: network, audience: 2)

@@ -60,7 +60,7 @@ final class Inspector: Observer {
     if entry.author == node.nodeID, !checked.contains(number) {
       honestNumbers.insert(number)
       undurable[node.index] = entry
-      checkChain(entry, at: node)
+      checkChain(entry)
       return
     }
     let limit = node.time + network.genesis.limits.skewMilliseconds
@@ -103,7 +103,7 @@ final class Inspector: Observer {
       {
         report(.badEntryTaken, "\(entry.author.short(6)):\(entry.sequence) has a bad signature")
       }
-      checkChain(entry, at: node)
+      checkChain(entry)
     }
     guard honest.contains(entry.author) else { return apply(entry) }
     ahead[entry.author, default: [:]][entry.sequence] = entry
@@ -132,7 +132,7 @@ final class Inspector: Observer {
     return market
   }
 
-  private func checkChain(_ entry: SignedEntry, at node: VirtualNode) {
+  private func checkChain(_ entry: SignedEntry) {
     timeOf[entry.id] = entry.time
     if let before = timeOf[entry.previous], before > entry.time {
       report(.badEntryTaken, "the time of \(entry.author.short(6)):\(entry.sequence) goes back")
