@@ -95,12 +95,6 @@ public struct Quote: Hashable, Sendable {
   /// What it would take if it took the earliest start first, then the best price: the dearer the more waiting saves.
   public let soonest: [Match]
 
-  /// A quote of two plans.
-  public init(cheapest: [Match], soonest: [Match]) {
-    self.cheapest = cheapest
-    self.soonest = soonest
-  }
-
   /// The GPUs that a plan has together.
   public static func gpus(of plan: [Match]) -> Int64 { plan.reduce(0) { $0 + Int64($1.gpus) } }
 }

@@ -11,13 +11,6 @@ public struct Head: Hashable, Sendable {
   /// The entry's time.
   public let time: Timestamp
 
-  /// A position in a feed.
-  public init(sequence: UInt64, entry: EntryID, time: Timestamp) {
-    self.sequence = sequence
-    self.entry = entry
-    self.time = time
-  }
-
   /// The position before the first entry of any feed of `network`.
   public static func origin(of network: NetworkID) -> Head {
     Head(

@@ -91,10 +91,4 @@ public struct HardwareReport: Codable, Hashable, Sendable {
   public var devices: [GPUDevice]
   /// The result of each source.
   public var sources: [SourceReport]
-
-  /// A report with the given GPUs and results.
-  public init(devices: [GPUDevice], sources: [SourceReport]) {
-    self.devices = devices
-    self.sources = sources
-  }
 }

@@ -14,13 +14,6 @@ public struct HardwareOffer: Hashable, Sendable {
   /// All other fields; its class and its number of GPUs are ignored.
   public var order: OrderRequest
 
-  /// An offer of the given GPUs.
-  public init(gpus: Int64?, gpuClass: String?, order: OrderRequest) {
-    self.gpus = gpus
-    self.gpuClass = gpuClass
-    self.order = order
-  }
-
   /// The request, completed with what the machine has.
   ///
   /// - Parameters:

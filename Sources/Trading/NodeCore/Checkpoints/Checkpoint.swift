@@ -74,16 +74,9 @@ public struct CheckpointItems: Sendable {
     /// The other node.
     public var node: NodeID
     /// How many of the author's proposals it did not answer as their maker.
-    public var expiries: Int
+    public var expiries = 0
     /// How many holds of the author's it let lapse as the taker of a purchase.
-    public var lapses: Int
-
-    /// A complaint with the given content.
-    public init(node: NodeID, expiries: Int = 0, lapses: Int = 0) {
-      self.node = node
-      self.expiries = expiries
-      self.lapses = lapses
-    }
+    public var lapses = 0
   }
 
   /// A purchase of the author's.
