@@ -318,7 +318,7 @@ public struct GossipCore: Sendable {
       .send(connection: connection, message: Self.encode(message), priority: priority))
   }
 
-  static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] {
+  package static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] {
     var out = WirePeerMessage()
     out.message = message
     return out.encoded()

@@ -40,21 +40,18 @@ struct RotateCommand: AsyncParsableCommand {
   func run() async throws {
     try ProcessHardening.disableCoreDumps()
     let client = NodeClient(dataDirectory: data.directory.path)
-    let outcome: Result<RotationDocument, any Error>
+    let exchange = KeyExchange(client: client, directory: data.directory, isForced: force)
+    let document: RotationDocument
     do {
-      outcome = .success(
-        try await KeyExchange(client: client, directory: data.directory, isForced: force).run(
-          passphrase: passphrase.source))
-    } catch { outcome = .failure(error) }
-    switch outcome {
-    case .success(let document): try show(document)
-    case .failure(let error):
+      document = try await exchange.run(passphrase: passphrase.source)
+    } catch {
       let problem = ProblemDocument(
         type: "urn:p2pnode:key", title: "The key replacement did not complete", status: 409, detail: "\(error)")
       if isJSON { try Terminal.put(NodeJSON.text(problem, layout: .pretty), to: .output) }
       Terminal.write("error: \(TerminalText.clean(problem.detail))", to: .error)
       throw ExitCode.failure
     }
+    try show(document)
   }
 
   private func show(_ document: RotationDocument) throws {

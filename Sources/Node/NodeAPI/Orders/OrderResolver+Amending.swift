@@ -36,14 +36,8 @@ extension OrderResolver {
     if let gpus = request.gpus { new.gpus = try count(gpus, "gpus") }
     if let price = request.priceMicros { new.price = Price(micros: price) }
     let start = try request.startMs.map { value throws(OrderError) in try startSlot(value) } ?? old.window.start
-    var end = old.window.end
-    switch (request.durationMs, request.endMs) {
-    case (let duration?, nil): end = start + (try slots(duration, "duration"))
-    case (nil, let last?): end = genesis.slot(containing: try time(last, "end_ms"))
-    case (nil, nil): break
-    case (_?, _?): throw .invalid("give either duration_ms or end_ms, not both")
-    }
-    new.window = try window(start, end)
+    let end = try endSlot(from: start, lengthMs: request.durationMs, named: "duration", endMs: request.endMs)
+    new.window = try window(start, end ?? old.window.end)
 
     let wasWhole = OrderBody.offer(old).isAllOrNone && request.minimumGpus == nil && request.minimumMs == nil
     new.minimumGPUs =
@@ -86,14 +80,8 @@ extension OrderResolver {
     if let price = request.priceMicros { new.price = Price(micros: price) }
     if let duration = request.durationMs { new.durationSlots = try slots(duration, "duration") }
     let start = try request.startMs.map { value throws(OrderError) in try startSlot(value) } ?? old.window.start
-    var end = old.window.end
-    switch (request.withinMs, request.endMs) {
-    case (let within?, nil): end = start + (try slots(within, "within"))
-    case (nil, let last?): end = genesis.slot(containing: try time(last, "end_ms"))
-    case (nil, nil): break
-    case (_?, _?): throw .invalid("give either within_ms or end_ms, not both")
-    }
-    new.window = try window(start, end)
+    let end = try endSlot(from: start, lengthMs: request.withinMs, named: "within", endMs: request.endMs)
+    new.window = try window(start, end ?? old.window.end)
 
     if request.minimumGpus != nil || request.split != nil || request.allOrNone == true {
       let stated = BidPieces(

@@ -71,13 +71,8 @@ public struct OrderResolver: Sendable {
     // The whole window can be delivered only if it starts after a trade can be settled.
     let earliest = genesis.slot(startingFrom: now + genesis.limits.proposalMilliseconds) + 1
     let start = isWhole && request.startMs == nil ? earliest : try startSlot(request.startMs)
-    let end: Slot
-    switch (request.durationMs, request.endMs) {
-    case (let duration?, nil): end = start + (try slots(duration, "duration"))
-    case (nil, let last?): end = genesis.slot(containing: try time(last, "end_ms"))
-    case (nil, nil): throw .invalid("an offer needs duration_ms or end_ms")
-    case (_?, _?): throw .invalid("give either duration_ms or end_ms, not both")
-    }
+    let end = try endSlot(from: start, lengthMs: request.durationMs, named: "duration", endMs: request.endMs)
+    guard let end else { throw .invalid("an offer needs duration_ms or end_ms") }
     let window = try window(start, end)
     let gpus = try count(request.gpus, "gpus")
     var offer = Offer(
@@ -111,13 +106,11 @@ public struct OrderResolver: Sendable {
     try checkPostOnly(request.postOnly, timeInForce)
     let duration = try slots(span, "duration")
     let start = try startSlot(request.startMs)
-    let end: Slot
-    switch (request.withinMs, request.endMs) {
-    case (let within?, nil): end = start + (try slots(within, "within"))
-    case (nil, let last?): end = genesis.slot(containing: try time(last, "end_ms"))
-    case (nil, nil): end = start + max(try slots(Self.defaultBidWindowMilliseconds, "within"), duration)
-    case (_?, _?): throw .invalid("give either within_ms or end_ms, not both")
-    }
+    let statedEnd = try endSlot(from: start, lengthMs: request.withinMs, named: "within", endMs: request.endMs)
+    let end =
+      if let statedEnd { statedEnd } else {
+        start + max(try slots(Self.defaultBidWindowMilliseconds, "within"), duration)
+      }
     let window = try window(start, end)
     let gpus = try count(request.gpus, "gpus")
     let isWhole = try isWhole(request.allOrNone, timeInForce)
@@ -131,6 +124,16 @@ public struct OrderResolver: Sendable {
       requirements: try requirements(request.requirements, onto: Requirements()),
       expiry: try expiry(request.expiryMs, latest: latestExpiry(window, duration: duration)),
       timeInForce: timeInForce, isPostOnly: request.postOnly ?? false, isWhole: pieces.isWhole)
+  }
+
+  /// The end of a window, which a request gives as a length or as a time; nil when it gives neither.
+  func endSlot(from start: Slot, lengthMs: Int64?, named name: String, endMs: Int64?) throws(OrderError) -> Slot? {
+    switch (lengthMs, endMs) {
+    case (let length?, nil): start + (try slots(length, name))
+    case (nil, let last?): genesis.slot(containing: try time(last, "end_ms"))
+    case (nil, nil): nil
+    case (_?, _?): throw .invalid("give either \(name)_ms or end_ms, not both")
+    }
   }
 
   /// A bid can be filled until its last possible run starts.

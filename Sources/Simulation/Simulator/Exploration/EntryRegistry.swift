@@ -23,7 +23,7 @@ final class EntryRegistry {
     while pushes.count <= number {
       var push = WirePush()
       push.entries = [self[pushes.count].wire]
-      pushes.append(Self.encode(.push(push)))
+      pushes.append(GossipCore.encode(.push(push)))
     }
     return pushes[number]
   }
@@ -33,12 +33,6 @@ final class EntryRegistry {
 
   /// The operations of an entry; none for an invalid entry, which is reported by the node that receives it.
   func operations(of number: Int) -> [Operation] { (try? pool.result(of: self[number]).get()) ?? [] }
-
-  static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] {
-    var out = WirePeerMessage()
-    out.message = message
-    return out.encoded()
-  }
 
   /// The number of the entry that a message pushes; nil for other messages.
   func pushed(by message: [UInt8], among candidates: [Int]) -> Int? { candidates.last { push($0) == message } }

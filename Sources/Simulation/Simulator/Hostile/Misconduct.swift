@@ -4,6 +4,7 @@ import NodeCore
 import NodeCrypto
 import Profiles
 import Settlement
+import Wire
 
 /// Alters the effects of a hostile node's core according to its ``Behaviour``, and adds actions of its own.
 ///
@@ -166,12 +167,7 @@ enum Proto {
 
   private static func varint(_ value: UInt64) -> [UInt8] {
     var bytes: [UInt8] = []
-    var rest = value
-    while rest >= 0x80 {
-      bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-      rest >>= 7
-    }
-    bytes.append(UInt8(rest))
+    bytes.append(varint: value)
     return bytes
   }
 }
