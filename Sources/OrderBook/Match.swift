@@ -94,7 +94,4 @@ public struct Quote: Hashable, Sendable {
   public let cheapest: [Match]
   /// What it would take if it took the earliest start first, then the best price: the dearer the more waiting saves.
   public let soonest: [Match]
-
-  /// The GPUs that a plan has together.
-  public static func gpus(of plan: [Match]) -> Int64 { plan.reduce(0) { $0 + Int64($1.gpus) } }
 }

@@ -40,9 +40,7 @@ public struct EVMTransaction: Hashable, Sendable {
 
   /// Its position among the sender's transactions.
   public let nonce: Int64
-  /// The most gas that it may use.
-  public let gas: Int64
-  /// What it offers for that.
+  /// What it offers for its gas.
   public let fees: GasFees
   /// What is sent to the chain.
   public let bytes: [UInt8]
@@ -61,7 +59,6 @@ public struct EVMTransaction: Hashable, Sendable {
       .number(signature[64]), .number(bigEndian: signature[..<32]), .number(bigEndian: signature[32..<64]),
     ]
     self.nonce = nonce
-    self.gas = gas
     self.fees = fees
     bytes = [Self.type] + RLP.list(fields + signatureFields).encoded
     hash = Word(hashing: bytes)

@@ -17,9 +17,6 @@ public struct RecentSales: Sendable {
   /// The sale with this id.
   public subscript(trade: TradeID) -> Sale? { sales[trade] }
 
-  /// All of them, by ascending ids.
-  public var all: [Sale] { trades.compactMap { sales[$0] } }
-
   /// The sales whose ids begin with these hexadecimal digits.
   ///
   /// - Complexity: O(log sales + results).

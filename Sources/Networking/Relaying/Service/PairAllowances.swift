@@ -21,8 +21,6 @@ struct PairAllowances: Sendable {
   private var day: Int64 = 0
   private var used: [NodePair: Int64] = [:]
 
-  var count: Int { used.count }
-
   mutating func hasAllowance(_ pair: NodePair, now: Timestamp) -> Bool {
     let today = now.milliseconds / Self.dayMilliseconds
     if today > day {

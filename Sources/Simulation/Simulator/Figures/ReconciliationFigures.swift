@@ -5,8 +5,6 @@ import NodeCrypto
 
 /// Measures what it costs two nodes to find and fetch the entries that one of them lacks.
 public struct ReconciliationFigures: Sendable {
-  /// Number of feeds that both nodes know, and of entries that one of them lacks.
-  public let feeds: Int, missing: Int
   /// Bytes of all messages until both nodes were equal, including framing but without the missing entries themselves.
   public let overheadBytes: Int64
   /// Bytes of the messages that compare heads, and of those that request entries.
@@ -25,8 +23,6 @@ public struct ReconciliationFigures: Sendable {
   /// - Precondition: `missing` is a multiple of `behind`, which is at most `feeds`.
   public init(feeds: Int, missing: Int, behind: Int, seed: UInt64 = 1) {
     precondition(behind <= feeds && (behind == 0 || missing % behind == 0), "entries that do not fit the feeds")
-    self.feeds = feeds
-    self.missing = missing
     var conditions = Conditions.figures
     conditions.latency = 50...50
     conditions.jitterMicroseconds = 0

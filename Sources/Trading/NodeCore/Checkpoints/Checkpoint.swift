@@ -108,11 +108,6 @@ public struct CheckpointItems: Sendable {
   /// No items.
   public init() {}
 
-  /// The number of items of all kinds.
-  public var count: Int {
-    orders.count + takings.count + proposals.count + complaints.count + accepts.count + purchases.count + holds.count
-  }
-
   mutating func append(_ other: CheckpointItems) {
     orders += other.orders
     takings += other.takings
