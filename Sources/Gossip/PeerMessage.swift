@@ -1,4 +1,3 @@
-import NodeCrypto
 import Wire
 
 /// A message as it came from a peer, read as far as that depends on its bytes alone.

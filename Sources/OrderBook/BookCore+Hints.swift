@@ -1,5 +1,3 @@
-import Market
-
 /// What a search may hope to find: kept no smaller than the truth by every change, and brought back to it where a search
 /// went in vain.
 extension BookCore {

@@ -1,4 +1,3 @@
-import Market
 import NodeCrypto
 
 /// The legs that a split bid takes of several offers at once, as they are found.

@@ -1,5 +1,3 @@
-import Market
-
 /// What a search reads of up to sixteen offers of a leaf, side by side.
 ///
 /// The offers of a leaf lie anywhere in memory. Looked at one after the other, each would be waited for, and so would its

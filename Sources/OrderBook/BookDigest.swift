@@ -1,4 +1,3 @@
-import Market
 import NodeCrypto
 
 /// Keeps the book's ``SetHash`` up to date with little work: a change only lists the order, and what differs is hashed

@@ -1,5 +1,3 @@
-import Market
-
 /// The offers that may serve a bid, of all its classes: the best price first, then the earliest. A search that stops at the
 /// first one need not merge the ladders; this is for one that needs them all in order.
 struct OfferWalk {

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 
 /// What matching reads of an order: one cache line.
 ///

@@ -1,6 +1,5 @@
 import Market
 import NodeCrypto
-import Wire
 
 /// Keeping and publishing bulletins.
 extension GossipCore {

@@ -1,6 +1,5 @@
 import Market
 import NodeCrypto
-import Wire
 
 /// Takes in entries, appends them to their feeds and passes them on.
 extension GossipCore {

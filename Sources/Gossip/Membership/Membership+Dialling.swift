@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 
 /// Whom to dial, and when.
 extension Membership {

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 
 /// What a peer can use up.
 public enum BudgetKind: Sendable {

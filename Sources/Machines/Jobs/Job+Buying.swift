@@ -1,4 +1,3 @@
-import Market
 import NodeAPI
 
 /// What a job buys, and when.

@@ -1,5 +1,3 @@
-import NodeAPI
-
 /// One server-sent event.
 public struct ServerEvent: Hashable, Sendable {
   /// The id with which to resume after this event: the last one in the stream so far.

@@ -1,7 +1,6 @@
 import Files
 import Foundation
 import Market
-import NodeAPI
 import NodeCrypto
 
 /// The directory that holds one node: its identity, its network, its store and its socket.

@@ -1,5 +1,4 @@
 import Gossip
-import Market
 import NodeCrypto
 
 /// What someone needs to join a market: the address of a member and the network's id, written `host[:port]/id`.

@@ -1,7 +1,6 @@
 import Files
 import Foundation
 import Jobs
-import NodeAPI
 
 /// What is kept of a job, in `jobs/ID` of the node's directory. The job's runner writes there; commands and the node
 /// read it.

@@ -1,6 +1,5 @@
 import Gossip
 import Market
-import NodeAPI
 import NodeCrypto
 
 /// Why a market was not joined.

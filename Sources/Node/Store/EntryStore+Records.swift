@@ -1,6 +1,5 @@
 import Foundation
 import GRDB
-import NodeCrypto
 
 /// Something that no feed has. It takes the place of what was kept of the same thing before.
 public enum StoredRecord: Hashable, Sendable {

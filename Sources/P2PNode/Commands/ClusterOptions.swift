@@ -1,6 +1,5 @@
 import ArgumentParser
 import Foundation
-import Market
 import Worker
 
 /// What runs a worker's leases.

@@ -1,5 +1,4 @@
 import ArgumentParser
-import NodeAPI
 import NodeConsole
 
 /// A section of `p2pnode --help`. The sections together define which subcommands exist.

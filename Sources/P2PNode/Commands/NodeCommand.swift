@@ -1,5 +1,4 @@
 import ArgumentParser
-import Market
 import NodeAPI
 import NodeClient
 import NodeConsole

@@ -1,6 +1,5 @@
 import ArgumentParser
 import Foundation
-import NodeAPI
 import NodeServer
 
 /// `p2pnode provide`: from a machine that has joined a market to GPUs on sale.

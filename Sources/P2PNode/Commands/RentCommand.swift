@@ -5,7 +5,6 @@ import NodeAPI
 import NodeClient
 import NodeConsole
 import Programs
-import WorkerProtocol
 
 /// `p2pnode rent`: from the name of a GPU to a shell.
 struct RentCommand: ReportingCommand {

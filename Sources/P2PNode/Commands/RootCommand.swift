@@ -1,5 +1,4 @@
 import ArgumentParser
-import NodeAPI
 import NodeFiles
 
 /// `p2pnode`: the node, and everything that a person does with it.

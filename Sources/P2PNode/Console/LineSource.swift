@@ -1,5 +1,4 @@
 import Dispatch
-import NodeAPI
 import NodeConsole
 import Synchronization
 

@@ -1,5 +1,3 @@
-import NodeAPI
-
 /// The result of a command line: text for the two output streams, and whether the command succeeded.
 struct CommandResult: Equatable, Sendable {
   /// Text for standard output, without a line break at its end.

@@ -1,7 +1,6 @@
 import Files
 import Foundation
 import Jobs
-import NodeAPI
 import NodeFiles
 import Programs
 import Store

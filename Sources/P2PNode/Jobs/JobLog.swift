@@ -1,6 +1,5 @@
 import Foundation
 import Jobs
-import NodeAPI
 import NodeFiles
 
 /// Shows a job's log, and a bar while files are on their way.

@@ -1,7 +1,6 @@
 import Files
 import Foundation
 import Jobs
-import NodeAPI
 import Programs
 
 /// Sending a job's files to its machine and fetching its outputs, with `rsync`.

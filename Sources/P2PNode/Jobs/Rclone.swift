@@ -1,6 +1,4 @@
 import Foundation
-import Jobs
-import Market
 import Programs
 
 /// rclone, which reaches buckets with the renter's credentials.

@@ -1,7 +1,6 @@
 import Foundation
 import Jobs
 import Market
-import NodeAPI
 import Yams
 
 /// The section `resources` of a task.

@@ -1,6 +1,5 @@
 import Foundation
 import Jobs
-import Market
 import NodeAPI
 import NodeFiles
 import Yams

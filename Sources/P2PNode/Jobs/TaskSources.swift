@@ -1,6 +1,5 @@
 import Foundation
 import Jobs
-import NodeAPI
 import NodeCrypto
 import NodeFiles
 import Programs

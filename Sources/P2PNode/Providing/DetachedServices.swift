@@ -1,6 +1,4 @@
 import Foundation
-import NodeClient
-import Programs
 import Worker
 
 /// The node and the worker as detached processes, on a machine without the package's systemd services.

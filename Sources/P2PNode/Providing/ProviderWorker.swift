@@ -1,6 +1,5 @@
 import ArgumentParser
 import Foundation
-import NodeAPI
 import Programs
 import Worker
 

@@ -1,6 +1,5 @@
 import Files
 import Foundation
-import NodeClient
 import NodeCrypto
 import NodeFiles
 import Programs

@@ -1,6 +1,5 @@
 import Files
 import Foundation
-import NodeAPI
 import NodeConsole
 
 /// The process's standard streams.

@@ -1,7 +1,6 @@
 import Accounts
 import Leases
 import Market
-import NodeCrypto
 import Records
 
 /// What the owners do in a run, and what goes wrong.

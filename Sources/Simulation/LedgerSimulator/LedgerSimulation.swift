@@ -1,7 +1,6 @@
 import Accounts
 import Channels
 import HeapModule
-import Leases
 import Market
 import NodeCrypto
 import Profiles

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Simulator
 
 @main
 struct Simulate: ParsableCommand {

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 
 /// All settled trades, by class and by minute, so that a query costs as much as its span contains.
 ///

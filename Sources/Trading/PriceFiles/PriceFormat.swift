@@ -1,6 +1,5 @@
 import Foundation
 import Market
-import NodeAPI
 
 /// The owner's settings for reading a price file. Each one supplies something that a file may not state.
 package struct PriceFormat: Equatable, Sendable {

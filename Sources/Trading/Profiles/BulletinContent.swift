@@ -1,7 +1,6 @@
 import Gossip
 import NodeCrypto
 import Records
-import Settlement
 import Wire
 
 /// What a bulletin says.

@@ -1,5 +1,4 @@
 import Market
-import Records
 import Settlement
 
 /// What a provider does about a renter's cover: who is let in, which bookings lapse, and what a lease has cost it.

@@ -1,6 +1,5 @@
 import NodeCrypto
 import Records
-import Settlement
 
 /// What a node knows of a lease: the documents that count of all that it has made or received.
 ///

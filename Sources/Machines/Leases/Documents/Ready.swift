@@ -1,7 +1,6 @@
 import Market
 import NodeCrypto
 import Records
-import Settlement
 import Wire
 
 /// The provider's statement that from a moment on the leased machine can be used, with its GPUs.

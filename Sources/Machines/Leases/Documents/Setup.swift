@@ -1,7 +1,5 @@
-import Market
 import NodeCrypto
 import Records
-import Settlement
 import Wire
 
 /// What the renter tells its provider: what to run, who may come in, and what is wrong with the machine. Each setup replaces

@@ -1,7 +1,6 @@
 import Market
 import NodeCrypto
 import Records
-import Settlement
 import Wire
 
 /// A ready that the provider has signed and, once the renter's node has looked at the machine, the check of it.

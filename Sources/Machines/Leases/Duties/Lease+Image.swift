@@ -1,5 +1,4 @@
 import Market
-import Records
 import Settlement
 
 /// What a provider does about a renter's image: it fetches it ahead, and limits how long it waits for it unpaid.

@@ -1,7 +1,4 @@
 import Market
-import NodeCrypto
-import Records
-import Settlement
 
 extension Lease {
   mutating func decideAsRenter(_ signer: LeaseSigner, now: Timestamp) {

@@ -1,6 +1,5 @@
 import NodeCrypto
 import Records
-import Settlement
 
 /// What a node's leases want done.
 public enum LeaseEffect: Equatable, Sendable {

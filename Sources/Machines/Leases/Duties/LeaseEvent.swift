@@ -1,7 +1,5 @@
 import Market
 import NodeCrypto
-import Records
-import Settlement
 
 /// What happens to a node's leases.
 public enum LeaseEvent: Sendable {

@@ -1,5 +1,4 @@
 import Market
-import Records
 
 /// What a node knows of a lease, to be shown.
 public struct LeaseView: Sendable {

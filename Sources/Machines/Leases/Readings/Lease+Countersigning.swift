@@ -1,6 +1,5 @@
 import Market
 import Records
-import Settlement
 
 /// Why a renter's node does not sign a reading by itself.
 public enum Objection: Hashable, Sendable {

@@ -1,5 +1,4 @@
 import Market
-import Settlement
 
 /// Time in which the renter tried to get in and could not.
 ///

@@ -1,6 +1,4 @@
 import Market
-import Records
-import Settlement
 
 /// A lease that its renter has authorized to run while its node is off.
 ///

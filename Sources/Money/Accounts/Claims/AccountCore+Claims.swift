@@ -1,7 +1,6 @@
 import Leases
 import Market
 import NodeCrypto
-import Records
 import Settlement
 
 /// Keeping the documents about claims: which are taken from another node, and what they mean for its credit.

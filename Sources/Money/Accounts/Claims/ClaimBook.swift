@@ -1,5 +1,4 @@
 import Leases
-import Market
 import NodeCrypto
 import Records
 import Settlement

@@ -3,7 +3,6 @@ import Market
 import NodeCore
 import NodeCrypto
 import Records
-import Settlement
 
 /// Decides what renters may cost this node: each one alone, and all strangers together.
 ///

@@ -2,7 +2,6 @@ import Channels
 import Leases
 import Market
 import NodeCrypto
-import Records
 
 /// What the chain says of the channels, and how much of their deposits counts as cover.
 extension AccountCore {

@@ -1,5 +1,4 @@
 import Channels
-import Leases
 import Market
 import NodeCrypto
 import Records

@@ -1,7 +1,6 @@
 import Market
 import NodeCrypto
 import Records
-import Settlement
 import Wire
 
 /// An amount by which the payer owes the payee less. Of the payments with one payer and one reference, one counts.

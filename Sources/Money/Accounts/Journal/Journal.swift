@@ -1,4 +1,3 @@
-import Channels
 import Invoicing
 import Leases
 import Market

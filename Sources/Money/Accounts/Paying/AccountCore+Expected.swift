@@ -1,7 +1,5 @@
 import Market
 import NodeCrypto
-import Records
-import Settlement
 
 /// A payment that a program may confirm, with what it needs to avoid crediting one transfer twice.
 public struct ExpectedPayment: Hashable, Sendable {

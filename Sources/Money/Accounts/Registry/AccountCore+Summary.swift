@@ -1,6 +1,5 @@
 import Leases
 import Market
-import NodeCrypto
 import Profiles
 
 /// What a provider remembers about its claims besides their documents. A restart forgets it.

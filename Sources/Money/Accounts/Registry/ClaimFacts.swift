@@ -1,7 +1,6 @@
 import Leases
 import Market
 import NodeCrypto
-import Settlement
 
 /// What a provider knows about a claim besides its documents.
 struct ClaimFacts {

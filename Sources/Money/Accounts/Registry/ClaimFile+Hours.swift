@@ -1,6 +1,5 @@
 import Leases
 import Market
-import NodeCrypto
 import Settlement
 
 /// Which hours a claim takes out of its lease, and at which price they are on sale.

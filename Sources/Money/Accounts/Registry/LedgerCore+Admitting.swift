@@ -1,8 +1,6 @@
 import Leases
 import Market
-import NodeCrypto
 import Profiles
-import Records
 import Settlement
 
 /// Which claims a provider records. A grantor's node applies the same rules first, so that it can refuse at once.

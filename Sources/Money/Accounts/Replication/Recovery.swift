@@ -1,7 +1,6 @@
 import Leases
 import Market
 import NodeCrypto
-import Records
 import Settlement
 
 /// A time at which the node's store was found to be a backup, a copy or empty.

@@ -1,8 +1,6 @@
 import Invoicing
-import Leases
 import Market
 import NodeCrypto
-import Records
 import Settlement
 
 /// What the owner wants to issue to a customer.

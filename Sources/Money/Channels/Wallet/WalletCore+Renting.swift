@@ -1,6 +1,5 @@
 import EVM
 import Market
-import NodeCrypto
 
 /// What a wallet does to cover what is needed of it for one provider.
 public enum DepositPlan: Hashable, Sendable {

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 import Records
 import Wire
 

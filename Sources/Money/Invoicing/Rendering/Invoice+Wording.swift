@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 
 // The figures and sentences that the HTML and the XML have in common.
 

@@ -1,5 +1,4 @@
 import Foundation
-import Market
 
 extension StandingOfferDocument {
   /// The keys in `config.yaml`, each with the word that begins its part of a line.

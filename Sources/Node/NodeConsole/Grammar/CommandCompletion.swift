@@ -1,4 +1,3 @@
-import Market
 import NodeAPI
 
 /// What the Tab key offers for the line up to the cursor.

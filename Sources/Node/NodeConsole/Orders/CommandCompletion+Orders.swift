@@ -1,4 +1,3 @@
-import Market
 import NodeAPI
 
 /// Completion of the lines that describe an order.

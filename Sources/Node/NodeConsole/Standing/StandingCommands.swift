@@ -1,4 +1,3 @@
-import Market
 import NodeAPI
 
 /// A parsed line that shows a part of the standing offers' plan.

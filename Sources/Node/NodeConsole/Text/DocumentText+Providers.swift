@@ -1,4 +1,3 @@
-import Market
 import NodeAPI
 
 /// What providers' profiles say about the offers in a book or a quote.

@@ -1,7 +1,6 @@
 import Accounts
 import Leases
 import Market
-import NodeCrypto
 import Profiles
 
 /// What the owners do in a run with claims, and what goes wrong.

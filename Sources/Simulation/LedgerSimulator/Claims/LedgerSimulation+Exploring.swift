@@ -1,7 +1,6 @@
 import Accounts
 import Leases
 import Market
-import NodeCrypto
 import Profiles
 
 /// A small case of claims: one lease of two GPUs, its holder, a buyer and a lender, and a fixed sequence of moves.

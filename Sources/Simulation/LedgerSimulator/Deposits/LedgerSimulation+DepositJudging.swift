@@ -1,6 +1,5 @@
 import Accounts
 import Channels
-import EVM
 import Market
 
 /// What must hold at the end of a run with deposits. The figures come from the chain and from the audit.

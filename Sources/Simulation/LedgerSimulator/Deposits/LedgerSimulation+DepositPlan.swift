@@ -3,7 +3,6 @@ import Channels
 import EVM
 import Leases
 import Market
-import NodeCrypto
 import Records
 import Settlement
 

@@ -1,7 +1,6 @@
 import Gossip
 import Market
 import NodeCore
-import NodeCrypto
 import Wire
 
 /// The entries written in any explored run, each with the message that delivers it.

@@ -1,6 +1,5 @@
 import Market
 import NodeCrypto
-import Settlement
 
 /// What all states of one exploration have in common.
 final class ExplorationContext {

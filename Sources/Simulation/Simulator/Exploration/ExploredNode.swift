@@ -1,5 +1,3 @@
-import Gossip
-import Market
 import NodeCore
 import NodeCrypto
 

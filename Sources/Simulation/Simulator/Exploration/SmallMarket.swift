@@ -1,6 +1,4 @@
 import Market
-import NodeCore
-import NodeCrypto
 
 /// A small market that is explored completely: its orders, the moments that clocks show, and the possible faults.
 public struct SmallMarket: Sendable {

@@ -2,7 +2,6 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
-import Wire
 
 /// A state of an explored market: real cores with their disks and clocks, and the entries that each has not received
 /// yet.

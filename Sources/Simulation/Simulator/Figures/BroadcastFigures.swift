@@ -1,7 +1,6 @@
 import Gossip
 import Market
 import NodeCore
-import NodeCrypto
 
 /// Measures cost and latency of the broadcast in the model that the project's targets refer to: latencies of 20 to 100
 /// ms per pair, 3 ms jitter, and 20 entries of about 300 bytes per second by random authors.

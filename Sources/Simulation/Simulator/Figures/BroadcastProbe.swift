@@ -1,6 +1,4 @@
 import Gossip
-import Market
-import NodeCore
 import NodeCrypto
 
 /// Measures when each entry reaches each node, and counts the messages.

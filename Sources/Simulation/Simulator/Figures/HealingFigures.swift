@@ -1,6 +1,5 @@
 import Market
 import NodeCore
-import NodeCrypto
 
 /// Measures how long a network takes to agree on one book after a partition in which both halves kept trading.
 public struct HealingFigures: Sendable {

@@ -1,7 +1,5 @@
 import Gossip
-import Market
 import NodeCore
-import Profiles
 
 /// Measures what profiles add to the gossip's traffic, in the model of ``BroadcastFigures``. Every node has a profile and
 /// keeps changing it.

@@ -1,6 +1,5 @@
 import Market
 import NodeCore
-import NodeCrypto
 
 /// Makes random honest nodes publish entries at a constant rate.
 struct Publisher {

@@ -1,7 +1,6 @@
 import Gossip
 import Market
 import NodeCore
-import NodeCrypto
 
 /// Measures what it costs two nodes to find and fetch the entries that one of them lacks.
 public struct ReconciliationFigures: Sendable {

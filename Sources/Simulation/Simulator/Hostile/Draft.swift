@@ -2,7 +2,6 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
-import OrderBook
 import Settlement
 
 /// A handwritten feed.

@@ -2,8 +2,6 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
-import OrderBook
-import Settlement
 
 /// A provider and a renter with handwritten feeds that contain a fraud, and no core. It connects to one node after
 /// another and pushes the entries of both feeds in random order.

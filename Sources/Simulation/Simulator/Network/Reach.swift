@@ -1,5 +1,3 @@
-import Gossip
-
 /// Reachability during partitions: participants are in groups, and some groups cannot reach others.
 struct Reach {
   private var groups: ContiguousArray<UInt8> = []

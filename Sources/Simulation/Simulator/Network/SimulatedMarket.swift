@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 
 /// Genesis files for simulations.
 public enum SimulatedMarket {

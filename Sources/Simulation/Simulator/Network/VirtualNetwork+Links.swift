@@ -1,7 +1,6 @@
 import DequeModule
 import Gossip
 import Market
-import NodeCrypto
 
 /// A connection between two participants. The link at index `i` has the lanes `2 × i` (from the caller) and `2 × i +
 /// 1`.

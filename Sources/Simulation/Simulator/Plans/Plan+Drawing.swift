@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 
 /// Draws a plan at random.
 struct PlanDraw {

@@ -1,5 +1,3 @@
-import Market
-
 extension Plan: CustomStringConvertible {
   /// A summary for people, without the single steps.
   public var description: String {

@@ -1,5 +1,4 @@
 import Market
-import NodeCore
 import NodeCrypto
 import Settlement
 

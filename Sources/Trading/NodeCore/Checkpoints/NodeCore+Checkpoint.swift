@@ -1,7 +1,6 @@
 import Gossip
 import Market
 import NodeCrypto
-import OrderBook
 import Settlement
 
 /// Writing own checkpoints, and pruning the feeds of others that have written theirs.

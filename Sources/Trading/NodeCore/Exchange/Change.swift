@@ -1,6 +1,5 @@
 import Market
 import NodeCrypto
-import OrderBook
 
 /// What an operation changed.
 enum Change: Sendable {

@@ -1,6 +1,5 @@
 import Market
 import NodeCrypto
-import OrderBook
 
 /// Where an operation stands: in whose feed, in which entry, and where in that.
 public struct OperationPosition: Hashable, Sendable {

@@ -1,4 +1,3 @@
-import Market
 import NodeCrypto
 import OrderBook
 import Settlement

@@ -1,4 +1,3 @@
-import Market
 import NodeCrypto
 
 /// Which orders and trades have changed, for programs that show them.

@@ -1,7 +1,5 @@
 import Gossip
 import Market
-import NodeCrypto
-import OrderBook
 
 /// Carrying out the gossip's effects, above all applying entries.
 extension NodeCore {

@@ -1,6 +1,5 @@
 import Gossip
 import Market
-import NodeCrypto
 import Settlement
 
 /// Restoring a node from what is on disk.

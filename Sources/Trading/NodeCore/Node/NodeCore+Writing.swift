@@ -1,8 +1,6 @@
 import Gossip
 import Market
-import NodeCrypto
 import OrderBook
-import Settlement
 
 /// Writing the own feed. Every decision of this node is taken while the entry that contains it is being built.
 extension NodeCore {

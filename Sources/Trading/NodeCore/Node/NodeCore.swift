@@ -1,9 +1,7 @@
 import Gossip
 import Market
 import NodeCrypto
-import OrderBook
 import Profiles
-import Settlement
 
 /// The whole node except its I/O, as a value.
 ///

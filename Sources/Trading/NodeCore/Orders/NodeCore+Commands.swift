@@ -1,8 +1,6 @@
 import Gossip
 import Market
 import NodeCrypto
-import OrderBook
-import Settlement
 
 /// Commands that place, cancel and amend this node's orders.
 extension NodeCore {

@@ -1,4 +1,3 @@
-import NodeCrypto
 import Wire
 
 /// What an offer says on the wire, as far as most offers say anything.

@@ -1,7 +1,6 @@
 import HeapModule
 import Market
 import NodeCrypto
-import OrderBook
 import Settlement
 
 /// Legs that their makers freed. The takers' feeds will show whether the makers were right to.

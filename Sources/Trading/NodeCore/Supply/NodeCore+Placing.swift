@@ -1,6 +1,5 @@
 import Market
 import NodeCrypto
-import OrderBook
 import Settlement
 
 /// Choosing the machine of a cluster for an offer, and moving leases that have not started.

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 import Settlement
 
 /// Deciding about trades while the next own entry is built: answers, receipts and releases.

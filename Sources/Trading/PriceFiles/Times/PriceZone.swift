@@ -1,5 +1,4 @@
 import Foundation
-import Market
 import NodeAPI
 
 /// Spans of time in seconds.

@@ -1,5 +1,3 @@
-import Market
-
 /// Times of a week by the local clock: `22:00-08:00, Sat, Sun`, or `Mon-Fri 18-23`.
 package struct WeeklyHours: Equatable, Sendable {
   static let allowed = "a comma-separated list of times and days, such as 22:00-08:00, Sat, Sun or Mon-Fri 18:00-23:00"

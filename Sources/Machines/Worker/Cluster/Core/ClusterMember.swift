@@ -1,4 +1,3 @@
-import Market
 import WorkerProtocol
 
 /// A trial that a machine has passed. It counts after a restart of the worker, which would otherwise take a large cluster

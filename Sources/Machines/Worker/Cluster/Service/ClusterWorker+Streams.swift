@@ -1,5 +1,4 @@
 import Foundation
-import Market
 import NIOCore
 import NIOPosix
 import WorkerProtocol
