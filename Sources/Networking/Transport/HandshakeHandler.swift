@@ -199,7 +199,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
       switch purpose {
       case .peer: try beginSession(with: peer, at: remote, cipher, context: context)
       case .stream: try beginStream(with: peer, cipher, context: context)
-      case .relay: try beginRelayLeg(with: peer, at: remote, cipher, context: context)
+      case .relay: try beginRelayLeg(with: peer, cipher, context: context)
       }
     } catch {
       return didFail(error, context: context)
@@ -239,7 +239,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
   }
 
   private func beginRelayLeg(
-    with peer: NodeID, at remote: Endpoint, _ cipher: consuming FrameCipher, context: ChannelHandlerContext
+    with peer: NodeID, _ cipher: consuming FrameCipher, context: ChannelHandlerContext
   ) throws(DisconnectReason) {
     // Circuits do not nest, and a dial-back through a relay would prove nothing.
     guard relay == nil else { throw .handshakeRefused(.unknownPurpose(SecureHandshake.Purpose.relay.rawValue)) }
@@ -252,7 +252,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
       handler.message.fail(error)
       throw error
     }
-    let leg = RelayLeg(id: id, node: peer, remote: remote, channel: context.channel, handler: handler)
+    let leg = RelayLeg(id: id, node: peer, channel: context.channel, handler: handler)
     if case .relayLeg(let promise) = goal { promise.succeed(leg) } else { services.delegate.accepted(leg) }
   }
 

@@ -8,18 +8,15 @@ import NodeCrypto
 public final class RelayLeg: Sendable {
   /// The node at the other end, which has proved this id.
   public let node: NodeID
-  /// The address at the other end.
-  public let remote: Endpoint
 
   let id: ConnectionID
   let channel: any Channel
   private let message: EventLoopFuture<[UInt8]>
   private let handler: NIOLoopBound<RelayLegHandler>
 
-  init(id: ConnectionID, node: NodeID, remote: Endpoint, channel: any Channel, handler: RelayLegHandler) {
+  init(id: ConnectionID, node: NodeID, channel: any Channel, handler: RelayLegHandler) {
     self.id = id
     self.node = node
-    self.remote = remote
     self.channel = channel
     message = handler.message.futureResult
     self.handler = NIOLoopBound(handler, eventLoop: channel.eventLoop)
