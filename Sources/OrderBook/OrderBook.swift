@@ -16,7 +16,7 @@ import NodeCrypto
 /// An order's id names the operation that placed it: two orders with different ids have different priorities.
 ///
 /// A copy shares its memory with the original until one of the two changes, which then costs O(n) once.
-/// `docs/internals/ARCHITECTURE.md` explains the structures. With `n` orders a change costs O(log n) and the steps of the one calendar
+/// `docs/internals/ORDER_BOOK.md` explains the structures. With `n` orders a change costs O(log n) and the steps of the one calendar
 /// that it changes.
 public struct OrderBook: Sendable {
   /// Shared by copies until one of them changes.

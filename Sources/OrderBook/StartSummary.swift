@@ -3,7 +3,7 @@
 ///
 /// The row of g GPUs has a byte for each of 256 buckets of time, taken modulo 256: the length of the longest run of
 /// slots that begins in the bucket and has g GPUs free throughout, in one of the offers. It may be too great: what is
-/// carved out is taken out of a row only when a search went there in vain (`docs/internals/ARCHITECTURE.md`). A search for so many
+/// carved out is taken out of a row only when a search went there in vain (`docs/internals/ORDER_BOOK.md`). A search for so many
 /// GPUs looks at the row of the greatest step that is no greater.
 ///
 /// From one bucket to the next, the last one's being the first, no row falls by more than a bucket has units: a run goes on

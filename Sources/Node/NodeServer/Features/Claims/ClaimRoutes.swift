@@ -44,7 +44,7 @@ struct ClaimRoutes: Sendable {
     }
   }
 
-  private func claims(_ request: APIRequest<some Any>) async throws -> [ClaimDocument] {
+  private func claims(_ request: RouteRequest<some Any>) async throws -> [ClaimDocument] {
     let isAll = try !request.isOwnScope()
     guard let digits = request.query("provider") else { return await portfolio.claims(isAll: isAll) }
     let provider = try await ledger.counterparty(digits)
@@ -54,7 +54,7 @@ struct ClaimRoutes: Sendable {
     return await portfolio.claims(isAll: isAll).filter { keys.contains($0.provider) }
   }
 
-  private func claim(_ request: APIRequest<some Any>) async throws -> ClaimFile {
+  private func claim(_ request: RouteRequest<some Any>) async throws -> ClaimFile {
     let query = try IdentifierQuery("claim", request.parameter("id"))
     let found = await portfolio.files(matching: query)
     try query.only(among: found.map(\.id), hint: "`holdings all` lists them")

@@ -55,7 +55,7 @@ struct EvidenceFeature: NodeFeature {
 
   // MARK: Evidence
 
-  private func evidence(_ request: APIRequest<some Any>) async throws -> Response {
+  private func evidence(_ request: RouteRequest<some Any>) async throws -> Response {
     let name = request.query("format") ?? "json"
     guard let format = EvidenceFormat(rawValue: name) else {
       throw Problem.badRequest("format is \"\(name.excerpt)\"; allowed: json, html")

@@ -51,7 +51,7 @@ struct LeaseRoutes: Sendable {
   }
 
   /// A page of the leases: the latest ones, or those before the one that the request names.
-  private func leases(_ request: APIRequest<some Any>) async throws -> [LeaseDocument] {
+  private func leases(_ request: RouteRequest<some Any>) async throws -> [LeaseDocument] {
     let states = try states(request)
     let limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
     var leases = await desk.documents(nowMs: clock.now.milliseconds).filter { tokens.isVisible(order: $0.bid) }
@@ -68,7 +68,7 @@ struct LeaseRoutes: Sendable {
   }
 
   /// The states that a request names; nil for all.
-  private func states(_ request: APIRequest<some Any>) throws -> Set<LeaseDocument.State>? {
+  private func states(_ request: RouteRequest<some Any>) throws -> Set<LeaseDocument.State>? {
     guard let text = request.query("state") else { return nil }
     let words = text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     let known = LeaseDocument.State.knownCases.map(\.rawValue)
@@ -80,7 +80,7 @@ struct LeaseRoutes: Sendable {
     return Set(words.map(LeaseDocument.State.init(name:)))
   }
 
-  private func lease(_ request: APIRequest<some Any>) async throws -> LeaseDocument {
+  private func lease(_ request: RouteRequest<some Any>) async throws -> LeaseDocument {
     let digits = try request.parameter("id").lowercased()
     let leases = await desk.documents(matching: digits, nowMs: clock.now.milliseconds)
     let id = try identifier(request, among: leases).hex
@@ -90,12 +90,12 @@ struct LeaseRoutes: Sendable {
     return lease
   }
 
-  private func identifier(_ request: APIRequest<some Any>) async throws -> TradeID {
+  private func identifier(_ request: RouteRequest<some Any>) async throws -> TradeID {
     try identifier(request, among: await desk.leases(matching: request.parameter("id").lowercased()))
   }
 
   /// The lease that the path names by its id or the beginning of it.
-  private func identifier(_ request: APIRequest<some Any>, among leases: [LeaseDocument]) throws -> TradeID {
+  private func identifier(_ request: RouteRequest<some Any>, among leases: [LeaseDocument]) throws -> TradeID {
     let text = try request.parameter("id").lowercased()
     if let id = TradeID(hex: text), Caller.token == nil { return id }
     let visible = leases.filter { tokens.isVisible(order: $0.bid) }.compactMap { TradeID(hex: $0.id) }
@@ -103,7 +103,7 @@ struct LeaseRoutes: Sendable {
   }
 
   /// The note in the body of a request, which may have neither.
-  private func note(in request: APIRequest<LeaseNote>) async throws -> String? {
+  private func note(in request: RouteRequest<LeaseNote>) async throws -> String? {
     let document = try await request.body(ifEmpty: LeaseNote(note: nil))
     guard document.note?.utf8.count ?? 0 <= LeaseNote.maximumBytes else {
       throw Problem.badRequest(

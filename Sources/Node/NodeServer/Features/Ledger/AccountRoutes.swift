@@ -48,7 +48,7 @@ struct AccountRoutes: Sendable {
     routes.addResponse(API.statement) { request in try await statement(request) }
   }
 
-  private func payment(_ request: APIRequest<some Any>) async throws -> Payment {
+  private func payment(_ request: RouteRequest<some Any>) async throws -> Payment {
     let query = try IdentifierQuery("payment", request.parameter("id"))
     let accounts = await ledger.snapshot
     let found = accounts.counterparties.flatMap { accounts.journal(of: $0).payments.values }.map(\.payment)
@@ -57,7 +57,7 @@ struct AccountRoutes: Sendable {
     return found[0]
   }
 
-  private func statement(_ request: APIRequest<some Any>) async throws
+  private func statement(_ request: RouteRequest<some Any>) async throws
     -> Response
   {
     let text = try request.parameter("month")

@@ -42,7 +42,7 @@ struct InvoiceRoutes: Sendable {
   }
 
   /// The file format that a request asks for; nil for JSON.
-  private func fileFormat(_ request: APIRequest<some Any>) throws -> SalesInvoiceFormat? {
+  private func fileFormat(_ request: RouteRequest<some Any>) throws -> SalesInvoiceFormat? {
     guard let name = request.query("format"), name != "json" else { return nil }
     guard let format = SalesInvoiceFormat(rawValue: name) else {
       throw Problem.badRequest("format is \"\(name.excerpt)\"; allowed: json, html, xml")
@@ -51,7 +51,7 @@ struct InvoiceRoutes: Sendable {
   }
 
   /// The invoice that a path names by its number, or by the first digits of its id.
-  private func findInvoice(_ request: APIRequest<some Any>) async throws -> FiledInvoice {
+  private func findInvoice(_ request: RouteRequest<some Any>) async throws -> FiledInvoice {
     let text = try request.parameter("invoice")
     let number = InvoiceNumber(text)
     let prefix = IdentifierPrefix(text.lowercased())

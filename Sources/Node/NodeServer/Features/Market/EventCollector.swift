@@ -73,10 +73,10 @@ final class EventCollector: EventSource {
     for owner in core.silentOwners(now: now) { silent[owner] = true }
   }
 
-  private func events(in log: ChangeLog, now: Timestamp) -> [ServerEvent] {
+  private func events(in log: ChangeLog, now: Timestamp) -> [TopicEvent] {
     guard !log.isEmpty else { return [] }
     let builder = DocumentBuilder(core: core, now: now)
-    var news: [ServerEvent] = []
+    var news: [TopicEvent] = []
     for id in log.orders { tell(id, builder, into: &news) }
     var own = log.orders
     var seen = Set(own)
@@ -87,15 +87,15 @@ final class EventCollector: EventSource {
     }
     for id in own {
       if let order = core.ownOrderState(id, now: now) {
-        news.append(ServerEvent(.orders, builder.order(order.order, state: order.state)))
+        news.append(TopicEvent(.orders, builder.order(order.order, state: order.state)))
       }
     }
     return news
   }
 
   /// Changes of the peers, and those that are due to time alone.
-  private func tick(now: Timestamp) -> [ServerEvent] {
-    var news: [ServerEvent] = []
+  private func tick(now: Timestamp) -> [TopicEvent] {
+    var news: [TopicEvent] = []
     let overdue = proposed.filter { $0.value < now }.keys.sorted()
     if !overdue.isEmpty {
       let builder = DocumentBuilder(core: core, now: now)
@@ -107,24 +107,24 @@ final class EventCollector: EventSource {
     let states = peerStates
     if states != peers {
       peers = states
-      news.append(ServerEvent(.peers, PeersEventDocument(peers: states.count)))
+      news.append(TopicEvent(.peers, PeersEventDocument(peers: states.count)))
     }
     return news + owners(now: now)
   }
 
   /// The owners of open orders that have fallen silent since the last call, and those that are back.
-  private func owners(now: Timestamp) -> [ServerEvent] {
+  private func owners(now: Timestamp) -> [TopicEvent] {
     let fallen = core.silentOwners(now: now).filter { silent[$0] == nil }
     let back = silent.keys.filter { !core.isSilent($0, now: now) }.sorted()
     guard !fallen.isEmpty || !back.isEmpty else { return [] }
     let open = core.book.openOrders(of: Set(fallen + back), expiringAfter: now)
-    var news: [ServerEvent] = []
+    var news: [TopicEvent] = []
     for owner in fallen {
       silent[owner] = open[owner] != nil
-      if let orders = open[owner] { news.append(ServerEvent(.owners, document(owner, isSilent: true, orders, core))) }
+      if let orders = open[owner] { news.append(TopicEvent(.owners, document(owner, isSilent: true, orders, core))) }
     }
     for owner in back where silent.removeValue(forKey: owner) == true {
-      news.append(ServerEvent(.owners, document(owner, isSilent: false, open[owner] ?? OpenOrders(), core)))
+      news.append(TopicEvent(.owners, document(owner, isSilent: false, open[owner] ?? OpenOrders(), core)))
     }
     return news
   }
@@ -139,14 +139,14 @@ final class EventCollector: EventSource {
 
   private var peerStates: [PeerState] { node.peerDocuments().map { PeerState(node: $0.node, agrees: $0.agrees) } }
 
-  private func tell(_ trade: Trade, _ builder: DocumentBuilder, into news: inout [ServerEvent]) {
+  private func tell(_ trade: Trade, _ builder: DocumentBuilder, into news: inout [TopicEvent]) {
     let document = builder.trade(trade)
     proposed[trade.id] =
       document.state == .proposed && builder.now <= trade.terms.deadline ? trade.terms.deadline : nil
-    news.append(ServerEvent(.trades, document, gpuClass: document.gpuClass))
+    news.append(TopicEvent(.trades, document, gpuClass: document.gpuClass))
   }
 
-  private func tell(_ id: OrderID, _ builder: DocumentBuilder, into news: inout [ServerEvent]) {
+  private func tell(_ id: OrderID, _ builder: DocumentBuilder, into news: inout [TopicEvent]) {
     let genesis = builder.genesis
     let before = shown[id] ?? []
     var now: [GPUClassIndex] = []
@@ -166,6 +166,6 @@ final class EventCollector: EventSource {
   }
 }
 
-extension ServerEvent {
+extension TopicEvent {
   fileprivate static func book(_ event: BookEventDocument) -> Self { Self(.book, event, gpuClass: event.gpuClass) }
 }

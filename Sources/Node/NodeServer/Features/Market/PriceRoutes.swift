@@ -75,7 +75,7 @@ struct PriceRoutes: Sendable {
   }
 
   /// The intervals that a request asks for, whose length is a multiple of `step`.
-  private func intervals(_ request: APIRequest<some Any>, step: Int64) throws -> IntervalRange {
+  private func intervals(_ request: RouteRequest<some Any>, step: Int64) throws -> IntervalRange {
     let allowed = IntervalRange.intervals
     let lengths = Int(max(allowed.lowerBound, step))...Int(allowed.upperBound)
     let interval = try request.number("interval_ms", allowed: lengths).map(Int64.init)

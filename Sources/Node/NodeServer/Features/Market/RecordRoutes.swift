@@ -35,7 +35,7 @@ struct RecordRoutes: Sendable {
   }
 
   /// The node in the path: an id, or the first digits of one whose feed is known.
-  private func subject(of request: APIRequest<some Any>) async throws -> NodeID {
+  private func subject(of request: RouteRequest<some Any>) async throws -> NodeID {
     let text = try request.parameter("node").lowercased()
     if let id = NodeID(hex: text) { return id }
     let authors = await node.read { core, _ in core.feeds.sorted.map(\.author) }

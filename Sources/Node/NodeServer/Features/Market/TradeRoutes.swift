@@ -39,7 +39,7 @@ struct TradeRoutes: Sendable {
   }
 
   /// The trade that the path names. Its receipt leaves the node only when the own entry with it is on disk.
-  private func trade(_ request: APIRequest<some Any>) async throws -> (document: TradeDocument, receipt: Receipt?) {
+  private func trade(_ request: RouteRequest<some Any>) async throws -> (document: TradeDocument, receipt: Receipt?) {
     let query = try IdentifierQuery("trade", request.parameter("id"))
     let found = await node.read { core, now in
       let trades =
@@ -72,7 +72,7 @@ private struct TradeQuery: Sendable {
   let before: TradeID?
 
   /// - Throws: `Problem`, which names a value that is not allowed.
-  init(_ request: APIRequest<some Any>) throws {
+  init(_ request: RouteRequest<some Any>) throws {
     isOwnOnly = try request.isOwnScope()
     limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
     guard let text = request.query("before") else {

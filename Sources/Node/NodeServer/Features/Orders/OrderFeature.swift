@@ -78,7 +78,7 @@ struct OrderFeature: NodeFeature {
   }
 
   /// `POST /v1/orders`: 201 for a new order, 200 for one that was placed before under the same key.
-  private func place(_ request: APIRequest<OrderRequest>) async throws -> Response {
+  private func place(_ request: RouteRequest<OrderRequest>) async throws -> Response {
     let asked = try await request.body()
     let (lease, token) = (try await extendedLease(of: asked), Caller.token)
     let key = try request.http.headers[.idempotencyKey].map { try IdempotencyKey($0, request: asked, token: token) }
@@ -282,7 +282,7 @@ struct OrderFeature: NodeFeature {
   }
 
   /// The order that the path names by its id or the beginning of it.
-  private func identifier(_ request: APIRequest<some Any>) async throws -> OrderID {
+  private func identifier(_ request: RouteRequest<some Any>) async throws -> OrderID {
     let text = try request.parameter("id").lowercased()
     if let id = OrderID(hex: text) { return id }
     let query = try IdentifierQuery("order", text)

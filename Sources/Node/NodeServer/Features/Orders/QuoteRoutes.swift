@@ -71,7 +71,7 @@ struct QuoteRoutes: Sendable {
     return quote
   }
 
-  private func depthRows(_ request: APIRequest<some Any>) throws -> DepthRows {
+  private func depthRows(_ request: RouteRequest<some Any>) throws -> DepthRows {
     guard let name = request.query("gpu_class") else {
       throw Problem.badRequest("gpu_class is required")
     }

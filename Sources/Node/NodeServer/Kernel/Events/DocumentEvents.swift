@@ -22,7 +22,7 @@ actor DocumentEvents<Document: Encodable & Equatable & Sendable>: EventSource {
     var batch = EventBatch()
     for (id, document) in await candidates(isTick).sorted(by: { $0.key < $1.key }) where shown[id] != document {
       shown[id] = document
-      if let document { batch.events.append(ServerEvent(topic, document)) }
+      if let document { batch.events.append(TopicEvent(topic, document)) }
     }
     return batch
   }

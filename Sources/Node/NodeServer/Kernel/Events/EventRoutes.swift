@@ -61,7 +61,7 @@ struct EventRoutes: Sendable {
     }
   }
 
-  private func eventFilter(_ request: APIRequest<some Any>) throws -> EventFilter {
+  private func eventFilter(_ request: RouteRequest<some Any>) throws -> EventFilter {
     var filter = EventFilter()
     if let text = request.query("topics") {
       filter.topics = try Set(

@@ -21,7 +21,7 @@ extension EventSource {
 }
 
 struct EventBatch: Sendable {
-  var events: [ServerEvent] = []
+  var events: [TopicEvent] = []
   /// Whether there were too many changes to report each of them.
   var isLost = false
   /// How long collecting them has held up the writer.
@@ -29,7 +29,7 @@ struct EventBatch: Sendable {
 }
 
 /// An event before its document is encoded.
-struct ServerEvent: Sendable {
+struct TopicEvent: Sendable {
   let topic: EventTopic
   let gpuClass: String?
   private let document: any Encodable & Sendable

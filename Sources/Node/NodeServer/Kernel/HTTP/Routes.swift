@@ -15,17 +15,17 @@ struct Routes: Sendable {
 
   /// Answers a route with its document.
   mutating func add<Body, Answer: Encodable & SendableMetatype>(
-    _ route: APIRoute<Body, Answer>, _ answer: @escaping @Sendable (APIRequest<Body>) async throws -> Answer
+    _ route: APIRoute<Body, Answer>, _ answer: @escaping @Sendable (RouteRequest<Body>) async throws -> Answer
   ) {
     addResponse(route) { try await .json(answer($0)) }
   }
 
   /// Answers a route that chooses its status, headers or format.
   mutating func addResponse<Body>(
-    _ route: APIRoute<Body, some Any>, _ respond: @escaping @Sendable (APIRequest<Body>) async throws -> Response
+    _ route: APIRoute<Body, some Any>, _ respond: @escaping @Sendable (RouteRequest<Body>) async throws -> Response
   ) {
     let entry = Entry(method: route.method, path: route.path, access: route.access) { request, context in
-      try await respond(APIRequest(http: request, parameters: context.parameters))
+      try await respond(RouteRequest(http: request, parameters: context.parameters))
     }
     entries.append(entry)
   }

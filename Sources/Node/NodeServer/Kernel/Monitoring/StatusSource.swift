@@ -11,7 +11,7 @@ struct StatusSource: EventSource {
   let startedAt: Timestamp
   let operations: NodeOperations
 
-  func collect(isTick: Bool) async -> EventBatch { EventBatch(events: [ServerEvent(.status, await document())]) }
+  func collect(isTick: Bool) async -> EventBatch { EventBatch(events: [TopicEvent(.status, await document())]) }
 
   func document() async -> StatusDocument {
     var document = await coreStatus()

@@ -5,7 +5,7 @@ import NIOCore
 import NodeAPI
 
 /// A request to a route whose body is a `Body`. Its methods throw a ``Problem`` for a value that is not allowed.
-struct APIRequest<Body>: Sendable {
+struct RouteRequest<Body>: Sendable {
   let http: Request
   let parameters: Parameters
 
