@@ -6,7 +6,7 @@ import NodeCrypto
 import NodeFiles
 
 /// The payee's bookkeeping around incoming payments: which rates are valid, when payments were confirmed, and what the
-/// program in `pay.confirm` has noted about them. It is used on the ledger's queue only.
+/// program in `pay.confirm` has noted about them.
 final class PaymentTracker {
   private static let staleRateReminderMilliseconds: Int64 = 86_400_000
   /// How many notes are kept. Strangers can cause them, so there is a limit.
@@ -19,21 +19,19 @@ final class PaymentTracker {
   /// The program's latest note about each payment, by the payment's id.
   private(set) var notes: [Digest: String] = [:]
 
-  private let file: StateFile<PaymentMemory>
+  private let saver: StateSaver<PaymentMemory>
   private let logger: Logger
   private var memory: PaymentMemory
-  private var savedMemory: PaymentMemory
-  private var hasSaveFailed = false
   private var nextStaleRateReminder = Timestamp.zero
 
   init(directory: DataDirectory, logger: Logger) throws {
     self.directory = directory.path
     self.logger = logger
-    file = StateFile(
+    let file = StateFile<PaymentMemory>(
       directory.resolve("payments.json"), version: 1,
       onDamage: .setAside("payments at old exchange rates must be confirmed manually", logger: logger))
-    memory = try file.load() ?? PaymentMemory()
-    savedMemory = memory
+    saver = try StateSaver(file, warning: "cannot write payments.json", logger: logger)
+    memory = saver.saved ?? PaymentMemory()
   }
 
   /// The owner's policy as it applies now: with the rates in their grace period, and the age of stale rates.
@@ -70,17 +68,9 @@ final class PaymentTracker {
     }
   }
 
-  /// A failed write is repeated at the next call, and logged once.
   private func saveChanges() {
-    guard memory != savedMemory else { return }
-    do {
-      try file.save(memory)
-      savedMemory = memory
-      hasSaveFailed = false
-    } catch {
-      if !hasSaveFailed { logger.warning("cannot write payments.json", metadata: ["why": "\(error)"]) }
-      hasSaveFailed = true
-    }
+    // A node that takes no payments needs no file.
+    if saver.saved != nil || memory != PaymentMemory() { saver.saveOrWarn(memory) }
   }
 }
 

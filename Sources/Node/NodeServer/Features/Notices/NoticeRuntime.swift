@@ -12,23 +12,22 @@ actor NoticeRuntime {
 
   let sender: NoticeSender
   private let node: NodeRuntime
-  private let file: StateFile<NoticeBoard.Memory>
+  private let saver: StateSaver<NoticeBoard.Memory>
   private let logger: Logger
   private var sources: [any NoticeSource] = []
   private(set) var board: NoticeBoard
   private var logThrottle = NoticeThrottle(burst: 100, intervalMilliseconds: 10_000)
-  private var saved: NoticeBoard.Memory?
-  private var hasSaveFailed = false
 
   init(_ context: NodeContext) throws {
     node = context.node
     logger = context.logger
-    file = StateFile(
+    let file = StateFile<NoticeBoard.Memory>(
       context.directory.resolve("notices.json"), version: 1,
       onDamage: .setAside("cannot read notices.json; only new events will be announced", logger: logger))
-    let memory = try file.load()
+    saver = try StateSaver(
+      file, warning: "cannot write notices.json; a restart may repeat or lose notices", logger: logger)
+    let memory = saver.saved
     sender = NoticeSender(context, undelivered: memory?.undelivered ?? [])
-    saved = memory
     board = NoticeBoard(memory: memory ?? NoticeBoard.Memory(sinceMs: context.clock.now.milliseconds))
   }
 
@@ -55,21 +54,10 @@ actor NoticeRuntime {
     logger.log(level: release.notice.logLevel, "\(document.message)", metadata: metadata)
   }
 
-  /// A failed write is repeated at the next call, and logged once.
   private func save() async {
     var memory = board.memory
     memory.undelivered = await sender.undelivered
-    guard memory != saved else { return }
-    do {
-      try file.save(memory)
-      saved = memory
-      hasSaveFailed = false
-    } catch {
-      if !hasSaveFailed {
-        logger.warning("cannot write notices.json; a restart may repeat or lose notices", metadata: ["why": "\(error)"])
-      }
-      hasSaveFailed = true
-    }
+    saver.saveOrWarn(memory)
   }
 
   func run() async throws {

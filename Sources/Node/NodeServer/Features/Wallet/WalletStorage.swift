@@ -2,45 +2,26 @@ import Channels
 import Files
 import Logging
 
-/// One wallet's memory on disk. It is used on the wallets' queue only.
-final class WalletStorage {
+/// One wallet's memory on disk.
+struct WalletStorage {
   static let lossWarning: Logger.Message =
     "cannot read the wallet file; searching the chain for its deposits, and counting wallet.gas_per_day from zero"
 
-  /// What the file holds.
-  private(set) var saved = WalletMemory()
-  private let file: StateFile<WalletMemory>
-  private let logger: Logger
   /// A file that could not be read may be intact, so it is not overwritten.
-  private var readFailure: FileError?
-  private var hasSaveFailed = false
+  private let saver: Result<StateSaver<WalletMemory>, any Error>
 
   init(file: StateFile<WalletMemory>, logger: Logger) {
-    self.file = file
-    self.logger = logger
-    do {
-      if let memory = try file.load() { saved = memory }
-    } catch {
-      readFailure = error
-      logger.warning(Self.lossWarning, metadata: ["why": "\(error)"])
-    }
+    saver = Result { try StateSaver(file, warning: "cannot write the wallet file", logger: logger) }
+    if case .failure(let error) = saver { logger.warning(Self.lossWarning, metadata: ["why": "\(error)"]) }
   }
 
-  func save(_ memory: WalletMemory) throws {
-    guard memory != saved else { return }
-    if let readFailure { throw readFailure }
-    try file.save(memory)
-    saved = memory
-    hasSaveFailed = false
-  }
+  /// What the file holds.
+  var saved: WalletMemory { (try? saver.get().saved) ?? WalletMemory() }
+
+  func save(_ memory: WalletMemory) throws { try saver.get().save(memory) }
 
   /// A full disk must not keep a claim from its deadline, and the chain can replace what is not saved.
   func saveOrWarn(_ memory: WalletMemory) {
-    do {
-      try save(memory)
-    } catch {
-      if !hasSaveFailed { logger.warning("cannot write the wallet file", metadata: ["why": "\(error)"]) }
-      hasSaveFailed = true
-    }
+    if case .success(let saver) = saver, memory != saved { saver.saveOrWarn(memory) }
   }
 }

@@ -31,7 +31,7 @@ struct MachineFigures: Sendable {
     var samples = [
       MetricSample("p2pnode_store_bytes", disk.storeBytes), MetricSample("p2pnode_disk_free_bytes", disk.freeBytes),
       MetricSample("process_resident_memory_bytes", residentBytes),
-      MetricSample("process_cpu_seconds_total", nanoseconds: Self.processorNanoseconds),
+      MetricSample("process_cpu_seconds_total", nanoseconds: SystemClock.nanoseconds(of: CLOCK_PROCESS_CPUTIME_ID)),
       MetricSample("process_start_time_seconds", nanoseconds: Self.startNanoseconds),
     ]
     if let open = try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd").count {
@@ -44,22 +44,12 @@ struct MachineFigures: Sendable {
     return samples
   }
 
-  private static var processorNanoseconds: Int64 {
-    var time = timespec()
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
-    return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
-  }
-
   /// When the process started, since the Unix epoch. Field 22 of `/proc/self/stat` counts from the machine's start.
   private static let startNanoseconds: Int64 = {
     let fields = words("/proc/self/stat", behind: ")")
     let ticks = fields.dropFirst(19).first.flatMap { Int64($0) } ?? 0
     let sinceStart = ticks * (1_000_000_000 / Int64(max(1, sysconf(Int32(_SC_CLK_TCK)))))
-    var now = timespec()
-    var uptime = timespec()
-    clock_gettime(CLOCK_REALTIME, &now)
-    clock_gettime(CLOCK_BOOTTIME, &uptime)
-    let booted = (Int64(now.tv_sec) - Int64(uptime.tv_sec)) * 1_000_000_000 + Int64(now.tv_nsec) - Int64(uptime.tv_nsec)
+    let booted = SystemClock.nanoseconds(of: CLOCK_REALTIME) - SystemClock.nanoseconds(of: CLOCK_BOOTTIME)
     return booted + sinceStart
   }()
 
