@@ -90,7 +90,7 @@ struct LeaseCommandTests {
       }
       let feed = ConsoleFeed()
       let listener = Task { [interpreter = interpreter()] in
-        await FillListener(interpreter: interpreter, feed: feed, pause: .zero).run()
+        await FillListener(interpreter: interpreter, feed: feed).run()
       }
       let deadline = ContinuousClock.now + .seconds(60)
       while !node.requests.contains(where: { $0.hasPrefix("events") }) {
@@ -109,7 +109,7 @@ struct LeaseCommandTests {
   func waiting() async throws {
     give(FakeNode.lease(.preparing), FakeNode.lease(.preparing), FakeNode.lease(.preparing), FakeNode.lease(.ready))
     var told: [String] = []
-    let lease = try await LeaseEntry.wait(for: "lease-abab", node, pause: .zero) { told.append($0) }
+    let lease = try await LeaseEntry.wait(for: "lease-abab", node) { told.append($0) }
     #expect(lease.state == .ready)
     #expect(told == ["Waiting until lease abab is prepared"])
   }
@@ -119,13 +119,13 @@ struct LeaseCommandTests {
     let booked = FakeNode.lease(.scheduled) { $0.startMs = CommandInterpreter.systemClock().milliseconds + 3_600_000 }
     give(booked, booked, booked, FakeNode.lease(.ready))
     var told: [String] = []
-    let lease = try await LeaseEntry.wait(for: "abab", node, waitsForStart: true, pause: .zero) { told.append($0) }
+    let lease = try await LeaseEntry.wait(for: "abab", node, waitsForStart: true) { told.append($0) }
     #expect(lease.state == .ready)
     #expect(told.count == 1 && told[0].hasSuffix("Waiting until then; Ctrl-C keeps the lease."))
 
     give(booked)
     let refusal = await #expect(throws: LeaseEntryError.self) {
-      try await LeaseEntry.wait(for: "abab", node, pause: .zero) { _ in }
+      try await LeaseEntry.wait(for: "abab", node) { _ in }
     }
     let why = try #require(refusal?.why)
     #expect(why.hasPrefix("lease abab begins "))
@@ -142,14 +142,14 @@ struct LeaseCommandTests {
     }
     give(lease(seconds: 3), lease(seconds: 6), lease(seconds: 120), FakeNode.lease(.ready))
     var told: [String] = []
-    _ = try await LeaseEntry.wait(for: "abab", node, pause: .zero) { told.append($0) }
+    _ = try await LeaseEntry.wait(for: "abab", node) { told.append($0) }
     #expect(
       told == [
         "Waiting for lease abab, downloading big:1: 37.5 MB in 3s, 12.5 MB/s",
         "Waiting for lease abab, downloading big:1: 1.5 GB in 2m, 12.5 MB/s",
       ])
     give(lease(seconds: 9000, isOverdue: true))
-    await #expect(throws: LeaseEntryError.self) { try await LeaseEntry.wait(for: "abab", node, pause: .zero) { _ in } }
+    await #expect(throws: LeaseEntryError.self) { try await LeaseEntry.wait(for: "abab", node) { _ in } }
   }
 
   @Test("a lease shows its download as text, and explains killed programs")

@@ -36,7 +36,9 @@ extension NodeClient {
       }
     }
   }
+}
 
+extension NodeAPIClient {
   /// Repeats `check` until it returns a value: after each event of `topics`, and once a second so that it
   /// notices deadlines. Without events, which an API token does not get, it polls instead.
   public func wait<Outcome>(on topics: [EventTopic], until check: () async throws -> Outcome?) async throws -> Outcome {
@@ -54,7 +56,7 @@ extension NodeClient {
     defer { clock.cancel() }
     let listener = Task {
       // A stream begins with a reset, so no change is missed. If the node is gone, `check` reports that.
-      if token == nil { try? await events(topics, gpuClass: nil, after: nil) { _ in waker.yield() } }
+      try? await events(topics, gpuClass: nil, after: nil) { _ in waker.yield() }
       await wake(every: pause)
     }
     defer { listener.cancel() }

@@ -50,23 +50,23 @@ enum LeaseEntry: Equatable {
   /// - Parameters:
   ///   - name: the lease's id, its first digits, or its host.
   ///   - waitsForStart: whether to wait even if the lease does not begin soon.
-  ///   - pause: the time between two looks.
   ///   - tell: reports progress, by default on standard error.
   /// - Returns: the lease.
   static func wait(
     for name: String, _ client: any NodeAPIClient, waitsForStart: Bool = false,
-    pause: Duration = .milliseconds(100),
     tell: (String) -> Void = { Terminal.write(TerminalText.clean($0), to: .error) }
   ) async throws -> LeaseDocument {
     let network = try await client.call(API.network)
-    var lease = try await client.call(API.lease, LeaseDocument.digits(of: name))
+    var id = LeaseDocument.digits(of: name)
     var isTold = false
     var isStartTold = false
     var toldInterval: Int64?
-    while true {
+    return try await client.wait(on: [.leases]) { () -> LeaseDocument? in
+      var lease = try await client.call(API.lease, id)
       while lease.isOver, lease.fetchEndMs == nil, let next = lease.extendedBy {
         lease = try await client.call(API.lease, next)
       }
+      id = lease.id
       let text = DocumentText(
         network: network, now: CommandInterpreter.systemClock(), calendar: LocalCalendar(), colours: false)
       switch LeaseEntry(lease, time: text.time) {
@@ -80,16 +80,13 @@ enum LeaseEntry: Equatable {
         }
         if !isStartTold { tell("Lease \(lease.name) begins \(start). Waiting until then; Ctrl-C keeps the lease.") }
         isStartTold = true
-        // This wait can take hours, so the node is asked less often.
-        try await Task.sleep(for: pause * 50)
       case .soon(let what):
         let interval = lease.download.map { $0.elapsedMs / Self.progressMs }
         if !isTold || (interval != nil && interval != toldInterval) { tell(what) }
         toldInterval = interval
         isTold = true
       }
-      try await Task.sleep(for: pause)
-      lease = try await client.call(API.lease, lease.id)
+      return nil
     }
   }
 }
