@@ -101,7 +101,7 @@ extension NodeProcessTests {
         let status = try? await node.client.call(API.status)
         let stopped = try await NodeBinary.run(serve + ["--undo"], environment: environment)
 
-        #expect(served.isSuccess && served.error.contains("as soon as another node connects"), "\(served)")
+        #expect(served.exit == .status(0) && served.error.contains("as soon as another node connects"), "\(served)")
         #expect(status?.waitsFor == "feed-end")
         #expect(stopped.isSuccess, "\(stopped)")
       }
