@@ -54,6 +54,33 @@ extension NodeProcessTests {
       }
     }
 
+    @Test("standing offers do not sell the same GPUs twice after a restore")
+    func standingOffers() async throws {
+      try await TestMarket.with { market in
+        let provider = try market.node("provider")
+        let peer = try market.node("peer")
+        try await peer.start()
+        let peers = [try await peer.address()]
+        try await provider.start(peers: peers)
+        let _: StandingDocument = try await provider.document("standing", "4 h100-sxm-80g at 1 ahead 1d")
+        let archive = market.directory.file("node.tar")
+        try #require(try await provider.command("backup", archive).isSuccess)
+        let _: StandingDocument = try await provider.document("standing", "remove all")
+        let _: StandingDocument = try await provider.document("standing", "4 h100-sxm-80g at 2 ahead 1d")
+        try await agreement(of: [provider, peer])
+
+        #expect(try await provider.stop() == .status(0))
+        try FileManager.default.removeItem(atPath: provider.directory)
+        try Folder.create(provider.directory)
+        #expect(try await FinishedCommand.run("/bin/tar", ["-xf", archive, "-C", provider.directory]).isSuccess)
+        try await provider.start(peers: peers)
+        try await eventually("the GPUs are on sale only at the price in the backup") {
+          let open = try await provider.client.call(API.orders).filter { $0.state == .open }
+          return Set(open.map(\.priceMicros)) == [1_000_000] && open.allSatisfy { $0.gpus == 4 }
+        }
+      }
+    }
+
     @Test("a notice that the notify command could not deliver is sent after a crash")
     func undeliveredNotice() async throws {
       try await TestMarket.with { market in
@@ -97,6 +124,12 @@ extension NodeProcessTests {
         #expect(try await node.exit() == .status(1))
         #expect(node.log.contains("tokens.json is damaged"))
         #expect(try WholeFile.read(node.file("tokens.json")) == Array("{".utf8))
+
+        #expect(
+          try await node.command("backup", market.directory.file("1.tar")).error.contains("tokens.json is damaged"))
+        try WholeFile.replace(node.file("store.sqlite"), with: "")
+        try WholeFile.remove(node.file("store.sqlite-wal"))
+        #expect(try await node.command("backup", market.directory.file("2.tar")).exit == .status(1))
       }
     }
   }

@@ -13,7 +13,8 @@ extension EntryStore {
       // A transaction sees the database as it is at its first read.
       try source.beginTransaction(.deferred)
       defer { try? source.rollback() }
-      _ = try Int.fetchOne(source, sql: "SELECT count(*) FROM sqlite_master")
+      let tables = try Int.fetchOne(source, sql: "SELECT count(*) FROM sqlite_master")
+      guard tables != 0 else { throw DatabaseError(resultCode: .SQLITE_CORRUPT, message: "the database is empty") }
       guard try shouldCopy() else { return false }
 
       let copy = try DatabaseQueue(path: destination)

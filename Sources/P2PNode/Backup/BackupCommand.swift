@@ -33,7 +33,9 @@ struct BackupCommand: ReportingCommand {
   private func destination(outside directory: DataDirectory) throws(BackupError) -> String {
     guard file != "-" else { throw .standardOutput }
     let archive = URL(fileURLWithPath: file)
-    guard access(archive.path, F_OK) != 0 else { throw .exists(archive.path) }
+    guard !archive.hasDirectoryPath else { throw .directory(file) }
+    var status = stat()
+    guard lstat(archive.path, &status) != 0 else { throw .exists(archive.path) }
     let folder = archive.deletingLastPathComponent().resolvingSymlinksInPath()
     let nodeFolder = URL(fileURLWithPath: directory.path).resolvingSymlinksInPath()
     guard !folder.pathComponents.starts(with: nodeFolder.pathComponents) else { throw .insideNode(archive.path) }
@@ -63,6 +65,7 @@ struct BackupCommand: ReportingCommand {
 /// Why no backup was written.
 enum BackupError: Error, CustomStringConvertible {
   case standardOutput
+  case directory(String)
   case exists(String)
   case insideNode(String)
   case unfinished(String)
@@ -72,6 +75,7 @@ enum BackupError: Error, CustomStringConvertible {
   var description: String {
     switch self {
     case .standardOutput: "a backup cannot go to standard output; name a file"
+    case .directory(let path): "\(path) names a directory; name a new file"
     case .exists(let path): "\(path) already exists; name a new file"
     case .insideNode(let path): "\(path) is inside the node's directory; choose a place that would outlive it"
     case .unfinished(let path): "another backup is running or was interrupted; if none is running, remove \(path)"

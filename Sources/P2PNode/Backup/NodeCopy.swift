@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import NodeAPI
 import NodeFiles
 import Store
 
@@ -54,6 +55,10 @@ struct NodeCopy {
       guard symlink(target, path) == 0 else { throw FileError.unwritable(path: path, errno: errno) }
     case .state(let bytes):
       try WholeFile.replace(path, with: bytes)
+      // The rest of the node is still worth saving.
+      if name.hasSuffix(".json"), (try? JSONSerialization.jsonObject(with: Data(bytes))) == nil {
+        Terminal.write("warning: \(TerminalText.clean(original)) is damaged, so keep your earlier backups", to: .error)
+      }
     case .otherFile:
       do { try FileManager.default.copyItem(atPath: original, toPath: path) } catch {
         let wasRemoved = access(original, F_OK) != 0 && errno == ENOENT

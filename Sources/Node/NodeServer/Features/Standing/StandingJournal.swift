@@ -11,6 +11,8 @@ struct StandingJournal: Codable, Equatable {
   var followed: [String: FollowedPrice] = [:]
   /// What `idle.earns_command` printed last, so that the floor holds when it fails at a start.
   var idleEarnings: String?
+  /// After a restore: the milliseconds in which offers may have been placed that are missing here.
+  var lostSpan: Range<Int64>?
   var meter = PowerMeter()
 
   static func file(in directory: DataDirectory) -> StateFile<StandingJournal> {

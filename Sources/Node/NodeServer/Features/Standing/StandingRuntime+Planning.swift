@@ -32,6 +32,7 @@ extension StandingRuntime {
     await followIndex()
     try adoptPlacedOffers()
     journal.placing = [:]
+    await adoptRecoveredOffers()
 
     while true {
       supplies = await currentSupplies()
@@ -49,6 +50,33 @@ extension StandingRuntime {
       try await make(changes)
       guard changes.contains(where: \.change.withdraws) else { return }
     }
+  }
+
+  /// Peers return the offers that were placed after a backup, but not whether a standing offer placed them. Without a
+  /// worker, nothing else would keep their GPUs from being offered a second time.
+  func noteRestore() async throws {
+    guard leases.worker == nil, !settings.offers.isEmpty else { return }
+    let lastEntry = await node.read { core, _ in core.feeds.head(of: core.own).time }
+    let start = journal.lostSpan?.lowerBound ?? lastEntry.milliseconds + 1
+    journal.lostSpan = start..<max(start, clock.now.milliseconds)
+    try save()
+  }
+
+  private func adoptRecoveredOffers() async {
+    guard let span = journal.lostSpan else { return }
+    let recovered = await node.read { core, _ in
+      core.book.orders(ownedBy: core.own).map(\.order).filter {
+        span.contains($0.priority.time.milliseconds) && !core.isResale($0.id)
+      }
+    }
+    let classes = situation.soldClasses
+    for order in recovered where !keeps(order.id) {
+      guard case .offer(let offer) = order.body, classes.contains(offer.gpuClass) else { continue }
+      journal.offers[order.id.hex] = 0
+      leases.logger.warning(
+        "an offer from after the backup now follows your standing offers", metadata: ["offer": "\(order.id.short())"])
+    }
+    journal.lostSpan = nil
   }
 
   private func followIndex() async {

@@ -55,6 +55,7 @@ actor StandingRuntime {
     self.journal = journal
     saved = (journal, clock.now)
     await imposePolicy()
+    if context.origin == .copied { try await noteRestore() }
   }
 
   var node: NodeRuntime { leases.node }
@@ -221,6 +222,7 @@ actor StandingRuntime {
     if hasStandingOffers || leases.supply.hasHoursToRelist { try await plan() }
     try await leases.supply.savePlacements()
     if journal.offers != saved.journal.offers || journal.followed != saved.journal.followed
+      || journal.lostSpan != saved.journal.lostSpan
       || journal.idleEarnings != saved.journal.idleEarnings || abs(now - saved.time) >= Self.savingMilliseconds
     {
       try save()

@@ -18,6 +18,8 @@ struct TokenBidLog: Sendable {
   private let path: String
   /// The length of the complete lines. Anything after them is left over from a crash or a failed write.
   private var length = 0
+  /// Whether the file ended in the middle of a line, which damage can cause as well.
+  private(set) var wasCutShort = false
 
   /// The log of a data directory. Call ``read()`` before appending to it.
   init(directory: String) { path = directory + "/token-bids.jsonl" }
@@ -28,6 +30,7 @@ struct TokenBidLog: Sendable {
     // The first line is written atomically, so no crash leaves a file without one.
     guard let end = bytes.lastIndex(of: Self.newline) else { throw damaged("it has no complete line") }
     length = end + 1
+    wasCutShort = length < bytes.count
     do {
       let lines = bytes[..<end].split(separator: Self.newline, omittingEmptySubsequences: false)
       return try lines.map { try NodeJSON.decode(from: $0) }

@@ -23,6 +23,10 @@ final class TokenBook: TokenAuthority {
   init(_ context: NodeContext) throws {
     runtime = context.node
     store = Mutex(try TokenStore(directory: context.directory.path))
+    if store.withLock({ $0.log.wasCutShort }) {
+      runtime.logger.warning(
+        "token-bids.jsonl is cut short; unless a crash or a full disk did that, tokens have spent more than is counted")
+    }
   }
 
   private static func hash(_ secret: some StringProtocol) -> String { (Blake2b.hash(Array(secret.utf8)) as Digest).hex }

@@ -19,7 +19,7 @@ struct TokenStore: Sendable {
   /// The names of the tokens, by the ids of their orders.
   private(set) var owners: [String: String] = [:]
   private var budgets: [String: TokenBudget] = [:]
-  private var log: TokenBidLog
+  private(set) var log: TokenBidLog
   private let file: StateFile<[Token]>
 
   /// Reads the tokens of a data directory.
