@@ -38,6 +38,8 @@ async def main():
         assert "going on after epoch" in await call("logs", job=job)
         assert (await call("results", job=job, file="outputs/checkpoint.json"))["accuracy"] > 0.8
         await call("results", True, job=job, file="../../train.py")
+        # A job that ends before its lease begins leaves all ten minutes to the next one.
+        task["duration"] = "20m"
         assert "the token has only 0.316666 USD left" in await call("launch", True, **task)
 
 
