@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-release \
-  test-docker test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+  test-docker test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 # One debug build serves every task. The targets that decide are optimized in it (see Package.swift).
 export P2PNODE_OPTIMIZE = 1
@@ -24,6 +24,7 @@ help:
 	@echo 'make simulate      Run simulated networks of real nodes.'
 	@echo 'make explore       Check every reachable state of small markets.'
 	@echo 'make sanitize      Simulate 60 seeds under the address sanitizer.'
+	@echo 'make test-races    Run the process tests on nodes under the thread sanitizer.'
 	@echo 'make mutants       Plant bugs, and check that the simulator finds them.'
 	@echo 'make fuzz          Run each parser under libFuzzer for a minute.'
 	@echo 'make torture       Kill trading nodes and break their disks and clocks.'
@@ -91,6 +92,9 @@ test-docker:
 	@scripts/setup --testnet
 	@scripts/setup --test-docker
 	@folder=$$(scripts/build product p2pnode) && scripts/test-docker "$$folder"
+
+test-races: build-tests
+	@folder=$$(scripts/build races) && scripts/test-races "$$folder/p2pnode" $(ARGS)
 
 test-book: OPERATIONS ?= 10000000
 test-book:
