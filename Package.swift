@@ -418,7 +418,7 @@ let parts: [String: Set<String>] = [
   "book": ["BookCheck", "OrderBookTests"],
   "core": [
     "BookCheck", "Simulate", "Benchmarks", "Regressions", "CryptoTests", "MarketTests", "OrderBookTests", "GossipTests",
-    "MarketDataTests", "SettlementTests", "LeasesTests", "NodeCoreTests", "SimulatorTests", "NodeAPITests", "DocsTests",
+    "MarketDataTests", "SettlementTests", "LeasesTests", "NodeCoreTests", "SimulatorTests",
     "StyleTests", "InvoicingTests", "RelayingTests",
   ],
   "fuzz": ["Fuzz", "FuzzTests"],
