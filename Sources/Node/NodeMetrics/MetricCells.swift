@@ -38,12 +38,8 @@ final class HistogramCell: RecorderHandler, TimerHandler {
 }
 
 /// Stands for metrics without a definition, and ignores their values.
-final class IgnoredMetric: CounterHandler, FloatingPointCounterHandler, MeterHandler, RecorderHandler, TimerHandler {
+final class IgnoredMetric: CounterHandler, RecorderHandler, TimerHandler {
   func increment(by amount: Int64) {}
-  func increment(by amount: Double) {}
-  func decrement(by amount: Double) {}
-  func set(_ value: Int64) {}
-  func set(_ value: Double) {}
   func record(_ value: Int64) {}
   func record(_ value: Double) {}
   func recordNanoseconds(_ duration: Int64) {}

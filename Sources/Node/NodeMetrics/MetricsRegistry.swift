@@ -93,16 +93,6 @@ public final class MetricsRegistry: MetricsFactory {
     series(label, dimensions).flatMap { counters[$0] } ?? IgnoredMetric()
   }
 
-  /// Ignores the counter, because the node has only whole numbers.
-  public func makeFloatingPointCounter(
-    label: String, dimensions: [(String, String)]
-  ) -> any FloatingPointCounterHandler {
-    IgnoredMetric()
-  }
-
-  /// Ignores the gauge: gauges are passed to ``text(adding:)``.
-  public func makeMeter(label: String, dimensions: [(String, String)]) -> any MeterHandler { IgnoredMetric() }
-
   /// A histogram's series.
   public func makeRecorder(
     label: String, dimensions: [(String, String)], aggregate: Bool
@@ -117,10 +107,6 @@ public final class MetricsRegistry: MetricsFactory {
 
   /// Does nothing: a series exists as long as the process.
   public func destroyCounter(_ handler: any CounterHandler) {}
-  /// Does nothing: a series exists as long as the process.
-  public func destroyFloatingPointCounter(_ handler: any FloatingPointCounterHandler) {}
-  /// Does nothing: a series exists as long as the process.
-  public func destroyMeter(_ handler: any MeterHandler) {}
   /// Does nothing: a series exists as long as the process.
   public func destroyRecorder(_ handler: any RecorderHandler) {}
   /// Does nothing: a series exists as long as the process.

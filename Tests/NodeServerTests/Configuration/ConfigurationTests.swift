@@ -229,6 +229,13 @@ struct ConfigurationTests {
     #expect(description.contains(directory.file + error), "\(description)")
   }
 
+  @Test("the brief error about an unknown setting does not list all settings")
+  func briefError() throws {
+    let directory = try SettingsDirectory("lisen: 127.0.0.1:1")
+    let thrown = #expect(throws: ConfigurationError.self) { try directory.settings() }
+    #expect(thrown?.brief == "\(directory.file), line 1: \"lisen\" is not a setting; did you mean listen?")
+  }
+
   @Test("an error in a flag or a variable names it as it was typed")
   func badWords() throws {
     let directory = try SettingsDirectory("log_level: info")

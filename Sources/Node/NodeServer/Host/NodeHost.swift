@@ -10,7 +10,6 @@ import NodeCrypto
 import NodeFiles
 import ServiceLifecycle
 import Store
-import Synchronization
 import Transport
 import UnixSignals
 
@@ -112,38 +111,41 @@ package struct NodeHost {
   private func serve(
     _ context: NodeContext, known: [PeerAddress], isBootstrap: Bool, socketPath: String, hangups: UnixSignalsSequence
   ) async throws {
-    let stop = StopTrigger()
+    let stop = Latch()
     let features = try await Features(context)
     let api = await APIServer(
       context, features: features.all, tokens: features.tokens, log: log, isBootstrap: isBootstrap,
-      requestStop: stop.pull)
+      requestStop: stop.open)
     let reloader = ConfigurationReloader(
       source: options.source, settings: settings, operations: api.operations, log: log, hangups: hangups,
-      terminalIsGone: stop.pull)
+      terminalIsGone: stop.open)
     let node = NodeService(
       runtime: context.node, transport: context.transport, port: context.listening.port, known: known,
       events: api.events)
-    let announcements = Announcements()
+    // The first message says that the node accepts commands, although the TCP listener may be ready earlier.
+    let announced = Latch()
     let socket = api.application(socketPath: socketPath, logger: quietLogger) {
-      announcements.first { announce(context.node, genesis: context.node.genesis, listening: context.listening) }
+      announce(context.node, listening: context.listening)
+      announced.open()
     }
 
     // Services stop in reverse order: the node, which answers the waiting requests, stops before the API.
-    let essential: [any Service] = [socket, httpService(of: api, announcements), node]
+    let essential: [any Service] = [socket, httpService(of: api, after: announced), node]
     let others: [any Service] = features.all + [reloader, api.operations]
     var configuration = ServiceGroupConfiguration(
       services: essential.map { .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup) },
       gracefulShutdownSignals: [.sigterm, .sigint], logger: quietLogger)
     configuration.services += others.map { .init(service: $0, successTerminationBehavior: .ignore) }
     let group = ServiceGroup(configuration: configuration)
-    stop.arm { await group.triggerGracefulShutdown() }
+    stop.whenOpen { Task { await group.triggerGracefulShutdown() } }
     if options.stopsWithStandardInput { watchStandardInput(stop) }
     defer { unlink(socketPath) }
     try await group.run()
   }
 
   /// Announces that the node runs, with its id, network and addresses.
-  private func announce(_ runtime: NodeRuntime, genesis: Genesis, listening: HostPort) {
+  private func announce(_ runtime: NodeRuntime, listening: HostPort) {
+    let genesis = runtime.genesis
     guard log.format == .human else {
       return log.write(
         .notice, "running",
@@ -162,13 +164,13 @@ package struct NodeHost {
       """)
   }
 
-  private func httpService(of api: APIServer, _ announcements: Announcements) -> HTTPService {
+  private func httpService(of api: APIServer, after announced: Latch) -> HTTPService {
     let directory = options.directory
     // `p2pnode dashboard` prints the link of a listener that it has asked for.
     let isAnnounced = log.format == .human && settings.http != nil
     return HTTPService(api: api, settings: settings, directory: directory, logger: quietLogger) {
       [log, announce = options.announce] link in
-      announcements.further {
+      announced.whenOpen {
         guard isAnnounced else { return log.write(.notice, "the API is served over TCP", ["address": "\(link)"]) }
         announce("dashboard  \(link)/, opened by: p2pnode dashboard --data \(directory.path.shellWord)")
       }
@@ -214,42 +216,16 @@ package struct NodeHost {
     return logger
   }
 
-  private func watchStandardInput(_ stop: StopTrigger) {
+  private func watchStandardInput(_ stop: Latch) {
     let thread = Thread {
       var byte: UInt8 = 0
       while true {
         let count = Foundation.read(STDIN_FILENO, &byte, 1)
         if count == 0 || (count < 0 && errno != EINTR) { break }
       }
-      stop.pull()
+      stop.open()
     }
     thread.start()
-  }
-}
-
-/// Stops the node from any thread. A stop that is requested before the node runs happens as soon as it does.
-private final class StopTrigger: Sendable {
-  private struct State {
-    var isPulled = false
-    var action: (@Sendable () async -> Void)?
-  }
-
-  private let state = Mutex(State())
-
-  func arm(_ action: @escaping @Sendable () async -> Void) {
-    let isPulled = state.withLock { state in
-      state.action = action
-      return state.isPulled
-    }
-    if isPulled { Task { await action() } }
-  }
-
-  @Sendable func pull() {
-    let action = state.withLock { state in
-      state.isPulled = true
-      return state.action
-    }
-    if let action { Task { await action() } }
   }
 }
 

@@ -44,10 +44,7 @@ final class ClaimNotices: NoticeSource {
       let message =
         "You owe \(node.short()) \(Decimal.format(micros: micros)) \(currency) from claims, and no wallet can pay it. "
         + "`p2pnode pay \(node.short())` shows how to pay."
-      var notice = Notice(.payoutDue, subject: node.hex, message)
-      notice.counterparty = node
-      notice.amountMicros = micros
-      return notice
+      return Notice(.payoutDue, subject: node.hex, message, counterparty: node, amountMicros: micros)
     }
     return findings
   }
@@ -55,16 +52,13 @@ final class ClaimNotices: NoticeSource {
 
 extension ClaimView {
   /// The latest change of the claim's state, each sale of its hours, and each statement.
-  fileprivate func events(_ claim: ClaimDocument, currency: String, now: Timestamp) -> [(
-    notice: Notice, time: Timestamp
-  )] {
+  fileprivate func events(_ claim: ClaimDocument, currency: String, now: Timestamp) -> [Findings.Event] {
     guard let status = file.status else { return [] }
-    func event(_ subject: String, at time: Timestamp, _ message: String) -> (notice: Notice, time: Timestamp) {
-      var notice = Notice(.claim, subject: "\(claim.id) \(subject)", "\(claim.title) \(message) \(claim.hint)")
-      notice.lease = file.claim.hours?.lease
-      return (notice, time)
+    func event(_ subject: String, at time: Timestamp, _ message: String) -> Findings.Event {
+      let text = "\(claim.title) \(message) \(claim.hint)"
+      return (Notice(.claim, subject: "\(claim.id) \(subject)", text, lease: file.claim.hours?.lease), time)
     }
-    var events: [(notice: Notice, time: Timestamp)] = []
+    var events: [Findings.Event] = []
     let times = [status.closedAt, status.foreclosedAt, status.activatedAt, status.acceptedAt, status.offeredAt]
     if let time = times.compactMap({ $0 }).max(), status.stage != .closing {
       let state = claim.actions.contains(.accept) ? "offered to you" : claim.outcome?.rawValue ?? claim.state.rawValue
@@ -94,7 +88,7 @@ extension ClaimDocument {
 
 extension LeaseView {
   /// The warning that a running machine is about to lose or regain GPUs.
-  fileprivate func stageNotice(now: Timestamp) -> (notice: Notice, time: Timestamp)? {
+  fileprivate func stageNotice(now: Timestamp) -> Findings.Event? {
     let change = sale.stage(at: now).end
     guard own == .renter, state(now: now) == .ready, change < sale.terms.end, change - now <= LeaseDocument.noticeMs
     else {
@@ -106,8 +100,6 @@ extension LeaseView {
     let message =
       "Lease \(sale.trade.short()) \(what) at \(EvidenceFormat.moment(change.milliseconds)) because some of its hours "
       + "are resold or pledged. Save your work in /workspace."
-    var notice = Notice(.claim, subject: "\(sale.trade.hex) \(change.milliseconds)", message)
-    notice.lease = sale.trade
-    return (notice, now)
+    return (Notice(.claim, subject: "\(sale.trade.hex) \(change.milliseconds)", message, lease: sale.trade), now)
   }
 }

@@ -54,13 +54,6 @@ extension Portfolio {
     return document
   }
 
-  func document(of file: ClaimFile) async throws -> ClaimDocument {
-    guard let document = await claim(file) else {
-      throw Problem.notFound("this node is not a party to claim \(file.id)")
-    }
-    return document
-  }
-
   private func onLedger<Value: Sendable>(
     _ body: @Sendable (inout LedgerCore, inout [LedgerEffect]) throws(ClaimRefusal) -> Value
   ) async throws -> Value {
@@ -70,5 +63,4 @@ extension Portfolio {
       throw Problem.notNow("The claim was rejected", "\(error)")
     }
   }
-
 }

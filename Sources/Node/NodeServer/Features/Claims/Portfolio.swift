@@ -63,11 +63,11 @@ final class Portfolio: Sendable {
   }
 
   /// One claim with its sales and statements, checked against the feed as it is now.
-  func claim(_ file: ClaimFile) async -> ClaimDocument? {
+  func document(of file: ClaimFile) async throws -> ClaimDocument {
     guard let view = await ledger.read({ ClaimView($0.claims[file.id] ?? file, in: $0, now: clock.now) }) else {
-      return nil
+      throw Problem.notFound("this node is not a party to claim \(file.id)")
     }
-    return await completed([view], isFresh: true).first?.detailedDocument
+    return await completed([view], isFresh: true)[0].detailedDocument
   }
 
   private func completed(_ views: [ClaimView], isFresh: Bool) async -> [ClaimView] {

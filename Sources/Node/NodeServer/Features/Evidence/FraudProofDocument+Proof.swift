@@ -17,10 +17,9 @@ extension FraudProofDocument {
   /// that the signed entries show a fraud of the stated kind, and that `decoded` matches them.
   func verify() throws(FraudFileError) -> Decoded {
     guard format == Self.format else { throw .field("format", value: format, allowed: Self.format) }
+    let file = try Self.base64(self.genesis, "genesis")
     let genesis: Genesis
-    do { genesis = try Genesis(file: try Self.base64(self.genesis, "genesis")) } catch let error as GenesisError {
-      throw .genesis(error)
-    } catch let error as FraudFileError { throw error } catch { preconditionFailure("an error of no known type") }
+    do { genesis = try Genesis(file: file) } catch { throw .genesis(error) }
     guard genesis.networkID.hex == network else {
       throw .field("network", value: network, allowed: "\(genesis.networkID), the hash of the genesis")
     }

@@ -34,9 +34,7 @@ package struct InvitationClient {
   private static func requestFile(on stream: any Channel) async throws -> [UInt8] {
     try await stream.writeMessage(StreamOpening.networkFile.encoded())
     // One read for the whole reply: the node closes the stream right after it.
-    return try await stream.head(within: NetworkFileServer.transferSeconds) { bytes in
-      try file(in: bytes)
-    }
+    return try await stream.head(within: NetworkFileServer.transferSeconds) { try file(in: $0) }
   }
 
   /// The file in a node's reply; nil while the reply is incomplete.

@@ -37,11 +37,8 @@ struct KeyFeature: NodeFeature {
       } catch {
         throw Problem.notNow("Could not move the wallet to the new key", "\(error)")
       }
-      switch await node.rotate(signed) {
-      case .success(let sequence):
-        return RotationDocument(node: node.own.hex, successor: successor.hex, sequence: sequence)
-      case .failure(let refusal): throw Problem(refusal)
-      }
+      let sequence = try await node.rotate(signed).get()
+      return RotationDocument(node: node.own.hex, successor: successor.hex, sequence: sequence)
     }
   }
 

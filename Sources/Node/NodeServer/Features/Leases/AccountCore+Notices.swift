@@ -14,11 +14,9 @@ extension AccountCore {
       let message =
         "Lease \(latest.trade.short()) ended unpaid, and \(renter.short()) owes you \(amount(owed)). See `p2pnode "
         + "accounts \(renter.short())`."
-      var notice = Notice(.debt, subject: renter.hex, message)
+      var notice = Notice(
+        .debt, subject: renter.hex, message, lease: latest.trade, counterparty: renter, amountMicros: owed)
       notice.revision = latest.trade.hex
-      notice.lease = latest.trade
-      notice.counterparty = renter
-      notice.amountMicros = owed
       return notice
     }
   }
@@ -38,10 +36,8 @@ extension AccountCore {
         let message =
           "Node \(payer.short()) says it has paid you \(amount(payment.micros)). Check that the money has arrived, "
           + "then confirm it; `p2pnode accounts \(payer.short())` shows how."
-        var notice = Notice(.paymentWaiting, subject: payment.id.hex, message)
-        notice.counterparty = payer
-        notice.amountMicros = payment.micros
-        return notice
+        return Notice(
+          .paymentWaiting, subject: payment.id.hex, message, counterparty: payer, amountMicros: payment.micros)
       }
     }
   }

@@ -7,7 +7,7 @@ protocol LeaseDesk: Sendable {
   /// The leases whose ids begin with these digits, in any order. ``LeaseDocument/endsSoon`` is left out.
   func leases(matching digits: String) async -> [LeaseDocument]
 
-  /// Changes what a rented lease runs. A lease that runs already is started anew with it.
+  /// Changes what a rented lease runs. A lease that is already running restarts with it.
   ///
   /// - Parameter setup: replaces the one before; it has passed ``LeaseSetupDocument/check()``.
   func setUp(_ lease: TradeID, _ setup: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument

@@ -5,7 +5,7 @@ import NodeAPI
 import NodeCrypto
 import WorkerProtocol
 
-/// What this node rents and lets.
+/// What this node rents and rents out.
 struct LeaseRoutes: Sendable {
   let desk: any LeaseDesk
   let tokens: TokenBook
@@ -20,39 +20,24 @@ struct LeaseRoutes: Sendable {
       do throws(LeaseSetupError) { try setup.check() } catch { throw Problem.badRequest("\(error)") }
       return try await desk.setUp(lease, setup)
     }
-    routes.add(API.endLease) { request in
-      let lease = try await identifier(request)
-      let note = try await note(in: request) ?? ""
-      return try await desk.end(lease, note: note)
-    }
+    routes.add(API.endLease) { try await desk.end(identifier($0), note: note(in: $0)) }
     routes.add(API.reportLease) { request in
       let lease = try await identifier(request)
-      guard let note = try await note(in: request), !note.isEmpty else {
+      let note = try await note(in: request)
+      guard !note.isEmpty else {
         throw Problem.badRequest("note is required: describe the problem in at most \(LeaseNote.maximumBytes) bytes")
       }
       return try await desk.report(lease, note: note)
     }
-    routes.add(API.checkLease) { request in
-      let lease = try await identifier(request)
-      return try await desk.check(lease)
-    }
-    routes.add(API.signLease) { request in
-      let (lease, seen) = try await (identifier(request), request.body())
-      return try await desk.sign(lease, upTo: seen.claimedMicros)
-    }
-    routes.add(API.leaseLoad) { request in
-      let lease = try await identifier(request)
-      return try await desk.load(of: lease)
-    }
-    routes.addResponse(API.leaseLog) { request in
-      let lease = try await identifier(request)
-      return .log(try await desk.log(of: lease, limit: request.logBytes()))
-    }
+    routes.add(API.checkLease) { try await desk.check(identifier($0)) }
+    routes.add(API.signLease) { try await desk.sign(identifier($0), upTo: $0.body().claimedMicros) }
+    routes.add(API.leaseLoad) { try await desk.load(of: identifier($0)) }
+    routes.addResponse(API.leaseLog) { try await .log(desk.log(of: identifier($0), limit: $0.logBytes())) }
   }
 
   /// A page of the leases: the latest ones, or those before the one that the request names.
   private func leases(_ request: RouteRequest<some Any>) async throws -> [LeaseDocument] {
-    let states = try states(request)
+    let states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))
     let limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
     var leases = await desk.documents(nowMs: clock.now.milliseconds).filter { tokens.isVisible(order: $0.bid) }
     if let before = request.query("before") {
@@ -64,29 +49,14 @@ struct LeaseRoutes: Sendable {
       }
       leases.removeSubrange(index...)
     }
-    return leases.filter { states?.contains($0.state) ?? true }.suffix(limit)
-  }
-
-  /// The states that a request names; nil for all.
-  private func states(_ request: RouteRequest<some Any>) throws -> Set<LeaseDocument.State>? {
-    guard let text = request.query("state") else { return nil }
-    let words = text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
-    let known = LeaseDocument.State.knownCases.map(\.rawValue)
-    for word in words where !known.contains(word) {
-      throw Problem.badRequest(
-        "state contains \"\(word.excerpt)\"; allowed: a comma-separated list of "
-          + "\(known.joined(separator: ", "))")
-    }
-    return Set(words.map(LeaseDocument.State.init(name:)))
+    return leases.filter { states?.contains($0.state.rawValue) ?? true }.suffix(limit)
   }
 
   private func lease(_ request: RouteRequest<some Any>) async throws -> LeaseDocument {
     let digits = try request.parameter("id").lowercased()
     let leases = await desk.documents(matching: digits, nowMs: clock.now.milliseconds)
-    let id = try identifier(request, among: leases).hex
-    guard let lease = leases.first(where: { $0.id == id }) else {
-      throw Problem.notFound("lease \(id) was not found; `leases` lists your leases")
-    }
+    let id = try identifier(request, among: leases)
+    guard let lease = leases.first(where: { $0.id == id.hex }) else { throw LeaseRefusal.unknown(id) }
     return lease
   }
 
@@ -102,16 +72,14 @@ struct LeaseRoutes: Sendable {
     return try IdentifierQuery("lease", text).only(among: visible, hint: "`leases` lists them")
   }
 
-  /// The note in the body of a request, which may have neither.
-  private func note(in request: RouteRequest<LeaseNote>) async throws -> String? {
-    let document = try await request.body(ifEmpty: LeaseNote(note: nil))
-    guard document.note?.utf8.count ?? 0 <= LeaseNote.maximumBytes else {
-      throw Problem.badRequest(
-        "note has \(document.note?.utf8.count ?? 0) bytes; allowed: at most \(LeaseNote.maximumBytes)")
+  /// The note in the body of a request; empty if there is no note or no body.
+  private func note(in request: RouteRequest<LeaseNote>) async throws -> String {
+    let note = try await request.body(ifEmpty: LeaseNote(note: nil)).note ?? ""
+    guard note.utf8.count <= LeaseNote.maximumBytes else {
+      throw Problem.badRequest("note has \(note.utf8.count) bytes; allowed: at most \(LeaseNote.maximumBytes)")
     }
-    return document.note
+    return note
   }
-
 }
 
 extension LeaseRefusal: ProblemConvertible {

@@ -18,7 +18,9 @@ extension LeaseRuntime {
     let computes = lease.isUnderReview ? !lease.record.isAccepted : !isTried
     Task {
       // First, since the result of the check ends the review.
-      if lease.isUnderReview, let allocation = try? await workerProgress(of: lease.sale).allocation {
+      if lease.isUnderReview,
+        let allocation = try? await ask(.progress, of: lease.sale, for: LeaseProgress.self).allocation
+      {
         handle(.allocated(ready.trade, LeaseResources(allocation)))
       }
       let result: CheckResult
@@ -58,9 +60,7 @@ extension LeaseRuntime {
 
   private func load(of lease: LeaseView, _ ready: Ready) async throws(LeaseRefusal) -> [GPULoadDocument] {
     do {
-      let stream = try await open(.load, of: lease.sale)
-      defer { stream.close(promise: nil) }
-      let said = try await stream.line([GPULoadDocument].self, within: StreamServer.workerSeconds)
+      let said = try await ask(.load, of: lease.sale, for: [GPULoadDocument].self)
       // A later stage of a lease runs on GPUs that no ready names.
       let reported = said.prefix(Int(lease.sale.terms.gpus)).map { Field.ascii($0.id, maximumBytes: 64) }
       let ids = lease.sale.isDescribed(by: ready, at: clock.now) ? ready.gpus.map(\.id) : reported
@@ -85,9 +85,7 @@ extension LeaseRuntime {
     guard let sale = sales[trade] else { return }
     Task {
       // The next reading brings the question again.
-      guard let stream = try? await open(.done, of: sale) else { return }
-      defer { stream.close(promise: nil) }
-      let isDone = try? await stream.line(Bool.self, within: StreamServer.workerSeconds)
+      let isDone = try? await ask(.done, of: sale, for: Bool.self)
       if isDone == true { handle(.done(trade)) }
     }
   }
@@ -115,9 +113,17 @@ extension LeaseRuntime {
   private func inspect(_ sale: Sale, _ ready: Ready, computes: Bool) async throws -> CheckResult {
     let stream = try await open(.check, of: sale)
     defer { stream.close(promise: nil) }
-    let classes = node.genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init)
-    return try await MachineInspection(sale: sale, ready: ready, time: clock.now, classes: classes).run(
-      on: stream, computes: computes)
+    let inspection = MachineInspection(sale: sale, ready: ready, time: clock.now, classes: machine.classes)
+    return try await inspection.run(on: stream, computes: computes)
+  }
+
+  /// Reads a service that answers with one line.
+  func ask<Answer: Decodable & Sendable>(
+    _ service: WorkerStream.Service, of sale: Sale, for type: Answer.Type
+  ) async throws -> Answer {
+    let stream = try await open(service, of: sale)
+    defer { stream.close(promise: nil) }
+    return try await stream.line(type, within: StreamServer.workerSeconds)
   }
 
   /// A service of a lease: through the provider's node, or from this node's own worker.

@@ -56,15 +56,8 @@ extension LeaseRuntime {
     handle(.progressed(sale.trade, progress))
   }
 
-  /// What the lease's worker reports now.
-  func workerProgress(of sale: Sale) async throws -> LeaseProgress {
-    let stream = try await open(.progress, of: sale)
-    defer { stream.close(promise: nil) }
-    return try await stream.line(LeaseProgress.self, within: StreamServer.workerSeconds)
-  }
-
   private func progress(of sale: Sale) async throws -> ContainerProgress {
-    let report = try await workerProgress(of: sale)
+    let report = try await ask(.progress, of: sale, for: LeaseProgress.self)
     let download = report.download.map {
       ContainerProgress.Download(image: $0.image, receivedBytes: $0.receivedBytes, seconds: $0.seconds)
     }

@@ -92,7 +92,7 @@ extension LeaseRuntime: LeaseLocator {
     ledger.post(.lease(.entered(lease, outcome)))
   }
 
-  /// The lease in which the machine of a lease that is over goes on.
+  /// The lease itself or, once it is over, the extension that has taken over its machine.
   private func current(_ sale: Sale) -> Sale {
     guard clock.now >= sale.terms.end,
       let next = core.successor(of: sale)

@@ -204,7 +204,7 @@ final class LeaseRuntime {
     if let uses { machine.uses = uses }
   }
 
-  /// Keeps the connection to the worker until the node stops. Leases go on without the node.
+  /// Keeps the connection to the worker until the node stops. Leases continue without the node.
   nonisolated func followWorker() async {
     guard let worker else { return }
     async let timing: Void = Periodic.run(every: .seconds(1)) {

@@ -124,10 +124,7 @@ struct SoldLease: Sendable {
   }
 
   private func notice(_ kind: Notice.Kind, _ message: String) -> Notice {
-    var notice = Notice(kind, subject: trade.hex, message)
-    notice.lease = trade
-    notice.counterparty = terms.buyer
-    return notice
+    Notice(kind, subject: trade.hex, message, lease: trade, counterparty: terms.buyer)
   }
 }
 

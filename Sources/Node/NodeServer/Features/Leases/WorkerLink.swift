@@ -7,8 +7,6 @@ import WorkerProtocol
 
 /// The node's control connection to its worker. It is opened again whenever it ends.
 final class WorkerLink: Sendable {
-  /// The longest line of the worker's in bytes: the meters of a busy week.
-  private static let maximumLineBytes = 16 << 20
   private static let pause = Duration.seconds(1)
   private static let answerSeconds: Int64 = 10
   /// A worker reports its meters every second, so one that is silent for this long hangs.
@@ -51,7 +49,7 @@ final class WorkerLink: Sendable {
         logger.notice("connected to the worker", metadata: ["socket": "\(path)"])
         wasConnected = true
         channel.withLock { $0 = connection }
-        // Only now, since what a report leads to needs the connection. The first one may have come with the answer.
+        // Only now, since what a report leads to needs the connection. The first one may have arrived with the answer.
         try? await connection.setOption(.autoRead, value: true).get()
         connection.read()
         await withTaskCancellationHandler {
@@ -93,7 +91,7 @@ final class WorkerLink: Sendable {
       try await connection.eventLoop.submit { [logger] in
         try connection.pipeline.syncOperations.addHandlers(
           IdleStateHandler(readTimeout: Self.silence),
-          LineReader(maximumBytes: Self.maximumLineBytes, logger: logger, take: report))
+          LineReader(logger: logger, take: report))
       }.get()
       return connection
     } catch {
@@ -112,14 +110,14 @@ final class WorkerLink: Sendable {
 private final class LineReader: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
-  private let maximumBytes: Int
+  /// The longest line in bytes: the meters of a busy week.
+  private let maximumBytes = 16 << 20
   private let logger: Logger
   private let take: @Sendable (WorkerMessage, Bool) -> Void
   private var held = ByteBuffer()
   private var isFirst = true
 
-  init(maximumBytes: Int, logger: Logger, take: @escaping @Sendable (WorkerMessage, Bool) -> Void) {
-    self.maximumBytes = maximumBytes
+  init(logger: Logger, take: @escaping @Sendable (WorkerMessage, Bool) -> Void) {
     self.logger = logger
     self.take = take
   }
@@ -127,9 +125,7 @@ private final class LineReader: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     var bytes = unwrapInboundIn(data)
     held.writeBuffer(&bytes)
-    while let end = held.readableBytesView.firstIndex(of: UInt8(ascii: "\n")) {
-      let line = held.readBytes(length: end - held.readerIndex) ?? []
-      held.moveReaderIndex(forwardBy: 1)
+    while let line = held.readLine() {
       do {
         let report = try WorkerJSON.decode(WorkerMessage.self, from: line)
         take(report, isFirst)

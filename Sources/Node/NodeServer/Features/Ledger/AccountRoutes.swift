@@ -17,35 +17,28 @@ struct AccountRoutes: Sendable {
       try await request.page(of: ledger.read { $0.documents() }, id: \.node)
     }
     routes.add(API.account) { request in
-      let other = try await ledger.counterparty(request.parameter("node"))
-      var history = await ledger.history(of: other)
+      var history = try await ledger.history(of: counterparty(request))
       history.lines = try request.page(of: history.lines.reversed(), id: \.id).reversed()
       return history
     }
-    routes.add(API.bill) { request in
-      try await ledger.bill(ledger.counterparty(request.parameter("node")), request.body())
-    }
-    routes.add(API.notePayment) { request in
-      try await ledger.note(ledger.counterparty(request.parameter("node")), request.body())
-    }
+    routes.add(API.bill) { try await ledger.bill(counterparty($0), $0.body()) }
+    routes.add(API.notePayment) { try await ledger.note(counterparty($0), $0.body()) }
     routes.add(API.waive) { request in
       let body = try await request.body()
-      return try await ledger.waive(claimsAgainst: ledger.counterparty(request.parameter("node")), lease: body.lease)
+      return try await ledger.waive(claimsAgainst: counterparty(request), lease: body.lease)
     }
-    routes.add(API.acceptBalance) { request in
-      try await ledger.acceptBalance(with: ledger.counterparty(request.parameter("node")))
-    }
-    routes.add(API.confirmPayment) { request in
-      try await ledger.answer(payment(request), wasReceived: true)
-    }
-    routes.add(API.declinePayment) { request in
-      try await ledger.answer(payment(request), wasReceived: false)
-    }
+    routes.add(API.acceptBalance) { try await ledger.acceptBalance(with: counterparty($0)) }
+    routes.add(API.confirmPayment) { try await ledger.answer(payment($0), wasReceived: true) }
+    routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }
     routes.add(API.earnings) { _ in
       let (log, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }
       return log.earnings(accounts.ownSales, distributions: accounts.distributions)
     }
     routes.addResponse(API.statement) { request in try await statement(request) }
+  }
+
+  private func counterparty(_ request: RouteRequest<some Any>) async throws -> NodeID {
+    try await ledger.counterparty(request.parameter("node"))
   }
 
   private func payment(_ request: RouteRequest<some Any>) async throws -> Payment {
@@ -57,9 +50,7 @@ struct AccountRoutes: Sendable {
     return found[0]
   }
 
-  private func statement(_ request: RouteRequest<some Any>) async throws
-    -> Response
-  {
+  private func statement(_ request: RouteRequest<some Any>) async throws -> Response {
     let text = try request.parameter("month")
     guard let month = Month(text) else {
       throw Problem.badRequest("month is \"\(text.excerpt)\"; allowed: \(Month.allowed)")

@@ -58,9 +58,7 @@ extension InvoiceSettings {
 
   /// Hundredths of a percent, from a percentage with at most two decimals.
   private static func basisPoints(_ text: String) -> Int64? {
-    let microsPerBasisPoint: Int64 = 10_000
-    guard let micros = Decimal.parse(text), micros.isMultiple(of: microsPerBasisPoint) else { return nil }
-    return micros <= 100 * Decimal.microsPerUnit ? micros / microsPerBasisPoint : nil
+    Decimal.basisPoints(percent: text).flatMap { (0...10_000).contains($0) ? $0 : nil }
   }
 
   private func treatment(_ text: String) -> TaxTreatment? {

@@ -29,7 +29,7 @@ nonisolated extension LedgerRuntime: NodeFeature {
 
   func makeEventSource() async -> (any EventSource)? {
     DocumentEvents<AccountDocument>(.accounts) { _ in
-      let accounts = await self.read { $0.documents() }
+      let accounts = await self.takeAccountUpdates()
       return Dictionary(accounts.map { ($0.node, $0) }) { $1 }
     }
   }

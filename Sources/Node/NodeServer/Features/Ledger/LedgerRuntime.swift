@@ -5,6 +5,7 @@ import Gossip
 import Leases
 import Logging
 import Market
+import NodeAPI
 import NodeCore
 import NodeCrypto
 import Records
@@ -43,6 +44,7 @@ final class LedgerRuntime {
   private(set) var depositTerms: ChannelTerms?
   private var limits = CreditLimits()
   private var hasStarted = false
+  private var mayHaveChangedAccounts = true
   private var hasNotedRestore = false
   private var wantedPeers: [NodeID] = []
   private var timerDeadline = Timestamp.maximum
@@ -153,6 +155,11 @@ final class LedgerRuntime {
   /// copy the account that it changes, so frequent questions use ``read(_:)``.
   var snapshot: AccountCore { core.accounts }
 
+  /// All accounts, or none if the core has had no event since the last call.
+  func takeAccountUpdates() -> [AccountDocument] {
+    exchange(&mayHaveChangedAccounts, with: false) ? core.accounts.documents() : []
+  }
+
   /// What a node may buy that this one has never dealt with; nil until the ledger has started.
   var strangerAllowance: CreditLimits.Allowance? { hasStarted ? limits.otherBuyers : nil }
 
@@ -166,6 +173,7 @@ final class LedgerRuntime {
 
   /// Gives the core an event or a command, and carries out the effects.
   func change<Value>(_ body: (inout LedgerCore, inout [LedgerEffect]) throws -> Value) rethrows -> Value {
+    mayHaveChangedAccounts = true
     var effects: [LedgerEffect] = []
     defer {
       for effect in effects { perform(effect) }

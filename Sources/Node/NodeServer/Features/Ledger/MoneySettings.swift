@@ -11,7 +11,7 @@ import Yams
 /// The settings under `credit`, `resale`, `pay` and `invoice`, checked.
 struct MoneySettings: Equatable, SettingsSection {
   var policy = MoneyPolicy()
-  /// The command that says which payments have come.
+  /// The command that says which payments have arrived.
   var confirmCommand: String?
 }
 
@@ -46,9 +46,7 @@ extension MoneySettings {
     policy.rules.pauseAfterMilliseconds = try span(Self.pauseAfter)
     policy.rules.endAfterMilliseconds = try span(Self.endAfter)
     policy.rules.unseenMilliseconds = try span(Self.unseen)
-    policy.keepFilesMilliseconds = try layers.required(Self.keepFiles) { text in
-      DurationText.parse(text).flatMap { Self.keepFilesSpans.contains($0) ? $0 : nil }
-    }
+    policy.keepFilesMilliseconds = try layers.duration(Self.keepFiles, in: Self.keepFilesSpans)
     policy.rules.earlyMilliseconds = min(policy.rules.earlyMilliseconds, genesis.slotMilliseconds)
     policy.rules.readingMilliseconds = min(policy.rules.readingMilliseconds, max(1000, genesis.slotMilliseconds / 2))
     policy.resale = try Self.resaleTerms(layers)

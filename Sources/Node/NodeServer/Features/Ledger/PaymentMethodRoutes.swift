@@ -25,18 +25,15 @@ struct PaymentMethodRoutes: Sendable {
   }
 
   private func change(to wanted: PaymentMethodsDocument) async throws {
-    let title = "The payment methods were not changed"
-    let draft: PaymentMethodsDraft
     do {
-      draft = try PaymentMethodsDraft(wanted, source: source)
+      let draft = try PaymentMethodsDraft(wanted, source: source)
+      try draft.save()
+      await ledger.apply(money: draft.money)
+    } catch PaymentMethodsDraft.Refusal.invalid(let reason) {
+      throw Problem.badRequest(reason)
     } catch {
-      switch error {
-      case .invalid: throw Problem.badRequest(error.description)
-      case .overridden, .file: throw Problem.notNow(title, error.description)
-      }
+      throw Problem.notNow("The payment methods were not changed", "\(error)")
     }
-    do { try draft.save() } catch { throw Problem.notNow(title, "\(error)") }
-    await ledger.apply(money: draft.money)
     ledger.logger.notice("the payment methods were set through the API", metadata: ["file": "\(source.path)"])
   }
 }

@@ -18,9 +18,8 @@ struct BookRoutes: Sendable {
         return try await Response.json(node.document { $0.bookSummaries() })
       }
       let gpuClass = try node.genesis.requireClass(named: name)
-      let (offers, bids) = await node.read { core, now in
-        let builder = DocumentBuilder(core: core, now: now)
-        let stale = core.ownersNotTaken(now: now)
+      let (offers, bids) = await node.document { builder in
+        let stale = builder.core.ownersNotTaken(now: builder.now)
         return (
           builder.openOrders(gpuClass, .offer, limit: limit, stale: stale),
           builder.openOrders(gpuClass, .bid, limit: limit, stale: stale)
@@ -40,10 +39,7 @@ struct BookRoutes: Sendable {
     var documents: [OrderDocument] = []
     for start in stride(from: 0, to: ids.count, by: Self.ordersPerTurn) {
       let some = ids[start..<min(start + Self.ordersPerTurn, ids.count)]
-      documents += await node.read { core, now in
-        let builder = DocumentBuilder(core: core, now: now)
-        return some.compactMap { builder.openOrder($0) }
-      }
+      documents += await node.document { some.compactMap($0.openOrder) }
     }
     return documents
   }
@@ -55,5 +51,4 @@ struct BookRoutes: Sendable {
       return core.restingOrders(expiringAfter: now).filter { seen.insert($0).inserted }
     }
   }
-
 }

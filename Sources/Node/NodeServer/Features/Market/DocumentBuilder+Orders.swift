@@ -51,6 +51,11 @@ extension DocumentBuilder {
     return document
   }
 
+  /// One of this node's orders; nil for any other id.
+  func ownOrder(_ id: OrderID) -> OrderDocument? {
+    core.ownOrderState(id, now: now).map { order($0.order, state: $0.state) }
+  }
+
   /// The time in force as the API names it. `gtt` is `gtc` with an expiry while the order could still be filled.
   private func timeInForce(_ body: OrderBody) -> String {
     switch body.timeInForce {

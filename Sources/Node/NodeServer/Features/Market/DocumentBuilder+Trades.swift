@@ -39,18 +39,4 @@ extension DocumentBuilder {
     case .proposed: now > trade.terms.deadline ? (.held, TradeDocument.makerSilent) : (.proposed, nil)
     }
   }
-
-  /// The trades of a page, in the order of their deadlines.
-  func trades(_ page: TradePage) -> [Trade] {
-    core.ledger.latest(page.limit, before: page.cursor) { !page.isOwnOnly || isOwn($0) }
-  }
-
-  /// The settled trades of a page, which have a receipt.
-  func receipts(_ page: TradePage) -> [Trade] {
-    core.ledger.latest(page.limit, before: page.cursor) {
-      $0.state == .settled && (!page.isOwnOnly || isOwn($0)) && core.isPublished($0)
-    }
-  }
-
-  private func isOwn(_ trade: Trade) -> Bool { core.isOwn(trade.terms.provider) || core.isOwn(trade.terms.buyer) }
 }

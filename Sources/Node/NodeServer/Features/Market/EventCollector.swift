@@ -85,24 +85,17 @@ final class EventCollector: EventSource {
       tell(trade, builder, into: &news)
       for order in [trade.terms.offer, trade.terms.bid] where seen.insert(order).inserted { own.append(order) }
     }
-    for id in own {
-      if let order = core.ownOrderState(id, now: now) {
-        news.append(TopicEvent(.orders, builder.order(order.order, state: order.state)))
-      }
-    }
-    return news
+    return news + own.compactMap(builder.ownOrder).map { TopicEvent(.orders, $0) }
   }
 
   /// Changes of the peers, and those that are due to time alone.
   private func tick(now: Timestamp) -> [TopicEvent] {
     var news: [TopicEvent] = []
     let overdue = proposed.filter { $0.value < now }.keys.sorted()
-    if !overdue.isEmpty {
-      let builder = DocumentBuilder(core: core, now: now)
-      for id in overdue {
-        proposed[id] = nil
-        if let trade = core.ledger[id] { tell(trade, builder, into: &news) }
-      }
+    let builder = DocumentBuilder(core: core, now: now)
+    for id in overdue {
+      proposed[id] = nil
+      if let trade = core.ledger[id] { tell(trade, builder, into: &news) }
     }
     let states = peerStates
     if states != peers {
@@ -121,17 +114,15 @@ final class EventCollector: EventSource {
     var news: [TopicEvent] = []
     for owner in fallen {
       silent[owner] = open[owner] != nil
-      if let orders = open[owner] { news.append(TopicEvent(.owners, document(owner, isSilent: true, orders, core))) }
+      if let orders = open[owner] { news.append(TopicEvent(.owners, document(owner, isSilent: true, orders))) }
     }
     for owner in back where silent.removeValue(forKey: owner) == true {
-      news.append(TopicEvent(.owners, document(owner, isSilent: false, open[owner] ?? OpenOrders(), core)))
+      news.append(TopicEvent(.owners, document(owner, isSilent: false, open[owner] ?? OpenOrders())))
     }
     return news
   }
 
-  private func document(
-    _ owner: NodeID, isSilent: Bool, _ orders: OpenOrders, _ core: NodeCore
-  ) -> OwnerEventDocument {
+  private func document(_ owner: NodeID, isSilent: Bool, _ orders: OpenOrders) -> OwnerEventDocument {
     OwnerEventDocument(
       owner: owner.hex, silent: isSilent, lastEntryMs: core.feeds.head(of: owner).time.milliseconds,
       orders: orders.count, gpuClasses: orders.gpuClasses.map { core.genesis.gpuClass(at: $0).id })

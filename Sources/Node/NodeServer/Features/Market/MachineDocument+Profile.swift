@@ -6,12 +6,15 @@ import Profiles
 extension MachineDocument {
   /// What comes with this many GPUs of a machine.
   init(_ machine: MachineProfile, gpus: Int32) {
-    let gpus = Int64(gpus)
-    self.init(gpus: gpus)
+    self.init(gpus: Int64(gpus), perGPU: MachineDocument(oneGPUOf: machine), offeredDriver: nil, isProbed: false)
+  }
+
+  private init(oneGPUOf machine: MachineProfile) {
+    self.init(gpus: 1)
     largestMachineGpus = machine.largestMachineGPUs.map { Int64($0) }
-    millicores = machine.millicoresPerGPU.map { Int64($0) * gpus }
-    memoryMib = machine.memoryMiBPerGPU.map { Int64($0) * gpus }
-    diskMib = machine.diskMiBPerGPU.map { Int64($0) * gpus }
+    millicores = machine.millicoresPerGPU.map { Int64($0) }
+    memoryMib = machine.memoryMiBPerGPU.map { Int64($0) }
+    diskMib = machine.diskMiBPerGPU.map { Int64($0) }
     downloadMbps = machine.downloadMbps.map { Int64($0) }
     uploadMbps = machine.uploadMbps.map { Int64($0) }
     driver = machine.driver

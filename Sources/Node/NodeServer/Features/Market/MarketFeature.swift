@@ -23,8 +23,8 @@ struct MarketFeature: NodeFeature {
 }
 
 extension NodeRuntime {
-  func document<Document: Sendable>(_ build: @Sendable (DocumentBuilder) -> Document) -> Document {
-    build(DocumentBuilder(core: core, now: clock.now))
+  func document<Document: Sendable>(_ build: @Sendable (DocumentBuilder) throws -> Document) rethrows -> Document {
+    try build(DocumentBuilder(core: core, now: clock.now))
   }
 
   func peerDocuments() -> [PeerDocument] {

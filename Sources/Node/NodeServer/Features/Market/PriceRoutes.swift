@@ -13,16 +13,12 @@ struct PriceRoutes: Sendable {
   func addRoutes(to routes: inout Routes) {
     routes.addResponse(API.index) { request in
       let range = try intervals(request, step: SpotIndex.stepMilliseconds)
-      guard let name = request.query("gpu_class") else {
-        return try await Response.json(indexes())
-      }
+      guard let name = request.query("gpu_class") else { return try await Response.json(indexes()) }
       try node.genesis.requireClass(named: name)
       return try await Response.json(index(of: name, range))
     }
     routes.add(API.candles) { request in
-      guard let name = request.query("gpu_class") else {
-        throw Problem.badRequest("gpu_class is required")
-      }
+      let name = try request.requiredQuery("gpu_class")
       try node.genesis.requireClass(named: name)
       return try await candles(of: name, intervals(request, step: 1))
     }

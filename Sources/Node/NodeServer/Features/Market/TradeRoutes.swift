@@ -11,22 +11,13 @@ struct TradeRoutes: Sendable {
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.trades) { request in
-      let query = try TradeQuery(request)
-      let page = await node.read { core, now in
-        query.page(core).map { page in
-          let builder = DocumentBuilder(core: core, now: now)
-          return builder.trades(page).map(builder.trade)
-        }
-      }
-      return try page.get()
+      let page = try TradePage(request)
+      return try await node.document { try page.trades(in: $0.core).map($0.trade) }
     }
     routes.add(API.receipts) { request in
-      let query = try TradeQuery(request)
-      let page = await node.read { core, now in
-        query.page(core).map { DocumentBuilder(core: core, now: now).receipts($0).compactMap(\.receipt) }
-      }
-      let network = node.genesis.networkID
-      return try page.get().map { try ReceiptDocument($0, network: network) }
+      let page = try TradePage(request)
+      let trades = try await node.document { try page.trades(in: $0.core, where: $0.core.hasPublishedReceipt) }
+      return try trades.compactMap(\.receipt).map { try ReceiptDocument($0, network: node.genesis.networkID) }
     }
     routes.add(API.trade) { request in try await trade(request).document }
     routes.add(API.receipt) { request in
@@ -38,35 +29,28 @@ struct TradeRoutes: Sendable {
     }
   }
 
-  /// The trade that the path names. Its receipt leaves the node only when the own entry with it is on disk.
+  /// The trade that the path names.
   private func trade(_ request: RouteRequest<some Any>) async throws -> (document: TradeDocument, receipt: Receipt?) {
     let query = try IdentifierQuery("trade", request.parameter("id"))
-    let found = await node.read { core, now in
-      let trades =
+    return try await node.document { builder in
+      let core = builder.core
+      let found =
         TradeID(hex: query.text).map { core.ledger[$0].map { [$0] } ?? [] }
         ?? core.ledger.latest(.max, before: nil) { query.matches($0.id) }
-      return trades.map {
-        (
-          $0.id, DocumentBuilder(core: core, now: now).trade($0),
-          $0.state == .settled && core.isPublished($0) ? $0.receipt : nil
-        )
-      }
+      try query.only(among: found.map(\.id), hint: "`trades all` lists them")
+      let trade = found[0]
+      return (builder.trade(trade), core.hasPublishedReceipt(trade) ? trade.receipt : nil)
     }
-    try query.only(among: found.map(\.0), hint: "`trades all` lists them")
-    return (found[0].1, found[0].2)
   }
 }
 
-/// A page of trades: the latest ones, or those before `cursor`.
-struct TradePage {
-  var isOwnOnly: Bool
-  var limit: Int
-  /// The trade before which the page ends; nil for the latest page.
-  var cursor: Trade?
+extension NodeCore {
+  /// A receipt leaves the node only when the own entry with it is on disk.
+  fileprivate func hasPublishedReceipt(_ trade: Trade) -> Bool { trade.state == .settled && isPublished(trade) }
 }
 
-/// A page of trades as a request describes it.
-private struct TradeQuery: Sendable {
+/// A page of trades: the latest ones, or those before a given trade.
+private struct TradePage: Sendable {
   let isOwnOnly: Bool
   let limit: Int
   let before: TradeID?
@@ -85,12 +69,15 @@ private struct TradeQuery: Sendable {
     }
   }
 
-  /// The page; a failure when `before` is an unknown trade.
-  func page(_ core: NodeCore) -> Result<TradePage, Problem> {
-    guard let before else { return .success(TradePage(isOwnOnly: isOwnOnly, limit: limit)) }
-    guard let cursor = core.ledger[before] else {
-      return .failure(.notFound("trade \(before.hex) was not found; `trades` lists the known trades"))
+  /// The page's trades, in the order of their deadlines.
+  func trades(in core: NodeCore, where isIncluded: (Trade) -> Bool = { _ in true }) throws -> [Trade] {
+    let cursor = before.flatMap { core.ledger[$0] }
+    if let before, cursor == nil {
+      throw Problem.notFound("trade \(before.hex) was not found; `trades` lists the known trades")
     }
-    return .success(TradePage(isOwnOnly: isOwnOnly, limit: limit, cursor: cursor))
+    return core.ledger.latest(limit, before: cursor) { trade in
+      let isInScope = !isOwnOnly || core.isOwn(trade.terms.provider) || core.isOwn(trade.terms.buyer)
+      return isInScope && isIncluded(trade)
+    }
   }
 }

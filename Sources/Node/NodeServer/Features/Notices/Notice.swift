@@ -61,7 +61,13 @@ struct Notice: Equatable, Sendable {
   var counterparty: NodeID?
   var amountMicros: Int64?
 
-  init(_ kind: Kind, subject: String = "", _ message: String) {
+  init(
+    _ kind: Kind, subject: String = "", _ message: String, lease: TradeID? = nil, counterparty: NodeID? = nil,
+    amountMicros: Int64? = nil
+  ) {
+    self.lease = lease
+    self.counterparty = counterparty
+    self.amountMicros = amountMicros
     key = Key(kind: kind, subject: subject)
     let line = message.prefix(Self.maximumLength).split(whereSeparator: \.isNewline).joined(separator: " ")
     self.message = TerminalText.clean(line)

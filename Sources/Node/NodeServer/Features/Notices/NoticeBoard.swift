@@ -40,9 +40,9 @@ struct NoticeBoard: Sendable {
   /// Takes the present state, and returns what to announce.
   ///
   /// - Parameter isMachineSelling: without it no recovery is announced, since the machine's state may be unknown.
-  mutating func update(
-    events: [(notice: Notice, time: Timestamp)], problems present: [Notice], isMachineSelling: Bool, now: Timestamp
-  ) -> [Notice] {
+  mutating func update(events: [Findings.Event], problems present: [Notice], isMachineSelling: Bool, now: Timestamp)
+    -> [Notice]
+  {
     var news: [Notice] = []
     if abs(now - prunedAt) >= Self.pruningMilliseconds {
       prunedAt = now

@@ -2,7 +2,9 @@ import Market
 
 /// What a feature has to tell the owner.
 struct Findings: Sendable {
-  var events: [(notice: Notice, time: Timestamp)] = []
+  typealias Event = (notice: Notice, time: Timestamp)
+
+  var events: [Event] = []
   var problems: [Notice] = []
   var isMachineSelling = true
 }

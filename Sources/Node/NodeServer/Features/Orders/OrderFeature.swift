@@ -40,16 +40,13 @@ struct OrderFeature: NodeFeature {
       }
       let own = try await request.page(
         of: node.read { core, now in core.ownOrders(now: now).map(\.order.id) }, id: \.hex)
-      return await node.read { core, now in
-        let builder = DocumentBuilder(core: core, now: now)
-        return own.compactMap { core.ownOrderState($0, now: now) }.map { builder.order($0.order, state: $0.state) }
-      }.map(tokens.marked)
+      return await node.document { own.compactMap($0.ownOrder) }.map(tokens.marked)
     }
     routes.add(API.order) { request in try await document(of: identifier(request)) }
     routes.add(API.cancelOrder) { request in
       let id = try await identifier(request)
       try await refuseIfResale(id)
-      do { try await standing.cancel(id) } catch let refusal as CommandRefusal { throw Problem(refusal) }
+      try await standing.cancel(id)
       var answer = try await document(of: id)
       if await standing.keeps(id) { answer.warnings = [Self.standingWarning] }
       return answer
@@ -60,10 +57,7 @@ struct OrderFeature: NodeFeature {
       return try await amend(id, by: try await request.body())
     }
     routes.add(API.checkOrder) { request in try await check(try await request.body()) }
-    routes.add(API.checkAmendment) { request in
-      let id = try await identifier(request)
-      return try await check(id, by: try await request.body())
-    }
+    routes.add(API.checkAmendment) { request in try await check(identifier(request), by: request.body()) }
     routes.add(API.why) { request in
       let id = try await identifier(request)
       let answer = await WriterActor.run {
@@ -86,11 +80,11 @@ struct OrderFeature: NodeFeature {
     var found = DocumentBuilder.Doubts()
     func read() async -> Result<OrderCommand, Problem> {
       do throws(Problem) {
-        var command = try await placing(asked).get()
+        var command = try await placing(asked)
         if let token { try await tokens.reserve(command, ticket: ticket, for: token) }
         let prepayment = try await prepay(for: command)
         // Times that count from now have moved on. What the bid can cost has not.
-        if prepayment.hasWaited { command = try await placing(asked).get() }
+        if prepayment.hasWaited { command = try await placing(asked) }
         let displaced = try await makeRoom(for: command)
         found = await doubts(about: command)
         found.warnings += Self.warnings(displacing: displaced) + prepayment.warnings
@@ -98,12 +92,14 @@ struct OrderFeature: NodeFeature {
       } catch { return .failure(error) }
     }
     let outcome = if let key { await keyedOrders.place(key, read) } else { await keyedOrders.place(read) }
-    // A token's bid must not go on with a machine of the owner's by chance.
+    // A token's bid must not take over one of the owner's machines by chance.
     if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases.extend(lease, by: id) }
     if let token { tokens.conclude(ticket, of: token, outcome) }
     switch outcome {
     case .placed(let id):
-      let answer = try await document(of: id, found).repeatingFigures(of: asked.requirements)
+      var answer = try await document(of: id).repeatingFigures(of: asked.requirements)
+      answer.gpusOnOffer = found.gpusOnOffer
+      answer.warnings = found.warnings.isEmpty ? nil : found.warnings
       var response = try Response.json(answer, status: .created)
       response.headers[.location] = "/v1/orders/\(id.hex)"
       return response
@@ -111,8 +107,9 @@ struct OrderFeature: NodeFeature {
     case .refused(let refusal): throw Problem(refusal)
     case .invalid(let problem): throw problem
     case .otherRequest:
-      throw Problem.idempotency(
-        "this Idempotency-Key was already used for a different order; use a new key")
+      throw Problem(
+        status: .unprocessableContent, kind: "idempotency", title: "The idempotency key is already in use",
+        detail: "this Idempotency-Key was already used for a different order; use a new key")
     case .unreadable(let why): throw Problem(.storeFailing(why))
     }
   }
@@ -133,7 +130,7 @@ struct OrderFeature: NodeFeature {
     case .refused(let reason): return (["The best offer needs a deposit. \(reason)"], false)
     case .pending(let provider):
       let waiting = "The deposit with \(provider.short()) is not confirmed yet"
-      guard command.isImmediate else { return (["\(waiting). The bid can buy from it afterwards."], true) }
+      guard bid.timeInForce.isImmediate else { return (["\(waiting). The bid can buy from it afterwards."], true) }
       throw Problem(
         status: .serviceUnavailable, kind: "deposit", title: waiting,
         detail: "nothing was bought; try again in a moment")
@@ -175,17 +172,9 @@ struct OrderFeature: NodeFeature {
     return await node.document { $0.doubts(about: body) }
   }
 
-  /// A new order with what looks like a mistake in it.
-  private func document(of id: OrderID, _ doubts: DocumentBuilder.Doubts) async throws -> OrderDocument {
-    var answer = try await document(of: id)
-    answer.gpusOnOffer = doubts.gpusOnOffer
-    answer.warnings = doubts.warnings.isEmpty ? nil : doubts.warnings
-    return answer
-  }
-
   /// `POST /v1/check`: refuses what would be refused, and places nothing.
   private func check(_ request: OrderRequest) async throws -> OrderCheckDocument {
-    let command = try await placing(request).get()
+    let command = try await placing(request)
     let displaced = try await standing.offersGivingWay(to: command)
     let refusal = await node.refusal(ofTrying: command)
     if let refusal, displaced.isEmpty || !refusal.isAboutOpenGPUs { throw Problem(refusal) }
@@ -213,16 +202,16 @@ struct OrderFeature: NodeFeature {
   }
 
   /// The command that places what a request asks for.
-  private func placing(_ request: OrderRequest) async -> Result<OrderCommand, Problem> {
+  private func placing(_ request: OrderRequest) async throws(Problem) -> OrderCommand {
     if request.side == .offer { await leases.waitWhileMachineIsUndecided() }
     let resolver = await demands.resolver(for: request.requirements)
     do {
       let placement = try await placement(for: request)
       let lease = try await demands.applying(MachineDemand(request.requirements), to: resolver.resolve(request))
       let body = try lease.repeated(placement.leases, limits: node.genesis.limits)
-      return .success(.place(body, isApart: request.apart ?? false, placement: placement))
+      return .place(body, isApart: request.apart ?? false, placement: placement)
     } catch {
-      return .failure(.badOrder(error.description))
+      throw error.problem
     }
   }
 
@@ -233,20 +222,12 @@ struct OrderFeature: NodeFeature {
     let before = await node.read { core, now in core.ownOrderState(id, now: now)?.order }
     guard let before else { throw Problem(CommandRefusal.noSuchOrder(id)) }
     let resolver = await demands.resolver(for: request.requirements)
-    let demand: MachineDemand
-    let body: OrderBody
-    do {
-      demand = try MachineDemand(request.requirements)
-      let changed = try resolver.resolve(request, of: before.body)
-      // A change to its providers would cost a reduced bid its priority.
-      let isOnlyReduced = demand.isEmpty && changed.isReduction(of: before.body)
-      body = isOnlyReduced ? changed : try await demands.applying(demand, to: changed)
-    } catch {
-      throw Problem.badOrder(error.description)
-    }
-    var warnings = await node.read { core, now in
-      DocumentBuilder(core: core, now: now).doubts(about: body, amending: before.body)
-    }
+    let demand = try MachineDemand(request.requirements)
+    let changed = try resolver.resolve(request, of: before.body)
+    // A change to its providers would cost a reduced bid its priority.
+    let isOnlyReduced = demand.isEmpty && changed.isReduction(of: before.body)
+    let body = isOnlyReduced ? changed : try await demands.applying(demand, to: changed)
+    var warnings = await node.document { $0.doubts(about: body, amending: before.body) }
     if case .bid(let old) = before.body, case .bid(let new) = body,
       let doubt = demand.warning(aboutAmending: old, to: new)
     {
@@ -258,9 +239,7 @@ struct OrderFeature: NodeFeature {
   /// Amends an own order; the answer says whether it kept its priority.
   private func amend(_ id: OrderID, by request: AmendRequest) async throws -> OrderDocument {
     let (before, body, warnings) = try await amended(id, by: request)
-    if case .failure(let refusal) = await node.submit(.amend(id, body, isApart: request.apart)) {
-      throw Problem(refusal)
-    }
+    _ = try await node.submit(.amend(id, body, isApart: request.apart)).get()
     var answer = try await document(of: id).repeatingFigures(of: request.requirements)
     let priority = await node.read { core, _ in core.book.order(id)?.priority }
     answer.keptPriority = priority.map { $0 == before.priority } ?? body.isReduction(of: before.body)
@@ -270,10 +249,8 @@ struct OrderFeature: NodeFeature {
   }
 
   func document(of id: OrderID) async throws -> OrderDocument {
-    let found = await node.read { core, now -> OrderDocument? in
-      let builder = DocumentBuilder(core: core, now: now)
-      if let own = core.ownOrderState(id, now: now) { return builder.order(own.order, state: own.state) }
-      return core.book.order(id).map { builder.order($0, state: nil) }
+    let found = await node.document { builder in
+      builder.ownOrder(id) ?? builder.core.book.order(id).map { builder.order($0, state: nil) }
     }
     guard let found, tokens.isVisible(order: found.id) else {
       throw Problem.notFound("order \(id) was not found; `orders` lists your orders and `book` lists everyone's")
@@ -310,11 +287,5 @@ extension OrderDocument {
     var order = self
     order.requirements = try MachineDemand(asked).added(to: requirements)
     return order
-  }
-}
-
-extension OrderCommand {
-  fileprivate var isImmediate: Bool {
-    if case .place(let body, _, _) = self { body.timeInForce.isImmediate } else { false }
   }
 }

@@ -14,10 +14,7 @@ struct QuoteRoutes: Sendable {
   private var demands: DemandResolver { DemandResolver(node: node) }
 
   func addRoutes(to routes: inout Routes) {
-    routes.add(API.quote) { request in
-      let bid: QuoteRequest = try await request.body()
-      return try await quote(bid)
-    }
+    routes.add(API.quote) { try await quote($0.body()) }
     routes.add(API.depth) { request in
       let rows = try depthRows(request)
       return await node.document { $0.depth(rows) }
@@ -26,15 +23,9 @@ struct QuoteRoutes: Sendable {
 
   private func quote(_ request: QuoteRequest) async throws -> QuoteDocument {
     let resolver = await demands.resolver(for: request.requirements)
-    let demand: MachineDemand
-    let bid: Bid
-    do {
-      demand = try MachineDemand(request.requirements)
-      bid = try await demands.applying(demand, to: resolver.resolve(request))
-      try OrderRules.check(.bid(bid), placedAt: resolver.now, genesis: node.genesis)
-    } catch {
-      throw Problem.badOrder(error.description)
-    }
+    let demand = try MachineDemand(request.requirements)
+    let bid = try await demands.applying(demand, to: resolver.resolve(request))
+    try OrderRules.check(.bid(bid), placedAt: resolver.now, genesis: node.genesis)
     var answer = await quote(bid, isApart: request.apart ?? false, hasLimit: request.priceMicros != nil)
     answer.requirements = demand.added(to: answer.requirements)
     return answer
@@ -72,9 +63,7 @@ struct QuoteRoutes: Sendable {
   }
 
   private func depthRows(_ request: RouteRequest<some Any>) throws -> DepthRows {
-    guard let name = request.query("gpu_class") else {
-      throw Problem.badRequest("gpu_class is required")
-    }
+    let name = try request.requiredQuery("gpu_class")
     let genesis = node.genesis
     let horizon = Int(genesis.limits.horizonMilliseconds)
     let hour = Int(DepthRows.hourMilliseconds)

@@ -47,11 +47,8 @@ struct WalletText {
       let reason = rejection.map { "The server says: \($0)." } ?? "The wallet raises its fee up to wallet.max_gas."
       return Notice(.walletBlocked, subject: "stuck", "The wallet's \(name(kind)) is not being mined. \(reason)")
     case .uncovered(let provider, let refusal):
-      var notice = Notice(
-        .walletBlocked, subject: provider.hex, "The debt to \(provider.short()) is not being paid. \(sentence(refusal))"
-      )
-      notice.counterparty = provider
-      return notice
+      let message = "The debt to \(provider.short()) is not being paid. \(sentence(refusal))"
+      return Notice(.walletBlocked, subject: provider.hex, message, counterparty: provider)
     }
   }
 

@@ -23,15 +23,19 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     case .notYAML(let path, let why): return "\(path) is not a valid configuration file: \(why)"
     case .aliases(let path, let count, let limit):
       return "\(path) has \(count) YAML aliases (*name); allowed: at most \(limit)"
-    case .unknownKey(let key, let location, let near, let known):
-      let question = near.isEmpty ? ". " : "; did you mean \(near.joined(separator: " or "))? "
-      return
-        "\(prefix(location))\"\(key.excerpt)\" is not a setting\(question)Allowed: \(known.joined(separator: ", "))"
+    case .unknownKey(_, _, _, let known): return "\(brief) Allowed: \(known.joined(separator: ", "))"
     case .shape(let key, let location, let expected): return "\(prefix(location))\(key) must be \(expected)"
     case .value(let name, let location, let value, let allowed):
       return "\(prefix(location))\(name) is \"\(value.excerpt)\"; allowed: \(allowed)"
     case .unusable(let location, let reason): return prefix(location) + reason
     }
+  }
+
+  /// The description without the list of all settings, which is too long for `status`.
+  var brief: String {
+    guard case .unknownKey(let key, let location, let near, _) = self else { return description }
+    let ending = near.isEmpty ? "." : "; did you mean \(near.joined(separator: " or "))?"
+    return "\(prefix(location))\"\(key.excerpt)\" is not a setting\(ending)"
   }
 
   private func prefix(_ location: String?) -> String { location.map { "\($0): " } ?? "" }

@@ -115,39 +115,3 @@ struct ConfigurationFile: Sendable {
     byte.isDigit || (byte | 0x20).isLowercaseLetter || byte == UInt8(ascii: "-") || byte == UInt8(ascii: "_")
   }
 }
-
-/// A provider with the fixed values of one snapshot.
-struct SnapshotProvider<Snapshot: ConfigSnapshot>: ConfigProvider {
-  let values: Snapshot
-
-  var providerName: String { values.providerName }
-
-  func value(forKey key: AbsoluteConfigKey, type: ConfigType) throws -> LookupResult {
-    try values.value(forKey: key, type: type)
-  }
-
-  func fetchValue(forKey key: AbsoluteConfigKey, type: ConfigType) async throws -> LookupResult {
-    try value(forKey: key, type: type)
-  }
-
-  func watchValue<Return: ~Copyable>(
-    forKey key: AbsoluteConfigKey, type: ConfigType,
-    updatesHandler:
-      nonisolated(nonsending) (
-        ConfigUpdatesAsyncSequence<Result<LookupResult, any Error>, Never>
-      ) async throws -> Return
-  ) async throws -> Return {
-    try await watchValueFromValue(forKey: key, type: type, updatesHandler: updatesHandler)
-  }
-
-  func snapshot() -> any ConfigSnapshot { values }
-
-  func watchSnapshot<Return: ~Copyable>(
-    updatesHandler:
-      nonisolated(nonsending) (
-        ConfigUpdatesAsyncSequence<any ConfigSnapshot, Never>
-      ) async throws -> Return
-  ) async throws -> Return {
-    try await watchSnapshotFromSnapshot(updatesHandler: updatesHandler)
-  }
-}

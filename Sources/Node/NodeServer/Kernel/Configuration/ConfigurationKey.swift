@@ -44,7 +44,7 @@ package struct ConfigurationKey: Hashable, Sendable {
   static let classPlaceholder = "CLASS"
 
   /// The variable's name.
-  var variable: String { Self.variable(for: name) }
+  var variable: String { "P2PNODE_" + name.uppercased().map { $0.isLetter || $0.isNumber ? String($0) : "_" }.joined() }
 
   /// The flag's name.
   var flag: String {
@@ -68,10 +68,6 @@ package struct ConfigurationKey: Hashable, Sendable {
 
   /// The beginning of the names of the classes' lowest prices.
   static let pricePrefix = "offers.minimum_price."
-
-  private static func variable(for name: String) -> String {
-    "P2PNODE_" + name.uppercased().map { $0.isLetter || $0.isNumber ? String($0) : "_" }.joined()
-  }
 }
 
 extension ConfigurationKey {

@@ -1,23 +1,15 @@
 import Configuration
 import NodeAPI
-import Synchronization
 
 /// The sources of a value; the first one that has it counts.
-package enum ConfigurationLayer: Int, CaseIterable, Sendable {
+package enum ConfigurationLayer: String, Sendable {
   case flag
   case environment
   case file
-  case standard
+  case standard = "default"
 
   /// The name in the output of `config`.
-  package var name: String {
-    switch self {
-    case .flag: "flag"
-    case .environment: "environment"
-    case .file: "file"
-    case .standard: "default"
-    }
-  }
+  package var name: String { rawValue }
 }
 
 /// The settings of all layers together: the text of each, and where it comes from.
@@ -53,26 +45,25 @@ package struct ConfigurationLayers: Sendable {
     try Self.check(variables, known: known)
     let text = if let draft { draft } else { try ConfigurationFile.text(at: path) }
     let file = try ConfigurationFile(text, path: path, known: known, sections: sections)
-    let origins = OriginRecorder()
-    let reader = ConfigReader(
-      providers: [
-        Self.flagProvider(flags, known: known),
-        EnvironmentVariablesProvider(environmentVariables: variables).prefixKeys(with: "p2pnode"),
-        file.map { SnapshotProvider(values: $0.values) as any ConfigProvider } ?? InMemoryProvider(values: [:]),
-        Self.standardProvider(known),
-      ], accessReporter: origins)
+    let provider = EnvironmentVariablesProvider(environmentVariables: variables).prefixKeys(with: "p2pnode")
+    let environmentValues = provider.snapshot()
+    func entry(of key: ConfigurationKey) -> Entry? {
+      if let texts = flags[key.name], !texts.isEmpty {
+        return Entry(key: key, texts: texts, layer: .flag, location: key.flag)
+      }
+      if let texts = Self.texts(of: key, in: environmentValues) {
+        return Entry(key: key, texts: texts, layer: .environment, location: key.variable)
+      }
+      if let file, let texts = Self.texts(of: key, in: file.values) {
+        return Entry(key: key, texts: texts, layer: .file, location: file.location(of: key))
+      }
+      return key.standard.map { Entry(key: key, texts: [$0], layer: .standard, location: nil) }
+    }
     entries = known.compactMap { key in
-      let texts = Self.texts(of: key, in: reader)
-      let layer = texts.isEmpty ? nil : origins.last
-      let location: String? =
-        switch layer {
-        case .flag?: key.flag
-        case .environment?: key.variable
-        case .file?: file?.location(of: key)
-        case .standard?, nil: nil
-        }
-      let isShown = layer != nil || !key.name.hasPrefix(ConfigurationKey.pricePrefix)
-      return isShown ? Entry(key: key, texts: texts, layer: layer, location: location) : nil
+      // An empty list overrides the lower layers, and leaves the setting without a value.
+      if let found = entry(of: key), !found.texts.isEmpty { return found }
+      let isShown = !key.name.hasPrefix(ConfigurationKey.pricePrefix)
+      return isShown ? Entry(key: key, texts: [], layer: nil, location: nil) : nil
     }
   }
 
@@ -81,30 +72,15 @@ package struct ConfigurationLayers: Sendable {
 
   private static let prefix = "P2PNODE_"
 
-  private static func texts(of key: ConfigurationKey, in reader: ConfigReader) -> [String] {
-    let name = ConfigKey(key.components)
-    if key.kind == .list { return reader.stringArray(forKey: name) ?? [] }
-    return reader.string(forKey: name).map { [$0] } ?? []
-  }
-
-  private static func flagProvider(_ flags: [String: [String]], known: [ConfigurationKey]) -> InMemoryProvider {
-    var values: [AbsoluteConfigKey: ConfigValue] = [:]
-    for key in known {
-      guard let texts = flags[key.name], let first = texts.first else { continue }
-      let content: ConfigContent = key.kind == .list ? .stringArray(texts) : .string(first)
-      values[AbsoluteConfigKey(key.components)] = ConfigValue(content, isSecret: false)
+  /// Nil if the layer does not mention the setting.
+  private static func texts(of key: ConfigurationKey, in values: any ConfigSnapshot) -> [String]? {
+    let type: ConfigType = key.kind == .list ? .stringArray : .string
+    guard let found = try? values.value(forKey: AbsoluteConfigKey(key.components), type: type) else { return [] }
+    switch found.value?.content {
+    case .string(let text): return [text]
+    case .stringArray(let texts): return texts
+    default: return nil
     }
-    return InMemoryProvider(name: "flags", values: values)
-  }
-
-  private static func standardProvider(_ known: [ConfigurationKey]) -> InMemoryProvider {
-    var values: [AbsoluteConfigKey: ConfigValue] = [:]
-    for key in known {
-      if let standard = key.standard {
-        values[AbsoluteConfigKey(key.components)] = ConfigValue(.string(standard), isSecret: false)
-      }
-    }
-    return InMemoryProvider(name: "defaults", values: values)
   }
 
   /// Refuses a variable whose name is nearly that of a setting. Other variables with the prefix are left alone, such as
@@ -118,20 +94,5 @@ package struct ConfigurationLayers: Sendable {
       guard !near.isEmpty else { continue }
       throw .unknownKey(name, location: "the environment", near: near, known: names)
     }
-  }
-}
-
-/// Records the layer of the value that the reader looks up.
-private final class OriginRecorder: AccessReporter {
-  private let layer = Mutex<ConfigurationLayer?>(nil)
-
-  /// The layer of the last value.
-  var last: ConfigurationLayer? { layer.withLock { $0 } }
-
-  func report(_ event: AccessEvent) {
-    let index = event.providerResults.firstIndex { result in
-      if case .success(let found) = result.result { found.value != nil } else { false }
-    }
-    layer.withLock { $0 = index.flatMap(ConfigurationLayer.init(rawValue:)) }
   }
 }

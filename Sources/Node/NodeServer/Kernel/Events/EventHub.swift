@@ -62,15 +62,14 @@ final class EventHub: Sendable {
   /// - Throws: a problem when the node is stopping or has too many clients.
   func listen(to sources: [any EventSource]) async throws(Problem) -> Listener {
     let (wakes, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    let added = state.withLock { state -> Result<(UInt64, Task<Void, Never>), Problem> in
-      guard !state.isClosed else { return .failure(Problem(.notWriting(.stopping))) }
-      guard state.listeners.count < Self.maximumListeners else { return .failure(.tooManyListeners) }
+    let (number, beginning) = try state.withLock { state throws(Problem) -> (UInt64, Task<Void, Never>) in
+      guard !state.isClosed else { throw Problem(.notWriting(.stopping)) }
+      guard state.listeners.count < Self.maximumListeners else { throw .tooManyListeners }
       let number = state.nextListener
       state.nextListener += 1
       state.listeners[number] = continuation
-      return .success((number, state.beginning ?? startCollecting(from: sources, &state)))
+      return (number, state.beginning ?? startCollecting(from: sources, &state))
     }
-    let (number, beginning) = try added.get()
     let listener = Listener(hub: self, number: number, wakes: wakes)
     // Before the client fetches the present state, so that it misses no change.
     await beginning.value
@@ -109,8 +108,7 @@ final class EventHub: Sendable {
   func close() {
     let listeners = state.withLock { state in
       state.isClosed = true
-      defer { state.listeners = [:] }
-      return state.listeners
+      return exchange(&state.listeners, with: [:])
     }
     for continuation in listeners.values { continuation.finish() }
   }

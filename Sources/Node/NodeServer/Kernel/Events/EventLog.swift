@@ -17,7 +17,7 @@ struct EventFilter: Sendable {
 /// The latest events of the node, numbered, as they go over the wire (WHATWG HTML, section 9.2, server-sent events).
 ///
 /// All clients read the same log, each from its own position, so a slow client costs no memory. A client whose position
-/// the log no longer covers is told to fetch everything anew: see ``next(after:filter:)``.
+/// the log no longer covers is told to fetch everything again: see ``next(after:filter:)``.
 struct EventLog: Sendable {
   /// The most events in the log.
   static let maximumCount = 8192

@@ -45,7 +45,8 @@ struct EventRoutes: Sendable {
         switch events.next(after: position, filter: filter) {
         case .reset(let frame, let next):
           try await writer.write(frame)
-          (position, lastWrite) = (next, .now)
+          position = next
+          lastWrite = .now
         case .events(let frames, let next):
           position = next
           guard frames.readableBytes > 0 else { continue }
@@ -63,15 +64,8 @@ struct EventRoutes: Sendable {
 
   private func eventFilter(_ request: RouteRequest<some Any>) throws -> EventFilter {
     var filter = EventFilter()
-    if let text = request.query("topics") {
-      filter.topics = try Set(
-        text.split(separator: ",", omittingEmptySubsequences: false).map { word in
-          guard let topic = EventTopic(rawValue: String(word)) else {
-            let known = EventTopic.allCases.map(\.rawValue).joined(separator: ", ")
-            throw Problem.badRequest("topics contains \"\(word)\"; allowed: a comma-separated list of \(known)")
-          }
-          return topic
-        })
+    if let names = try request.words("topics", among: EventTopic.allCases.map(\.rawValue)) {
+      filter.topics = Set(names.compactMap(EventTopic.init))
     }
     if let name = request.query("gpu_class") {
       try genesis.requireClass(named: name)

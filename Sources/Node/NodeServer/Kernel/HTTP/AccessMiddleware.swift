@@ -52,13 +52,6 @@ extension Request {
   /// Whether the content type is JSON.
   var isJSON: Bool {
     let type = headers[.contentType] ?? ""
-    return type.split(separator: ";").first?.trimmingBlanks.lowercased() == "application/json"
-  }
-}
-
-extension StringProtocol {
-  /// The text without blanks at its ends.
-  fileprivate var trimmingBlanks: String {
-    String(drop { $0 == " " }.reversed().drop { $0 == " " }.reversed())
+    return type.lowercased().split(separator: ";").first?.split(separator: " ") == ["application/json"]
   }
 }

@@ -21,12 +21,10 @@ struct HTTPService: Service {
     guard let address = settings.http else { return await serveOnRequest() }
     do {
       try await serve(atFirstFreeOf: [address])
-    } catch let error as ListenError {
-      await api.dashboard.didStop()
-      throw NodeStartError.http(address: address.description, why: error.reason)
     } catch {
       await api.dashboard.didStop()
-      throw error
+      guard let failure = error as? ListenError else { throw error }
+      throw NodeStartError.http(address: address.description, why: failure.reason)
     }
     await api.dashboard.didStop()
   }

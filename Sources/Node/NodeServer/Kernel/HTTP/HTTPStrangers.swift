@@ -18,16 +18,12 @@ final class HTTPStrangers: Sendable {
   private let channels = Mutex<[any Channel]>([])
 
   /// - Parameter access: tells known clients from strangers.
-  convenience init(access: HTTPAccess) {
+  init(access: HTTPAccess) {
+    self.access = access
     var descriptors = rlimit()
     let isKnown = getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &descriptors) == 0
     let share = isKnown ? Int(clamping: descriptors.rlim_cur) / Self.descriptorShare : Self.maximumCount
-    self.init(access: access, limit: max(1, min(Self.maximumCount, share)))
-  }
-
-  init(access: HTTPAccess, limit: Int) {
-    self.access = access
-    self.limit = limit
+    limit = max(1, min(Self.maximumCount, share))
   }
 
   /// Notes a new connection.

@@ -1,17 +1,21 @@
 import HTTPTypes
 import Hummingbird
-import NIOCore
+import Market
 import NodeAPI
 import NodeCore
 
 /// An error of the API, answered as a problem document (RFC 9457).
-struct Problem: Error, HTTPResponseError {
+struct Problem: Error {
   var status: HTTPResponse.Status
   /// The kind: the last part of the problem's type.
   var kind: String
   var title: String
   var detail: String
+  /// Further headers of the response.
+  var headers: HTTPFields = [:]
+}
 
+extension Problem {
   static func notFound(_ detail: String) -> Problem {
     Problem(status: .notFound, kind: "not-found", title: "Not found", detail: detail)
   }
@@ -31,17 +35,12 @@ struct Problem: Error, HTTPResponseError {
       status: .unauthorized, kind: "unauthorized", title: "The token is missing or wrong",
       detail:
         "send the current token in an Authorization: Bearer header, or use the link from `p2pnode dashboard`. The "
-        + "token changes each time the node starts")
+        + "token changes each time the node starts",
+      headers: [.wwwAuthenticate: "Bearer"])
   }
 
   static func forbidden(_ detail: String) -> Problem {
     Problem(status: .forbidden, kind: "forbidden", title: "The request's host or origin is not allowed", detail: detail)
-  }
-
-  static func idempotency(_ detail: String) -> Problem {
-    Problem(
-      status: .unprocessableContent, kind: "idempotency", title: "The idempotency key is already in use", detail: detail
-    )
   }
 
   static func notNow(_ title: String, _ detail: String) -> Problem {
@@ -54,21 +53,8 @@ struct Problem: Error, HTTPResponseError {
       detail: "Content-Type is \"\(request.headers[.contentType] ?? "")\"; allowed: application/json")
   }
 
-  static func method(_ method: String, allowed: [String]) -> Problem {
-    Problem(
-      status: .methodNotAllowed, kind: "http", title: "Method Not Allowed",
-      detail: "the method is \(method); allowed: \(allowed.joined(separator: ", "))")
-  }
-
   static func badOrder(_ detail: String) -> Problem {
     Problem(status: .unprocessableContent, kind: "bad-order", title: "The order was rejected", detail: detail)
-  }
-
-  init(status: HTTPResponse.Status, kind: String, title: String, detail: String) {
-    self.status = status
-    self.kind = kind
-    self.title = title
-    self.detail = detail
   }
 
   init(_ refusal: CommandRefusal) {
@@ -100,21 +86,11 @@ struct Problem: Error, HTTPResponseError {
     }
   }
 
-  func response(from request: Request, context: some RequestContext) throws -> Response {
-    try response(from: request, context: context, headers: status == .unauthorized ? [.wwwAuthenticate: "Bearer"] : [:])
-  }
-
-  /// The answer with additional headers.
-  func response(
-    from request: Request, context: some RequestContext, headers further: HTTPFields
-  ) throws -> Response {
-    let document = ProblemDocument(
-      type: "urn:p2pnode:\(kind)", title: title, status: status.code, detail: detail)
-    var headers: HTTPFields = [.contentType: "application/problem+json"]
-    for field in further { headers.append(field) }
-    let response = Response(
-      status: status, headers: headers,
-      body: .init(byteBuffer: ByteBuffer(bytes: try NodeJSON.encode(document))))
+  func response(to request: Request) throws -> Response {
+    let document = ProblemDocument(type: "urn:p2pnode:\(kind)", title: title, status: status.code, detail: detail)
+    var response = try Response.json(document, status: status)
+    response.headers[.contentType] = "application/problem+json"
+    response.headers.append(contentsOf: headers)
     // The client would read a body after an answer to HEAD as the next answer.
     return request.method == .head ? response.createHeadResponse() : response
   }
@@ -125,6 +101,14 @@ protocol ProblemConvertible: Error {
   var problem: Problem { get }
 }
 
+extension CommandRefusal: ProblemConvertible {
+  var problem: Problem { Problem(self) }
+}
+
+extension OrderError: ProblemConvertible {
+  var problem: Problem { .badOrder(description) }
+}
+
 /// Turns every error that a route throws into a problem document.
 struct ProblemMiddleware<Context: RequestContext>: RouterMiddleware {
   func handle(
@@ -133,19 +117,19 @@ struct ProblemMiddleware<Context: RequestContext>: RouterMiddleware {
     do {
       return try await next(request, context)
     } catch let problem as Problem {
-      return try problem.response(from: request, context: context)
+      return try problem.response(to: request)
     } catch let error as any ProblemConvertible {
-      return try error.problem.response(from: request, context: context)
+      return try error.problem.response(to: request)
     } catch let error as any HTTPResponseError {
       let problem = Problem(
         status: error.status, kind: "http", title: error.status.reasonPhrase,
         detail: "\(request.method) \(request.uri.path): \(error.status.reasonPhrase)")
-      return try problem.response(from: request, context: context)
+      return try problem.response(to: request)
     } catch {
       context.logger.error("a request failed", metadata: ["error": "\(error)"])
       let problem = Problem(
         status: .internalServerError, kind: "internal", title: "Internal error", detail: "\(error)")
-      return try problem.response(from: request, context: context)
+      return try problem.response(to: request)
     }
   }
 }

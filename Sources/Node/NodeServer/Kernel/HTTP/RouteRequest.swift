@@ -14,6 +14,19 @@ struct RouteRequest<Body>: Sendable {
 
   func query(_ name: String) -> String? { http.uri.queryParameters[name[...]].map(String.init) }
 
+  func requiredQuery(_ name: String) throws -> String {
+    guard let text = query(name) else { throw Problem.badRequest("\(name) is required") }
+    return text
+  }
+
+  /// A comma-separated list of some of the `known` words.
+  func words(_ name: String, among known: [String]) throws -> [String]? {
+    let words = query(name)?.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+    guard let unknown = words?.first(where: { !known.contains($0) }) else { return words }
+    let allowed = "a comma-separated list of \(known.joined(separator: ", "))"
+    throw Problem.badRequest("\(name) contains \"\(unknown.excerpt)\"; allowed: \(allowed)")
+  }
+
   /// - Parameter empty: what a request without a body stands for, if that is allowed.
   func body(ifEmpty empty: Body? = nil) async throws -> Body where Body: Decodable {
     let bytes = try await bytes(limit: APIServer.maximumBodyBytes)
@@ -67,7 +80,6 @@ struct RouteRequest<Body>: Sendable {
     }
     return items[..<end].suffix(limit)
   }
-
 }
 
 extension Genesis {

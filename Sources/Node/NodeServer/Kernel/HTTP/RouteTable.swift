@@ -38,8 +38,10 @@ struct MethodMiddleware<Context: RequestContext>: RouterMiddleware {
   ) async throws -> Response {
     let methods = table.methods(of: request.uri.path)
     guard methods.isEmpty || methods.contains(request.method.rawValue) else {
-      return try Problem.method(request.method.rawValue, allowed: methods).response(
-        from: request, context: context, headers: [.allow: methods.joined(separator: ", ")])
+      let allowed = methods.joined(separator: ", ")
+      throw Problem(
+        status: .methodNotAllowed, kind: "http", title: "Method Not Allowed",
+        detail: "the method is \(request.method.rawValue); allowed: \(allowed)", headers: [.allow: allowed])
     }
     return try await next(request, context)
   }

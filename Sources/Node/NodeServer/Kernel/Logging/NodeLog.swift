@@ -55,12 +55,10 @@ struct NodeLogHandler: LogHandler {
   var metadata: Logger.Metadata = [:]
   var metadataProvider: Logger.MetadataProvider?
   /// This logger's own least level, which applies in addition to the log's.
-  private var floor: Logger.Level?
-
-  init(log: NodeLog) { self.log = log }
+  var floor = Logger.Level.trace
 
   var logLevel: Logger.Level {
-    get { floor.map { max($0, log.level) } ?? log.level }
+    get { max(floor, log.level) }
     set { floor = newValue }
   }
 

@@ -1,6 +1,7 @@
 import Glibc
 import Logging
 import ServiceLifecycle
+import Synchronization
 import UnixSignals
 
 /// Reads the configuration again when the process gets SIGHUP. Settings that can change while the node runs do so at
@@ -46,14 +47,14 @@ struct ConfigurationReloader: Service {
       }
     } catch {
       operations.instruments.reloads["refused"].increment()
-      operations.configurationTrouble.set(
-        "the configuration was not reloaded, so the previous settings still apply: \(error)")
-      logger.error(
-        "the configuration was not reloaded, so the previous settings still apply", metadata: ["why": "\(error)"])
+      let outcome = "the configuration was not reloaded, so the previous settings still apply"
+      let reason = (error as? ConfigurationError)?.brief ?? "\(error)"
+      operations.configurationTrouble.withLock { $0 = "\(outcome): \(reason)" }
+      logger.error("\(outcome)", metadata: ["why": "\(error)"])
       return
     }
     log.level = new.logLevel
-    operations.configurationTrouble.set(nil)
+    operations.configurationTrouble.withLock { $0 = nil }
     operations.instruments.reloads["done"].increment()
     logger.notice(
       "the configuration was read again", metadata: ["log_level": "\(new.logLevel)", "file": "\(source.path)"])

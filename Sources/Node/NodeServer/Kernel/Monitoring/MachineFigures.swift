@@ -5,9 +5,7 @@ import NodeMetrics
 
 /// The operating system's figures of the process and of the disk that holds its data.
 struct MachineFigures: Sendable {
-  private let directory: String
-
-  init(directory: String) { self.directory = directory }
+  let directory: String
 
   /// The sizes of the store and of its disk.
   var disk: DiskDocument {

@@ -10,7 +10,8 @@ import Synchronization
 /// The node's condition for status, metrics, `/health` and `/ready`.
 final class NodeOperations: Service {
   let instruments: NodeInstruments
-  let configurationTrouble = TroubleNote()
+  /// Why the last reload failed; nil if it did not.
+  let configurationTrouble = Mutex<String?>(nil)
   let features: [any NodeFeature]
   let probe = WriterProbe { answer in WriterActor.post { answer() } }
   private let runtime: NodeRuntime
@@ -40,33 +41,30 @@ final class NodeOperations: Service {
 
   // MARK: Status
 
-  /// The figures in status that are not the core's.
-  func statusFigures() async -> (queues: [QueueDocument], disk: DiskDocument, residentBytes: Int64) {
+  /// Adds the figures that are not the core's.
+  func addStatus(to status: inout StatusDocument) async {
     let figures = await runtime.figures()
     let registry = instruments.registry
-    func dropped(_ metric: String) -> Int64 { registry.total(of: metric) }
-    var queues = waiting(figures).map { queue in
-      QueueDocument(name: queue.name, length: Int64(queue.count))
+    let dropped = [
+      "verification": registry.value(of: "p2pnode_entries_verified_total", ["unchecked"]),
+      "history": registry.total(of: "p2pnode_history_requests_refused_total"),
+      "sending_bytes": registry.total(of: "p2pnode_messages_shed_total"),
+      "events_bytes": registry.total(of: "p2pnode_event_resets_total"),
+      "log_bytes": registry.total(of: "p2pnode_log_lines_dropped_total"),
+    ]
+    func queue(_ name: String, _ length: Int, limit: Int?) -> QueueDocument {
+      QueueDocument(name: name, length: Int64(length), bound: limit.map(Int64.init), dropped: dropped[name])
     }
-    func amend(_ name: String, _ change: (inout QueueDocument) -> Void) {
-      for index in queues.indices where queues[index].name == name { change(&queues[index]) }
+    var queues = waiting(figures).map { queue($0.name, $0.count, limit: nil) }
+    queues += bytes(figures).map { queue("\($0.name)_bytes", $0.count, limit: $0.limit) }
+    for gauge in figures.gauges where gauge.name.hasPrefix("entries_waiting") {
+      queues.append(queue(gauge.name, gauge.value, limit: gauge.limit))
     }
-    amend("verification") { $0.dropped = registry.value(of: "p2pnode_entries_verified_total", ["unchecked"]) }
-    amend("history") { $0.dropped = dropped("p2pnode_history_requests_refused_total") }
-    queues += bytes(figures).map {
-      QueueDocument(name: "\($0.name)_bytes", length: Int64($0.count), bound: $0.limit.map(Int64.init))
-    }
-    amend("sending_bytes") { $0.dropped = dropped("p2pnode_messages_shed_total") }
-    amend("events_bytes") { $0.dropped = dropped("p2pnode_event_resets_total") }
-    amend("log_bytes") { $0.dropped = dropped("p2pnode_log_lines_dropped_total") }
-    queues += figures.gauges.filter { $0.name.hasPrefix("entries_waiting") }.map {
-      QueueDocument(name: $0.name, length: Int64($0.value), bound: Int64($0.limit))
-    }
-    return (queues, machine.disk, machine.residentBytes)
+    status.queues = queues
+    status.disk = machine.disk
+    status.residentBytes = machine.residentBytes
+    status.rates = sampler.rates
   }
-
-  /// The rates of the last seconds.
-  var rates: RatesDocument { sampler.rates }
 
   // MARK: Health
 
@@ -108,7 +106,7 @@ final class NodeOperations: Service {
     samples.append(MetricSample("p2pnode_ready", isTrue: obstacles(figures.core).isEmpty))
     samples += [
       ("store", figures.core.storeTrouble), ("clock", runtime.clock.trouble),
-      ("configuration", configurationTrouble.text),
+      ("configuration", configurationTrouble.withLock { $0 }),
     ].map { MetricSample("p2pnode_trouble", [$0.0], isTrue: $0.1 != nil) }
     return instruments.registry.text(adding: samples)
   }
@@ -139,13 +137,4 @@ final class NodeOperations: Service {
       ("events", hub.figures.byteCount, EventLog.maximumBytes),
     ]
   }
-}
-
-/// The description of a present problem; nil without one.
-final class TroubleNote: Sendable {
-  private let state = Mutex<String?>(nil)
-
-  var text: String? { state.withLock { $0 } }
-
-  func set(_ text: String?) { state.withLock { $0 = text } }
 }

@@ -35,7 +35,7 @@ struct OperationRoutes: Sendable {
   }
 }
 
-/// Counts and times the requests.
+/// Counts and times the requests. ``ProblemMiddleware`` comes later, so failures arrive here as responses.
 struct RequestMetricsMiddleware<Context: RequestContext>: RouterMiddleware {
   let instruments: NodeInstruments
 
@@ -43,17 +43,9 @@ struct RequestMetricsMiddleware<Context: RequestContext>: RouterMiddleware {
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
     let started = MonotonicTime.nanoseconds
-    func count(_ status: HTTPResponse.Status) {
-      instruments.answered(
-        method: request.method.rawValue, status: status.code, after: MonotonicTime.nanoseconds - started)
-    }
-    do {
-      let response = try await next(request, context)
-      count(response.status)
-      return response
-    } catch {
-      count((error as? any HTTPResponseError)?.status ?? .internalServerError)
-      throw error
-    }
+    let response = try await next(request, context)
+    let elapsed = MonotonicTime.nanoseconds - started
+    instruments.answered(method: request.method.rawValue, status: response.status.code, after: elapsed)
+    return response
   }
 }

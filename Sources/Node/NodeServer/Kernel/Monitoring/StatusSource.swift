@@ -3,6 +3,7 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import NodeFiles
+import Synchronization
 
 /// The document of `GET /v1/status`, with what the core does not know.
 struct StatusSource: EventSource {
@@ -15,11 +16,7 @@ struct StatusSource: EventSource {
 
   func document() async -> StatusDocument {
     var document = await coreStatus()
-    let figures = await operations.statusFigures()
-    document.queues = figures.queues
-    document.disk = figures.disk
-    document.residentBytes = figures.residentBytes
-    document.rates = operations.rates
+    await operations.addStatus(to: &document)
     for feature in operations.features { await feature.addStatus(to: &document) }
     if document.troubles == [] { document.troubles = nil }
     document.trouble = document.troubles?.joined(separator: "; ")
@@ -45,7 +42,8 @@ struct StatusSource: EventSource {
       document.predecessors = predecessors.isEmpty ? nil : predecessors
       let obstacle = core.obstacle(now: now)
       let worstFirst = [
-        core.storeTrouble, obstacle?.description, runtime.clock.trouble, operations.configurationTrouble.text,
+        core.storeTrouble, obstacle?.description, runtime.clock.trouble,
+        operations.configurationTrouble.withLock { $0 },
       ]
       document.troubles = worstFirst.compactMap { $0 }
       document.waitsFor = obstacle?.name

@@ -1,4 +1,3 @@
-import Dispatch
 import Market
 import Synchronization
 
@@ -7,17 +6,12 @@ final class WriterProbe: Sendable {
   /// How long a node's writer may take, in milliseconds. Its longest task is restoring from the store, which is rare.
   static let standardBound = 5000
 
-  private struct State {
-    /// When the writer was asked; nil after its answer.
-    var askedAt: Int64?
-    var waiting: [Int: CheckedContinuation<Bool, Never>] = [:]
-    var next = 0
-  }
-
   /// How long the writer may take, in milliseconds.
   let boundMilliseconds: Int
   private let ask: @Sendable (@escaping @Sendable () -> Void) -> Void
-  private let state = Mutex(State())
+  /// When the writer was asked; nil after its answer.
+  private let askedAt = Mutex<ContinuousClock.Instant?>(nil)
+  private let answers = ChangeSignal()
 
   /// - Parameter ask: makes the writer call its argument.
   init(
@@ -34,31 +28,19 @@ final class WriterProbe: Sendable {
 
   /// Whether the writer responds. Simultaneous calls share one question to the writer.
   func responds() async -> Bool {
-    await withCheckedContinuation { continuation in
-      let now = MonotonicTime.nanoseconds
-      let (mustAsk, waiter, isLate) = state.withLock { state -> (Bool, Int, Bool) in
-        let asked = state.askedAt
-        if let asked, now - asked > Int64(boundMilliseconds) * 1_000_000 { return (false, 0, true) }
-        let waiter = state.next
-        state.next += 1
-        state.waiting[waiter] = continuation
-        if asked == nil { state.askedAt = now }
-        return (asked == nil, waiter, false)
-      }
-      guard !isLate else { return continuation.resume(returning: false) }
-      if mustAsk { ask { self.answered() } }
-      DispatchQueue.global().asyncAfter(deadline: .now() + .milliseconds(boundMilliseconds)) {
-        self.state.withLock { $0.waiting.removeValue(forKey: waiter) }?.resume(returning: false)
-      }
-    }
+    let now = ContinuousClock.now
+    let earlier = askedAt.withLock { exchange(&$0, with: $0 ?? now) }
+    if earlier == nil { ask { self.answered() } }
+    let question = earlier ?? now
+    let bound = Duration.milliseconds(boundMilliseconds)
+    guard now - question <= bound else { return false }
+    func isAnswered() -> Bool { askedAt.withLock { $0 != question } }
+    await answers.waitUntil(atMost: bound) { isAnswered() }
+    return isAnswered()
   }
 
   private func answered() {
-    let waiting = state.withLock { state in
-      defer { state.waiting = [:] }
-      state.askedAt = nil
-      return state.waiting.values.map { $0 }
-    }
-    for continuation in waiting { continuation.resume(returning: true) }
+    askedAt.withLock { $0 = nil }
+    answers.signal()
   }
 }

@@ -107,6 +107,15 @@ final class HeadReader<Head: Sendable>: ChannelDuplexHandler, RemovableChannelHa
 /// The longest line of JSON. What is found on a machine with hundreds of GPUs fits.
 private let maximumLineBytes = 64 << 10
 
+extension ByteBuffer {
+  /// Reads a line and drops its line break; nil while the line is incomplete.
+  mutating func readLine() -> [UInt8]? {
+    guard let end = readableBytesView.firstIndex(of: UInt8(ascii: "\n")) else { return nil }
+    defer { moveReaderIndex(forwardBy: 1) }
+    return readBytes(length: end - readerIndex)
+  }
+}
+
 extension Channel {
   /// Waits for a line of JSON.
   ///
@@ -117,13 +126,10 @@ extension Channel {
   ) async throws -> Document {
     let question = try question.map { ByteBuffer(bytes: try NodeJSON.encode($0) + [UInt8(ascii: "\n")]) }
     return try await head(within: seconds, after: question) { bytes in
-      guard let length = bytes.readableBytesView.firstIndex(of: UInt8(ascii: "\n")).map({ $0 - bytes.readerIndex })
-      else {
+      guard let line = bytes.readLine() else {
         if bytes.readableBytes > maximumLineBytes { throw StreamError.tooLong(maximum: maximumLineBytes) }
         return nil
       }
-      let line = bytes.readBytes(length: length) ?? []
-      bytes.moveReaderIndex(forwardBy: 1)
       return try NodeJSON.decode(type, from: line)
     }
   }

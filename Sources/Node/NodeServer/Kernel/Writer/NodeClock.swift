@@ -89,9 +89,5 @@ final class NodeClock: Sendable {
   /// This clock also runs while the machine is suspended.
   private var steadyMilliseconds: Int64 { read(CLOCK_BOOTTIME) }
 
-  static func systemMilliseconds(of clock: clockid_t) -> Int64 {
-    var time = timespec()
-    clock_gettime(clock, &time)
-    return Int64(time.tv_sec) * 1000 + Int64(time.tv_nsec) / 1_000_000
-  }
+  static func systemMilliseconds(of clock: clockid_t) -> Int64 { SystemClock.nanoseconds(of: clock) / 1_000_000 }
 }

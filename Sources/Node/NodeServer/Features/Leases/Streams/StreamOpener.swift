@@ -10,16 +10,10 @@ struct StreamOpener: Sendable {
   /// How long a provider may take to answer: its worker's time, and that of the way.
   static let answerSeconds = StreamServer.workerSeconds + 10
 
-  private let transport: Transport
-  private let routes: any LeaseLocator
-  private let tickets: StreamTickets
-
-  /// - Parameter tickets: asks providers that cannot be dialled to open the stream.
-  init(transport: Transport, routes: any LeaseLocator, tickets: StreamTickets) {
-    self.transport = transport
-    self.routes = routes
-    self.tickets = tickets
-  }
+  let transport: Transport
+  let routes: any LeaseLocator
+  /// Asks providers that cannot be dialled to open the stream.
+  let tickets: StreamTickets
 
   /// Connects to a service of a lease.
   ///

@@ -17,33 +17,21 @@ struct StreamServer: Sendable {
   /// How long the worker may take to find the service.
   static let workerSeconds: Int64 = 20
 
-  private let gate: any LeaseGate
-  private let workerSocket: String?
-  private let tickets: StreamTickets
-  private let networkFile: NetworkFileServer?
-  private let logger: Logger
-
-  /// - Parameters:
-  ///   - workerSocket: the path of the worker's socket; nil when this machine has no worker.
-  ///   - tickets: the streams that this node has asked others to open.
-  ///   - networkFile: answers nodes that are joining; nil refuses them.
-  init(
-    gate: any LeaseGate, workerSocket: String?, tickets: StreamTickets, networkFile: NetworkFileServer? = nil,
-    logger: Logger
-  ) {
-    self.networkFile = networkFile
-    self.gate = gate
-    self.workerSocket = workerSocket
-    self.tickets = tickets
-    self.logger = logger
-  }
+  let gate: any LeaseGate
+  /// The path of the worker's socket; nil when this machine has no worker.
+  let workerSocket: String?
+  /// The streams that this node has asked others to open.
+  let tickets: StreamTickets
+  /// Answers nodes that are joining; nil refuses them.
+  var networkFile: NetworkFileServer?
+  let logger: Logger
 
   /// Takes a stream that a node has opened, see `TransportDelegate`. Returns at once.
   func accept(_ stream: any Channel, from node: NodeID) {
     Task {
       do {
         switch try await Self.opening(on: stream) {
-        case .lease(let trade, let service): await serve(service, of: trade, on: stream, to: node)
+        case .lease(let trade, let service): try await serve(service, of: trade, on: stream, to: node)
         case .ticket(let ticket): tickets.arrived(stream, from: node, with: ticket)
         case .networkFile:
           guard let networkFile else { throw StreamError.refused("this node does not serve its network file") }
@@ -71,7 +59,7 @@ struct StreamServer: Sendable {
       guard case .lease(let trade, let service) = try await Self.opening(on: stream) else {
         throw StreamError.unreadable("a ticket instead of a lease")
       }
-      await serve(service, of: trade, on: stream, to: node)
+      try await serve(service, of: trade, on: stream, to: node)
     } catch {
       await refuse(stream, to: node, error)
     }
@@ -86,13 +74,8 @@ struct StreamServer: Sendable {
     }
   }
 
-  private func serve(_ name: String, of trade: TradeID, on stream: any Channel, to node: NodeID) async {
-    let worker: any Channel
-    do {
-      worker = try await service(name, of: trade, for: node, on: stream.eventLoop)
-    } catch {
-      return await refuse(stream, to: node, error)
-    }
+  private func serve(_ name: String, of trade: TradeID, on stream: any Channel, to node: NodeID) async throws {
+    let worker = try await service(name, of: trade, for: node, on: stream.eventLoop)
     do {
       try await stream.writeMessage(StreamAnswer().encoded())
       try await StreamJoint.join(stream, worker).get()

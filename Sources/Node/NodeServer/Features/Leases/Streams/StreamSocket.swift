@@ -11,16 +11,10 @@ struct StreamSocket: Service {
   /// How long a program may take to say what it wants.
   static let questionSeconds: Int64 = 10
 
-  private let path: String
-  private let opener: StreamOpener
-  private let logger: Logger
-
-  /// - Parameter path: where to listen. What is there is removed first: the caller holds the directory's lock.
-  init(path: String, opener: StreamOpener, logger: Logger) {
-    self.path = path
-    self.opener = opener
-    self.logger = logger
-  }
+  /// Where to listen. Any file there is removed first, so the caller must hold the directory's lock.
+  let path: String
+  let opener: StreamOpener
+  let logger: Logger
 
   /// Serves until the node stops. Streams that are open then end with the transport.
   func run() async throws {
