@@ -143,4 +143,16 @@ struct ClusterCoreTests {
     #expect(condition(other, Self.facts(Self.a)) == .testing)
     #expect(condition(Self.settings, Self.facts(Self.a) { $0.fingerprint = "rebooted" }) == .testing)
   }
+
+  @Test("a worker retries a failed trial, but a check that is about to exit does not", arguments: [true, false])
+  mutating func retry(isCheck: Bool) {
+    var settings = Self.settings
+    if isCheck { settings.role = .check }
+    core = ClusterCore(settings)
+    for name in [Self.a, Self.b] { handle(.machine(name, Self.facts(name))) }
+    handle(.trialsRequested)
+    handle(.tried(Self.a, [CheckFinding("trial isolation", .failed, "no policy")], gpus: []))
+    handle(.timer, afterSeconds: 60)
+    #expect(core.trials.running == (isCheck ? [Self.b] : [Self.a, Self.b]))
+  }
 }

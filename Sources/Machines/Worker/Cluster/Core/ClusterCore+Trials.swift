@@ -40,7 +40,9 @@ extension ClusterCore {
     var index = 0
     while trials.running.count < TrialQueue.maximumRunning, index < trials.waiting.count {
       let name = trials.waiting[index]
-      guard let member = members[name], let facts = member.facts, member.canBeTried else {
+      // A check exits once every machine has answered. It would abandon the pods of a retry, which hold GPUs.
+      let isChecked = settings.role == .check && trials.answers[name] != nil
+      guard !isChecked, let member = members[name], let facts = member.facts, member.canBeTried else {
         index += 1
         continue
       }
