@@ -15,14 +15,16 @@ struct SettledTrade: Sendable {
   let sale: Sale
   let receipt: Receipt
   /// The profile when this node proposed the trade, which is the one that it decided by.
-  let proposalProfile: SignedProfile?
-  let latestProfile: SignedProfile?
+  let proposalProfile: Bulletin?
+  let latestProfile: Bulletin?
 
-  /// What the ledger is told, in this order.
+  /// What the ledger is told, in this order. The profiles are decoded here, so that the writer does not wait for that.
   var events: [LedgerEvent] {
     var events = [LedgerEvent.traded(sale, receipt)]
-    if let proposalProfile { events.append(.proposedUnder(proposalProfile, sale.trade)) }
-    if let latestProfile { events.append(.profile(latestProfile)) }
+    let latest = latestProfile?.signedProfile
+    let proposed = proposalProfile?.bytes == latestProfile?.bytes ? latest : proposalProfile?.signedProfile
+    if let proposed { events.append(.proposedUnder(proposed, sale.trade)) }
+    if let latest { events.append(.profile(latest)) }
     return events
   }
 }
@@ -55,9 +57,8 @@ struct SettlingTrades {
     proposalProfiles[terms] = board.profile(of: terms.provider)
   }
 
-  private mutating func takeProfile(atProposalOf terms: Terms) -> SignedProfile? {
-    let bulletin = proposalProfiles.removeValue(forKey: terms) ?? olderProposalProfiles.removeValue(forKey: terms)
-    return bulletin?.signedProfile
+  private mutating func takeProfile(atProposalOf terms: Terms) -> Bulletin? {
+    proposalProfiles.removeValue(forKey: terms) ?? olderProposalProfiles.removeValue(forKey: terms)
   }
 
   /// Notes the trades that the operations of an entry can settle.
@@ -88,7 +89,7 @@ struct SettlingTrades {
         found.append(
           SettledTrade(
             sale: own.sale, receipt: own.receipt, proposalProfile: takeProfile(atProposalOf: terms),
-            latestProfile: core.profile(of: terms.provider)))
+            latestProfile: core.board.profile(of: terms.provider)))
       }
     }
     candidates = waiting
