@@ -1,9 +1,9 @@
 import Market
 import NodeAPI
-import NodeClient
 import Testing
 import WorkerProtocol
 
+@testable import NodeClient
 @testable import P2PNode
 
 @Suite("Leases in the console")
@@ -124,10 +124,10 @@ struct LeaseCommandTests {
     #expect(told.count == 1 && told[0].hasSuffix("Waiting until then; Ctrl-C keeps the lease."))
 
     give(booked)
-    let refusal = await #expect(throws: LeaseEntryError.self) {
+    let refusal = await #expect(throws: JobError.self) {
       try await LeaseEntry.wait(for: "abab", node) { _ in }
     }
-    let why = try #require(refusal?.why)
+    let why = try #require(refusal?.description)
     #expect(why.hasPrefix("lease abab begins "))
     #expect(why.hasSuffix("; you can log in then, or up to 15 minutes earlier if its GPUs are free"))
   }
@@ -149,7 +149,7 @@ struct LeaseCommandTests {
         "Waiting for lease abab, downloading big:1: 1.5 GB in 2m, 12.5 MB/s",
       ])
     give(lease(seconds: 9000, isOverdue: true))
-    await #expect(throws: LeaseEntryError.self) { try await LeaseEntry.wait(for: "abab", node) { _ in } }
+    await #expect(throws: JobError.self) { try await LeaseEntry.wait(for: "abab", node) { _ in } }
   }
 
   @Test("a lease shows its download as text, and explains killed programs")

@@ -1,9 +1,9 @@
 import Market
 import NodeAPI
-import NodeClient
 import Synchronization
 import Testing
 
+@testable import NodeClient
 @testable import P2PNode
 
 /// A screen that draws two frames and returns.

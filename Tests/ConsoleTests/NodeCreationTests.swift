@@ -48,8 +48,8 @@ struct NodeCreationTests {
     #expect(try temporary.mode("node/network.json") == 0o600)
     #expect(try temporary.mode("node/identity.key") == 0o600)
     #expect(try Data(contentsOf: URL(fileURLWithPath: directory.networkFile)) == Data(Self.genesis.utf8))
-    #expect(created.network == Blake2b.hash(Array(Self.genesis.utf8)))
-    #expect(created.networkName == "test")
+    #expect(try directory.genesis().networkID == Blake2b.hash(Array(Self.genesis.utf8)))
+    #expect(try directory.genesis().name == "test")
     let identity = try IdentityFile.load(
       fromDirectory: directory.path, passphrase: SecretBytes(copying: Array("secret".utf8)))
     #expect(identity.nodeID == created.node)
@@ -100,7 +100,7 @@ struct NodeCreationTests {
     #expect(plain.peculiarity == nil)
     let windows = try temporary.write(Self.genesis.replacing("\n", with: "\r\n"), to: "windows.json")
     let other = try create(in: DataDirectory(path: temporary.file("other")), network: windows)
-    #expect(other.peculiarity == "Windows line endings" && other.network != plain.network)
+    #expect(other.peculiarity == "Windows line endings" && other.genesis.networkID != plain.genesis.networkID)
   }
 
   @Test("without a passphrase nothing is created")

@@ -1,7 +1,8 @@
 import Market
 import NodeAPI
-import NodeClient
 import Testing
+
+@testable import NodeClient
 
 @Suite("Server-sent events")
 struct ServerEventParserTests {

@@ -96,7 +96,7 @@ enum HTTPExchangeError: Error, Equatable {
 }
 
 /// Reports a server that sends nothing for too long while its answer is waited for. Nothing counts while the reader of
-/// the answer is busy with what has come.
+/// the answer is busy with what it has received.
 private final class SilenceLimit: ChannelDuplexHandler {
   typealias InboundIn = HTTPClientResponsePart
   typealias OutboundIn = HTTPClientRequestPart

@@ -39,20 +39,14 @@ public enum LeaseStream {
     lease: String, dataDirectory: String, service: WorkerStream.Service
   ) throws(NodeClientError) -> Int32 {
     let socket = try connect(dataDirectory)
-    do throws(NodeClientError) {
-      let question: Data
-      do { question = try NodeJSON.encode(WorkerStream(lease: lease, service: service)) } catch {
-        throw .unexpectedAnswer(request: request, reason: "\(error)")
-      }
+    do {
+      let question = try NodeJSON.encode(WorkerStream(lease: lease, service: service))
       guard sendAll(question + [UInt8(ascii: "\n")], to: socket) else { throw lost("it closed the connection") }
-      let answer: WorkerAnswer
-      do { answer = try NodeJSON.decode(from: try line(from: socket)) } catch let error as NodeClientError {
-        throw error
-      } catch { throw .unexpectedAnswer(request: request, reason: "\(error)") }
-      if let reason = answer.error { throw .noStream(lease: lease, reason: reason) }
+      let answer: WorkerAnswer = try NodeJSON.decode(from: try line(from: socket))
+      if let reason = answer.error { throw NodeClientError.noStream(lease: lease, reason: reason) }
     } catch {
       close(socket)
-      throw error
+      throw error as? NodeClientError ?? .unexpectedAnswer(request: request, reason: "\(error)")
     }
     return socket
   }

@@ -4,12 +4,12 @@ import NodeAPI
 
 extension NodeClient {
   /// Calls `body` with each event of `topics` as it happens. Returns when the node ends the stream,
-  /// as it does when it stops; throws when there is no node, when the stream breaks off, and when nothing has come for
+  /// as it does when it stops; throws when there is no node, when the stream breaks off, and when it is silent for
   /// ``timeoutSeconds``: a node sends something every 15 s.
   ///
   /// - Parameters:
   ///   - gpuClass: narrows the book and the trades to one class.
-  ///   - last: the id of the last event that came, to go on after it; the stream begins with a reset if that cannot be.
+  ///   - last: the id of the last event received. The stream resumes after it, or else begins with a reset.
   public func events(
     _ topics: [EventTopic], gpuClass: String?, after last: String?, _ body: @Sendable (NodeEvent) async -> Void
   ) async throws(NodeClientError) {
@@ -29,10 +29,8 @@ extension NodeClient {
             if let event = try NodeEvent(event) { await body(event) }
           }
         }
-      } catch let error as ServerEventTooLong {
-        throw NodeClientError.unexpectedAnswer(request: request.description, reason: error.description)
-      } catch let error as NodeJSONError {
-        throw NodeClientError.unexpectedAnswer(request: request.description, reason: error.description)
+      } catch let error where error is ServerEventTooLong || error is NodeJSONError {
+        throw NodeClientError.unexpectedAnswer(request: request.description, reason: "\(error)")
       }
     }
   }

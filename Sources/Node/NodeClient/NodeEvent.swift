@@ -26,12 +26,9 @@ public struct NodeEvent: Equatable, Sendable {
   public let id: String
   /// What happened.
   public let news: News
+}
 
-  /// An event with the given content.
-  public init(id: String, news: News) {
-    self.id = id
-    self.news = news
-  }
+extension NodeEvent {
 
   /// Reads a server-sent event; nil for a kind that this version does not know.
   public init?(_ event: ServerEvent) throws(NodeJSONError) {

@@ -6,13 +6,6 @@ public struct ServerEvent: Hashable, Sendable {
   public let name: String
   /// Its data.
   public let data: String
-
-  /// An event.
-  public init(id: String, name: String, data: String) {
-    self.id = id
-    self.name = name
-    self.data = data
-  }
 }
 
 /// Reads server-sent events from bytes as they come (WHATWG HTML, section 9.2.6, "Interpreting an event stream").

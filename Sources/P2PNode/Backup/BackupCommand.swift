@@ -30,15 +30,17 @@ struct BackupCommand: ReportingCommand {
     try Terminal.say("Saved node \(node.short()) to \(TerminalText.clean(archive)). A restore needs its passphrase.")
   }
 
-  private func destination(outside directory: DataDirectory) throws(BackupError) -> String {
-    guard file != "-" else { throw .standardOutput }
+  private func destination(outside directory: DataDirectory) throws(JobError) -> String {
+    guard file != "-" else { throw JobError("a backup cannot go to standard output; name a file") }
     let archive = URL(fileURLWithPath: file)
-    guard !archive.hasDirectoryPath else { throw .directory(file) }
+    guard !archive.hasDirectoryPath else { throw JobError("\(file) names a directory; name a new file") }
     var status = stat()
-    guard lstat(archive.path, &status) != 0 else { throw .exists(archive.path) }
+    guard lstat(archive.path, &status) != 0 else { throw JobError("\(archive.path) already exists; name a new file") }
     let folder = archive.deletingLastPathComponent().resolvingSymlinksInPath()
     let nodeFolder = URL(fileURLWithPath: directory.path).resolvingSymlinksInPath()
-    guard !folder.pathComponents.starts(with: nodeFolder.pathComponents) else { throw .insideNode(archive.path) }
+    guard !folder.pathComponents.starts(with: nodeFolder.pathComponents) else {
+      throw JobError("\(archive.path) is inside the node's directory; choose a place that would outlive it")
+    }
     return archive.path
   }
 
@@ -46,8 +48,8 @@ struct BackupCommand: ReportingCommand {
   private func write(_ directory: DataDirectory, to archive: String) async throws {
     let workspace = archive + ".unfinished"
     guard mkdir(workspace, 0o700) == 0 else {
-      if errno == EEXIST { throw BackupError.unfinished(workspace) }
-      throw FileError.unwritable(path: archive, errno: errno)
+      guard errno == EEXIST else { throw FileError.unwritable(path: archive, errno: errno) }
+      throw JobError("another backup is running or was interrupted; if none is running, remove \(workspace)")
     }
     defer { try? FileManager.default.removeItem(atPath: workspace) }
     let copy = DataDirectory(path: workspace + "/node")
@@ -59,28 +61,5 @@ struct BackupCommand: ReportingCommand {
     try FileHandle(forWritingTo: URL(fileURLWithPath: packed)).synchronize()
     try FileManager.default.moveItem(atPath: packed, toPath: archive)
     Folder.sync(containing: archive)
-  }
-}
-
-/// Why no backup was written.
-enum BackupError: Error, CustomStringConvertible {
-  case standardOutput
-  case directory(String)
-  case exists(String)
-  case insideNode(String)
-  case unfinished(String)
-  case notCopied(String, why: String)
-  case keepsChanging
-
-  var description: String {
-    switch self {
-    case .standardOutput: "a backup cannot go to standard output; name a file"
-    case .directory(let path): "\(path) names a directory; name a new file"
-    case .exists(let path): "\(path) already exists; name a new file"
-    case .insideNode(let path): "\(path) is inside the node's directory; choose a place that would outlive it"
-    case .unfinished(let path): "another backup is running or was interrupted; if none is running, remove \(path)"
-    case .notCopied(let path, let why): "cannot copy \(path): \(why)"
-    case .keepsChanging: "the node's files changed during every attempt to copy them; try again, or stop the node first"
-    }
   }
 }

@@ -17,9 +17,7 @@ struct ConfigCommand: AsyncParsableCommand {
   @OptionGroup var data: DataOption
 
   @OptionGroup var options: ConfigurationOptions
-
-  @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
-  var isJSON = false
+  @OptionGroup var output: OutputOption
 
   func run() async throws {
     let layers: ConfigurationLayers
@@ -31,22 +29,17 @@ struct ConfigCommand: AsyncParsableCommand {
         Terminal.write("warning: \(TerminalText.clean(warning))", to: .error)
       }
     } catch {
-      let problem = ProblemDocument(
-        type: "urn:p2pnode:config", title: "Invalid configuration", status: 400, detail: "\(error)")
-      if isJSON { try Terminal.put(NodeJSON.text(problem, layout: .pretty), to: .output) }
-      Terminal.write("error: \(TerminalText.clean(problem.detail))", to: .error)
-      throw ExitCode.failure
+      throw try output.report(error, kind: "config", title: "Invalid configuration", status: 400)
     }
     let rows = layers.entries.map(SettingDocument.init)
-    guard !isJSON else { return try Terminal.put(NodeJSON.text(rows, layout: .pretty), to: .output) }
-    var table = TextTable([.init("SETTING"), .init("VALUE"), .init("FROM")])
+    var table = TextTable(["SETTING", "VALUE", "FROM"])
     for row in rows {
       table.append([
         .init(row.key, .cyan), row.values.isEmpty ? .init("-", .dim) : .init(row.values.joined(separator: ",")),
         .init(row.place ?? row.from ?? "-", row.from == "default" ? .dim : .plain),
       ])
     }
-    try Terminal.put(table.render(colours: Terminal.showsColours(.output), width: Terminal.width), to: .output)
+    try output.put(rows, text: table.render(colours: Terminal.showsColours(.output), width: Terminal.width))
   }
 }
 

@@ -14,13 +14,12 @@ struct ConnectCommand: AsyncParsableCommand {
   @OptionGroup var data: DataOption
 
   func run() async throws {
-    let directory = data.directory.path
     do {
       try refuseInheritedForwarding()
-      let client = NodeClient(dataDirectory: directory)
+      let client = data.client
       var hasWaited = false
       while true {
-        do throws(NodeClientError) { return try connect(directory) } catch {
+        do throws(NodeClientError) { return try connect(client.dataDirectory) } catch {
           guard case .noStream = error else { throw error }
           // A lease that has just become ready may still have to download its image.
           if hasWaited, (try? await client.call(API.lease, LeaseDocument.digits(of: lease)))?.download == nil {
@@ -32,8 +31,7 @@ struct ConnectCommand: AsyncParsableCommand {
         hasWaited = true
       }
     } catch {
-      Terminal.write("error: \(TerminalText.clean("\(error)"))", to: .error)
-      throw ExitCode.failure
+      throw Terminal.report("\(error)")
     }
   }
 
@@ -50,8 +48,8 @@ struct ConnectCommand: AsyncParsableCommand {
       return
     }
     try files.disableForwarding()
-    throw LeaseEntryError(
-      why: "your ssh configuration would have forwarded your agent or display to the provider. "
+    throw JobError(
+      "your ssh configuration would have forwarded your agent or display to the provider. "
         + "\(files.hosts) now turns that off for leases; run the command again")
   }
 

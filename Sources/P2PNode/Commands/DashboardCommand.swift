@@ -21,58 +21,32 @@ struct DashboardCommand: ReportingCommand {
 
   @Flag(help: "Also open the link in a browser.")
   var open = false
-
-  @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
-  var isJSON = false
+  @OptionGroup var output: OutputOption
 
   func perform() async throws {
     // A script may be waiting for a node that it has started itself.
-    if Terminal.isInteractive, !isJSON { try await BackgroundNode(directory: data.directory).ensureRunning() }
-    let client = NodeClient(dataDirectory: data.directory.path)
-    let result = await link(client)
-    switch result {
-    case .success(let link):
-      try Terminal.put(isJSON ? NodeJSON.text(DashboardDocument(url: link), layout: .pretty) : link, to: .output)
-      if let tunnel = DashboardTunnel(to: link, environment: ProcessInfo.processInfo.environment) {
-        Terminal.write("To open the link on your own computer, run this there first:\n  \(tunnel.command)", to: .error)
-      }
-      if open { try Browser.open(link, by: data.directory) }
-    case .failure(let failure):
-      if isJSON {
-        let problem = ProblemDocument(
-          type: "urn:p2pnode:no-dashboard", title: "There is no dashboard", status: 503, detail: failure.description)
-        try Terminal.put(NodeJSON.text(problem, layout: .pretty), to: .output)
-      }
-      Terminal.write("error: \(TerminalText.clean(failure.description))", to: .error)
-      throw ExitCode.failure
+    if Terminal.isInteractive, !output.isJSON { try await BackgroundNode(directory: data.directory).ensureRunning() }
+    let link: String
+    do { link = try await self.link() } catch {
+      throw try output.report(error, kind: "no-dashboard", title: "There is no dashboard", status: 503)
     }
+    try output.put(DashboardDocument(url: link), text: link)
+    if let tunnel = DashboardTunnel(to: link, environment: ProcessInfo.processInfo.environment) {
+      Terminal.write("To open the link on your own computer, run this there first:\n  \(tunnel.command)", to: .error)
+    }
+    if open { try Browser.open(link, by: data.directory) }
   }
 
-  private func link(_ client: NodeClient) async -> Result<String, DashboardError> {
-    do throws(NodeClientError) {
-      return .success(try await client.call(API.dashboard).url)
+  private func link() async throws -> String {
+    do {
+      return try await data.client.call(API.dashboard).url
     } catch {
-      guard case .problem(let problem) = error, problem.status == 404 else { return .failure(.node(error)) }
-    }
-    // The node is an older version, which serves the page only if it was started with --http.
-    guard let file = AccessFile(path: data.directory.accessFile) else {
-      return .failure(.notServed(data.directory.path))
-    }
-    return .success(file.link)
-  }
-}
-
-/// Why there is no link.
-private enum DashboardError: Error, CustomStringConvertible {
-  case node(NodeClientError)
-  case notServed(String)
-
-  var description: String {
-    switch self {
-    case .node(let error): error.description
-    case .notServed(let directory):
-      "the node at \(directory) runs an older version, which cannot start the dashboard on request. "
-        + "Restart the node, then run this command again."
+      guard case .problem(let problem) = error, problem.status == 404 else { throw error }
+      // The node is an older version, which serves the page only if it was started with --http.
+      if let file = AccessFile(path: data.directory.accessFile) { return file.link }
+      throw JobError(
+        "the node at \(data.directory.path) runs an older version, which cannot start the dashboard on request. "
+          + "Restart the node, then run this command again.")
     }
   }
 }
@@ -92,8 +66,7 @@ private enum Browser {
       "/bin/sh", ["-c", #"exec xdg-open "$0" 2> /dev/null"#, file],
       streams: [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO], environment: ProcessInfo.processInfo.environment)
     guard ProcessExit.reap(try started.get()) == .status(0) else {
-      Terminal.write("error: xdg-open could not start a browser. Open the link yourself.", to: .error)
-      throw ExitCode.failure
+      throw JobError("xdg-open could not start a browser. Open the link yourself.")
     }
   }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import NodeClient
 import NodeFiles
 
 /// `--data DIR`.
@@ -12,6 +13,9 @@ struct DataOption: ParsableArguments {
 
   /// The directory that was named, or the standard one.
   var directory: DataDirectory { named ?? .standard() }
+
+  /// A client of the directory's node, with its owner's rights.
+  var client: NodeClient { NodeClient(dataDirectory: directory.path) }
 
   /// The directory that the option or `P2PNODE_DATA` names.
   var named: DataDirectory? {

@@ -46,9 +46,8 @@ struct ExportCommand: AsyncParsableCommand {
     if let first, first > now {
       throw ValidationError("--from (\(from ?? "")) is in the future")
     }
-    let client = NodeClient(dataDirectory: data.directory.path)
     let interpreter = CommandInterpreter(
-      client: client, format: format == .json ? .json(.pretty) : .text(colours: false))
+      client: data.client, format: format == .json ? .json(.pretty) : .text(colours: false))
     let result = await interpreter.export(
       from: first, to: end, offline: offline ? data.directory.path : nil, isGerman: format == .germanCSV)
     try result.finish()

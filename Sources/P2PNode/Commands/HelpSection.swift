@@ -17,11 +17,6 @@ struct HelpSection {
   let title: String
   let entries: [Entry]
 
-  init(_ title: String, _ entries: [Entry]) {
-    self.title = title
-    self.entries = entries
-  }
-
   /// The sections as ArgumentParser takes them.
   static func groups(_ sections: [HelpSection]) -> [CommandGroup] {
     var placed: Set<String?> = []

@@ -27,72 +27,55 @@ struct RotateCommand: AsyncParsableCommand {
       for the new key.
       """)
 
+  /// The most attempts: a handover is signed again when the feed has grown meanwhile.
+  private static let attempts = 8
+
   @OptionGroup var data: DataOption
 
   @OptionGroup var passphrase: PassphraseOption
 
   @Flag(help: "Replace the key even if leases or payments are in progress. They cannot be completed afterwards.")
   var force = false
-
-  @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
-  var isJSON = false
+  @OptionGroup var output: OutputOption
 
   func run() async throws {
     try ProcessHardening.disableCoreDumps()
-    let client = NodeClient(dataDirectory: data.directory.path)
-    let exchange = KeyExchange(client: client, directory: data.directory, isForced: force)
     let document: RotationDocument
     do {
-      document = try await exchange.run(passphrase: passphrase.source)
+      document = try await replaceKey()
     } catch {
-      let problem = ProblemDocument(
-        type: "urn:p2pnode:key", title: "The key replacement did not complete", status: 409, detail: "\(error)")
-      if isJSON { try Terminal.put(NodeJSON.text(problem, layout: .pretty), to: .output) }
-      Terminal.write("error: \(TerminalText.clean(problem.detail))", to: .error)
-      throw ExitCode.failure
-    }
-    try show(document)
-  }
-
-  private func show(_ document: RotationDocument) throws {
-    guard !isJSON else {
-      try Terminal.put(NodeJSON.text(document, layout: .pretty), to: .output)
-      return
+      throw try output.report(error, kind: "key", title: "The key replacement did not complete", status: 409)
     }
     let retired = NodeID(hex: document.node).map(IdentityFile.retiredName) ?? ""
-    try Terminal.put(
-      """
+    let text = """
       old key    \(document.node), kept in \(retired)
       new key    \(document.successor)
       The old feed ends at \(document.sequence). Its orders are cancelled: place them again under the new key.
       Keep a copy of \(data.directory.identityFile) and remember its passphrase.
       Next: p2pnode stop, then p2pnode run --data \(data.directory.path.shellWord)
-      """, to: .output)
+      """
+    try output.put(document, text: text)
   }
-}
 
-/// Makes a new key, lets the node hand its feed over to it, and replaces the old key's file.
-///
-/// The new key is on disk before the node is told, and the node's feed decides whether the handover took place. `run`
-/// finishes a replacement that was interrupted here.
-struct KeyExchange {
-  /// The most attempts: a handover is signed again when the feed has grown meanwhile.
-  static let attempts = 8
-
-  let client: NodeClient
-  let directory: DataDirectory
-  /// Whether leases and payments that are under way are abandoned.
-  var isForced = false
-
-  func run(passphrase: PassphraseSource) async throws -> RotationDocument {
-    let key = try await client.call(API.key)
+  /// Makes a new key, lets the node hand its feed over to it, and replaces the old key's file.
+  ///
+  /// The new key is on disk before the node is told, and the node's feed decides whether the handover took place.
+  /// `p2pnode run` finishes a replacement that was interrupted here.
+  private func replaceKey() async throws -> RotationDocument {
+    let directory = data.directory
+    let key = try await data.client.call(API.key)
     let old = try IdentityFile.nodeID(inDirectory: directory.path)
-    guard key.node == old.hex else { throw KeyExchangeError.otherKey(node: key.node, file: old.hex) }
-    if let successor = key.successor { throw KeyExchangeError.handedOver(to: successor) }
+    guard key.node == old.hex else {
+      throw JobError("the running node is \(key.node), but the key file belongs to \(old.hex); restart the node first")
+    }
+    if let successor = key.successor {
+      throw JobError("the key has already been replaced by \(successor); restart the node")
+    }
     let network = try directory.genesis().networkID
     let new = Identity.generate()
     let name = IdentityFile.waitingName(of: new.nodeID)
-    try IdentityFile.create(new, inDirectory: directory.path, passphrase: try passphrase.read(isNew: true), name: name)
+    let secret = try passphrase.source.read(isNew: true)
+    try IdentityFile.create(new, inDirectory: directory.path, passphrase: secret, name: name)
     let document: RotationDocument
     do throws(NodeClientError) {
       document = try await rotate(from: old, to: new, network: network)
@@ -105,7 +88,11 @@ struct KeyExchange {
     }
     do {
       try IdentityFile.takeOver(from: old, to: new.nodeID, inDirectory: directory.path)
-    } catch { throw KeyExchangeError.fileLeft(successor: new.nodeID, why: "\(error)") }
+    } catch {
+      throw JobError(
+        "the key was replaced by \(new.nodeID), but the new key file could not be moved into place: \(error). "
+          + "To finish, run `p2pnode stop` and then `p2pnode run`")
+    }
     return document
   }
 
@@ -115,40 +102,19 @@ struct KeyExchange {
     var attempt = 0
     while true {
       attempt += 1
-      let key = try await client.call(API.key)
+      let key = try await data.client.call(API.key)
       let previous = EntryID(hex: key.previous) ?? EntryID(bytes: network.bytes)
       guard let previous else { preconditionFailure("an id of 32 bytes") }
       let signed = Handover(author: old, sequence: key.sequence, previous: previous).signed(by: new, network: network)
       do {
-        return try await client.call(
+        return try await data.client.call(
           API.rotateKey,
           body: RotationRequest(
             successor: new.nodeID.hex, sequence: key.sequence, previous: key.previous,
-            signature: Hex.encode(signed.signature.bytes), force: isForced ? true : nil))
+            signature: Hex.encode(signed.signature.bytes), force: force ? true : nil))
       } catch {
         guard case .problem(let problem) = error, problem.status == 409, attempt < Self.attempts else { throw error }
       }
-    }
-  }
-}
-
-/// Why a key was not replaced.
-enum KeyExchangeError: Error, CustomStringConvertible {
-  /// The running node's key is not the one in the directory.
-  case otherKey(node: String, file: String)
-  /// The running node's key was replaced before.
-  case handedOver(to: String)
-  /// The feed was handed over, but the new key's file has not replaced the old one yet.
-  case fileLeft(successor: NodeID, why: String)
-
-  var description: String {
-    switch self {
-    case .otherKey(let node, let file):
-      "the running node is \(node), but the key file belongs to \(file); restart the node first"
-    case .handedOver(let successor): "the key has already been replaced by \(successor); restart the node"
-    case .fileLeft(let successor, let why):
-      "the key was replaced by \(successor), but the new key file could not be moved into place: \(why). "
-        + "To finish, run `p2pnode stop` and then `p2pnode run`"
     }
   }
 }

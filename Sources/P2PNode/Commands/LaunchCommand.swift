@@ -79,10 +79,8 @@ struct JobsCommand: ReportingCommand {
 
   static func table(_ jobs: [JobDocument]) -> String {
     var table = TextTable(
-      [
-        .init("JOB"), .init("STATE"), .init("SPENT", .decimal), .init("AT MOST", .decimal), .init("MACHINE"),
-        .init("TOKEN"), .init("NAME"),
-      ], spare: ["MACHINE"])
+      ["JOB", "STATE", .init("SPENT", .decimal), .init("AT MOST", .decimal), "MACHINE", "TOKEN", "NAME"],
+      spare: ["MACHINE"])
     for job in jobs {
       let amounts = [job.spentMicros, job.budgetMicros].map { Market.Decimal.format(micros: $0) }
       table.append(

@@ -51,11 +51,6 @@ struct NetworkCommand: ParsableCommand {
 
   /// `p2pnode network invite`.
   struct Invite: ReportingCommand {
-    private struct Document: Encodable {
-      let invitation: String
-      let network: String
-    }
-
     static let configuration = CommandConfiguration(
       commandName: "invite", abstract: "Print the invitation that others pass to p2pnode join.",
       discussion: """
@@ -63,14 +58,12 @@ struct NetworkCommand: ParsableCommand {
         """)
 
     @OptionGroup var data: DataOption
-
-    @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
-    var isJSON = false
+    @OptionGroup var output: OutputOption
 
     func perform() async throws {
       let invitation = try MarketAddresses(in: data.directory).invitation(to: try data.directory.genesis())
-      let document = Document(invitation: invitation.description, network: invitation.network.hex)
-      try show(document, asJSON: isJSON, invitation.description)
+      let document = ["invitation": invitation.description, "network": invitation.network.hex]
+      try show(document, asJSON: output.isJSON, invitation.description)
     }
   }
 }

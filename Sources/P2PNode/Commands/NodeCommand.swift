@@ -18,13 +18,11 @@ struct NodeCommandLine: ParsableArguments {
   var words: [String] = []
 
   @OptionGroup var data: DataOption
-
-  @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
-  var isJSON = false
+  @OptionGroup var output: OutputOption
 
   /// How results are printed.
   var format: CommandInterpreter.Format {
-    isJSON ? .json(.pretty) : .text(colours: Terminal.showsColours(.output))
+    output.isJSON ? .json(.pretty) : .text(colours: Terminal.showsColours(.output))
   }
 }
 
@@ -42,11 +40,10 @@ extension NodeCommand {
   }
 
   func run() async throws {
-    let client = NodeClient(dataDirectory: line.data.directory.path)
     let interpreter = CommandInterpreter(
-      client: client, format: line.format, screen: Terminal.isInteractive ? TerminalScreen() : nil,
+      client: line.data.client, format: line.format, screen: Terminal.isInteractive ? TerminalScreen() : nil,
       readsStandardInput: true, patience: Self.patience,
-      question: Terminal.isInteractive && !line.isJSON ? TerminalQuestion.ask : nil,
+      question: Terminal.isInteractive && !line.output.isJSON ? TerminalQuestion.ask : nil,
       login: SSHHosts.login(by: line.data.directory), width: { Terminal.width })
     let result = await interpreter.run([Self.declaration.name] + beginning + words)
     try result.finish()

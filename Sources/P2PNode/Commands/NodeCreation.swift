@@ -11,21 +11,12 @@ enum NodeCreation {
   /// What was created.
   struct Created {
     let node: NodeID
-    let network: NetworkID
-    let networkName: String
-    /// What tells the network file from the same text as plain UTF-8; nil when nothing does.
-    let peculiarity: String?
+    let genesis: Genesis
     /// Whether the identity is that of a file that was there: a node that is restored or moved from its key alone.
     let isRestored: Bool
 
-    init(node: NodeID, genesis: Genesis, isRestored: Bool) {
-      self.node = node
-      self.isRestored = isRestored
-      network = genesis.networkID
-      networkName = genesis.name
-      // Only in the first format does the id depend on the exact bytes.
-      peculiarity = genesis.format == .v1 ? PlainText.peculiarity(of: genesis.file) : nil
-    }
+    /// How the network file differs from plain UTF-8. Only in the first format does the id depend on the exact bytes.
+    var peculiarity: String? { genesis.format == .v1 ? PlainText.peculiarity(of: genesis.file) : nil }
   }
 
   /// Reads a network file for a new node.
@@ -59,8 +50,7 @@ enum NodeCreation {
       guard chmod(directory.path, 0o700) == 0 else {
         throw .system("chmod", path: directory.path, errno: errno)
       }
-      try write(genesis.file, to: directory.networkFile)
-      try save(addresses, in: directory)
+      try save(genesis, addresses, in: directory)
       do {
         try IdentityFile.create(identity, inDirectory: directory.path, passphrase: secret, cost: cost)
       } catch {
@@ -82,8 +72,7 @@ enum NodeCreation {
     let node: NodeID
     do { node = try IdentityFile.nodeID(inDirectory: directory.path) } catch { throw .identity(error) }
     do throws(NodeCreationError) {
-      try write(genesis.file, to: directory.networkFile)
-      try save(addresses, in: directory)
+      try save(genesis, addresses, in: directory)
     } catch {
       unlink(directory.networkFile)
       throw error
@@ -91,7 +80,10 @@ enum NodeCreation {
     return Created(node: node, genesis: genesis, isRestored: true)
   }
 
-  private static func save(_ addresses: MarketAddresses, in directory: DataDirectory) throws(NodeCreationError) {
+  private static func save(
+    _ genesis: Genesis, _ addresses: MarketAddresses, in directory: DataDirectory
+  ) throws(NodeCreationError) {
+    try write(genesis.file, to: directory.networkFile)
     guard addresses != MarketAddresses() else { return }
     do { try addresses.save(in: directory) } catch { throw .addresses("\(error)") }
   }

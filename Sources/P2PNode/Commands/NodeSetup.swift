@@ -19,9 +19,7 @@ struct NodeSetup: ParsableArguments {
   @OptionGroup var data: DataOption
 
   @OptionGroup var passphrase: PassphraseOption
-
-  @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
-  var isJSON = false
+  @OptionGroup var output: OutputOption
 
   /// Runs a command's steps and reports their failure, with `--json` also as a problem document.
   func reportingFailure(title: String = "The node was not created", _ steps: () async throws -> Void) async throws {
@@ -29,10 +27,7 @@ struct NodeSetup: ParsableArguments {
     do {
       try await steps()
     } catch {
-      let problem = ProblemDocument(type: "urn:p2pnode:init", title: title, status: 400, detail: "\(error)")
-      if isJSON { try Terminal.put(NodeJSON.text(problem, layout: .pretty), to: .output) }
-      Terminal.write("error: \(TerminalText.clean(problem.detail))", to: .error)
-      throw ExitCode.failure
+      throw try output.report(error, kind: "init", title: title, status: 400)
     }
   }
 
@@ -83,11 +78,8 @@ struct NodeSetup: ParsableArguments {
   func report(node: NodeID, in genesis: Genesis, addresses: MarketAddresses, advice: [String]) throws {
     let path = data.directory.path
     let invitation = addresses.own.map { Invitation(address: $0, network: genesis.networkID) }
-    guard !isJSON else {
-      let document = Document(
-        data: path, network: genesis.networkID.hex, node: node.hex, invitation: invitation?.description)
-      return try Terminal.put(NodeJSON.text(document, layout: .pretty), to: .output)
-    }
+    let document = Document(
+      data: path, network: genesis.networkID.hex, node: node.hex, invitation: invitation?.description)
     // On a terminal, the name and the id do not fit on one line.
     let separator = Terminal.width(of: .output) == nil ? ", " : "\n         "
     var lines = [
@@ -103,6 +95,6 @@ struct NodeSetup: ParsableArguments {
         "",
       ]
     }
-    try Terminal.say((lines + advice).joined(separator: "\n"))
+    try output.put(document, text: Terminal.wrapped((lines + advice).joined(separator: "\n"), for: .output))
   }
 }

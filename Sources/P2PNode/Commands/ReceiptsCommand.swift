@@ -18,8 +18,7 @@ struct ReceiptsCommand: AsyncParsableCommand {
   var isOffline = false
 
   func run() async throws {
-    let client = NodeClient(dataDirectory: line.data.directory.path)
-    let interpreter = CommandInterpreter(client: client, format: line.format, width: { Terminal.width })
+    let interpreter = CommandInterpreter(client: line.data.client, format: line.format, width: { Terminal.width })
     let result: CommandResult
     if isOffline {
       guard line.words.isEmpty else {

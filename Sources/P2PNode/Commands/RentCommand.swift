@@ -44,7 +44,7 @@ struct RentCommand: ReportingCommand {
   @OptionGroup var passphrase: PassphraseOption
 
   func perform() async throws {
-    guard Program.isInstalled("ssh") else { throw SSHError.missing }
+    try SSHHosts.requireSSH()
     let hasStarted = try await BackgroundNode(directory: data.directory).ensureRunning(passphrase: passphrase.source)
     let hosts = try SSHHosts(data.directory)
     let client = hosts.client

@@ -17,22 +17,17 @@ struct ResumeCommand: AsyncParsableCommand {
       """)
 
   @OptionGroup var data: DataOption
-
-  @Flag(name: .customLong("json"), help: "Print exactly one JSON document.")
-  var isJSON = false
+  @OptionGroup var output: OutputOption
 
   func run() async throws {
-    let client = NodeClient(dataDirectory: data.directory.path)
+    let client = data.client
     let key: KeyDocument
     do throws(NodeClientError) {
       key = try await client.call(
         API.resumeKey, body: ResumeRequest(sequence: try await client.call(API.key).sequence - 1))
     } catch {
-      if isJSON { try Terminal.put(NodeJSON.text(error.problem, layout: .pretty), to: .output) }
-      Terminal.write("error: \(TerminalText.clean(error.description))", to: .error)
-      throw ExitCode.failure
+      throw try output.report(error.problem)
     }
-    let text = "The node has resumed after entry \(key.sequence - 1) of its feed."
-    try Terminal.put(isJSON ? NodeJSON.text(key, layout: .pretty) : text, to: .output)
+    try output.put(key, text: "The node has resumed after entry \(key.sequence - 1) of its feed.")
   }
 }

@@ -18,43 +18,43 @@ struct P2PNode: AsyncParsableCommand {
 
   private static let sections = [
     HelpSection(
-      "Getting started",
-      [
+      title: "Getting started",
+      entries: [
         .command(JoinCommand.self), .command(RentCommand.self), .command(ProvideCommand.self),
         .command(LaunchCommand.self),
         .declared("leases"), .command(SSHCommand.self), .command(DashboardCommand.self), .declared("status"),
       ]),
     HelpSection(
-      "Node",
-      [
+      title: "Node",
+      entries: [
         .command(NetworkCommand.self), .command(InitCommand.self),
         .command(RunCommand.self), .command(ConfigCommand.self), .declared("stop"),
         .command(BackupCommand.self), .command(KeyCommand.self), .command(WorkerCommand.self),
       ]),
     HelpSection(
-      "Running a task",
-      [
+      title: "Running a task",
+      entries: [
         .command(JobsCommand.self), .command(JobCommand.self),
         .command(TokenCommand.self), .command(MCPCommand.self),
       ]),
     HelpSection(
-      "Trading",
-      [
+      title: "Trading",
+      entries: [
         .command(ConsoleCommand.self), .command(OfferCommand.self), .topic(.orders), .declared("devices"),
         .topic(.market), .command(ReceiptsCommand.self), .declared("why"), .declared("watch"), .declared("classes"),
         .command(StandingCommand.self), .topic(.standing),
       ]),
     HelpSection(
-      "Using a lease",
-      [
+      title: "Using a lease",
+      entries: [
         .declared("lease"), .command(SSHConfigCommand.self),
         .command(ConnectCommand.self), .topic(.leases),
       ]),
-    HelpSection("Money", [.topic(.money), .command(StatementCommand.self)]),
-    HelpSection("Reselling and financing", [.topic(.portfolio)]),
+    HelpSection(title: "Money", entries: [.topic(.money), .command(StatementCommand.self)]),
+    HelpSection(title: "Reselling and financing", entries: [.topic(.portfolio)]),
     HelpSection(
-      "Checking",
-      [
+      title: "Checking",
+      entries: [
         .declared("verify"), .command(ExportCommand.self), .declared("record"), .declared("proofs"),
         .topic(.inspection), .command(InsideCommand.self),
       ]),

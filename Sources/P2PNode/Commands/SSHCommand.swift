@@ -33,14 +33,13 @@ struct SSHCommand: AsyncParsableCommand {
     }
     do {
       let (directory, rest) = try place(words.dropFirst())
-      guard Program.isInstalled("ssh") else { throw SSHError.missing }
+      try SSHHosts.requireSSH()
       let hosts = try SSHHosts(directory)
       let lease = try await LeaseEntry.wait(for: name, hosts.client)
       throw hosts.become(sshTo: lease, rest)
     } catch {
-      Terminal.write("error: \(TerminalText.clean("\(error)"))", to: .error)
-      // That of ssh itself when it does not connect.
-      throw ExitCode(255)
+      // The status of ssh itself when it does not connect.
+      throw Terminal.report("\(error)", status: ExitCode(255))
     }
   }
 
@@ -51,23 +50,7 @@ struct SSHCommand: AsyncParsableCommand {
       return (DataDirectory(path: String(word.dropFirst("--data=".count))), Array(words.dropFirst()))
     }
     guard word == "--data" else { return (data.directory, Array(words)) }
-    guard let path = words.dropFirst().first else { throw SSHError.noDirectory }
+    guard let path = words.dropFirst().first else { throw JobError("--data needs a directory") }
     return (DataDirectory(path: path), Array(words.dropFirst(2)))
-  }
-}
-
-/// Why `ssh` was not started.
-enum SSHError: Error, CustomStringConvertible {
-  case missing
-  case noDirectory
-  case system(Int32)
-
-  var description: String {
-    switch self {
-    case .missing:
-      "ssh is not installed; get it with: apt install openssh-client (Debian, Ubuntu), dnf install openssh-clients (Fedora)"
-    case .noDirectory: "--data needs a directory"
-    case .system(let number): "ssh did not start: \(String(cString: strerror(number)))"
-    }
   }
 }

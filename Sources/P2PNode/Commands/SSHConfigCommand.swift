@@ -40,7 +40,10 @@ struct SSHConfigCommand: ParsableCommand {
       let leaseKeys = LeaseKeys(data.directory)
       try leaseKeys.prepare(adding: files.publicKeys() + further)
       try files.write(hosts)
-      if let obstacle = files.includeHosts() { throw NotIncluded(files: files, why: obstacle) }
+      if let obstacle = files.includeHosts() {
+        let advice = "Add this line at the top of it: \(SSHUserFiles.include)"
+        throw JobError("\(files.configuration) was not changed: \(obstacle). \(advice)")
+      }
       let count = try leaseKeys.authorized().count
       try Terminal.put(
         """
@@ -49,18 +52,7 @@ struct SSHConfigCommand: ParsableCommand {
         To connect, run ssh lease-NAME with a name from `p2pnode leases`.
         """, to: .output)
     } catch {
-      Terminal.write("error: \(TerminalText.clean("\(error)"))", to: .error)
-      throw ExitCode.failure
+      throw Terminal.report("\(error)")
     }
-  }
-}
-
-/// The hosts are written, and the user's configuration does not include them.
-private struct NotIncluded: Error, CustomStringConvertible {
-  let files: SSHUserFiles
-  let why: String
-
-  var description: String {
-    "\(files.configuration) was not changed: \(why). Add this line at the top of it: \(SSHUserFiles.include)"
   }
 }

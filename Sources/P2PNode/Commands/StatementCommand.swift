@@ -27,7 +27,7 @@ struct StatementCommand: ReportingCommand {
     guard let wanted = month.map({ Month($0) }) ?? Month(of: CommandInterpreter.systemClock()) else {
       throw ValidationError("--month is \"\(month ?? "")\"; allowed: \(Month.allowed)")
     }
-    let client = NodeClient(dataDirectory: data.directory.path)
+    let client = data.client
     var result = CommandResult(
       output: try format.text(await client.call(API.statementDocument, wanted.description, query: ["node": node])))
     let accounts =

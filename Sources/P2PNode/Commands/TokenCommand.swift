@@ -51,9 +51,7 @@ struct TokenCommand: AsyncParsableCommand {
     func perform() async throws {
       let tokens = try await data.tokenClient().call(API.tokens)
       let time = TimeText(calendar: LocalCalendar(), now: CommandInterpreter.systemClock(), showsSeconds: false)
-      var table = TextTable([
-        .init("TOKEN"), .init("LEFT", .decimal), .init("OF", .decimal), .init("IN"), .init("VALID"), .init("CLASSES"),
-      ])
+      var table = TextTable(["TOKEN", .init("LEFT", .decimal), .init("OF", .decimal), "IN", "VALID", "CLASSES"])
       for token in tokens {
         let amounts = [token.leftMicros, token.spendMicros].map { Market.Decimal.format(micros: $0) }
         let period = token.periodMs.map { DurationText.format(milliseconds: $0) } ?? "all"
@@ -88,7 +86,7 @@ struct TokenCommand: AsyncParsableCommand {
 extension DataOption {
   /// A client under the token in `P2PNODE_TOKEN`, or without that the owner's.
   func tokenClient() throws -> NodeClient {
-    var client = NodeClient(dataDirectory: directory.path)
+    var client = client
     client.token = ProcessInfo.processInfo.environment["P2PNODE_TOKEN"]?.trimmingCharacters(in: .whitespacesAndNewlines)
     // On the node's socket anything else would count as the owner.
     guard client.token?.hasPrefix(TokenSecret.prefix) ?? true else {

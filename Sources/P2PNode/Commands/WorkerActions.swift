@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Market
 import NodeAPI
 import Worker
 import WorkerProtocol
@@ -79,7 +80,7 @@ extension WorkerCommand {
       try confirm("The machine is drained; --resume puts it back into service.") { try $0.setDrainReason(reason) }
     case .resume: try confirm("The machine is in service.") { try $0.setDrainReason(nil) }
     case .maintenance(let start, let duration):
-      let nowMs = Int64(Date().timeIntervalSince1970 * 1000)
+      let nowMs = CommandInterpreter.systemClock().milliseconds
       let window = try MaintenanceText.window(start: start, duration: duration, in: .current, nowMs: nowMs)
       let result = "The maintenance is planned. Leases that are already sold are kept. To see them: p2pnode status"
       try confirm(result) { try $0.planMaintenance(window, nowMs: nowMs) }

@@ -33,8 +33,7 @@ struct WorkerCommand: AsyncParsableCommand {
     } catch let code as ExitCode {
       throw code
     } catch {
-      Self.log("error: \(error)")
-      throw ExitCode.failure
+      throw Terminal.report("\(error)")
     }
   }
 

@@ -100,10 +100,9 @@ struct WorkerOptions: ParsableArguments {
   }
 
   func settings(socket: String, storage: String) -> WorkerSettings {
-    let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
     // The owner's commands find the socket from any directory.
     let socket = URL(fileURLWithPath: socket).path
-    var settings = WorkerSettings(socket: socket, storage: storage, program: program, engine: engine?.local)
+    var settings = WorkerSettings(socket: socket, storage: storage, program: SSHHosts.program, engine: engine?.local)
     settings.group = group
     settings.runtime = runtime
     if !image.isEmpty { settings.images = image }

@@ -26,7 +26,7 @@ extension CommandInterpreter {
           receipts: try await client.receipts(.mine), from: from, to: to)
       }
     } catch let error as NodeClientError {
-      return failure(error.problem)
+      return failure(error)
     } catch {
       return failure(kind: "offline", title: "Could not read the database", status: 503, detail: "\(error)")
     }

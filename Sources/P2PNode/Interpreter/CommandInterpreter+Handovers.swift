@@ -11,14 +11,10 @@ extension CommandInterpreter {
     let keys = Set(verdicts.flatMap(\.parties)).sorted()
     var handovers: [String: ReceiptVerdict.Handover] = [:]
     for key in keys.prefix(Self.maximumKeys) {
-      do throws(NodeClientError) {
-        let record = try await client.call(API.record, key)
-        guard let successor = record.successor, let time = record.handedOverMs else { continue }
-        handovers[key] = ReceiptVerdict.Handover(key: key, successor: successor, handedOverMs: time)
-      } catch {
-        // The verdicts are complete without this.
-        return
-      }
+      // The verdicts are complete without the node.
+      guard let record = try? await client.call(API.record, key) else { return }
+      guard let successor = record.successor, let time = record.handedOverMs else { continue }
+      handovers[key] = ReceiptVerdict.Handover(key: key, successor: successor, handedOverMs: time)
     }
     guard !handovers.isEmpty else { return }
     for index in verdicts.indices { verdicts[index].note(handovers) }

@@ -7,15 +7,12 @@ import NodeConsole
 extension CommandInterpreter {
   /// Lists the GPUs. The command fails when an installed source does not work, because the list may then be incomplete.
   func devices() async -> CommandResult {
-    var classes: [NetworkDocument.GPUClassDocument]?
     // The list does not need a running node.
-    do throws(NodeClientError) { classes = try await network().gpuClasses } catch {}
+    let classes = try? await network().gpuClasses
     let document = await readDevices(classes: classes)
-    var result = show(document) {
+    return show(document, isSuccess: !document.sources.contains { $0.state == .failed }) {
       DocumentText.devices($0, hasNetwork: classes != nil, colours: colours, width: width())
     }
-    result.isSuccess = !document.sources.contains { $0.state == .failed }
-    return result
   }
 
   /// The machine's GPUs for an offer. Warns about those that the offer leaves out because they have no class.

@@ -4,7 +4,7 @@ import NodeConsole
 
 /// The state of the node and the network.
 extension CommandInterpreter {
-  func perform(_ command: InspectionCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func perform(_ command: InspectionCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
     case .peers: try await peers(text)
     case .classes:
@@ -12,7 +12,7 @@ extension CommandInterpreter {
     }
   }
 
-  private func peers(_ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  private func peers(_ text: DocumentText) async throws -> CommandResult {
     let peers = try await client.call(API.peers)
     let unreached = peers.isEmpty ? try await client.call(API.status).unreached ?? [] : []
     return show(peers) { text.peers($0, unreached: unreached) }

@@ -4,7 +4,7 @@ import NodeConsole
 
 /// Invoices and credit notes.
 extension CommandInterpreter {
-  func perform(_ command: InvoicesCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func perform(_ command: InvoicesCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
     case .export(let invoice, let format):
       let file = try await client.text(API.salesInvoice, invoice, query: ["format": format.rawValue])
@@ -13,7 +13,7 @@ extension CommandInterpreter {
     case .cancel(let name):
       let invoice = try await client.call(API.salesInvoiceDocument, name)
       if let question, invoice.direction == .issued, await !question(text.cancellationQuestion(invoice)) {
-        return CommandResult(failure: "Nothing was cancelled.", isSuccess: false)
+        return .declined("Nothing was cancelled.")
       }
       return show(try await client.call(API.cancelInvoice, invoice.id), text.cancelled)
     }

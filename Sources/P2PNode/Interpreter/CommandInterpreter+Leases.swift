@@ -6,7 +6,7 @@ import WorkerProtocol
 
 /// What the node rents and lets.
 extension CommandInterpreter {
-  func perform(_ command: LeaseCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func perform(_ command: LeaseCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
     case .list(let isAll): show(try await leases(isAll: isAll)) { text.leases($0, isAll: isAll) }
     case .show(let id): show(try await client.call(API.lease, id), text)
@@ -19,7 +19,7 @@ extension CommandInterpreter {
   }
 
   /// The leases whose window is not over, or all.
-  func leases(isAll: Bool) async throws(NodeClientError) -> [LeaseDocument] {
+  func leases(isAll: Bool) async throws -> [LeaseDocument] {
     let now = now.milliseconds
     return try await client.leases().filter { isAll || $0.endMs > now }
   }
@@ -30,25 +30,20 @@ extension CommandInterpreter {
   }
 
   /// Changes what a lease runs; what the line does not state stays.
-  func setUp(
-    _ id: String, _ draft: SetupDraft, _ text: DocumentText
-  ) async throws(NodeClientError) -> CommandResult {
+  func setUp(_ id: String, _ draft: SetupDraft, _ text: DocumentText) async throws -> CommandResult {
     let lease = try await client.call(API.lease, id)
     let setup = draft.applied(to: lease.setup ?? LeaseSetupDocument())
     var warnings: [String] = []
     if let template = draft.template, setup.image == template.image {
       warnings = try await self.warnings(about: template, on: lease)
     }
-    var result = show(try await client.call(API.setUpLease, lease.id, body: setup), text)
+    let result = show(try await client.call(API.setUpLease, lease.id, body: setup), text)
     if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: lease, text) }
-    result.warnings = labelled(warnings)
-    return result
+    return result.with(labelled(warnings))
   }
 
   /// What a renter entrusts to the provider of an unattended lease, and whether its cover lasts.
-  private func warnings(aboutLeaving lease: LeaseDocument, _ text: DocumentText) async throws(NodeClientError)
-    -> [String]
-  {
+  private func warnings(aboutLeaving lease: LeaseDocument, _ text: DocumentText) async throws -> [String] {
     var last = lease
     var micros = lease.totalMicros - (lease.reading?.agreedMicros ?? 0)
     while let next = last.extendedBy {
@@ -69,9 +64,7 @@ extension CommandInterpreter {
   }
 
   /// Why a template may not work on the machine of a lease.
-  private func warnings(about template: LeaseTemplate, on lease: LeaseDocument) async throws(NodeClientError)
-    -> [String]
-  {
+  private func warnings(about template: LeaseTemplate, on lease: LeaseDocument) async throws -> [String] {
     let classes = try await network().gpuClasses
     if let gpuClass = classes.first(where: { $0.id == lease.gpuClass }), !template.supports(gpuClass) {
       return ["The template \(template.rawValue) does not support the \(gpuClass.vendor) \(gpuClass.model)."]
@@ -89,43 +82,37 @@ extension CommandInterpreter {
   /// Buys the hours after a lease of its provider.
   func extend(
     _ id: String, by milliseconds: Int64, at priceMicros: Int64?, _ text: DocumentText
-  ) async throws(NodeClientError) -> CommandResult {
+  ) async throws -> CommandResult {
     var lease = try await client.call(API.lease, id)
     while let next = lease.extendedBy { lease = try await client.call(API.lease, next) }
     guard lease.role == .renter, !lease.isOver else {
       let what = lease.isOver ? "it has ended" : "you are its provider"
-      return CommandResult(
-        failure: "Lease \(lease.name) cannot be extended: \(what).", isSuccess: false)
+      return .declined("Lease \(lease.name) cannot be extended: \(what).")
     }
     var provider = RequirementsDocument()
     provider.providers = [lease.counterparty]
-    var price = priceMicros
-    if price == nil {
-      var question = QuoteRequest(gpuClasses: [lease.gpuClass], gpus: lease.gpus)
-      question.durationMs = milliseconds
-      question.startMs = lease.endMs
-      question.withinMs = milliseconds
-      question.requirements = provider
-      price = try await client.call(API.quote, body: question).cheapest.pieces.map(\.priceMicros).max()
-    }
-    guard let price else {
-      return CommandResult(
-        failure:
-          "The GPUs of lease \(lease.name) are not available right after it ends. Run `quote` to price other GPUs.",
-        isSuccess: false)
-    }
-    var bid = OrderRequest(side: .bid, gpuClasses: [lease.gpuClass], gpus: lease.gpus, priceMicros: price)
+    var bid = OrderRequest(side: .bid, gpuClasses: [lease.gpuClass], gpus: lease.gpus, priceMicros: 0)
     bid.durationMs = milliseconds
     bid.startMs = lease.endMs
     bid.withinMs = milliseconds
     bid.timeInForce = "fok"
     bid.requirements = provider
     bid.extends = lease.id
+    var price = priceMicros
+    if price == nil {
+      let question = QuoteRequest(for: bid, priceMicros: nil)
+      price = try await client.call(API.quote, body: question).cheapest.pieces.map(\.priceMicros).max()
+    }
+    guard let price else {
+      return .declined(
+        "The GPUs of lease \(lease.name) are not available right after it ends. Run `quote` to price other GPUs.")
+    }
+    bid.priceMicros = price
     return try await place(bid, text)
   }
 
   /// Ends a lease. A person is asked first, since nothing brings it back.
-  func end(_ id: String, note: String?, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func end(_ id: String, note: String?, _ text: DocumentText) async throws -> CommandResult {
     let lease = try await client.call(API.lease, id)
     let resale = await resale(insteadOfEnding: lease)
     var warnings: [String] = []
@@ -134,14 +121,12 @@ extension CommandInterpreter {
         "\(text.lease(lease, login: login(lease)))\nEverything on the machine will stop, "
         + "and the remaining time will be lost."
         + Self.costOfEnding(lease)
-      guard await question("\(loss) End it?") else {
-        return CommandResult(failure: "The lease was not ended.", isSuccess: false)
-      }
+      guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
       if let resale, await question("\(text.facts(of: resale.preview))\nYou owe these hours anyway. Put them on sale?")
       {
         let claim = try await client.call(API.grantClaim, body: resale.request)
         guard claim.state == .active else {
-          return CommandResult(failure: "The provider has not answered, so the lease was not ended.", isSuccess: false)
+          return .declined("The provider has not answered, so the lease was not ended.")
         }
         warnings = ["The hours stay on sale. To change their price: resell \(lease.name) at PRICE"]
       }
@@ -150,9 +135,8 @@ extension CommandInterpreter {
         "You still owe the remaining hours. Next time, run `resell LEASE at PRICE` first to keep them on sale."
       ]
     }
-    var result = show(try await client.call(API.endLease, lease.id, body: LeaseNote(note: note)), text)
-    result.warnings = labelled(warnings)
-    return result
+    let ended = try await client.call(API.endLease, lease.id, body: LeaseNote(note: note))
+    return show(ended, text).with(labelled(warnings))
   }
 
   private static func costOfEnding(_ lease: LeaseDocument) -> String {
@@ -164,7 +148,7 @@ extension CommandInterpreter {
   }
 
   /// The end of what the start command has written, which a program of the renter's or of its image wrote.
-  func log(ofLease id: String) async throws(NodeClientError) -> CommandResult {
+  func log(ofLease id: String) async throws -> CommandResult {
     show(try await client.text(API.leaseLog, id)) { log in
       guard !log.isEmpty else { return "The start command has no output yet." }
       let lines = log.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)

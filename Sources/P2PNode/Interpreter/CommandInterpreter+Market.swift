@@ -4,7 +4,7 @@ import NodeConsole
 
 /// Prices, orders and trades.
 extension CommandInterpreter {
-  func perform(_ command: MarketCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func perform(_ command: MarketCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
     case .summary: try await summary(text)
     case .book(let id, let limit):
@@ -14,7 +14,7 @@ extension CommandInterpreter {
     }
   }
 
-  private func summary(_ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  private func summary(_ text: DocumentText) async throws -> CommandResult {
     var unknownClasses: Int?
     if try await network().hasCatalogue == true { unknownClasses = try await client.call(API.status).unknownClasses }
     return show(try await client.call(API.bookSummaries)) { text.summary($0, unknownClasses: unknownClasses) }

@@ -4,7 +4,7 @@ import NodeConsole
 
 /// Accounts and payments.
 extension CommandInterpreter {
-  func perform(_ command: MoneyCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func perform(_ command: MoneyCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
     case .accounts: try await accounts(text)
     case .pay(let node, let request): try await pay(node, request, text)
@@ -13,42 +13,36 @@ extension CommandInterpreter {
     }
   }
 
-  private func accounts(_ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  private func accounts(_ text: DocumentText) async throws -> CommandResult {
     let ledger = try await client.call(API.status).ledger
     return show(try await client.call(API.accounts)) { text.accounts($0, ledger: ledger) }
   }
 
   /// Shows a bill. A person who pays it at once has it noted; for anybody else there is the line that does.
-  private func pay(_ node: String, _ request: PaymentRequest, _ text: DocumentText) async throws(NodeClientError)
-    -> CommandResult
-  {
+  private func pay(_ node: String, _ request: PaymentRequest, _ text: DocumentText) async throws -> CommandResult {
     let bill = try await client.call(API.bill, node, body: request)
-    guard bill.formerDestination == nil else {
-      var result = show(bill, text.bill)
-      result.isSuccess = false
-      return result
-    }
+    guard bill.formerDestination == nil else { return show(bill, isSuccess: false, text.bill) }
     guard let question else { return show(bill) { text.bill($0) + "\n" + text.noting($0) } }
     guard await question(text.bill(bill) + "\nHave you paid it?") else { return show(bill, text.noting) }
     return show(try await client.call(API.notePayment, bill.node, body: bill.payment), text.line)
   }
 
-  private func sign(_ id: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  private func sign(_ id: String, _ text: DocumentText) async throws -> CommandResult {
     let lease = try await client.call(API.lease, id)
     let claimed = lease.reading?.claimedMicros ?? 0
     if let question, claimed > 0,
       await !question("\(text.lease(lease, login: login(lease)))\nAgree to pay the unconfirmed amount?")
     {
-      return CommandResult(failure: "Nothing was signed.", isSuccess: false)
+      return .declined("Nothing was signed.")
     }
     return show(try await client.call(API.signLease, lease.id, body: SignRequest(claimedMicros: claimed)), text)
   }
 
-  private func withdraw(to address: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  private func withdraw(to address: String, _ text: DocumentText) async throws -> CommandResult {
     if let question, let chain = try await client.call(API.wallet).chain {
       let what = "all \(chain.tokenSymbol) and \(chain.gasSymbol) on \(chain.name)"
       guard await question(TerminalText.clean("Send \(what) to \(address)? This cannot be undone.")) else {
-        return CommandResult(failure: "Nothing was withdrawn.", isSuccess: false)
+        return .declined("Nothing was withdrawn.")
       }
     }
     return show(try await client.call(API.withdraw, body: WithdrawalRequest(address: address)), text.wallet)

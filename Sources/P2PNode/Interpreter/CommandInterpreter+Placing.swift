@@ -4,12 +4,12 @@ import NodeConsole
 
 /// Placing and amending orders: a question before what looks like a mistake, and afterwards what an order has bought.
 extension CommandInterpreter {
-  func perform(_ command: TradingCommand) async throws(CommandFailure) -> CommandResult {
+  func perform(_ command: TradingCommand) async throws -> CommandResult {
     switch command {
-    case .place(let request): try await onNode(await startingSoonest(request), place)
-    case .offerHardware(let offer): try await onNode(try await complete(offer), place)
+    case .place(let request): try await place(startingSoonest(request), documentText())
+    case .offerHardware(let offer): try await place(complete(offer), documentText())
     case .amend(let id, let draft): try await amend(id, draft)
-    case .cancel(let id): try await onNode(id, cancel)
+    case .cancel(let id): try await cancel(id, documentText())
     }
   }
 
@@ -18,13 +18,7 @@ extension CommandInterpreter {
   private func startingSoonest(_ request: OrderRequest) async -> OrderRequest {
     let namesTime = request.startMs != nil || request.endMs != nil || request.withinMs != nil
     guard request.side == .bid, !namesTime, request.postOnly != true, request.apart != true else { return request }
-    var question = QuoteRequest(gpuClasses: request.gpuClasses, gpus: request.gpus)
-    question.durationMs = request.durationMs
-    question.priceMicros = request.priceMicros
-    question.minimumGpus = request.minimumGpus
-    question.allOrNone = request.allOrNone
-    question.split = request.split
-    question.requirements = request.requirements
+    let question = QuoteRequest(for: request, priceMicros: request.priceMicros)
     // If the bid is invalid or the node is down, placing it says so.
     guard let quote = try? await client.call(API.quote, body: question), let slotMs = try? await network().slotMs,
       quote.soonest.gpus == request.gpus, let soonestMs = quote.soonest.startMs,
@@ -37,32 +31,19 @@ extension CommandInterpreter {
   }
 
   /// Completes an offer with the machine's hardware.
-  private func complete(_ offer: HardwareOffer) async throws(CommandFailure) -> OrderRequest {
-    let network = try await ask { () async throws(NodeClientError) in try await self.network() }
-    let machine = await machine(classes: network.gpuClasses)
-    do { return try offer.request(from: machine, network: network.gpuClasses) } catch { throw .hardware(error) }
-  }
-
-  /// Amends an order. The allowed changes depend on its side, so the order is fetched first.
-  private func amend(_ id: String, _ draft: AmendDraft) async throws(CommandFailure) -> CommandResult {
-    let order = try await ask { () async throws(NodeClientError) in try await self.client.call(API.order, id) }
-    let changes: AmendRequest
-    do { changes = try draft.request(for: order.side) } catch { throw .line(error) }
-    return try await ask { () async throws(NodeClientError) in
-      try await self.amend(order.id, changes, try await self.documentText())
-    }
+  private func complete(_ offer: HardwareOffer) async throws -> OrderRequest {
+    let classes = try await network().gpuClasses
+    return try offer.request(from: await machine(classes: classes), network: classes)
   }
 
   /// Places an order. Of a bid, waits for the trades that it has under way, if somebody is there to read the outcome.
-  func place(_ request: OrderRequest, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func place(_ request: OrderRequest, _ text: DocumentText) async throws -> CommandResult {
     var doubts: [String] = []
     // Only the check knows about a bid's credit and whether its provider can be reached.
     if question != nil || request.side == .bid {
-      doubts = try await self.doubts { () async throws(NodeClientError) in
-        try await self.client.call(API.checkOrder, body: request)
-      }
+      doubts = try await self.doubts(from: APIRequest(API.checkOrder, body: request))
     }
-    if let question, await !isWanted(doubts, "Place it?", question) { return declined("The order was not placed.") }
+    guard await isWanted(despite: doubts, "Place it?") else { return .declined("The order was not placed.") }
     var order = try await client.place(request)
     let unasked = question == nil ? doubts.filter { order.warnings?.contains($0) != true } : []
     let warnings = self.warnings(about: order) + labelled(unasked)
@@ -84,43 +65,39 @@ extension CommandInterpreter {
   }
 
   /// Cancels the one order whose id begins with `id`.
-  func cancel(_ id: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func cancel(_ id: String, _ text: DocumentText) async throws -> CommandResult {
     let order = try await client.call(API.cancelOrder, try await client.call(API.order, id).id)
     return show(order, text.order).with(labelled(order.warnings))
   }
 
-  /// Amends an own order.
-  func amend(
-    _ id: String, _ changes: AmendRequest, _ text: DocumentText
-  ) async throws(NodeClientError) -> CommandResult {
-    if let question {
-      let doubts = try await self.doubts { () async throws(NodeClientError) in
-        try await self.client.call(API.checkAmendment, id, body: changes)
-      }
-      guard await isWanted(doubts, "Change it?", question) else { return declined("The order was not changed.") }
+  /// Amends an own order. The allowed changes depend on its side, so the order is fetched first.
+  private func amend(_ id: String, _ draft: AmendDraft) async throws -> CommandResult {
+    let current = try await client.call(API.order, id)
+    let changes = try draft.request(for: current.side)
+    let text = try await documentText()
+    if question != nil {
+      let doubts = try await doubts(from: APIRequest(API.checkAmendment, current.id, body: changes))
+      guard await isWanted(despite: doubts, "Change it?") else { return .declined("The order was not changed.") }
     }
-    let order = try await client.call(API.amendOrder, id, body: changes)
+    let order = try await client.call(API.amendOrder, current.id, body: changes)
     return show(order, text.amended).with(warnings(about: order))
   }
 
   /// What looks like a mistake before it is done. A node of an earlier version cannot tell.
-  private func doubts(
-    _ check: () async throws(NodeClientError) -> OrderCheckDocument
-  ) async throws(NodeClientError) -> [String] {
-    do throws(NodeClientError) {
-      return try await check().warnings
+  private func doubts(from request: APIRequest) async throws -> [String] {
+    do {
+      let check: OrderCheckDocument = try await client.answer(to: request)
+      return check.warnings
     } catch {
       guard case .problem(let problem) = error, problem.type == "urn:p2pnode:http" else { throw error }
       return []
     }
   }
 
-  private func isWanted(_ doubts: [String], _ end: String, _ question: (String) async -> Bool) async -> Bool {
-    guard !doubts.isEmpty else { return true }
+  private func isWanted(despite doubts: [String], _ end: String) async -> Bool {
+    guard let question, !doubts.isEmpty else { return true }
     return await question(doubts.map(TerminalText.clean).joined(separator: "\n") + " " + end)
   }
-
-  private func declined(_ text: String) -> CommandResult { CommandResult(failure: text, isSuccess: false) }
 
   /// What nobody was asked about.
   private func warnings(about order: OrderDocument) -> [String] {
@@ -134,7 +111,7 @@ extension CommandInterpreter {
 }
 
 extension CommandResult {
-  fileprivate func with(_ warnings: [String]) -> CommandResult {
+  func with(_ warnings: [String]) -> CommandResult {
     var result = self
     result.warnings = warnings
     return result

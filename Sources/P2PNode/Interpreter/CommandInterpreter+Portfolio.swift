@@ -6,7 +6,7 @@ import NodeConsole
 
 /// Resales, shares, pledges and evidence.
 extension CommandInterpreter {
-  func perform(_ command: PortfolioCommand, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  func perform(_ command: PortfolioCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
     case .holdings(let isAll, let provider): try await holdings(isAll: isAll, provider: provider, text)
     case .grant(let request): try await grant(request, text)
@@ -16,9 +16,7 @@ extension CommandInterpreter {
     }
   }
 
-  private func holdings(isAll: Bool, provider: String?, _ text: DocumentText) async throws(NodeClientError)
-    -> CommandResult
-  {
+  private func holdings(isAll: Bool, provider: String?, _ text: DocumentText) async throws -> CommandResult {
     let claims = try await client.call(API.claims, query: ["scope": isAll ? "all" : nil, "provider": provider])
     let holdings = try await client.call(API.holdings).filter { $0.provider.hasPrefix(provider ?? "") }
     let portfolio = PortfolioDocument(holdings: holdings, claims: claims)
@@ -29,7 +27,7 @@ extension CommandInterpreter {
     return show(portfolio) { "\(text.portfolio($0))\n\(IdentifierPrefix.short(profile.node)) \(line)." }
   }
 
-  private func grant(_ request: ClaimRequest, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  private func grant(_ request: ClaimRequest, _ text: DocumentText) async throws -> CommandResult {
     let namesOnlyPrice =
       request.kind == .resale && request.gpus == nil && request.startMs == nil && request.endMs == nil
     if namesOnlyPrice, let lease = request.lease {
@@ -41,13 +39,13 @@ extension CommandInterpreter {
       let preview = try await client.call(API.grantClaim, body: request.asDryRun)
       let verb = request.kind == .resale ? "Put it on sale" : "Offer this \(request.kind.rawValue)"
       guard await question(([text.facts(of: preview)] + preview.warnings + ["\(verb)?"]).joined(separator: "\n")) else {
-        return CommandResult(failure: "Nothing was offered.", isSuccess: false)
+        return .declined("Nothing was offered.")
       }
     }
     return show(try await client.call(API.grantClaim, body: request), text.claim)
   }
 
-  private func stopReselling(_ lease: String, _ text: DocumentText) async throws(NodeClientError) -> CommandResult {
+  private func stopReselling(_ lease: String, _ text: DocumentText) async throws -> CommandResult {
     let onSale = try await openResales(of: lease)
     guard !onSale.isEmpty else {
       return failure(
@@ -56,13 +54,13 @@ extension CommandInterpreter {
     return try await instruct(all: onSale, ClaimInstructionRequest(.withdraw), text)
   }
 
-  private func openResales(of lease: String) async throws(NodeClientError) -> [ClaimDocument] {
+  private func openResales(of lease: String) async throws -> [ClaimDocument] {
     let id = try await client.call(API.lease, lease).id
     return try await client.call(API.claims).filter { $0.hours?.lease == id && $0.actions.contains(.reprice) }
   }
 
   private func instruct(all claims: [ClaimDocument], _ request: ClaimInstructionRequest, _ text: DocumentText)
-    async throws(NodeClientError) -> CommandResult
+    async throws -> CommandResult
   {
     var changed: [ClaimDocument] = []
     for claim in claims { changed.append(try await client.call(API.instructClaim, claim.id, body: request)) }
@@ -72,14 +70,14 @@ extension CommandInterpreter {
 
   /// A person is asked before anything that costs money or cannot be undone.
   private func instruct(_ id: String, _ request: ClaimInstructionRequest, _ text: DocumentText)
-    async throws(NodeClientError) -> CommandResult
+    async throws -> CommandResult
   {
     if let question, [.accept, .repay, .foreclose, .transfer].contains(request.action) {
       let claim = try await client.call(API.claim, id)
       let lines =
         [text.facts(of: claim)] + claim.warnings.map(TerminalText.clean) + [Self.question(request, claim, text)]
       if claim.actions.contains(request.action), await !question(lines.joined(separator: "\n")) {
-        return CommandResult(failure: "Nothing was changed.", isSuccess: false)
+        return .declined("Nothing was changed.")
       }
     }
     return show(try await client.call(API.instructClaim, id, body: request), text.claim)
@@ -109,7 +107,7 @@ extension CommandInterpreter {
     return (try? await client.call(API.grantClaim, body: request.asDryRun)).map { (request, $0) }
   }
 
-  private func prove(_ subject: EvidenceSubject, to file: String?) async throws(NodeClientError) -> CommandResult {
+  private func prove(_ subject: EvidenceSubject, to file: String?) async throws -> CommandResult {
     let query: APIRequest.Query =
       switch subject {
       case .id(let id): ["id": id]

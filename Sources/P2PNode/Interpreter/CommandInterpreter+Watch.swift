@@ -32,7 +32,8 @@ extension CommandInterpreter {
     await screen.show(title: line) { changed in
       await self.listen(command, changed)
     } frame: { rows in
-      let result = await self.run(command.fitting(rows: rows), words: words)
+      let result: CommandResult
+      do { result = try await perform(command.fitting(rows: rows), words: words) } catch { result = failure(error) }
       return result.failure ?? result.output
     }
     return CommandResult()
@@ -41,11 +42,8 @@ extension CommandInterpreter {
   /// Calls `changed` when the answer may have changed.
   private func listen(_ command: Command, _ changed: @escaping @Sendable () -> Void) async {
     while !Task.isCancelled {
-      do throws(NodeClientError) {
-        try await client.events(command.topics, gpuClass: command.watchedClass, after: nil) { _ in changed() }
-      } catch {
-        // The screen is also updated once a second, which shows the changes.
-      }
+      // After a failure, the screen is still updated once a second.
+      try? await client.events(command.topics, gpuClass: command.watchedClass, after: nil) { _ in changed() }
       changed()
       try? await Task.sleep(for: Self.reconnectPause)
     }

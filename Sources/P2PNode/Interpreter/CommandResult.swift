@@ -10,4 +10,7 @@ struct CommandResult: Equatable, Sendable {
   var isSuccess = true
   /// Whether the session ends here.
   var endsSession = false
+
+  /// The result of a command that did nothing, with the reason.
+  static func declined(_ reason: String) -> Self { Self(failure: reason, isSuccess: false) }
 }

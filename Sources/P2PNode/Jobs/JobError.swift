@@ -1,6 +1,6 @@
 import Market
 
-/// Why a job is not launched or cannot continue.
+/// Why a command or a job cannot continue, in words for the user.
 struct JobError: Error, CustomStringConvertible {
   let description: String
   /// Whether the task or its files have caused it, so that neither waiting nor another machine would help.

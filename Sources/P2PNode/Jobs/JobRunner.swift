@@ -115,8 +115,7 @@ actor JobRunner {
   func money(_ micros: Int64) -> String { "\(Market.Decimal.format(micros: micros)) \(job.currency)" }
 
   func time(_ milliseconds: Int64) async throws -> String {
-    let text = try await DocumentText(
-      network: client.call(API.network), now: .zero + now(), calendar: LocalCalendar(), colours: false)
+    let text = try await DocumentText(network: client.call(API.network), now: .zero + now())
     return text.time.short(milliseconds: milliseconds)
   }
 

@@ -13,9 +13,7 @@ extension LaunchPlan {
     return (lines + document.warnings).map(TerminalText.clean).joined(separator: "\n")
   }
 
-  private var words: DocumentText {
-    DocumentText(network: network, now: .zero + job.createdMs, calendar: LocalCalendar(), colours: false)
-  }
+  private var words: DocumentText { DocumentText(network: network, now: .zero + job.createdMs) }
 
   private func span(_ milliseconds: Int64) -> String { DurationText.format(milliseconds: milliseconds) }
 

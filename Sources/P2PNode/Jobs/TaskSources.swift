@@ -12,19 +12,12 @@ struct TaskSources {
   /// The task's variables.
   let variables: [String: String]
   /// The folder for checkouts.
-  let cache: String
+  var cache = UserHome.cache
   /// Whether the machine reaches the buckets itself.
   let isDirect: Bool
   /// Whether a source that cannot be reached is only a warning.
   let isDryRun: Bool
   private(set) var warnings: [String] = []
-
-  init(variables: [String: String], cache: String = UserHome.cache, isDirect: Bool, isDryRun: Bool) {
-    self.variables = variables
-    self.cache = cache
-    self.isDirect = isDirect
-    self.isDryRun = isDryRun
-  }
 
   /// Adds a file's repository and buckets to its task.
   mutating func add(from file: TaskFile, to task: inout JobTask) async throws {

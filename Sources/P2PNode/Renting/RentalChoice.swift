@@ -37,9 +37,7 @@ struct RentalChoice {
     self.bid = bid
   }
 
-  private var words: DocumentText {
-    DocumentText(network: market.network, now: .zero + job.createdMs, calendar: LocalCalendar(), colours: false)
-  }
+  private var words: DocumentText { DocumentText(network: market.network, now: .zero + job.createdMs) }
 
   /// The machines as a table, and the terms and warnings for the first one.
   var text: String {

@@ -67,15 +67,14 @@ enum LeaseEntry: Equatable {
         lease = try await client.call(API.lease, next)
       }
       id = lease.id
-      let text = DocumentText(
-        network: network, now: CommandInterpreter.systemClock(), calendar: LocalCalendar(), colours: false)
+      let text = DocumentText(network: network, now: CommandInterpreter.systemClock())
       switch LeaseEntry(lease, time: text.time) {
       case .open: return lease
-      case .closed(let why): throw LeaseEntryError(why: why)
+      case .closed(let why): throw JobError(why)
       case .later(let start):
         guard waitsForStart else {
-          throw LeaseEntryError(
-            why: "lease \(lease.name) begins \(start); you can log in then, or up to 15 minutes earlier if its GPUs "
+          throw JobError(
+            "lease \(lease.name) begins \(start); you can log in then, or up to 15 minutes earlier if its GPUs "
               + "are free")
         }
         if !isStartTold { tell("Lease \(lease.name) begins \(start). Waiting until then; Ctrl-C keeps the lease.") }
@@ -89,10 +88,4 @@ enum LeaseEntry: Equatable {
       return nil
     }
   }
-}
-
-/// Why no shell can be opened.
-struct LeaseEntryError: Error, Equatable, CustomStringConvertible {
-  let why: String
-  var description: String { why }
 }

@@ -17,9 +17,7 @@ struct SSHConfigurationFile {
       return replace(path, by: Array("\(line)\n".utf8), like: nil)
     }
     // A link stays, and the file that it leads to is replaced.
-    guard let resolved = realpath(path, nil) else { return reason(errno) }
-    defer { free(resolved) }
-    let target = String(cString: resolved)
+    guard let target = LocalFiles.realPath(path) else { return reason(errno) }
     guard stat(target, &status) == 0 else { return reason(errno) }
     if let obstacle = obstacle(status) { return obstacle }
     let bytes: [UInt8]

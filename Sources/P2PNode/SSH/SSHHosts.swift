@@ -45,10 +45,16 @@ struct SSHHosts {
   /// Replaces this process with `ssh`, so that the terminal, signals and the exit status are its own.
   ///
   /// - Returns: why that has failed.
-  func become(sshTo lease: LeaseDocument, _ words: [String]) -> SSHError {
+  func become(sshTo lease: LeaseDocument, _ words: [String]) -> JobError {
     // The options turn forwarding off in any case. This only spares `connect` a refusal.
     try? SSHUserFiles(home: UserHome.path).disableForwarding()
-    return .system(Program.become("ssh", arguments + [lease.host] + words))
+    let number = Program.become("ssh", arguments + [lease.host] + words)
+    return JobError("ssh did not start: \(String(cString: strerror(number)))")
+  }
+
+  static func requireSSH() throws(JobError) {
+    let advice = "apt install openssh-client (Debian, Ubuntu), dnf install openssh-clients (Fedora)"
+    guard Program.isInstalled("ssh") else { throw JobError("ssh is not installed; get it with: \(advice)") }
   }
 
   /// Overrides a user's `Host *`: a provider that got the agent could log in wherever the user can.

@@ -132,15 +132,15 @@ final class LineEditor {
     if !notices.isEmpty { showAbove(notices) }
   }
 
+  private var textBeforeCursor: String? {
+    guard let line = el_line(editor)?.pointee, let buffer = line.buffer, let cursor = line.cursor else { return nil }
+    return String(decoding: UnsafeRawBufferPointer(start: buffer, count: cursor - buffer), as: UTF8.self)
+  }
+
   /// Writes lines above the line that is being typed.
   private func showAbove(_ lines: [String]) {
-    let line = el_line(editor)?.pointee
-    var typed = ""
-    if let line, let buffer = line.buffer, let cursor = line.cursor {
-      typed = String(decoding: UnsafeRawBufferPointer(start: buffer, count: cursor - buffer), as: UTF8.self)
-    }
     // libedit draws from the cursor on, so its old line is cleared first.
-    let row = (promptWidth + TerminalText.width(typed)) / Terminal.size.columns
+    let row = (promptWidth + TerminalText.width(textBeforeCursor ?? "")) / Terminal.size.columns
     let up = row > 0 ? "\u{1B}[\(row)A" : ""
     libedit_print(editor, up + "\r\u{1B}[J" + lines.map { $0 + "\r\n" }.joined())
     libedit_refresh(editor)
@@ -148,11 +148,8 @@ final class LineEditor {
 
   /// Completes the word before the cursor, or lists the candidates.
   private func complete() -> Int32 {
-    guard let line = el_line(editor)?.pointee, let buffer = line.buffer, let cursor = line.cursor else {
-      return CC_ERROR
-    }
-    let bytes = UnsafeRawBufferPointer(start: buffer, count: cursor - buffer)
-    let candidates = feed.completion.candidates(before: String(decoding: bytes, as: UTF8.self))
+    guard let typed = textBeforeCursor else { return CC_ERROR }
+    let candidates = feed.completion.candidates(before: typed)
     guard let first = candidates.words.first else { return CC_ERROR }
     let isOnly = candidates.words.count == 1
     let addition = (isOnly ? first + " " : candidates.commonPrefix).dropFirst(candidates.typed.count)

@@ -18,7 +18,7 @@ enum TerminalQuestion {
         queue.async {
           let text = Terminal.wrapped(prompt, for: .output) + " "
           try? FileHandle.standardOutput.write(contentsOf: Data(text.utf8))
-          let answer = readLine(until: wake.descriptor)
+          let answer = readLine(until: wake)
           // The cursor is still behind the question.
           if answer == nil { Terminal.write("", to: .output) }
           continuation.resume(returning: answer)
@@ -36,22 +36,12 @@ enum TerminalQuestion {
 
   /// The beginning of the next line on standard input; nil when the input ends or `wake` is readable first. Bytes are read
   /// one by one, so that what follows the line is left to the console.
-  private static func readLine(until wake: Int32) -> String? {
+  private static func readLine(until wake: WakePipe) -> String? {
     var line: [UInt8] = []
-    while true {
-      var polled = [
-        pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0),
-        pollfd(fd: wake, events: Int16(POLLIN), revents: 0),
-      ]
-      guard poll(&polled, 2, -1) >= 0 || errno == EINTR else { return nil }
-      if polled[1].revents != 0 { return nil }
-      guard polled[0].revents != 0 else { continue }
-      var byte: UInt8 = 0
-      let count = read(STDIN_FILENO, &byte, 1)
-      if count < 0, errno == EINTR { continue }
-      guard count == 1 else { return nil }
+    while let byte = wake.nextInputByte() {
       if byte == 0x0A { return String(decoding: line, as: UTF8.self) }
       if line.count < maximumBytes { line.append(byte) }
     }
+    return nil
   }
 }

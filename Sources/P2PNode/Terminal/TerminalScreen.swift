@@ -14,17 +14,12 @@ final class TerminalScreen: LiveScreen {
 
   /// Whether the text may have changed.
   private final class Signal: Sendable {
-    private let hasChanged = Mutex(true)
+    private let hasChanged = Atomic(true)
 
-    func change() { hasChanged.withLock { $0 = true } }
+    func change() { hasChanged.store(true, ordering: .releasing) }
 
     /// Whether there was a change since the last call.
-    func take() -> Bool {
-      hasChanged.withLock { hasChanged in
-        defer { hasChanged = false }
-        return hasChanged
-      }
-    }
+    func take() -> Bool { hasChanged.exchange(false, ordering: .acquiring) }
   }
 
   func show(
@@ -41,15 +36,22 @@ final class TerminalScreen: LiveScreen {
       }
     }
     // The user can leave at once, even while a request to the node is waiting.
-    let keys = KeyReader { key in
-      if Self.leavingKeys.contains(key) { watching.cancel() } else { signal.change() }
+    let keyQueue = DispatchQueue(label: "p2pnode.keys")
+    let wake = WakePipe()
+    keyQueue.async {
+      while let key = wake.nextInputByte() {
+        if Self.leavingKeys.contains(key) { watching.cancel() } else { signal.change() }
+      }
+      watching.cancel()
     }
     await withTaskCancellationHandler {
       await watching.value
     } onCancel: {
       watching.cancel()
     }
-    keys.stop()
+    // Later keys are left to the console.
+    wake.wake()
+    keyQueue.sync {}
     takenOver.giveBack()
   }
 
@@ -152,38 +154,4 @@ private final class TakenTerminal: Sendable {
   }
 
   func write(_ text: String) { output.write(text) }
-}
-
-/// Reads keys from the terminal on a separate queue until it is stopped.
-private final class KeyReader: Sendable {
-  private let queue = DispatchQueue(label: "p2pnode.keys")
-  private let wake = WakePipe()
-
-  /// Calls `body` with each typed byte, and with ^C at the end of the input.
-  init(_ body: @escaping @Sendable (UInt8) -> Void) {
-    let wake = wake
-    queue.async {
-      while true {
-        var polled = [
-          pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0),
-          pollfd(fd: wake.descriptor, events: Int16(POLLIN), revents: 0),
-        ]
-        guard poll(&polled, 2, -1) >= 0 || errno == EINTR else { return }
-        if polled[1].revents != 0 { return }
-        guard polled[0].revents != 0 else { continue }
-        var byte: UInt8 = 0
-        guard read(STDIN_FILENO, &byte, 1) == 1 else {
-          body(0x03)
-          return
-        }
-        body(byte)
-      }
-    }
-  }
-
-  /// Stops reading; later keys are left to others.
-  func stop() {
-    wake.wake()
-    queue.sync {}
-  }
 }

@@ -30,6 +30,20 @@ final class WakePipe: Sendable {
     _ = write(writer, &byte, 1)
   }
 
+  /// Waits for the next byte of standard input; nil when the input ends, or once ``wake()`` has been called.
+  func nextInputByte() -> UInt8? {
+    while true {
+      var polled = [STDIN_FILENO, descriptor].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
+      guard poll(&polled, 2, -1) >= 0 || errno == EINTR else { return nil }
+      if polled[1].revents != 0 { return nil }
+      guard polled[0].revents != 0 else { continue }
+      var byte: UInt8 = 0
+      let count = read(STDIN_FILENO, &byte, 1)
+      if count < 0, errno == EINTR { continue }
+      return count == 1 ? byte : nil
+    }
+  }
+
   /// Makes the descriptor unreadable again.
   func clear() {
     var bytes = [UInt8](repeating: 0, count: 64)

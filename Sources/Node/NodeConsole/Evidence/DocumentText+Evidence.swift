@@ -5,8 +5,8 @@ extension DocumentText {
   public static func evidence(_ summary: EvidenceSummary, colours: Bool) -> String {
     var lines = [TerminalText.clean(summary.title)]
     for section in summary.sections {
-      var table = TextTable([.init(""), .init("")])
-      for row in section.rows { table.append([.init(row.name, .dim), .init(row.value)]) }
+      var table = TextTable(["", ""])
+      for row in section.rows { table.append(row.name, row.value) }
       lines += [
         "", TextStyle.bold.apply(to: section.title, colours: colours), table.render(colours: colours, width: 80),
       ]

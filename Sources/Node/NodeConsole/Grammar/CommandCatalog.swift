@@ -2,10 +2,6 @@
 package struct CommandTopic: Sendable {
   /// The topic's commands, in the order in which `help` lists them.
   package let commands: [any CommandDeclaration]
-
-  init(_ commands: [any CommandDeclaration]) {
-    self.commands = commands
-  }
 }
 
 /// All commands of the console.

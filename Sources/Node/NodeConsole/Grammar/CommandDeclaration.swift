@@ -26,12 +26,15 @@ package protocol CommandDeclaration: Sendable {
   var splitsShellArguments: Bool { get }
   /// Whether `watch` can repeat the command.
   var isWatchable: Bool { get }
+  /// The keywords that can follow the name. By default there are none.
+  var firstWords: [String] { get }
 
   /// Reads the words after the name. The caller reports any words that are left over.
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command
   /// Reads the words after `watch` and the name. The result must not change anything. By default, ``parse(_:with:)``.
   func parseWatched(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command
-  /// The words that can follow `arguments`, the complete lowercase words after the name. By default there are none.
+  /// The words that can follow `arguments`, the complete lowercase words after the name. By default,
+  /// ``firstWords`` and then nothing.
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String]
 }
 
@@ -43,10 +46,13 @@ extension CommandDeclaration {
   package var keepsDashes: Bool { false }
   package var splitsShellArguments: Bool { false }
   package var isWatchable: Bool { false }
+  package var firstWords: [String] { [] }
 
   package func parseWatched(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     try parse(&reader, with: parser)
   }
 
-  package func complete(after arguments: [String], with completion: CommandCompletion) -> [String] { [] }
+  package func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
+    arguments.isEmpty ? firstWords : []
+  }
 }

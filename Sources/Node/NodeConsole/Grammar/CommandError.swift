@@ -43,13 +43,6 @@ public struct CommandError: Error, Equatable, Sendable {
   /// The index of the word that is wrong; `words.count` for one that is missing at the end.
   public let position: Int
 
-  /// An error at the word at `position` of `words`.
-  public init(_ reason: Reason, words: [String], position: Int) {
-    self.reason = reason
-    self.words = words
-    self.position = position
-  }
-
   /// The line, and under it a mark below the word that is wrong.
   public var pointer: String {
     let shown = words.map(TerminalText.clean)

@@ -31,7 +31,7 @@ public struct CommandParser: Sendable {
   /// comment, which begins with `#`, have none.
   public static func words(of line: String) throws(CommandError) -> [String] {
     guard line.utf8.count <= maximumLineBytes else {
-      throw CommandError(.tooLong(limit: maximumLineBytes), words: [], position: 0)
+      throw CommandError(reason: .tooLong(limit: maximumLineBytes), words: [], position: 0)
     }
     var words: [String] = []
     var word: String?
@@ -53,7 +53,7 @@ public struct CommandParser: Sendable {
       }
     }
     if let last = word { words.append(last) }
-    if quote != nil { throw CommandError(.openQuote, words: words, position: words.count - 1) }
+    if quote != nil { throw CommandError(reason: .openQuote, words: words, position: words.count - 1) }
     return words
   }
 
@@ -61,9 +61,9 @@ public struct CommandParser: Sendable {
   public func parse(_ words: [String]) throws(CommandError) -> Command {
     precondition(!words.isEmpty, "an empty line is not a command")
     guard let declaration = CommandCatalog.command(for: words[0]) else {
-      throw CommandError(.unknownCommand(words[0]), words: words, position: 0)
+      throw CommandError(reason: .unknownCommand(words[0]), words: words, position: 0)
     }
-    var reader = WordReader(declaration.keepsDashes ? words : words.map(PlainText.withHyphens))
+    var reader = WordReader(words: declaration.keepsDashes ? words : words.map(PlainText.withHyphens))
     let command = try declaration.parse(&reader, with: self)
     try reader.finish(usage: declaration.usage)
     return command

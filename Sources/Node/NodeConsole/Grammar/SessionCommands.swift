@@ -1,6 +1,6 @@
 extension CommandTopic {
   /// Commands that control the console or the node.
-  package static let session = CommandTopic([
+  package static let session = CommandTopic(commands: [
     WatchDeclaration(), HelpDeclaration(), StopDeclaration(), QuitDeclaration(),
   ])
 }

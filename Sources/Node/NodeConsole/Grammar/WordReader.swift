@@ -4,13 +4,8 @@ import NodeAPI
 /// Reads a command line word by word, and reports errors at the current word.
 package struct WordReader {
   let words: [String]
-  private(set) var position: Int
-
-  /// A reader after the line's first word.
-  init(_ words: [String]) {
-    self.words = words
-    position = 1
-  }
+  /// The index of the next word. Reading starts after the command's name.
+  private(set) var position = 1
 
   var isAtEnd: Bool { position == words.count }
 
@@ -21,7 +16,7 @@ package struct WordReader {
   func failure(_ reason: CommandError.Reason) -> CommandError { failure(reason, at: position - 1) }
 
   func failure(_ reason: CommandError.Reason, at position: Int) -> CommandError {
-    CommandError(reason, words: words, position: position)
+    CommandError(reason: reason, words: words, position: position)
   }
 
   /// The error for a line that ends without a part that its command needs.
@@ -51,19 +46,33 @@ package struct WordReader {
     return word.lowercased()
   }
 
+  /// Reads the word of one of an enum's cases; `what` names it in the error when it is missing.
+  mutating func choice<Choice: CaseIterable & RawRepresentable<String>>(_ what: String) throws(CommandError) -> Choice {
+    let word = try next(what)
+    if let choice = Choice(rawValue: word.lowercased()) { return choice }
+    throw failure(.unknownWord(word, allowed: Choice.allCases.map(\.rawValue)))
+  }
+
+  /// Reads a word that `parse` accepts. The error for a missing word asks for `expected`, or else for `allowed`.
+  mutating func value<Value>(
+    _ name: String, expecting expected: String? = nil, allowed: String, _ parse: (String) -> Value?
+  ) throws(CommandError) -> Value {
+    let word = try next(expected ?? allowed)
+    guard let value = parse(word) else { throw failure(.notAllowed(name: name, value: word, allowed: allowed)) }
+    return value
+  }
+
   /// Reads a whole number within `allowed`, which may end in one of `suffixes`.
   mutating func number(_ name: String, in allowed: ClosedRange<Int64>, suffixes: String = "") throws(CommandError)
     -> Int64
   {
-    let word = try next("the \(name)")
-    let digits = word.last.map(suffixes.contains) == true ? word.dropLast() : word[...]
-    guard digits.isDigits, let number = Int64(digits), allowed.contains(number)
-    else {
-      let limit = allowed.upperBound == .max ? "" : " to \(allowed.upperBound)"
-      throw failure(
-        .notAllowed(name: name, value: word, allowed: "a whole number from \(allowed.lowerBound)\(limit)"))
+    let range =
+      "a whole number from \(allowed.lowerBound)" + (allowed.upperBound == .max ? "" : " to \(allowed.upperBound)")
+    return try value(name, expecting: "the \(name)", allowed: range) { word in
+      let digits = word.last.map(suffixes.contains) == true ? word.dropLast() : word[...]
+      guard digits.isDigits, let number = Int64(digits), allowed.contains(number) else { return nil }
+      return number
     }
-    return number
   }
 
   /// Reads a span of time, such as `1h30m` or `12 hours`, in milliseconds.
@@ -110,6 +119,19 @@ package struct WordReader {
       for part in word.split(separator: ",") { try element(String(part), self) }
       isOpen = word.hasSuffix(",") || upcoming?.hasPrefix(",") == true
     }
+  }
+
+  /// Reads a list in which no value may occur twice. `parse` gets each word, and whether it is the first.
+  mutating func distinctList(
+    _ what: String, parse: (String, _ isFirst: Bool, Self) throws(CommandError) -> String
+  ) throws(CommandError) -> [String] {
+    var values: [String] = []
+    try list(what) { (word, reader) throws(CommandError) in
+      let value = try parse(word, values.isEmpty, reader)
+      guard !values.contains(value) else { throw reader.failure(.repeated(word)) }
+      values.append(value)
+    }
+    return values
   }
 
   /// All words that are left, with blanks between them; nil when there are none.

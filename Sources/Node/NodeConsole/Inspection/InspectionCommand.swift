@@ -10,7 +10,7 @@ public enum InspectionCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands that explain and check things.
-  package static let inspection = CommandTopic([
+  package static let inspection = CommandTopic(commands: [
     WhyDeclaration(), RecordDeclaration(), VerifyDeclaration(), ProofsDeclaration(), PeersDeclaration(),
     PingDeclaration(),
     StatusDeclaration(), ClassesDeclaration(), DevicesDeclaration(), NotifyDeclaration(),
@@ -157,13 +157,10 @@ struct NotifyDeclaration: CommandDeclaration {
 
     Example: notify test
     """
+  let firstWords = ["test"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     _ = try reader.expect("test")
     return .call(API.testNotice) { _, _ in "The notify command accepted the test notice." }
-  }
-
-  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["test"] : []
   }
 }

@@ -22,7 +22,7 @@ extension DocumentText {
       table.append(row + [.init(remarks.joined(separator: "; "), .yellow)])
     }
     let legend = "In \(currency); credit notes are negative. To print one: invoices html ID"
-    return table.render(colours: colours, width: width) + "\n" + style(legend, .dim)
+    return render(table, notes: [legend])
   }
 
   /// What `invoices issue` has done.

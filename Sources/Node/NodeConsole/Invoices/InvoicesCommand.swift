@@ -55,10 +55,7 @@ struct InvoicesDeclaration: CommandDeclaration {
 
   private func issue(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let node = try parser.nodeID(&reader)
-    let month = try reader.next(Month.allowed)
-    guard Month(month) != nil else {
-      throw reader.failure(.notAllowed(name: "month", value: month, allowed: Month.allowed))
-    }
+    let month = try reader.value("month", allowed: Month.allowed) { Month($0) == nil ? nil : $0 }
     let request = InvoiceRequest(month: month, supplement: reader.accept("supplement"))
     return .call(API.issueInvoices, node, body: request) { $0.issued($1, month: month) }
   }

@@ -21,7 +21,7 @@ public enum LeaseCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands for the leases that this node rents or rents out.
-  package static let leases = CommandTopic([
+  package static let leases = CommandTopic(commands: [
     LeasesDeclaration(), LeaseDeclaration(), ExtendDeclaration(), EndDeclaration(),
   ])
 }
@@ -38,13 +38,10 @@ struct LeasesDeclaration: CommandDeclaration {
     Example: leases all
     """
   let isWatchable = true
+  let firstWords = ["all"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     .lease(.list(isAll: try parser.scope(&reader) == .all))
-  }
-
-  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["all"] : []
   }
 }
 
@@ -117,18 +114,12 @@ struct LeaseDeclaration: CommandDeclaration {
   private func setup(_ reader: inout WordReader) throws(CommandError) -> SetupDraft {
     var draft = SetupDraft()
     while !reader.isAtEnd {
-      let word = try reader.next("a setting such as image or env")
-      guard let part = SetupDraft.Part(rawValue: word.lowercased()) else {
-        throw reader.failure(.unknownWord(word, allowed: SetupDraft.Part.allCases.map(\.rawValue)))
-      }
+      let part: SetupDraft.Part = try reader.choice("a setting such as image or env")
+      let word = reader.words[reader.position - 1]
       switch part {
       case .template:
         guard draft.template == nil else { throw reader.failure(.repeated(word)) }
-        let name = try reader.next("a template's name")
-        guard let template = LeaseTemplate(rawValue: name.lowercased()) else {
-          throw reader.failure(.unknownWord(name, allowed: LeaseTemplate.allCases.map(\.rawValue)))
-        }
-        draft.template = template
+        draft.template = try reader.choice("a template's name") as LeaseTemplate
       case .image:
         guard draft.image == nil else { throw reader.failure(.repeated(word)) }
         draft.image = try reader.next("an image's name")
@@ -142,11 +133,8 @@ struct LeaseDeclaration: CommandDeclaration {
         }
         draft.environment[String(variable[..<sign])] = String(variable[variable.index(after: sign)...])
       case .key:
-        let line = try reader.next("a public key")
-        guard let key = SSHPublicKey(line) else {
-          throw reader.failure(.notAllowed(name: "key", value: line, allowed: "\(SSHPublicKey.allowed), quoted"))
-        }
-        draft.keys.append(key)
+        let allowed = "\(SSHPublicKey.allowed), quoted"
+        draft.keys.append(try reader.value("key", expecting: "a public key", allowed: allowed) { SSHPublicKey($0) })
       case .unattended:
         draft.becomesUnattended = true
       case .without:

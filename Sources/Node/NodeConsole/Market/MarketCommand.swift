@@ -16,7 +16,7 @@ public enum MarketCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands that show prices, orders and trades.
-  package static let market = CommandTopic([
+  package static let market = CommandTopic(commands: [
     QuoteDeclaration(), BookDeclaration(), ProfileDeclaration(), DepthDeclaration(), IndexDeclaration(),
     CandlesDeclaration(),
     OrdersDeclaration(), TradesDeclaration(), ReceiptsDeclaration(),
@@ -225,15 +225,12 @@ struct OrdersDeclaration: CommandDeclaration {
   let summary = "List your orders, or all open orders."
   let details = listDetails(command: "orders", noun: "order", all: "every open order in the book")
   let isWatchable = true
+  let firstWords = ["all"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let scope = try parser.scope(&reader)
     let topics: [EventTopic]? = scope == .mine ? [.orders, .trades] : nil
     return .call(API.orders, query: ["scope": scope.rawValue], topics: topics) { $0.orders($1, scope: scope) }
-  }
-
-  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["all"] : []
   }
 }
 
@@ -243,13 +240,10 @@ struct TradesDeclaration: CommandDeclaration {
   let summary = "List your trades, or all known trades."
   let details = listDetails(command: "trades", noun: "trade", all: "every trade that the node knows")
   let isWatchable = true
+  let firstWords = ["all"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     .market(.trades(try parser.scope(&reader)))
-  }
-
-  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["all"] : []
   }
 }
 
@@ -258,13 +252,10 @@ struct ReceiptsDeclaration: CommandDeclaration {
   let usage = "receipts [all]"
   let summary = "List the receipts for your trades."
   let details = listDetails(command: "receipts", noun: "receipt", all: "every receipt that the node knows")
+  let firstWords = ["all"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     .market(.receipts(try parser.scope(&reader)))
-  }
-
-  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["all"] : []
   }
 }
 

@@ -19,7 +19,7 @@ extension DocumentText {
       ])
     }
     let legend = "In \(currency). A positive balance is owed to you; a negative one is what you owe."
-    let lines = [table.render(colours: colours, width: width), style(legend, .dim)] + accounts.flatMap(tasks) + notes
+    let lines = [render(table, notes: [legend])] + accounts.flatMap(tasks) + notes
     return lines.joined(separator: "\n")
   }
 
@@ -190,7 +190,7 @@ extension DocumentText {
       table.append(cells)
     }
     let legend = "In GPU-hours and \(currency)." + (hasTax ? " Customers owe EARNED plus TAX." : "")
-    return table.render(colours: colours, width: width) + "\n" + style(legend, .dim)
+    return render(table, notes: [legend])
   }
 
   /// The rows of `lease ID` about its meter.

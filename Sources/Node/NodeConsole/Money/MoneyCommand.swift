@@ -18,7 +18,7 @@ public enum MoneyCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands for accounts and payments.
-  package static let money = CommandTopic([
+  package static let money = CommandTopic(commands: [
     WalletDeclaration(), AccountsDeclaration(), PayDeclaration(), PaidDeclaration(), ConfirmDeclaration(),
     DeclineDeclaration(),
     CorrectDeclaration(), WaiveDeclaration(), AcceptDeclaration(), EarningsDeclaration(), InvoicesDeclaration(),
@@ -155,7 +155,6 @@ struct AcceptDeclaration: CommandDeclaration {
 
 struct EarningsDeclaration: CommandDeclaration {
   let name = "earnings"
-  let usage = "earnings"
   let summary = "Show your earnings by month, class and machine."
   let details = "A lease counts toward the month (UTC) in which it is scheduled to end.\n\nExample: earnings"
 

@@ -81,6 +81,6 @@ public struct AmendDraft: Hashable, Sendable {
   }
 
   private func failure(_ reason: CommandError.Reason, at position: Int?) -> CommandError {
-    CommandError(reason, words: words, position: position ?? 0)
+    CommandError(reason: reason, words: words, position: position ?? 0)
   }
 }

@@ -30,7 +30,12 @@ extension CommandParser {
     // `at least` and `at most` may be left out.
     if let bound = clause.bound, reader.accept("at") { _ = try reader.expect(bound) }
     switch clause {
-    case .for, .from, .until, .within, .by, .expires, .lease: try time(clause, &reader, &clauses)
+    case .for: clauses.durationMs = try reader.duration()
+    case .within: clauses.withinMs = try reader.duration()
+    case .lease: clauses.minimumMs = try reader.duration()
+    case .from: clauses.start = try moment(&reader)
+    case .until, .by: clauses.end = try moment(&reader)
+    case .expires: clauses.expiry = try expiry(&reader)
     case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly: break
     case .gpus: clauses.gpus = try reader.number("number of GPUs", in: 1...Int64.max)
     case .class: clauses.gpuClasses = try gpuClasses(form, &reader)
@@ -52,23 +57,10 @@ extension CommandParser {
     }
   }
 
-  private func time(
-    _ clause: OrderClause, _ reader: inout WordReader, _ clauses: inout OrderClauses
-  ) throws(CommandError) {
-    switch clause {
-    case .for: clauses.durationMs = try reader.duration()
-    case .within: clauses.withinMs = try reader.duration()
-    case .lease: clauses.minimumMs = try reader.duration()
-    case .from: clauses.start = try moment(&reader)
-    case .expires:
-      if try reader.expect("in", "at") == "at" {
-        clauses.expiry = try moment(&reader)
-      } else {
-        let span = try reader.duration()
-        clauses.expiry = .init(expression: .fromNow(milliseconds: span), position: reader.position - 1)
-      }
-    default: clauses.end = try moment(&reader)
-    }
+  private func expiry(_ reader: inout WordReader) throws(CommandError) -> OrderClauses.Moment {
+    if try reader.expect("in", "at") == "at" { return try moment(&reader) }
+    let span = try reader.duration()
+    return .init(expression: .fromNow(milliseconds: span), position: reader.position - 1)
   }
 
   private func moment(_ reader: inout WordReader) throws(CommandError) -> OrderClauses.Moment {
@@ -92,16 +84,11 @@ extension CommandParser {
 
   /// Reads regions. An amend may name several, since it may be for a bid.
   private func regions(_ form: OrderForm, _ reader: inout WordReader) throws(CommandError) -> [String] {
-    var regions: [String] = []
-    try reader.list("a region such as EU or EU-FR") { (word, reader) throws(CommandError) in
+    try reader.distinctList("a region such as EU or EU-FR") { (word, isFirst, reader) throws(CommandError) in
       let region = try named(word, .region, reader)
-      guard form != .offer || regions.isEmpty else {
-        throw reader.failure(.invalid("an offer can have only one region"))
-      }
-      guard !regions.contains(region) else { throw reader.failure(.repeated(word)) }
-      regions.append(region)
+      guard form != .offer || isFirst else { throw reader.failure(.invalid("an offer can have only one region")) }
+      return region
     }
-    return regions
   }
 
   private func value(
@@ -121,20 +108,13 @@ extension CommandParser {
   private func demand(for figure: MachineDemand.Figure, _ reader: inout WordReader) throws(CommandError)
     -> MachineDemand
   {
-    let word = try reader.next(figure.allowed)
-    guard let demand = MachineDemand(figure, atLeast: word) else {
-      throw reader.failure(.notAllowed(name: figure.word, value: word, allowed: figure.allowed))
-    }
-    return demand
+    try reader.value(figure.word, allowed: figure.allowed) { MachineDemand(figure, atLeast: $0) }
   }
 
   /// Reads node ids or their first digits.
   private func nodes(_ reader: inout WordReader) throws(CommandError) -> [String] {
-    var nodes: [String] = []
-    try reader.list("a node's id") { (word, reader) throws(CommandError) in
-      let id = try identifier(word, name: "node's id", reader)
-      guard !nodes.contains(id) else { throw reader.failure(.repeated(word)) }
-      nodes.append(id)
+    let nodes = try reader.distinctList("a node's id") { (word, _, reader) throws(CommandError) in
+      try identifier(word, name: "node's id", reader)
     }
     guard !nodes.isEmpty else {
       throw reader.failure(.notAllowed(name: "node's id", value: ",", allowed: Self.identifierForms))
@@ -144,28 +124,21 @@ extension CommandParser {
 
   /// Reads a whole number of percent; the sign may be left out.
   private func percent(_ reader: inout WordReader) throws(CommandError) -> Int64 {
-    let word = try reader.next("a failure rate such as 5%")
-    let digits = word.hasSuffix("%") ? word.dropLast() : word[...]
-    guard
-      digits.isDigits, let percent = Int64(digits),
-      percent <= 100
-    else {
-      throw reader.failure(
-        .notAllowed(name: "failure rate", value: word, allowed: "a whole percentage from 0% to 100%"))
+    let allowed = "a whole percentage from 0% to 100%"
+    return try reader.value("failure rate", expecting: "a failure rate such as 5%", allowed: allowed) { word in
+      let digits = word.hasSuffix("%") ? word.dropLast() : word[...]
+      guard digits.isDigits, let percent = Int64(digits), percent <= 100 else { return nil }
+      return percent
     }
-    return percent
   }
 
   /// Reads what an amend takes out of an order.
   private func removals(_ reader: inout WordReader) throws(CommandError) -> [String] {
     let allowed = AmendDraft.removable.map(\.word)
-    var removals: [String] = []
-    try reader.list("the option to remove") { (word, reader) throws(CommandError) in
+    return try reader.distinctList("the option to remove") { (word, _, reader) throws(CommandError) in
       let name = OrderClause.canonical(word.lowercased())
       guard allowed.contains(name) else { throw reader.failure(.unknownWord(word, allowed: allowed)) }
-      guard !removals.contains(name) else { throw reader.failure(.repeated(word)) }
-      removals.append(name)
+      return name
     }
-    return removals
   }
 }

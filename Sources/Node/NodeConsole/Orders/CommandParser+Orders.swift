@@ -33,14 +33,22 @@ extension CommandParser {
     // What is no clause is most likely a price without its word.
     if reader.upcoming.flatMap(OrderClause.init) == nil { _ = try reader.expect("at") }
     let clauses = try clauses(OrderForm(side), &reader)
-    guard let price = clauses.priceMicros else {
+    guard clauses.priceMicros != nil else {
       throw reader.failure(lacking: "\"at PRICE\"", in: OrderForm(side).command)
     }
-    let times = try times(clauses, reader)
-    try checkLength(OrderForm(side), clauses, reader)
+    return try request(OrderForm(side), gpus: gpus, gpuClasses: classes, clauses, reader)
+  }
 
+  /// The order that the clauses describe.
+  private func request(
+    _ form: OrderForm, gpus: Int64, gpuClasses classes: [String], _ clauses: OrderClauses, _ reader: WordReader
+  ) throws(CommandError) -> OrderRequest {
+    let times = try times(clauses, reader)
+    try checkLength(form, clauses, reader)
+
+    let side: Side = form == .offer ? .offer : .bid
     var request = OrderRequest(
-      side: OrderDocument.Side(side), gpuClasses: classes, gpus: gpus, priceMicros: price)
+      side: OrderDocument.Side(side), gpuClasses: classes, gpus: gpus, priceMicros: clauses.priceMicros ?? 0)
     request.durationMs = clauses.durationMs
     request.startMs = times.startMs
     request.endMs = times.endMs
@@ -63,21 +71,10 @@ extension CommandParser {
   /// Reads `GPUS CLASS[,CLASS] [at PRICE]` and the clauses after it: a bid that is only priced.
   func quote(_ reader: inout WordReader) throws(CommandError) -> QuoteRequest {
     let gpus = try gpus(&reader)
-    var request = QuoteRequest(gpuClasses: try gpuClasses(.quote, &reader), gpus: gpus)
+    let classes = try gpuClasses(.quote, &reader)
     let clauses = try clauses(.quote, &reader)
-    request.priceMicros = clauses.priceMicros
-    let times = try times(clauses, reader)
-    try checkLength(.quote, clauses, reader)
-    request.durationMs = clauses.durationMs
-    request.startMs = times.startMs
-    request.endMs = times.endMs
-    request.withinMs = clauses.withinMs
-    request.minimumGpus = clauses.minimumGpus
-    request.allOrNone = clauses.has(.allOrNone) ? true : nil
-    request.split = clauses.split
-    request.apart = clauses.has(.apart) ? true : nil
-    request.requirements = clauses.requirements
-    return request
+    let bid = try request(.quote, gpus: gpus, gpuClasses: classes, clauses, reader)
+    return QuoteRequest(for: bid, priceMicros: clauses.priceMicros)
   }
 
   /// Reads `ORDER` and the clauses that change it.
@@ -103,17 +100,13 @@ extension CommandParser {
     if form != .offer, !gpuClasses.contains(OrderRequest.anyClass), reader.accept(OrderRequest.anyClass) {
       return [OrderRequest.anyClass]
     }
-    var classes: [String] = []
-    try reader.list("a GPU class") { (word, reader) throws(CommandError) in
-      if form != .offer, !classes.isEmpty, word.lowercased() == OrderRequest.anyClass {
+    let classes = try reader.distinctList("a GPU class") { (word, isFirst, reader) throws(CommandError) in
+      if form != .offer, !isFirst, word.lowercased() == OrderRequest.anyClass {
         throw reader.failure(.invalid("\"any\" cannot be combined with other GPU classes"))
       }
       let id = try gpuClass(word, reader)
-      guard form != .offer || classes.isEmpty else {
-        throw reader.failure(.invalid("an offer can have only one GPU class"))
-      }
-      guard !classes.contains(id) else { throw reader.failure(.repeated(word)) }
-      classes.append(id)
+      guard form != .offer || isFirst else { throw reader.failure(.invalid("an offer can have only one GPU class")) }
+      return id
     }
     guard !classes.isEmpty else { throw reader.failure(.unknownClass(",", allowed: gpuClasses)) }
     return classes
@@ -121,12 +114,9 @@ extension CommandParser {
 
   /// Reads a price, and the currency that may follow it.
   func price(_ reader: inout WordReader) throws(CommandError) -> Int64 {
-    let word = try reader.next("a price")
-    let number = word.hasPrefix("$") ? word.dropFirst() : word.hasSuffix("$") ? word.dropLast() : word[...]
-    guard let micros = TypedNumber.micros(number) else {
-      throw reader.failure(
-        .notAllowed(
-          name: "price", value: word, allowed: "a number per GPU-hour with at most 6 decimals, such as 2.10"))
+    let allowed = "a number per GPU-hour with at most 6 decimals, such as 2.10"
+    let micros = try reader.value("price", expecting: "a price", allowed: allowed) { word in
+      TypedNumber.micros(word.hasPrefix("$") ? word.dropFirst() : word.hasSuffix("$") ? word.dropLast() : word[...])
     }
     _ = reader.accept(currency) || reader.accept("$")
     return micros
@@ -172,5 +162,22 @@ extension CommandParser {
         at: moment.position)
     }
     return time
+  }
+}
+
+extension QuoteRequest {
+  /// Asks what a bid would cost with the given price limit, or with none.
+  package init(for bid: OrderRequest, priceMicros: Int64?) {
+    self.init(gpuClasses: bid.gpuClasses, gpus: bid.gpus)
+    self.priceMicros = priceMicros
+    durationMs = bid.durationMs
+    startMs = bid.startMs
+    endMs = bid.endMs
+    withinMs = bid.withinMs
+    minimumGpus = bid.minimumGpus
+    allOrNone = bid.allOrNone
+    split = bid.split
+    apart = bid.apart
+    requirements = bid.requirements
   }
 }

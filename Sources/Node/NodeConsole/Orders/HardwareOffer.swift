@@ -48,14 +48,11 @@ public struct HardwareOffer: Hashable, Sendable {
       return members.isEmpty ? nil : (gpuClass: gpuClass.id, devices: members)
     }
     let counts = groups.map { HardwareOfferError.Group(gpuClass: $0.gpuClass, gpus: $0.devices.count) }
+    guard let first = groups.first else { throw .unknownClass(advice: machine.advice) }
     if let gpuClass {
-      guard let group = groups.first(where: { $0.gpuClass == gpuClass }) else {
-        guard !groups.isEmpty else { throw .unknownClass(advice: machine.advice) }
-        throw .notHere(gpuClass, here: counts)
-      }
+      guard let group = groups.first(where: { $0.gpuClass == gpuClass }) else { throw .notHere(gpuClass, here: counts) }
       return group
     }
-    guard let first = groups.first else { throw .unknownClass(advice: machine.advice) }
     guard groups.count == 1 else { throw .severalClasses(counts) }
     return first
   }

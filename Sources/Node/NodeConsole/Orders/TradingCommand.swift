@@ -15,7 +15,7 @@ public enum TradingCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands that place and change orders.
-  package static let orders = CommandTopic([
+  package static let orders = CommandTopic(commands: [
     OfferDeclaration(), BidDeclaration(), AmendDeclaration(), CancelDeclaration(),
   ])
 }

@@ -32,11 +32,11 @@ extension DocumentText {
       cells += [holding.gainMicros.map { cell($0, $0 < 0 ? .red : .green) } ?? "", .init(details(of: holding))]
       table.append(cells)
     }
-    let legend =
-      "In GPU-hours and \(currency), after the provider's fee. For hours that no bid would\n"
-      + "buy, VALUE uses the lowest price at which others offer them."
-    let lines = legend.split(separator: "\n").map { style(String($0), .dim) }
-    return ([table.render(colours: colours, width: width)] + lines).joined(separator: "\n")
+    let legend = [
+      "In GPU-hours and \(currency), after the provider's fee. For hours that no bid would",
+      "buy, VALUE uses the lowest price at which others offer them.",
+    ]
+    return render(table, notes: legend)
   }
 
   private func details(of holding: HoldingDocument) -> String {
@@ -52,9 +52,7 @@ extension DocumentText {
   }
 
   private func claims(_ claims: [ClaimDocument]) -> String {
-    var table = TextTable([
-      .init("CLAIM"), .init("KIND"), .init("STATE"), .init("YOU"), .init("PROCEEDS", .decimal), .init("DETAILS"),
-    ])
+    var table = TextTable(["CLAIM", "KIND", "STATE", "YOU", .init("PROCEEDS", .decimal), "DETAILS"])
     for claim in claims.reversed() {
       table.append([
         .init(Self.short(claim.id), .cyan), .init(claim.kind.rawValue), .init(claim.stateText, claim.stateStyle),
@@ -65,7 +63,7 @@ extension DocumentText {
       let step = claim.needsAnswer ? nextStep(of: claim) : nil
       return (claim.warnings + [step].compactMap { $0 }).map { style("\(Self.short(claim.id)): \($0)", .yellow) }
     }
-    return ([table.render(colours: colours, width: width)] + notes).joined(separator: "\n")
+    return ([render(table)] + notes).joined(separator: "\n")
   }
 
   /// What was agreed, in one line.
@@ -105,11 +103,11 @@ extension DocumentText {
 
   /// A claim's terms and figures, a row each.
   public func facts(of claim: ClaimDocument) -> String {
-    var table = TextTable([.init(""), .init("")])
+    var table = TextTable(["", ""])
     for (name, value) in claim.hours.map({ rows(of: claim, hours: $0) }) ?? rows(ofShare: claim) {
-      if let value { table.append([.init(name, .dim), .init(value)]) }
+      if let value { table.append(name, value) }
     }
-    return table.render(colours: colours, width: width)
+    return render(table)
   }
 
   private func heading(of claim: ClaimDocument) -> String {
@@ -185,7 +183,7 @@ extension DocumentText {
         cell(sale.proceedsMicros),
       ])
     }
-    return table.render(colours: colours, width: width)
+    return render(table)
   }
 
   /// What a claim waits for, or what the owner can do about it.

@@ -17,7 +17,7 @@ public enum PortfolioCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands that treat GPU hours as an asset.
-  package static let portfolio = CommandTopic([
+  package static let portfolio = CommandTopic(commands: [
     HoldingsDeclaration(), ResellDeclaration(), PledgeDeclaration(), ShareDeclaration(), ClaimDeclaration(),
     ProveDeclaration(),
   ])
@@ -38,14 +38,11 @@ struct HoldingsDeclaration: CommandDeclaration {
     Example: holdings 7f3a
     """
   let isWatchable = true
+  let firstWords = ["all"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     if reader.accept("all") { return .portfolio(.holdings(isAll: true, provider: nil)) }
     return .portfolio(.holdings(isAll: false, provider: reader.isAtEnd ? nil : try parser.nodeID(&reader)))
-  }
-
-  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["all"] : []
   }
 }
 
@@ -228,10 +225,7 @@ struct ClaimDeclaration: CommandDeclaration {
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let id = try parser.identifier(try reader.next("a claim's id"), name: "claim's id", reader)
     guard !reader.isAtEnd else { return .call(API.claim, id) { $0.claim($1) } }
-    let word = try reader.next("an action")
-    guard let action = ClaimDocument.Action(rawValue: word.lowercased()) else {
-      throw reader.failure(.unknownWord(word, allowed: ClaimDocument.Action.allCases.map(\.rawValue)))
-    }
+    let action: ClaimDocument.Action = try reader.choice("an action")
     var request = ClaimInstructionRequest(action)
     if action == .reprice { request.askMicros = try parser.price(&reader) }
     if action == .transfer {

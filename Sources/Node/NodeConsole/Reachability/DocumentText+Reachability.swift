@@ -6,7 +6,7 @@ extension DocumentText {
 
   /// Round-trip times, a row each, and why nodes were not reached.
   public func pings(_ pings: [PingDocument]) -> String {
-    var table = TextTable([.init("TARGET"), .init("NODE"), .init("ROUND TRIP", .right), .init("PATH")])
+    var table = TextTable(["TARGET", "NODE", .init("ROUND TRIP", .right), "PATH"])
     for ping in pings {
       let path: TextTable.Cell =
         switch ping.path {
@@ -20,7 +20,7 @@ extension DocumentText {
     let problems = pings.compactMap { ping in
       ping.problem.map { "\(Self.short(ping.node)): \(TerminalText.clean($0))" }
     }
-    return ([table.render(colours: colours, width: width)] + problems).joined(separator: "\n")
+    return ([render(table)] + problems).joined(separator: "\n")
   }
 
   func reachabilityLines(_ status: StatusDocument) -> [StatusLine] {

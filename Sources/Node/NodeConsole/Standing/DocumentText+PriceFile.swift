@@ -4,7 +4,7 @@ import NodeAPI
 extension DocumentText {
   /// How a price file was read, so that the owner can compare it with the supplier's figures.
   func priceFile(_ file: PriceFileDocument) -> String {
-    var table = TextTable([.init("POWER PRICES"), .init("READ AS"), .init("SOURCE")])
+    var table = TextTable(["POWER PRICES", "READ AS", "SOURCE"])
     let findings: [(label: String, setting: String, finding: PriceFileDocument.Finding?)] = [
       ("column", "column", file.column), ("unit", "unit", file.unit), ("time", "time", file.time),
       ("times mark the", "time_marks", file.timeMarks), ("zone", "zone", file.zone),

@@ -30,7 +30,7 @@ extension DocumentText {
       let noon = time.calendar.reading(at: midnight + Int64(day) * 86_400_000 + 43_200_000)
       return "|\(TimeText.weekdays[noon.weekday - 1])    "
     }
-    var table = TextTable([.init("GPU"), .init(days.joined())])
+    var table = TextTable(["GPU", .init(days.joined())])
     for week in classes {
       let prices = Set(week.hours.compactMap(\.priceMicros)).sorted().map { Decimal.format(micros: $0) }
       let range = (prices.prefix(1) + prices.dropFirst().suffix(1)).joined(separator: " to ")
@@ -86,7 +86,7 @@ extension DocumentText {
   }
 
   private func dryRun(_ run: DryRunDocument) -> String {
-    var table = TextTable([.init("WOULD OFFER"), .init("PRICE", .decimal), .init("FROM"), .init("UNTIL")])
+    var table = TextTable(["WOULD OFFER", .init("PRICE", .decimal), "FROM", "UNTIL"])
     for offer in run.offers {
       table.append([
         .init("\(offer.gpus) \(offer.gpuClass)"), .init(Decimal.format(micros: offer.priceMicros)),
@@ -105,8 +105,8 @@ extension DocumentText {
   public func reasons(_ classes: [ClassWeekDocument]) -> String {
     guard !classes.isEmpty else { return "No such GPUs were found in the worker or in a standing offer." }
     var table = TextTable([
-      .init("FROM"), .init("SOLD", .right), .init("ON SALE", .right), .init("IDLE", .right), .init("PRICE", .decimal),
-      .init("COST", .decimal), .init("DETAILS"),
+      "FROM", .init("SOLD", .right), .init("ON SALE", .right), .init("IDLE", .right), .init("PRICE", .decimal),
+      .init("COST", .decimal), "DETAILS",
     ])
     for week in classes {
       table.appendRule(week.gpuClass, .cyan)
@@ -118,7 +118,7 @@ extension DocumentText {
         ])
       }
     }
-    return table.render(colours: colours, width: width)
+    return render(table)
   }
 
   /// A power event.

@@ -13,7 +13,7 @@ public enum StandingLine: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands for standing offers and power events.
-  package static let standing = CommandTopic([
+  package static let standing = CommandTopic(commands: [
     StandingDeclaration(), ShedDeclaration(),
   ])
 }
@@ -55,7 +55,7 @@ struct StandingDeclaration: CommandDeclaration {
 
   func parse(_ whole: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     guard whole.rest() != nil else { return week }
-    var reader = WordReader(whole.words.filter { $0 != StandingLine.dryRun })
+    var reader = WordReader(words: whole.words.filter { $0 != StandingLine.dryRun })
     var change = StandingRequest()
     if reader.words != whole.words { change.dryRun = true }
     if reader.accept("why") {
@@ -116,6 +116,7 @@ struct ShedDeclaration: CommandDeclaration {
 
     Example: shed for 2h asked by the grid
     """
+  let firstWords = ["now", "for", "on", "off"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     guard !reader.isAtEnd else { return .call(API.shedReports) { $0.shed(reports: $1) } }
@@ -127,9 +128,5 @@ struct ShedDeclaration: CommandDeclaration {
     if word == "for" || reader.accept("for") { request.durationMs = try reader.duration() }
     request.note = reader.rest()
     return .call(API.shed, body: request) { $0.shed($1) }
-  }
-
-  func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["now", "for", "on", "off"] : []
   }
 }

@@ -33,8 +33,7 @@ extension DocumentText {
   private static func table(of devices: [DeviceDocument], hasNetwork: Bool) -> TextTable {
     var table = TextTable(
       [
-        .init("GPU", .right), .init("NAME"), .init("VRAM MiB", .right), .init("CLASS"), .init("JOINED BY"),
-        .init("DRIVER"), .init("CAP W", .right),
+        .init("GPU", .right), "NAME", .init("VRAM MiB", .right), "CLASS", "JOINED BY", "DRIVER", .init("CAP W", .right),
       ], spare: ["DRIVER", "JOINED BY"])
     for device in devices {
       let gpuClass: TextTable.Cell =

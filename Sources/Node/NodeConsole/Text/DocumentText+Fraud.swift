@@ -4,7 +4,7 @@ extension DocumentText {
   /// The list that `proofs` shows.
   public func proofs(_ proofs: [FraudProofDocument]) -> String {
     guard !proofs.isEmpty else { return "There are no proofs of fraud." }
-    var table = TextTable([.init("AUTHOR"), .init("FRAUD"), .init("FROM ENTRY", .right), .init("AT"), .init("WHAT")])
+    var table = TextTable(["AUTHOR", "FRAUD", .init("FROM ENTRY", .right), "AT", "WHAT"])
     for proof in proofs {
       table.append([
         .init(Self.short(proof.decoded.author), .cyan), .init(TerminalText.clean(proof.decoded.kind), .red),
@@ -12,7 +12,7 @@ extension DocumentText {
         .init(Self.meaning(of: proof.decoded.kind)),
       ])
     }
-    return table.render(colours: colours, width: width)
+    return render(table)
   }
 
   /// What an author did, in a few words.
@@ -33,20 +33,18 @@ extension DocumentText {
     "proof \(number): \(short(fraud.author)) \(meaning(of: fraud.kind)) (\(fraud.kind)), entry \(fraud.sequence), "
       + time.short(milliseconds: fraud.timeMs)
   }
-}
 
-extension DocumentText {
   /// The list that `proofs NODE` shows.
   public func brokenLeases(_ proofs: [BrokenLeaseDocument]) -> String {
     guard !proofs.isEmpty else { return "This node has no known broken leases." }
-    var table = TextTable([.init("LEASE"), .init("ENDED"), .init("GPUS"), .init("RENTER"), .init("REASON")])
+    var table = TextTable(["LEASE", "ENDED", "GPUS", "RENTER", "REASON"])
     for lease in proofs.map(\.decoded) {
       table.append([
         .init(Self.short(lease.trade), .cyan), .init(time.short(milliseconds: lease.endedMs)),
         .init("\(lease.gpus) x \(lease.gpuClass)"), .init(Self.short(lease.renter)), .init(lease.reason),
       ])
     }
-    return table.render(colours: colours, width: width)
+    return render(table)
   }
 
   /// The line for the proof of a broken lease in a file that `verify` checks.

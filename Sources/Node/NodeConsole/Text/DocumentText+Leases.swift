@@ -11,9 +11,7 @@ extension DocumentText {
         ? "You have no leases yet. To rent a machine, run `p2pnode rent`."
         : "You have no active leases. Run `leases all` to include those that have ended."
     }
-    var table = TextTable([
-      .init("LEASE"), .init("STATE"), .init("YOU"), .init("CLASS"), .init("GPUS", .right), .init("FROM"), .init("TO"),
-    ])
+    var table = TextTable(["LEASE", "STATE", "YOU", "CLASS", .init("GPUS", .right), "FROM", "TO"])
     func isInUse(_ lease: LeaseDocument) -> Bool { !lease.isOver && lease.state != .scheduled }
     let latest = leases.sorted { $0.startMs < $1.startMs }.reversed()
     for lease in latest.filter(isInUse) + latest.filter({ !isInUse($0) }) {
@@ -28,7 +26,7 @@ extension DocumentText {
         TerminalText.clean("\(lease.name): \($0)")
       }
     }
-    return ([table.render(colours: colours, width: width)] + notes.map { style($0, .dim) }).joined(separator: "\n")
+    return render(table, notes: notes)
   }
 
   /// One lease.
@@ -50,12 +48,12 @@ extension DocumentText {
     if let reading = lease.reading { rows += meter(reading) }
     if let setup = lease.setup { rows += Self.rows(setup) }
     if lease.setup?.unattended == true { rows.append(("unattended", "runs while the renter's node is off")) }
-    var table = TextTable([.init(""), .init("")])
-    for (name, value) in rows { table.append([.init(name, .dim), .init(value)]) }
+    var table = TextTable(["", ""])
+    for (name, value) in rows { table.append(name, value) }
     var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(money(lease.totalMicros))"]
     let notes = [reason(lease), lease.download?.text, lease.outOfMemoryText, problem(lease)]
     lines += notes.compactMap { $0 }.map(TerminalText.clean)
-    lines.append(table.render(colours: colours, width: width))
+    lines.append(render(table))
     if lease.role != .provider, !lease.isOver, lease.state != .paused, lease.state != .withheld, lease.stages != [] {
       lines.append(use(lease, login: login))
     }
@@ -89,9 +87,9 @@ extension DocumentText {
 
   /// How busy the GPUs of a lease are.
   public func load(_ gpus: [GPULoadDocument]) -> String {
-    var table = TextTable([.init("GPU"), .init("LOAD", .right)])
+    var table = TextTable(["GPU", .init("LOAD", .right)])
     for gpu in gpus { table.append([.init(gpu.id), .init(gpu.loadPercent.map { "\($0) %" } ?? "not measured")]) }
-    return table.render(colours: colours, width: width)
+    return render(table)
   }
 
   private static func words(_ gpu: LeasedGPUDocument) -> String {

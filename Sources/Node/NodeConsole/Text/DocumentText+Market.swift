@@ -10,7 +10,7 @@ extension DocumentText {
       return "The book is empty. Place the first order: offer 8 h100-sxm-80g at 2.10 for 12h"
     }
     var table = TextTable([
-      .init("CLASS"), .init("OFFERS", .right), .init("GPUS", .right), .init("BEST OFFER", .decimal),
+      "CLASS", .init("OFFERS", .right), .init("GPUS", .right), .init("BEST OFFER", .decimal),
       .init("BEST BID", .decimal), .init("GPUS", .right), .init("BIDS", .right),
     ])
     for line in busy {
@@ -23,8 +23,7 @@ extension DocumentText {
     let count = stale.reduce(0, +)
     let leftOut =
       count == 0 ? "" : " \(counted(count, "order")) from silent nodes \(count == 1 ? "is" : "are") hidden."
-    return table.render(colours: colours, width: width) + "\n"
-      + style("Prices in \(currency) per GPU-hour.\(leftOut)", .dim)
+    return render(table, notes: ["Prices in \(currency) per GPU-hour.\(leftOut)"])
   }
 
   /// The orders of one class as a ladder: offers on top with the cheapest last, then the spread, then bids with the
@@ -36,16 +35,15 @@ extension DocumentText {
     }
     var table = TextTable(
       [
-        .init(""), .init("PRICE", .decimal), .init("GPUS", .right), .init("GPUH LEFT", .decimal),
-        .init("FOR", .right), .init("FROM"), .init("TO"), .init("OWNER"), .init("TRADES"), .init("ORDER"),
-        .init("DETAILS"),
+        "", .init("PRICE", .decimal), .init("GPUS", .right), .init("GPUH LEFT", .decimal), .init("FOR", .right), "FROM",
+        "TO", "OWNER", "TRADES", "ORDER", "DETAILS",
       ], spare: ["TRADES", "GPUH LEFT", "FOR", "TO"])
     for order in book.offers.reversed() { table.append(rung(order)) }
     table.appendRule(spread(book))
     for order in book.bids { table.append(rung(order)) }
     let offers = book.offers.map { OfferFacts(provider: ownerName($0), machine: $0.machine, terms: $0.terms) }
     let facts = offers.isEmpty ? [] : [""] + offerFacts(offers, scope: "per GPU")
-    return ([table.render(colours: colours, width: width)] + facts).joined(separator: "\n")
+    return ([render(table)] + facts).joined(separator: "\n")
   }
 
   private func rung(_ order: OrderDocument) -> [TextTable.Cell] {
@@ -83,9 +81,8 @@ extension DocumentText {
     }
     var table = TextTable(
       [
-        .init("TRADE"), .init("STATE"), .init("YOU"), .init("CLASS"), .init("GPUS", .right), .init("PRICE", .decimal),
-        .init("TOTAL", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right), .init("PROVIDER"), .init("BUYER"),
-        .init("PURCHASE"),
+        "TRADE", "STATE", "YOU", "CLASS", .init("GPUS", .right), .init("PRICE", .decimal), .init("TOTAL", .decimal),
+        "FROM", "TO", .init("FOR", .right), "PROVIDER", "BUYER", "PURCHASE",
       ], spare: ["TO", "BUYER", "PROVIDER", "PURCHASE", "FOR", "TOTAL"])
     for trade in trades.reversed() {
       table.append([
@@ -98,7 +95,7 @@ extension DocumentText {
       ])
     }
     let notes = held(trades) + ["Money in \(currency), prices per GPU-hour."]
-    return ([table.render(colours: colours, width: width)] + notes.map { style($0, .dim) }).joined(separator: "\n")
+    return render(table, notes: notes)
   }
 
   /// What held trades wait for, one line for each reason.

@@ -12,8 +12,7 @@ extension DocumentText {
       return "Nothing was traded in \(span ?? "the last day"). Run `book` to see the market."
     }
     var table = TextTable([
-      .init("CLASS"), .init("INDEX", .decimal), .init("GPUH", .decimal), .init("TRADES", .right),
-      .init("NODES", .right),
+      "CLASS", .init("INDEX", .decimal), .init("GPUH", .decimal), .init("TRADES", .right), .init("NODES", .right),
     ])
     for line in traded {
       table.append([
@@ -25,7 +24,7 @@ extension DocumentText {
     if traded.contains(where: { $0.valueMicros == nil }) {
       note += " A dash means that too few nodes traded to compute an index."
     }
-    return table.render(colours: colours, width: width) + "\n" + style(note, .dim)
+    return render(table, notes: [note])
   }
 
   /// What a class traded at, interval by interval.
@@ -35,7 +34,7 @@ extension DocumentText {
       return "No \(gpuClass) was traded in the last \(span). Run `book \(gpuClass)` to see its orders."
     }
     var table = TextTable([
-      .init("FROM"), .init("OPEN", .decimal), .init("HIGH", .decimal), .init("LOW", .decimal), .init("CLOSE", .decimal),
+      "FROM", .init("OPEN", .decimal), .init("HIGH", .decimal), .init("LOW", .decimal), .init("CLOSE", .decimal),
       .init("GPUH", .decimal), .init("TRADES", .right),
     ])
     for candle in candles {
@@ -50,6 +49,6 @@ extension DocumentText {
     }
     let length = DurationText.format(milliseconds: range.intervalMs)
     let note = "\(currency) per GPU-hour. Each row covers \(length); intervals without trades are omitted."
-    return table.render(colours: colours, width: width) + "\n" + style(note, .dim)
+    return render(table, notes: [note])
   }
 }

@@ -4,34 +4,31 @@ import NodeAPI
 extension DocumentText {
   /// The node at a glance.
   public func status(_ status: StatusDocument) -> String {
-    var table = TextTable([.init(""), .init("")])
-    func line(_ name: String, _ text: String, _ style: TextStyle = .plain) {
-      table.append([.init(name, .dim), .init(text, style)])
-    }
-    line("node", status.node, .cyan)
-    for key in status.predecessors ?? [] { line("before", key) }
-    line("market", "\(status.networkName) (\(Self.short(status.network)))")
+    var table = TextTable(["", ""])
+    table.append("node", status.node, .cyan)
+    for key in status.predecessors ?? [] { table.append("before", key) }
+    table.append("market", "\(status.networkName) (\(Self.short(status.network)))")
     let uptime = DurationText.brief(milliseconds: status.uptimeMs)
-    line("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
+    table.append("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
     // An older node sends only the joined text.
-    for trouble in status.troubles ?? status.trouble.map({ [$0] }) ?? [] { line("trouble", trouble, .red) }
-    line("listens on", status.listen ?? "nothing: peers cannot connect to this node")
-    for (name, text, style) in reachabilityLines(status) { line(name, text, style) }
-    line("peers", String(status.peers), status.peers == 0 ? .yellow : .plain)
-    for peer in status.unreached ?? [] { line("", "\(peer.address) is unreachable: \(peer.why)", .yellow) }
-    line("book", status.bookDigest)
+    for trouble in status.troubles ?? status.trouble.map({ [$0] }) ?? [] { table.append("trouble", trouble, .red) }
+    table.append("listens on", status.listen ?? "nothing: peers cannot connect to this node")
+    for (name, text, style) in reachabilityLines(status) { table.append(name, text, style) }
+    table.append("peers", String(status.peers), status.peers == 0 ? .yellow : .plain)
+    for peer in status.unreached ?? [] { table.append("", "\(peer.address) is unreachable: \(peer.why)", .yellow) }
+    table.append("book", status.bookDigest)
     // The book of a new market has no time until the first entry arrives.
     let bookTime = status.bookTimeMs > 0 ? " as of \(time.short(milliseconds: status.bookTimeMs))" : ""
-    line("", counted(status.orders, "open order") + bookTime)
-    if let count = status.unknownClasses { line("", Self.updateAdvice(unknownClasses: count), .yellow) }
+    table.append("", counted(status.orders, "open order") + bookTime)
+    if let count = status.unknownClasses { table.append("", Self.updateAdvice(unknownClasses: count), .yellow) }
     let frozen = status.frozenFeeds == 0 ? "" : ", \(counted(status.frozenFeeds, "feed")) frozen for fraud"
     let pruned = status.prunedEntries == 0 ? "" : " (\(status.prunedEntries) of them pruned)"
-    line(
+    table.append(
       "feeds",
       "\(counted(status.feeds, "feed")), \(entries(status.entries))\(pruned), own at \(status.ownSequence)\(frozen)")
     let undecided = status.undecided == 0 ? "" : ", \(status.undecided) undecided"
-    line("trades", "\(status.trades) settled, \(status.ownTrades) of them yours\(undecided)")
-    return table.render(colours: colours, width: width)
+    table.append("trades", "\(status.trades) settled, \(status.ownTrades) of them yours\(undecided)")
+    return render(table)
   }
 
   private func entries(_ count: Int64) -> String { count == 1 ? "1 entry" : "\(count) entries" }
@@ -45,8 +42,8 @@ extension DocumentText {
     }
     var table = TextTable(
       [
-        .init("NODE"), .init("ADDRESS"), .init("DIRECTION"), .init("AGENT"), .init("BOOK"), .init("AGREES"),
-        .init("ENTRIES", .right), .init("ROUND TRIP", .right), .init("CONNECTED", .right), .init("TRADES"),
+        "NODE", "ADDRESS", "DIRECTION", "AGENT", "BOOK", "AGREES", .init("ENTRIES", .right),
+        .init("ROUND TRIP", .right), .init("CONNECTED", .right), "TRADES",
       ], spare: ["AGENT", "BOOK", "ENTRIES", "CONNECTED", "TRADES", "DIRECTION"])
     for peer in peers {
       let agrees: TextTable.Cell =
@@ -63,7 +60,7 @@ extension DocumentText {
         .init(DurationText.brief(milliseconds: peer.connectedMs)), record(peer.record),
       ])
     }
-    return table.render(colours: colours, width: width)
+    return render(table)
   }
 
   /// What the console says when it opens.

@@ -67,13 +67,11 @@ extension DocumentText {
 
   /// An amended order, and whether it kept its place in time.
   public func amended(_ order: OrderDocument) -> String {
-    let priority =
-      switch order.keptPriority {
-      case true?: "It kept its priority."
-      case false?: "It lost its priority, and is now behind the other orders at its price."
-      case nil: ""
-      }
-    return priority.isEmpty ? self.order(order) : self.order(order) + "\n" + priority
+    switch order.keptPriority {
+    case true?: self.order(order) + "\nIt kept its priority."
+    case false?: self.order(order) + "\nIt lost its priority, and is now behind the other orders at its price."
+    case nil: self.order(order)
+    }
   }
 
   private func offer(_ order: OrderDocument) -> String {
@@ -226,10 +224,8 @@ extension DocumentText {
     }
     var table = TextTable(
       [
-        .init("ORDER"), .init("SIDE"), .init("STATE"), .init("CLASS"), .init("GPUS", .right), .init("LEFT", .right),
-        .init("GPUH LEFT", .decimal), .init("PRICE", .decimal), .init("FROM"), .init("TO"), .init("FOR", .right),
-        .init("EXPIRES"), .init("OWNER"), .init("TRADES"),
-        .init("TOKEN"), .init("DETAILS"),
+        "ORDER", "SIDE", "STATE", "CLASS", .init("GPUS", .right), .init("LEFT", .right), .init("GPUH LEFT", .decimal),
+        .init("PRICE", .decimal), "FROM", "TO", .init("FOR", .right), "EXPIRES", "OWNER", "TRADES", "TOKEN", "DETAILS",
       ], spare: ["TRADES", "EXPIRES", "TO", "GPUH LEFT", "LEFT", "FOR", "FROM"])
     for order in scope == .mine ? orders.reversed() : orders {
       table.append([
@@ -243,7 +239,7 @@ extension DocumentText {
         scope == .all ? record(order.ownerRecord) : "", .init(order.token ?? ""), .init(details(order)),
       ])
     }
-    return table.render(colours: colours, width: width)
+    return render(table)
   }
 
   /// GPU-hours with two decimals, rounded down; empty when they are not known.
@@ -278,7 +274,7 @@ extension DocumentText {
       return lines.joined(separator: "\n")
     }
     lines.append("Of \(counted(document.counterOrders, counter)) in the book:")
-    var table = TextTable([.init("", .right), .init("")])
+    var table = TextTable([.init("", .right), ""])
     for condition in document.conditions where condition.ruledOut > 0 {
       table.append([.init(condition.ruledOut), .init("ruled out by " + Self.condition(condition.condition))])
     }
@@ -286,7 +282,7 @@ extension DocumentText {
       .init(document.matching, document.matching > 0 ? .green : .plain),
       .init(document.matching > 0 ? "can be taken now" : "left to trade with", .bold),
     ])
-    lines.append(table.render(colours: colours, width: width))
+    lines.append(render(table))
     if let best = document.bestCounterPriceMicros {
       lines.append("The best \(counter) in an acceptable class is at \(price(best)).")
       if order.own, document.matching == 0, order.side == .bid ? best > order.priceMicros : best < order.priceMicros {

@@ -46,20 +46,19 @@ extension DocumentText {
         : "The machines and terms of \(Self.short(profile.node)) are unknown. It runs a version without profiles, or its "
           + "profile has not arrived."
     }
-    var table = TextTable([.init(""), .init("")])
-    func row(_ name: String, _ text: String) { table.append([.init(name, .dim), .init(text)]) }
-    row("node", profile.node + (profile.own ? " (own)" : ""))
-    row("signed", time.short(milliseconds: signed))
-    row("terms", profile.terms.map(terms) ?? "not stated")
-    for address in profile.addresses { row("address", address) }
-    for relay in profile.relays { row("relay", Self.short(relay)) }
+    var table = TextTable(["", ""])
+    table.append("node", profile.node + (profile.own ? " (own)" : ""))
+    table.append("signed", time.short(milliseconds: signed))
+    table.append("terms", profile.terms.map(terms) ?? "not stated")
+    for address in profile.addresses { table.append("address", address) }
+    for relay in profile.relays { table.append("relay", Self.short(relay)) }
     for entry in profile.machines {
-      for image in entry.machine.images { row("image ready", "\(image) on \(entry.gpuClass)") }
+      for image in entry.machine.images { table.append("image ready", "\(image) on \(entry.gpuClass)") }
     }
     let rows = profile.machines.map { MachineRow(name: $0.gpuClass, machine: $0.machine) }
     let machines =
       rows.isEmpty ? "The profile lists no machines." : machineTable(rows, heading: "CLASS", scope: "per GPU")
-    return table.render(colours: colours, width: width) + "\n\n" + machines
+    return render(table) + "\n\n" + machines
   }
 
   private struct MachineRow: Hashable {
@@ -72,7 +71,7 @@ extension DocumentText {
     var table = TextTable(
       [
         .init(heading), .init("GPUS", .right), .init("CORES", .right), .init("RAM", .right), .init("DISK", .right),
-        .init("MBIT/S", .right), .init("DRIVER"), .init("CUDA"), .init("MAX GPUS", .right),
+        .init("MBIT/S", .right), "DRIVER", "CUDA", .init("MAX GPUS", .right),
       ], spare: ["MAX GPUS", "DRIVER", "MBIT/S", "CUDA"])
     var marks: Set<String> = []
     for row in rows {
@@ -94,7 +93,7 @@ extension DocumentText {
       marks.contains(Self.declaredMark)
       ? "All measured, except where marked \(Self.declaredMark) (declared)." : "All measured."
     if marks.contains(Self.unknownMark) { legend += " \(Self.unknownMark) unknown." }
-    return table.render(colours: colours, width: width) + "\n" + style(legend, .dim)
+    return render(table, notes: [legend])
   }
 
   /// A figure without its name; the bandwidth as download and upload.

@@ -25,12 +25,12 @@ extension DocumentText {
     let isOnePlan = quote.cheapest.pieces == quote.soonest.pieces
     var table = TextTable(
       [
-        .init(""), .init("GPUS", .right), .init("CLASS"), .init("PRICE", .decimal), .init("TOTAL", .decimal),
-        .init("FROM"), .init("TO"), .init("PROVIDER"), .init("TRADES"), .init("OFFER"),
+        "", .init("GPUS", .right), "CLASS", .init("PRICE", .decimal), .init("TOTAL", .decimal), "FROM", "TO",
+        "PROVIDER", "TRADES", "OFFER",
       ], spare: ["OFFER", "TO", "TRADES", "CLASS"])
     append(quote.cheapest, isOnePlan ? "cheapest and soonest" : "cheapest", to: &table)
     if !isOnePlan { append(quote.soonest, "soonest", to: &table) }
-    lines.append(table.render(colours: colours, width: width))
+    lines.append(render(table))
     let offers = (quote.cheapest.pieces + quote.soonest.pieces).map {
       OfferFacts(provider: Self.short($0.provider), machine: $0.machine, terms: $0.terms)
     }
@@ -79,7 +79,7 @@ extension DocumentText {
     }
     var table = TextTable(
       [
-        .init("FROM"), .init("TO"), .init("OFFERED", .right), .init("BEST OFFER", .decimal),
+        "FROM", "TO", .init("OFFERED", .right), .init("BEST OFFER", .decimal),
         .init("cost of \(counted(depth.gpus, "GPU"))".uppercased(), .decimal), .init("WANTED", .right),
         .init("BEST BID", .decimal),
       ], spare: ["TO"])
@@ -92,6 +92,6 @@ extension DocumentText {
       ])
     }
     let note = "Offers and bids in \(currency) per GPU-hour. The cost is for the row's whole period."
-    return table.render(colours: colours, width: width) + "\n" + style(note, .dim)
+    return render(table, notes: [note])
   }
 }

@@ -14,9 +14,8 @@ extension DocumentText {
     }
     var table = TextTable(
       [
-        .init("TRADE"), .init("CLASS"), .init("GPUS", .right), .init("PRICE", .decimal), .init("TOTAL", .decimal),
-        .init("CURRENCY"), .init("FROM"), .init("TO"), .init("PROVIDER"), .init("BUYER"), .init("SIGNED"),
-        .init("PURCHASE"),
+        "TRADE", "CLASS", .init("GPUS", .right), .init("PRICE", .decimal), .init("TOTAL", .decimal), "CURRENCY", "FROM",
+        "TO", "PROVIDER", "BUYER", "SIGNED", "PURCHASE",
       ], spare: ["SIGNED", "PURCHASE", "BUYER", "PROVIDER", "TO", "CURRENCY"])
     for document in receipts.reversed() {
       let lease = document.decoded
@@ -43,22 +42,18 @@ extension DocumentText {
   /// The line for one receipt.
   public static func verdict(_ verdict: ReceiptVerdict, time: TimeText, colours: Bool) -> String {
     let file = verdict.file.map { "\(TerminalText.clean($0)) " } ?? ""
+    let valid = "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)"
     if let invoice = verdict.invoice {
       let text =
         "statement \(invoice.month) of \(short(invoice.issuer)): \(counted(invoice.lines, "line")), "
         + "\(Decimal.format(micros: invoice.grossMicros)) \(invoice.currency) charged, \(Decimal.format(micros: invoice.paidMicros)) paid"
-      return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"
+      return valid + TerminalText.clean(text)
     }
-    if let summary = verdict.evidence {
-      return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(evidence(summary, colours: colours))"
-    }
-    if let report = verdict.shed {
-      return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)signed by \(short(report.node))\n"
-        + shed(report, time: time)
-    }
+    if let summary = verdict.evidence { return valid + evidence(summary, colours: colours) }
+    if let report = verdict.shed { return valid + "signed by \(short(report.node))\n" + shed(report, time: time) }
     let fraud = verdict.fraud.map { Self.verdict($0, verdict.receipt, time: time) }
     if let text = fraud ?? verdict.brokenLease.map({ Self.verdict($0, time: time) }) {
-      return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text))"
+      return valid + TerminalText.clean(text)
     }
     guard let lease = verdict.decoded, verdict.valid else {
       let why = TerminalText.clean(verdict.error ?? "")
@@ -73,7 +68,7 @@ extension DocumentText {
     let handovers = (verdict.handovers ?? []).map {
       "; key \(short($0.key)) was handed over to \(short($0.successor)) \(time.short(milliseconds: $0.handedOverMs))"
     }.joined()
-    return "\(TextStyle.green.apply(to: "valid", colours: colours))    \(file)\(TerminalText.clean(text + handovers))"
+    return valid + TerminalText.clean(text + handovers)
   }
 
   /// The line under the receipts: `3 receipts: 2 valid, 1 invalid; 25.20 USD for 12.00 GPU-hours`.

@@ -13,36 +13,33 @@ extension DocumentText {
   /// A node's public record in full.
   public func record(_ document: NodeRecordDocument) -> String {
     let record = document.record
-    var table = TextTable([.init(""), .init("")])
-    func line(_ name: String, _ text: String, _ style: TextStyle = .plain) {
-      table.append([.init(name, .dim), .init(text, style)])
-    }
-    line("node", document.node + (document.own ? " (own)" : ""), .cyan)
-    for key in document.predecessors ?? [] { line("took over from", key) }
+    var table = TextTable(["", ""])
+    table.append("node", document.node + (document.own ? " (own)" : ""), .cyan)
+    for key in document.predecessors ?? [] { table.append("took over from", key) }
     if let successor = document.successor {
       let moment = document.handedOverMs.map { " " + time.short(milliseconds: $0) } ?? ""
-      line("handed over to", successor + moment, .yellow)
+      table.append("handed over to", successor + moment, .yellow)
     }
-    line("since", record.sinceMs.map { time.short(milliseconds: $0) } ?? "unknown")
-    line("trades", "\(record.settled) settled", record.settled > 0 ? .green : .plain)
+    table.append("since", record.sinceMs.map { time.short(milliseconds: $0) } ?? "unknown")
+    table.append("trades", "\(record.settled) settled", record.settled > 0 ? .green : .plain)
     if let broken = record.brokenLeases {
       let listing = broken > 0 ? "; see: proofs \(Self.short(document.node))" : ""
       let text = "\(counted(broken, "lease"))\(share(record.brokenPercent, "of its trades"))\(listing)"
-      line("broken", text, broken > 0 ? .red : .plain)
+      table.append("broken", text, broken > 0 ? .red : .plain)
     }
     let notTraded = "\(counted(record.failed, "proposal")) declined or unanswered"
-    line("not traded", notTraded + share(record.failurePercent, "of these and its trades"))
-    line("GPU-hours", "\(gpuHours(record.soldGpuSeconds)) sold, \(gpuHours(record.boughtGpuSeconds)) bought")
-    line("accepts", "\(record.accepts)\(share(record.acceptPercent, "of the proposals it received"))")
-    line("rejects", rejects(record.rejects))
-    line("expiries", "\(record.expiries) proposals that it did not answer")
-    line("proposals", "\(record.proposals) of its own")
-    line("releases", "\(record.releases)\(share(record.releasePercent, "of its proposals"))")
-    line("holds lapsed", "\(record.holdsLapsed) for purchases that it did not complete")
-    line(
+    table.append("not traded", notTraded + share(record.failurePercent, "of these and its trades"))
+    table.append("GPU-hours", "\(gpuHours(record.soldGpuSeconds)) sold, \(gpuHours(record.boughtGpuSeconds)) bought")
+    table.append("accepts", "\(record.accepts)\(share(record.acceptPercent, "of the proposals it received"))")
+    table.append("rejects", rejects(record.rejects))
+    table.append("expiries", "\(record.expiries) proposals that it did not answer")
+    table.append("proposals", "\(record.proposals) of its own")
+    table.append("releases", "\(record.releases)\(share(record.releasePercent, "of its proposals"))")
+    table.append("holds lapsed", "\(record.holdsLapsed) for purchases that it did not complete")
+    table.append(
       "fraud", record.proofs == 0 ? "none proven" : "proven, \(counted(record.proofs, "proof"))",
       record.proofs == 0 ? .plain : .red)
-    let lines = [table.render(colours: colours, width: width)] + (document.newcomer.map { [newcomerText($0)] } ?? [])
+    let lines = [render(table)] + (document.newcomer.map { [newcomerText($0)] } ?? [])
     return (lines + (document.account.map { [balance($0), conduct($0)] } ?? [])).joined(separator: "\n")
   }
 

@@ -20,7 +20,10 @@ public struct DocumentText: Sendable {
   package let width: Int?
 
   /// Text for a reader on `network` whose clock shows `now`.
-  public init(network: NetworkDocument, now: Timestamp, calendar: LocalCalendar, colours: Bool, width: Int? = nil) {
+  public init(
+    network: NetworkDocument, now: Timestamp, calendar: LocalCalendar = LocalCalendar(), colours: Bool = false,
+    width: Int? = nil
+  ) {
     self.width = width
     currency = network.currency
     slotMs = network.slotMs
@@ -33,6 +36,11 @@ public struct DocumentText: Sendable {
 
   func style(_ text: String, _ style: TextStyle) -> String {
     style.apply(to: TerminalText.clean(text), colours: colours)
+  }
+
+  /// A table, and below it a dimmed line for each note.
+  func render(_ table: TextTable, notes: [String] = []) -> String {
+    ([table.render(colours: colours, width: width)] + notes.map { style($0, .dim) }).joined(separator: "\n")
   }
 
   package func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
@@ -55,8 +63,7 @@ public struct DocumentText: Sendable {
     -> String
   {
     var table = TextTable([
-      .init("CLASS"), .init("VENDOR"), .init("MODEL"), .init("INTERFACE"), .init("VRAM MiB", .right),
-      .init("BOARD W", .right),
+      "CLASS", "VENDOR", "MODEL", "INTERFACE", .init("VRAM MiB", .right), .init("BOARD W", .right),
     ])
     for gpuClass in gpuClasses {
       table.append([
@@ -69,7 +76,7 @@ public struct DocumentText: Sendable {
 
   /// The commands, a line each.
   public static func help(colours: Bool, width: Int? = nil) -> String {
-    var table = TextTable([.init(""), .init("")])
+    var table = TextTable(["", ""])
     for command in CommandCatalog.commands { table.append([.init(command.name, .bold), .init(command.summary)]) }
     let example = "offer 8 h100-sxm-80g at 2.10 for 12h"
     return table.render(colours: colours, width: width)

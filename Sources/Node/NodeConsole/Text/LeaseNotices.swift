@@ -16,7 +16,7 @@ public struct LeaseNotices: Sendable {
     for lease in leases { _ = isNews(lease) }
   }
 
-  /// Whether `lease` has come to a point that was not told of before.
+  /// Whether `lease` has reached a stage that was not announced before.
   public mutating func isNews(_ lease: LeaseDocument) -> Bool {
     let step: Step =
       lease.isOver ? .over : lease.endsSoon == true ? .endsSoon : lease.state == .ready ? .ready : .nothing

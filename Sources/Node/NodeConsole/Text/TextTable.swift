@@ -15,7 +15,7 @@ public struct TextTable: Sendable {
   }
 
   /// A column's heading and alignment.
-  public struct Column: Sendable {
+  public struct Column: Sendable, ExpressibleByStringLiteral {
     /// The heading; a table whose headings are all empty has no heading row.
     public var title: String
     /// How its cells are aligned.
@@ -26,6 +26,9 @@ public struct TextTable: Sendable {
       self.title = title
       self.alignment = alignment
     }
+
+    /// A left-aligned column.
+    public init(stringLiteral title: String) { self.init(title) }
   }
 
   /// One field of a row.
@@ -69,6 +72,11 @@ public struct TextTable: Sendable {
   public mutating func append(_ cells: [Cell]) {
     precondition(cells.count == columns.count, "a row of \(cells.count) cells in a table of \(columns.count) columns")
     rows.append(.cells(cells))
+  }
+
+  /// Adds a row to a table of names and values.
+  mutating func append(_ name: String, _ value: String, _ style: TextStyle = .plain) {
+    append([Cell(name, .dim), Cell(value, style)])
   }
 
   /// Adds a line across all columns.

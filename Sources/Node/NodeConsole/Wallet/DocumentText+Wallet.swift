@@ -51,7 +51,7 @@ extension DocumentText {
       cells.append(.init(channel.returnsMs.map { time.short(milliseconds: $0) } ?? ""))
       table.append(cells)
     }
-    return [table.render(colours: colours, width: width)]
+    return [render(table)]
   }
 
   /// A transaction in two lines, with its link or hash.
