@@ -151,6 +151,10 @@ extension ContainerTests {
         access($0.results + "/outputs/resumed", F_OK) == 0
       }
 
+      // A line that has not been fetched yet would die with its machine.
+      try await eventually("rank 1 has logged its start") {
+        try await rental.renter.command("job", id, "logs").output.contains("(rank 1) rank 1 of 2")
+      }
       try await cluster.order("cut 2")
       let cutMs = try await rental.renter.client.call(API.status).timeMs
       for leaseID in first.leases {
