@@ -145,8 +145,7 @@ struct JobCommand: ReportingCommand {
     guard micros >= job.spentMicros else {
       let spent = Market.Decimal.format(micros: job.spentMicros)
       throw JobError(
-        "the budget", is: value ?? "\(spent) or more, because the job has already spent that much",
-        allowed: "\(spent) or more, which is bought already")
+        "the budget", is: value ?? "", allowed: "\(spent) or more, because the job has already spent that much")
     }
     try await folder.wish { $0.budgetMicros = micros }
   }

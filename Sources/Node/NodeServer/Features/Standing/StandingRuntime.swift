@@ -115,7 +115,7 @@ actor StandingRuntime {
     await node.read { core, now in core.ownOrderState(order, now: now)?.order.side == .offer }
   }
 
-  /// The end of the power event that goes on.
+  /// The end of the current power event.
   var shedUntil: Timestamp? { journal.meter.event.map { $0.untilMs.map { .zero + $0 } ?? .maximum } }
 
   /// The machines that the power event is limited to; nil if it concerns all, or there is none.

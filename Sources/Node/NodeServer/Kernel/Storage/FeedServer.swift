@@ -6,7 +6,7 @@ import Synchronization
 import Transport
 
 /// Answers peers' requests for history from the store, piece by piece and as fast as each peer reads, so that a node
-/// goes on trading while it serves many newcomers.
+/// keeps trading while it serves many newcomers.
 final class FeedServer: Sendable {
   private struct Job: Sendable {
     let connection: Connection

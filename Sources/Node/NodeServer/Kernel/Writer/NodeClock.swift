@@ -4,7 +4,7 @@ import Synchronization
 
 /// The node's time: that of the machine's clock, as long as it does not jump.
 ///
-/// No node accepts an entry whose time is far ahead until that time has come, and a feed's times never go back, so its
+/// No node accepts an entry whose time is far ahead until that time, and a feed's times never go back, so its
 /// author could write nothing until then. A jump of the machine's clock is therefore ignored at first: the node
 /// continues by the old time until the entries of other nodes show that the new time is right, or the clock is set
 /// back.

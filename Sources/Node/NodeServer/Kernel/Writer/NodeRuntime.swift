@@ -384,7 +384,7 @@ final class NodeRuntime {
 
   private func scheduleTimer() {
     let due = min(core.nextWake, rebuild.next ?? .maximum)
-    // A timer that fires too early sets the next one. Setting it anew here would happen with nearly every event.
+    // A timer that fires too early sets the next one. Resetting it here would happen with nearly every event.
     if let armed = timerDeadline, armed <= due { return }
     timerDeadline = due
     timer?.cancel()

@@ -14,6 +14,6 @@ enum NodeUpdate {
   /// This node has placed an offer.
   case offered
   case settled([SettledTrade])
-  /// An entry of the own feed has come back from a peer, so the store was an old one.
+  /// A peer has returned an entry of this node's feed, so the store was an old one.
   case foundOwnEntry
 }
