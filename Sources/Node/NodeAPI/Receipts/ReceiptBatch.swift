@@ -25,6 +25,8 @@ public enum ReceiptBatch {
 
   /// The values of `body` for `0..<count`, worked out on all cores.
   public static func map<Value: Sendable>(count: Int, _ body: @Sendable (Int) -> Value) -> [Value] {
+    // The initializer below would write to the storage that all empty arrays share.
+    guard count > 0 else { return [] }
     let batches = (count + size - 1) / size
     return [Value](unsafeUninitializedCapacity: count) { values, madeCount in
       // Safe, since each batch fills its own part.
