@@ -105,13 +105,14 @@ let machines = group(
   [
     .target(name: "Leases", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
+    .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
     .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "WorkerProtocol"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(
       name: "Worker",
       dependencies: [
         "CLinux", "Files", "Hardware", "Leases", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket",
-        "Programs", "WorkerProtocol", "Yams",
+        "Programs", "WorkerCore", "WorkerProtocol", "Yams",
       ]),
   ])
 
@@ -268,7 +269,7 @@ let tests: [Target] = [
     name: "WorkerTests",
     dependencies: [
       "Files", "Hardware", "Leases", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestLength", "Worker",
-      "WorkerProtocol",
+      "WorkerCore", "WorkerProtocol",
     ],
     exclude: ["Client"]),
   .testTarget(

@@ -23,6 +23,7 @@ enum StyleRules {
     "Channels": [],
     "Profiles": [],
     "Accounts": [],
+    "WorkerCore": [],
     "Jobs": [],
     "Standing": [],
     // For JSON, text encodings and the rules of time zones.

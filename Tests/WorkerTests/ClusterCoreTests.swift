@@ -3,6 +3,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerCore
 
 @Suite("The decisions of a cluster's worker")
 struct ClusterCoreTests {

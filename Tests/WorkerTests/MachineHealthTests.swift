@@ -2,6 +2,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerCore
 
 @Suite("When a machine can sell")
 struct MachineHealthTests {

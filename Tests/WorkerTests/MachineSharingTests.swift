@@ -3,6 +3,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerCore
 
 @Suite("How a machine is shared")
 struct MachineSharingTests {

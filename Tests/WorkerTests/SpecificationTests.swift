@@ -2,6 +2,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerCore
 
 @Suite("What a worker promises for each GPU")
 struct SpecificationTests {
@@ -51,7 +52,7 @@ struct SpecificationTests {
     var worker = try TestMachine.running()
     let promised = [4000, 3940, 4000, 4400, 5200].map { (freeGB: Int64) -> Int64? in
       _ = worker(.timer, after: MachineHealth.prerequisitesInterval)
-      let result = CheckResult(findings: [], fingerprint: "", specification: specification(freeGB: freeGB))
+      let result = MachineCheckResult(findings: [], fingerprint: "", specification: specification(freeGB: freeGB))
       _ = worker(.checked(result))
       return worker.status?.specification?.perGpu.diskBytes.map { $0 / Self.gigabyte }
     }

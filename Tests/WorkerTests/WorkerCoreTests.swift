@@ -3,6 +3,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerCore
 
 @Suite("The worker's decisions")
 struct WorkerCoreTests {

@@ -6,6 +6,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerCore
 
 @Suite("The worker's files and messages")
 struct WorkerFileTests {

@@ -2,6 +2,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerCore
 
 /// A worker's core whose effects a test looks at one event after the other. It keeps the reports about the machine and
 /// the checks apart from the effects for leases.
@@ -41,7 +42,7 @@ struct TestMachine {
   /// Ends the check that is under way.
   mutating func finishCheck(_ findings: [CheckFinding] = [], fingerprint: String = "") throws {
     let running = check.take()
-    var result = CheckResult(findings: findings, fingerprint: fingerprint)
+    var result = MachineCheckResult(findings: findings, fingerprint: fingerprint)
     if case .trial(let gpus) = try #require(running) { result.triedGPUs = gpus }
     _ = self(.checked(result))
   }

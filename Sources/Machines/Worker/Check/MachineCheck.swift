@@ -1,5 +1,6 @@
 import Foundation
 import Programs
+import WorkerCore
 import WorkerProtocol
 
 /// Checks whether a machine can run leases: first its prerequisites, then with a trial lease.
@@ -58,10 +59,11 @@ public enum MachineCheck {
   }
 
   /// The check of a running worker.
-  static func run(_ scope: CheckScope, in surroundings: Surroundings) -> CheckResult {
+  static func run(_ scope: CheckScope, in surroundings: Surroundings) -> MachineCheckResult {
     let prerequisites = Prerequisites(surroundings.settings)
     let inventory = scope == .prerequisites ? surroundings.machine.inventory : surroundings.machine.look()
-    var result = CheckResult(findings: prerequisites.all(inventory), fingerprint: prerequisites.fingerprint(inventory))
+    var result = MachineCheckResult(
+      findings: prerequisites.all(inventory), fingerprint: prerequisites.fingerprint(inventory))
     guard !result.findings.contains(where: { $0.verdict == .failed }) else { return result }
     if case .trial(let gpus) = scope {
       result.findings += trial(on: gpus, in: surroundings)

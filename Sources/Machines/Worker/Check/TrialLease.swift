@@ -3,6 +3,7 @@ import Foundation
 import Leases
 import Market
 import Programs
+import WorkerCore
 import WorkerProtocol
 
 /// A lease that the worker gives itself. It is started by the same code as a renter's, and used as a renter would.

@@ -1,5 +1,6 @@
 import Foundation
 import Programs
+import WorkerCore
 
 /// The programs that can run containers.
 public enum EngineKind: String, CaseIterable, Codable, Sendable {

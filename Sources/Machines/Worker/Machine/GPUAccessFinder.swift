@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Hardware
 import Programs
+import WorkerCore
 import WorkerProtocol
 
 /// Finds out how a container can get each GPU that a driver reports.

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Hardware
+import WorkerCore
 import WorkerProtocol
 
 /// What the programs in a container are doing, for a worker that cannot look from outside.

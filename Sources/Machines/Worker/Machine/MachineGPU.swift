@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import WorkerCore
 import WorkerProtocol
 
 /// A GPU of this machine, and how a container gets it.

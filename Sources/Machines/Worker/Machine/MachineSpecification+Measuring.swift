@@ -32,16 +32,6 @@ extension MachineSpecification {
     perGpu.cuda = inventory.cuda
   }
 
-  /// This specification, with the former disk size unless that is now too large or more than a fifth too small.
-  func steadied(after former: MachineSpecification?) -> MachineSpecification {
-    guard let old = former?.perGpu.diskBytes, let new = perGpu.diskBytes, (new / 5 * 4...new).contains(old) else {
-      return self
-    }
-    var steadied = self
-    steadied.perGpu.diskBytes = old
-    return steadied
-  }
-
   /// A pinned lease cannot use more than its processors, so the GPU with the smallest part of them decides.
   private static func milliCPUs(gpus: Int64, of machine: MachineResources, settings: WorkerSettings) -> Int64 {
     let cpus = Int64(machine.cpusForRent(settings).count)

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import WorkerCore
 import WorkerProtocol
 
 /// Deciding whether a lease's container can be adopted, has to start again, or has to be created.

@@ -3,6 +3,7 @@ import Foundation
 import Leases
 import Programs
 import Synchronization
+import WorkerCore
 import WorkerProtocol
 
 /// Carries out what the core wants of one lease, one thing after the other.

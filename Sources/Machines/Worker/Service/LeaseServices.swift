@@ -1,6 +1,7 @@
 import CLinux
 import Foundation
 import Programs
+import WorkerCore
 import WorkerProtocol
 
 /// Serves one stream of a lease on the thread of its connection.

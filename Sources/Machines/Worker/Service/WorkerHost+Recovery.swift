@@ -1,3 +1,5 @@
+import WorkerCore
+
 /// Taking up what an earlier run of the worker has left in the storage. On the queue only.
 extension WorkerHost {
   func takeUpLeases() throws {

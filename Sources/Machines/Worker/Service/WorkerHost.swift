@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Synchronization
+import WorkerCore
 import WorkerProtocol
 
 /// A worker: the core that decides, and what carries out its effects.

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import WorkerCore
 
 /// A lease's own file system, in a file: everything that the lease writes is on it, and when it is full it is full.
 ///

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import WorkerCore
 
 /// What a lease has on the machine's disk: one folder, from before its GPUs are used until all else of it is gone.
 struct LeaseFolder: Sendable {

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import WorkerCore
 
 /// The meters on disk. What a loss of power takes of them is not charged.
 struct MeterFile {

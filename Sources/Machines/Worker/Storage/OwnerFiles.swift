@@ -1,4 +1,5 @@
 import Files
+import WorkerCore
 import WorkerProtocol
 
 /// The owner's decisions, as files in the storage. They last over restarts, and only root can change them.

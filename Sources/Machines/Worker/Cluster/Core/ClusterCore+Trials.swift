@@ -1,4 +1,5 @@
 import Market
+import WorkerCore
 import WorkerProtocol
 
 /// The machines that wait for a trial lease, and the owner who waits for their results.
@@ -110,8 +111,9 @@ extension ClusterCore {
     return CheckFinding("machines", .failed, "no machine is labelled for sale", fix: fix)
   }
 
-  private func result(for member: ClusterMember, adding findings: [CheckFinding], gpus: [String]?) -> CheckResult {
-    var result = CheckResult(findings: findings, fingerprint: member.facts?.fingerprint ?? "", triedGPUs: gpus)
+  private func result(for member: ClusterMember, adding findings: [CheckFinding], gpus: [String]?) -> MachineCheckResult
+  {
+    var result = MachineCheckResult(findings: findings, fingerprint: member.facts?.fingerprint ?? "", triedGPUs: gpus)
     guard let facts = member.facts else { return result }
     result.findings = facts.prerequisites(settings) + findings
     let share = facts.share(settings)

@@ -1,4 +1,5 @@
 import Market
+import WorkerCore
 import WorkerProtocol
 
 /// What happens to the worker of a cluster.

@@ -1,3 +1,4 @@
+import WorkerCore
 import WorkerProtocol
 
 /// A trial that a machine has passed. It counts after a restart of the worker, which would otherwise take a large cluster

@@ -1,6 +1,7 @@
 import Files
 import Market
 import Programs
+import WorkerCore
 
 /// What a cluster's worker keeps on disk: a folder for each machine, with its leases, its meters, its last trial and its
 /// owner's files.

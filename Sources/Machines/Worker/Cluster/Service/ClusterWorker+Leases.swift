@@ -1,4 +1,5 @@
 import Market
+import WorkerCore
 import WorkerProtocol
 
 /// Carrying out what the core wants of a lease's pod.

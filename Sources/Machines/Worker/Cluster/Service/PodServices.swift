@@ -1,5 +1,6 @@
 import Market
 import NIOCore
+import WorkerCore
 import WorkerProtocol
 
 /// Serves one stream of a lease that runs in a pod.

@@ -1,7 +1,7 @@
 import WorkerProtocol
 
 /// How thoroughly the machine is checked.
-enum CheckScope: Equatable, Sendable {
+package enum CheckScope: Equatable, Sendable {
   /// Only what can be seen without starting a container.
   case prerequisites
   /// The prerequisites, then a trial lease on the GPUs with these ids.
@@ -9,14 +9,24 @@ enum CheckScope: Equatable, Sendable {
 }
 
 /// What a check has found.
-struct CheckResult: Equatable, Sendable {
-  var findings: [CheckFinding]
+package struct MachineCheckResult: Equatable, Sendable {
+  package var findings: [CheckFinding]
   /// Changes when a program, driver or device file that leases depend on is replaced.
-  var fingerprint: String
+  package var fingerprint: String
   /// The GPUs that were given to a trial's container; nil if the check started no container.
-  var triedGPUs: [String]?
+  package var triedGPUs: [String]?
   /// What leases get; nil when the prerequisites have failed.
-  var specification: MachineSpecification?
+  package var specification: MachineSpecification?
+
+  package init(
+    findings: [CheckFinding], fingerprint: String, triedGPUs: [String]? = nil,
+    specification: MachineSpecification? = nil
+  ) {
+    self.findings = findings
+    self.fingerprint = fingerprint
+    self.triedGPUs = triedGPUs
+    self.specification = specification
+  }
 }
 
 /// Whether the machine has proved that it can run a lease, and when it is checked next.
@@ -26,17 +36,17 @@ struct CheckResult: Equatable, Sendable {
 /// | testing, broken | a trial passes | ready |
 /// | any | a check fails | broken |
 /// | ready | a new lease fails to start | testing |
-struct MachineHealth: Sendable {
+package struct MachineHealth: Sendable {
   /// How often the prerequisites of a working machine are checked, in milliseconds.
   static let prerequisitesInterval: Int64 = 30_000
   /// How often a working machine runs a trial although nothing has changed.
-  static let trialInterval: Int64 = 6 * 3_600_000
+  package static let trialInterval: Int64 = 6 * 3_600_000
   /// How long a broken machine waits for its next trial. The wait doubles with each failure.
   static let firstRetry: Int64 = 5000
   static let longestRetry: Int64 = 60_000
 
-  private(set) var condition = MachineStatus.Condition.testing
-  private(set) var warnings: [String] = []
+  package private(set) var condition = MachineStatus.Condition.testing
+  package private(set) var warnings: [String] = []
   private var trialWarnings: [String] = []
   private var running: CheckScope?
   /// Whether something happened that the check under way may have missed.
@@ -72,7 +82,7 @@ struct MachineHealth: Sendable {
   }
 
   /// Checks the prerequisites now, so that the owner learns the cause of a change together with its effect.
-  mutating func requestPrerequisites() { nextPrerequisites = 0 }
+  package mutating func requestPrerequisites() { nextPrerequisites = 0 }
 
   /// Stops sales until the next trial passes.
   mutating func suspect() {
@@ -86,7 +96,7 @@ struct MachineHealth: Sendable {
   /// Takes the result of the check under way.
   ///
   /// - Returns: whether it was a trial that reflects everything known.
-  mutating func finish(_ result: CheckResult, now: Int64) -> Bool {
+  package mutating func finish(_ result: MachineCheckResult, now: Int64) -> Bool {
     let isTrial = running != .prerequisites
     running = nil
     nextPrerequisites = now + Self.prerequisitesInterval
@@ -121,7 +131,7 @@ struct MachineHealth: Sendable {
     retry = min(retry * 2, Self.longestRetry)
   }
 
-  private mutating func noteWarnings(in result: CheckResult, isTrial: Bool) {
+  private mutating func noteWarnings(in result: MachineCheckResult, isTrial: Bool) {
     let found = result.findings.filter { $0.verdict == .warning }
     // A trial that failed did not look for warnings.
     let isComplete = isTrial && !result.findings.contains { $0.verdict == .failed }
@@ -132,10 +142,10 @@ struct MachineHealth: Sendable {
 
 extension CheckFinding {
   /// What the names of a trial's findings begin with.
-  static let trialPrefix = "trial "
+  package static let trialPrefix = "trial "
 
   fileprivate var isOfTrial: Bool { name.hasPrefix(Self.trialPrefix) }
 
   /// The finding with its fix, for a log or a status.
-  var sentence: String { "\(name): \(detail)" + (fix.map { ". To fix it: \($0)" } ?? "") }
+  package var sentence: String { "\(name): \(detail)" + (fix.map { ". To fix it: \($0)" } ?? "") }
 }

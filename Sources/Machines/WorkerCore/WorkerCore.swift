@@ -15,8 +15,8 @@ import WorkerProtocol
 /// | closed | the time to fetch is over; a lease needs the room | wiping |
 ///
 /// A lease holds its GPUs until its container is gone. One that has a successor is not wiped: the successor takes it over.
-struct WorkerCore: Sendable {
-  enum Phase: Equatable {
+package struct WorkerCore: Sendable {
+  package enum Phase: Equatable {
     /// Its container is being started, or waits until the given time for the next attempt.
     case starting(notBefore: Int64?)
     case running
@@ -26,11 +26,11 @@ struct WorkerCore: Sendable {
     case closed
   }
 
-  struct Entry {
-    var held: HeldLease
-    var phase: Phase
+  package struct Entry {
+    package var held: HeldLease
+    package var phase: Phase
     /// Whether the renter may have something in it to lose.
-    var hasRun = false
+    package var hasRun = false
     /// How often its container has ended by itself in a row.
     var exits = 0
     var runsSince: Int64 = 0
@@ -52,18 +52,20 @@ struct WorkerCore: Sendable {
   private static let maximumPrefetchImages = 16
 
   /// By the names of their folders.
-  var leases: [String: Entry] = [:]
-  var machine = MachineState()
+  package var leases: [String: Entry] = [:]
+  package var machine = MachineState()
   private(set) var idleAllowed: Set<String> = []
   private(set) var idleUntilMs: Int64 = 0
-  private(set) var prefetchImages: [String] = []
+  package private(set) var prefetchImages: [String] = []
   private(set) var nodeReadsStatus = true
   /// What the machine can sell, as of the last event.
-  private(set) var status = MachineStatus(.testing)
+  package private(set) var status = MachineStatus(.testing)
   var lastReport: MachineReport?
 
+  package init() {}
+
   /// Handles one event and appends the effects.
-  mutating func handle(_ event: WorkerEvent, now: Int64, into effects: inout [WorkerEffect]) {
+  package mutating func handle(_ event: WorkerEvent, now: Int64, into effects: inout [WorkerEffect]) {
     machine.noteHeld(taken, now: now)
     switch event {
     case .kept(let leases): takeUp(leases, now: now, into: &effects)
@@ -97,12 +99,12 @@ struct WorkerCore: Sendable {
   }
 
   /// The leases that are not over and have all their GPUs, in any order.
-  var delivered: [Entry] { leases.values.filter { !$0.isOver && $0.incompleteSince == nil } }
+  package var delivered: [Entry] { leases.values.filter { !$0.isOver && $0.incompleteSince == nil } }
 
-  var sortedLeases: [Entry] { leases.values.sorted { $0.held.id < $1.held.id } }
+  package var sortedLeases: [Entry] { leases.values.sorted { $0.held.id < $1.held.id } }
 
   /// What the machine has of a lease.
-  func entry(of lease: String) -> Entry? { leases.values.first { $0.lease == lease } }
+  package func entry(of lease: String) -> Entry? { leases.values.first { $0.lease == lease } }
 
   private mutating func takeUp(_ kept: [HeldLease], now: Int64, into effects: inout [WorkerEffect]) {
     for held in kept {
@@ -257,9 +259,9 @@ struct WorkerCore: Sendable {
 
 extension WorkerCore.Entry {
   /// The id of the lease that has the container now.
-  var lease: String { held.lease.lease }
-  var isStarting: Bool {
+  package var lease: String { held.lease.lease }
+  package var isStarting: Bool {
     if case .starting = phase { true } else { false }
   }
-  var isOver: Bool { !isStarting && phase != .running }
+  package var isOver: Bool { !isStarting && phase != .running }
 }

@@ -10,7 +10,7 @@ extension WorkerCore {
     return entry
   }
 
-  mutating func started(_ held: HeldLease, now: Int64, into effects: inout [WorkerEffect]) {
+  package mutating func started(_ held: HeldLease, now: Int64, into effects: inout [WorkerEffect]) {
     guard var entry = entry(awaiting: held) else { return }
     if !entry.hasRun { machine.health.leaseStarted() }
     entry.phase = .running
@@ -21,8 +21,9 @@ extension WorkerCore {
     effects.append(.report(.lease(entry.lease, .prepared(entry.held.gpus))))
   }
 
-  mutating func startFailed(_ held: HeldLease, _ failure: StartFailure, now: Int64, into effects: inout [WorkerEffect])
-  {
+  package mutating func startFailed(
+    _ held: HeldLease, _ failure: StartFailure, now: Int64, into effects: inout [WorkerEffect]
+  ) {
     guard let entry = entry(awaiting: held) else { return }
     switch failure {
     case .gpuInUse(let id, let use):
@@ -69,7 +70,7 @@ extension WorkerCore {
   }
 
   /// A renter can end the container from inside, and the kernel does when its memory is used up. It starts again.
-  mutating func exited(_ id: String, now: Int64) {
+  package mutating func exited(_ id: String, now: Int64) {
     guard let entry = leases[id], entry.phase == .running else { return }
     let hasRunLong = now - entry.runsSince > Self.longestWait
     startLater(id, exits: hasRunLong ? 0 : entry.exits, now: now)
@@ -113,7 +114,7 @@ extension WorkerCore {
     }
   }
 
-  mutating func end(_ id: String, as outcome: LeaseOutcome, now: Int64, into effects: inout [WorkerEffect]) {
+  package mutating func end(_ id: String, as outcome: LeaseOutcome, now: Int64, into effects: inout [WorkerEffect]) {
     leases[id]?.phase = .wiping(outcome)
     guard var held = leases[id]?.held, let span = held.lease.fetchMs else { return effects.append(.wipe(id)) }
     held.fetchEndMs = min(now, held.lease.endMs) + min(span, .max / 2)
@@ -135,7 +136,7 @@ extension WorkerCore {
     leases[id]?.held.gpus = []
   }
 
-  mutating func wiped(_ id: String, into effects: inout [WorkerEffect]) {
+  package mutating func wiped(_ id: String, into effects: inout [WorkerEffect]) {
     guard var entry = leases[id], case .wiping(let outcome) = entry.phase else { return }
     effects.append(.report(.lease(entry.lease, outcome)))
     // The node asks for the successor again, which then gets GPUs of its own.

@@ -1,7 +1,7 @@
 import WorkerProtocol
 
 /// Why a worker does not take a lease.
-enum LeaseProblem: Error, Equatable, CustomStringConvertible {
+package enum LeaseProblem: Error, Equatable, CustomStringConvertible {
   /// The lease's id is not one.
   case id(String)
   /// It is of an impossible number of GPUs.
@@ -12,7 +12,7 @@ enum LeaseProblem: Error, Equatable, CustomStringConvertible {
   case setup(LeaseSetupError)
 
   /// What was wrong, with what value, and what is allowed.
-  var description: String {
+  package var description: String {
     switch self {
     case .id(let id): "the lease's id is \"\(id.prefix(80))\"; allowed: 8 to 64 digits from 0-9 and a-f"
     case .gpus(let count): "the lease is of \(count) GPUs; allowed: 1 to \(WorkerLease.mostGPUs)"
@@ -24,10 +24,10 @@ enum LeaseProblem: Error, Equatable, CustomStringConvertible {
 
 extension WorkerLease {
   /// No machine has more.
-  static let mostGPUs: Int64 = 1024
+  package static let mostGPUs: Int64 = 1024
 
   /// Checks what the worker does not know by itself. The id becomes a part of paths and of a container's name.
-  func check(now: Int64) throws(LeaseProblem) {
+  package func check(now: Int64) throws(LeaseProblem) {
     let digits = lease.utf8
     guard (8...64).contains(digits.count),
       digits.allSatisfy({ (0x30...0x39).contains($0) || (0x61...0x66).contains($0) })

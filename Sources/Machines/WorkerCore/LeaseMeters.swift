@@ -1,11 +1,18 @@
 import WorkerProtocol
 
 /// What a driver says of a GPU at a moment.
-struct GPUSample: Codable, Hashable, Sendable {
-  var source: String
-  var loadPercent: Int64?
-  var watts: Int64?
-  var usedMiB: Int64?
+package struct GPUSample: Codable, Hashable, Sendable {
+  package var source: String
+  package var loadPercent: Int64?
+  package var watts: Int64?
+  package var usedMiB: Int64?
+
+  package init(source: String, loadPercent: Int64?, watts: Int64?, usedMiB: Int64?) {
+    self.source = source
+    self.loadPercent = loadPercent
+    self.watts = watts
+    self.usedMiB = usedMiB
+  }
 
   private enum CodingKeys: String, CodingKey {
     case source, loadPercent, watts
@@ -14,24 +21,26 @@ struct GPUSample: Codable, Hashable, Sendable {
 }
 
 /// The meters of all leases, as a value. They outlive their leases, since the node may be away at the end.
-struct LeaseMeters: Codable, Equatable, Sendable {
+package struct LeaseMeters: Codable, Equatable, Sendable {
   /// How long a meter is kept after its lease, in milliseconds: as long as the node keeps the lease.
   private static let memory: Int64 = 7 * 86_400_000
   /// A sample says nothing of a longer time than this.
   private static let longestSample: Int64 = 60_000
 
-  private(set) var meters: [String: LeaseMeter] = [:]
+  package private(set) var meters: [String: LeaseMeter] = [:]
   /// The leases whose meters run, with their ends.
   private var running: [String: Int64] = [:]
 
+  package init() {}
+
   /// Stops the meters of leases whose containers did not outlive the last worker.
-  mutating func stop(except alive: Set<String>) { running = running.filter { alive.contains($0.key) } }
+  package mutating func stop(except alive: Set<String>) { running = running.filter { alive.contains($0.key) } }
 
   /// Lets the meters run up to now.
   ///
   /// - Parameter leases: all leases that are there for their renters from now on.
   /// - Returns: the meters that have changed, and whether one has started or stopped.
-  mutating func advance(_ leases: [WorkerCore.Entry], samples: [String: GPUSample], now: Int64) -> (
+  package mutating func advance(_ leases: [WorkerCore.Entry], samples: [String: GPUSample], now: Int64) -> (
     changed: [String: LeaseMeter], hasSwitched: Bool
   ) {
     let before = running

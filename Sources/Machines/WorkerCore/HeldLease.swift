@@ -2,20 +2,20 @@ import WorkerProtocol
 
 /// A lease that holds GPUs of the machine. The worker keeps this record on disk from before the lease's container exists
 /// until all of the lease is wiped.
-struct HeldLease: Codable, Hashable, Sendable {
+package struct HeldLease: Codable, Hashable, Sendable {
   /// What the node asked for.
-  var lease: WorkerLease
+  package var lease: WorkerLease
   /// The GPUs that it holds.
-  var gpus: [LeasedGPUDocument]
+  package var gpus: [LeasedGPUDocument]
   /// The folder and container of the first lease in a chain of extensions; nil when this is the first.
-  var folder: String?
+  package var folder: String?
   /// The lease that takes over the container when this one is over.
-  var next: WorkerLease?
+  package var next: WorkerLease?
   /// For a lease that is over: until when its `/workspace` can be fetched.
-  var fetchEndMs: Int64?
+  package var fetchEndMs: Int64?
 
   /// The name of its folder and its container.
-  var id: String { folder ?? lease.lease }
+  package var id: String { folder ?? lease.lease }
 
   /// Whether a container that suits this lease also suits `other` as it is.
   func runsLike(_ other: HeldLease) -> Bool {

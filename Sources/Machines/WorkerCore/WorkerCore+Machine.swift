@@ -3,16 +3,16 @@ import WorkerProtocol
 /// What the machine can sell, when it is checked, and what the node is told about it.
 extension WorkerCore {
   /// The GPUs that leases hold.
-  var taken: Set<String> { Set(leases.values.flatMap { $0.held.gpus.map(\.id) }) }
+  package var taken: Set<String> { Set(leases.values.flatMap { $0.held.gpus.map(\.id) }) }
 
   /// The GPUs on which idle work is to run.
-  func idleGPUs(now: Int64) -> Set<String> {
+  package func idleGPUs(now: Int64) -> Set<String> {
     guard machine.wishes.drainReason == nil, now < idleUntilMs else { return [] }
     return idleAllowed.intersection(machine.usable.map(\.id)).subtracting(taken)
   }
 
   /// The images that leases run or wait for.
-  var currentImages: [String] { sortedLeases.filter { !$0.isOver }.compactMap(\.held.lease.setup.image) }
+  package var currentImages: [String] { sortedLeases.filter { !$0.isOver }.compactMap(\.held.lease.setup.image) }
 
   mutating func observe(_ observation: GPUObservation, now: Int64) {
     machine.observe(observation)

@@ -1,7 +1,7 @@
 import WorkerProtocol
 
 /// What happens to a worker.
-enum WorkerEvent: Sendable {
+package enum WorkerEvent: Sendable {
   /// The leases that an earlier run of the worker has kept.
   case kept([HeldLease])
   /// The lease folders that the worker cannot read. Replaces the previous list.
@@ -15,7 +15,7 @@ enum WorkerEvent: Sendable {
   /// The owner wants a trial now.
   case trialRequested
   /// The check that ``WorkerEffect/check(_:)`` started has ended.
-  case checked(CheckResult)
+  case checked(MachineCheckResult)
   /// The node's control connection has begun. An older node does not understand a ``MachineStatus``.
   case nodeConnected(readsStatus: Bool)
   /// The node wants something.
@@ -37,7 +37,7 @@ enum WorkerEvent: Sendable {
 }
 
 /// Why a lease's container has not started.
-enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
+package enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
   /// The machine has no room for the lease's disk.
   case noRoom
   /// Another program uses one of the GPUs that were chosen for a new container.
@@ -46,7 +46,7 @@ enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
   case engineUnavailable(String)
   case other(String)
 
-  var description: String {
+  package var description: String {
     switch self {
     case .noRoom: "the machine has no room for the lease's disk"
     case .gpuInUse: "another program uses its GPU"
@@ -56,25 +56,37 @@ enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
 }
 
 /// A lease's folder whose record the worker cannot read. The worker leaves its container and files alone.
-struct UnreadableLease: Equatable, Sendable {
+package struct UnreadableLease: Equatable, Sendable {
   /// The folder's name.
-  var id: String
+  package var id: String
   /// The GPUs that its container may be using; nil if that could be any.
-  var gpus: [String]?
-  var problem: String
+  package var gpus: [String]?
+  package var problem: String
+
+  package init(id: String, gpus: [String]?, problem: String) {
+    self.id = id
+    self.gpus = gpus
+    self.problem = problem
+  }
 }
 
 /// What the owner has decided about the machine.
-struct OwnerWishes: Equatable, Sendable {
+package struct OwnerWishes: Equatable, Sendable {
   /// What renters are told while the machine is drained; nil while it is in service.
-  var drainReason: String?
-  var maintenance: [MaintenanceWindow] = []
+  package var drainReason: String?
+  package var maintenance: [MaintenanceWindow] = []
   /// Why one of the owner's files cannot be read. It may forbid sales, so nothing is sold.
-  var problem: String?
+  package var problem: String?
+
+  package init(drainReason: String? = nil, maintenance: [MaintenanceWindow] = [], problem: String? = nil) {
+    self.drainReason = drainReason
+    self.maintenance = maintenance
+    self.problem = problem
+  }
 }
 
 /// What a worker wants done. The effects that concern one lease are carried out in order.
-enum WorkerEffect: Equatable, Sendable {
+package enum WorkerEffect: Equatable, Sendable {
   /// Tell the node, if it is connected.
   case report(WorkerMessage)
   /// Write the lease's record, so that it survives a loss of power.

@@ -1,14 +1,14 @@
 import WorkerProtocol
 
 /// What the worker knows of its machine apart from the leases: the GPUs, their health, and the owner's wishes.
-struct MachineState: Sendable {
+package struct MachineState: Sendable {
   /// Nil until the drivers have been asked.
-  private(set) var gpus: [ObservedGPU]?
+  package private(set) var gpus: [ObservedGPU]?
   private var driver: String?
   private var specification: MachineSpecification?
-  var health = MachineHealth()
-  var wishes = OwnerWishes()
-  var unreadable: [UnreadableLease] = []
+  package var health = MachineHealth()
+  package var wishes = OwnerWishes()
+  package var unreadable: [UnreadableLease] = []
   /// When a lease last held each GPU.
   private var lastHeldMs: [String: Int64] = [:]
   /// How other programs use GPUs, by id. The text stays the same while the use lasts, so that reports do not flap.
@@ -48,7 +48,7 @@ struct MachineState: Sendable {
     gpus = known + others.map { ObservedGPU(document: $0) }
   }
 
-  func has(_ id: String) -> Bool { gpus?.contains { $0.id == id } ?? false }
+  package func has(_ id: String) -> Bool { gpus?.contains { $0.id == id } ?? false }
 
   /// Why a GPU cannot go to a new lease; nil when it can.
   ///
@@ -64,18 +64,20 @@ struct MachineState: Sendable {
   }
 
   /// The GPUs that can be leased, whether or not a lease holds them.
-  var usable: [ObservedGPU] { (gpus ?? []).filter { obstacle(to: $0) == nil } }
+  package var usable: [ObservedGPU] { (gpus ?? []).filter { obstacle(to: $0) == nil } }
 
   /// The GPUs that the node is told of.
-  func listed(held: Set<String>) -> [ObservedGPU] { (gpus ?? []).filter { $0.isForRent || held.contains($0.id) } }
+  package func listed(held: Set<String>) -> [ObservedGPU] {
+    (gpus ?? []).filter { $0.isForRent || held.contains($0.id) }
+  }
 
-  var condition: MachineStatus.Condition {
+  package var condition: MachineStatus.Condition {
     if let reason = wishes.drainReason { return .drained(reason: reason) }
     if let problem = wishes.problem { return .broken(cause: problem, fix: "repair or remove that file") }
     return health.condition
   }
 
-  func status(held: Set<String>, now: Int64) -> MachineStatus {
+  package func status(held: Set<String>, now: Int64) -> MachineStatus {
     var status = MachineStatus(condition)
     status.withheld = listed(held: held).compactMap { gpu in
       obstacle(to: gpu).map { WithheldGPU(id: gpu.id, reason: $0) }
@@ -90,5 +92,17 @@ struct MachineState: Sendable {
           + "lease with sudo p2pnode worker --discard \(lease.id)")
     }
     return status
+  }
+}
+
+extension MachineSpecification {
+  /// This specification, with the former disk size unless that is now too large or more than a fifth too small.
+  func steadied(after former: MachineSpecification?) -> MachineSpecification {
+    guard let old = former?.perGpu.diskBytes, let new = perGpu.diskBytes, (new / 5 * 4...new).contains(old) else {
+      return self
+    }
+    var steadied = self
+    steadied.perGpu.diskBytes = old
+    return steadied
   }
 }
