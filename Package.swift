@@ -122,6 +122,12 @@ let node = group(
   [
     .target(name: "Store", dependencies: ["GRDB", "GRDBSQLite", "Market", "NodeCrypto"]),
     .target(name: "NodeAPI", dependencies: ["Market", "NodeCrypto", "Settlement", "WorkerProtocol"]),
+    .target(
+      name: "Coordination",
+      dependencies: [
+        "Accounts", "Channels", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook",
+        "Profiles", "Settlement", "WorkerProtocol",
+      ]),
     .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
     .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "WorkerProtocol"]),
     .target(
@@ -136,11 +142,11 @@ let node = group(
     .target(
       name: "NodeServer",
       dependencies: [
-        "Accounts", "CQREncode", "ChainClient", "Channels", "Configuration", "Dashboard", "EVM", "Files", "Gossip",
-        "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Leases", "Logging", "Market", "MarketData",
-        "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto", "NodeFiles",
-        "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Records", "Relaying", "ServiceLifecycle",
-        "Settlement", "Standing", "Store", "Transport", "UnixSignals", "WorkerProtocol", "Yams",
+        "Accounts", "CQREncode", "ChainClient", "Channels", "Configuration", "Coordination", "Dashboard", "EVM",
+        "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Leases", "Logging", "Market",
+        "MarketData", "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto",
+        "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Records", "Relaying",
+        "ServiceLifecycle", "Settlement", "Standing", "Store", "Transport", "UnixSignals", "WorkerProtocol", "Yams",
       ]),
   ])
 
@@ -281,9 +287,9 @@ let tests: [Target] = [
   .testTarget(
     name: "NodeServerTests",
     dependencies: [
-      "Accounts", "Files", "Gossip", "Invoicing", "Leases", "Logging", "Market", "Metrics", "NIOCore", "NIOPosix",
-      "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "NodeServer", "Profiles",
-      "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
+      "Accounts", "Coordination", "Files", "Gossip", "Invoicing", "Leases", "Logging", "Market", "Metrics", "NIOCore",
+      "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "NodeServer",
+      "Profiles", "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
     ]),
   .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
   .testTarget(

@@ -3,6 +3,7 @@ import Market
 import NodeCore
 import Relaying
 
+@testable import Coordination
 @testable import NodeServer
 
 /// The checkout that contains these tests.

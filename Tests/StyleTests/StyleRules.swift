@@ -29,6 +29,7 @@ enum StyleRules {
     // For JSON, text encodings and the rules of time zones.
     "PriceFiles": ["Foundation"],
     "NodeCore": [],
+    "Coordination": [],
     "Simulator": [],
     "LedgerSimulator": [],
   ]

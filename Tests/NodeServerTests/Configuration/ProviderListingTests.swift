@@ -5,6 +5,7 @@ import Profiles
 import Testing
 import WorkerProtocol
 
+@testable import Coordination
 @testable import NodeServer
 
 @Suite("What a provider puts in its profile")

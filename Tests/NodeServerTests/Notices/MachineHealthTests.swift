@@ -3,6 +3,7 @@ import NodeCore
 import Testing
 import WorkerProtocol
 
+@testable import Coordination
 @testable import NodeServer
 
 @Suite("What the worker's reports mean for sales")

@@ -1,4 +1,5 @@
 import Accounts
+import Coordination
 import Leases
 import Market
 import NodeAPI
@@ -137,19 +138,5 @@ extension Portfolio: NodeFeature {
       let views = await self.views(changed: watch.take())
       return Dictionary(uniqueKeysWithValues: views.map { ($0.file.id.hex, $0.document) })
     }
-  }
-}
-
-extension NodeCore {
-  /// What some hours of a provider would fetch. Those of a class that this node does not know have no price.
-  func valuation(
-    of hours: Timetable, gpuClass: String, provider: NodeID, offers: [OrderID], holder: NodeID, now: Timestamp
-  )
-    -> Valuation?
-  {
-    guard let index = genesis.gpuClass(named: gpuClass) else { return nil }
-    let blocks = hours.offerBlocks(slotMilliseconds: genesis.slotMilliseconds)
-    let presentKey = succession(from: provider).last ?? provider
-    return valuation(of: blocks, gpuClass: index, provider: presentKey, ownOffers: offers, holder: holder, now: now)
   }
 }

@@ -1,4 +1,5 @@
 import Accounts
+import Coordination
 import Leases
 import Market
 import NodeCrypto

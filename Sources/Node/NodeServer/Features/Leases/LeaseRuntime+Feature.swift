@@ -1,3 +1,4 @@
+import Coordination
 import NodeAPI
 import NodeMetrics
 import ServiceLifecycle

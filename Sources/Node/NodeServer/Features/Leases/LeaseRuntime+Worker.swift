@@ -1,3 +1,4 @@
+import Coordination
 import Leases
 import Market
 import NodeCore
@@ -13,16 +14,7 @@ extension LeaseRuntime {
   ///   - ids: the GPUs that it has to get; empty for any of its class on its machine.
   ///   - former: the lease whose container it takes over.
   func prepare(_ sale: Sale, on ids: [String], _ setup: Setup, after former: TradeID?, isPaused: Bool) {
-    let view = core.lease(sale.trade)
-    let stage = core.stageToRun(of: sale, now: clock.now)
-    var lease = WorkerLease(
-      lease: sale.trade.hex, gpus: stage.gpus, among: ids, endMs: stage.end.milliseconds,
-      setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former?.hex)
-    // The files wait for the lease's next stage.
-    lease.fetchMs = sale.terms.end - stage.end + (view?.fetchMilliseconds ?? core.rules.fetchMilliseconds)
-    lease.isPaused = isPaused ? true : nil
-    lease.minimumDiskBytes = view?.promise.diskBytes
-
+    var lease = core.workerLease(for: sale, on: ids, setup, after: former, isPaused: isPaused, now: clock.now)
     guard machine.cluster != nil else {
       if ids.isEmpty { lease.among = machine.ids(of: sale.terms.gpuClass) }
       worker?.send(.prepare(lease))
@@ -113,18 +105,6 @@ extension LeaseRuntime {
     }
     for (id, meter) in meters.sorted(by: { $0.key < $1.key }) {
       if let trade = TradeID(hex: id) { handle(.metered(trade, Usage(meter))) }
-    }
-  }
-}
-
-extension WorkerReport {
-  fileprivate init(_ outcome: LeaseOutcome) {
-    switch outcome {
-    case .prepared(let gpus): self = .prepared(gpus.map(LeasedGPU.init))
-    case .busy: self = .busy
-    case .failed(let reason): self = .failed(reason)
-    case .unrunnable(let reason): self = .unrunnable(reason)
-    case .stopped: self = .stopped
     }
   }
 }

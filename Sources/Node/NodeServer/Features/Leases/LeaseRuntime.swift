@@ -1,4 +1,5 @@
 import Accounts
+import Coordination
 import Dispatch
 import Gossip
 import Leases

@@ -1,24 +1,11 @@
+import Coordination
 import Market
 import NodeAPI
 import Profiles
 
-/// The settings under `profile`, checked: what the owner declares about its machines.
-struct ProfileSettings: Equatable, SettingsSection {
-  /// The classes to which the figures apply without a worker, ascending.
-  var classes: [String] = []
-  /// The declared figures, without a class.
-  var figures = MachineProfile(gpuClass: "")
-
-  /// The declared figures for a class.
-  func machine(of gpuClass: String) -> MachineProfile {
-    var machine = figures
-    machine.gpuClass = gpuClass
-    return machine
-  }
-}
-
-extension ProfileSettings {
+extension ProfileSettings: SettingsSection {
   init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
+    self.init()
     func count(_ key: ConfigurationKey) throws(ConfigurationError) -> UInt32? {
       try layers.number(key).map { UInt32(clamping: $0) }
     }

@@ -1,3 +1,4 @@
+import Coordination
 import Leases
 import Market
 import NodeAPI

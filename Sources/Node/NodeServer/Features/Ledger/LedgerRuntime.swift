@@ -1,5 +1,6 @@
 import Accounts
 import Channels
+import Coordination
 import Dispatch
 import Gossip
 import Leases
@@ -102,7 +103,7 @@ final class LedgerRuntime {
 
   /// Returns the limits within which the node may begin to trade.
   private func start(_ nodeCore: NodeCore) -> CreditLimits {
-    for event in Self.keyEvents(nodeCore, watching: core.accounts.watchedKeys) { handle(event) }
+    for event in nodeCore.keyEvents(watching: core.accounts.watchedKeys) { handle(event) }
     if isStoreCopied || !core.storeFaults.isEmpty { noteRestore() }
     handle(.feedRecovering(nodeCore.state == .recovering))
     if let profile = nodeCore.profile(of: node.own) { handle(.profile(profile)) }
@@ -115,7 +116,7 @@ final class LedgerRuntime {
     return limits
   }
 
-  private func settled(_ trades: [SettledTrade]) {
+  private func settled(_ trades: [NewTrade]) {
     handle(trades.flatMap(\.events))
     announce(.traded(trades.map(\.sale)))
     let unknown = trades.filter { $0.latestProfile == nil && $0.sale.terms.buyer == node.own }
@@ -250,26 +251,13 @@ final class LedgerRuntime {
     handle(.timer)
   }
 
-  /// What the feeds say of this node's former keys, and of the successors of other keys.
-  private nonisolated static func keyEvents(_ core: NodeCore, watching keys: [NodeID]) -> [LedgerEvent] {
-    let isPartial = core.ownKeys.contains { (core.feeds.feed(of: $0)?.base ?? 0) > 0 }
-    var events = [LedgerEvent.history(formerKeys: core.predecessors(of: core.own), isFeedPartial: isPartial)]
-    for first in keys {
-      let succession = core.succession(from: first)
-      events += zip(succession, succession.dropFirst()).map { LedgerEvent.handedOver(from: $0, to: $1) }
-    }
-    return events
-  }
-
   private func tick() async {
     let (watched, knownKeys) = read { ($0.watchedKeys, $0.ownKeys) }
-    let (events, trades, connected) = await node.read { core, _ in
-      // After a restore, the former keys' trades arrive before anything says whose they are.
-      let trades = core.ownKeys == knownKeys ? [] : core.ownTrades
-      return (Self.keyEvents(core, watching: watched), trades, Set(core.peers.map(\.node)))
+    let (events, connected) = await node.read { core, _ in
+      (core.keyEvents(watching: watched) + core.tradeEvents(unknownTo: knownKeys), Set(core.peers.map(\.node)))
     }
     guard !isStopped else { return }
-    handle(events + trades.map { .traded($0.sale, $0.receipt) })
+    handle(events)
     handle(.tick(connected: connected))
     if let wake = core.nextWake, wake <= clock.now { fireTimer() }
     refreshPolicy()

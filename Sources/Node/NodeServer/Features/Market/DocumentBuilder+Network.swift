@@ -1,3 +1,4 @@
+import Coordination
 import Gossip
 import Market
 import NodeAPI
@@ -47,13 +48,5 @@ extension DocumentBuilder {
     let hasSameEntries =
       summary.entries == UInt64(core.feeds.entryCount) && summary.bookTime == core.feeds.latestTime
     return hasSameEntries ? false : nil
-  }
-}
-
-extension NetworkDocument.GPUClassDocument {
-  init(_ gpuClass: GPUClass) {
-    self.init(
-      id: gpuClass.id, vendor: gpuClass.vendor, model: gpuClass.model, interface: gpuClass.interface,
-      vramMib: gpuClass.vramMiB, boardPowerWatts: gpuClass.boardPowerWatts)
   }
 }

@@ -1,5 +1,6 @@
 import Accounts
 import Channels
+import Coordination
 import Market
 import NodeAPI
 import NodeCore
@@ -23,8 +24,6 @@ nonisolated extension WalletRuntime {
 
   /// How long a bid waits for its deposits. Clients give up on a request after 30 s.
   private static let patience = Duration.seconds(20)
-  /// How many providers a bid passes over in search of one that the wallet can pay.
-  private static let maximumSkipped = 8
   /// How many bids in the book are priced at a time, the newest first.
   private static let maximumRestingBids = 32
 
@@ -84,18 +83,18 @@ nonisolated extension WalletRuntime {
       guard let provider = NodeID(hex: piece.provider) else { continue }
       totals[provider] = [totals[provider] ?? 0, piece.totalMicros].sum { $0 }
     }
-    return await deposits(for: await sellers(of: totals).compactMap(\.purchase))
+    await fetchProfiles(of: Array(totals.keys))
+    return await deposits(for: plan { [totals] in $0.purchases(costing: totals) } ?? [])
   }
 
   private func deposits(for purchases: [Purchase]) async -> [NodeID: DepositDocument] {
     guard let view, !purchases.isEmpty else { return [:] }
-    var demand = await ledgerDemand()
-    for purchase in purchases { demand.add(purchase) }
+    let plans = await plan { $0.plans(for: purchases) }
     var documents: [NodeID: DepositDocument] = [:]
     for purchase in purchases {
-      guard let rental = demand.rentals.first(where: { $0.provider == purchase.provider }) else { continue }
+      guard let plan = plans?[purchase.provider] else { continue }
       var document = DepositDocument(noticeMs: purchase.terms.noticeMilliseconds)
-      switch view.wallet.plan(for: rental, demand, now: clock.now) {
+      switch plan {
       case .covered: break
       case .deposit(let micros):
         document.amountMicros = micros
@@ -109,95 +108,36 @@ nonisolated extension WalletRuntime {
 
   // MARK: Choosing providers
 
-  /// A provider from which a bid would buy.
-  private struct Seller: Sendable {
-    let provider: NodeID
-    /// Whether it sells to this node without a deposit.
-    let givesCredit: Bool
-    /// What a deposit would have to cover; nil if the provider takes none from this wallet.
-    let purchase: Purchase?
-  }
-
-  /// The purchases that need a deposit in the best plan that this node can pay for.
-  ///
-  /// - Returns: those, and why the wallet cannot pay for a better plan.
   private func choose(for bid: Bid, isApart: Bool) async -> (purchases: [Purchase], refusal: String?) {
-    var skipped = purchases.withLock { $0.patience.skipped(now: clock.now) }
-    var refusal: String?
-    for _ in 0...Self.maximumSkipped {
-      let totals = await node.read { [skipped] core, now in
-        core.costs(of: core.quote(bid, isApart: isApart, skipping: skipped, now: now).cheapest)
+    let skipped = purchases.withLock { $0.patience.skipped(now: clock.now) }
+    var fetched: Set<NodeID> = []
+    while let view, let choice = await plan({ $0.choose(for: bid, isApart: isApart, skipping: skipped) }) {
+      let unknown = choice.providersWithoutProfile.subtracting(fetched)
+      guard !unknown.isEmpty, fetched.count <= DepositPlanner.maximumSkipped else {
+        return (choice.purchases, choice.refusal.map { text(view).sentence($0) })
       }
-      let strict = await sellers(of: totals).filter { !$0.givesCredit }
-      let purchases = strict.compactMap(\.purchase)
-      let deposits = await deposits(for: purchases)
-      let unpayable = strict.map(\.provider).filter { deposits[$0] == nil || deposits[$0]?.problem != nil }
-      guard !unpayable.isEmpty else { return (purchases, refusal) }
-      refusal = refusal ?? unpayable.compactMap { deposits[$0]?.problem }.first
-      skipped.formUnion(unpayable)
+      await fetchProfiles(of: Array(unknown))
+      fetched.formUnion(unknown)
     }
-    return ([], refusal)
+    return ([], nil)
   }
 
-  /// - Parameter totals: what would be bought from each provider, in micro-units.
-  private func sellers(of totals: [NodeID: Int64]) async -> [Seller] {
-    guard !totals.isEmpty else { return [] }
-    await node.fetchProfiles(of: Array(totals.keys))
-    await node.waitForProfiles(of: Array(totals.keys))
-    let published = await node.read { core, _ in
-      totals.keys.reduce(into: [NodeID: ProfileTerms]()) { $0[$1] = core.profile(of: $1)?.profile.terms }
-    }
-    let admissions = await ledger.read { accounts in
-      totals.keys.reduce(into: [NodeID: SalesTerms.Admission]()) {
-        $0[$1] = accounts.conditions(of: $1)?.terms?.admission
-      }
-    }
-    let asset = view?.wallet.asset
-    return totals.sorted { $0.key < $1.key }.map { provider, micros in
-      let forStrangers: SalesTerms.Admission = published[provider]?.requiresCover == true ? .coveredOnly : .onCredit
-      let admission = admissions[provider] ?? forStrangers
-      var purchase: Purchase?
-      if let terms = published[provider]?.deposits, terms.asset == asset, admission != .refused {
-        purchase = Purchase(provider: provider, terms: terms, micros: micros, requiresCover: admission == .coveredOnly)
-      }
-      return Seller(provider: provider, givesCredit: admission == .onCredit, purchase: purchase)
+  private func fetchProfiles(of providers: [NodeID]) async {
+    await node.fetchProfiles(of: providers)
+    await node.waitForProfiles(of: providers)
+  }
+
+  /// Nil without a wallet.
+  private func plan<Answer: Sendable>(_ question: @escaping @Sendable (DepositPlanner) -> Answer) async -> Answer? {
+    guard let wallet = view?.wallet else { return nil }
+    let (accounts, demand) = await LedgerActor.run { (ledger.core.accounts, ledger.core.walletDemand(now: clock.now)) }
+    return await node.read { core, now in
+      question(DepositPlanner(market: core, accounts: accounts, wallet: wallet, demand: demand, now: now))
     }
   }
 
-  /// The purchases whose providers have not acknowledged enough, or have not got the latest voucher.
   private func uncovered(_ wanted: [Purchase]) async -> [Purchase] {
     guard !wanted.isEmpty else { return [] }
-    return await LedgerActor.run {
-      var demand = ledger.core.walletDemand(now: clock.now)
-      for purchase in wanted { demand.add(purchase) }
-      let short = demand.rentals.filter { rental in
-        rental.owedMicros > 0 || rental.requiredMicros > ledger.core.accounts.depositMicros(with: rental.provider)
-      }
-      return wanted.filter { purchase in short.contains { $0.provider == purchase.provider } }
-    }
-  }
-}
-
-extension NodeCore {
-  /// The own bids that wait in the book, the oldest first.
-  fileprivate func restingBids(now: Timestamp) -> [(bid: Bid, isApart: Bool)] {
-    book.orders(ownedBy: own).compactMap { state in
-      let order = state.order
-      guard case .bid(let bid) = order.body, state.isOpen, order.body.expiry > now, !order.body.timeInForce.isImmediate
-      else { return nil }
-      return (bid, mayLieApart(order.id) ?? false)
-    }
-  }
-
-  /// What the matches cost with each of their providers, in micro-units.
-  fileprivate func costs(of matches: [Match]) -> [NodeID: Int64] {
-    var totals: [NodeID: Int64] = [:]
-    for match in matches {
-      guard let provider = book.order(match.offer)?.owner,
-        let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
-      else { continue }
-      totals[provider] = [totals[provider] ?? 0, total.micros].sum { $0 }
-    }
-    return totals
+    return await LedgerActor.run { ledger.core.uncovered(wanted, now: clock.now) }
   }
 }

@@ -1,6 +1,7 @@
 import Accounts
 import ChainClient
 import Channels
+import Coordination
 import Dispatch
 import EVM
 import Gossip
@@ -261,19 +262,5 @@ nonisolated extension WalletRuntime: NodeFeature {
   func run() async throws {
     await Periodic.run(every: Self.restingBidsPause) { await self.coverRestingBids() }
     post { $0.isRunning = false }
-  }
-}
-
-extension WalletDemand {
-  /// The same with each provider's terms, and whether it is connected.
-  fileprivate func completed(by core: NodeCore) -> WalletDemand {
-    guard !rentals.isEmpty else { return self }
-    let connected = Set(core.peers.map(\.node))
-    var demand = self
-    for (index, rental) in rentals.enumerated() {
-      demand.rentals[index].terms = core.profile(of: rental.provider)?.profile.terms?.deposits ?? rental.terms
-      demand.rentals[index].isConnected = connected.contains(rental.provider)
-    }
-    return demand
   }
 }

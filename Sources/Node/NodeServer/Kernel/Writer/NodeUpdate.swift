@@ -1,3 +1,4 @@
+import Coordination
 import Gossip
 import NodeCrypto
 import Profiles
@@ -13,7 +14,7 @@ enum NodeUpdate {
   case profile(SignedProfile)
   /// This node has placed an offer.
   case offered
-  case settled([SettledTrade])
+  case settled([NewTrade])
   /// A peer has returned an entry of this node's feed, so the store was an old one.
   case foundOwnEntry
 }

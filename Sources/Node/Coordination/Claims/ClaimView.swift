@@ -8,21 +8,21 @@ import Profiles
 import Settlement
 
 /// A claim as this node's owner sees it.
-struct ClaimView: Sendable {
+package struct ClaimView: Sendable {
   /// How many missing sales a warning names.
   private static let namedSales = 3
 
-  let file: ClaimFile
-  let ownKeys: Set<NodeID>
+  package let file: ClaimFile
+  package let ownKeys: Set<NodeID>
   /// Of the lease's renter: the lease, and what all claims charge for its hours.
-  private(set) var lease: (charge: Charge, hoursMicros: Int64)?
-  var findings: [ClaimFinding] = []
+  package private(set) var lease: (charge: Charge, hoursMicros: Int64)?
+  package var findings: [ClaimFinding] = []
   private let isProvider: Bool
   private let currency: String
   private var base: ClaimDocument
 
   /// Nil when this node has no part in the claim.
-  init?(_ file: ClaimFile, in accounts: AccountCore, now: Timestamp) {
+  package init?(_ file: ClaimFile, in accounts: AccountCore, now: Timestamp) {
     guard let role = accounts.role(in: file) else { return nil }
     let claim = file.claim
     self.file = file
@@ -47,13 +47,13 @@ struct ClaimView: Sendable {
   }
 
   /// Whether there is a provider's report to check.
-  var isAudited: Bool { !isProvider && file.status?.activatedAt != nil }
+  package var isAudited: Bool { !isProvider && file.status?.activatedAt != nil }
 
   /// A party sees what it is credited, and the provider what it credits.
   private func isShown(_ party: NodeID) -> Bool { isProvider || ownKeys.contains(party) }
 
   /// Adds what the book and the provider's profile say.
-  mutating func addMarket(_ core: NodeCore, now: Timestamp) {
+  package mutating func addMarket(_ core: NodeCore, now: Timestamp) {
     let claim = file.claim
     guard file.isOpen else { return }
     let offers = file.status?.offers ?? []
@@ -76,14 +76,14 @@ struct ClaimView: Sendable {
   }
 
   /// The claim for a list.
-  var document: ClaimDocument {
+  package var document: ClaimDocument {
     var document = base
     document.warnings += findingWarnings
     return document
   }
 
   /// The claim with its sales and statements.
-  var detailedDocument: ClaimDocument {
+  package var detailedDocument: ClaimDocument {
     var document = document
     document.sales = file.sales.map { sale in
       ClaimSaleDocument(
@@ -143,7 +143,7 @@ struct ClaimView: Sendable {
 
 extension ClaimDocument {
   /// What follows from a claim's documents alone.
-  init(_ file: ClaimFile, now: Timestamp) {
+  package init(_ file: ClaimFile, now: Timestamp) {
     let claim = file.claim
     self.init(
       id: file.id.hex, kind: Kind(claim.kind), provider: claim.provider.hex, grantor: claim.grantor.hex,

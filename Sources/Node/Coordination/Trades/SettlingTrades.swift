@@ -8,18 +8,18 @@ import Profiles
 import Settlement
 
 /// A settled trade of this node, as the ledger takes it.
-typealias OwnTrade = (sale: Sale, receipt: Receipt)
+package typealias OwnTrade = (sale: Sale, receipt: Receipt)
 
 /// A trade that has just settled, with its provider's profile.
-struct SettledTrade: Sendable {
-  let sale: Sale
-  let receipt: Receipt
+package struct NewTrade: Sendable {
+  package let sale: Sale
+  package let receipt: Receipt
   /// The profile when this node proposed the trade, which is the one that it decided by.
   let proposalProfile: Bulletin?
-  let latestProfile: Bulletin?
+  package let latestProfile: Bulletin?
 
   /// What the ledger is told, in this order. The profiles are decoded here, so that the writer does not wait for that.
-  var events: [LedgerEvent] {
+  package var events: [LedgerEvent] {
     var events = [LedgerEvent.traded(sale, receipt)]
     let latest = latestProfile?.signedProfile
     let proposed = proposalProfile?.bytes == latestProfile?.bytes ? latest : proposalProfile?.signedProfile
@@ -30,7 +30,7 @@ struct SettledTrade: Sendable {
 }
 
 /// The trades that an entry may have settled, until it is known.
-struct SettlingTrades {
+package struct SettlingTrades {
   /// At least this many proposals are remembered. Failed ones are not removed one by one.
   private static let rememberedProposals = 4096
 
@@ -39,8 +39,10 @@ struct SettlingTrades {
   private var proposalProfiles: [Terms: Bulletin] = [:]
   private var olderProposalProfiles: [Terms: Bulletin] = [:]
 
+  package init() {}
+
   /// Notes the providers' profiles for the proposals in an own entry.
-  mutating func noteProposals(in operations: [Operation], board: BulletinBoard) {
+  package mutating func noteProposals(in operations: [Operation], board: BulletinBoard) {
     for operation in operations {
       switch operation {
       case .propose(let terms): noteProposal(terms.statement, board: board)
@@ -62,7 +64,7 @@ struct SettlingTrades {
   }
 
   /// Notes the trades that the operations of an entry can settle.
-  mutating func note(_ operations: [Operation]) {
+  package mutating func note(_ operations: [Operation]) {
     for operation in operations {
       switch operation {
       case .accept(_, let acceptance), .receipt(let acceptance): candidates.append(acceptance.statement.trade)
@@ -75,10 +77,10 @@ struct SettlingTrades {
   }
 
   /// The trades of this node among them that can be relied on. Those whose own entry is not on disk yet stay.
-  mutating func take(from core: NodeCore) -> [SettledTrade] {
+  package mutating func take(from core: NodeCore) -> [NewTrade] {
     guard !candidates.isEmpty else { return [] }
     let keys = core.ownKeys
-    var found: [SettledTrade] = []
+    var found: [NewTrade] = []
     var waiting: [TradeID] = []
     for id in candidates {
       guard let trade = core.ledger[id], trade.isSettled(withOneOf: keys) else { continue }
@@ -87,7 +89,7 @@ struct SettlingTrades {
       } else if let own = core.ownTrade(trade) {
         let terms = own.sale.terms
         found.append(
-          SettledTrade(
+          NewTrade(
             sale: own.sale, receipt: own.receipt, proposalProfile: takeProfile(atProposalOf: terms),
             latestProfile: core.board.profile(of: terms.provider)))
       }
@@ -98,7 +100,7 @@ struct SettlingTrades {
 }
 
 extension Operation {
-  var placesOffer: Bool {
+  package var placesOffer: Bool {
     if case .place(.offer) = self { true } else { false }
   }
 }
@@ -122,7 +124,7 @@ extension NodeCore {
   /// All settled trades of this node's keys.
   ///
   /// - Complexity: O(trades).
-  var ownTrades: [OwnTrade] {
+  package var ownTrades: [OwnTrade] {
     let keys = ownKeys
     return ledger.latest(.max, before: nil) { $0.isSettled(withOneOf: keys) && isPublished($0) }.compactMap(ownTrade)
   }

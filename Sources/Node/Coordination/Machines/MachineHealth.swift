@@ -11,9 +11,9 @@ import WorkerProtocol
 /// | down | selling | down | down |
 ///
 /// A node starts as interrupted.
-struct MachineHealth: Equatable, Sendable {
+package struct MachineHealth: Equatable, Sendable {
   /// Why the machine does not sell.
-  enum Problem: Equatable, Sendable {
+  package enum Problem: Equatable, Sendable {
     case unreachable(cause: String)
     /// The worker answers, but does not accept this node.
     case refused(reason: String)
@@ -38,12 +38,12 @@ struct MachineHealth: Equatable, Sendable {
   /// Whether the worker is connected, and its trial lease has no result yet.
   private var isTesting = false
 
-  init(socket: String, now: Timestamp) {
+  package init(socket: String, now: Timestamp) {
     self.socket = socket
     state = .interrupted(.unreachable(cause: "it has not answered yet"), since: now)
   }
 
-  mutating func handle(_ report: MachineReport, now: Timestamp) {
+  package mutating func handle(_ report: MachineReport, now: Timestamp) {
     isTesting = report.status?.condition == .testing
     switch report.status?.condition {
     case .testing: interrupt(.testing, now: now)
@@ -54,7 +54,7 @@ struct MachineHealth: Equatable, Sendable {
   }
 
   /// The connection to the worker has ended, or could not be opened.
-  mutating func disconnected(_ problem: Problem, now: Timestamp) {
+  package mutating func disconnected(_ problem: Problem, now: Timestamp) {
     isTesting = false
     if case .refused = problem {
       state = .down(problem)
@@ -64,7 +64,7 @@ struct MachineHealth: Equatable, Sendable {
   }
 
   /// Ends the grace period when it is over.
-  mutating func advance(to now: Timestamp) {
+  package mutating func advance(to now: Timestamp) {
     guard case .interrupted(let problem, let since) = state, now - since >= Self.graceMilliseconds else { return }
     state = .down(problem)
   }
@@ -80,18 +80,18 @@ struct MachineHealth: Equatable, Sendable {
   }
 
   /// Why the machine is out of service; nil while it sells or is only interrupted.
-  var outage: Problem? {
+  package var outage: Problem? {
     guard case .down(let problem) = state else { return nil }
     return problem
   }
 
   /// Whether the machine may be about to sell, so that a new offer is worth holding for a moment.
-  var isUndecided: Bool {
+  package var isUndecided: Bool {
     guard case .interrupted = state else { return isTesting }
     return true
   }
 
-  var availability: MachineAvailability.State {
+  package var availability: MachineAvailability.State {
     switch state {
     case .selling: .selling
     case .interrupted(let problem, _): .interrupted(reason: explanation(of: problem))
@@ -100,7 +100,7 @@ struct MachineHealth: Equatable, Sendable {
   }
 
   /// The cause of a problem and its fix, to follow a colon.
-  func explanation(of problem: Problem) -> String {
+  package func explanation(of problem: Problem) -> String {
     switch problem {
     case .unreachable(let cause):
       "the worker at \(socket) is unreachable (\(cause)). Start it, or check its log and the socket's permissions."
@@ -117,5 +117,5 @@ struct MachineHealth: Equatable, Sendable {
 
 extension String {
   /// The text with a full stop at its end.
-  var asSentence: String { hasSuffix(".") ? self : self + "." }
+  package var asSentence: String { hasSuffix(".") ? self : self + "." }
 }

@@ -5,14 +5,14 @@ import NodeCore
 import WorkerProtocol
 
 /// This node's machine or cluster as its worker describes it: the GPUs with the class of each, and what can be sold.
-struct WorkerMachine: Sendable {
+package struct WorkerMachine: Sendable {
   /// What can be sold.
-  struct Sellable: Equatable, Sendable {
+  package struct Sellable: Equatable, Sendable {
     /// The GPUs of each class that are not withheld; nil until the worker has reported them.
-    var gpus: [GPUClassIndex: Int64]?
-    var availability = MachineAvailability()
+    package var gpus: [GPUClassIndex: Int64]?
+    package var availability = MachineAvailability()
     /// The same for each machine; nil without a cluster.
-    var cluster: [MachineName: MachineStock]?
+    package var cluster: [MachineName: MachineStock]?
   }
 
   private struct Model: Hashable {
@@ -21,39 +21,39 @@ struct WorkerMachine: Sendable {
   }
 
   private let genesis: Genesis
-  let classes: [NetworkDocument.GPUClassDocument]
+  package let classes: [NetworkDocument.GPUClassDocument]
 
   /// All of them by id, free or not.
   private var gpus: [String: LeasedGPUDocument] = [:]
   private var withheldIDs: Set<String> = []
   private var reported = Sellable()
-  private(set) var idsByClass: [String: [String]] = [:]
-  private(set) var gpusWithoutClass: [LeasedGPUDocument] = []
+  package private(set) var idsByClass: [String: [String]] = [:]
+  package private(set) var gpusWithoutClass: [LeasedGPUDocument] = []
   /// The last status; nil before the first report, and from an older worker.
-  private(set) var status: MachineStatus?
+  package private(set) var status: MachineStatus?
   /// The machines; nil unless the worker runs a cluster.
-  private(set) var cluster: [MachineName: ClusterMachine]?
+  package private(set) var cluster: [MachineName: ClusterMachine]?
   /// What leases on a single machine get. It outlasts a restart of the worker, which reports it only after its first
   /// check.
-  private(set) var specification: MachineSpecification?
+  package private(set) var specification: MachineSpecification?
   /// Whether the worker is too old to report a specification.
   private(set) var isUnmeasured = false
   /// Nil without a worker.
-  var health: MachineHealth?
+  package var health: MachineHealth?
   /// What each GPU did at the last report.
-  var uses: [GPUUseDocument] = []
+  package var uses: [GPUUseDocument] = []
 
-  init(_ genesis: Genesis, health: MachineHealth? = nil) {
+  package init(_ genesis: Genesis, health: MachineHealth? = nil) {
     self.genesis = genesis
     self.health = health
     classes = genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init)
   }
 
   /// Whether the worker has said what there is.
-  var isKnown: Bool { reported.gpus != nil }
+  package var isKnown: Bool { reported.gpus != nil }
 
   /// Takes what the worker says.
-  mutating func update(_ report: MachineReport, now: Timestamp) {
+  package mutating func update(_ report: MachineReport, now: Timestamp) {
     status = report.status
     health?.handle(report, now: now)
     let lacksSpecification = status.map { $0.condition == .ready && $0.specification == nil } ?? true
@@ -91,13 +91,13 @@ struct WorkerMachine: Sendable {
 
   // MARK: What can be sold
 
-  var sellable: Sellable {
+  package var sellable: Sellable {
     var sellable = reported
     sellable.availability = availability
     return sellable
   }
 
-  var availability: MachineAvailability {
+  package var availability: MachineAvailability {
     var availability = reported.availability
     availability.state = health?.availability ?? .selling
     return availability
@@ -130,7 +130,7 @@ struct WorkerMachine: Sendable {
     return availability
   }
 
-  func isWithheld(_ id: String) -> Bool { withheldIDs.contains(id) }
+  package func isWithheld(_ id: String) -> Bool { withheldIDs.contains(id) }
 
   /// The slots that a window touches; nil if it is empty.
   private func slots(of window: MaintenanceWindow) -> SlotRange? {
@@ -151,7 +151,7 @@ struct WorkerMachine: Sendable {
   // MARK: GPUs
 
   /// What every lease of a class gets; nil until the worker has said so. In a cluster, the weakest machine decides.
-  func specification(of gpuClass: String) -> MachineSpecification? {
+  package func specification(of gpuClass: String) -> MachineSpecification? {
     guard let cluster else { return specification }
     let all = cluster.values.filter { $0.idsByClass[gpuClass] != nil }.compactMap(\.status.specification)
     return all.first.map { first in all.dropFirst().reduce(first) { $0.common(with: $1) } }
@@ -164,13 +164,13 @@ struct WorkerMachine: Sendable {
   }
 
   /// The ids of a machine's GPUs that can deliver a class.
-  func ids(of gpuClass: String, on name: MachineName = .sole) -> [String] {
+  package func ids(of gpuClass: String, on name: MachineName = .sole) -> [String] {
     guard let cluster else { return idsByClass[gpuClass] ?? [] }
     return cluster[name]?.idsByClass[gpuClass] ?? []
   }
 
   /// The ids of the GPUs of each class.
-  var idsByClassIndex: [GPUClassIndex: [String]] { indexed(idsByClass) }
+  package var idsByClassIndex: [GPUClassIndex: [String]] { indexed(idsByClass) }
 
   private func indexed(_ idsByClass: [String: [String]]) -> [GPUClassIndex: [String]] {
     Dictionary(
@@ -178,18 +178,18 @@ struct WorkerMachine: Sendable {
   }
 
   /// What the GPUs of each class do.
-  var usesByClass: [GPUClassIndex: [GPUUseDocument]] {
+  package var usesByClass: [GPUClassIndex: [GPUUseDocument]] {
     let byID = Dictionary(uses.map { ($0.id, $0) }) { $1 }
     return idsByClassIndex.mapValues { $0.compactMap { byID[$0] } }
   }
 
   /// The machines of the cluster by name; nil without a cluster.
-  var machineDocuments: [ClusterMachineDocument]? {
+  package var machineDocuments: [ClusterMachineDocument]? {
     guard let cluster else { return nil }
     let usesByMachine = Dictionary(grouping: uses) { MachineName(ofGPU: $0.id) }
     return cluster.sorted { $0.key < $1.key }.map { $1.document(named: $0, uses: usesByMachine[$0] ?? []) }
   }
 
   /// The GPUs with these ids, those that are gone left out.
-  func leased(_ ids: [String]) -> [LeasedGPU] { ids.compactMap { gpus[$0] }.map(LeasedGPU.init) }
+  package func leased(_ ids: [String]) -> [LeasedGPU] { ids.compactMap { gpus[$0] }.map(LeasedGPU.init) }
 }

@@ -5,18 +5,18 @@ import Profiles
 import WorkerProtocol
 
 /// Derives the machines and terms in this node's profile from the worker's reports and the owner's settings.
-struct ProviderListing: Sendable {
+package struct ProviderListing: Sendable {
   /// What the profile should say.
-  struct Change: Equatable, Sendable {
+  package struct Change: Equatable, Sendable {
     /// Nil while the worker has not described the machine. The profile then keeps what it has.
-    var machines: [MachineProfile]?
-    var terms: ProfileTerms
+    package var machines: [MachineProfile]?
+    package var terms: ProfileTerms
     /// Nil while the worker has not said what it runs. The profile then keeps what it has.
-    var traits: Set<ProfileTerms.Trait>?
+    package var traits: Set<ProfileTerms.Trait>?
     /// Whether the node is known to sell. One that only rents publishes no terms.
     var isProvider: Bool
 
-    func apply(to profile: inout Profile) {
+    package func apply(to profile: inout Profile) {
       if let machines { profile.machines = machines }
       guard isProvider || profile.terms != nil else { return }
       let formerTraits = profile.terms?.traits ?? []
@@ -25,18 +25,20 @@ struct ProviderListing: Sendable {
     }
   }
 
-  var declared: ProfileSettings
-  var hasOffered = false
+  package var declared: ProfileSettings
+  package var hasOffered = false
   /// The deposits that the wallet takes.
-  var deposits: ChannelTerms?
+  package var deposits: ChannelTerms?
   private var last: Change?
 
-  init(declared: ProfileSettings) { self.declared = declared }
+  package init(declared: ProfileSettings) { self.declared = declared }
 
   /// What the profile should say now; nil when that is the same as at the last call.
   ///
   /// - Parameter strangers: what a node may buy that this one has never dealt with.
-  mutating func takeChange(machine: WorkerMachine, policy: MoneyPolicy, strangers: CreditLimits.Allowance) -> Change? {
+  package mutating func takeChange(machine: WorkerMachine, policy: MoneyPolicy, strangers: CreditLimits.Allowance)
+    -> Change?
+  {
     let machines = policy.hasWorker ? machines(of: machine) : declared.classes.map(declared.machine(of:))
     var terms = Self.terms(policy, strangers: strangers)
     terms.deposits = deposits

@@ -4,13 +4,13 @@ import NodeCore
 import WorkerProtocol
 
 /// One machine of a cluster, as its worker describes it.
-struct ClusterMachine: Sendable {
-  let status: MachineStatus
+package struct ClusterMachine: Sendable {
+  package let status: MachineStatus
   /// The ids of its GPUs that have a class, by the id of the class.
-  var idsByClass: [String: [String]] = [:]
+  package var idsByClass: [String: [String]] = [:]
 
   /// Whether it sells. A machine keeps its offers during a trial, but they do not trade.
-  func state(named name: MachineName) -> MachineAvailability.State {
+  package func state(named name: MachineName) -> MachineAvailability.State {
     switch status.condition {
     case .ready: .selling
     case .testing: .interrupted(reason: "machine \(name) is running its trial lease.")
@@ -19,12 +19,12 @@ struct ClusterMachine: Sendable {
   }
 
   /// Whether it is out of service against its owner's will.
-  var isBroken: Bool {
+  package var isBroken: Bool {
     if case .broken = status.condition { true } else { false }
   }
 
   /// Why it is out of service; nil if it is not.
-  var reason: String? {
+  package var reason: String? {
     switch status.condition {
     case .ready, .testing: nil
     case .broken(let cause, let fix): "\(cause.asSentence) Fix: \(fix)"
@@ -33,7 +33,7 @@ struct ClusterMachine: Sendable {
   }
 
   /// - Parameter uses: what its GPUs do.
-  func document(named name: MachineName, uses: [GPUUseDocument]) -> ClusterMachineDocument {
+  package func document(named name: MachineName, uses: [GPUUseDocument]) -> ClusterMachineDocument {
     let state: ClusterMachineDocument.State =
       switch status.condition {
       case .ready: .selling

@@ -4,7 +4,7 @@ import NodeAPI
 // The API's words for the ledger's cases.
 
 extension ClaimDocument.Kind {
-  init(_ kind: Claim.Kind) {
+  package init(_ kind: Claim.Kind) {
     switch kind {
     case .resale: self = .resale
     case .share: self = .share
@@ -14,7 +14,7 @@ extension ClaimDocument.Kind {
 }
 
 extension ClaimDocument.Role {
-  init(_ role: ClaimRole) {
+  package init(_ role: ClaimRole) {
     switch role {
     case .grantor: self = .grantor
     case .beneficiary: self = .beneficiary
@@ -25,7 +25,7 @@ extension ClaimDocument.Role {
 }
 
 extension ClaimDocument.State {
-  init(_ stage: ClaimStatus.Stage) {
+  package init(_ stage: ClaimStatus.Stage) {
     switch stage {
     case .unsecured: self = .unsecured
     case .offered: self = .offered
@@ -39,7 +39,7 @@ extension ClaimDocument.State {
 }
 
 extension ClaimDocument.Outcome {
-  init(_ outcome: ClaimStatus.Outcome) {
+  package init(_ outcome: ClaimStatus.Outcome) {
     switch outcome {
     case .refused: self = .refused
     case .declined: self = .declined
@@ -52,7 +52,7 @@ extension ClaimDocument.Outcome {
 }
 
 extension ClaimDocument.Action {
-  init(_ action: ClaimAction) {
+  package init(_ action: ClaimAction) {
     switch action {
     case .accept: self = .accept
     case .decline: self = .decline
@@ -66,7 +66,7 @@ extension ClaimDocument.Action {
 }
 
 extension ClaimAction {
-  init(_ action: ClaimDocument.Action) {
+  package init(_ action: ClaimDocument.Action) {
     switch action {
     case .accept: self = .accept
     case .decline: self = .decline

@@ -9,19 +9,19 @@ import WorkerProtocol
 
 extension LeasedGPU {
   /// A GPU as the worker names it.
-  init(_ document: LeasedGPUDocument) {
+  package init(_ document: LeasedGPUDocument) {
     self.init(id: document.id, name: document.name, memoryMiB: UInt32(clamping: document.memoryMib))
   }
 }
 
 extension LeasedGPUDocument {
   /// A GPU as a ready names it.
-  init(_ gpu: LeasedGPU) { self.init(id: gpu.id, name: gpu.name, memoryMib: Int64(gpu.memoryMiB)) }
+  package init(_ gpu: LeasedGPU) { self.init(id: gpu.id, name: gpu.name, memoryMib: Int64(gpu.memoryMiB)) }
 }
 
 extension LeaseSetupDocument {
   /// A setup without its signature.
-  init(_ setup: Setup) {
+  package init(_ setup: Setup) {
     self.init(
       image: setup.image.isEmpty ? nil : setup.image, command: setup.command.isEmpty ? nil : setup.command,
       environment: setup.environment.isEmpty
@@ -47,7 +47,7 @@ extension LeaseSetupDocument {
 
 extension Setup {
   /// What a person wants, and says to be wrong. The core counts the revisions.
-  init(_ trade: TradeID, _ document: LeaseSetupDocument, problem: String) {
+  package init(_ trade: TradeID, _ document: LeaseSetupDocument, problem: String) {
     self.init(
       trade: trade, revision: 1, image: document.image ?? "", command: document.command ?? "",
       environment: (document.environment ?? [:]).map { Variable(name: $0.key, value: $0.value) }, keys: document.keys,
@@ -57,7 +57,7 @@ extension Setup {
 
 extension LeaseResources {
   /// What a worker reports.
-  init(_ document: ResourcesDocument) {
+  package init(_ document: ResourcesDocument) {
     self.init(
       milliCores: document.milliCpus, memoryBytes: document.memoryBytes, diskBytes: document.diskBytes,
       driver: document.driver, cuda: document.cuda)
@@ -66,7 +66,7 @@ extension LeaseResources {
 
 extension Usage {
   /// What the worker's meter says.
-  init(_ meter: LeaseMeter) {
+  package init(_ meter: LeaseMeter) {
     let evidence = meter.source.map {
       Evidence(
         source: $0, joules: meter.millijoules / 1000, loadPercent: meter.loadSum / max(1, meter.samples),
@@ -77,9 +77,47 @@ extension Usage {
 }
 
 extension GPUBlockDocument {
-  init(_ block: GPUBlock) {
+  package init(_ block: GPUBlock) {
     self.init(gpus: block.gpus, startMs: block.start.milliseconds, endMs: block.end.milliseconds)
   }
 
-  init(_ terms: Terms) { self.init(GPUBlock(gpus: Int64(terms.gpus), start: terms.start, end: terms.end)) }
+  package init(_ terms: Terms) { self.init(GPUBlock(gpus: Int64(terms.gpus), start: terms.start, end: terms.end)) }
+}
+
+extension WorkerReport {
+  package init(_ outcome: LeaseOutcome) {
+    switch outcome {
+    case .prepared(let gpus): self = .prepared(gpus.map(LeasedGPU.init))
+    case .busy: self = .busy
+    case .failed(let reason): self = .failed(reason)
+    case .unrunnable(let reason): self = .unrunnable(reason)
+    case .stopped: self = .stopped
+    }
+  }
+}
+
+extension LeaseCore {
+  /// The stage of a lease that the worker has to run now.
+  package func workerLease(
+    for sale: Sale, on ids: [String], _ setup: Setup, after former: TradeID?, isPaused: Bool, now: Timestamp
+  ) -> WorkerLease {
+    let view = lease(sale.trade)
+    let stage = stageToRun(of: sale, now: now)
+    var lease = WorkerLease(
+      lease: sale.trade.hex, gpus: stage.gpus, among: ids, endMs: stage.end.milliseconds,
+      setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former?.hex)
+    // The files wait for the lease's next stage.
+    lease.fetchMs = sale.terms.end - stage.end + (view?.fetchMilliseconds ?? rules.fetchMilliseconds)
+    lease.isPaused = isPaused ? true : nil
+    lease.minimumDiskBytes = view?.promise.diskBytes
+    return lease
+  }
+}
+
+extension NetworkDocument.GPUClassDocument {
+  package init(_ gpuClass: GPUClass) {
+    self.init(
+      id: gpuClass.id, vendor: gpuClass.vendor, model: gpuClass.model, interface: gpuClass.interface,
+      vramMib: gpuClass.vramMiB, boardPowerWatts: gpuClass.boardPowerWatts)
+  }
 }

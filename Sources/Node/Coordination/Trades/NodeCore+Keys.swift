@@ -1,0 +1,23 @@
+import Accounts
+import Gossip
+import NodeCore
+import NodeCrypto
+
+/// What the ledger learns from the feeds about keys.
+extension NodeCore {
+  /// This node's former keys, and the successors of other keys.
+  package func keyEvents(watching keys: [NodeID]) -> [LedgerEvent] {
+    let isPartial = ownKeys.contains { (feeds.feed(of: $0)?.base ?? 0) > 0 }
+    var events = [LedgerEvent.history(formerKeys: predecessors(of: own), isFeedPartial: isPartial)]
+    for first in keys {
+      let succession = succession(from: first)
+      events += zip(succession, succession.dropFirst()).map { LedgerEvent.handedOver(from: $0, to: $1) }
+    }
+    return events
+  }
+
+  /// After a restore, the former keys' trades arrive before anything says whose they are, so they are reported again.
+  package func tradeEvents(unknownTo knownKeys: [NodeID]) -> [LedgerEvent] {
+    ownKeys == knownKeys ? [] : ownTrades.map { .traded($0.sale, $0.receipt) }
+  }
+}
