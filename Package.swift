@@ -79,6 +79,7 @@ let trading = group(
         "DequeModule", "Gossip", "HeapModule", "Market", "NodeCrypto", "OrderBook", "Profiles", "Settlement", "Wire",
       ]),
     .target(name: "Standing", dependencies: ["Market", "NodeAPI", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
+    .target(name: "Supplying", dependencies: ["Accounts", "Market", "NodeCore", "NodeCrypto", "Profiles", "Standing"]),
     .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
   ])
 
@@ -146,7 +147,8 @@ let node = group(
         "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Leases", "Logging", "Market",
         "MarketData", "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto",
         "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Records", "Relaying",
-        "ServiceLifecycle", "Settlement", "Standing", "Store", "Transport", "UnixSignals", "WorkerProtocol", "Yams",
+        "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying", "Transport", "UnixSignals",
+        "WorkerProtocol", "Yams",
       ]),
   ])
 
@@ -411,7 +413,7 @@ for target in package.targets where target.type != .system {
 let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
-  "Simulator", "LedgerSimulator", "Standing", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
+  "Simulator", "LedgerSimulator", "Standing", "Supplying", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

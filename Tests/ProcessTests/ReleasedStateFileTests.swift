@@ -32,8 +32,8 @@ final class ReleasedStateFileTests: Sendable {
 
   @Test("the records of suspended, relisted, standing and placed offers load")
   func offers() throws {
-    #expect(try !SuspensionJournal(directory("provider")).offers.isEmpty)
-    #expect(try !RelistingJournal(directory("provider")).trades.isEmpty)
+    #expect(try !SuspensionJournal(directory("provider")).load().isEmpty)
+    #expect(try !RelistingJournal(directory("provider")).load().isEmpty)
     try expectNothingLost(in: StandingJournal.self, from: "cluster/standing.json")
     let machines = try PlacementJournal(directory("cluster"), logger: logger).load().offers.values
     #expect(Set(machines.map { "\($0)" }) == ["gpu-1", "gpu-2"])

@@ -26,6 +26,7 @@ enum StyleRules {
     "WorkerCore": [],
     "Jobs": [],
     "Standing": [],
+    "Supplying": [],
     // For JSON, text encodings and the rules of time zones.
     "PriceFiles": ["Foundation"],
     "NodeCore": [],

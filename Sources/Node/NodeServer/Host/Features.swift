@@ -5,7 +5,7 @@ import NodeMetrics
 struct Features {
   /// Settings and metrics are needed before any feature exists. `config` shows the settings in this order.
   static let types: [any NodeFeature.Type] = [
-    NoticeRuntime.self, SupplyRuntime.self, LeaseRuntime.self, LedgerRuntime.self, WalletRuntime.self,
+    NoticeRuntime.self, SupplyDriver.self, LeaseRuntime.self, LedgerRuntime.self, WalletRuntime.self,
     StandingRuntime.self, RelayRuntime.self, TokenBook.self, Portfolio.self, MarketFeature.self, OrderFeature.self,
     EvidenceFeature.self, KeyFeature.self, JobFeature.self, JoiningFeature.self,
   ]
@@ -22,14 +22,13 @@ struct Features {
     let ledger = try await LedgerRuntime(context)
     let market = MarketFeature(node: context.node, ledger: ledger)
     let relays = try await RelayRuntime(context, ledger: ledger)
-    let supply = try SupplyRuntime(context)
-    let leases = await LeaseRuntime(context, ledger: ledger, supply: supply, relays: relays, tokens: tokens)
+    let leases = await LeaseRuntime(context, ledger: ledger, relays: relays, tokens: tokens)
     let wallet = try await WalletRuntime(context, ledger: ledger)
     let portfolio = Portfolio(leases: leases)
     let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex)
     await notices.follow([LeaseNotices(leases: leases), wallet, ClaimNotices(portfolio: portfolio)])
     all = [
-      leases, ledger, wallet, relays, supply, standing, notices, tokens, portfolio, market,
+      leases, ledger, wallet, relays, standing.supply, standing, notices, tokens, portfolio, market,
       OrderFeature(standing: standing, wallet: wallet, tokens: tokens),
       EvidenceFeature(portfolio: portfolio),
       KeyFeature(node: context.node, ledger: ledger, wallet: wallet),

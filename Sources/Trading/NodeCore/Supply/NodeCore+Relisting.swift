@@ -12,6 +12,13 @@ public enum Relisting: Equatable, Sendable {
 }
 
 extension NodeCore {
+  /// The sales whose leases have ended early and whose windows are not over, by id.
+  public func endedSales(now: Timestamp) -> [(trade: TradeID, offer: OrderID)] {
+    let first = genesis.slot(startingFrom: now)
+    let ended = machine.bookings.filter { $0.value.releasedFrom != nil && first < $0.value.sold.slots.end }
+    return ended.map { (trade: $0.key, offer: $0.value.sold.offer) }.sorted { $0.trade < $1.trade }
+  }
+
   /// How to offer again the hours that a lease has released, on the terms of the offer that sold them.
   ///
   /// The core does not remember what was relisted. The caller must place the offer at most once for each trade.

@@ -36,7 +36,7 @@ final class LeaseNotices: NoticeSource {
   }
 
   func findings(unknownTo board: NoticeBoard, now: Timestamp) -> Findings? {
-    guard leases.supply.isReady else { return nil }
+    guard leases.isRestored else { return nil }
     let sold = takeSoldLeases(now: now)
     var findings = Findings(isMachineSelling: machine.availability.state == .selling)
     for lease in sold {

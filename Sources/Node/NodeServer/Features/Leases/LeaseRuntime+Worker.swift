@@ -26,7 +26,7 @@ extension LeaseRuntime {
 
   /// Only the node's core knows which machine has room, so the command goes by way of its queue.
   private func prepareInCluster(_ wanted: WorkerLease, of sale: Sale, after former: MachineName?) {
-    supply.report(.sold(sale.trade, sale.terms))
+    reportSupply(.sold(sale.trade, sale.terms))
     WriterActor.post { [self, machine] in
       let now = clock.now
       var lease = wanted
@@ -94,8 +94,8 @@ extension LeaseRuntime {
 
   private func noteStart(of trade: TradeID, on name: MachineName) {
     guard name != .sole, let sale = sales[trade] else { return }
-    supply.report(.sold(trade, sale.terms))
-    supply.report(.leaseStarted(trade, on: name))
+    reportSupply(.sold(trade, sale.terms))
+    reportSupply(.leaseStarted(trade, on: name))
   }
 
   private func metered(_ meters: [String: LeaseMeter], machine name: String) {

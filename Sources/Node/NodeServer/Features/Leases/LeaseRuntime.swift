@@ -20,7 +20,6 @@ final class LeaseRuntime {
 
   let node: NodeRuntime
   let ledger: LedgerRuntime
-  let supply: SupplyRuntime
   let relays: RelayRuntime
   let tokens: TokenBook
   let context: NodeContext
@@ -47,15 +46,16 @@ final class LeaseRuntime {
   var sales: RecentSales { ledger.core.sales }
   /// The GPUs of this machine, as its worker knows them.
   private(set) var machine: WorkerMachine
+  /// Whether all sales and ends from before the start have been reported.
+  private(set) var isRestored = false
   /// This node's part of its profile as a provider.
   private var listing: ProviderListing
 
-  init(_ context: NodeContext, ledger: LedgerRuntime, supply: SupplyRuntime, relays: RelayRuntime, tokens: TokenBook)
+  init(_ context: NodeContext, ledger: LedgerRuntime, relays: RelayRuntime, tokens: TokenBook)
     async
   {
     self.context = context
     self.ledger = ledger
-    self.supply = supply
     self.relays = relays
     self.tokens = tokens
     node = context.node
@@ -99,10 +99,10 @@ final class LeaseRuntime {
   private func ledgerUpdated(_ update: LedgerUpdate) {
     switch update {
     case .started:
-      supply.leasesRestored()
+      isRestored = true
       publishListing()
     case .termsChanged: publishListing()
-    case .sold(let sale): supply.report(.sold(sale.trade, sale.terms))
+    case .sold(let sale): reportSupply(.sold(sale.trade, sale.terms))
     case .lease(let effect): perform(effect)
     case .needsSetup(let trade): setUpByDefault(trade)
     case .counterparties, .traded, .needsWallet, .changed: break
@@ -178,7 +178,7 @@ final class LeaseRuntime {
       keepLog(of: lease)
     }
     if lease.own == .provider, let time = lease.endTime {
-      supply.leaseEnded(trade, terms: lease.sale.terms, at: min(time, clock.now))
+      reportSupply(.leaseEnded(trade, at: min(time, clock.now)))
     }
     logger.info("a lease has changed", metadata: ["lease": "\(trade.short())", "what": "\(notice.name)"])
   }
@@ -195,9 +195,12 @@ final class LeaseRuntime {
     machineChanges.signal()
   }
 
+  /// Reports reach the node's core in the order of the calls.
+  func reportSupply(_ event: SupplyEvent) { WriterActor.post { [node] in node.handle(.supply(event)) } }
+
   private func reportMachine() {
     let sellable = machine.sellable
-    supply.report(.machineChanged(gpus: sellable.gpus, availability: sellable.availability, cluster: sellable.cluster))
+    reportSupply(.machineChanged(gpus: sellable.gpus, availability: sellable.availability, cluster: sellable.cluster))
   }
 
   /// Notes what the GPUs do; nil leaves that as it is.

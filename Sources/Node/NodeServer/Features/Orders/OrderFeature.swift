@@ -175,7 +175,7 @@ struct OrderFeature: NodeFeature {
   /// `POST /v1/check`: refuses what would be refused, and places nothing.
   private func check(_ request: OrderRequest) async throws -> OrderCheckDocument {
     let command = try await placing(request)
-    let displaced = try await standing.offersGivingWay(to: command)
+    let displaced = await standing.offersGivingWay(to: command)
     let refusal = await node.refusal(ofTrying: command)
     if let refusal, displaced.isEmpty || !refusal.isAboutOpenGPUs { throw Problem(refusal) }
     var warnings = await doubts(about: command).warnings + Self.warnings(displacing: displaced)

@@ -1,19 +1,41 @@
 import Files
+import Market
 import NodeFiles
 import Standing
+import Supplying
 
 /// What standing offers keep over a restart: `standing.json` in the data directory.
 struct StandingJournal: Codable, Equatable {
-  /// The offers that they have placed, by id, each with the number of its share.
-  var offers: [String: Int] = [:]
-  /// The same for offers under way, by idempotency key. After a crash the store tells which of them were placed.
-  var placing: [String: Int] = [:]
+  private var offers: [String: Int] = [:]
+  private var placing: [String: Int] = [:]
+  private var lostSpan: Range<Int64>?
   var followed: [String: FollowedPrice] = [:]
   /// What `idle.earns_command` printed last, so that the floor holds when it fails at a start.
   var idleEarnings: String?
-  /// After a restore: the milliseconds in which offers may have been placed that are missing here.
-  var lostSpan: Range<Int64>?
   var meter = PowerMeter()
+
+  /// The supply core's part.
+  var record: StandingRecord {
+    get {
+      var record = StandingRecord()
+      record.offers = Dictionary(hexKeyed: offers)
+      record.placing = Dictionary(hexKeyed: placing)
+      record.lostSpan = lostSpan
+      return record
+    }
+    set {
+      offers = newValue.offers.hexKeyed()
+      placing = newValue.placing.hexKeyed()
+      lostSpan = newValue.lostSpan
+    }
+  }
+
+  /// Peers return the offers that were placed after a backup, but not whether a standing offer placed them. Without a
+  /// worker, nothing else would keep their GPUs from being offered a second time.
+  mutating func noteRestore(lastEntry: Timestamp, now: Timestamp) {
+    let start = lostSpan?.lowerBound ?? lastEntry.milliseconds + 1
+    lostSpan = start..<max(start, now.milliseconds)
+  }
 
   static func file(in directory: DataDirectory) -> StateFile<StandingJournal> {
     let advice = "Remove it, start the node, and cancel its offers"

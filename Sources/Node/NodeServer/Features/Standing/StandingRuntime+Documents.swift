@@ -29,7 +29,7 @@ extension StandingRuntime {
   private func dryRun(_ settings: StandingSettings) async throws -> StandingDocument {
     await step()
     let polled = await polled(for: settings, isForced: true)
-    var situation = situation(settings, curve: polled.curve.value, earnings: polled.earnings.value)
+    var situation = inputs(settings, curve: polled.curve.value, earnings: polled.earnings.value).situation
     let now = clock.now
     let start = now - Situation.pastMilliseconds
     let index = await index(of: situation.soldClasses, since: start)

@@ -32,10 +32,10 @@ struct PlacementJournal: Sendable {
   }
 
   private static func parsed<Tag>(_ texts: [String: String]) -> [Identifier<Tag>: MachineName] {
-    Dictionary(texts.compactMap { id, name in Identifier<Tag>(hex: id).map { ($0, MachineName(name)) } }) { $1 }
+    Dictionary(hexKeyed: texts.mapValues { MachineName($0) })
   }
 
   private static func texts<Tag>(_ names: [Identifier<Tag>: MachineName]) -> [String: String] {
-    Dictionary(uniqueKeysWithValues: names.map { ($0.hex, $1.description) })
+    names.mapValues(\.description).hexKeyed()
   }
 }

@@ -7,24 +7,16 @@ import NodeFiles
 /// a second time.
 struct RelistingJournal: Sendable {
   private let file: StateFile<[String: Int64]>
-  /// When each lease's window ends, in milliseconds since the Unix epoch, by the lease's id.
-  private var leaseEnds: [String: Int64]
 
-  /// Reads the journal of a data directory. It is empty if there is no file.
-  init(_ directory: DataDirectory) throws {
+  init(_ directory: DataDirectory) {
     let advice = "Remove it, start the node, and check its offers for duplicates"
     file = StateFile(directory.resolve("relisted.json"), version: 1, onDamage: .refuse(advice: advice))
-    leaseEnds = try file.load() ?? [:]
   }
 
-  var trades: [TradeID] { leaseEnds.keys.compactMap { TradeID(hex: $0) } }
-
-  func contains(_ trade: TradeID) -> Bool { leaseEnds[trade.hex] != nil }
-
-  /// Adds a lease, forgets those whose windows are over, and writes the file.
-  mutating func record(_ trade: TradeID, leaseEnd: Timestamp, now: Timestamp) throws {
-    leaseEnds = leaseEnds.filter { $0.value > now.milliseconds }
-    leaseEnds[trade.hex] = leaseEnd.milliseconds
-    try file.save(leaseEnds)
+  /// When each lease's window ends; empty if there is no file.
+  func load() throws -> [TradeID: Timestamp] {
+    Dictionary(hexKeyed: try file.load() ?? [:]).mapValues { Timestamp(milliseconds: $0) }
   }
+
+  func save(_ leaseEnds: [TradeID: Timestamp]) throws { try file.save(leaseEnds.mapValues(\.milliseconds).hexKeyed()) }
 }

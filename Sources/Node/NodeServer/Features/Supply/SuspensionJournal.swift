@@ -23,20 +23,16 @@ struct SuspensionJournal: Sendable {
   }
 
   private let file: StateFile<File>
-  private(set) var offers: [SuspendedOffer]
 
-  /// Reads the journal of a data directory. It is empty if there is no file.
-  init(_ directory: DataDirectory) throws {
+  init(_ directory: DataDirectory) {
     let advice = "Remove it, start the node, and place the suspended offers again"
     file = StateFile(directory.resolve("suspended.json"), version: 1, onDamage: .refuse(advice: advice))
-    offers = try file.load(parsing: Self.parse) ?? []
   }
 
-  /// Replaces the offers. If the file cannot be written, the journal stays as it was.
-  mutating func save(_ new: [SuspendedOffer]) throws {
-    try file.save(File(offers: new.map(Self.entry)))
-    offers = new
-  }
+  /// What the file says; empty if there is none.
+  func load() throws -> [SuspendedOffer] { try file.load(parsing: Self.parse) ?? [] }
+
+  func save(_ offers: [SuspendedOffer]) throws { try file.save(File(offers: offers.map(Self.entry))) }
 
   private static func entry(_ offer: SuspendedOffer) -> Entry {
     let replacements = offer.replacements.map {

@@ -1,5 +1,4 @@
 import NodeAPI
-import NodeCore
 import NodeCrypto
 
 /// The key under which a client places an order, and what it asks for: hashes of both.
@@ -12,28 +11,9 @@ struct IdempotencyKey: Hashable, Sendable {
   /// The hash of the request that the key came with.
   let request: Digest
 
-  /// A new key for an order that the node places by itself.
-  init() {
-    digest = Blake2b.hash(Sodium.randomBytes(count: 32))
-    request = digest
-  }
-
-  /// The key of the offer that puts the remaining hours of an ended lease back on sale.
-  init(relisting trade: TradeID) {
-    digest = Blake2b.hash(Array("p2pnode/relisting-key/v1\0".utf8) + trade.bytes)
-    request = digest
-  }
-
-  /// The key of the next offer for a claim's hours.
-  init(reselling listing: ResaleListing) {
-    digest = Blake2b.hash(
-      Array("p2pnode/reselling-key/v1\0".utf8) + listing.claim.bytes + listing.offers.flatMap(\.bytes))
-    request = digest
-  }
-
-  /// The key of a suspended offer's next replacement.
-  init(resuming offer: SuspendedOffer) {
-    digest = Blake2b.hash(Array("p2pnode/resuming-key/v1\0\(offer.original.hex) \(offer.replacements.count)".utf8))
+  /// The key of an order that the node places by itself.
+  init(own digest: Digest) {
+    self.digest = digest
     request = digest
   }
 

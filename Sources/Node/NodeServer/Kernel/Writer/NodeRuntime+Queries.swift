@@ -19,11 +19,6 @@ extension NodeRuntime {
     await timed("rotate") { await commands.answerToRotation { post(.rotate($0, signed)) } }
   }
 
-  /// A node that still recovers its feed does not know what it has sold, and one whose disk fails what it has placed.
-  func canChangeOffers() -> Bool {
-    core.state == .running && core.storeTrouble == nil && core.obstacle(now: clock.now) == nil
-  }
-
   func read<Value: Sendable>(_ body: @Sendable (NodeCore, Timestamp) -> Value) -> Value { body(core, clock.now) }
 
   nonisolated func waitUntil(atMost limit: Duration, _ holds: @Sendable (NodeCore) -> Bool) async {
