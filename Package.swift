@@ -78,7 +78,8 @@ let trading = group(
       dependencies: [
         "DequeModule", "Gossip", "HeapModule", "Market", "NodeCrypto", "OrderBook", "Profiles", "Settlement", "Wire",
       ]),
-    .target(name: "Standing", dependencies: ["Market", "NodeAPI", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
+    .target(
+      name: "Standing", dependencies: ["Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
     .target(name: "Supplying", dependencies: ["Accounts", "Market", "NodeCore", "NodeCrypto", "Profiles", "Standing"]),
     .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
   ])
@@ -254,8 +255,8 @@ let tests: [Target] = [
   .testTarget(
     name: "NodeCoreTests",
     dependencies: [
-      "Gossip", "Leases", "Market", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Records", "Settlement",
-      "Simulator", "TestLength", "Wire",
+      "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Records",
+      "Settlement", "Simulator", "Standing", "Supplying", "TestLength", "Wire",
     ]),
   .testTarget(
     name: "SimulatorTests",

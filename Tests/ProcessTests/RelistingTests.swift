@@ -10,7 +10,7 @@ extension ContainerTests {
       try await node.client.call(API.orders).filter { $0.state == .open }
     }
 
-    @Test("an offer placed by hand gets them back once, also across crashes")
+    @Test("an offer placed by hand is replaced once by one that has them, also across crashes")
     func byHand() async throws {
       try await Rental.with { rental in
         let provider = rental.provider
@@ -20,7 +20,7 @@ extension ContainerTests {
         let relisted = try await eventually("the hours are on sale again") {
           try await openOffers(of: provider).first { $0.id != original.id }
         }
-        #expect(relisted.gpus == 1 && relisted.endMs == lease.endMs && relisted.priceMicros == original.priceMicros)
+        #expect(relisted.gpus == 2 && relisted.endMs == original.endMs && relisted.priceMicros == original.priceMicros)
 
         // A change of the standing offers returns after a full round of planning.
         func restartAndPlan() async throws {
@@ -32,12 +32,12 @@ extension ContainerTests {
           #expect(try await provider.command("standing", "power", "0.30").isSuccess)
         }
         try await restartAndPlan()
-        #expect(try await openOffers(of: provider).map { [$0.id: $0.gpus] } == [[original.id: 2], [relisted.id: 1]])
+        #expect(try await openOffers(of: provider).map { [$0.id: $0.gpus] } == [[relisted.id: 2]])
 
         // The machine has room for them again, so only the node's memory keeps it from offering them a second time.
         #expect(try await provider.command("cancel", relisted.id).isSuccess)
         try await restartAndPlan()
-        #expect(try await openOffers(of: provider).map(\.id) == [original.id])
+        #expect(try await openOffers(of: provider).isEmpty)
       }
     }
 

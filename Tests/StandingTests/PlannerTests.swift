@@ -50,13 +50,28 @@ struct PlannerTests {
     #expect(changed == [24, 48, 72, 96, 120, 144, 168] && seller.book() == ["8 at 2.10 168-336"])
   }
 
-  @Test("offers go around what was sold before, and become one again when that is over")
+  @Test("what was sold before is cut out of a new offer")
   func around() throws {
     var seller = try Seller("all at 2")
     seller.supply.sales = [seller.sold(3, 5..<9)]
-    #expect(seller.book() == ["5 at 2.00 0-168", "3 at 2.00 0-5", "3 at 2.00 9-168"])
+    #expect(seller.book() == ["8 at 2.00 0-168 less 3 5-9"])
     seller.time = seller.time + 9 * .hour
-    #expect(seller.book() == ["8 at 2.00 9-177"])
+    #expect(seller.settle().isEmpty)
+  }
+
+  @Test("one offer spans the hours in which an earlier standing offer takes some of the GPUs")
+  func varyingShare() throws {
+    var seller = try Seller("2 at 1 ahead 1d hours 9-17", "all at 3 ahead 1d")
+    #expect(seller.book() == ["2 at 1.00 9-17", "8 at 3.00 0-24 less 2 9-17"])
+  }
+
+  @Test("free hours that need too many cutouts are still all on sale")
+  func tooManyCutouts() throws {
+    var seller = try Seller("all at 2")
+    seller.supply.sales = (0..<70).map { seller.sold(3, 2 * $0..<2 * $0 + 1) }
+    let book = seller.book()
+    #expect(book.count == 71 && book[0] == "5 at 2.00 0-168")
+    #expect(seller.settle().isEmpty)
   }
 
   @Test("a standing offer gets what those before it leave, and takes its offers with it when it goes")
@@ -74,7 +89,7 @@ struct PlannerTests {
     seller.settle()
     seller.supply.sales = [seller.sold(4, 0..<9, by: seller.supply.offers[1].id)]
     try seller.go(by: ["8 h100 at 2"])
-    #expect(seller.book() == ["4 at 2.00 0-168", "4 at 2.00 9-168"])
+    #expect(seller.book() == ["8 at 2.00 0-168 less 4 0-9"])
   }
 
   @Test("idle work is a floor, and runs in the offer's hours while it pays and no power is to be saved")
@@ -117,14 +132,14 @@ struct PlannerTests {
     #expect(seller.settle().isEmpty)
   }
 
-  @Test("released hours get an offer of their own while the original has other sales", arguments: [5..<90, 0..<168])
+  @Test("released hours join the hours around them while the original has other sales", arguments: [5..<90, 0..<168])
   func releasedBesideSale(hours: Range<Int>) throws {
     var seller = try Seller("all at 2.10")
     seller.settle()
     let original = seller.supply.offers[0].id
     seller.supply.sales = [seller.sold(2, 0..<10, by: original)]
     seller.supply.update(released: [seller.sold(3, Int64(hours.lowerBound)..<Int64(hours.upperBound), by: original)])
-    #expect(seller.book() == ["8 at 2.10 0-168", "3 at 2.10 \(hours.lowerBound)-\(hours.upperBound)"])
+    #expect(seller.book() == ["8 at 2.10 0-168 less 2 0-10"])
     #expect(seller.settle().isEmpty)
   }
 

@@ -46,8 +46,10 @@ struct Seller {
   mutating func book() -> [String] {
     settle()
     func hour(_ slot: Slot) -> Int64 { (genesis.start(of: slot) - Self.monday) / .hour }
-    return supply.offers.map(\.offer).filter { $0.expiry > time }.map {
-      "\($0.gpus) at \($0.price.micros.decimal) \(hour($0.window.start))-\(hour($0.window.end))"
+    func hours(_ slots: SlotRange) -> String { "\(hour(slots.start))-\(hour(slots.end))" }
+    return supply.offers.filter { $0.offer.expiry > time }.map { id, offer in
+      let cutouts = supply.cutouts.filter { $0.offer == id }.map { " less \($0.gpus) \(hours($0.slots))" }
+      return "\(offer.gpus) at \(offer.price.micros.decimal) \(hours(offer.window))" + cutouts.joined()
     }
   }
 

@@ -2,7 +2,8 @@ import Market
 import NodeCore
 import NodeCrypto
 
-/// Withdraws the offers that a machine cannot deliver, and brings back those that were placed by hand.
+/// Withdraws the offers that a machine cannot deliver, and brings back those that were placed by hand, together with
+/// the hours that their leases release.
 ///
 /// Two rules make a crash harmless. A withdrawal is saved before the order is cancelled. A replacement is placed under
 /// an idempotency key that follows from the saved offers, so the store reveals one that was not recorded. While the
@@ -12,6 +13,7 @@ struct ManualOffers: Sendable {
     case review
     case reduced(OrderID)
     case suspend(OrderID)
+    case relist
     case resumeAll
     case resume(original: OrderID, previous: ResumptionStep?)
     case placed(original: OrderID, by: ResumptionStep)
@@ -20,6 +22,9 @@ struct ManualOffers: Sendable {
     /// Continues once the order is not open.
     case cancel(OrderID, then: [SupplyStep])
     case cancelled(then: [SupplyStep])
+    /// A sold-out offer cannot be cancelled, so its leases are marked instead.
+    case retire(original: OrderID, [OrderID])
+    case retired(original: OrderID)
     case forget(original: OrderID)
     /// Continues once the file is up to date.
     case save(then: [SupplyStep])
@@ -32,11 +37,13 @@ struct ManualOffers: Sendable {
 
   private var offers: [SuspendedOffer]
   private var savedOffers: [SuspendedOffer]
+  private var relisted: [TradeID: Timestamp]
   /// The original offers for which a refusal has been logged.
   private var refused: Set<OrderID> = []
   private var roomKeptUntil = Timestamp.zero
 
-  init(_ offers: [SuspendedOffer]) {
+  init(_ offers: [SuspendedOffer], relisted: [TradeID: Timestamp]) {
+    self.relisted = relisted
     self.offers = offers
     savedOffers = offers
   }
@@ -69,8 +76,11 @@ struct ManualOffers: Sendable {
     case .suspend(let id):
       withdraw(id, context)
       return [.manual(.save(then: [])), .manual(.cancel(id, then: [.log(.suspended(id))]))]
-    case .resumeAll:
+    case .relist:
       guard context.time >= roomKeptUntil else { return [] }
+      for id in context.market.offersToRelist(standing: standing.orders, now: context.time) { withdraw(id, context) }
+      return [.manual(.save(then: [.manual(.resumeAll)]))]
+    case .resumeAll:
       return offers.map { .manual(.resume(original: $0.original, previous: nil)) }
     case .resume(let original, let previous):
       return resume(original, after: previous, context, standing: standing.orders)
@@ -81,7 +91,7 @@ struct ManualOffers: Sendable {
         let again = SupplyStep.manual(.resume(original: original, previous: step))
         return record(id, replacing: original, context) + [.manual(.save(then: [again]))]
       }
-    case .cancelForOwner(let id): return cancelForOwner(id)
+    case .cancelForOwner(let id): return cancelForOwner(id, context)
     case .cancelledForOwner:
       guard case .failure(let refusal) = context.result else { return [] }
       return [.fail(.refused(refusal))]
@@ -91,6 +101,11 @@ struct ManualOffers: Sendable {
       case .success, .failure(.noSuchOrder), .failure(.alreadyTraded): return steps
       case .failure(let refusal): return [.fail(.refused(refusal))]
       }
+    case .retire(let original, let orders):
+      for trade in orders.flatMap(context.market.committedSales) { relisted[trade.id] = trade.terms.end }
+      relisted = relisted.filter { context.time < $0.value }
+      return [.perform(.save(.relisted(relisted))), .manual(.retired(original: original))]
+    case .retired(let original): return context.isSaved ? [.manual(.forget(original: original))] : []
     case .forget(let original):
       refused.remove(original)
       offers.removeAll { $0.original == original }
@@ -102,14 +117,14 @@ struct ManualOffers: Sendable {
       guard context.isSaved else { return [] }
       savedOffers = offers
       return steps
-    case .publish: return [.tell(.suspended(offers))]
+    case .publish: return [.tell(.suspended(offers, relisted: Set(relisted.keys)))]
     }
   }
 
   // MARK: Withdrawing
 
   private func review(_ context: SupplyContext, standing: Set<OrderID>) -> [SupplyStep] {
-    guard context.market.machine.needsReview else { return [.manual(.resumeAll)] }
+    guard context.market.machine.needsReview else { return [.manual(.relist)] }
     var steps: [SupplyStep] = []
     for (order, gpus) in context.market.overpromised(now: context.time, yielding: standing) {
       guard case .offer(var offer) = order.body, !offer.timeInForce.isImmediate else { continue }
@@ -123,7 +138,7 @@ struct ManualOffers: Sendable {
       }
     }
     // Once the market's own review finds nothing, proposals are no longer checked one by one.
-    return steps + [.manual(.resumeAll), .tell(.reviewOffers(yielding: standing))]
+    return steps + [.manual(.relist), .tell(.reviewOffers(yielding: standing))]
   }
 
   private mutating func withdraw(_ id: OrderID, _ context: SupplyContext) {
@@ -134,12 +149,13 @@ struct ManualOffers: Sendable {
     }
   }
 
-  private func cancelForOwner(_ id: OrderID) -> [SupplyStep] {
+  private func cancelForOwner(_ id: OrderID, _ context: SupplyContext) -> [SupplyStep] {
     guard let offer = offers.first(where: { $0.withdrawn.contains(id) }) else {
       return [.submit(.cancel(id)), .manual(.cancelledForOwner)]
     }
     let orders = offer.withdrawn + offer.currentReplacements.map(\.id)
-    return orders.reduce([.manual(.forget(original: offer.original))]) { [.manual(.cancel($1, then: $0))] }
+    let open = orders.filter { context.market.canStillSell($0, now: context.time) }
+    return open.reduce([.manual(.retire(original: offer.original, orders))]) { [.manual(.cancel($1, then: $0))] }
   }
 
   // MARK: Resuming
@@ -160,8 +176,8 @@ struct ManualOffers: Sendable {
     case .withdraw(let id):
       offers[index].withdraw(id)
       return [.manual(.save(then: [.manual(.cancel(id, then: again))]))]
-    case .place(let replacement, let machine):
-      let command = OrderCommand.place(.offer(replacement), placement: OrderPlacement(machine: machine))
+    case .place(let replacement, let placement):
+      let command = OrderCommand.place(.offer(replacement), placement: placement)
       return [.submit(command, key: offers[index].nextKey), .manual(.placed(original: original, by: step))]
     }
   }

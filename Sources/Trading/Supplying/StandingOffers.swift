@@ -42,6 +42,8 @@ package struct StandingOffers: Sendable {
       var supply = supplies[name] ?? Supply()
       supply.offers = own.offers
       supply.sales = own.sales
+      supply.cutouts = own.cutouts
+      supply.acceptsOffers = inputs.policy.acceptsOffers
       supply.maintenance = stocks[name]?.availability.maintenance ?? []
       supply.update(released: own.released)
       let known = own.offers.map(\.id) + (own.sales + own.released).map(\.offer)
@@ -111,7 +113,7 @@ package struct StandingOffers: Sendable {
 
     var steps: [SupplyStep] = []
     for (name, change) in plan.changes {
-      guard case .place(_, let number) = change else {
+      guard case .place(_, let number, _) = change else {
         steps.append(.standing(.make(change, on: name, key: nil)))
         continue
       }
@@ -145,7 +147,8 @@ package struct StandingOffers: Sendable {
 extension OfferChange {
   func command(on machine: MachineName) -> OrderCommand {
     switch self {
-    case .place(let offer, _): .place(.offer(offer), placement: OrderPlacement(machine: machine))
+    case .place(let offer, _, let cutouts):
+      .place(.offer(offer), placement: OrderPlacement(machine: machine, cutouts: cutouts))
     case .amend(let id, let offer), .reduce(let id, let offer): .amend(id, .offer(offer))
     case .cancel(let id): .cancel(id)
     }

@@ -40,7 +40,6 @@ package struct SupplyCore: Sendable {
   package private(set) var outcome = SupplyOutcome()
   package private(set) var standing: StandingOffers
   private var manual: ManualOffers
-  private var relisted: RelistedOffers
   private var resales = ResaleOffers()
   /// The steps that wait, the next one last.
   private var agenda: [SupplyStep] = []
@@ -50,8 +49,7 @@ package struct SupplyCore: Sendable {
 
   package init(_ files: SupplyFiles) {
     standing = StandingOffers(files.standing)
-    manual = ManualOffers(files.suspended)
-    relisted = RelistedOffers(files.relisted)
+    manual = ManualOffers(files.suspended, relisted: files.relisted)
     savedPlacementRevision = files.placements.revision
   }
 
@@ -77,17 +75,11 @@ package struct SupplyCore: Sendable {
       case .core(let step): following = take(step, context)
       case .resale(let step): following = resales.take(step, context)
       case .manual(let step): following = manual.take(step, context, standing: standing)
-      case .relisting(let step): following = relisted.take(step, context, standing: standing)
       case .standing(let step): following = standing.take(step, context)
       }
       agenda += following.reversed()
     }
     return .pause
-  }
-
-  /// The offers that ``SupplyRequest/makeRoom(for:)`` would suspend.
-  package func offersGivingWay(to offer: Offer, market: NodeCore, now: Timestamp) -> [OrderID] {
-    market.offersGivingWay(to: offer, relisted: relisted.offers, now: now)
   }
 
   private mutating func fail(_ failure: SupplyFailure) { outcome.failure = outcome.failure ?? failure }
@@ -113,7 +105,7 @@ package struct SupplyCore: Sendable {
       standing.adopt(placed)
       return manual.adopt(placed, context) + steps
     case .makeRoom(let offer):
-      outcome.displaced = offersGivingWay(to: offer, market: context.market, now: context.time)
+      outcome.displaced = context.market.offersGivingWay(to: offer, now: context.time)
       return manual.makeRoom(bySuspending: outcome.displaced, now: context.time)
     case .reviewOwnHours(let inputs):
       guard resales.areKnown else { return [] }
@@ -126,7 +118,7 @@ package struct SupplyCore: Sendable {
     case .plan(let inputs):
       plannedAt = context.time
       outcome.hasPlanned = true
-      return [.relisting(.review), .standing(.plan(inputs)), .standing(.save)]
+      return [.standing(.plan(inputs)), .standing(.save)]
     case .savePlacements:
       let placements = context.market.machine.placements
       guard placements.revision != savedPlacementRevision else { return [] }

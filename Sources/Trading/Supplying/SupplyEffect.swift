@@ -22,6 +22,7 @@ package enum SupplyEffect: Sendable {
   case save(SupplyFile)
   /// Run the job where it holds up nothing else. Answer with ``SupplyAnswer/planned(_:)``.
   case plan(PlanningJob)
+  /// The market must have handled a ``SupplyEvent`` before the next step.
   case tellMarket(NodeEvent)
   case tellLedger(LedgerEvent)
   case log(SupplyNote)
@@ -44,8 +45,6 @@ package enum SupplyNote: Sendable {
   case suspended(OrderID)
   case resumed(OrderID, original: OrderID)
   case notResumed(OrderID, CommandRefusal)
-  case relisted(OrderID, lease: TradeID)
-  case notRelisted(TradeID, CommandRefusal)
   case notResold(claim: Digest, CommandRefusal)
   case adopted(OrderID)
   case moved(LeaseMove)

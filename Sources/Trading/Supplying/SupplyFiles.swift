@@ -6,7 +6,7 @@ import NodeCrypto
 package struct SupplyFiles: Sendable {
   package var standing = StandingRecord()
   package var suspended: [SuspendedOffer] = []
-  /// The leases whose remaining hours have been offered again, each with the end of its window.
+  /// The leases whose remaining hours must not be offered again, each with the end of its window.
   package var relisted: [TradeID: Timestamp] = [:]
   package var placements = Placements()
 

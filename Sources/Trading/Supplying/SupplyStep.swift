@@ -9,7 +9,6 @@ enum SupplyStep: Sendable {
   case core(SupplyCore.Step)
   case resale(ResaleOffers.Step)
   case manual(ManualOffers.Step)
-  case relisting(RelistedOffers.Step)
   case standing(StandingOffers.Step)
 
   static func submit(_ command: OrderCommand, key: Digest? = nil) -> Self { .perform(.submit(command, key: key)) }

@@ -90,10 +90,10 @@ struct ResaleTests {
   @Test("when the lease ends early, the provider gets back only the GPUs that no claim holds")
   mutating func earlyEnd() {
     core.machine.release(trade.id, from: genesis.slot(containing: trade.terms.start))
-    guard case .place(let offer, _) = core.relisting(of: trade.id, now: now) else {
-      return _ = Issue.record("it is dropped")
-    }
-    #expect(offer.gpus == 4)
+    #expect(core.machine.released(by: trade.id).map(\.gpus) == [4])
+    listing.committed = [OfferBlock(gpus: 8, slots: genesis.slots(600, 700))]
+    core.take(.supply(.resales([listing])))
+    #expect(core.machine.released(by: trade.id).map(\.block) == [OfferBlock(gpus: 8, slots: genesis.slots(700, 900))])
   }
 
   @Test("hours are worth what the bids of others would pay, and their own offer says nothing")

@@ -170,7 +170,7 @@ extension Exchange {
     for node in Set(old.complaints.keys).union(new.complaints.keys).sorted() {
       count(new.complaints[node], insteadOf: old.complaints[node], of: node, by: author, into: &changes)
     }
-    for signed in whole.items.proposals {
+    for signed in whole.items.proposals where !signed.statement.isCutout {
       note(ledger.propose(signed), into: &changes)
     }
     for (signed, decision) in whole.items.accepts {

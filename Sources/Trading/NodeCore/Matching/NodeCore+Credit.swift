@@ -26,7 +26,7 @@ extension NodeCore {
     switch operation {
     case .propose(let signed), .accept(let signed, _):
       let terms = signed.statement
-      guard terms.provider == own else { return }
+      guard terms.provider == own, !terms.isCutout else { return }
       creditLimits.adjust(for: terms.buyer, byMicros: -terms.total.micros)
     case .release(let id, _), .free(let id, _):
       guard let terms = exchange.ledger[id]?.terms, terms.provider == own else { return }

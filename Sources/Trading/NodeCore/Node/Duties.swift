@@ -23,8 +23,6 @@ struct Duties: Sendable {
   var silent = SilentMakers()
   /// Owners whose orders are not taken because their feeds are silent.
   var stale = StaleOwners()
-  /// The own offers that have traded, by the day on which each trade ends, counted from 1970.
-  var tradedOffers: [Int64: Set<OrderID>] = [:]
   /// The own public record when it last changed.
   var ownRecord = PublicRecord()
 

@@ -7,6 +7,8 @@ struct EntryBuilder {
   static let largestOperationBytes = 1500
   /// More than the largest settle.
   static let largestSettleBytes = 2300
+  /// More than the largest cutout.
+  static let largestCutoutBytes = 500
   /// More than an entry's header.
   static let headerBytes = 256
 
@@ -32,6 +34,11 @@ struct EntryBuilder {
   /// Whether there is room for an operation of so many bytes.
   func hasRoom(for bytes: Int) -> Bool {
     count < maximumOperations && payload.count + bytes + Self.headerBytes <= maximumBytes
+  }
+
+  /// Whether there is room for an offer with so many cutouts.
+  func hasRoom(forCutouts cutouts: Int) -> Bool {
+    count + cutouts < maximumOperations && hasRoom(for: Self.largestOperationBytes + cutouts * Self.largestCutoutBytes)
   }
 
   /// The position of the next operation.

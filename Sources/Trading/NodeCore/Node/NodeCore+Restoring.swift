@@ -27,6 +27,7 @@ extension NodeCore {
     for node in gossip.board.sortedSubjects { countBrokenLeases(of: node, into: &changes) }
     frauds = FraudWatch()
     checkpoints = CheckpointWork()
+    machine.unbooked = [:]
     duties = Duties()
   }
 

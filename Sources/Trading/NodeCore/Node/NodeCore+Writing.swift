@@ -23,7 +23,10 @@ extension NodeCore {
       // Several offers may fill an all-or-none bid now that could not before, because time has passed or others have
       // taken, cancelled or amended orders. It is enough to look once a tick.
       let tick = genesis.limits.tickMilliseconds
-      if time.milliseconds / tick != head.time.milliseconds / tick { duties.matching.matchWholeBids() }
+      if time.milliseconds / tick != head.time.milliseconds / tick {
+        duties.matching.matchWholeBids()
+        releaseSpentCutouts(&builder)
+      }
       matchAll(&builder, now: now)
     }
     cancelSpent(&builder)

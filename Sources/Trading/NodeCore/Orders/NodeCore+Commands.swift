@@ -29,7 +29,7 @@ extension NodeCore {
     else { return command }
     let name = placement.machine ?? bestMachine(for: offer, at: time)
     offer.attributes = stock(of: name).availability.addingDriver(to: offer.attributes)
-    return .place(.offer(offer), isApart: isApart, placement: OrderPlacement(machine: name))
+    return .place(.offer(offer), isApart: isApart, placement: OrderPlacement(machine: name, cutouts: placement.cutouts))
   }
 
   private mutating func refusal(of command: OrderCommand, at time: Timestamp) -> CommandRefusal? {
@@ -40,7 +40,8 @@ extension NodeCore {
     case .place(let body, _, let placement):
       do { try OrderRules.check(body, placedAt: time, genesis: genesis) } catch { return .order(error) }
       if let violation = violation(of: body, replacing: nil) { return .policy(violation) }
-      if let refusal = refusal(by: placement.machine ?? .sole, of: body, replacing: nil, at: time) { return refusal }
+      let name = placement.machine ?? .sole
+      if let refusal = refusal(by: name, of: body, less: placement.cutouts, replacing: nil, at: time) { return refusal }
       if let refusal = refusal(ofSize: body, replacing: nil, at: time) { return refusal }
       let position = nextPosition(at: time)
       return refusal(
@@ -117,6 +118,7 @@ extension NodeCore {
         continue
       }
       guard makeRoom(for: command, &builder) else { break }
+      if case .place(_, _, let placement) = command, !builder.hasRoom(forCutouts: placement.cutouts.count) { break }
       done += 1
       switch command {
       case .place(let body, let isApart, let placement):
@@ -127,6 +129,7 @@ extension NodeCore {
         if body.timeInForce.isImmediate, state == .running { duties.matching.expect(order) }
         note(placement, of: order)
         write(.place(body), &builder)
+        if case .offer(let offer) = body { write(placement.cutouts, of: offer, id: order, &builder) }
       case .resell(let offer, let noticeMilliseconds):
         let order = builder.position.orderID(network: genesis.networkID)
         machine.resales.notices[order] = noticeMilliseconds

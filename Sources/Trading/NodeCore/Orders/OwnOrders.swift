@@ -42,7 +42,10 @@ extension Exchange {
       let priority = body.isReduction(of: held.body) ? held.priority : position.priority
       log?.note(order: id)
       ownOrders[id]?.order = Order(id: id, priority: priority, body: body)
-    case .checkpoint(let part): adoptOwnOrders(of: part)
+    case .propose(let signed): ownCutouts.note(signed, genesis: genesis)
+    case .checkpoint(let part):
+      adoptOwnOrders(of: part)
+      for signed in part.items.proposals { ownCutouts.note(signed, genesis: genesis) }
     case .rotate:
       log?.lose()
       for id in ownOrders.keys { ownOrders[id]?.isCancelled = true }

@@ -61,7 +61,7 @@ extension NodeCore {
   private var openBeforeRotation: String {
     guard let state = exchange.authors[own]?.state else { return "" }
     let kinds: [(count: Int, noun: String, party: String)] = [
-      (state.proposals.count, "proposal", "by this node"),
+      (state.proposals.values.count { !$0.signed.statement.isCutout }, "proposal", "by this node"),
       (state.purchase == nil ? 0 : 1, "purchase", "by this node"),
       (state.holds.count, "hold", "for other nodes"),
       (duties.received.toDecide.count + duties.conclude.count, "proposal", "from other nodes"),

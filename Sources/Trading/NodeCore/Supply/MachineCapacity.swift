@@ -45,6 +45,11 @@ public struct MachineCapacity: Sendable {
   /// Which machine each offer sells, and the leases that run elsewhere.
   public internal(set) var placements = Placements()
 
+  /// A sale is booked once it is settled and on disk, but it holds its GPUs from the moment this node commits to it.
+  var unbooked: [TradeID: SoldGPUs] = [:]
+  /// The leases whose released hours must not be offered again on their offer's terms.
+  var relisted: Set<TradeID> = []
+
   /// The sales by trade. Their order has no effect.
   private(set) var bookings: [TradeID: Booking] = [:]
   private var tradesByMachine: [MachineName: Set<TradeID>] = [:]
@@ -95,6 +100,7 @@ public struct MachineCapacity: Sendable {
   /// - Parameter present: the current slot. Sales that have ended by then may be forgotten.
   /// - Complexity: O(1) amortized.
   mutating func book(_ sold: SoldGPUs, trade: TradeID, buyer: NodeID? = nil, present: Slot) {
+    unbooked[trade] = nil
     guard bookings[trade] == nil, present < sold.slots.end else { return }
     if bookings.count >= nextPruningCount { forgetSales(endedBy: present) }
     let name = placements.movedLeases[trade] ?? placements.offers[sold.offer] ?? .sole
@@ -133,16 +139,18 @@ public struct MachineCapacity: Sendable {
     bookings[trade]?.releasedFrom = first
   }
 
-  /// The part of a sale that its lease has released; nil unless the lease has ended early. Resold hours go back to
-  /// their seller instead, and GPUs that claims hold at any time are not released.
-  func released(by trade: TradeID) -> SoldGPUs? {
-    guard let booking = bookings[trade], let first = booking.releasedFrom, !resales.contains(booking.sold.offer) else {
-      return nil
+  /// The parts of a sale that its lease has released by ending early, apart from what claims hold. Resold hours go back
+  /// to their seller instead.
+  func released(by trade: TradeID) -> [SoldGPUs] {
+    guard let booking = bookings[trade], booking.releasedFrom != nil, !resales.contains(booking.sold.offer) else {
+      return []
     }
-    var released = booking.sold
-    released.gpus -= StepCalendar(resales.committed(of: trade, from: first)).mostUsed(in: released.slots)
-    released.slots = SlotRange(start: first, end: released.slots.end)
-    return released
+    let sold = booking.sold
+    var parts: [SoldGPUs] = []
+    StepCalendar(sold.block, less: heldHours(of: trade)).forEachRun { gpus, slots in
+      if gpus > 0 { parts.append(SoldGPUs(offer: sold.offer, gpuClass: sold.gpuClass, gpus: gpus, slots: slots)) }
+    }
+    return parts
   }
 
   /// The hours that a sale holds: those of its lease, and after an early end those of the claims on it.
@@ -157,37 +165,41 @@ public struct MachineCapacity: Sendable {
   /// The most GPUs of a machine that would be promised at once in an offer's window, including the offer's own.
   ///
   /// - Parameters:
+  ///   - newCutouts: the cutouts of an offer that is not placed yet.
   ///   - id: the offer's id, if it is placed.
   ///   - others: the machine's other open offers.
   ///   - first: the first slot that can still be sold. Earlier slots do not count.
   /// - Complexity: O((offers + sales) × their distinct start and end times), of that machine.
   func promised(
-    with offer: Offer, id: OrderID?, besides others: [OrderID: Offer], on name: MachineName, from first: Slot
+    with offer: Offer, less newCutouts: [OfferBlock] = [], id: OrderID?, besides others: [OrderID: Offer],
+    cutouts: Cutouts, on name: MachineName, from first: Slot
   ) -> Int64 {
     guard let remaining = offer.window.remainder(from: first) else { return Int64(offer.gpus) }
     var offers = others
     if let id { offers[id] = offer }
-    let promised = self.promised(offer.gpuClass, by: offers, on: name).mostUsed(in: remaining)
-    return id == nil ? promised + Int64(offer.gpus) : promised
+    var promised = self.promised(offer.gpuClass, by: offers, cutouts: cutouts, on: name)
+    if id == nil { promised.add(StepCalendar(offer.outline, less: newCutouts)) }
+    return promised.mostUsed(in: remaining)
   }
 
   /// The GPUs of a class that a machine's sales and some of its open offers promise in each slot.
-  func promised(_ gpuClass: GPUClassIndex, by offers: [OrderID: Offer], on name: MachineName) -> StepCalendar {
-    let offers = offers.filter { $0.value.gpuClass == gpuClass }
+  func promised(
+    _ gpuClass: GPUClassIndex, by offers: [OrderID: Offer], cutouts: Cutouts = Cutouts(), on name: MachineName
+  ) -> StepCalendar {
     var promised = StepCalendar()
-    for offer in offers.values { promised.add(Int64(offer.gpus), offer.window) }
-
     for (trade, booking) in bookings(on: name) where booking.sold.gpuClass == gpuClass {
       for block in heldHours(of: trade) { promised.add(block.gpus, block.slots) }
     }
+    let pending = unbooked.values.filter {
+      $0.gpuClass == gpuClass && !resales.contains($0.offer) && machine(selling: $0.offer) == name
+    }
+    for sale in pending { promised.add(sale.gpus, sale.slots) }
 
-    // An open offer cannot sell again what it has sold, wherever that lease runs. An amend may have moved its window
-    // away from the sale.
-    for (id, offer) in offers {
-      for trade in tradesByOffer[id] ?? [] {
-        guard let sold = bookings[trade]?.sold, sold.gpuClass == gpuClass else { continue }
-        if let inside = offer.window.common(with: sold.slots) { promised.add(-sold.gpus, inside) }
-      }
+    // An open offer cannot sell again what it has sold, wherever that lease runs.
+    for (id, offer) in offers where offer.gpuClass == gpuClass {
+      let booked = (tradesByOffer[id] ?? []).compactMap { bookings[$0]?.sold }
+      let sales = (booked + pending).filter { $0.offer == id && $0.gpuClass == gpuClass }
+      promised.add(StepCalendar(offer.outline, less: sales.map(\.block) + cutouts[id]))
     }
     return promised
   }

@@ -117,14 +117,7 @@ struct MovePlan {
 
   private mutating func calendar(of pool: Pool) -> StepCalendar {
     if let known = sold[pool] { return known }
-    var calendar = core.machine.promised(pool.gpuClass, by: [:], on: pool.machine)
-    // A sale is booked once it is settled and on disk, but it holds its GPUs from the moment it is accepted.
-    for trade in core.machine.placements.offers(on: pool.machine).flatMap(core.committedSales) {
-      guard core.machine.bookings[trade.id] == nil, let sale = core.genesis.sold(by: trade.terms),
-        sale.gpuClass == pool.gpuClass
-      else { continue }
-      calendar.add(sale.gpus, sale.slots)
-    }
+    let calendar = core.machine.promised(pool.gpuClass, by: [:], on: pool.machine)
     sold[pool] = calendar
     return calendar
   }

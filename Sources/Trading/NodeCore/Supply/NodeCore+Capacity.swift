@@ -17,7 +17,8 @@ extension NodeCore {
   ///
   /// - Parameter id: the order that the offer replaces.
   func refusal(
-    by name: MachineName, of body: OrderBody, replacing id: OrderID?, at time: Timestamp
+    by name: MachineName, of body: OrderBody, less cutouts: [OfferBlock] = [], replacing id: OrderID?,
+    at time: Timestamp
   ) -> CommandRefusal? {
     guard case .offer(let offer) = body else { return nil }
     let availability = stock(of: name).availability
@@ -27,16 +28,17 @@ extension NodeCore {
         startsInMilliseconds: genesis.start(of: window.start) - time,
         endsInMilliseconds: genesis.start(of: window.end) - time)
     }
-    return shortage(for: offer, replacing: id, on: name, at: time).map(CommandRefusal.policy)
+    return shortage(for: offer, less: cutouts, replacing: id, on: name, at: time).map(CommandRefusal.policy)
   }
 
   /// Why a machine has too few GPUs for an offer; nil when it has enough, or when no worker says what it has.
   ///
   /// - Parameter id: the order that the offer replaces.
-  func shortage(for offer: Offer, replacing id: OrderID?, on name: MachineName, at time: Timestamp) -> PolicyViolation?
-  {
+  func shortage(
+    for offer: Offer, less cutouts: [OfferBlock] = [], replacing id: OrderID?, on name: MachineName, at time: Timestamp
+  ) -> PolicyViolation? {
     guard let installed = stock(of: name).gpus(of: offer.gpuClass) else { return nil }
-    let promised = promisedGPUs(with: offer, replacing: id, on: name, at: time)
+    let promised = promisedGPUs(with: offer, less: cutouts, replacing: id, on: name, at: time)
     guard promised > installed else { return nil }
 
     let available =
@@ -89,7 +91,8 @@ extension NodeCore {
       if isOutdated(offer, on: name, at: now) {
         offer.gpus = 0
       } else if let installed = stock(of: name).gpus(of: offer.gpuClass) {
-        let promised = machine.promised(with: offer, id: held.id, besides: kept[name] ?? [:], on: name, from: first)
+        let promised = machine.promised(
+          with: offer, id: held.id, besides: kept[name] ?? [:], cutouts: exchange.ownCutouts, on: name, from: first)
         let excess = max(0, promised - installed)
         offer.gpus = Int32(clamping: max(0, Int64(offered) - excess))
       }
@@ -124,10 +127,14 @@ extension NodeCore {
   }
 
   /// The most GPUs of a machine that would be promised at once in an offer's window if the offer were open.
-  func promisedGPUs(with offer: Offer, replacing id: OrderID?, on name: MachineName, at time: Timestamp) -> Int64 {
+  func promisedGPUs(
+    with offer: Offer, less cutouts: [OfferBlock] = [], replacing id: OrderID?, on name: MachineName, at time: Timestamp
+  ) -> Int64 {
     var others: [OrderID: Offer] = [:]
     for open in openOwnOffers(on: name, now: time) where open.id != id { others[open.id] = open.offer }
-    return machine.promised(with: offer, id: id, besides: others, on: name, from: genesis.slot(startingFrom: time))
+    return machine.promised(
+      with: offer, less: cutouts, id: id, besides: others, cutouts: exchange.ownCutouts, on: name,
+      from: genesis.slot(startingFrom: time))
   }
 }
 

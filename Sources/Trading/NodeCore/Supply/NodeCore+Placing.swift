@@ -33,10 +33,10 @@ extension NodeCore {
   mutating func prunePlacements(now: Timestamp) {
     // Until the own feed is back, an offer that looks unknown may be open.
     guard state == .running else { return }
-    let offers = machine.placements.offers.keys.filter { id in
-      !canStillSell(id, now: now) && committedSales(of: id).allSatisfy { $0.terms.end <= now }
-    }
     let present = genesis.slot(containing: now)
+    let sales = machine.bookings.values.map(\.sold) + machine.unbooked.values
+    let selling = Set(sales.filter { present < $0.slots.end }.map(\.offer))
+    let offers = machine.placements.offers.keys.filter { !selling.contains($0) && !canStillSell($0, now: now) }
     let leases = machine.placements.movedLeases.keys.filter { trade in
       machine.bookings[trade].map { $0.sold.slots.end <= present } ?? true
     }

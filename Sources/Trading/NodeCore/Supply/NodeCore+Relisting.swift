@@ -1,60 +1,36 @@
 import Market
 import NodeCrypto
 
-/// What to do about the hours that a lease has released.
-public enum Relisting: Equatable, Sendable {
-  /// Place this offer for the machine that the lease has left.
-  case place(Offer, on: MachineName = .sole)
-  /// Ask again later: the machine cannot sell them now, or a power event covers them.
-  case postponed
-  /// Nothing, for good: the hours have passed, or the owner has taken the original offer off the market.
-  case dropped
-}
-
+/// The hours that leases release of offers that were placed by hand.
+///
+/// An offer can never sell them again, and a second offer could not sell them together with the hours around them. So
+/// the offer is suspended, and its replacement has both.
 extension NodeCore {
-  /// The sales whose leases have ended early and whose windows are not over, by id.
-  public func endedSales(now: Timestamp) -> [(trade: TradeID, offer: OrderID)] {
-    let first = genesis.slot(startingFrom: now)
-    let ended = machine.bookings.filter { $0.value.releasedFrom != nil && first < $0.value.sold.slots.end }
-    return ended.map { (trade: $0.key, offer: $0.value.sold.offer) }.sorted { $0.trade < $1.trade }
-  }
-
-  /// How to offer again the hours that a lease has released, on the terms of the offer that sold them.
+  /// The offers that have released hours and can be replaced now, by id.
   ///
-  /// The core does not remember what was relisted. The caller must place the offer at most once for each trade.
-  public func relisting(of trade: TradeID, now: Timestamp) -> Relisting {
-    guard let released = machine.released(by: trade), let original = exchange.ownOrders[released.offer],
-      case .offer(var offer) = original.order.body, offer.gpuClass == released.gpuClass, released.gpus > 0
-    else { return .dropped }
-    let isCancelledByOwner = original.isCancelled && !isWithdrawnByNode(released.offer)
-    let isWithdrawn = isCancelledByOwner || offer.expiry <= now || offer.timeInForce.isImmediate
-    guard !isWithdrawn, let hours = released.slots.common(with: offer.window) else { return .dropped }
-
-    let first = max(hours.start, genesis.slot(startingFrom: now))
-    guard first < hours.end else { return .dropped }
-    let start = max(first, offerPolicy.shedUntil ?? first)
-    let name = machine.machine(running: trade)
-    let availability = stock(of: name).availability
-    let parts = hours.remainder(from: start).map(availability.partsOutsideMaintenance) ?? []
-    guard availability.state == .selling, let window = parts.max(by: { $0.count < $1.count }) else {
-      return .postponed
+  /// - Parameter standing: the orders that standing offers have placed.
+  public func offersToRelist(standing: Set<OrderID>, now: Timestamp) -> [OrderID] {
+    let first = genesis.slot(startingFrom: now)
+    let ended = Set(machine.bookings.values.filter { $0.releasedFrom != nil }.map(\.sold.offer))
+    return ended.subtracting(standing).subtracting(suspendedOffers.flatMap(\.withdrawn)).sorted().filter { id in
+      guard let own = exchange.ownOrders[id], case let body = own.order.body, !own.isCancelled, now < body.expiry,
+        !body.timeInForce.isImmediate, releasedHours(of: id).contains(where: { first < $0.slots.end })
+      else { return false }
+      guard canStillSell(id, now: now) else { return true }
+      // What is on sale stays so while a replacement would be refused.
+      return stock(of: machine.machine(selling: id)).availability.state == .selling
+        && offerPolicy.violation(
+          of: body, replacing: nil, openGPUs: ownOfferedGPUs - Int64(body.gpus), genesis: genesis)
+          == nil
     }
-    offer.window = window
-    offer.expiry = min(offer.expiry, genesis.start(of: window.end))
-
-    offer.gpus = Int32(clamping: released.gpus)
-    offer.gpus = deliverableGPUs(of: offer, on: name, now: now)
-    guard offer.gpus > 0 else { return .postponed }
-    offer.minimumGPUs = min(offer.minimumGPUs, offer.gpus)
-    offer.minimumSlots = min(offer.minimumSlots, offer.window.count)
-    return .place(offer, on: name)
   }
 
-  /// How many of a new offer's GPUs the machine has room for, in whole lots.
-  private func deliverableGPUs(of offer: Offer, on name: MachineName, now: Timestamp) -> Int32 {
-    guard let installed = stock(of: name).gpus(of: offer.gpuClass) else { return offer.gpus }
-    let excess = max(0, promisedGPUs(with: offer, replacing: nil, on: name, at: now) - installed)
-    let gpus = Int32(clamping: max(0, Int64(offer.gpus) - excess))
-    return gpus - gpus % genesis.limits.lotGPUs
+  /// What the leases of an own offer have released of its present window.
+  func releasedHours(of id: OrderID) -> [OfferBlock] {
+    guard case .offer(let offer)? = exchange.ownOrders[id]?.order.body else { return [] }
+    let trades = exchange.ledger.trades(of: id).filter { !machine.relisted.contains($0) }
+    return trades.flatMap(machine.released).filter { $0.gpuClass == offer.gpuClass }.compactMap { part in
+      part.slots.common(with: offer.window).map { OfferBlock(gpus: part.gpus, slots: $0) }
+    }
   }
 }

@@ -4,48 +4,21 @@ import OrderBook
 
 /// Putting suspended offers back on sale.
 extension NodeCore {
-  /// The hours of a suspended offer that the node can still arrange.
-  private struct Unsold {
-    /// The original's terms.
-    let terms: Offer
-    /// The part of its window that can still be sold.
-    let slots: SlotRange
-    /// The GPUs in each slot that are neither sold nor part of a replacement that has to stay.
-    var gpus = StepCalendar()
-    /// The open replacements that have neither traded nor been amended. Their hours are part of ``gpus``, so that
-    /// pieces can be joined again when the gap between them closes.
-    var movable: [(id: OrderID, block: OfferBlock)] = []
-
-    /// Whether `blocks` put more on sale than the movable replacements do.
-    func isImproved(by blocks: [OfferBlock]) -> Bool {
-      blocks.totalSize > movable.map(\.block).totalSize
-    }
-  }
-
   /// Replaces the suspended offers. Each one with hours that are not on sale gives its latest withdrawn order the state
   /// ``OwnOrderState/suspended``.
   mutating func setSuspendedOffers(_ offers: [SuspendedOffer], now: Timestamp) {
-    let waiting = offers.filter { offer in
-      guard let unsold = unsold(of: offer, now: now) else { return false }
-      return unsold.isImproved(by: blocks(of: unsold, limitedBy: nil))
-    }
+    suspendedOffers = offers
+    let waiting = offers.filter { unsold(of: $0, now: now)?.areOnSale == false }
     let shown = Set(waiting.compactMap(\.withdrawn.last))
     for id in shown.symmetricDifference(suspendedOrders).sorted() { exchange.log?.note(order: id) }
     suspendedOrders = shown
-    suspendedOffers = offers
   }
 
-  /// The index of the suspended offer to which an order belongs: it was withdrawn, or is an unamended replacement.
+  /// The index of the suspended offer to which an order belongs: it was withdrawn, or is a replacement on its terms.
   public func suspendedOfferIndex(of id: OrderID) -> Int? {
     suspendedOffers.firstIndex { offer in
-      offer.withdrawn.contains(id) || offer.replacements.contains { $0.id == id && isUnamended($0, of: offer) }
+      offer.withdrawn.contains(id) || offer.replacements.contains { $0.id == id && isOnTerms($0, of: offer) }
     }
-  }
-
-  /// Whether the node has cancelled an order to suspend it, and the owner has cancelled none of its replacements.
-  func isWithdrawnByNode(_ id: OrderID) -> Bool {
-    guard let offer = suspendedOffers.first(where: { $0.withdrawn.contains(id) }) else { return false }
-    return !offer.currentReplacements.contains { exchange.ownOrders[$0.id]?.isCancelled == true }
   }
 
   /// What to do next about a suspended offer. Carry it out and ask again, until there is nothing to do.
@@ -55,56 +28,56 @@ extension NodeCore {
     guard let unsold = unsold(of: offer, now: now) else { return .expired }
     // The node may have crashed between recording a withdrawal and cancelling the order.
     if let id = offer.withdrawn.first(where: { canStillSell($0, now: now) }) { return .withdraw(id) }
+    let home = machine.machine(selling: offer.replacements.last?.id ?? offer.original)
     guard machine.whole.availability.state == .selling,
-      let (name, planned) = bestPlan(for: unsold, standing: standing, now: now)
+      let (name, planned) = bestPlan(for: unsold, from: home, standing: standing, now: now)
     else { return .wait }
 
     let gpuClass = unsold.terms.gpuClass
-    let onSale = unsold.movable.map(\.block)
-    guard unsold.isImproved(by: planned), let next = planned.first(where: { !onSale.contains($0) }) else {
+    guard let (next, obstacle) = unsold.firstMissing(of: planned), planned.totalSize >= unsold.sizeOnSale else {
       return .wait
     }
 
-    let replacement = self.replacement(for: next, terms: unsold.terms)
+    let replacement = self.replacement(for: next.outline, terms: unsold.terms)
     let body = OrderBody.offer(replacement)
     if let violation = offerPolicy.violation(of: body, replacing: nil, openGPUs: 0, genesis: genesis) {
       return .refused(violation)
     }
-    if let outdated = unsold.movable.first(where: { !planned.contains($0.block) }) { return .withdraw(outdated.id) }
+    if let obstacle { return .withdraw(obstacle) }
     let competitor = openOwnOffers(on: name, now: now).last { id, other in
-      standing.contains(id) && other.gpuClass == gpuClass && other.window.common(with: next.slots) != nil
+      standing.contains(id) && other.gpuClass == gpuClass && other.window.common(with: replacement.window) != nil
     }
-    if let competitor, shortage(for: replacement, replacing: nil, on: name, at: now) != nil {
+    if let competitor, shortage(for: replacement, less: next.cutouts, replacing: nil, on: name, at: now) != nil {
       return .displace(competitor.id)
     }
-    return .place(replacement, on: name)
+    return .place(replacement, OrderPlacement(machine: name, cutouts: next.cutouts))
   }
 
-  /// The machine that can sell the most of a suspended offer's hours, with the blocks for that; nil if none sells.
+  /// The machine that can sell the most of a suspended offer's hours, with the shapes for that; nil if none sells.
   private func bestPlan(
-    for unsold: Unsold, standing: Set<OrderID>, now: Timestamp
-  ) -> (machine: MachineName, blocks: [OfferBlock])? {
+    for unsold: UnsoldHours, from home: MachineName, standing: Set<OrderID>, now: Timestamp
+  ) -> (machine: MachineName, shapes: [OfferShape])? {
     let gpuClass = unsold.terms.gpuClass
     let movable = Set(unsold.movable.map(\.id))
-    let everything = blocks(of: unsold, limitedBy: nil)
+    let everything = unsold.shapes()
     // An offer that is on sale in full needs no look at each machine of a cluster.
-    guard unsold.isImproved(by: everything) else { return nil }
+    guard !unsold.areOnSale else { return nil }
 
-    var best: (machine: MachineName, blocks: [OfferBlock])?
-    for name in sellingMachines(of: gpuClass) {
+    var best: (machine: MachineName, shapes: [OfferShape])?
+    // Its last machine comes first, so that a tie does not move it.
+    let selling = sellingMachines(of: gpuClass)
+    for name in selling.filter({ $0 == home }) + selling.filter({ $0 != home }) {
       let fixed = openOwnOffers(on: name, now: now).filter { !standing.contains($0.id) && !movable.contains($0.id) }
-      let planned = blocks(of: unsold, limitedBy: freeGPUs(of: gpuClass, on: name, in: unsold.slots, besides: fixed))
+      let planned = unsold.shapes(limitedBy: freeGPUs(of: gpuClass, on: name, in: unsold.slots, besides: fixed))
       if planned == everything { return (name, planned) }
-      if planned.totalSize > best?.blocks.totalSize ?? -1 { best = (name, planned) }
+      if planned.totalSize > best?.shapes.totalSize ?? -1 { best = (name, planned) }
     }
     return best
   }
 
   /// The offers that the node has placed by itself and that have to be suspended for a new offer of the owner's to fit the
   /// machine; none if it fits as it is, or would not fit without them either.
-  ///
-  /// - Parameter relisted: the offers for the hours of leases that ended early.
-  public func offersGivingWay(to offer: Offer, relisted: Set<OrderID>, now: Timestamp) -> [OrderID] {
+  public func offersGivingWay(to offer: Offer, now: Timestamp) -> [OrderID] {
     let name = bestMachine(for: offer, at: now)
     let stock = stock(of: name)
     guard let installed = stock.gpus(of: offer.gpuClass), stock.availability.obstacle == nil,
@@ -114,14 +87,15 @@ extension NodeCore {
     var staying: [OrderID: Offer] = [:]
     for (id, other) in openOwnOffers(on: name, now: now) {
       let competes = other.gpuClass == offer.gpuClass && other.window.common(with: offer.window) != nil
-      if competes, relisted.contains(id) || suspendedOfferIndex(of: id) != nil {
+      if competes, suspendedOfferIndex(of: id) != nil {
         yielding.append(id)
       } else {
         staying[id] = other
       }
     }
     let promised = machine.promised(
-      with: offer, id: nil, besides: staying, on: name, from: genesis.slot(startingFrom: now))
+      with: offer, id: nil, besides: staying, cutouts: exchange.ownCutouts, on: name,
+      from: genesis.slot(startingFrom: now))
     return promised <= installed ? yielding : []
   }
 
@@ -131,47 +105,65 @@ extension NodeCore {
     return state == .open || state == .reserved
   }
 
-  private func unsold(of offer: SuspendedOffer, now: Timestamp) -> Unsold? {
-    let first = genesis.slot(startingFrom: now)
+  private func unsold(of offer: SuspendedOffer, now: Timestamp) -> UnsoldHours? {
     // After a restore, a resale offer is suspended until its claim has come back.
-    guard !isResale(offer.original), let terms = ownOffer(offer.original), now < terms.expiry,
-      let slots = terms.window.remainder(from: first)
+    guard !isResale(offer.original), let terms = terms(of: offer), now < terms.expiry,
+      let slots = terms.window.remainder(from: genesis.slot(startingFrom: now))
     else { return nil }
-    var unsold = Unsold(terms: terms, slots: slots)
-    for id in offer.withdrawn {
-      guard let withdrawn = ownOffer(id) else { continue }
-      unsold.gpus.add(Int64(withdrawn.gpus), withdrawn.window)
-      for sale in committedSales(of: id).compactMap({ genesis.sold(by: $0.terms) }) {
-        if let inside = sale.slots.common(with: withdrawn.window) { unsold.gpus.add(-sale.gpus, inside) }
-      }
-    }
-    let withdrawn = Set(offer.withdrawn)
+    var unsold = UnsoldHours(terms: terms, slots: slots, limits: genesis.limits)
+    for id in offer.withdrawn { unsold.gpus.add(unsoldGPUs(of: id)) }
     for replacement in offer.replacements {
-      let id = replacement.id
-      let isMovable =
-        !withdrawn.contains(id) && canStillSell(id, now: now) && isUnamended(replacement, of: offer)
-        && committedSales(of: id).isEmpty
-      if isMovable, let remaining = replacement.window.remainder(from: first) {
-        unsold.movable.append((id, OfferBlock(gpus: Int64(replacement.gpus), slots: remaining)))
-      } else {
-        unsold.gpus.add(-Int64(replacement.gpus), replacement.window)
-      }
+      let outline = OfferBlock(gpus: Int64(replacement.gpus), slots: replacement.window)
+      unsold.gpus.add(StepCalendar(outline, less: exchange.ownCutouts[replacement.id]), times: -1)
+    }
+
+    let current = offer.currentReplacements
+    for replacement in current where canStillSell(replacement.id, now: now) && isOnTerms(replacement, of: offer) {
+      let gpus = unsoldGPUs(of: replacement.id)
+      unsold.gpus.add(gpus)
+      unsold.movable.append((replacement.id, gpus))
+    }
+
+    // Released hours stay off the market if the owner has cancelled the replacement that they would join.
+    let cancelled = current.filter { isCancelledByOwner($0.id) }.map(\.window)
+    for block in offer.withdrawn.flatMap(releasedHours) {
+      guard !cancelled.contains(where: { $0.start <= block.slots.end && block.slots.start <= $0.end }) else { continue }
+      unsold.gpus.add(block.gpus, block.slots)
+      unsold.released.append(block.slots)
     }
     return unsold
   }
 
-  private func isUnamended(_ replacement: SuspendedOffer.Replacement, of offer: SuspendedOffer) -> Bool {
-    guard let own = exchange.ownOrders[replacement.id], let terms = ownOffer(offer.original) else { return false }
-    // An amend either costs the priority or reduces one of these.
-    let body = own.order.body
-    return own.order.priority == own.placed && body.gpus == replacement.gpus && body.window == replacement.window
-      && body.expiry == min(terms.expiry, genesis.start(of: replacement.window.end))
+  /// What an own offer has left, or had left when it was cancelled.
+  private func unsoldGPUs(of id: OrderID) -> StepCalendar {
+    guard let offer = ownOffer(id) else { return StepCalendar() }
+    let sales = committedSales(of: id).compactMap { genesis.sold(by: $0.terms)?.block }
+    return StepCalendar(offer.outline, less: sales + exchange.ownCutouts[id])
   }
 
-  private func blocks(of unsold: Unsold, limitedBy free: StepCalendar?) -> [OfferBlock] {
-    OfferBlock.covering(
-      [unsold.gpus] + (free.map { [$0] } ?? []), in: unsold.slots, minimumGPUs: Int64(unsold.terms.minimumGPUs),
-      minimumSlots: unsold.terms.minimumSlots, lotGPUs: Int64(genesis.limits.lotGPUs))
+  private func isCancelledByOwner(_ replacement: OrderID) -> Bool {
+    exchange.ownOrders[replacement]?.isCancelled == true && !suspendedOffers.contains { $0.original == replacement }
+  }
+
+  /// The terms of the next replacement. The owner can only amend an open offer, so the latest has the present price.
+  private func terms(of offer: SuspendedOffer) -> Offer? {
+    guard var terms = ownOffer(offer.original) else { return nil }
+    if let latest = offer.replacements.last.flatMap({ ownOffer($0.id) }), latest.gpuClass == terms.gpuClass {
+      terms.price = latest.price
+      terms.attributes = latest.attributes
+    }
+    return terms
+  }
+
+  /// Whether replacing a replacement would keep all that the owner has made of it.
+  private func isOnTerms(_ placed: SuspendedOffer.Replacement, of offer: SuspendedOffer) -> Bool {
+    guard let own = exchange.ownOrders[placed.id], case .offer(let present) = own.order.body,
+      let terms = terms(of: offer)
+    else { return false }
+    var expected = replacement(for: present.outline, terms: terms)
+    // Without an amend, only the machine's driver or the owner's defaults can have changed the attributes.
+    if own.order.priority == own.placed { expected.attributes = present.attributes }
+    return present == expected && terms.window.contains(present.window)
   }
 
   /// The GPUs that the machine can sell in each slot, besides its sales and some offers.
@@ -184,7 +176,7 @@ extension NodeCore {
     let installed = stock.gpus(of: gpuClass) ?? Int64(Int32.max)
     for part in stock.availability.partsOutsideMaintenance(of: sellable) { free.add(installed, part) }
     let byID = Dictionary(uniqueKeysWithValues: offers.map { ($0.id, $0.offer) })
-    machine.promised(gpuClass, by: byID, on: name).forEachRun { gpus, slots in free.add(-gpus, slots) }
+    free.add(machine.promised(gpuClass, by: byID, cutouts: exchange.ownCutouts, on: name), times: -1)
     return free
   }
 
@@ -192,6 +184,9 @@ extension NodeCore {
     var offer = terms
     offer.gpus = Int32(clamping: block.gpus)
     offer.window = block.slots
+    // It is later than the bids that have waited for these hours. Post-only, any of them would keep it off the market.
+    offer.isPostOnly = false
+    offer.minimumSlots = min(terms.minimumSlots, block.slots.count)
     offer.expiry = min(terms.expiry, genesis.start(of: block.slots.end))
     return offer
   }

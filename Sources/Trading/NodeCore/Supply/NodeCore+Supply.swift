@@ -2,7 +2,7 @@ import Market
 import NodeCrypto
 import Settlement
 
-/// What this node has on sale, and what its offers have sold of the hours to come.
+/// What this node has on sale, and what its offers have sold of the hours to come. Only the offers are in order.
 public struct OwnSupply: Sendable {
   /// The offers that can still sell, the oldest first.
   public var offers: [(id: OrderID, offer: Offer)] = []
@@ -10,62 +10,59 @@ public struct OwnSupply: Sendable {
   public var sales: [SoldGPUs] = []
   /// The hours that were sold and are free again, because their leases ended early or moved to another machine.
   public var released: [SoldGPUs] = []
+  /// What is cut out of the offers.
+  public var cutouts: [SoldGPUs] = []
 
   /// Nothing on sale, and nothing sold.
   public init() {}
 }
 
 extension NodeCore {
-  private static func day(of time: Timestamp) -> Int64 { time.milliseconds / 86_400_000 }
-
-  mutating func noteTradedOffer(_ terms: Terms) {
-    duties.tradedOffers[Self.day(of: terms.end), default: []].insert(terms.offer)
+  mutating func noteSale(_ trade: Trade) {
+    let terms = trade.terms
+    let isUnbooked = isCommittedSale(trade) && machine.bookings[trade.id] == nil && exchange.book.time < terms.end
+    machine.unbooked[trade.id] = isUnbooked ? genesis.sold(by: terms) : nil
   }
 
   /// What each machine has on sale and has sold. Machines without either are left out.
   ///
-  /// - Complexity: O(the offers that are in the book or have sold hours of today or later, and their trades).
+  /// - Complexity: O(the offers that are in the book, and the sales that are not over).
   public func supply(now: Timestamp) -> [MachineName: OwnSupply] {
-    let traded = duties.tradedOffers.filter { $0.key >= Self.day(of: now) }.values.joined()
-    let ids = Set(exchange.book.ownOffers().map(\.id)).union(traded)
-    let recent = ids.compactMap { exchange.ownOrders[$0] }.filter { $0.order.side == .offer && !isResale($0.order.id) }
-
     var supplies: [MachineName: OwnSupply] = [:]
-    for order in recent.sorted(by: { $0.placed < $1.placed }).map(\.order) {
-      let origin = machine.machine(selling: order.id)
-      if case .offer(let offer) = order.body, offer.expiry > now, canStillSell(order.id, now: now) {
-        supplies[origin, default: OwnSupply()].offers.append((order.id, offer))
+    let listed = exchange.book.ownOffers().compactMap { exchange.ownOrders[$0.id] }
+    for order in listed.sorted(by: { $0.placed < $1.placed }).map(\.order) where !isResale(order.id) {
+      guard case .offer(let offer) = order.body, canStillSell(order.id, now: now) else { continue }
+      let name = machine.machine(selling: order.id)
+      supplies[name, default: OwnSupply()].offers.append((order.id, offer))
+      supplies[name]?.cutouts += exchange.ownCutouts[order.id].map {
+        SoldGPUs($0, of: order.id, gpuClass: offer.gpuClass)
       }
-      for trade in committedSales(of: order.id) where trade.terms.end > now {
-        guard let sold = genesis.sold(by: trade.terms) else { continue }
-        let name = machine.bookings[trade.id] == nil ? origin : machine.machine(running: trade.id)
-        if name != origin { supplies[origin, default: OwnSupply()].released.append(sold) }
-        let released = machine.released(by: trade.id)
-        supplies[name, default: OwnSupply()].sales += sold.parts(without: released)
-        if name == origin, let released, released.gpus > 0 { supplies[name]?.released.append(released) }
-      }
+    }
+
+    let present = genesis.slot(containing: now)
+    for sold in machine.unbooked.values where present < sold.slots.end && !isResale(sold.offer) {
+      supplies[machine.machine(selling: sold.offer), default: OwnSupply()].sales.append(sold)
+    }
+    // The bookings include what this node has sold under earlier keys.
+    for (trade, booking) in machine.bookings where present < booking.sold.slots.end && !isResale(booking.sold.offer) {
+      let sold = booking.sold
+      let origin = machine.machine(selling: sold.offer)
+      let name = machine.machine(running: trade)
+      let held = machine.heldHours(of: trade).map { SoldGPUs($0, of: sold.offer, gpuClass: sold.gpuClass) }
+      supplies[name, default: OwnSupply()].sales += held
+      supplies[origin, default: OwnSupply()].released += name == origin ? machine.released(by: trade) : [sold]
     }
     return supplies
   }
 
   /// The trades that have taken hours of an own offer, or still may.
-  func committedSales(of offer: OrderID) -> [Trade] {
-    exchange.ledger.trades(of: offer).compactMap { exchange.ledger[$0] }.filter {
-      // A stranger's proposal binds nothing until it is accepted.
-      $0.terms.provider == own
-        && ($0.state == .settled || $0.state == .held || $0.state == .proposed && $0.terms.taker == own)
-    }
+  public func committedSales(of offer: OrderID) -> [Trade] {
+    exchange.ledger.trades(of: offer).compactMap { exchange.ledger[$0] }.filter(isCommittedSale)
   }
-}
 
-extension SoldGPUs {
-  /// What is left of a sale when its last hours are released, apart from the GPUs that claims hold.
-  fileprivate func parts(without released: SoldGPUs?) -> [SoldGPUs] {
-    guard let released else { return [self] }
-    var claimed = released
-    claimed.gpus = gpus - released.gpus
-    var used = self
-    used.slots = SlotRange(start: slots.start, end: released.slots.start)
-    return [claimed, used].filter { $0.gpus > 0 && !$0.slots.isEmpty }
+  private func isCommittedSale(_ trade: Trade) -> Bool {
+    // A stranger's proposal binds nothing until it is accepted.
+    let isOwnProposal = trade.state == .proposed && trade.terms.taker == own
+    return trade.terms.provider == own && (trade.state == .settled || trade.state == .held || isOwnProposal)
   }
 }

@@ -1,7 +1,8 @@
 import Market
+import NodeCrypto
 import OrderBook
 
-/// The shape of one offer: the same number of GPUs in each slot of a window.
+/// The same number of GPUs in each slot of a window.
 public struct OfferBlock: Equatable, Sendable {
   /// The GPUs in each slot.
   public var gpus: Int64
@@ -24,8 +25,7 @@ public struct OfferBlock: Equatable, Sendable {
   static func covering(
     _ calendars: [StepCalendar], in slots: SlotRange, minimumGPUs: Int64, minimumSlots: Int64, lotGPUs: Int64
   ) -> [OfferBlock] {
-    var steps = minimum(of: calendars, in: slots)
-    for index in steps.indices { steps[index].gpus -= steps[index].gpus % lotGPUs }
+    var steps = minimum(of: calendars, in: slots, lotGPUs: lotGPUs)
     var blocks: [OfferBlock] = []
     while true {
       let stretches = steps.split { $0.gpus < minimumGPUs }
@@ -38,8 +38,8 @@ public struct OfferBlock: Equatable, Sendable {
     }
   }
 
-  /// The minimum of the calendars, as adjacent blocks.
-  private static func minimum(of calendars: [StepCalendar], in slots: SlotRange) -> [OfferBlock] {
+  /// The minimum of the calendars in whole lots, as adjacent blocks.
+  static func minimum(of calendars: [StepCalendar], in slots: SlotRange, lotGPUs: Int64) -> [OfferBlock] {
     var edges: Set = [slots.start, slots.end]
     for calendar in calendars {
       calendar.forEachRun { _, run in
@@ -49,15 +49,29 @@ public struct OfferBlock: Equatable, Sendable {
     let sorted = edges.sorted()
     return zip(sorted, sorted.dropFirst()).map { start, end in
       let step = SlotRange(start: start, end: end)
-      return OfferBlock(gpus: calendars.map { $0.mostUsed(in: step) }.min() ?? 0, slots: step)
+      let gpus = calendars.map { $0.mostUsed(in: step) }.min() ?? 0
+      return OfferBlock(gpus: gpus - gpus % lotGPUs, slots: step)
     }
   }
 
   /// The highest block that spans adjacent steps.
-  private static func block(under steps: ArraySlice<OfferBlock>) -> OfferBlock {
+  static func block(under steps: ArraySlice<OfferBlock>) -> OfferBlock {
     let slots = SlotRange(start: steps[steps.startIndex].slots.start, end: steps[steps.endIndex - 1].slots.end)
     return OfferBlock(gpus: steps.map(\.gpus).min() ?? 0, slots: slots)
   }
+}
+
+extension Offer {
+  var outline: OfferBlock { OfferBlock(gpus: Int64(gpus), slots: window) }
+}
+
+extension SoldGPUs {
+  /// A block of an offer's GPUs.
+  public init(_ block: OfferBlock, of offer: OrderID, gpuClass: GPUClassIndex) {
+    self.init(offer: offer, gpuClass: gpuClass, gpus: block.gpus, slots: block.slots)
+  }
+
+  var block: OfferBlock { OfferBlock(gpus: gpus, slots: slots) }
 }
 
 extension [OfferBlock] {

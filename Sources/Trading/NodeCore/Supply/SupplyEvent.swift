@@ -24,8 +24,9 @@ public enum SupplyEvent: Sendable {
   case moveLeases([LeaseMove])
   /// Clear ``MachineCapacity/needsReview`` if ``NodeCore/overpromised(now:yielding:)`` finds nothing.
   case reviewOffers(yielding: Set<OrderID>)
-  /// These are the offers that the node has withdrawn for the machine's sake.
-  case suspended([SuspendedOffer])
+  /// These are the offers that the node has withdrawn for the machine's sake, and the leases whose released hours
+  /// must not be offered again.
+  case suspended([SuspendedOffer], relisted: Set<TradeID>)
   /// These are the hours under claims.
   case resales([ResaleListing])
 }
@@ -41,7 +42,7 @@ extension NodeCore {
       matchOffersAgain()
     case .placementsRestored(let placements): machine.placements = placements
     case .sold(let trade, let terms):
-      guard terms.buyer != own, let sold = genesis.sold(by: terms) else { return }
+      guard !isOwn(terms.buyer), let sold = genesis.sold(by: terms) else { return }
       machine.book(sold, trade: trade, buyer: terms.buyer, present: genesis.slot(containing: now))
     case .leaseStarting(let trade, let former): chooseMachine(for: trade, after: former, now: now)
     case .leaseStarted(let trade, let name):
@@ -51,7 +52,9 @@ extension NodeCore {
       prunePlacements(now: now)
       for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }
     case .reviewOffers(let yielding): reviewOffers(now: now, yielding: yielding)
-    case .suspended(let offers): setSuspendedOffers(offers, now: now)
+    case .suspended(let offers, let relisted):
+      machine.relisted = relisted
+      setSuspendedOffers(offers, now: now)
     case .resales(let listings): setResaleListings(listings)
     }
   }

@@ -1,10 +1,12 @@
 import Market
 import NodeCrypto
 
-/// An offer placed by hand that the node has withdrawn because the machine could not deliver it.
+/// An offer placed by hand that the node has withdrawn, because the machine could not deliver it or because a lease has
+/// released hours of it.
 ///
 /// A feed can only cancel an order, so the hours come back as new offers, the replacements. A replacement can be
-/// withdrawn in turn. The node still owes the market what the withdrawn offers had not sold, less the replacements.
+/// withdrawn in turn. The node still owes the market what the withdrawn offers had not sold and what their leases
+/// have released, less the replacements.
 public struct SuspendedOffer: Hashable, Sendable {
   /// An offer that the node has placed for the withdrawn hours, as it was placed.
   public struct Replacement: Hashable, Sendable {
@@ -23,7 +25,7 @@ public struct SuspendedOffer: Hashable, Sendable {
     }
   }
 
-  /// The offer that the owner placed. It supplies the terms of all replacements.
+  /// The offer that the owner placed. Replacements have its terms, with the price and attributes of the latest one.
   public let original: OrderID
   /// The offers that the node has cancelled or is about to cancel, in that order. The first is the original.
   public private(set) var withdrawn: [OrderID]
@@ -54,8 +56,8 @@ public enum ResumptionStep: Equatable, Sendable {
   case withdraw(OrderID)
   /// Cancel this order of a standing offer. Offers placed by hand have priority.
   case displace(OrderID)
-  /// Place this replacement for a machine, and record it.
-  case place(Offer, on: MachineName = .sole)
+  /// Place this replacement, and record it.
+  case place(Offer, OrderPlacement)
   /// The owner's policy no longer allows the offer.
   case refused(PolicyViolation)
   /// Nothing more can go on sale now.

@@ -18,7 +18,7 @@ extension Exchange {
       }
       count(position.author, into: &changes)
     }
-    note(ledger.propose(signed), into: &changes)
+    if !signed.statement.isCutout { note(ledger.propose(signed), into: &changes) }
   }
 
   mutating func accept(

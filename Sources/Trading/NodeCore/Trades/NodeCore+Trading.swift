@@ -65,9 +65,10 @@ extension NodeCore {
   mutating func review(_ id: TradeID) {
     guard let trade = exchange.ledger[id] else {
       duties.forget(id)
+      machine.unbooked[id] = nil
       return
     }
-    if trade.terms.provider == own { noteTradedOffer(trade.terms) }
+    if trade.terms.provider == own { noteSale(trade) }
     if trade.state == .settled, trade.terms.buyer == own { noteBought(trade.terms.bid) }
     guard trade.terms.leg == nil else {
       reviewLeg(trade)

@@ -1,4 +1,5 @@
 import Market
+import NodeCore
 import NodeCrypto
 import OrderBook
 
@@ -68,7 +69,8 @@ extension Situation {
 
 /// Covers the free hours with offers. Each open offer, the oldest first, grows as far as there is room; what is left
 /// gets new ones. What an offer has sold stays inside of it, so a sale changes nothing. Hours that a lease has
-/// released are free like any others, but only for other offers than the one that sold them.
+/// released are free like any others, but only for other offers than the one that sold them. A lease
+/// cannot span offers, so an offer that has only a part of a stretch of free hours is replaced by one that has all.
 private struct Planner {
   /// A calendar of promised GPUs: the machine's for a class, that of all its shares together, or one share's.
   private enum Pool: Hashable {
@@ -77,21 +79,25 @@ private struct Planner {
     case share(Share.ID)
   }
 
-  /// Slots in which an offer may have at most `room` GPUs, and has sold `sold`.
-  private typealias Piece = (slots: SlotRange, room: Int64, sold: Int64)
+  /// Slots in which `free` GPUs are for sale. An offer may have at most `room` GPUs, of which it cannot sell `sold`.
+  private typealias Piece = (slots: SlotRange, free: Int64, room: Int64, sold: Int64)
+  /// Adjacent runs with the same price, which one offer can span.
+  private typealias Span = (slots: SlotRange, price: Price)
 
   private let situation: Situation
   private let supply: Supply
   private let time: Timestamp
-  /// What trades have taken out of each offer, released or not.
+  /// What each offer cannot sell of its GPUs.
   private let taken: [OrderID?: [SoldGPUs]]
   private var promised: [Pool: StepCalendar] = [:]
   /// What the shares of a class have together. What a share has sold beyond its present GPUs is missing to the others.
   private var together: [GPUClassIndex: StepCalendar] = [:]
+  /// What each share has by itself.
+  private var allotted: [Share.ID: StepCalendar] = [:]
 
   init(_ situation: Situation, _ supply: Supply, _ time: Timestamp) {
     (self.situation, self.supply, self.time) = (situation, supply, time)
-    taken = Dictionary(grouping: supply.sales + supply.released, by: \.offer)
+    taken = Dictionary(grouping: supply.taken, by: \.offer)
   }
 
   private var genesis: Genesis { situation.genesis }
@@ -107,7 +113,10 @@ private struct Planner {
     }
     let open = supply.offers.filter { $0.offer.window.end > first }
     for (share, runs) in shares {
-      for run in runs { together[share.id.gpuClass, default: StepCalendar()].add(run.gpus, run.slots) }
+      for run in runs {
+        together[share.id.gpuClass, default: StepCalendar()].add(run.gpus, run.slots)
+        allotted[share.id, default: StepCalendar()].add(run.gpus, run.slots)
+      }
     }
     var changes: [OfferChange] = []
     for (id, offer) in open {
@@ -118,21 +127,30 @@ private struct Planner {
       }
     }
     for (share, runs) in shares {
-      let ahead = SlotRange(start: first, end: horizon(of: share))
-      changes += plan(
-        share,
-        runs.compactMap { run in run.slots.common(with: ahead).map { Run(slots: $0, gpus: run.gpus, price: run.price) }
-        },
-        open.filter { supply.share(of: $0.id, $0.offer.gpuClass) == share.id })
+      let own = open.filter { supply.share(of: $0.id, $0.offer.gpuClass) == share.id }
+      changes += plan(share, spans(of: runs, in: SlotRange(start: first, end: horizon(of: share))), own)
     }
     return changes
   }
 
-  private mutating func plan(_ share: Share, _ runs: [Run], _ open: [(id: OrderID, offer: Offer)]) -> [OfferChange] {
+  private func spans(of runs: [Run], in ahead: SlotRange) -> [Span] {
+    var spans: [Span] = []
+    for run in runs {
+      guard let slots = run.slots.common(with: ahead) else { continue }
+      if let last = spans.last, last.slots.end == slots.start, last.price == run.price {
+        spans[spans.count - 1].slots = SlotRange(start: last.slots.start, end: slots.end)
+      } else {
+        spans.append((slots, run.price))
+      }
+    }
+    return spans
+  }
+
+  private mutating func plan(_ share: Share, _ spans: [Span], _ open: [(id: OrderID, offer: Offer)]) -> [OfferChange] {
     var changes: [OfferChange] = []
     var allowed = Situation.mostChangesPerHour - supply.changeCount(of: share.id, at: time)
     for (id, old) in open {
-      guard !isWorthReplacing(old, id), let new = grown(old, id, share, runs) else {
+      guard let new = grown(old, id, share, spans, mayReplace: allowed > 0 && supply.acceptsOffers) else {
         changes.append(.cancel(id))
         continue
       }
@@ -145,22 +163,16 @@ private struct Planner {
         changes.append(.cancel(id))
       }
     }
-    for run in runs {
-      while allowed > 0, let new = fresh(share, run) {
+    for span in spans {
+      while allowed > 0, let shape = fresh(share, span) {
+        let new = offer(shape.outline.gpus, shape.outline.slots, share, span)
         promise(new, nil, share.id)
-        changes.append(.place(new, share: share.id.number))
+        for cutout in shape.cutouts { promise(-cutout.gpus, cutout.slots, new.gpuClass, share.id) }
+        changes.append(.place(new, share: share.id.number, cutouts: shape.cutouts))
         allowed -= 1
       }
     }
     return changes
-  }
-
-  /// Whether all that an offer has sold of its remaining hours was released. A new offer then sells them in one piece,
-  /// whereas this one would keep gaps that no lease could span.
-  private func isWorthReplacing(_ offer: Offer, _ id: OrderID) -> Bool {
-    let remaining = SlotRange(start: max(first, offer.window.start), end: offer.window.end)
-    func isInside(_ sale: SoldGPUs) -> Bool { sale.offer == id && sale.slots.common(with: remaining) != nil }
-    return supply.released.contains(where: isInside) && !supply.sales.contains(where: isInside)
   }
 
   private func change(_ id: OrderID, from old: Offer, to new: Offer, _ share: Share) -> OfferChange? {
@@ -183,25 +195,43 @@ private struct Planner {
     return new.window.count < new.minimumSlots ? .cancel(id) : .amend(id, new)
   }
 
-  /// What an open offer becomes in the run that has most of its hours; nil when there is no room for it.
-  private func grown(_ old: Offer, _ id: OrderID, _ share: Share, _ runs: [Run]) -> Offer? {
-    let overlaps = runs.compactMap { run in run.slots.common(with: old.window).map { (run, $0) } }
-    guard let (run, core) = overlaps.max(by: { $0.1.count < $1.1.count }) else { return nil }
-    let pieces = pieces(of: run, share, for: id)
+  /// What an open offer becomes in the span that has most of its hours; nil when it has to go.
+  private func grown(_ old: Offer, _ id: OrderID, _ share: Share, _ spans: [Span], mayReplace: Bool) -> Offer? {
+    let overlaps = spans.compactMap { span in span.slots.common(with: old.window).map { (span, $0) } }
+    guard let (span, core) = overlaps.max(by: { $0.1.count < $1.1.count }) else { return nil }
+    let pieces = pieces(of: span, share, for: id)
     let gpus = pieces.filter { $0.slots.common(with: core) != nil }.map(\.room).min() ?? 0
     let window = pieces.split { $0.room < gpus || $0.sold > gpus }.map(Self.slots).first { $0.contains(core) }
-    return gpus > 0 ? window.map { offer(gpus, $0, share, run) } : nil
+    guard gpus > 0, let window else { return nil }
+    let new = offer(gpus, window, share, span)
+    let splitsFreeHours = stretches(of: pieces, share).contains { splits($0, by: new) }
+    return splitsFreeHours && mayReplace ? nil : new
   }
 
-  /// An offer for the first free hours of a run that are enough for a lease.
-  private func fresh(_ share: Share, _ run: Run) -> Offer? {
-    let stretches = pieces(of: run, share, for: nil).split { $0.room <= 0 }
-    return stretches.first { Self.slots($0).count >= share.offer.shortestSlots }.map {
-      offer($0.map(\.room).min() ?? 0, Self.slots($0), share, run)
-    }
+  /// Whether an offer has only a part of a stretch that a new offer could have in full.
+  private func splits(_ stretch: ArraySlice<Piece>, by offer: Offer) -> Bool {
+    let onSale = stretch.map { offer.window.contains($0.slots) ? Int64(offer.gpus) - $0.sold : 0 }
+    guard onSale.contains(where: { $0 > 0 }), onSale != stretch.map(\.free) else { return false }
+    return OfferShape(exactly: Self.steps(stretch), limits: genesis.limits) != nil
   }
 
-  private func pieces(of run: Run, _ share: Share, for id: OrderID?) -> [Piece] {
+  /// The shape of an offer for the first free hours of a span.
+  private func fresh(_ share: Share, _ span: Span) -> OfferShape? {
+    let stretch = stretches(of: pieces(of: span, share, for: nil), share).first
+    return stretch.map { OfferShape(under: Self.steps($0), limits: genesis.limits) }
+  }
+
+  /// The unbroken stretches of free hours that are long enough for a lease.
+  private func stretches(of pieces: [Piece], _ share: Share) -> [ArraySlice<Piece>] {
+    pieces.split { $0.free <= 0 }.filter { Self.slots($0).count >= share.offer.shortestSlots }
+  }
+
+  private static func steps(_ pieces: ArraySlice<Piece>) -> [OfferBlock] {
+    pieces.map { OfferBlock(gpus: $0.free, slots: $0.slots) }
+  }
+
+  private func pieces(of span: Span, _ share: Share, for id: OrderID?) -> [Piece] {
+    let allotted = allotted[share.id, default: StepCalendar()]
     let ofMachine = promised[.machine(share.id.gpuClass), default: StepCalendar()]
     let ofShare = promised[.share(share.id), default: StepCalendar()]
     let ofShares = promised[.shares(share.id.gpuClass), default: StepCalendar()]
@@ -209,16 +239,19 @@ private struct Planner {
     var own = StepCalendar()
     for sale in taken[id] ?? [] { own.add(sale.gpus, sale.slots) }
     var edges = supply.maintenance
-    for calendar in [ofMachine, ofShare, ofShares, together, own] { calendar.forEachRun { edges.append($1) } }
+    for calendar in [ofMachine, ofShare, ofShares, together, allotted, own] { calendar.forEachRun { edges.append($1) } }
     let (limits, there) = (genesis.limits, situation.machine?[share.id.gpuClass] ?? .max)
-    return run.slots.cut(by: edges).map { slots in
+    let lot = Int64(limits.lotGPUs)
+    let mostAllotted = allotted.mostUsed(in: span.slots)
+    return span.slots.cut(by: edges).map { slots in
       let sold = own.mostUsed(in: slots)
-      if supply.maintenance.contains(where: { $0.contains(slots) }) { return (slots, 0, sold) }
+      if supply.maintenance.contains(where: { $0.contains(slots) }) { return (slots, 0, 0, sold) }
       let free = min(
-        run.gpus - ofShare.mostUsed(in: slots), together.mostUsed(in: slots) - ofShares.mostUsed(in: slots),
+        allotted.mostUsed(in: slots) - ofShare.mostUsed(in: slots),
+        together.mostUsed(in: slots) - ofShares.mostUsed(in: slots),
         there - ofMachine.mostUsed(in: slots))
-      let room = min(free + sold, run.gpus, there, Int64(limits.gpusPerOrder))
-      return (slots, room - room % Int64(limits.lotGPUs), sold)
+      let room = min(free + sold, mostAllotted, there, Int64(limits.gpusPerOrder))
+      return (slots, free - free % lot, room - room % lot, sold)
     }
   }
 
@@ -226,11 +259,11 @@ private struct Planner {
     SlotRange(start: pieces[pieces.startIndex].slots.start, end: pieces[pieces.endIndex - 1].slots.end)
   }
 
-  private func offer(_ gpus: Int64, _ window: SlotRange, _ share: Share, _ run: Run) -> Offer {
+  private func offer(_ gpus: Int64, _ window: SlotRange, _ share: Share, _ span: Span) -> Offer {
     var attributes = situation.attributes
     attributes.region = share.offer.region ?? attributes.region
     return Offer(
-      gpuClass: share.id.gpuClass, gpus: Int32(gpus), window: window, price: run.price,
+      gpuClass: share.id.gpuClass, gpus: Int32(gpus), window: window, price: span.price,
       minimumGPUs: genesis.limits.lotGPUs,
       minimumSlots: share.offer.shortestSlots, attributes: attributes, expiry: genesis.start(of: window.end))
   }

@@ -1,4 +1,5 @@
 import Market
+import NodeCore
 import NodeCrypto
 
 /// What a machine has on sale and has sold.
@@ -9,14 +10,21 @@ package struct Supply: Sendable {
   package var sales: [SoldGPUs] = []
   /// The hours of leases that ended early. They are free, but the offers that sold them cannot sell them again.
   package private(set) var released: [SoldGPUs] = []
+  /// What is cut out of the offers.
+  package var cutouts: [SoldGPUs] = []
   /// The slots in which the owner needs the machine, so that nothing is offered.
   package var maintenance: [SlotRange] = []
   /// The offers that standing offers have placed, open or not, each with the number of its share.
   package var shareNumbers: [OrderID: Int] = [:]
+  /// Whether the owner's policy allows new offers. If not, none is cancelled just to be replaced.
+  package var acceptsOffers = true
   /// The changes of the last hour that have cost priority.
   private var changes: [(time: Timestamp, share: Share.ID)] = []
 
   package init() {}
+
+  /// All that the offers cannot sell of their GPUs.
+  var taken: [SoldGPUs] { sales + released + cutouts }
 
   func share(of offer: OrderID, _ gpuClass: GPUClassIndex) -> Share.ID? {
     shareNumbers[offer].map { Share.ID(gpuClass: gpuClass, number: $0) }
@@ -39,7 +47,8 @@ package struct Supply: Sendable {
 
   /// Notes that a change was made to the offer `id`.
   package mutating func apply(_ change: OfferChange, to id: OrderID, at time: Timestamp) {
-    if case .place(let offer, let number) = change {
+    if case .place(let offer, let number, let blocks) = change {
+      cutouts += blocks.map { SoldGPUs($0, of: id, gpuClass: offer.gpuClass) }
       offers.append((id, offer))
       shareNumbers[id] = number
     }
@@ -64,7 +73,7 @@ package struct Supply: Sendable {
     guard let offer = offers.first(where: { $0.id == id })?.offer, let slots = offer.window.common(with: slots) else {
       return 0
     }
-    return (sales + released).filter { $0.offer == id }.reduce(Int64(offer.gpus) * slots.count) {
+    return taken.filter { $0.offer == id }.reduce(Int64(offer.gpus) * slots.count) {
       $0 - $1.gpus * ($1.slots.common(with: slots)?.count ?? 0)
     }
   }
@@ -72,7 +81,7 @@ package struct Supply: Sendable {
 
 /// What is to be done to the node's offers.
 package enum OfferChange: Equatable, Sendable {
-  case place(Offer, share: Int)
+  case place(Offer, share: Int, cutouts: [OfferBlock])
   /// An amend that costs the offer its priority.
   case amend(OrderID, Offer)
   /// An amend that only takes away.
@@ -90,7 +99,7 @@ package enum OfferChange: Equatable, Sendable {
   /// The offer afterwards.
   package var offer: Offer? {
     switch self {
-    case .place(let offer, _), .amend(_, let offer), .reduce(_, let offer): offer
+    case .place(let offer, _, _), .amend(_, let offer), .reduce(_, let offer): offer
     case .cancel: nil
     }
   }

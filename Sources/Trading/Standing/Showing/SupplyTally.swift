@@ -18,7 +18,7 @@ struct SupplyTally {
   init(of gpuClass: GPUClassIndex, in supplies: [Supply]) {
     for supply in supplies {
       for sale in supply.sales where sale.gpuClass == gpuClass { sold.add(sale.gpus, sale.slots) }
-      let taken = Dictionary(grouping: supply.sales + supply.released, by: \.offer)
+      let taken = Dictionary(grouping: supply.taken, by: \.offer)
       for (id, offer) in supply.offers where offer.gpuClass == gpuClass {
         let listing = Listing(price: offer.price, share: supply.share(of: id, gpuClass))
         onSale[listing, default: StepCalendar()].add(Int64(offer.gpus), offer.window)

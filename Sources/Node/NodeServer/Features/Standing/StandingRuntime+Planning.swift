@@ -34,7 +34,7 @@ extension StandingRuntime {
   /// The offers that the node has placed by itself, and that a new order of the owner's would displace.
   func offersGivingWay(to command: OrderCommand) async -> [OrderID] {
     guard case .place(.offer(let offer), _, _) = command, leases.worker != nil else { return [] }
-    return await supply.offersGivingWay(to: offer)
+    return await node.read { core, now in core.offersGivingWay(to: offer, now: now) }
   }
 
   /// Suspends those offers, and returns them. An owner who offers the machine again after a drain must not be refused

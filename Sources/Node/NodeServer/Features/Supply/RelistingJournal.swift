@@ -3,8 +3,8 @@ import Market
 import NodeCrypto
 import NodeFiles
 
-/// The leases whose remaining hours have been offered again, in `relisted.json`, so that a restart does not offer them
-/// a second time.
+/// The leases whose remaining hours must not be offered again, in `relisted.json`: the owner has cancelled their
+/// offer, or an earlier release has given them an offer of their own.
 struct RelistingJournal: Sendable {
   private let file: StateFile<[String: Int64]>
 

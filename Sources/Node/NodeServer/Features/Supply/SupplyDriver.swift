@@ -49,10 +49,6 @@ final class SupplyDriver {
     return core.outcome
   }
 
-  func offersGivingWay(to offer: Offer) -> [OrderID] {
-    core.offersGivingWay(to: offer, market: node.core, now: node.clock.now)
-  }
-
   @concurrent
   private nonisolated func perform(_ effect: SupplyEffect, saveStanding: SaveStanding) async throws -> SupplyAnswer {
     switch effect {
@@ -91,14 +87,6 @@ extension Logger {
       warning(
         "cannot put a suspended offer back on sale yet; retrying",
         metadata: ["offer": "\(id.short())", "why": "\(refusal)"])
-    case .relisted(let id, let lease):
-      info(
-        "the remaining hours of an ended lease are on sale again",
-        metadata: ["lease": "\(lease.short())", "offer": "\(id.short())"])
-    case .notRelisted(let lease, let refusal):
-      warning(
-        "cannot put the remaining hours of an ended lease back on sale yet; retrying",
-        metadata: ["lease": "\(lease.short())", "why": "\(refusal)"])
     case .notResold(let claim, let refusal):
       warning(
         "could not update the offers for resold hours; retrying",
