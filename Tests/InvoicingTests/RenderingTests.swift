@@ -38,6 +38,19 @@ struct RenderingTests {
     #expect(expected.filter { !page.contains($0) } == [])
   }
 
+  @Test("a paid invoice asks for nothing, and its cancellation states no payment", arguments: ["", "HRB 12345"])
+  func prepaid(note: String) throws {
+    var seller = TestSeller()
+    seller.settings.note = note
+    seller.sell(seconds: 5400, at: 2_380_000)
+    seller.sales[0].dueMicros = 0
+    let invoice = try seller.issueOne()
+    #expect(invoice.xml().contains("<ram:TotalPrepaidAmount>3.57<"))
+    #expect(invoice.xml().contains("<ram:DuePayableAmount>0.00<"))
+    #expect(invoice.html().contains("Paid in full."))
+    #expect(try seller.cancel(invoice).map(\.note) == [note])
+  }
+
   @Test(
     "factur-x accepts every kind of document by schema and Schematron, and reads the same figures",
     .enabled(if: hasPython, "needs the Python packages that scripts/setup --tests installs"))
@@ -56,6 +69,7 @@ struct RenderingTests {
       #expect(report.terms["BT-44"] == document.customer.name.replacing("\u{FFFF}", with: "\u{FFFD}"))
       #expect(report.terms["BT-109"] == "\(document.net)")
       #expect(report.terms["BT-112"] == "\(document.total)")
+      #expect(report.terms["BT-115"] == "\(document.due)")
     }
     #expect(reports[documents.count].violations.contains { $0.contains("BR-CO-15") })
   }
@@ -89,6 +103,7 @@ struct RenderingTests {
       seller.sell(seconds: 123_457, at: 2_345_678, gpuClass: "a100")
       seller.adjust(by: 10_170_000, description: "Machine handed over by hand")
       seller.adjust(by: -333_333)
+      seller.sales[1].dueMicros = 0
       try seller.issue()
       try seller.cancel(seller.issued[0])
       documents += seller.issued

@@ -11,6 +11,8 @@ public struct BillableItem: Hashable, Sendable {
   public let gpuSeconds: Int64
   /// The amount in micro-units, with tax. Negative for a correction in the customer's favor.
   public let micros: Int64
+  /// The part of the amount that the customer has not paid.
+  public var dueMicros: Int64
 
   /// A sale, or with a negative amount a correction.
   public init(month: Month, item: InvoiceItem, gpuSeconds: Int64 = 0, micros: Int64) {
@@ -18,6 +20,7 @@ public struct BillableItem: Hashable, Sendable {
     self.item = item
     self.gpuSeconds = gpuSeconds
     self.micros = micros
+    dueMicros = max(0, micros)
   }
 }
 

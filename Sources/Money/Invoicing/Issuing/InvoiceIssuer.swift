@@ -21,6 +21,8 @@ public struct InvoiceIssuer: Sendable {
   private let today: CalendarDate
   private let firstNumber: InvoiceNumber
   private var history: InvoiceHistory
+  /// What the customer has not paid of the sales on each line.
+  private var dueMicros: [LineKey: Int128] = [:]
 
   /// An issuer that continues a customer's history.
   ///
@@ -67,6 +69,9 @@ public struct InvoiceIssuer: Sendable {
       item.month == month || (item.month < month && invoicedMonths.contains(item.month))
     }
     var issuer = self
+    for sale in sales {
+      issuer.dueMicros[LineKey(month: sale.month, item: sale.item), default: 0] += Int128(sale.dueMicros)
+    }
     try issuer.bill(items.filter { $0.micros > 0 }, in: month)
     try issuer.credit(items.filter { $0.micros < 0 }, in: month)
     return issuer.documents(since: history)
@@ -124,6 +129,15 @@ public struct InvoiceIssuer: Sendable {
     }
   }
 
+  /// Payments settle what was billed earlier first, so whatever is unpaid of a line is due on this invoice.
+  private func paidPart(of invoice: Invoice) -> Cents {
+    let paidMicros = invoice.lines.reduce(Int64(0)) { sum, line in
+      let due = dueMicros[LineKey(month: line.month, item: line.item)] ?? 0
+      return sum + max(0, line.ledgerMicros - Int64(clamping: due))
+    }
+    return Cents(invoice.total.count.scaled(by: paidMicros, over: invoice.ledgerMicros))
+  }
+
   /// A document without lines that follows the present settings.
   private func draft(_ kind: Invoice.Kind, for month: Month) throws(InvoicingError) -> Invoice {
     let sellerParty = try settings.sellerParty(node: seller)
@@ -147,6 +161,7 @@ public struct InvoiceIssuer: Sendable {
   /// A copy of an earlier document between the keys that the two nodes have now.
   private func successor(of earlier: Invoice) -> Invoice {
     var document = earlier
+    document.prepaid = nil
     document.seller.node = seller
     document.customer.node = customer.node
     return document
@@ -160,6 +175,7 @@ public struct InvoiceIssuer: Sendable {
       var document = template
       let carryMicros = template.kind.sign * history.roundingCarryMicros
       document.lines = try lines.priced(tax: template.tax, carryMicros: carryMicros)
+      if document.kind == .invoice { document.prepaid = paidPart(of: document) }
       try append(document)
     }
   }

@@ -70,7 +70,7 @@ public struct Invoice: Signable {
   public internal(set) var relation: Relation?
   /// What it bills. Never empty.
   public internal(set) var lines: [InvoiceLine]
-  /// Free text from the seller, such as a company register number. May be empty.
+  /// Free text from the seller, such as a company register number, followed by ``prepaid``. May be empty.
   public internal(set) var note: String
 
   /// The hash of its encoding.

@@ -30,7 +30,7 @@ extension Invoice {
   public func html() -> String {
     let title = "\(kindName) \(number)"
     let parties = [Self.partyBlock(seller, heading: "Seller"), Self.partyBlock(customer, heading: "Customer")]
-    let remarks = [relationText, tax.exemptionText, exchangeRateText, paymentTermsText, note.isBlank ? nil : note]
+    let remarks = [relationText, tax.exemptionText, exchangeRateText, paymentTermsText, noteText]
 
     var sections = [
       Markup("h1", text: title), Markup("div", ["class": "parties"], children: parties), factsTable, linesTable,
@@ -101,6 +101,8 @@ extension Invoice {
         Self.labeledRow("Net total", "\(net) \(currency)"),
         Self.labeledRow(taxLabel, "\(taxAmount) \(currency)"),
         Self.labeledRow(kind == .invoice ? "Total" : "Total credited", "\(total) \(currency)", ["class": "total"]),
+        prepaid.map { Self.labeledRow("Already paid", "\($0) \(currency)") },
+        prepaid == nil ? nil : Self.labeledRow("Amount due", "\(due) \(currency)", ["class": "total"]),
         nationalTax,
       ])
   }

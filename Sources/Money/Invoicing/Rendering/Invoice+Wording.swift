@@ -25,8 +25,12 @@ extension Invoice {
     return "Exchange rate: 1 \(currency) = \(Decimal.format(micros: rate.micros)) \(rate.currency) (\(rate.source))."
   }
 
+  var noteText: String? { sellersNote.isBlank ? nil : sellersNote }
+
   var paymentTermsText: String {
     switch kind {
+    case .invoice where prepaid == total: "Paid in full."
+    case .invoice where prepaid != nil: "The amount due is payable by \(dueDate)."
     case .invoice: "Payable by \(dueDate). Payments already made to your account with the seller count toward it."
     case .creditNote: "The total is credited to your account with the seller."
     }

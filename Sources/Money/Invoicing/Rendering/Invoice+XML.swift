@@ -28,7 +28,7 @@ extension Invoice {
     // UNTDID 1001: a commercial invoice, or a credit note.
     let typeCode = kind == .invoice ? "380" : "381"
     let header = [ram("ID", "\(number)"), ram("TypeCode", typeCode), date("IssueDateTime", issueDate)]
-    let remarks = [relationText, exchangeRateText, note.isBlank ? nil : note].compactMap { $0 }
+    let remarks = [relationText, exchangeRateText, noteText].compactMap { $0 }
     let notes = remarks.map { ram("IncludedNote", [ram("Content", $0)]) }
     return Markup("rsm:ExchangedDocument", children: header + notes)
   }
@@ -132,7 +132,8 @@ extension Invoice {
         Markup("ram:TaxTotalAmount", ["currencyID": currency], text: "\(taxAmount)"),
         nationalTax,
         ram("GrandTotalAmount", "\(total)"),
-        ram("DuePayableAmount", "\(total)"),
+        prepaid.map { ram("TotalPrepaidAmount", "\($0)") },
+        ram("DuePayableAmount", "\(due)"),
       ])
   }
 
