@@ -53,6 +53,50 @@ struct RestoreTests {
     #expect(books.accounts(0).doubt(about: renter.nodeID) == nil)
   }
 
+  /// Gives the renter an entry that the provider does not take.
+  private func plantRefusedEntry(isInvalid: Bool, in books: inout Books) -> Payment {
+    var payment = books.payment(dollar)
+    if isInvalid { payment.currency = "EUR" } else { payment.time = books.now + day }
+    let message = AccountMessage(entries: [.payment(.signed(payment, by: renter, network: networkID))])
+    let row = StoredRow(.account, key: payment.key.bytes, bytes: message.encoded())
+    books.restart(1, with: books.sides[1].disk.values + [row], trades: charges)
+    books.settle()
+    return payment
+  }
+
+  @Test(
+    "a refused entry does not stall the comparison, and both owners learn of it", arguments: [0, 1], [true, false])
+  func refused(side: Int, isInvalid: Bool) throws {
+    var books = try traded()
+    let name = "payment \(plantRefusedEntry(isInvalid: isInvalid, in: &books).reference)"
+    let other = Books.keys[1 - side].nodeID
+    books.restart(side, with: side == 0 ? [] : Array(books.sides[1].disk.values), trades: charges, isRestored: true)
+    books.settle()
+    #expect(books.accounts(side).doubt(about: other) == .notCompared && books.accounts(side).refusedEntries.isEmpty)
+
+    for _ in 0..<3 { books.heal() }
+    #expect(books.balances == [8 * dollar, -8 * dollar] && books.accounts(side).doubt(about: other) == nil)
+    let refusals = (0...1).flatMap { books.accounts($0).refusedEntries.values }
+    #expect(refusals.map(\.name) == [name, name] && refusals.map(\.refuser) == [.own, .other])
+
+    books.now = books.now + day
+    books.heal()
+    #expect(books.accounts(side).refusedEntries.isEmpty == !isInvalid)
+  }
+
+  @Test("a comparison does not finish while the other node has entries that have not arrived")
+  func unseen() throws {
+    var books = try traded()
+    books.restart(0, with: [], trades: charges, isRestored: true)
+    var summary = AccountMessage()
+    summary.groups = [Blake2b.hash([1])]
+    for _ in 0..<10 {
+      books.now = books.now + minute
+      books.post(.received(.account(summary.encoded()), from: renter.nodeID), to: 0)
+    }
+    #expect(books.accounts(0).accounts[renter.nodeID]?.comparison.isFinished == false)
+  }
+
   @Test("a node with the first version returns the payments, and the leases are in doubt")
   func olderSoftware() throws {
     var books = try traded(version: .payments)

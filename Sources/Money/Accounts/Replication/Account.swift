@@ -50,6 +50,7 @@ struct Account: Sendable {
   /// The entries that this node has signed and not sent yet. They go first, which usually makes a pass unnecessary.
   private var news: Set<Digest> = []
   private var pass = Pass.running(after: nil)
+  var comparison = Comparison()
 
   init(with node: NodeID, ownKeys: Set<NodeID>) {
     self.node = node
@@ -143,6 +144,7 @@ struct Account: Sendable {
     writing.removeAll { $0.revision <= revision }
     replica.didWrite(revision: revision)
     for entry in entries { journal.post(entry) }
+    if !entries.isEmpty { comparison.reconsider() }
     return entries
   }
 
@@ -167,7 +169,7 @@ struct Account: Sendable {
   }
 
   /// Notes a message, after its content was added.
-  mutating func heard(_ message: AccountMessage, in scope: AccountRecord.Scope) {
+  mutating func heard(_ message: AccountMessage, in scope: AccountRecord.Scope, now: Timestamp) {
     let summary = AccountRecord.Summary(conditions: message.conditions, groups: message.groups)
     let hasChanged = summary != theirs
     theirs = summary
@@ -179,6 +181,7 @@ struct Account: Sendable {
       if pass == .finished { pass = .running(after: nil) }
       replica.compareAgain()
     }
+    if isSame { comparison = Comparison() } else { comparison.note(message, record, in: scope, now: now) }
     replica.heard(isSame: isSame, asks: message.asks)
   }
 

@@ -53,6 +53,11 @@ extension AccountCore {
   /// Whether a node has the same record, by an answer since it was last asked.
   public func isShared(with node: NodeID) -> Bool { accounts[node]?.replica.isShared == true }
 
+  /// One refused entry of each account that has any, by the other owner. Those of strangers are left out.
+  public var refusedEntries: [NodeID: RefusedEntry] {
+    accounts.filter { $1.comparison.refusedEntry != nil && !$1.isStranger }.compactMapValues(\.comparison.refusedEntry)
+  }
+
   /// The payments that wait for a second signature, the oldest first.
   public var waitingPayments: [Payment] {
     accounts.values.flatMap(\.record.waitingPayments.values).sorted { ($0.time, $0.key) < ($1.time, $1.key) }

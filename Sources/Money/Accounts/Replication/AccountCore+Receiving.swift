@@ -26,8 +26,9 @@ extension AccountCore {
     guard var account = accounts.removeValue(forKey: node) else { return }
     let before = account.record.conditions[node]?.statement
     do throws(DocumentError) {
-      try take(message, into: &account, now: now)
-      account.heard(message, in: scope(with: node))
+      try takeConditions(of: message, into: &account)
+      if let error = takeEntries(of: message, into: &account, now: now) { effects.append(.refuse(node, error)) }
+      account.heard(message, in: scope(with: node), now: now)
     } catch {
       effects.append(.refuse(node, error))
     }
@@ -40,7 +41,7 @@ extension AccountCore {
     }
   }
 
-  private func take(_ message: AccountMessage, into account: inout Account, now: Timestamp) throws(DocumentError) {
+  private func takeConditions(of message: AccountMessage, into account: inout Account) throws(DocumentError) {
     for (author, signed) in message.conditions.sorted(by: { $0.key < $1.key })
     where signed != account.record.conditions[author] {
       let reader = signed.statement.reader
@@ -51,20 +52,34 @@ extension AccountCore {
       account.add(signed)
     }
     if message.isOpen { account.open() }
+  }
+
+  /// - Returns: what is wrong with the first invalid entry. The others are taken all the same.
+  private func takeEntries(of message: AccountMessage, into account: inout Account, now: Timestamp) -> DocumentError? {
+    var firstError: DocumentError?
     // Other entries refer to charges, and receipts to vouchers.
     func stage(_ entry: AccountEntry) -> Int { entry.charge != nil ? 0 : entry.voucher != nil ? 1 : 2 }
     for entry in message.sortedEntries.sorted(by: { stage($0) < stage($1) }) {
-      let known = account.record[entry.key]
-      guard known == nil || known?.merged(with: entry) != nil else { continue }
-      // The feeds may not have shown yet that one of its keys belongs to one of the two owners.
-      guard counterparty(of: entry.parties) == account.node else { continue }
-      guard try isAcceptable(entry, isNew: known == nil, in: account, now: now) else { continue }
-      try entry.verify(network: network, known: known)
-      if let signed = entry.payment, known == nil, signsUnasked(signed, in: account, now: now) {
-        account.add(.payment(signed.confirmed(by: identity, network: network)), isOwn: true)
-      } else {
-        account.add(entry, isOwn: false)
+      do {
+        try take(entry, into: &account, now: now)
+      } catch {
+        firstError = firstError ?? error
       }
+    }
+    return firstError
+  }
+
+  private func take(_ entry: AccountEntry, into account: inout Account, now: Timestamp) throws(DocumentError) {
+    let known = account.record[entry.key]
+    guard known == nil || known?.merged(with: entry) != nil else { return }
+    // The feeds may not have shown yet that one of its keys belongs to one of the two owners.
+    guard counterparty(of: entry.parties) == account.node else { return }
+    guard try isAcceptable(entry, isNew: known == nil, in: account, now: now) else { return }
+    try entry.verify(network: network, known: known)
+    if let signed = entry.payment, known == nil, signsUnasked(signed, in: account, now: now) {
+      account.add(.payment(signed.confirmed(by: identity, network: network)), isOwn: true)
+    } else {
+      account.add(entry, isOwn: false)
     }
   }
 
@@ -83,7 +98,7 @@ extension AccountCore {
       return ownKeys.contains(signed.signer) == ownKeys.contains(charge.sale.terms.provider)
     case .invoice(let signed):
       try checkCurrency(signed.statement.currency)
-      return ownKeys.contains(signed.statement.seller.node) || acceptsInvoice(signed, in: account.record, now: now)
+      return ownKeys.contains(signed.statement.seller.node) || acceptsInvoice(signed, in: account, now: now)
     case .voucher(let signed):
       return accepts(signed, isNew: isNew, in: account, now: now)
     case .deposit(let signed):
@@ -103,8 +118,9 @@ extension AccountCore {
   }
 
   /// The other node signs its invoices alone, so the room for them grows only with what there is to bill.
-  private func acceptsInvoice(_ signed: Signed<Invoice>, in record: AccountRecord, now: Timestamp) -> Bool {
-    guard record.chargeCount > 0 || record.hasAgreedPayment else { return false }
+  private func acceptsInvoice(_ signed: Signed<Invoice>, in account: Account, now: Timestamp) -> Bool {
+    let record = account.record
+    guard record.chargeCount > 0 || record.hasAgreedPayment || account.hasClaims else { return false }
     guard signed.statement.issueDate <= CalendarDate(of: now + policy.rules.skewMilliseconds) else { return false }
     let usedBytes = record.invoiceBytes.filter { !ownKeys.contains($0.key) }.values.reduce(0, +)
     let billableCount = record.chargeCount + record.correctionCount

@@ -57,14 +57,17 @@ extension AccountCore {
         recovery.note(charge, after: restore, policy.rules)
       }
       accounts[node]?.recovery = recovery
+      accounts[node]?.comparison = Comparison()
       accounts[node]?.nextCall = .zero
       accounts[node]?.compareAgain()
     }
   }
 
-  /// Notes that the two nodes hold the same record for the first time since the restore.
+  /// Notes that this node has seen all of the other's record for the first time since the restore.
   func noteComparison(of account: inout Account, version: LedgerVersion, into effects: inout [AccountEffect]) {
-    guard account.replica.isShared, account.replica.isDurable else { return }
+    // Until the feed is back, entries under this node's former keys are refused.
+    let hasSeenAll = account.replica.isShared || (account.comparison.isFinished && !isFeedRecovering)
+    guard hasSeenAll, account.replica.isDurable else { return }
     advanceRecovery(of: &account, to: version == .payments ? .paymentsCompared : .compared, into: &effects)
   }
 

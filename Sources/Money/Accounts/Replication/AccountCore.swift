@@ -150,6 +150,7 @@ public struct AccountCore: Sendable {
     claims.reconsiderAll()
     for node in accounts.keys {
       accounts[node]?.journal.ownKeys = Set(ownKeys)
+      accounts[node]?.comparison.reconsider()
       accounts[node]?.compareAgain()
     }
   }

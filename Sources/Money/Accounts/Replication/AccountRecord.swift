@@ -45,7 +45,8 @@ struct AccountRecord: Sendable {
   private(set) var hasAgreedPayment = false
 
   private var groups: [UInt8: [Digest: AccountEntry]] = [:]
-  private var hashes: [UInt8: Digest] = [:]
+  /// The hashes of the groups, as of the last ``summary(in:)``.
+  private(set) var hashes: [UInt8: Digest] = [:]
   private var hashedScope: Scope?
   private var changedGroups: Set<UInt8> = []
 
@@ -119,7 +120,7 @@ struct AccountRecord: Sendable {
     }
   }
 
-  private func sortedEntries(in group: UInt8) -> [(key: Digest, value: AccountEntry)] {
+  func sortedEntries(in group: UInt8) -> [(key: Digest, value: AccountEntry)] {
     (groups[group] ?? [:]).sorted { $0.key < $1.key }
   }
 }

@@ -44,3 +44,17 @@ extension AccountCore {
 
   private func amount(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
 }
+
+extension RefusedEntry {
+  func notice(about node: NodeID) -> Notice {
+    let refusal =
+      switch refuser {
+      case .own: "Your node does not accept \(name) from \(node.short())."
+      case .other: "Node \(node.short()) does not accept \(name)."
+      }
+    let advice =
+      "The rest of the account works, but your balances may differ. Check both clocks, and compare `p2pnode accounts "
+      + "\(node.short())` with that node's owner."
+    return Notice(.entryRefused, subject: node.hex, "\(refusal) \(advice)", counterparty: node)
+  }
+}

@@ -62,6 +62,7 @@ final class LeaseNotices: NoticeSource {
     findings.problems += sold.compactMap(\.pauseNotice)
     findings.problems += accounts.debtNotices(after: sold, now: now)
     findings.problems += accounts.waitingPaymentNotices(datedUntil: latestPayment)
+    findings.problems += accounts.refusedEntries.sorted { $0.key < $1.key }.map { $1.notice(about: $0) }
     return findings
   }
 

@@ -21,6 +21,7 @@ struct Notice: Equatable, Sendable {
     case leasePaused = "lease_paused"
     case debt
     case paymentWaiting = "payment_waiting"
+    case entryRefused = "entry_refused"
     case walletGas = "wallet_gas"
     case walletChain = "wallet_chain"
     case walletBlocked = "wallet_blocked"
