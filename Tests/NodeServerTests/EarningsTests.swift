@@ -46,4 +46,13 @@ struct EarningsTests {
     #expect(rows.map(\.taxMicros) == [1_000_000, 0])
     #expect(rows.map(\.perKwhMicros) == [4_000_000, nil])
   }
+
+  @Test("passed-on proceeds are deducted with their tax, and interest has a row of its own")
+  func adjustments() {
+    let passedOn = Income.Adjustment(kind: .passedOn, time: .zero, micros: -1190, taxMicros: -190)
+    let interest = Income.Adjustment(kind: .interest, time: .zero, micros: 300)
+    let rows = ServiceLog([]).earnings([], adjustments: [interest, passedOn, passedOn])
+    #expect(rows.map(\.source) == [.passedOn, .interest])
+    #expect(rows.map(\.agreedMicros) == [-2380, 300] && rows.map(\.taxMicros) == [-380, 0])
+  }
 }

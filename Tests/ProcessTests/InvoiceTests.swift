@@ -79,6 +79,20 @@ private struct SellerAndCustomer {
     return [earnings.map(\.taxMicros).reduce(0, +), stated.taxMicros]
   }
 
+  /// The seller's evidence states this revenue, none of it paid, and verifies in every form.
+  func expectEvidence(revenueMicros: Int64) async throws {
+    let allTime = ["start_ms": "0", "end_ms": "\(Timestamp.maximum.milliseconds)"]
+    var evidence = try await seller.client.call(API.evidenceDocument, query: allTime)
+    #expect(evidence.summary?.stated.revenueMicros == revenueMicros && evidence.summary?.stated.paidMicros == 0)
+    for format in EvidenceFormat.allCases {
+      let verdict = try await seller.command("verify", "-", input: format.text(evidence))
+      #expect(verdict.isSuccess && verdict.output.contains("revenue after corrections"), "\(verdict)")
+    }
+    evidence.leases[0].revenueMicros = .max
+    let raised = try await seller.command("verify", "-", input: NodeJSON.text(evidence))
+    #expect(raised.output.contains("the revenue is not between"), "\(raised)")
+  }
+
   /// Replaces the seller's data directory with one that has only its key.
   func loseSellersDisk(in market: TestMarket) async throws {
     try await seller.kill()
@@ -137,7 +151,7 @@ extension NodeProcessTests {
       }
     }
 
-    @Test("invoices, earnings and the statement show the same sales and the seller's tax, also after its rate changes")
+    @Test("invoices, earnings, evidence and the statement show the same sales and tax, also after the rate changes")
     func sameMoney() async throws {
       try await TestMarket.with { market in
         let pair = try await SellerAndCustomer(in: market)
@@ -170,6 +184,7 @@ extension NodeProcessTests {
         let standing = try await pair.seller.client.call(API.standing)
         #expect(standing.today.first?.earnedMicros == 8_000_000)
         #expect(try await pair.customer.client.call(API.earnings).isEmpty)
+        try await pair.expectEvidence(revenueMicros: 9_520_000)
       }
     }
   }

@@ -146,8 +146,8 @@ struct AccountTests {
     try books.note(payment)
     try books.answer(payment)
     for side in 0...1 {
-      #expect(
-        books.journal(side).unpaidLeases() == [charges[1].sale.trade: 3 * dollar, charges[2].sale.trade: 4 * dollar])
+      let revenue = books.accounts(side).revenue(with: Books.keys[1 - side].nodeID, by: side == 0 ? .own : .other)
+      #expect(charges.map { revenue[$0.sale.trade].unpaidMicros } == [0, 3 * dollar, 4 * dollar])
     }
   }
 

@@ -57,6 +57,20 @@ struct InvoiceTests {
     }
   }
 
+  @Test(
+    "an invoice asks only for what is unpaid, and leaves a discount to its credit note",
+    arguments: [(1, 0, 300), (4, 0, 0), (9, 0, 0), (3, 1, 100), (4, 1, 0)] as [(Int64, Int64, Int64)])
+  func prepaid(paid: Int64, discount: Int64, dueCents: Int64) throws {
+    var books = books()
+    let payment = books.payment(paid * dollar)
+    try books.note(payment)
+    try books.answer(payment)
+    if discount > 0 { try correct(discount * dollar, by: 0, in: &books) }
+    try books.perform(.issue(next(in: books)), by: 0)
+    books.settle()
+    #expect(invoices(on: 1, in: books).first?.due.count == dueCents)
+  }
+
   @Test("a restored seller issues nothing until the account is back, and then has its invoices again")
   func restoring() throws {
     var books = books()
@@ -161,8 +175,8 @@ struct InvoiceTests {
     record.insert(sale.end(by: .renter, at: start + 60 * minute))
     let entry = SalesEntry(.lease(Charge(sale, receipt: Self.lease.receipt, record: record)), taxBasisPoints: 2000)
 
-    #expect(entry.netMicros(earnedSince: start) == 240 * dollar)
-    #expect(entry.netMicros(earnedSince: start + 30 * minute) == 120 * dollar)
-    #expect(entry.netMicros(earnedSince: start + day) == 0)
+    #expect(entry.netMicros(in: start..<Timestamp.maximum) == 240 * dollar)
+    #expect(entry.netMicros(in: start + 30 * minute..<Timestamp.maximum) == 120 * dollar)
+    #expect(entry.netMicros(in: start + day..<Timestamp.maximum) == 0)
   }
 }

@@ -26,6 +26,8 @@ public struct ClaimFile: Sendable {
   private var signedStatements: [StatementKey: Signed<ShareStatement>] = [:]
   /// The sum of the proceeds that the postings credit to beneficiaries.
   private var postedProceeds: Int128 = 0
+  /// What each party was credited beyond what its reported sales have brought.
+  private var excessProceeds: [NodeID: Int128] = [:]
 
   /// A file with nothing but the claim.
   public init(_ signed: Signed<Claim>) {
@@ -57,6 +59,8 @@ public struct ClaimFile: Sendable {
     case .posting(let signed):
       let posting = signed.statement
       guard replaces(signedPostings[posting.key].map(ClaimRecord.posting)) else { return }
+      let formerExcess = signedPostings[posting.key].map { excessMicros(of: $0.statement) } ?? 0
+      excessProceeds[posting.party, default: 0] += Int128(excessMicros(of: posting) - formerExcess)
       let former = signedPostings.updateValue(signed, forKey: posting.key)?.statement.micros ?? 0
       let isSurplus = claim.kind == .pledge && posting.party == claim.grantor
       if posting.kind == .proceeds, !isSurplus { postedProceeds += Int128(posting.micros - former) }
@@ -149,6 +153,14 @@ public struct ClaimFile: Sendable {
 
   /// The proceeds that beneficiaries have been credited, by all that this node knows.
   public var distributedMicros: Int64 { max(postedMicros, status?.distributedMicros ?? 0) }
+
+  /// What the holder of a share was credited beyond its part of the reported sales; negative if it got too little. A
+  /// credit cannot fall, so what a refund leaves here is set off against the next ones.
+  func excessMicros(to party: NodeID) -> Int64 { Int64(jsonClamping: excessProceeds[party] ?? 0) }
+
+  private func excessMicros(of posting: ClaimPosting) -> Int64 {
+    posting.sale.map { posting.micros - claim.proceeds(of: $0) } ?? 0
+  }
 
   /// What is left of the cap, which for a pledge is the debt; nil without a cap.
   public var outstandingMicros: Int64? {

@@ -3,7 +3,7 @@ import Market
 import NodeCrypto
 import Settlement
 
-/// Which claims corrections settle, and which charges payments settle. Both nodes derive the same from the same entries.
+/// Which claims corrections settle. Both nodes derive the same from the same entries.
 extension Journal {
   /// How far the clock of a correction's author may be behind the provider's, in milliseconds.
   static let settlementSkewMilliseconds: Int64 = 60_000
@@ -40,36 +40,5 @@ extension Journal {
   public var openClaims: [Charge] {
     unsigned.compactMap { charges[$0] }.filter { claim(for: $0) > 0 }
       .sorted { ($0.stopTime, $0.sale.trade) < ($1.stopTime, $1.sale.trade) }
-  }
-
-  /// What is unpaid of each lease, in micro-units. Payments settle the oldest charges first, so the balance consists of
-  /// the newest ones.
-  ///
-  /// - Complexity: O(n log n) in the account's entries.
-  public func unpaidLeases() -> [TradeID: Int64] {
-    var left = abs(agreed.net)
-    var unpaid: [TradeID: Int64] = [:]
-    for debt in debts(owedToUs: agreed.net > 0).reversed() {
-      let open = min(left, debt.micros)
-      if let trade = debt.trade, open > 0 { unpaid[trade] = open }
-      left -= open
-    }
-    return unpaid
-  }
-
-  /// Everything that one of the two nodes has been charged, in the order in which payments settle it.
-  func debts(owedToUs isOwedToUs: Bool) -> [(trade: TradeID?, micros: Int64)] {
-    var debts: [(time: Timestamp, key: Digest, trade: TradeID?, micros: Int64)] = []
-    for (trade, charge) in charges where isSold(charge) == isOwedToUs {
-      debts.append((charge.sale.terms.start, AccountEntry.key(ofCharge: trade), trade, cost(of: charge)))
-    }
-    for (key, correction) in corrections where isIncoming(correction) != isOwedToUs {
-      debts.append((correction.time, key, nil, correction.micros))
-    }
-    for posting in claimPostings.values.map(\.statement) where posting.lease == nil && isIncoming(posting) == isOwedToUs
-    {
-      debts.append((posting.time, posting.id, nil, posting.micros))
-    }
-    return debts.sorted { ($0.time, $0.key) < ($1.time, $1.key) }.map { ($0.trade, $0.micros) }
   }
 }

@@ -96,7 +96,8 @@ public struct ClaimAudit {
     guard file.outstandingMicros != 0 else { return [] }
     return proceeds.compactMap { posting in
       guard let sale = posting.sale, file.beneficiaries.contains(posting.party) else { return nil }
-      let missing = file.claim.proceeds(of: sale) - posting.micros
+      let shortfall = file.claim.proceeds(of: sale) - posting.micros
+      let missing = file.claim.kind == .share ? min(shortfall, -file.excessMicros(to: posting.party)) : shortfall
       return missing > 0 ? .shortCredit(sale.trade, missingMicros: missing) : nil
     }
   }

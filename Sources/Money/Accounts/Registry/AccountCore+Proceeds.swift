@@ -105,46 +105,53 @@ extension AccountCore {
     return now >= last.until || last.mark != mark(of: buyer)
   }
 
-  /// The sales to a buyer as each claim has to be told of them, in the order in which they end.
+  /// This node's sales in an account that belong to claims, each with those claims.
+  func claimedSales(in journal: Journal) -> [(charge: Charge, files: [ClaimFile])] {
+    let shares = claims.shares.filter { provides($0.claim) }
+    return journal.charges.values.filter(journal.isSold).compactMap { charge in
+      let resale = claims.claim(selling: charge.sale.terms.offer).flatMap { provides($0.claim) ? $0 : nil }
+      let files = [resale].compactMap { $0 } + shares.filter { $0.claim.earnings?.includes(charge) == true }
+      return files.isEmpty ? nil : (charge, files)
+    }
+  }
+
+  /// The sales to a buyer as each claim has to be told of them, in the order in which they end. Refunded ones come first,
+  /// so that their money is not credited a second time for another lease.
   ///
   /// A resale is reported at once. Money counts only when a lease is over, and the buyer has paid for it.
   private mutating func reportableSales(to buyer: NodeID, now: Timestamp) -> [(ClaimID, ReportedSale)] {
-    typealias Recipient = (file: ClaimFile, reports: [ReportedSale])
-    let journal = journal(of: buyer)
     let mark = mark(of: buyer)
-    let shares = claims.shares.filter { provides($0.claim) }
-    let sales = journal.charges.values.filter(journal.isSold).compactMap { charge -> (Charge, [Recipient])? in
-      let terms = charge.sale.terms
-      let resale = claims.claim(selling: terms.offer).flatMap { provides($0.claim) ? $0 : nil }
-      let files = [resale].compactMap { $0 } + shares.filter { $0.claim.earnings?.includes(charge) == true }
-      return files.isEmpty ? nil : (charge, files.map { ($0, $0.reports(of: charge.sale)) })
-    }
-    let counted = sales.map { charge, recipients in
-      (charge.sale.trade, recipients.flatMap(\.reports).map(\.paidMicros).max() ?? 0)
-    }
-    let countedMicros = Dictionary(uniqueKeysWithValues: counted)
-    let paid =
-      mark.awaitsComparison ? countedMicros : journal.paidLeases(countedMicros, pendingMicros: mark.pendingMicros)
-    var reportable: [(ClaimID, ReportedSale)] = []
+    let revenue = revenue(with: buyer, by: .own)
+    let sales = claimedSales(in: journal(of: buyer))
+      .sorted { ($0.charge.time, $0.charge.sale.trade) < ($1.charge.time, $1.charge.sale.trade) }
+    var refunded: [(ClaimID, ReportedSale)] = []
+    var others: [(ClaimID, ReportedSale)] = []
     var until = Timestamp.maximum
-    for (charge, recipients) in sales.sorted(by: { ($0.0.time, $0.0.sale.trade) < ($1.0.time, $1.0.sale.trade) }) {
+    for (charge, files) in sales {
+      let trade = charge.sale.trade
       // The last reading follows the end within moments.
       let overAt = charge.sale.terms.end + policy.rules.readingMilliseconds
       if now < overAt { until = min(until, overAt) }
-      let resales = recipients.map(\.file.claim).filter { $0.kind != .share }
-      let passedOn = resales.map(\.basisPoints) + recipients.flatMap(\.reports).map(\.passedOnBasisPoints)
-      let isProvisional = registry.distribution.provisionalLeases.contains(charge.sale.trade)
-      let paidMicros = now < overAt ? 0 : (isProvisional ? countedMicros : paid)[charge.sale.trade] ?? 0
-      let sale = ReportedSale(charge, paidMicros: paidMicros, passedOnBasisPoints: passedOn.max() ?? 0)
-      for (file, earlier) in recipients where registry.distribution.claims[file.id] != nil {
-        let isNews = file.claim.kind != .share && (earlier.isEmpty || charge.record.hasEnd)
+      let reports = files.map { $0.reports(of: charge.sale) }
+      let resales = files.map(\.claim).filter { $0.kind != .share }
+      let passedOn = resales.map(\.basisPoints) + reports.joined().map(\.passedOnBasisPoints)
+      let isFinal = now >= overAt && !mark.awaitsComparison && !registry.distribution.provisionalLeases.contains(trade)
+      for (file, earlier) in zip(files, reports) where registry.distribution.claims[file.id] != nil {
+        let isShare = file.claim.kind == .share
+        let isNews = !isShare && (earlier.isEmpty || charge.record.hasEnd)
         // After a restore the buyer may have returned less than was reported before.
-        let isBehind = earlier.contains { $0.charge.agreedMicros > charge.agreedMicros || $0.paidMicros > paidMicros }
-        if now >= overAt || isNews, !isBehind { reportable.append((file.id, sale)) }
+        let isBehind = earlier.contains { $0.charge.agreedMicros > charge.agreedMicros }
+        guard now >= overAt || isNews, !isBehind else { continue }
+        let reportedMicros = earlier.map(\.paidMicros).max() ?? 0
+        let presentMicros = isFinal ? revenue[trade].paidMicros : reportedMicros
+        // A provider that refunds hours after buying them from their holder does so at its own cost.
+        let paidMicros = isShare ? presentMicros : max(presentMicros, reportedMicros)
+        let sale = ReportedSale(charge, paidMicros: paidMicros, passedOnBasisPoints: passedOn.max() ?? 0)
+        if paidMicros < reportedMicros { refunded.append((file.id, sale)) } else { others.append((file.id, sale)) }
       }
     }
     registry.distribution.accounts[buyer] = (mark, until)
-    return reportable
+    return refunded + others
   }
 
   /// - Returns: the owners whose accounts have changed.
@@ -158,35 +165,5 @@ extension AccountCore {
     return due.compactMap { statement in
       record([.statement(statement.signed(by: identity, network: network))], of: file.claim, with: statement.party)
     }
-  }
-}
-
-extension Journal {
-  /// How much the other node has paid of some leases that this node has sold, in micro-units.
-  ///
-  /// Payments settle the oldest leases first, except that money which has been counted for a lease stays with it. So the
-  /// results never add up to more than was paid. A debt that this node has forgiven is not money.
-  ///
-  /// - Parameters:
-  ///   - counted: the leases in question, each with what has been counted for it so far.
-  ///   - pendingMicros: the charges for claims that have not taken effect, which come last.
-  func paidLeases(_ counted: [TradeID: Int64], pendingMicros: Int64) -> [TradeID: Int64] {
-    let sums = agreed
-    var forgiven = max(0, -sums.corrected)
-    var spare = max(0, sums.sold - sums.net - forgiven + pendingMicros - counted.values.sum { $0 })
-    var paid: [TradeID: Int64] = [:]
-    for debt in debts(owedToUs: true) {
-      guard let trade = debt.trade else { continue }
-      var open = max(0, debt.micros - counted[trade, default: 0])
-      if counted[trade] == nil {
-        let waived = min(open, forgiven)
-        forgiven -= waived
-        open -= waived
-      }
-      let added = min(open, spare)
-      spare -= added
-      paid[trade] = counted[trade].map { $0 + added }
-    }
-    return paid
   }
 }

@@ -57,7 +57,11 @@ extension ClaimFile {
   func missingProceeds(of sale: ReportedSale) -> [ClaimPosting] {
     let parties = recipients(ofLeaseEnding: sale.terms.end)
     let known = parties.map { posting(.proceeds, to: $0, of: sale.trade) }
-    let added = max(0, claim.proceeds(of: sale) - known.sum { $0?.micros ?? 0 })
+    let settled =
+      claim.kind == .share
+      ? reports(of: sale.charge.sale).sum(claim.proceeds(of:)) + parties.sum(excessMicros(to:))
+      : known.sum { $0?.micros ?? 0 }
+    let added = max(0, claim.proceeds(of: sale) - settled)
     let toBeneficiary = min(added, roomUnderCap)
     guard claim.kind != .share || roomUnderCap > 0 else { return [] }
     return zip(parties, zip(known, [toBeneficiary, added - toBeneficiary])).compactMap { party, pair in

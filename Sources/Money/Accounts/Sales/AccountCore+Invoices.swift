@@ -30,12 +30,7 @@ extension AccountCore {
   ///
   /// - Complexity: O(n log n) in the account's entries.
   public func sales(with node: NodeID, by seller: AccountSide) -> [SalesEntry] {
-    let expectedBasisPoints =
-      switch seller {
-      case .own:
-        (try? policy.invoicing.taxTreatment(for: customer(node)))?.basisPoints ?? policy.business.taxBasisPoints
-      case .other: conditions(of: node)?.business.taxBasisPoints ?? 0
-      }
+    let expectedBasisPoints = expectedTaxBasisPoints(with: node, of: seller)
     var entries = journal(of: node).sales(by: seller, policy.rules, claims: claims)
     let invoiced = invoices(with: node, by: seller).taxTreatments(of: entries.map(\.billableItem))
     for index in entries.indices {
@@ -44,17 +39,29 @@ extension AccountCore {
     return entries
   }
 
-  /// The proceeds of claims that change this node's earnings without being one of its sales.
-  public var distributions: [Distributed] {
-    accounts.values.flatMap { account in
-      account.journal.postingsOfClaims.map(\.statement).compactMap { posting -> Distributed? in
-        let isShare = claims[posting.claim]?.claim.kind == .share
-        let isIncoming = account.journal.isIncoming(posting)
-        guard posting.kind == .proceeds, posting.micros > 0, isShare || !isIncoming else { return nil }
-        return Distributed(
-          month: Month(of: posting.time), isShare: isShare, micros: isIncoming ? posting.micros : -posting.micros)
-      }
+  private func expectedTaxBasisPoints(with node: NodeID, of seller: AccountSide) -> Int64 {
+    guard seller == .other else {
+      return (try? policy.invoicing.taxTreatment(for: customer(node)))?.basisPoints ?? policy.business.taxBasisPoints
     }
+    var theirs = InvoiceSettings()
+    theirs.seller = customer(node).stated
+    theirs.taxBasisPoints = conditions(of: node)?.business.taxBasisPoints ?? 0
+    let treatment = try? theirs.taxTreatment(for: Customer(node: own, stated: policy.invoicing.seller))
+    return treatment?.basisPoints ?? theirs.taxBasisPoints
+  }
+
+  /// What one owner has earned in the account with a node, and how much of that is paid.
+  public func revenue(with node: NodeID, by seller: AccountSide) -> Revenue {
+    let journal = journal(of: node)
+    let pending = pendingClaimMicros(with: presentKey(of: node))
+    var claimed = Revenue.Claims(pendingMicros: seller == .own ? pending.incoming : pending.outgoing)
+    for (charge, files) in seller == .own ? claimedSales(in: journal) : [] {
+      let sale = charge.sale
+      if files.contains(where: { $0.claim.kind != .share }) { claimed.resales.insert(sale.trade) }
+      claimed.reportedMicros[sale.trade] = files.flatMap { $0.reports(of: sale) }.map(\.paidMicros).max()
+    }
+    let entries = journal.sales(by: seller, policy.rules, claims: claims)
+    return Revenue(of: seller, in: journal, entries: entries, claims: claimed, policy.rules)
   }
 
   /// The invoices and credit notes that one owner has issued in the account with a node, as far as they are on disk.
@@ -113,7 +120,7 @@ extension AccountCore {
   }
 
   private func billableItems(of node: NodeID) -> [BillableItem] {
-    journal(of: node).sales(by: .own, policy.rules, claims: claims).map(\.billableItem)
+    revenue(with: node, by: .own).billableItems
   }
 
   private func customer(_ node: NodeID) -> Customer {

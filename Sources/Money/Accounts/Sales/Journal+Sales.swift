@@ -16,17 +16,37 @@ extension Journal {
       + adjustments.map { SalesEntry($0.source) } + claimSales(by: seller, claims: claims)
   }
 
-  /// The postings of claims that are sales of GPU time. Loans and revenue shares are financing, and are not invoiced.
-  private func claimSales(by seller: AccountSide, claims: ClaimBook) -> [SalesEntry] {
-    let postings = claimPostings.values.map(\.statement).filter { isIncoming($0) == (seller == .own) && $0.micros > 0 }
-    return postings.sorted { $0.id < $1.id }.compactMap { posting in
-      if posting.kind == .hours { return SalesEntry(.withheldHours(posting)) }
-      let isResale = posting.kind == .proceeds && claims[posting.claim]?.claim.kind != .share
-      return isResale ? SalesEntry(.resale(posting)) : nil
-    }
+  /// The postings of claims in one owner's favour, the earliest first.
+  func postings(owedTo owner: AccountSide) -> [ClaimPosting] {
+    let postings = claimPostings.values.map(\.statement).filter { isIncoming($0) == (owner == .own) }
+    return postings.sorted { $0.time == $1.time ? $0.id < $1.id : $0.time < $1.time }
   }
 
-  private func provider(of charge: Charge) -> AccountSide { isSold(charge) ? .own : .other }
+  /// The postings of claims that are sales of GPU time. Loans and revenue shares are financing, and are not invoiced.
+  private func claimSales(by seller: AccountSide, claims: ClaimBook) -> [SalesEntry] {
+    var chargeable: [TradeID: Int64] = [:]
+    let entries = postings(owedTo: seller).compactMap { posting -> SalesEntry? in
+      if let lease = posting.lease, let charge = charges[lease] {
+        let micros = chargeable[lease, default: charge.maximumWithheldMicros].take(atMost: posting.micros)
+        return SalesEntry(.withheldHours(posting, micros: micros))
+      }
+      guard let sale = posting.sale, let claim = claims[posting.claim]?.claim, posting.party == claim.grantor else {
+        return nil
+      }
+      // Foreclosed hours are the borrower's sale, including the part of the proceeds that repays the lender.
+      let micros = claim.kind == .pledge ? max(posting.micros, claim.proceeds(of: sale)) : posting.micros
+      return SalesEntry(.resale(posting, micros: micros))
+    }
+    return entries.filter { $0.micros > 0 }
+  }
+
+  /// The owner that has sold a trade.
+  func provider(of charge: Charge) -> AccountSide { isSold(charge) ? .own : .other }
+
+  /// What a trade has delivered, or may have, beyond its agreed reading.
+  func uncoveredMicros(of charge: Charge) -> Int64 {
+    charge.isLease ? unwaivedClaim(for: charge) : charge.sale.terms.total.micros
+  }
 
   /// Decides whose sales each correction belongs to.
   ///
@@ -41,11 +61,8 @@ extension Journal {
 
     let inOrder = corrections.sorted { ($0.value.time, $0.key) < ($1.value.time, $1.key) }
     return inOrder.map { _, correction in
-      // Terms do not say when they were proposed, but their deadline is a fixed time after that.
-      let latestDeadline = correction.time + rules.saleLeadMilliseconds
-      while let trade = trades.first, trade.sale.terms.deadline <= latestDeadline {
-        let micros = trade.isLease ? unwaivedClaim(for: trade) : trade.sale.terms.total.micros
-        uncoveredMicros[provider(of: trade), default: 0] += Int128(micros)
+      while let trade = trades.first, trade.wasProposed(by: correction.time, rules) {
+        uncoveredMicros[provider(of: trade), default: 0] += Int128(self.uncoveredMicros(of: trade))
         sellers.insert(provider(of: trade))
         trades.removeFirst()
       }
@@ -55,5 +72,12 @@ extension Journal {
       uncoveredMicros[author.opposite] = max(0, uncovered - Int128(correction.micros))
       return (author.opposite, .unmeteredSale(correction))
     }
+  }
+}
+
+extension Charge {
+  /// Terms do not say when they were proposed, but their deadline is a fixed time after that.
+  func wasProposed(by time: Timestamp, _ rules: LeaseRules) -> Bool {
+    sale.terms.deadline <= time + rules.saleLeadMilliseconds
   }
 }

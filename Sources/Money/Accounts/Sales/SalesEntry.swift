@@ -14,16 +14,6 @@ public enum AccountSide: CaseIterable, Sendable {
   var opposite: AccountSide { self == .own ? .other : .own }
 }
 
-/// Proceeds that this node has passed on, or has received for a share.
-public struct Distributed: Sendable {
-  /// The month in which they are booked.
-  public let month: Month
-  /// Whether they belong to a revenue share, and not to resold hours.
-  public let isShare: Bool
-  /// The amount in micro-units; negative when this node has passed it on.
-  public let micros: Int64
-}
-
 /// An agreed amount in one owner's sales to the other. Invoices, statements, earnings and the standing view all add up
 /// these entries, so they show the same money.
 public struct SalesEntry: Sendable {
@@ -36,9 +26,9 @@ public struct SalesEntry: Sendable {
     /// A correction by which the seller lowers the buyer's debt.
     case correction(Payment)
     /// The hours that a claim has taken out of a lease, which the provider sells to the lease's renter.
-    case withheldHours(ClaimPosting)
-    /// The proceeds of resold hours, which their holder sells through the provider.
-    case resale(ClaimPosting)
+    case withheldHours(ClaimPosting, micros: Int64)
+    /// The proceeds of resold or foreclosed hours, which their holder sells through the provider.
+    case resale(ClaimPosting, micros: Int64)
   }
 
   /// The document behind it.
@@ -60,7 +50,7 @@ public struct SalesEntry: Sendable {
     case .lease(let charge): charge.agreedMicros
     case .unmeteredSale(let payment): payment.micros
     case .correction(let payment): -payment.micros
-    case .withheldHours(let posting), .resale(let posting): posting.micros
+    case .withheldHours(_, let micros), .resale(_, let micros): micros
     }
   }
 
@@ -68,33 +58,36 @@ public struct SalesEntry: Sendable {
   public var taxMicros: Int64 { TaxTreatment.tax(includedIn: micros, basisPoints: taxBasisPoints) }
 
   /// The month in which it is booked.
-  public var month: Month {
+  public var month: Month { Month(of: time) }
+
+  var time: Timestamp {
     switch source {
-    case .lease(let charge): Month(of: charge.time)
-    case .unmeteredSale(let payment), .correction(let payment): Month(of: payment.time)
-    case .withheldHours(let posting), .resale(let posting): Month(of: posting.time)
+    case .lease(let charge): charge.time
+    case .unmeteredSale(let payment), .correction(let payment): payment.time
+    case .withheldHours(let posting, _), .resale(let posting, _): posting.time
     }
   }
 
-  /// The part of the amount without tax that was earned since a moment, in micro-units.
+  var posting: ClaimPosting? {
+    switch source {
+    case .withheldHours(let posting, _), .resale(let posting, _): posting
+    case .lease, .unmeteredSale, .correction: nil
+    }
+  }
+
+  /// The part of the amount without tax that was earned in some times, in micro-units.
   ///
   /// A lease earns evenly while its machine runs. What it costs to end early is earned by then too, not in the hours that
   /// the lease no longer uses.
-  public func netMicros(earnedSince start: Timestamp) -> Int64 {
+  func netMicros(in times: Range<Timestamp>) -> Int64 {
     let netMicros = micros - taxMicros
-    switch source {
-    case .unmeteredSale(let payment), .correction(let payment):
-      return payment.time >= start ? netMicros : 0
-    case .withheldHours(let posting), .resale(let posting):
-      return posting.time >= start ? netMicros : 0
-    case .lease(let charge):
-      guard let reading = charge.reading else { return 0 }
-      let begin = charge.sale.terms.start
-      let end = min(reading.time, charge.stopTime)
-      guard end > start else { return 0 }
-      guard begin < start else { return netMicros }
-      return Int64(Int128(netMicros) * Int128(end - start) / Int128(end - begin))
-    }
+    guard case .lease(let charge) = source else { return times.contains(time) ? netMicros : 0 }
+    guard let reading = charge.reading else { return 0 }
+    let begin = charge.sale.terms.start
+    let end = min(reading.time, charge.stopTime)
+    guard begin < end else { return times.contains(end) ? netMicros : 0 }
+    let overlap = (begin..<end).clamped(to: times)
+    return netMicros.scaled(by: overlap.upperBound - overlap.lowerBound, over: end - begin)
   }
 
   var billableItem: BillableItem {
@@ -106,10 +99,10 @@ public struct SalesEntry: Sendable {
       return BillableItem(month: month, item: Self.adjustment("GPU time, unmetered", payment), micros: micros)
     case .correction(let payment):
       return BillableItem(month: month, item: Self.adjustment("Correction", payment), micros: micros)
-    case .withheldHours(let posting):
+    case .withheldHours(let posting, _):
       let description = "GPU time of lease \(posting.lease?.short() ?? ""), resold or pledged"
       return BillableItem(month: month, item: .adjustment(id: posting.id, description: description), micros: micros)
-    case .resale(let posting):
+    case .resale(let posting, _):
       let description = "GPU time, resold as lease \(posting.sale?.trade.short() ?? "")"
       return BillableItem(month: month, item: .adjustment(id: posting.id, description: description), micros: micros)
     }

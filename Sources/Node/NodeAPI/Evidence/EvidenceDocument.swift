@@ -10,6 +10,8 @@ public enum EvidenceSubject: Hashable, Sendable {
 public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// The name and version of the format.
   public static let formatName = "p2pnode-evidence-v1"
+  /// The format of a file in which the revenue of a lease differs from its reading.
+  public static let extendedFormatName = "p2pnode-evidence-v2"
 
   /// What it is about.
   public enum Kind: String, Codable, CaseIterable, Sendable {
@@ -24,6 +26,8 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
     public var proof: String
     /// What the issuer says was paid for it; nil when it does not know.
     public var paidMicros: Int64?
+    /// What the issuer says it has earned, with corrections and withheld hours; nil when that is what the reading costs.
+    public var revenueMicros: Int64?
 
     /// A lease.
     public init(receipt: ReceiptDocument, proof: String, paidMicros: Int64?) {
@@ -33,7 +37,7 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
     }
   }
 
-  /// ``formatName``.
+  /// ``requiredFormat``.
   public var format = Self.formatName
   /// The network's id.
   public var network: String
@@ -65,6 +69,11 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   public var summary: EvidenceSummary?
   /// The issuer's, over the rest as JSON with sorted keys and without blanks.
   public var signature: String?
+
+  /// The oldest format that can hold the leases.
+  public var requiredFormat: String {
+    leases.contains { $0.revenueMicros != nil } ? Self.extendedFormatName : Self.formatName
+  }
 
   /// An empty file about the issuer's own business.
   public init(network: String, currency: String, issuer: String, writtenMs: Int64) {
@@ -105,6 +114,8 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
 
   /// What nobody but the provider can know. A figure is nil when the file does not state it.
   public struct Stated: Codable, Hashable, Sendable {
+    /// The revenue with corrections and withheld hours, if any lease has some.
+    public var revenueMicros: Int64?
     /// What the buyers have paid.
     public var paidMicros: Int64?
     /// The GPU time in service.

@@ -21,7 +21,8 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
     let bytes = PlainText.utf8(file)
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
-      guard (try? NodeJSON.decode(Head.self, from: bytes))?.format == EvidenceDocument.formatName else { return nil }
+      let format = (try? NodeJSON.decode(Head.self, from: bytes))?.format
+      guard format == EvidenceDocument.formatName || format == EvidenceDocument.extendedFormatName else { return nil }
       return (try NodeJSON.decodeStrictly(EvidenceDocument.self, from: Array(bytes)), true)
     }
     guard bytes.starts(with: "<!doctype".utf8) else { return nil }
@@ -77,7 +78,9 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
 
   private static func signedCharts(_ summary: EvidenceSummary) -> [String] {
     [
-      chart("Revenue", style: "signed", summary, \.revenueMicros, summary.money),
+      chart(
+        summary.stated.revenueMicros == nil ? "Revenue" : "Metered revenue", style: "signed", summary, \.revenueMicros,
+        summary.money),
       chart("GPU-hours", style: "signed", summary, \.gpuSeconds) { EvidenceSummary.quantity($0, per: 3600) },
     ].compactMap { $0 }
   }

@@ -31,13 +31,14 @@ extension EvidenceSummary {
       ("buyers", "\(signed.buyers)\(concentration)"),
       ("machine checks", "\(signed.checked) in this file"), ("provider's failures", "\(signed.failed)"),
       ("readings", "\(Self.quantity(signed.gpuSeconds, per: 3600)) GPU-hours"),
-      ("revenue", money(signed.revenueMicros)),
+      (stated.revenueMicros == nil ? "revenue" : "metered revenue", money(signed.revenueMicros)),
       ("per GPU-hour", signed.perGpuHourMicros.map(money)),
     ]
   }
 
   private var statedRows: [(String, String?)] {
     [
+      ("revenue after corrections", stated.revenueMicros.map(money)),
       ("paid by buyers", stated.paidMicros.map(money)),
       ("in service", stated.availableGpuSeconds.map { "\(Self.quantity($0, per: 3600)) GPU-hours" }),
       ("utilisation", stated.utilisationBasisPoints.map(IssuedText.percent)),

@@ -266,6 +266,8 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
     case passedOn = "passed_on"
     /// What this node's revenue shares have brought it, less what it has distributed to the holders of its own.
     case shares
+    /// What this node has recovered beyond its loans, less what it has repaid beyond what it borrowed.
+    case interest
 
     /// In the order of the cases.
     public static func < (left: Self, right: Self) -> Bool { allCases.prefix { $0 != right }.contains(left) }

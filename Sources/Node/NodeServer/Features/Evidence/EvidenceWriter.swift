@@ -62,6 +62,7 @@ struct EvidenceWriter {
     evidence.startMs = period.since.milliseconds
     evidence.endMs = period.until.milliseconds
     evidence.leases = try leases(charges, in: accounts, network: network)
+    evidence.format = evidence.requiredFormat
     evidence.claims = claims.map { $0.map { Data($0.encoded()).base64EncodedString() } }
     let profile = await node.read { [provider] core, _ in
       core.succession(from: provider).last.flatMap(core.profile(of:))
@@ -93,21 +94,21 @@ struct EvidenceWriter {
     .Lease]
   {
     let readies = try readies(of: Set(charges.map(\.sale.trade)))
-    var unpaid: [NodeID: [TradeID: Int64]] = [:]
+    var revenues: [NodeID: Revenue] = [:]
     return try charges.sorted { ($0.time, $0.sale.trade) < ($1.time, $1.sale.trade) }.map { charge in
       let sale = charge.sale
       var record = charge.record.proof
       if let ready = readies[sale.trade] { record.insert(ready) }
-      var paidMicros: Int64?
-      if accounts.ownKeys.contains(sale.terms.provider) {
-        let journal = accounts.journal(of: sale.terms.buyer)
-        let open = unpaid[sale.terms.buyer] ?? journal.unpaidLeases()
-        unpaid[sale.terms.buyer] = open
-        paidMicros = journal.cost(of: charge) - open[sale.trade, default: 0]
-      }
       let proof = Data(LeaseMessage(trade: sale.trade, record: record).encoded()).base64EncodedString()
-      return EvidenceDocument.Lease(
-        receipt: try ReceiptDocument(charge.receipt, network: network), proof: proof, paidMicros: paidMicros)
+      var lease = EvidenceDocument.Lease(
+        receipt: try ReceiptDocument(charge.receipt, network: network), proof: proof, paidMicros: nil)
+      guard accounts.ownKeys.contains(sale.terms.provider) else { return lease }
+      let revenue = revenues[sale.terms.buyer] ?? accounts.revenue(with: sale.terms.buyer, by: .own)
+      revenues[sale.terms.buyer] = revenue
+      let figures = revenue[sale.trade]
+      lease.paidMicros = figures.paidMicros
+      if figures.micros != charge.agreedMicros { lease.revenueMicros = figures.micros }
+      return lease
     }
   }
 

@@ -21,6 +21,7 @@ struct VerifiedEvidence {
     let sale: Sale
     let record: LeaseRecord
     let paidMicros: Int64?
+    var statedRevenueMicros: Int64?
   }
 
   let document: EvidenceDocument
@@ -36,7 +37,7 @@ struct VerifiedEvidence {
 
   /// Checks everything but the file's summary and its own signature.
   init(_ document: EvidenceDocument) throws {
-    guard document.format == EvidenceDocument.formatName, let network = NetworkID(hex: document.network),
+    guard document.format == document.requiredFormat, let network = NetworkID(hex: document.network),
       let provider = NodeID(hex: document.provider), Field.isLine(document.currency, atMost: 16),
       0 <= document.startMs, document.startMs < document.endMs, document.endMs <= Timestamp.maximum.milliseconds
     else { throw EvidenceError("the format, the market, the provider or the period is malformed") }
@@ -74,7 +75,7 @@ struct VerifiedEvidence {
     let sale = Sale(try lease.receipt.verify().terms, memoryMiB: 0)
     let record = try LeaseMessage(decoding: Self.bytes(lease.proof)).record
     try record.verify(sale, network: network)
-    try add(Lease(sale: sale, record: record, paidMicros: lease.paidMicros))
+    try add(Lease(sale: sale, record: record, paidMicros: lease.paidMicros, statedRevenueMicros: lease.revenueMicros))
   }
 
   private mutating func add(_ lease: Lease) throws {
@@ -82,6 +83,11 @@ struct VerifiedEvidence {
     guard terms.currency == document.currency else { throw EvidenceError("it is in another currency") }
     guard (0...terms.total.micros).contains(lease.paidMicros ?? 0) else {
       throw EvidenceError("the amount paid is more than the cost")
+    }
+    if let revenue = lease.statedRevenueMicros {
+      guard let paid = lease.paidMicros, (paid...terms.total.micros).contains(revenue) else {
+        throw EvidenceError("the revenue is not between the amount paid and the total on the receipt")
+      }
     }
     noteProvider(terms.provider)
     leases.append(lease)

@@ -15,9 +15,6 @@ extension AccountCore {
     }
   }
 
-  /// This node's sales to all customers.
-  var ownSales: [SalesEntry] { counterparties.flatMap { sales(with: $0, by: .own) } }
-
   func statusDocument(now: Timestamp) -> LedgerStatusDocument {
     var document = LedgerStatusDocument(
       strangerCostMicros: strangerBudget.spentMicros, strangerLimitMicros: strangerBudget.limitMicros,
@@ -57,10 +54,16 @@ extension AccountCore {
 
   func history(of node: NodeID, now: Timestamp) -> AccountHistoryDocument {
     let journal = journal(of: node)
-    let unpaid = journal.unpaidLeases()
+    let sold = revenue(with: node, by: .own)
+    let bought = revenue(with: node, by: .other)
     let leases = journal.charges.values.filter { $0.isLease && ($0.sale.terms.start <= now || $0.record.hasEnd) }
+    let leaseLines = leases.flatMap { charge in
+      let figures = (journal.isSold(charge) ? sold : bought)[charge.sale.trade]
+      // What the renter has admitted for a lease is on the correction's line.
+      return self.lines(charge, in: journal, unpaid: min(figures.unpaidMicros, journal.cost(of: charge)))
+    }
     let lines =
-      leases.flatMap { self.lines($0, in: journal, unpaid: unpaid[$0.sale.trade] ?? 0) }
+      leaseLines
       + journal.payments.values.map { line($0, now: now) }
       + journal.channels.channels.values.flatMap(Self.lines(of:)) + Self.postingLines(in: journal)
     return AccountHistoryDocument(

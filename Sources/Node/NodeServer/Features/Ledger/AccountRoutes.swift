@@ -32,7 +32,8 @@ struct AccountRoutes: Sendable {
     routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }
     routes.add(API.earnings) { _ in
       let (log, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }
-      return log.earnings(accounts.ownSales, distributions: accounts.distributions)
+      let income = Income(of: accounts)
+      return log.earnings(income.sales, adjustments: income.adjustments)
     }
     routes.addResponse(API.statement) { request in try await statement(request) }
   }

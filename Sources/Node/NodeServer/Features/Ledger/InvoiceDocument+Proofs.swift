@@ -206,7 +206,7 @@ private struct SalesTaxRates {
       switch entry.source {
       case .lease(let charge): leases[charge.sale.trade] = entry.taxBasisPoints
       case .unmeteredSale(let payment), .correction(let payment): corrections[payment.key] = entry.taxBasisPoints
-      case .withheldHours(let posting), .resale(let posting): postings[posting.id] = entry.taxBasisPoints
+      case .withheldHours(let posting, _), .resale(let posting, _): postings[posting.id] = entry.taxBasisPoints
       }
     }
   }

@@ -62,7 +62,7 @@ struct ServiceLog: Sendable {
   }
 
   /// A row for each month, class and machine, and rows for each month's other sources. The latest month comes first.
-  func earnings(_ sales: [SalesEntry], distributions: [Distributed] = []) -> [EarningsDocument] {
+  func earnings(_ sales: [SalesEntry], adjustments: [Income.Adjustment] = []) -> [EarningsDocument] {
     var rows: [EarningsRow.Key: EarningsRow] = [:]
     for time in times {
       for (month, span) in Month.pieces(from: .zero + time.sinceMs, to: .zero + time.untilMs) {
@@ -81,9 +81,9 @@ struct ServiceLog: Sendable {
         rows[key]?.idleMilliseconds -= Int128(reading.gpuSeconds) * 1000 * Int128(span) / Int128(reading.time - start)
       }
     }
-    for amount in distributions {
-      let key = EarningsRow.Key(month: amount.month, source: amount.isShare ? .shares : .passedOn)
-      rows[key, default: EarningsRow()].distributedMicros += Int128(amount.micros)
+    for adjustment in adjustments {
+      let key = EarningsRow.Key(month: Month(of: adjustment.time), source: .init(adjustment.kind))
+      rows[key, default: EarningsRow()].adjustments.append(adjustment)
     }
     return rows.map { $1.document(for: $0) }.sorted { left, right in
       (right.month, left.source, right.agreedMicros, left.gpuClass, left.machine)
@@ -121,15 +121,15 @@ private struct EarningsRow {
 
   var entries: [SalesEntry] = []
   var idleMilliseconds: Int128 = 0
-  var distributedMicros: Int128 = 0
+  var adjustments: [Income.Adjustment] = []
 
   func document(for key: Key) -> EarningsDocument {
     var document = EarningsDocument(
       month: "\(key.month)", source: key.source, gpuClass: key.gpuClass, machine: key.machine,
       soldGpuSeconds: entries.sum { $0.charge?.reading?.gpuSeconds ?? 0 },
       idleGpuSeconds: Int64(clamping: max(0, idleMilliseconds / 1000)),
-      agreedMicros: Int64(clamping: Int128(entries.sum(\.micros)) + distributedMicros),
-      taxMicros: entries.sum(\.taxMicros), claimedMicros: entries.sum(\.claimedMicros))
+      agreedMicros: entries.sum(\.micros) + adjustments.sum(\.micros),
+      taxMicros: entries.sum(\.taxMicros) + adjustments.sum(\.taxMicros), claimedMicros: entries.sum(\.claimedMicros))
     let measured = entries.filter { $0.joules > 0 }
     guard !measured.isEmpty else { return document }
     let joules = measured.sum(\.joules)
@@ -137,6 +137,17 @@ private struct EarningsRow {
     document.perKwhMicros = Int64(
       clamping: Int128(measured.sum(\.micros)) * Self.joulesPerKilowattHour / Int128(joules))
     return document
+  }
+}
+
+extension EarningsDocument.Source {
+  fileprivate init(_ kind: Income.Adjustment.Kind) {
+    self =
+      switch kind {
+      case .passedOn: .passedOn
+      case .share: .shares
+      case .interest: .interest
+      }
   }
 }
 

@@ -1,7 +1,7 @@
 import Accounts
 import Market
 
-/// What leases have earned today. The page asks every few seconds, so all sales are added up only after a change.
+/// What the node has earned today. The page asks every few seconds, so all sales are added up only after a change.
 struct DailyEarnings {
   private struct Inputs: Equatable {
     let midnight: Timestamp
@@ -10,6 +10,8 @@ struct DailyEarnings {
     let conditions: [Conditions?]
   }
 
+  private static let dayMilliseconds: Int64 = 86_400_000
+
   private var inputs: Inputs?
   private var total: Int64 = 0
 
@@ -17,7 +19,7 @@ struct DailyEarnings {
     let present = Inputs(
       midnight: midnight, journalVersion: accounts.journalVersion, policy: accounts.policy,
       conditions: accounts.counterparties.map(accounts.conditions(of:)))
-    if present != inputs { total = accounts.ownSales.sum { $0.netMicros(earnedSince: midnight) } }
+    if present != inputs { total = Income(of: accounts).netMicros(in: midnight..<midnight + Self.dayMilliseconds) }
     inputs = present
     return total
   }

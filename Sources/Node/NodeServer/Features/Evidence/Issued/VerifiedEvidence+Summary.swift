@@ -60,6 +60,9 @@ extension VerifiedEvidence {
   private var stated: EvidenceSummary.Stated {
     var stated = EvidenceSummary.Stated()
     if leases.contains(where: { $0.paidMicros != nil }) { stated.paidMicros = leases.sum { $0.paidMicros ?? 0 } }
+    if document.format == EvidenceDocument.extendedFormatName {
+      stated.revenueMicros = leases.sum { $0.statedRevenueMicros ?? $0.revenueMicros }
+    }
     if !service.isEmpty {
       stated.availableGpuSeconds = service.gpuSeconds
       let billed = intervals.sum { min($0.gpuSeconds, $0.availableGpuSeconds) }

@@ -1,0 +1,84 @@
+import Market
+import NodeCrypto
+
+/// What a node has earned in all of its accounts: its sales, and what claims have added to them or taken from them.
+public struct Income: Sendable {
+  /// An amount that changes a node's earnings without being one of its sales.
+  public struct Adjustment: Sendable {
+    /// Where an amount comes from.
+    public enum Kind: Sendable {
+      /// The proceeds of resold or foreclosed hours, which the provider has bought from their holder.
+      case passedOn
+      /// The proceeds of a revenue share.
+      case share
+      /// What a lender has recovered beyond its loan.
+      case interest
+    }
+
+    /// Where it comes from.
+    public let kind: Kind
+    /// The moment under which it is booked.
+    public let time: Timestamp
+    /// The amount in micro-units, with tax; negative for a cost.
+    public let micros: Int64
+    /// The tax in that.
+    public internal(set) var taxMicros: Int64 = 0
+  }
+
+  /// The node's sales to all customers.
+  public private(set) var sales: [SalesEntry] = []
+  /// All other amounts.
+  public private(set) var adjustments: [Adjustment] = []
+
+  /// Adds up a node's accounts.
+  ///
+  /// - Complexity: O(n log n) in their entries.
+  public init(of accounts: AccountCore) {
+    for node in accounts.counterparties {
+      sales += accounts.sales(with: node, by: .own)
+      for purchase in accounts.sales(with: node, by: .other) {
+        guard case .resale = purchase.source else { continue }
+        adjustments.append(
+          Adjustment(kind: .passedOn, time: purchase.time, micros: -purchase.micros, taxMicros: -purchase.taxMicros))
+      }
+    }
+    for file in accounts.claims.all {
+      switch file.claim.kind {
+      case .share: addProceeds(of: file, isProvider: accounts.provides(file.claim))
+      case .pledge where !accounts.provides(file.claim):
+        addInterest(of: file, isBorrower: accounts.ownKeys.contains(file.claim.grantor))
+      case .pledge, .resale: continue
+      }
+    }
+  }
+
+  /// What was earned in some times, in micro-units without tax.
+  public func netMicros(in times: Range<Timestamp>) -> Int64 {
+    let adjusted = adjustments.filter { times.contains($0.time) }.sum { $0.micros - $0.taxMicros }
+    return sales.sum { $0.netMicros(in: times) } + adjusted
+  }
+
+  private mutating func addProceeds(of share: ClaimFile, isProvider: Bool) {
+    for posting in share.postings where posting.kind == .proceeds && posting.micros > 0 {
+      adjustments.append(
+        Adjustment(kind: .share, time: posting.time, micros: isProvider ? -posting.micros : posting.micros))
+    }
+  }
+
+  /// What the lender recovers returns its loan first.
+  private mutating func addInterest(of pledge: ClaimFile, isBorrower: Bool) {
+    // Anybody can send a pledge and its status, but a lender takes postings only after it has accepted.
+    guard let status = pledge.status, isBorrower || pledge.postingCount > 0 else { return }
+    var recoveries = pledge.postings.compactMap { posting -> (time: Timestamp, micros: Int64)? in
+      guard let sale = posting.sale else { return nil }
+      return (posting.time, isBorrower ? max(0, pledge.claim.proceeds(of: sale) - posting.micros) : posting.micros)
+    }
+    if let closedAt = status.closedAt { recoveries.append((closedAt, status.repaidMicros)) }
+    var principal = pledge.claim.priceMicros
+    for (time, micros) in recoveries {
+      let interest = micros - principal.take(atMost: micros)
+      guard interest > 0 else { continue }
+      adjustments.append(Adjustment(kind: .interest, time: time, micros: isBorrower ? -interest : interest))
+    }
+  }
+}
