@@ -1,3 +1,4 @@
+import Invoicing
 import Market
 import NodeCrypto
 
@@ -45,9 +46,10 @@ public struct Income: Sendable {
     for file in accounts.claims.all {
       switch file.claim.kind {
       case .share: addProceeds(of: file, isProvider: accounts.provides(file.claim))
-      case .pledge where !accounts.provides(file.claim):
+      case .pledge where accounts.provides(file.claim): addCompensation(of: file)
+      case .pledge:
         addInterest(of: file, isBorrower: accounts.ownKeys.contains(file.claim.grantor))
-      case .pledge, .resale: continue
+      case .resale: continue
       }
     }
   }
@@ -65,6 +67,14 @@ public struct Income: Sendable {
     }
   }
 
+  /// What a lender gets for undelivered hours stays in the borrower's charge for them, with the tax of that charge.
+  private mutating func addCompensation(of pledge: ClaimFile) {
+    guard let posting = pledge.compensation else { return }
+    let rate = sales.first { $0.posting?.claim == pledge.id }?.taxBasisPoints ?? 0
+    let tax = TaxTreatment.tax(includedIn: posting.micros, basisPoints: rate)
+    adjustments.append(Adjustment(kind: .passedOn, time: posting.time, micros: -posting.micros, taxMicros: -tax))
+  }
+
   /// What the lender recovers returns its loan first.
   private mutating func addInterest(of pledge: ClaimFile, isBorrower: Bool) {
     // Anybody can send a pledge and its status, but a lender takes postings only after it has accepted.
@@ -73,12 +83,20 @@ public struct Income: Sendable {
       guard let sale = posting.sale else { return nil }
       return (posting.time, isBorrower ? max(0, pledge.claim.proceeds(of: sale) - posting.micros) : posting.micros)
     }
+    if let posting = pledge.compensation { recoveries.append((posting.time, posting.micros)) }
     if let closedAt = status.closedAt { recoveries.append((closedAt, status.repaidMicros)) }
     var principal = pledge.claim.priceMicros
-    for (time, micros) in recoveries {
+    for (time, micros) in recoveries.sorted(by: <) {
       let interest = micros - principal.take(atMost: micros)
       guard interest > 0 else { continue }
       adjustments.append(Adjustment(kind: .interest, time: time, micros: isBorrower ? -interest : interest))
     }
+  }
+}
+
+extension ClaimFile {
+  /// What a lender was credited for pledged hours that were not delivered.
+  fileprivate var compensation: ClaimPosting? {
+    status?.activatedAt == nil ? nil : posting(.refund, to: claim.beneficiary)
   }
 }
