@@ -122,13 +122,15 @@ extension CommandInterpreter {
         + "and the remaining time will be lost."
         + Self.costOfEnding(lease)
       guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
-      if let resale, await question("\(text.facts(of: resale.preview))\nYou owe these hours anyway. Put them on sale?")
-      {
+      let proposal =
+        "Hours stay on sale only as far as your credit and payments cover them.\n"
+        + "You owe these hours anyway. Put them on sale?"
+      if let resale, await question("\(text.facts(of: resale.preview))\n\(proposal)") {
         let claim = try await client.call(API.grantClaim, body: resale.request)
         guard claim.state == .active else {
           return .declined("The provider has not answered, so the lease was not ended.")
         }
-        warnings = ["The hours stay on sale. To change their price: resell \(lease.name) at PRICE"]
+        warnings = ["Covered hours stay on sale. To change their price: resell \(lease.name) at PRICE"]
       }
     } else if resale != nil {
       warnings = [

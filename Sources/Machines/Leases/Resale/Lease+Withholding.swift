@@ -16,10 +16,25 @@ public struct Encumbrance: Hashable, Sendable {
 
 /// How a lease has ended early, as far as it matters to the claims on its hours.
 public struct EarlyEnding: Hashable, Sendable {
+  /// What decides who pays for the remaining hours.
+  public enum Cause: Sendable {
+    /// The renter has left, and owes them.
+    case left
+    /// The renter did not come, and owes those that stay on sale.
+    case absent
+    /// The provider has not delivered, or has given up.
+    case failure
+    /// The renter has caused the end, but does not owe them.
+    case released
+  }
+
   /// When its machine stopped.
   public let time: Timestamp
+  /// Why.
+  public let cause: Cause
+
   /// Whether the renter has walked away from hours that it still has to pay for.
-  public let isAbandoned: Bool
+  public var isAbandoned: Bool { cause == .left || cause == .absent }
 }
 
 /// A lease runs in stages, one for each number of GPUs that its renter has. The container is replaced between two
@@ -51,16 +66,20 @@ extension Lease {
   /// Nil while the lease has not ended early, or its provider is still checking why.
   var earlyEnding: EarlyEnding? {
     guard let endTime, !isUnderReview else { return nil }
-    let isAbsent = record.providerClaim?.end.reason == .renterAbsent
-    return EarlyEnding(time: endTime, isAbandoned: owesRest || isAbsent)
+    if owesRest { return EarlyEnding(time: endTime, cause: .left) }
+    if record.providerClaim?.end.reason == .renterAbsent { return EarlyEnding(time: endTime, cause: .absent) }
+    return EarlyEnding(time: endTime, cause: hasProviderFailed ? .failure : .released)
+  }
+
+  private var hasProviderFailed: Bool {
+    let isAdmitted = record.ends.contains { $0.end.fault == .provider && $0.isSigned(by: .provider) }
+    return isAdmitted || notes.stop?.cause == .failure
   }
 
   /// The GPU-seconds until a moment that the lease has not billed because of its provider.
   func undeliveredGPUSeconds(until time: Timestamp) -> Int64 {
-    let due = sale.gpuSeconds(from: sale.terms.start, to: min(time, sale.terms.end))
-    let unbilled = max(0, due - (record.reading?.gpuSeconds ?? 0))
-    let isAdmitted = record.ends.contains { $0.end.fault == .provider && $0.isSigned(by: .provider) }
-    return isAdmitted || notes.stop?.cause == .failure ? unbilled : min(unbilled, notes.excusedGPUSeconds)
+    let unbilled = sale.gpuSeconds(until: time, beyond: record.reading)
+    return hasProviderFailed ? unbilled : min(unbilled, notes.excusedGPUSeconds)
   }
 
   /// Whether a ready with too few GPUs may be for hours whose sale the renter has not heard of yet.

@@ -12,6 +12,11 @@ extension Sale {
   /// What readings can bill for the hours that the renter can use, in micro-units.
   public var keptMicros: Int64 { withheld.isEmpty ? terms.total.micros : micros(gpuSeconds: keptHours.gpuSeconds) }
 
+  /// The renter's GPU-seconds until a moment that a reading does not bill.
+  public func gpuSeconds(until time: Timestamp, beyond reading: Reading?) -> Int64 {
+    max(0, gpuSeconds(from: terms.start, to: min(time, terms.end)) - (reading?.gpuSeconds ?? 0))
+  }
+
   /// The stage at a moment: the longest span around it in which the renter has the same number of GPUs, which may be 0.
   /// Moments outside the window count as its first or last one.
   public func stage(at time: Timestamp) -> GPUBlock {

@@ -155,10 +155,7 @@ extension AccountCore {
   func pendingClaimMicros(with node: NodeID) -> (incoming: Int64, outgoing: Int64) {
     guard let account = accounts[node], account.hasClaims else { return (0, 0) }
     let pending = claims.openClaims(with: node).compactMap { file -> (isIncoming: Bool, micros: Int64)? in
-      guard let status = file.status, status.outcome == nil else { return nil }
-      let isPrice = status.activatedAt == nil
-      let party = isPrice ? file.claim.beneficiary : file.claim.grantor
-      let key = ClaimPosting.Key(claim: file.id, party: party, kind: isPrice ? .price : .repayment)
+      guard let key = file.awaitedPosting?.key, key.kind != .hours else { return nil }
       return account.journal.claimPostings[key].map { (provides(file.claim), $0.statement.micros) }
     }
     return (pending.filter(\.isIncoming).sum(\.micros), pending.filter { !$0.isIncoming }.sum(\.micros))

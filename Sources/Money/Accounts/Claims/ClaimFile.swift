@@ -148,8 +148,14 @@ public struct ClaimFile: Sendable {
     signedStatements[StatementKey(party: party, month: month)]?.statement
   }
 
+  /// What the lender has been credited for pledged hours that were not delivered. It repays the debt as proceeds do.
+  public var compensationMicros: Int64 {
+    guard claim.kind == .pledge, status?.activatedAt != nil else { return 0 }
+    return posting(.refund, to: claim.beneficiary)?.micros ?? 0
+  }
+
   /// The proceeds that beneficiaries have been credited, by the postings that this node knows.
-  var postedMicros: Int64 { Int64(jsonClamping: postedProceeds) }
+  var postedMicros: Int64 { Int64(jsonClamping: postedProceeds + Int128(compensationMicros)) }
 
   /// The proceeds that beneficiaries have been credited, by all that this node knows.
   public var distributedMicros: Int64 { max(postedMicros, status?.distributedMicros ?? 0) }

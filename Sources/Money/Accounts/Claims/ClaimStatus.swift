@@ -90,7 +90,8 @@ public struct ClaimStatus: Signable {
   public var offers: [OrderID] = []
   /// How many trades those offers have made.
   public var salesCount = 0
-  /// The sales that ended early, and from when on their hours belong to the claim again.
+  /// The sales that ended early, and from when on their hours belong to the claim again. The claim's own lease is
+  /// listed once its unsold hours return to the provider.
   public var returns: [TradeID: Timestamp] = [:]
   /// The hours that the lease no longer has. The grantor pays for them at the lease's price.
   public var withheld = Timetable()

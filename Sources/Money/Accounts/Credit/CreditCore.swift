@@ -44,6 +44,13 @@ struct CreditCore: Sendable {
     return renter.status(policy, budget: budgetLeft + renter.share)
   }
 
+  /// What is left of a renter's credit and advance payments, which is negative beyond its limit, and its deposits.
+  func spareFunds(of node: NodeID) -> (creditMicros: Int64, depositMicros: Int64) {
+    let renter = renters[node] ?? Renter(keys: [node])
+    let credit = renter.spareCredit(policy, budget: budgetLeft + renter.share)
+    return (Int64(jsonClamping: credit), Int64(jsonClamping: renter.funds.deposit))
+  }
+
   /// The cover of a sold lease, as it was last decided.
   func cover(of trade: TradeID) -> Cover? { owners[trade].flatMap { renters[$0]?.commitments.items[trade]?.cover } }
 

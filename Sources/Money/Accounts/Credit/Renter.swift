@@ -39,6 +39,13 @@ struct Renter: Sendable {
     return policy.earnedCredit(funds) + strangerCredit(policy, budget: budget)
   }
 
+  /// What it may owe on top of its debt. Unlike its limit, this gives it nothing that the budget does not have.
+  func spareCredit(_ policy: MoneyPolicy, budget: Int128) -> Int128 {
+    let affordable = policy.earnedCredit(funds) + max(0, budget - unpaidHours(withExits: false))
+    let limit = limit(policy, budget: budget)
+    return (policy.isKnown(funds.keys) ? limit : min(limit, affordable)) - funds.debt - unearnedEarlyEntry
+  }
+
   private func admission(_ policy: MoneyPolicy, budget: Int128) -> SalesTerms.Admission {
     guard policy.admits(funds.keys) else { return .refused }
     let fullCredit = policy.isKnown(funds.keys) ? policy.knownMicros : policy.strangerMicros

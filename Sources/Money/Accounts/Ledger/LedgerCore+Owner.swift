@@ -25,9 +25,11 @@ public struct UnfinishedBusiness: Sendable {
   public let leases: [TradeID]
   /// The payments that wait for a second signature.
   public let payments: [Payment]
+  /// The resales and pledges whose hours this node still has to offer or to hold.
+  public let claims: [ClaimID]
 
   /// Whether the key can be replaced without losing anything.
-  public var isEmpty: Bool { leases.isEmpty && payments.isEmpty }
+  public var isEmpty: Bool { leases.isEmpty && payments.isEmpty && claims.isEmpty }
 }
 
 extension LedgerCore {
@@ -63,6 +65,9 @@ extension LedgerCore {
     let open = leases.leases.filter { !$0.isFinished(rules, now: now) }.map(\.sale.trade)
     let unconfirmed = ungreeted.keys.flatMap { undelivered[$0] }.filter { sales[$0].map { now < $0.terms.end } == true }
     let payments = accounts.waitingPayments.filter { $0.payer == own || $0.payee == own }
-    return UnfinishedBusiness(leases: open + unconfirmed.sorted(), payments: payments)
+    let claims = accounts.claims.live.filter { file in
+      file.claim.provider == own && file.isOpen && file.status != nil && now < file.remainingHours(in: file.status).end
+    }
+    return UnfinishedBusiness(leases: open + unconfirmed.sorted(), payments: payments, claims: claims.map(\.id))
   }
 }

@@ -18,6 +18,7 @@ extension LedgerCore {
     expireSales(now: now, into: &effects)
     forgetProfilesWithoutSale(into: &effects)
     hasStarted = true
+    countDowntime(now: now, into: &effects)
     reviewLiveClaims(now: now, into: &effects)
     // A crash may have come between signing and publishing.
     let entries = accounts.accounts.sorted { $0.key < $1.key }.flatMap(\.value.record.entries)

@@ -62,6 +62,7 @@ public struct LedgerCore: Sendable {
 
     accounts.restore = stored.restore
     accounts.wallets.statuses = stored.channels
+    accounts.registry.notes = stored.claimNotes
     accounts.load(stored.accounts, now: now)
     let inFeeds = Set(trades.map(\.sale.trade))
     let recovered = stored.accounts.flatMap(\.sortedEntries).compactMap(\.charge)
@@ -126,6 +127,8 @@ public struct LedgerCore: Sendable {
     case .delisted(let claim, let sales):
       accounts.registry.delisted[claim] = sales
       review(claims: [claim], now: now, into: &effects)
+    case .outages(let outages):
+      noteOutages(outages, now: now, into: &effects)
     case .wallet(let report):
       post(.wallet(report), now: now, into: &effects)
     case .walletsClosed:

@@ -42,6 +42,8 @@ public enum LedgerEvent: Sendable {
   case listed(OrderID, for: ClaimID)
   /// None of a claim's offers can trade any more. They have made this many trades.
   case delisted(ClaimID, sales: Int)
+  /// The machines cannot deliver these hours of ``LedgerCore/claimedLeases``, and can deliver all others.
+  case outages([TradeID: Timetable])
   /// A wallet has started, or has read the chain.
   case wallet(WalletReport)
   /// The wallets have stopped, because the chain in the settings has changed.

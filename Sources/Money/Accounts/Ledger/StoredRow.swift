@@ -25,6 +25,8 @@ public struct StoredRow: Hashable, Sendable {
     case profile
     /// A `ChannelStatus`, by its channel.
     case channel
+    /// A provider's notes about a claim, by the claim.
+    case claimNotes
   }
 
   /// What it holds.
@@ -85,6 +87,7 @@ struct StoredLedger {
   private(set) var recoveries: [(node: NodeID, stage: Recovery.Stage, restoreTime: Timestamp)] = []
   private(set) var extensions: [OrderID: BidExtension] = [:]
   private(set) var channels: [ChannelID: ChannelStatus] = [:]
+  private(set) var claimNotes: [ClaimID: ClaimNotes] = [:]
   private var indexedProfiles: [TradeID: [(index: UInt8, signed: SignedProfile)]] = [:]
   /// Why rows could not be read.
   private(set) var faults: [DocumentError] = []
@@ -128,6 +131,8 @@ struct StoredLedger {
     case .channel:
       let status = try ChannelStatus(decoding: bytes)
       channels[status.id] = status
+    case .claimNotes:
+      claimNotes[try Field.identifier(row.key, "claim")] = try ClaimNotes(decoding: bytes)
     case .extendingBid:
       let note = try WireLedgerNote(canonical: bytes)
       let lease: TradeID? = note.lease.isEmpty ? nil : try Field.identifier(note.lease, "lease")

@@ -25,7 +25,7 @@ extension ClaimFile {
   }
 
   /// The hours of a resale or a pledge that no buyer holds.
-  public var unsoldHours: Timetable { claim.hours?.timetable.subtracting(reportedHours) ?? Timetable() }
+  public var unsoldHours: Timetable { remainingHours(in: status).subtracting(reportedHours) }
 
   /// What the claim is entitled to of the payments so far, before its cap, in micro-units.
   public var earnedMicros: Int64 { sales.sum(claim.proceeds(of:)) }

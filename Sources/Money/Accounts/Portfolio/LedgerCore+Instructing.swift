@@ -38,14 +38,21 @@ extension AccountCore {
   }
 
   /// What this node has to pay the provider before a claim can advance, in micro-units; nil if it waits for nothing.
-  public func payableMicros(for file: ClaimFile) -> Int64? {
-    guard let status = file.status, status.outcome == nil, !provides(file.claim) else { return nil }
-    let isAwaited =
-      ownKeys.contains(file.claim.grantor)
-      ? status.stage == .unsecured || status.repaymentAt != nil : status.stage == .accepted
-    let journal = journal(of: file.claim.provider)
-    let owed = -journal.agreed.net - journal.claimed.paid
-    return isAwaited && owed > 0 ? owed : nil
+  ///
+  /// The amount is enough however long the payment takes. So it does not count on an advance that leases will need.
+  public func payableMicros(for file: ClaimFile, now: Timestamp) -> Int64? {
+    guard let key = file.awaitedPosting?.key, ownKeys.contains(key.party) else { return nil }
+    let provider = file.claim.provider
+    let journal = journal(of: provider)
+    let limit = conditions(of: provider)?.limitMicros ?? 0
+    let owed = -journal.agreed.net
+    let risk = journal.creditTaken + ResaleRisk(of: own, at: provider, in: self, now: now).addedMicros
+    guard max(owed, risk - limit) > journal.claimed.paid else { return nil }
+
+    let advance = (journal.claimPostings[key]?.statement.micros ?? 0) - owed
+    let neededByLeases = journal.bookedMicros + journal.claimed.bought - limit
+    let payable = owed + max(0, min(advance, neededByLeases)) - journal.claimed.paid
+    return payable > 0 ? payable : nil
   }
 
   /// What this node owes the parties of its claims and no wallet can pay, by ascending nodes.

@@ -1,9 +1,14 @@
 import Leases
 import Market
+import NodeCrypto
 import Profiles
 
-/// What a provider remembers about its claims besides their documents. A restart forgets it.
+/// What a provider remembers about its claims besides their documents. A restart forgets all but the notes.
 struct Registry: Sendable {
+  var notes: [ClaimID: ClaimNotes] = [:]
+  var watches: [ClaimID: ClaimWatch] = [:]
+  /// The hours of claimed leases that their machines cannot deliver.
+  var outages: [TradeID: Timetable] = [:]
   /// The summary in the node's latest profile, which after a restore comes from a peer.
   var published: (summary: ClaimSummary, time: Timestamp)?
   /// The closing claims whose offers have left the book, and how many trades those have made.

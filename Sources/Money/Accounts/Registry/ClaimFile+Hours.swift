@@ -23,13 +23,47 @@ extension ClaimFile {
     if let ending = facts.lease?.earlyEnding, ending.isAbandoned {
       // The lease's last reading leaves these hours out, so they stay owed here whatever becomes of them.
       let owed = status.stage == .closed ? status.withheld : hours
-      withheld = withheld.union(owed.part(from: ending.time))
+      let until = ending.cause == .absent ? cutoff(in: status) : .maximum
+      withheld = withheld.union(owed.part(from: ending.time, to: until))
     }
+    // Failed hours stay withheld and are excused, which lets the credit for them go to the lender.
+    if !failedHours(in: status, facts).isEmpty { withheld = withheld.union(status.withheld) }
     status.withheld = withheld.intersection(hours)
-    let undelivered = facts.sales.sum { resold in
-      resold.lease?.undeliveredGPUSeconds(until: status.returns[resold.sale.trade] ?? .maximum) ?? 0
-    }
-    status.excusedGPUSeconds = max(status.excusedGPUSeconds, undelivered)
+    let undelivered = facts.sales.sum { undeliveredGPUSeconds(of: $0, in: status, facts) + $0.excusedGPUSeconds }
+    let excused = undelivered + facts.lostGPUSeconds + failedHours(in: status, facts).gpuSeconds
+    status.excusedGPUSeconds = max(status.excusedGPUSeconds, excused)
+  }
+
+  private func undeliveredGPUSeconds(of resold: ClaimFacts.Resold, in status: ClaimStatus, _ facts: ClaimFacts) -> Int64
+  {
+    guard let lease = resold.lease else { return 0 }
+    let until = status.returns[resold.sale.trade] ?? .maximum
+    if let undelivered = lease.undeliveredGPUSeconds(until: until) { return undelivered }
+    // A worker that stays away never allows a last reading.
+    let isWorkerGone = facts.time >= lease.fetchEnd && facts.outages.contains(resold.sale.hours)
+    return isWorkerGone ? lease.sale.gpuSeconds(until: until, beyond: lease.record.reading) : 0
+  }
+
+  /// The unsold hours of a pledge that were lost with its lease, once none of them can be sold any more.
+  func failedHours(in status: ClaimStatus, _ facts: ClaimFacts) -> Timetable {
+    guard claim.kind == .pledge, status.activatedAt != nil, let time = facts.failureTime,
+      status.stage == .closed || cutoff(in: status) <= time
+    else { return Timetable() }
+    return status.withheld.subtracting(soldHours(in: status, facts)).part(from: time)
+  }
+
+  /// The hours that the grantor pays for while they wait for a buyer or secure a loan.
+  func idleHours(in status: ClaimStatus, _ facts: ClaimFacts) -> Timetable {
+    let end = min(cutoff(in: status), facts.failureTime ?? .maximum, status.closedAt ?? .maximum)
+    return status.withheld.subtracting(soldHours(in: status, facts)).part(to: end)
+  }
+
+  /// The hours that stay off the provider's own market if the lease ends early. Owing for hours does not hold them.
+  func heldHours(in status: ClaimStatus, _ facts: ClaimFacts) -> Timetable {
+    // A restored provider may not know every sale.
+    guard facts.sales.count >= status.salesCount else { return committedHours }
+    let unsold = status.stage == .closed ? Timetable() : remainingHours(in: status)
+    return unsold.union(soldHours(in: status, facts))
   }
 
   /// The hours that buyers hold.
@@ -51,10 +85,8 @@ extension ClaimFile {
 
   /// The hours of a resale that are still its holder's, and that the provider may sell.
   func consignedHours(in status: ClaimStatus?) -> Timetable {
-    guard claim.kind == .resale, status?.stage != .closed, let hours = claim.hours?.timetable else {
-      return Timetable()
-    }
-    return hours.subtracting(status?.withheld ?? Timetable())
+    guard claim.kind == .resale, status?.stage != .closed else { return Timetable() }
+    return remainingHours(in: status).subtracting(status?.withheld ?? Timetable())
   }
 
   /// The price at which its hours are on sale; nil while they are not.
@@ -62,7 +94,7 @@ extension ClaimFile {
   /// A lender that chose the price could sell to a key of its own for nothing. So foreclosed hours open at the price in
   /// the pledge, and fall to a tenth of it by the time that half of what was left until their end has passed.
   public func ask(now: Timestamp) -> Price? {
-    guard let hours = claim.hours, let status else { return nil }
+    guard let hours = claim.hours, let status, now < cutoff(in: status) else { return nil }
     if claim.kind == .resale, status.stage == .active { return status.ask ?? hours.ask }
     guard status.stage == .foreclosed, let since = status.foreclosedAt else { return nil }
     let steps = Self.auctionSteps.scaled(by: max(0, now - since), over: (claim.end - since) / 2)

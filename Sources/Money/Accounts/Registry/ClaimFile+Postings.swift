@@ -10,14 +10,20 @@ extension ClaimFile {
   ///
   /// - Parameter lease: the lease whose hours are claimed, and the most that they can be charged. A restored provider
   ///   may have billed them in a reading.
-  func missingPostings(for status: ClaimStatus, lease: (terms: Terms, unbilledMicros: Int64)?) -> [ClaimPosting] {
+  func missingPostings(for status: ClaimStatus, lease: (terms: Terms, unbilledMicros: Int64)?, now: Timestamp)
+    -> [ClaimPosting]
+  {
     var wanted: [ClaimPosting] = []
     func want(_ kind: ClaimPosting.Kind, _ party: NodeID, _ micros: Int64, at time: Timestamp?) {
       guard let time, micros > 0 else { return }
       wanted.append(ClaimPosting(claim: id, party: party, kind: kind, time: time, micros: micros))
     }
     if let lease, !status.withheld.isEmpty || posting(.hours, to: claim.grantor) != nil {
-      let cost = lease.terms.price.cost(gpuSeconds: max(0, status.withheld.gpuSeconds - status.excusedGPUSeconds))
+      let excused = min(status.excusedGPUSeconds, status.withheld.gpuSeconds)
+      let compensation = compensation(outOf: lease.terms.price.cost(gpuSeconds: excused))
+      want(.refund, claim.beneficiary, compensation, at: posting(.refund, to: claim.beneficiary)?.time ?? now)
+      // A borrower takes no repayment that it has not asked for, so the lender's part stays in this charge.
+      let cost = lease.terms.price.cost(gpuSeconds: status.withheld.gpuSeconds - excused) + compensation
       wanted.append(
         ClaimPosting(
           claim: id, party: claim.grantor, kind: .hours, time: lease.terms.end - 1,
@@ -40,6 +46,12 @@ extension ClaimFile {
       revised.revision = known.revision + 1
       return revised
     }
+  }
+
+  /// The lender's part of the credit for pledged hours that were not delivered.
+  private func compensation(outOf creditMicros: Int64) -> Int64 {
+    guard claim.kind == .pledge, status?.activatedAt != nil else { return 0 }
+    return min(creditMicros, compensationMicros + roomUnderCap)
   }
 
   /// The parties that are told about a sale: its beneficiary, and the borrower of a pledge.

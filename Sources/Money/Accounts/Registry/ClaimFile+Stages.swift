@@ -31,12 +31,17 @@ extension ClaimFile {
     status.distributedMicros = max(status.distributedMicros, postedMicros)
     // Before the stage changes, because the end of a lease treats open and closed claims differently.
     updateHours(in: &status, facts)
+    reclaimHours(in: &status, facts)
     while true {
       let before = status.stage
       advanceStage(of: &status, facts)
       if status.stage == before { break }
     }
     updateHours(in: &status, facts)
+    let isCutOff = cutoff(in: status) < claim.end
+    if status.outcome == nil || (isCutOff && current.outcome == nil) {
+      status.note = hoursNote(for: status, facts) ?? ""
+    }
     return status
   }
 
@@ -68,8 +73,10 @@ extension ClaimFile {
   private func negotiate(_ status: inout ClaimStatus, _ facts: ClaimFacts) {
     let now = facts.time
     let deadline = deadline(of: status, facts.rules)
-    // Money that has arrived counts before anything else, so that neither side can back out of a deal that is paid.
-    if status.stage == .accepted, claim.priceMicros == 0 || facts.paidCharges.contains(.price) {
+    if facts.failureTime != nil || facts.isUnderFormerKey {
+      status.close(.withdrawn, note: "the provider cannot deliver the hours", at: now)
+    } else if status.stage == .accepted, claim.priceMicros == 0 || facts.paidCharge == .price {
+      // Money that has arrived counts before any instruction, so that neither side can back out of a deal that is paid.
       status.activate(at: now)
     } else if instruction(.cancel, of: claim.grantor, status, facts) != nil {
       status.close(.withdrawn, at: now)
@@ -80,7 +87,7 @@ extension ClaimFile {
     } else if now >= deadline {
       let missing = status.stage == .unsecured ? "the hours were not paid for" : "it was not accepted and paid"
       status.close(.expired, note: "\(missing) in time", at: deadline)
-    } else if status.stage == .unsecured, facts.paidCharges.contains(.hours) {
+    } else if status.stage == .unsecured, facts.paidCharge == .hours {
       status.offer(at: now)
     } else if status.stage == .offered, instruction(.accept, of: claim.beneficiary, status, facts) != nil {
       status.stage = .accepted
@@ -103,7 +110,7 @@ extension ClaimFile {
     }
     if facts.time >= claim.end {
       status.close(.completed, at: facts.time)
-    } else if instruction(.cancel, of: claim.grantor, status, facts) != nil {
+    } else if facts.time >= cutoff(in: status) || instruction(.cancel, of: claim.grantor, status, facts) != nil {
       status.beginClosing(.withdrawn)
     } else if facts.lease?.earlyEnding?.isAbandoned == false {
       status.beginClosing(.withdrawn, note: "the lease has ended, and its remaining hours are not owed")
@@ -117,7 +124,7 @@ extension ClaimFile {
       status.repaymentAt = now
       status.repaymentMicros = debt
     }
-    if facts.paidCharges.contains(.repayment) { status.repaidMicros = min(status.repaymentMicros, debt) }
+    if facts.paidCharge == .repayment { status.repaidMicros = min(status.repaymentMicros, debt) }
     let isOverdue = claim.loan.map { now >= $0.dueTime } ?? false
     if status.repaidMicros >= debt {
       if status.stage == .foreclosed { status.beginClosing(.repaid) } else { status.close(.repaid, at: now) }

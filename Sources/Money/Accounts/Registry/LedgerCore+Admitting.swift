@@ -8,6 +8,8 @@ extension LedgerCore {
   /// The most claims that are open on one lease, and the most shares of one provider.
   private static let maximumLeaseClaims = 8
   private static let maximumShares = 64
+  /// How often the same hours can be resold. Deciding a claim visits all that follow from it.
+  private static let maximumResaleDepth = 16
 
   /// Why a new claim cannot be recorded, for people; nil if it can.
   ///
@@ -44,8 +46,17 @@ extension LedgerCore {
     guard lease.sale.hours.subtracting(accounts.committedHours(of: lease.sale)).contains(hours) else {
       return "some of the hours are outside the lease, or are already resold, on sale or pledged"
     }
+    let chain = sequence(first: lease.sale, next: origin(of:))
+    guard Array(chain.prefix(Self.maximumResaleDepth + 1)).count <= Self.maximumResaleDepth else {
+      return "these hours have already been resold \(Self.maximumResaleDepth) times"
+    }
     let openCount = accounts.claims(on: lease.sale).count { $0.isOpen && $0.status != nil }
     return openCount < Self.maximumLeaseClaims ? nil : "a lease can have at most \(Self.maximumLeaseClaims) open claims"
+  }
+
+  /// The lease whose hours a sale has resold.
+  private func origin(of sale: Sale) -> Sale? {
+    accounts.claims.claim(selling: sale.terms.offer)?.claim.hours.flatMap { leases.lease($0.lease)?.sale }
   }
 
   private func obstacle(toPledge claim: Claim, of lease: LeaseView, now: Timestamp) -> String? {

@@ -114,7 +114,14 @@ extension LedgerCore {
 
   private mutating func decide(_ file: ClaimFile, now: Timestamp, into effects: inout [LedgerEffect]) {
     guard let current = file.status ?? firstStatus(of: file, now: now) else { return }
-    register(file.advanced(current, by: facts(about: file, now: now)), now: now, into: &effects)
+    observe(file, now: now, into: &effects)
+    let next = file.advanced(current, by: facts(about: file, now: now))
+    if next.ask != current.ask, let ask = file.ask(now: now) {
+      accounts.registry.watches[file.id]?.noteReplaced(ask, now: now)
+    }
+    // Its remaining hours are about to be offered again.
+    if next.stage < .closing { accounts.registry.delisted[file.id] = nil }
+    register(next, now: now, into: &effects)
   }
 
   /// Nil while the provider cannot decide yet. Its own shares get their first status when they are granted.
@@ -135,7 +142,7 @@ extension LedgerCore {
       file.insert(.status(revised.signed(by: accounts.identity, network: accounts.network)))
     }
     guard let status = file.signedStatus else { return }
-    let postings = file.missingPostings(for: status.statement, lease: accounts.chargeableLease(of: file))
+    let postings = file.missingPostings(for: status.statement, lease: accounts.chargeableLease(of: file), now: now)
     var shared = [ClaimRecord.claim(file.signedClaim), .status(status)]
     if status.statement.acceptedAt != nil, let acceptance = file.instruction(.accept, by: [file.claim.beneficiary]) {
       shared.append(.instruction(acceptance))
@@ -154,25 +161,6 @@ extension LedgerCore {
     forward(produced, now: now, into: &effects)
   }
 
-  private func facts(about file: ClaimFile, now: Timestamp) -> ClaimFacts {
-    let claim = file.claim
-    let keys = Set(file.parties + file.beneficiaries + [claim.provider]).map { ($0, accounts.keys(of: $0)) }
-    let keysByParty = Dictionary(uniqueKeysWithValues: keys)
-    var facts = ClaimFacts(time: now, rules: rules, keys: { keysByParty[$0] ?? [$0] })
-    facts.lease = claim.hours.flatMap { leases.lease($0.lease) }
-    facts.sales = accounts.claims.sales(of: file.status?.offers ?? []).compactMap { trade, buyer in
-      guard let sale = accounts.journal(of: buyer).charges[trade]?.sale else { return nil }
-      return ClaimFacts.Resold(
-        sale: sale, lease: leases.lease(trade), committedHours: accounts.committedHours(of: sale))
-    }
-    let charges: [(ClaimPosting.Kind, NodeID)] = [
-      (.hours, claim.grantor), (.price, claim.beneficiary), (.repayment, claim.grantor),
-    ]
-    facts.paidCharges = Set(charges.filter { accounts.hasPaid($0, of: file.id, by: $1) }.map(\.0))
-    facts.isDelisted = accounts.registry.delisted[file.id].map { $0 <= facts.sales.count } ?? false
-    return facts
-  }
-
   // MARK: Offers
 
   /// What this node has to offer, or to keep off the market, for the claims whose hours are not over.
@@ -186,13 +174,14 @@ extension LedgerCore {
       let facts = facts(about: file, now: now)
       var listing = ResaleListing(claim: file.id, lease: hours.lease, terms: lease.sale.terms)
       listing.offers = status.offers
-      listing.committed = slots(of: file.committedHours)
-      listing.sellable = slots(
-        of: facts.sales.reduce(hours.timetable) { $0.adding(file.returnedHours(of: $1, in: status)) })
-      listing.unsold = slots(of: hours.timetable.subtracting(file.soldHours(in: status, facts)))
-      listing.isClosing = status.stage == .closing
+      listing.committed = slots(of: file.heldHours(in: status, facts))
+      let sellable = facts.sales.reduce(hours.timetable) { $0.adding(file.returnedHours(of: $1, in: status)) }
+      listing.sellable = slots(of: sellable.part(to: file.cutoff(in: status)))
+      listing.unsold = slots(of: file.remainingHours(in: status).subtracting(file.soldHours(in: status, facts)))
+      listing.isClosing = status.stage == .closing || file.dueCutoff(in: status, facts) != nil
+      let isSuspended = listing.isClosing || facts.isDiscountUncovered
       let isFull = max(status.offers.count, status.salesCount) >= ClaimStatus.maximumListings
-      listing.price = status.salesCount < ClaimStatus.maximumListings ? file.ask(now: now) : nil
+      listing.price = status.salesCount < ClaimStatus.maximumListings && !isSuspended ? file.ask(now: now) : nil
       listing.mayPlace = !isFull && !awaitsParties(of: file, now: now)
       let isInUse = file.claim.kind == .resale && !lease.record.hasEnd
       listing.noticeMilliseconds = isInUse ? rules.resaleNoticeMilliseconds : 0
@@ -246,14 +235,6 @@ extension AccountCore {
   fileprivate func holds(_ file: ClaimFile, with party: NodeID) -> Bool {
     let entry = ClaimEntry(provider: file.claim.provider, party: party, document: .claim(file.signedClaim))
     return accounts[presentKey(of: party)]?.record[entry.key] != nil
-  }
-
-  /// Whether a charge is on disk, and its party owes nothing. Balances are netted, so nothing less shows that it is paid.
-  fileprivate func hasPaid(_ kind: ClaimPosting.Kind, of claim: ClaimID, by party: NodeID) -> Bool {
-    guard let account = accounts[presentKey(of: party)], !awaitsComparison(with: party) else { return false }
-    let isPosted = account.journal.claimPostings[ClaimPosting.Key(claim: claim, party: party, kind: kind)] != nil
-    // What is still being written may be another charge, or a payout.
-    return isPosted && account.replica.isDurable && account.journal.agreed.net <= 0
   }
 
   /// The hours of a lease that claims hold. A claim on which the provider has not decided counts only for its grantor.

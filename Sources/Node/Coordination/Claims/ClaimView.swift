@@ -33,7 +33,7 @@ package struct ClaimView: Sendable {
     base.role = ClaimDocument.Role(role)
     base.actions = accounts.actions(for: file, now: now).map(ClaimDocument.Action.init)
     base.proceedsMicros = file.proceedsMicros(to: isShown)
-    base.payableMicros = accounts.payableMicros(for: file)
+    base.payableMicros = accounts.payableMicros(for: file, now: now)
     if let status = file.status, status.stage < .active {
       base.deadlineMs = file.deadline(of: status, accounts.policy.rules).milliseconds
     }

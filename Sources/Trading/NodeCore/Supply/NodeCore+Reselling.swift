@@ -108,6 +108,14 @@ extension NodeCore {
     }
   }
 
+  /// The slots of a sold lease that its machine cannot deliver, as things stand. They may overlap.
+  public func outages(of trade: TradeID, _ terms: Terms) -> [SlotRange] {
+    guard let sold = genesis.sold(by: terms) else { return [] }
+    let name = machine.machine(running: trade)
+    guard !stock(of: name).availability.isDown else { return [sold.slots] }
+    return undeliverableSlots(of: sold.gpuClass, on: name, in: sold.slots)
+  }
+
   /// The slots in which the machine is in maintenance, or has sold more GPUs than it has.
   private func undeliverableSlots(of gpuClass: GPUClassIndex, on name: MachineName, in slots: SlotRange) -> [SlotRange]
   {

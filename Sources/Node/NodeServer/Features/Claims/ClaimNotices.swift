@@ -34,10 +34,12 @@ final class ClaimNotices: NoticeSource {
     for view in views {
       let claim = view.document
       if claim.role != .provider { findings.events += view.events(claim, currency: currency, now: now) }
-      guard !claim.warnings.isEmpty, claim.state != .pending else { continue }
-      let message = "\(claim.title): \(claim.warnings.joined(separator: " ")) \(claim.hint)"
+      let note = view.file.status?.outcome == nil ? claim.note : nil
+      let warnings = [note?.asSentence].compactMap { $0 } + claim.warnings
+      guard !warnings.isEmpty, claim.state != .pending else { continue }
+      let message = "\(claim.title): \(warnings.joined(separator: " ")) \(claim.hint)"
       var notice = Notice(.claimWarning, subject: claim.id, message)
-      notice.revision = "\(claim.warnings.count) \(view.findings.count)"
+      notice.revision = "\(claim.warnings.count) \(view.findings.count)\(note ?? "")"
       findings.problems.append(notice)
       warned.insert(view.file.id)
     }
@@ -52,7 +54,7 @@ final class ClaimNotices: NoticeSource {
 }
 
 extension ClaimView {
-  /// The latest change of the claim's state, each sale of its hours, and each statement.
+  /// The latest change of the claim's state, undelivered hours, each sale, and each statement.
   fileprivate func events(_ claim: ClaimDocument, currency: String, now: Timestamp) -> [Findings.Event] {
     guard let status = file.status else { return [] }
     func event(_ subject: String, at time: Timestamp, _ message: String) -> Findings.Event {
@@ -63,7 +65,12 @@ extension ClaimView {
     let times = [status.closedAt, status.foreclosedAt, status.activatedAt, status.acceptedAt, status.offeredAt]
     if let time = times.compactMap({ $0 }).max(), status.stage != .closing {
       let state = claim.actions.contains(.accept) ? "offered to you" : claim.outcome?.rawValue ?? claim.state.rawValue
-      events.append(event(state, at: claim.transferee == nil ? time : now, "is \(state)."))
+      let reason = file.isOpen || status.note.isEmpty ? "" : ": \(status.note)"
+      events.append(event(state, at: claim.transferee == nil ? time : now, "is \(state)\(reason)."))
+    }
+    if status.excusedGPUSeconds > 0 {
+      let message = "has hours that the provider did not deliver. Their cost is credited."
+      events.append(event("undelivered", at: min(now, file.claim.end), message))
     }
     for sale in file.claim.hours == nil ? [] : file.sales {
       let terms = sale.terms

@@ -20,7 +20,8 @@ extension Portfolio {
     try await ledger.whenStored("the \(file.claim.kind)") { $0.isStored(file) ? true : nil }
     let status = await ledger.wait(atMost: Self.patience) { accounts -> ClaimStatus? in
       guard let status = accounts.claims[file.id]?.status else { return nil }
-      return file.claim.kind == .resale && status.stage == .active && status.offers.isEmpty ? nil : status
+      let awaitsOffer = status.stage == .active && status.offers.isEmpty && status.note.isEmpty
+      return file.claim.kind == .resale && awaitsOffer ? nil : status
     }
     if let status, status.outcome == .refused {
       throw Problem.notNow(

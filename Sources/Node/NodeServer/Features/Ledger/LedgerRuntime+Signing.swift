@@ -116,6 +116,9 @@ extension LedgerRuntime {
       steps.append(
         "end these leases or wait until they are over and signed: \(list(unfinished.leases.map { $0.short() }))")
     }
+    if !unfinished.claims.isEmpty {
+      steps.append("wait until these resales and pledges are over: \(list(unfinished.claims.map { $0.short() }))")
+    }
     if !unfinished.payments.isEmpty {
       steps.append("have these payments confirmed or declined: \(list(unfinished.payments.map(\.reference)))")
     }

@@ -253,8 +253,10 @@ final class LedgerRuntime {
 
   private func tick() async {
     let (watched, knownKeys) = read { ($0.watchedKeys, $0.ownKeys) }
+    let claimedLeases = core.claimedLeases
     let (events, connected) = await node.read { core, _ in
-      (core.keyEvents(watching: watched) + core.tradeEvents(unknownTo: knownKeys), Set(core.peers.map(\.node)))
+      let feedEvents = core.keyEvents(watching: watched) + core.tradeEvents(unknownTo: knownKeys)
+      return (feedEvents + [.outages(of: claimedLeases, in: core)], Set(core.peers.map(\.node)))
     }
     guard !isStopped else { return }
     handle(events)
