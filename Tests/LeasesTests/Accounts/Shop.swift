@@ -27,9 +27,11 @@ struct Shop {
     restart()
   }
 
-  mutating func restart() {
+  mutating func restart(after milliseconds: Int64 = 0, newKey: Identity? = nil) {
+    now = now + milliseconds
     core = LedgerCore(
-      identity: provider, network: networkID, currency: "USD", policy: policy, rows: Array(rows.values), trades: trades,
+      identity: newKey ?? provider, formerKeys: newKey == nil ? [] : [provider.nodeID], network: networkID,
+      currency: "USD", policy: policy, rows: Array(rows.values), trades: trades,
       now: now)
     post(.start)
     post(.lease(.workerConnected(running: running.mapValues { _ in makeGPUs(2) })))
@@ -42,10 +44,12 @@ struct Shop {
 
   /// Sells two GPUs at 4 USD an hour together.
   @discardableResult
-  mutating func sell(to key: Identity = renter, from: Int64 = 0, minutes: Int64, continuing former: Sale? = nil) -> Sale
-  {
+  mutating func sell(
+    to key: Identity = renter, from: Int64 = 0, minutes: Int64, continuing former: Sale? = nil, offer: OrderID? = nil
+  ) -> Sale {
     var terms = makeSale(from: from, minutes: minutes, number: UInt64(trades.count)).terms
     terms.buyer = key.nodeID
+    terms.offer = offer ?? terms.offer
     let sale = Sale(terms, memoryMiB: 80_000)
     renters[key.nodeID] = key
     trades.append((sale, Charge.lease(sale, agreed: 0).receipt))
@@ -79,7 +83,7 @@ struct Shop {
     post(.tick(connected: []))
   }
 
-  private mutating func post(_ first: LedgerEvent) {
+  mutating func post(_ first: LedgerEvent) {
     var events = [first][...]
     while let event = events.popFirst() {
       var effects: [LedgerEffect] = []

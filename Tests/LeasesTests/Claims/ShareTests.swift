@@ -80,6 +80,19 @@ struct ShareTests {
     #expect(try file(unpaid).status?.outcome == .expired && books.balances == [0, 0])
   }
 
+  @Test("the amount to pay counts on an advance only if no lease needs it", arguments: [(60, 30), (6000, 40)])
+  mutating func payable(bookedMinutes: Int64, expected: Int64) throws {
+    let lease = Charge.lease(makeSale(minutes: bookedMinutes), agreed: 15)
+    for side in 0...1 { books.restart(side, with: [lease.row], trades: [lease]) }
+    books.settle()
+    let advance = books.payment(11 * dollar)
+    try books.note(advance)
+    try books.answer(advance)
+    let claim = try offer(1000, price: 40 * dollar)
+    try perform(.accept, on: claim)
+    #expect(books.accounts(1).payableMicros(for: try file(claim), now: books.now) == expected * dollar)
+  }
+
   @Test("a node takes no charge that it has not signed for")
   mutating func unauthorisedCharges() throws {
     let claim = try offer(1000, price: 40 * dollar)

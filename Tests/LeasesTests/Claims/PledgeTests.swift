@@ -1,0 +1,103 @@
+import Leases
+import Market
+import NodeCrypto
+import Settlement
+import Testing
+
+@testable import Accounts
+
+@Suite("Pledges, payments and failures")
+struct PledgeTests {
+  private var shop = Shop()
+
+  /// Rents eleven hours, pays 40 USD for the last ten, and pledges them for a loan of 1 USD.
+  private mutating func borrow(debt: Int64, isFunded: Bool = true) -> (Sale, ClaimID) {
+    let sale = shop.sell(minutes: 11 * 60)
+    shop.receive(40 * dollar)
+    let claim = shop.pledge(sale, for: dollar, debt: debt * dollar)
+    if isFunded { shop.receive(dollar, from: lender) }
+    shop.run(to: 3)
+    return (sale, claim)
+  }
+
+  private func hoursMicros(_ claim: ClaimID) -> Int64? { shop.file(claim)?.posting(.hours, to: renter.nodeID)?.micros }
+
+  @Test("exactly what was owed repays a loan, despite later readings, instalments and a restart")
+  mutating func repayment() {
+    let (_, claim) = borrow(debt: 6)
+    shop.instruct(.repay, on: claim)
+    let asked = shop.owed(by: renter)
+    shop.run(to: 10)
+    shop.restart()
+    shop.receive(asked - 1)
+    #expect(shop.status(claim)?.stage == .active)
+    shop.run(to: 20)
+    shop.receive(1)
+    #expect(shop.status(claim)?.outcome == .repaid)
+    #expect(shop.owed(by: lender) == -6 * dollar)
+  }
+
+  @Test("a price is paid although the payer has since run up a debt beyond its credit")
+  mutating func price() {
+    let (_, claim) = borrow(debt: 6, isFunded: false)
+    let sale = shop.sell(to: lender, from: 15 * minute, minutes: 6000)
+    shop.leave(sale, as: lender)
+    shop.skip(second)
+    shop.receive(dollar, from: lender)
+    #expect(shop.status(claim)?.stage == .active)
+    #expect(shop.owed(by: lender) == 400 * dollar)
+  }
+
+  @Test("money that a lease has used beyond the credit does not also repay a loan")
+  mutating func spentTwice() {
+    shop = Shop {
+      $0.strangerMicros = dollar
+      $0.knownMicros = dollar
+    }
+    let (_, claim) = borrow(debt: 6)
+    shop.instruct(.repay, on: claim)
+    shop.receive(shop.owed(by: renter) - 1)
+    shop.run(to: 35)
+    shop.receive(1)
+    #expect(shop.status(claim)?.stage == .active)
+  }
+
+  @Test("the hours of a failed lease are credited, to the lender first", arguments: [30, 50], [false, true])
+  mutating func failure(debt: Int64, isForeclosed: Bool) {
+    let (sale, claim) = borrow(debt: debt)
+    shop.run(to: 41)
+    if isForeclosed { shop.instruct(.foreclose, on: claim, by: lender) }
+    shop.post(.lease(.worker(sale.trade, .failed("drained"))))
+    shop.followListings()
+    shop.restart()
+    shop.followListings()
+    let recovered = min(debt, 40) * dollar
+    #expect(shop.owed(by: lender) == -recovered)
+    #expect(hoursMicros(claim) == recovered)
+    #expect(shop.file(claim)?.outstandingMicros == debt * dollar - recovered)
+    #expect(shop.file(claim)?.isOpen == (debt > 40))
+    #expect(shop.status(claim)?.note.contains("failed to deliver") == true)
+    #expect(shop.heldMicros(claim) == 0)
+  }
+
+  @Test("maintenance is announced, and credited as it passes")
+  mutating func maintenance() {
+    let (sale, claim) = borrow(debt: 30)
+    shop.post(.outages([sale.trade: sale.hours.part(from: start + 120 * minute, to: start + 240 * minute)]))
+    #expect(shop.status(claim)?.note.contains("maintenance") == true)
+    #expect(shop.owed(by: lender) == 0)
+    shop.skip(start + 180 * minute - shop.now)
+    shop.post(.outages([:]))
+    shop.skip(120 * minute)
+    #expect(shop.owed(by: lender) == -4 * dollar)
+    #expect(shop.status(claim)?.note == "")
+  }
+
+  @Test("pledged hours that pass while the provider is off are credited")
+  mutating func downtime() {
+    let (_, claim) = borrow(debt: 6)
+    shop.restart(after: day)
+    #expect(shop.owed(by: lender) == -6 * dollar)
+    #expect(hoursMicros(claim) == 6 * dollar)
+  }
+}

@@ -1,0 +1,106 @@
+import Leases
+import Market
+import NodeCore
+import NodeCrypto
+import Settlement
+import Testing
+
+@testable import Accounts
+
+@Suite("Resales, credit and failures")
+struct ResaleCoverTests {
+  private var shop = Shop { $0.rules.earlyMilliseconds = 0 }
+  private let buyer = Identity(seed: [UInt8](repeating: 4, count: 32))
+  private let offer = OrderID(word0: 0, word1: 0, word2: 0, word3: 77)
+
+  /// Rents 101 hours for 404 USD, and resells the last hundred.
+  private mutating func resell(at micros: Int64, paying paid: Int64 = 0) -> (Sale, ClaimID) {
+    let sale = shop.sell(minutes: 101 * 60)
+    if paid > 0 { shop.receive(paid) }
+    shop.run(to: 2)
+    let claim = shop.resell(sale, at: micros)
+    shop.post(.listed(offer, for: claim))
+    return (sale, claim)
+  }
+
+  @Test("only covered hours stay on sale after their holder leaves", arguments: [(0, 16), (200, 396), (404, 400)])
+  mutating func abandoned(paid: Int64, kept: Int64) {
+    shop = Shop {
+      $0.rules.earlyMilliseconds = 0
+      $0.knownMicros = 200 * dollar
+    }
+    let (sale, claim) = resell(at: 900 * dollar, paying: paid * dollar)
+    shop.leave(sale)
+    shop.skip(30 * second)
+    #expect(shop.heldMicros(claim) == 400 * dollar, "the offer can still trade")
+    shop.followListings()
+    shop.restart()
+    shop.followListings()
+    #expect(shop.heldMicros(claim) == kept * dollar)
+    #expect(shop.listing(claim)?.price != nil)
+    #expect(shop.status(claim)?.note.contains("took back") == (kept < 400))
+    #expect(shop.owed(by: renter) == (404 - paid) * dollar)
+  }
+
+  @Test("many keys together hold no more than the budget")
+  mutating func manyKeys() {
+    shop = Shop { $0.strangersMicros = 50 * dollar }
+    var claims: [ClaimID] = []
+    for number in UInt8(10)..<16 {
+      let key = Identity(seed: [UInt8](repeating: number, count: 32))
+      let sale = shop.sell(to: key, minutes: 6000)
+      claims.append(shop.resell(sale, at: 900 * dollar, by: key))
+      shop.leave(sale, as: key)
+    }
+    shop.followListings()
+    #expect((1...50 * dollar).contains(claims.sum(shop.heldMicros)))
+  }
+
+  @Test("a resale that is withdrawn after its lease has ended holds nothing")
+  mutating func withdrawn() {
+    let (sale, claim) = resell(at: 900 * dollar)
+    shop.leave(sale)
+    shop.instruct(.cancel, on: claim)
+    shop.followListings()
+    #expect(shop.status(claim)?.stage == .closed)
+    #expect(shop.heldMicros(claim) == 0)
+  }
+
+  @Test("hours go on sale below their cost only while the holder covers the difference")
+  mutating func discount() {
+    let (_, claim) = resell(at: 2 * dollar)
+    #expect(shop.listing(claim)?.price?.micros == 2 * dollar)
+    shop.instruct(.reprice(Price(micros: dollar)), on: claim)
+    #expect(shop.listing(claim)?.price == nil)
+    #expect(shop.status(claim)?.note.contains("not on sale") == true)
+    shop.receive(200 * dollar)
+    #expect(shop.listing(claim)?.price?.micros == dollar)
+    #expect(shop.status(claim)?.note == "")
+  }
+
+  @Test("a holder gets back what a stranger buys, resells and abandons")
+  mutating func nested() {
+    let (_, claim) = resell(at: 2 * dollar, paying: 404 * dollar)
+    shop.run(to: 45)
+    let bought = shop.sell(to: buyer, from: 60 * minute, minutes: 6000, offer: offer)
+    _ = shop.resell(bought, at: 900 * dollar, by: buyer)
+    shop.leave(bought, as: buyer)
+    shop.followListings()
+    shop.followListings()
+    #expect(shop.file(claim)?.posting(.hours, to: renter.nodeID)?.micros == 16 * dollar)
+  }
+
+  @Test("hours on sale hold up a new key, and a forced one credits them once, sold or not")
+  mutating func rotation() {
+    let (sale, claim) = resell(at: 2 * dollar, paying: 404 * dollar)
+    shop.sell(to: buyer, from: 120 * minute, minutes: 60, offer: offer)
+    shop.leave(sale)
+    #expect(shop.core.unfinishedBusiness(now: shop.now).claims == [claim])
+    for _ in 0..<2 {
+      shop.restart(after: minute, newKey: Identity(seed: [UInt8](repeating: 9, count: 32)))
+      #expect(shop.owed(by: renter) == -400 * dollar)
+      #expect(shop.status(claim)?.excusedGPUSeconds == 720_000)
+      #expect(shop.status(claim)?.note.contains("replaced its key") == true)
+    }
+  }
+}
