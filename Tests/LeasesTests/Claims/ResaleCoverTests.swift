@@ -78,6 +78,21 @@ struct ResaleCoverTests {
     #expect(shop.status(claim)?.note == "")
   }
 
+  @Test("deposits cover the losses of all strangers together only within the budget")
+  mutating func deposits() {
+    let (_, claim) = resell(at: 1)
+    let other = shop.sell(to: buyer, from: 15 * minute, minutes: 6000)
+    _ = shop.resell(other, at: 1, by: buyer)
+    var core = shop.core
+    for (key, isOnSale) in [(renter, true), (buyer, false)] {
+      var funds = Funds(keys: [key.nodeID])
+      funds.deposit = Int128(404 * dollar)
+      core.accounts.credit.note(funds, of: key.nodeID)
+      let listing = core.listings(now: shop.now).first { $0.claim == claim }
+      #expect((listing?.price != nil) == isOnSale)
+    }
+  }
+
   @Test("a holder gets back what a stranger buys, resells and abandons")
   mutating func nested() {
     let (_, claim) = resell(at: 2 * dollar, paying: 404 * dollar)

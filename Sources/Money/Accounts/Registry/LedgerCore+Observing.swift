@@ -61,17 +61,35 @@ extension LedgerCore {
     let claim = file.claim
     let now = facts.time
     guard claim.kind == .resale, let lease = facts.lease, let ask = file.ask(now: now) else { return }
-    let isDiscounted = ask < lease.sale.terms.price
-    let isAbandoned = lease.earlyEnding?.isAbandoned == true
-    guard isDiscounted || isAbandoned else { return }
+    let holder = accounts.presentKey(of: claim.grantor)
+    facts.isDiscountUncovered = ask < lease.sale.terms.price && !coversDiscounts(holder, now: now)
+    guard lease.earlyEnding?.isAbandoned == true else { return }
 
-    let spare = accounts.credit.spareFunds(of: accounts.presentKey(of: claim.grantor))
-    let risk = ResaleRisk(of: claim.grantor, at: claim.provider, in: accounts, now: now)
-    // A sale is final, whereas the holder can withdraw its deposit afterwards.
-    facts.isDiscountUncovered = isDiscounted && risk.addedMicros > spare.creditMicros
-    guard isAbandoned else { return }
+    let spare = accounts.credit.spareFunds(of: holder)
+    let risk = ResaleRisk(of: holder, at: own, in: accounts, now: now)
     facts.uncoveredMicros = max(0, risk.idleMicros - spare.creditMicros - spare.depositMicros)
     facts.isGraceOver = accounts.registry.watches[file.id]?.isGraceOver(now: now) ?? false
+  }
+
+  /// A sale is final, whereas a deposit can be withdrawn afterwards. So all that strangers cover with deposits has to fit
+  /// into their budget.
+  private func coversDiscounts(_ holder: NodeID, now: Timestamp) -> Bool {
+    let policy = accounts.policy
+    guard let needed = depositNeeded(by: holder, now: now) else { return false }
+    guard needed > 0, !policy.isKnown(accounts.keys(of: holder)) else { return true }
+
+    let resales = accounts.claims.live.filter { $0.isOpen && $0.claim.kind == .resale && accounts.provides($0.claim) }
+    let holders = Set(resales.map { accounts.presentKey(of: $0.claim.grantor) })
+    let strangers = holders.filter { !policy.isKnown(accounts.keys(of: $0)) }
+    let needs = strangers.compactMap { depositNeeded(by: $0, now: now) }.filter { $0 > 0 }
+    return needs.sum { $0 + policy.strangerMicros } <= policy.strangersMicros - accounts.credit.spentMicros
+  }
+
+  /// How far a holder would exceed its credit if all its hours sold; nil if its deposits do not cover that.
+  private func depositNeeded(by holder: NodeID, now: Timestamp) -> Int64? {
+    let spare = accounts.credit.spareFunds(of: holder)
+    let needed = ResaleRisk(of: holder, at: own, in: accounts, now: now).addedMicros - spare.creditMicros
+    return needed <= spare.depositMicros ? needed : nil
   }
 
   // MARK: Notes
