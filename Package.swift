@@ -79,7 +79,8 @@ let trading = group(
         "DequeModule", "Gossip", "HeapModule", "Market", "NodeCrypto", "OrderBook", "Profiles", "Settlement", "Wire",
       ]),
     .target(
-      name: "Standing", dependencies: ["Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
+      name: "Standing",
+      dependencies: ["Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
     .target(name: "Supplying", dependencies: ["Accounts", "Market", "NodeCore", "NodeCrypto", "Profiles", "Standing"]),
     .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
   ])
@@ -95,8 +96,8 @@ let money = group(
     .target(
       name: "Accounts",
       dependencies: [
-        "Channels", "EVM", "Gossip", "Invoicing", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles", "Records",
-        "Settlement", "Wire",
+        "Channels", "EVM", "Gossip", "Invoicing", "Leases", "Market", "MarketData", "NodeCore", "NodeCrypto",
+        "Profiles", "Records", "Settlement", "Wire",
       ]),
     .target(name: "ChainClient", dependencies: ["CHTTP", "Channels", "EVM", "Market", "NodeCrypto"]),
   ])
@@ -255,7 +256,7 @@ let tests: [Target] = [
   .testTarget(
     name: "NodeCoreTests",
     dependencies: [
-      "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Records",
+      "Accounts", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Records",
       "Settlement", "Simulator", "Standing", "Supplying", "TestLength", "Wire",
     ]),
   .testTarget(

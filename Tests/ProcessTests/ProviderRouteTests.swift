@@ -20,12 +20,14 @@ extension NodeProcessTests {
         let second = try market.node("second")
         try await first.start()
         try await second.start(peers: [try await first.address()])
-        let reference = SuggestedPriceDocument(gpuClass: "h100-sxm-80g", priceMicros: 1_870_000, basis: .reference)
+        let reference = SuggestedPriceDocument(
+          gpuClass: "h100-sxm-80g", priceMicros: 1_870_000, basis: .reference, referenceMicros: 1_870_000)
         #expect(try await second.client.call(API.suggestedPrices).prices == [reference])
 
         _ = try await first.client.place(.offer(gpus: 1, priceMicros: 2_345_678))
         try await agreement(of: [first, second])
-        let asked = SuggestedPriceDocument(gpuClass: "h100-sxm-80g", priceMicros: 2_350_000, basis: .offers)
+        let asked = SuggestedPriceDocument(
+          gpuClass: "h100-sxm-80g", priceMicros: 2_350_000, basis: .offers, referenceMicros: 1_870_000)
         #expect(try await second.client.call(API.suggestedPrices).prices == [asked])
         #expect(try await first.client.call(API.suggestedPrices).prices == [reference], "its own offer does not count")
       }

@@ -22,8 +22,9 @@ struct Seller {
   var time = monday
   var generator = SplitMix64(seed: 1)
 
-  init(_ lines: String..., power: String? = nil) throws {
-    situation = Situation(genesis: try Genesis(file: Array(Self.network.utf8)), calendar: .utc)
+  init(_ lines: String..., power: String? = nil, gpuClass: String = "h100") throws {
+    let network = Self.network.replacing("h100", with: gpuClass)
+    situation = Situation(genesis: try Genesis(file: Array(network.utf8)), calendar: .utc)
     situation.machine = [Self.h100: 8]
     situation.tariff = power.flatMap { Tariff($0) }
     try go(by: lines)

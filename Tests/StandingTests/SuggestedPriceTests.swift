@@ -5,6 +5,7 @@ import NodeAPI
 import NodeCrypto
 import Testing
 
+@testable import MarketData
 @testable import Standing
 
 @Suite("Suggested prices")
@@ -64,34 +65,29 @@ struct SuggestedPriceTests {
     #expect(try suggestion(Self.unknown) == nil)
   }
 
-  @Test("a market in another currency gets no reference price")
-  func currency() throws {
-    let euros = try genesis(currency: "EUR")
-    #expect(try suggestion(in: euros) == nil)
-    #expect(try suggestion(asks: [[30_000_000]], in: euros) == "30.00 offers")
+  @Test("without a reference price, strangers cannot make a suggestion")
+  func noReference() throws {
+    #expect(try suggestion(index: 400_000, asks: [[400_000]], in: genesis(currency: "EUR")) == nil)
+    #expect(try suggestion(Self.unknown, index: 400_000, asks: [[400_000]]) == nil)
   }
 
-  @Test("one provider's absurd offers do not set the price", arguments: [100, 900_000_000] as [Int64])
-  func outlier(price: Int64) throws {
-    let absurd = Array(repeating: price, count: 10)
-    #expect(try suggestion(asks: [absurd]) == "0.37 reference")
-    #expect(try suggestion(asks: [absurd, [500_000]]) == "0.50 offers")
-    #expect(try suggestion(Self.unknown, asks: [absurd, [500_000]]) == nil)
-    #expect(try suggestion(Self.unknown, asks: [absurd, [500_000], [500_000]]) == "0.50 offers")
+  @Test("no number of keys moves the price out of its bounds", arguments: [100, 185_000, 1_114_000] as [Int64])
+  func outliers(price: Int64) throws {
+    let absurd = Array(repeating: [price], count: 9)
+    #expect(try suggestion(index: price, asks: absurd) == "0.37 reference")
+    #expect(try suggestion(index: price, asks: absurd + [[500_000]]) == "0.50 offers")
   }
 
-  @Test("each provider counts with its lowest price, and three of them outweigh the reference price")
+  @Test("each provider counts with its lowest price")
   func median() throws {
     #expect(try suggestion(asks: [[900_000, 400_000], [600_000]]) == "0.50 offers")
-    #expect(try suggestion(asks: [[5_000_000], [6_000_000], [9_000_000]]) == "6.00 offers")
   }
 
   @Test("a price is rounded to cents or two digits, and to what the market allows")
   func rounding() throws {
-    #expect(try suggestion(index: 2_104_999) == "2.10 index")
-    #expect(try suggestion(index: 92_500) == "0.093 index")
-    #expect(try suggestion(index: 1) == "0.0001 index")
-    #expect(try suggestion(index: 2_000_000_000) == "1000.00 index")
+    #expect(try suggestion(index: 1_104_999) == "1.10 index")
+    #expect(try suggestion("rtx3080-10g") == "0.093 reference")
     #expect(try suggestion(index: 400_000, in: genesis(tick: 250_000)) == "0.50 index")
+    #expect(try suggestion(in: genesis(tick: 1_000_000)) == "1.00 reference")
   }
 }

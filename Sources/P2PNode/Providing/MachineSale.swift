@@ -51,6 +51,9 @@ struct MachineSale {
     if let suggestion {
       let amount = Decimal.format(micros: suggestion.priceMicros)
       dialog.say("The suggested price for \(name) is \(amount) \(currency) per GPU-hour, \(suggestion.basis.phrase).")
+      if suggestion.basis != .reference, let reference = suggestion.referenceMicros {
+        dialog.say("For comparison, public listings ask \(Decimal.format(micros: reference)) \(currency).")
+      }
     }
     if let micros = typed.micros(for: name) {
       dialog.say("Your price for \(name) is \(Decimal.format(micros: micros)) \(currency) per GPU-hour.")
@@ -94,7 +97,7 @@ extension SuggestedPriceDocument.Basis {
     switch self {
     case .index: "based on recent trades in this market"
     case .offers: "based on other providers' offers"
-    case .reference: "based on public listings, since this market has no price for it yet"
+    case .reference: "based on public listings, since this market has no comparable price for it"
     }
   }
 }

@@ -13,7 +13,7 @@ const resale = {
 };
 const pledge = {
   ...resale, kind: "pledge", role: "beneficiary", price_micros: 4_000_000, cap_micros: 4_200_000,
-  outstanding_micros: 4_200_000, due_ms: now, warning_basis_points: 12_000, hours: { ...hours, value_micros: 4_940_000 },
+  outstanding_micros: 4_200_000, due_ms: now, warning_basis_points: 12_000, hours: { ...hours, value_micros: 4_940_000, cost_micros: 6_000_000 },
 };
 
 test("a percentage has at most two decimals", () => {
@@ -31,5 +31,6 @@ test("a lender sees the debt, the value, and what it still has to pay", () => {
   const facts = Object.fromEntries(claimFacts(pledge, "USD", now));
   equal([claimRole(pledge), facts.Loan, facts["Provider's fee"]], ["lender", "4.00 USD", "5%"]);
   equal(facts.Value, "4.94 USD; you are warned below 120% of the debt");
+  equal(facts.Cost, "6.00 USD; no hour is valued above its cost");
   holds(claimWarnings({ ...pledge, payable_micros: 4_000_000 }, "USD")[0].startsWith("You need to pay 4.00 USD."));
 });

@@ -100,7 +100,7 @@ struct ResaleTests {
   mutating func value() throws {
     let (id, _) = try list()
     let valuation = core.valuation(
-      of: listing.unsold, gpuClass: TestMarket.h100, provider: core.own, ownOffers: [id], holder: trade.terms.buyer,
+      of: listing.unsold, gpuClass: TestMarket.h100, provider: core.own, ownOffers: [id], parties: [trade.terms.buyer],
       now: now)
     #expect(valuation.bidMicros == 250_000 && valuation.micros == 250_000)
   }

@@ -66,13 +66,11 @@ package struct ClaimView: Sendable {
       let others = published.promisedBasisPoints - (isCounted ? claim.basisPoints : 0)
       base.promisedBasisPoints = max(base.promisedBasisPoints ?? 0, others)
     }
-    guard claim.kind == .pledge, let hours = claim.hours else { return }
-    let unsold = file.unsoldHours.part(from: now)
-    let valuation = core.valuation(
-      of: unsold, gpuClass: hours.gpuClass, provider: claim.provider, offers: offers, holder: claim.grantor, now: now)
-    let unsoldMicros = unsold.isEmpty ? 0 : valuation?.micros?.scaled(by: claim.basisPoints, over: Claim.whole)
-    base.hours?.valueMicros = unsoldMicros.map { $0 + file.expectedMicros }
-    if !isProvider { base.warnings = loanWarnings(now: now) }
+    guard let collateral = Collateral(of: file, in: core, now: now) else { return }
+    base.hours?.valueMicros = collateral.valueMicros
+    base.hours?.costMicros = collateral.costMicros
+    base.hours?.pricedGpuSeconds = collateral.pricedGPUSeconds
+    if !isProvider { base.warnings = loanWarnings(collateral, now: now) }
   }
 
   /// The claim for a list.
@@ -100,13 +98,21 @@ package struct ClaimView: Sendable {
 
   private func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
 
-  private func loanWarnings(now: Timestamp) -> [String] {
+  private func loanWarnings(_ collateral: Collateral, now: Timestamp) -> [String] {
     guard let loan = file.claim.loan, let debt = file.outstandingMicros, debt > 0 else { return [] }
-    var warnings: [String] = []
-    if let value = base.hours?.valueMicros, value < debt.scaled(by: loan.warningBasisPoints, over: Claim.whole) {
+    func worth(_ value: Int64) -> String {
       let ratio = Decimal.percent(basisPoints: Claim.whole.scaled(by: value, over: debt))
-      let agreed = Decimal.percent(basisPoints: loan.warningBasisPoints)
-      warnings.append("The hours are worth \(money(value)), or \(ratio) of the debt. The agreed minimum is \(agreed).")
+      return "The hours are worth \(money(value)), or \(ratio) of the debt."
+    }
+    var warnings = collateral.concerns.map { concern -> String in
+      switch concern {
+      case .unknownCost: "This node does not have the lease's trade, so it cannot check what the hours cost."
+      case .noPrice: "The hours have no market price, so they may not cover the debt of \(money(debt))."
+      case .belowAgreedRatio(let value):
+        "\(worth(value)) The agreed minimum is \(Decimal.percent(basisPoints: loan.warningBasisPoints))."
+      case .belowDebt(let value): worth(value)
+      case .overpricedAuction: "A foreclosure would never fall to the lease's price, so the hours may not sell."
+      }
     }
     if now >= loan.dueTime, file.status?.stage == .active { warnings.append("The debt of \(money(debt)) is overdue.") }
     return warnings

@@ -1,6 +1,6 @@
 /// The answer of `GET /v1/suggested-prices`.
 public struct SuggestedPricesDocument: Codable, Hashable, Sendable {
-  /// One for each class that has a basis for a price, in the market's order of classes.
+  /// One for each class that has a reference price, in the market's order of classes.
   public var prices: [SuggestedPriceDocument]
 
   /// A list of suggestions.
@@ -25,12 +25,15 @@ public struct SuggestedPriceDocument: Codable, Hashable, Sendable {
   public var priceMicros: Int64
   /// Where the price comes from.
   public var basis: Basis
+  /// The class's reference price, which bounds the suggestion; nil from an older node.
+  public var referenceMicros: Int64?
 
   /// A suggestion.
-  public init(gpuClass: String, priceMicros: Int64, basis: Basis) {
+  public init(gpuClass: String, priceMicros: Int64, basis: Basis, referenceMicros: Int64? = nil) {
     self.gpuClass = gpuClass
     self.priceMicros = priceMicros
     self.basis = basis
+    self.referenceMicros = referenceMicros
   }
 }
 

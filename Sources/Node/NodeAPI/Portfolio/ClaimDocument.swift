@@ -133,7 +133,12 @@ public struct ClaimHoursDocument: Codable, Hashable, Sendable {
   /// What the grantor has been charged for the hours that have left its lease; nil for a lender.
   public var chargedMicros: Int64?
   /// Of an open pledge: what the hours are worth by the book, after the fee; nil when the book has no price for them.
+  /// No hour counts for more than it cost.
   public var valueMicros: Int64?
+  /// Of an open pledge: what the unsold hours cost at the lease's price; nil when the node does not have its trade.
+  public var costMicros: Int64?
+  /// Of an open pledge: how much of the unsold time other nodes' orders put a price on.
+  public var pricedGpuSeconds: Int64?
 
   /// Hours of a lease.
   public init(lease: String, blocks: [GPUBlockDocument]) {

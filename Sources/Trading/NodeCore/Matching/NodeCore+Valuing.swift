@@ -4,6 +4,16 @@ import OrderBook
 
 /// What the book says that some hours are worth.
 public struct Valuation: Equatable, Sendable {
+  /// GPU time that one order puts a price on.
+  public struct Part: Equatable, Sendable {
+    /// The order's price.
+    public let price: Price
+    /// As much of the hours as the order is for.
+    public let gpuSeconds: Int64
+  }
+
+  /// The hours that bids would take, and then those that offers cover with their free GPUs. No hour counts twice.
+  public fileprivate(set) var parts: [Part] = []
   /// What the bids in the book would pay, in micro-units.
   public private(set) var bidMicros: Int64 = 0
   /// That, and the other hours at the lowest price at which they are offered; nil without any bid or offer for them.
@@ -17,16 +27,16 @@ public struct Valuation: Equatable, Sendable {
 }
 
 extension NodeCore {
-  /// How many bids are matched, and how many offers are looked at, for one valuation.
+  /// How many bids are matched, and how many offers and runs of each are looked at, for one valuation.
   private static let valuationOrders = 64
 
   /// What a provider's hours would fetch if it offered them now. Places nothing.
   ///
   /// - Parameters:
   ///   - ownOffers: the offers of these very hours, which say nothing about their value.
-  ///   - holder: the node whose bids do not count.
+  ///   - parties: the nodes that have a stake in the result. Their orders do not count.
   public func valuation(
-    of hours: [OfferBlock], gpuClass: GPUClassIndex, provider: NodeID, ownOffers: [OrderID], holder: NodeID,
+    of hours: [OfferBlock], gpuClass: GPUClassIndex, provider: NodeID, ownOffers: [OrderID], parties: Set<NodeID>,
     now: Timestamp
   ) -> Valuation {
     let first = genesis.slot(startingFrom: now)
@@ -37,29 +47,43 @@ extension NodeCore {
     func blocks() -> [OfferBlock] {
       OfferBlock.covering([left], in: slots, minimumGPUs: 1, minimumSlots: 1, lotGPUs: 1)
     }
-    let stale = staleOwners(now: now)
+    func take(_ gpus: Int64, _ range: SlotRange, at price: Price) {
+      left.add(-gpus, range)
+      let seconds = range.count * genesis.slotMilliseconds / 1000
+      valuation.parts.append(Valuation.Part(price: price, gpuSeconds: gpus * seconds))
+    }
+    let ignored = staleOwners(now: now).union(parties.flatMap { succession(from: $0) })
     let attributes = self.attributes(ofOffersBy: provider, gpuClass: gpuClass)
     var used: Set<OrderID> = []
     for _ in 0..<Self.valuationOrders {
-      let matching = context(at: now, staleOwners: stale.union([holder]), excluding: used)
+      let matching = context(at: now, staleOwners: ignored, excluding: used)
       let matches = blocks().compactMap { block in
         book.match(trialOffer(of: block, gpuClass, provider, attributes, now: now), context: matching)
       }
       guard let best = matches.max(by: { $0.price < $1.price }) else { break }
       used.insert(best.bid)
       guard isOpen(best.bid, at: now) else { continue }
-      left.add(-Int64(best.gpus), best.slots)
+      take(Int64(best.gpus), best.slots, at: best.price)
       valuation.add(genesis.total(best.price, gpus: best.gpus, slots: best.slots.count), isBid: true)
     }
-    let offers = book.ladder(gpuClass: gpuClass, side: .offer, limit: Self.valuationOrders).filter {
-      $0.order.body.expiry > now && !ownOffers.contains($0.id) && !stale.contains($0.owner)
-    }
+    let resting = book.restingOrders(
+      gpuClass: gpuClass, side: .offer, expiringAfter: now, limit: Self.valuationOrders, share: 0, of: ignored)
+    let offers = resting.filter { !ownOffers.contains($0) }.compactMap { book.state(of: $0) }
     for block in blocks() {
       guard let cheapest = offers.first(where: { $0.order.body.window.common(with: block.slots) != nil }) else {
         continue
       }
       valuation.add(
         genesis.total(cheapest.price, gpus: Int32(clamping: block.gpus), slots: block.slots.count), isBid: false)
+    }
+    for offer in offers {
+      for run in offer.calendar?.runs.prefix(Self.valuationOrders) ?? [] where run.free > 0 {
+        guard let range = run.slots.common(with: slots) else { continue }
+        let free = StepCalendar([OfferBlock(gpus: Int64(run.free), slots: range)])
+        for block in OfferBlock.covering([left, free], in: range, minimumGPUs: 1, minimumSlots: 1, lotGPUs: 1) {
+          take(block.gpus, block.slots, at: offer.price)
+        }
+      }
     }
     return valuation
   }

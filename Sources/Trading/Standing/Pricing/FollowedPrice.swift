@@ -11,6 +11,12 @@ package struct FollowedPrice: Codable, Equatable, Sendable {
   /// The index when it was last looked at, and when that was.
   private(set) var indexMicros: Int64
   private var lookedMs: Int64
+  /// Zero for a price that has always had limits. Missing in the files of versions that had none.
+  private var inheritedMicros: Int64? = 0
+
+  /// The last index that a version without limits saw. It stands in for a missing reference price, so that an upgrade
+  /// takes nothing off the market.
+  var inheritedIndex: Price? { inheritedMicros == 0 ? nil : Price(micros: inheritedMicros ?? indexMicros) }
 
   init(index: Int64, factor: Int64, at time: Timestamp) {
     (micros, indexMicros, lookedMs) = (index.scaled(by: factor), index, time.milliseconds)
@@ -19,6 +25,7 @@ package struct FollowedPrice: Codable, Equatable, Sendable {
   /// Looks at the index once an hour, and moves by 1 % or more.
   mutating func follow(_ index: () -> Int64?, factor: Int64, at time: Timestamp) {
     guard abs(time.milliseconds - lookedMs) >= .hour, let index = index() else { return }
+    inheritedMicros = inheritedMicros ?? indexMicros
     (indexMicros, lookedMs) = (index, time.milliseconds)
     let wanted = index.scaled(by: factor)
     let next = min(max(micros, min(index, wanted)), max(index, wanted))

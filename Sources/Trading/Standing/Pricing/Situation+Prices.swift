@@ -17,6 +17,7 @@ extension Situation {
     case shed = "withdrawn for the power event"
     case noCost = "the electricity price is unknown; set power.price"
     case noIndex = "too few nodes are trading to form an index; set a minimum price to sell until there is one"
+    case noFloor = "this class has no reference price; set a minimum price with `least` to follow the index"
     case tooDear = "the price would exceed the market's maximum"
   }
 
@@ -35,8 +36,9 @@ extension Situation {
     case .cost(let factor):
       guard let cost else { throw .noCost }
       raise(to: cost.scaled(by: factor), .basis)
-    case .index:
-      let micros = followed[share.priceName]?.micros
+    case .index(let factor):
+      guard let limits = IndexLimits(of: share, factor: factor, in: self) else { throw .noFloor }
+      let micros = followed[share.priceName].map { limits.clamp($0.micros) }
       guard micros != nil || offer.leastMicros != nil else { throw .noIndex }
       raise(to: micros, .basis)
     }

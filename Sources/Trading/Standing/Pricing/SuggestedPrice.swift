@@ -1,4 +1,5 @@
 import Market
+import MarketData
 import NodeAPI
 import NodeCrypto
 
@@ -15,39 +16,28 @@ package enum SuggestedPrice {
     }
   }
 
-  /// From this many providers on, one of them cannot move the median outside of the others' prices.
-  private static let quorum = 3
-  /// Two prices are plausible together if neither is more than this many times the other.
-  private static let plausibleFactor: Int64 = 3
   private static let centMicros: Int64 = 10_000
 
-  /// The spot index if there is one, else what other providers ask, else the reference price; nil without any.
+  /// The spot index if there is one, else what other providers ask, else the reference price. Market prices count
+  /// only within the bounds of the reference price, so a class without one gets no suggestion.
   ///
   /// - Parameter asks: the class's open offers, without the node's own.
   package static func of(_ gpuClass: String, index: Price?, asks: [Ask], genesis: Genesis) -> SuggestedPriceDocument? {
-    let reference = ReferencePrices.price(of: gpuClass, currency: genesis.currency)
-    let candidates: [(price: Price?, basis: SuggestedPriceDocument.Basis)] = [
-      (index, .index), (typicalPrice(of: asks, reference: reference), .offers), (reference, .reference),
-    ]
-    for case (let price?, let basis) in candidates {
-      return SuggestedPriceDocument(gpuClass: gpuClass, priceMicros: rounded(price, to: genesis.limits), basis: basis)
+    guard let bounds = PriceBounds(of: gpuClass, currency: genesis.currency) else { return nil }
+    func suggestion(_ price: Price, _ basis: SuggestedPriceDocument.Basis) -> SuggestedPriceDocument {
+      SuggestedPriceDocument(
+        gpuClass: gpuClass, priceMicros: rounded(price, to: genesis.limits), basis: basis,
+        referenceMicros: bounds.anchor.micros)
     }
-    return nil
+    if let index, bounds.contains(index) { return suggestion(index, .index) }
+    if let typical = typicalPrice(of: asks, within: bounds) { return suggestion(typical, .offers) }
+    return suggestion(bounds.anchor, .reference)
   }
 
   /// The median of each provider's lowest price, so that placing many offers gives a provider no more weight.
-  private static func typicalPrice(of asks: [Ask], reference: Price?) -> Price? {
+  private static func typicalPrice(of asks: [Ask], within bounds: PriceBounds) -> Price? {
     let lowest = Dictionary(asks.map { ($0.provider, $0.price) }, uniquingKeysWith: min)
-    let prices = lowest.values.sorted()
-    if prices.count >= quorum { return median(ofSorted: prices) }
-    if let reference { return median(ofSorted: prices.filter { arePlausible($0, reference) }) }
-    // If two providers are far apart, nothing tells which of them is serious.
-    guard let first = prices.first, let last = prices.last, arePlausible(first, last) else { return nil }
-    return median(ofSorted: prices)
-  }
-
-  private static func arePlausible(_ one: Price, _ other: Price) -> Bool {
-    max(one, other).micros / plausibleFactor <= min(one, other).micros
+    return median(ofSorted: lowest.values.filter(bounds.contains).sorted())
   }
 
   private static func median(ofSorted prices: [Price]) -> Price? {

@@ -85,7 +85,7 @@ extension Situation {
       switch (reason, share.offer.basis) {
       case (.basis, .fixed): "your price"
       case (.basis, .cost): "\(words): \(power)"
-      case (.basis, .index): "follows \(words); the index is \(followed[share.priceName]?.indexMicros.decimal ?? "")"
+      case (.basis, .index(let factor)): explainFollowing(share, factor: factor)
       case (.least, _): "your minimum price"
       case (.cost, _): "raised to the cost: \(power)"
       case (.idleWork, _): "raised to what idle work earns"
@@ -93,6 +93,12 @@ extension Situation {
       }
     return micros < asked.micros
       ? "\(text); would be \(micros.decimal), but is offered together with more expensive hours" : text
+  }
+
+  private func explainFollowing(_ share: Share, factor: Int64) -> String {
+    let index = followed[share.priceName].map { "the index is \($0.indexMicros.decimal)" }
+    let limits = IndexLimits(of: share, factor: factor, in: self)?.explanation
+    return ["follows \(share.offer.document.price)", index, limits].compactMap { $0 }.joined(separator: "; ")
   }
 
   /// A sentence for each standing offer that cannot sell anything.

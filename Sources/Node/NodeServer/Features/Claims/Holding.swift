@@ -47,7 +47,7 @@ struct Holding: Sendable {
     valued.feeBasisPoints = core.profile(of: terms.provider)?.profile.terms?.resale?.feeBasisPoints
     let kept = Claim.whole - (valued.feeBasisPoints ?? 0)
     let valuation = core.valuation(
-      of: held, gpuClass: terms.gpuClass, provider: terms.provider, offers: offers, holder: terms.buyer, now: now)
+      of: held, gpuClass: terms.gpuClass, provider: terms.provider, offers: offers, parties: [terms.buyer], now: now)
     valued.bidMicros = valuation?.bidMicros.scaled(by: kept, over: Claim.whole) ?? 0
     valued.valueMicros = held.isEmpty ? 0 : valuation?.micros?.scaled(by: kept, over: Claim.whole)
     valued.gainMicros = valued.valueMicros.map { $0 - valued.costMicros }

@@ -19,7 +19,7 @@ import { section } from "../wallet/section.js";
 const BASES = {
   index: "Suggested from recent trades in this market.",
   offers: "Suggested from other providers' offers.",
-  reference: "Suggested from typical prices elsewhere, because this market has none for this GPU.",
+  reference: "Suggested from typical prices elsewhere, because this market has no comparable price for this GPU.",
 };
 
 /**
@@ -31,7 +31,8 @@ async function suggestedPrice(gpuClass) {
     const { prices } = await get("suggested-prices");
     const suggestion = prices.find((price) => price.gpu_class === gpuClass);
     if (!suggestion) return { text: "", hint: "There is no suggested price for this GPU." };
-    return { text: formatMicros(suggestion.price_micros), hint: BASES[suggestion.basis] };
+    const comparison = suggestion.basis === "reference" ? "" : ` The typical price elsewhere is ${formatMicros(suggestion.reference_micros)}.`;
+    return { text: formatMicros(suggestion.price_micros), hint: BASES[suggestion.basis] + comparison };
   } catch (error) {
     return { text: "", hint: `Could not get a suggested price. ${explainQuestion(error)}` };
   }

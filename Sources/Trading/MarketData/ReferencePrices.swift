@@ -1,6 +1,6 @@
 import Market
 
-/// What GPUs cost elsewhere, for a market that has no prices of its own yet.
+/// What GPUs cost elsewhere, which no order or trade in this market can change.
 ///
 /// Each is the median of a class's asking prices in `Testnet/data/gpu-offers.csv`. Those are on-demand prices of a
 /// marketplace of independent hosts, from the public SkyPilot catalog (`catalogs/v8/vast/vms.csv`).
