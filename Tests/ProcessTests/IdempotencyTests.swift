@@ -51,6 +51,47 @@ extension NodeProcessTests {
       }
     }
 
+    @Test("a share and a token are granted once for each key, at the same time and across a crash")
+    func otherRoutes() async throws {
+      try await TestMarket.with { market in
+        let node = try market.node("node")
+        try await node.start()
+        let client = NodeClient(dataDirectory: node.directory, retryPauses: [])
+        let end = try await client.call(API.status).timeMs + 86_400_000
+        @Sendable func grant(_ basisPoints: Int64, key: String) async throws -> ClaimDocument {
+          var share = ClaimRequest(.share)
+          share.node = String(repeating: "ab", count: 32)
+          share.basisPoints = basisPoints
+          share.endMs = end
+          var request = APIRequest(API.grantClaim, body: share)
+          request.idempotencyKey = key
+          return try await client.answer(to: request)
+        }
+        var tokenRequest = APIRequest(API.createToken, body: TokenRequest(spendMicros: 1))
+        tokenRequest.idempotencyKey = "token"
+
+        // A refused request leaves its key free.
+        await #expect(throws: NodeClientError.self) { try await grant(20_000, key: "share") }
+        let ids = try await withThrowingTaskGroup(of: String.self) { group in
+          for _ in 0..<10 { group.addTask { try await grant(1000, key: "share").id } }
+          return try await group.reduce(into: Set<String>()) { $0.insert($1) }
+        }
+        let token: TokenDocument = try await client.answer(to: tokenRequest)
+        try await node.kill()
+        try await node.start()
+
+        #expect(try await [grant(1000, key: "share").id] == ids)
+        let repeated: TokenDocument = try await client.answer(to: tokenRequest)
+        #expect(repeated.name == token.name && token.secret != nil && repeated.secret == nil)
+        for key in ["share", "token"] {
+          let error = await #expect(throws: NodeClientError.self) { try await grant(2000, key: key) }
+          #expect(error?.problem.type == "urn:p2pnode:idempotency")
+        }
+        #expect(try await client.call(API.claims).count == 1)
+        #expect(try await client.call(API.tokens).count == 1)
+      }
+    }
+
     @Test("repeating the requests after a node was killed while placing orders places each order once")
     func killedInBetween() async throws {
       try await TestMarket.with { market in

@@ -45,6 +45,23 @@ struct OrderKeyTests {
     }
   }
 
+  @Test("other requests survive a restart, with or without an answer, until they are freed or a day old")
+  func requests() throws {
+    try inTemporaryDirectory { directory in
+      let begun = StoredRequest(request: key(1).request, answer: nil)
+      let answered = StoredRequest(request: key(2).request, answer: [1, 2])
+      let first = try EntryStore(in: directory)
+      for number: UInt64 in 1...3 { try first.setRequest(begun, under: key(number).key, time: 0) }
+      try first.setRequest(answered, under: key(2).key, time: 1)
+      try first.setRequest(nil, under: key(3).key, time: EntryStore.keyMilliseconds)
+      try first.close()
+      let store = try EntryStore(in: directory)
+      #expect(try (1...3).map { try store.request(under: key($0).key) } == [begun, answered, nil])
+      try store.setRequest(nil, under: key(3).key, time: EntryStore.keyMilliseconds + 1)
+      #expect(try (1...2).map { try store.request(under: key($0).key) } == [nil, answered])
+    }
+  }
+
   @Test("a key is kept for a day, and forgotten some time after")
   func forgetting() throws {
     try inTemporaryDirectory { directory in

@@ -27,16 +27,19 @@ public struct APIRoute<Body, Answer>: Sendable {
   public let path: String
   /// Who may use it.
   public let access: API.Access
+  /// What happens when a request is repeated. Every route that changes something has to state it.
+  public let repetition: Repetition
 
-  init(_ method: API.Method, _ path: String, access: API.Access = .owner) {
+  init(_ method: API.Method, _ path: String, access: API.Access = .owner, repetition: Repetition = .harmless) {
     self.method = method
     self.path = path
     self.access = access
+    self.repetition = repetition
   }
 
   /// The same route, for a client whose query selects one type of document.
   func answering<Document>(_ type: Document.Type) -> APIRoute<Body, Document> where Answer == RawContent {
-    APIRoute<Body, Document>(method, path, access: access)
+    APIRoute<Body, Document>(method, path, access: access, repetition: repetition)
   }
 }
 

@@ -16,7 +16,7 @@ public struct APIRequest: Hashable, Sendable, CustomStringConvertible {
   /// The JSON to send.
   public var body: [UInt8]?
   /// With a key, the node carries out the request only once, so the client may repeat it.
-  var idempotencyKey: String?
+  public var idempotencyKey: String?
 
   /// A request without a document. Pass `id` exactly when the route's path has a parameter.
   public init<Body, Answer>(_ route: APIRoute<Body, Answer>, _ id: String? = nil, query: Query = [:]) {

@@ -88,6 +88,13 @@ extension EntryStore {
     migrator.registerMigration("11 bulletins") { database in
       try database.execute(sql: "CREATE TABLE bulletin (name INTEGER PRIMARY KEY, bytes BLOB NOT NULL)")
     }
+    migrator.registerMigration("12 keys of requests") { database in
+      try database.execute(
+        sql: """
+          CREATE TABLE request_key (key BLOB PRIMARY KEY, request BLOB NOT NULL, answer BLOB, time INTEGER NOT NULL);
+          CREATE INDEX request_key_time ON request_key (time);
+          """)
+    }
     return migrator
   }
 }

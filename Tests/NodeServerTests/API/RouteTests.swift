@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeClient
+import Store
 import Synchronization
 import Testing
 
@@ -24,6 +25,22 @@ struct RouteTests {
     #expect(described.subtracting(served).sorted() == [], "described and not served")
   }
 
+  @Test("every route that changes something says how it is repeated, and is described with its key")
+  func repetition() async throws {
+    let routes = try await TestAPI().server.routes.entries.filter { $0.method != .get }
+    let harmless = routes.filter { $0.repetition == .harmless }.map(\.path)
+    #expect(harmless.sorted() == ["check", "orders/:id/check", "ping", "quote", "verify"], "declare its `repetition`")
+
+    let document = try JSONSerialization.jsonObject(with: Repository.data("docs/openapi.json")) as? [String: Any]
+    let paths = try #require(document?["paths"] as? [String: [String: [String: Any]]])
+    for route in routes where route.repetition != .harmless {
+      let path = "/v1/" + route.path.replacing(/:(\w+)/) { "{\($0.1)}" }
+      let parameters = paths[path]?[route.method.rawValue.lowercased()]?["parameters"] as? [[String: Any]]
+      let names = parameters?.compactMap { $0["name"] as? String } ?? []
+      #expect(names.contains("Idempotency-Key"), "\(path)")
+    }
+  }
+
   @Test("every running feature has its settings and metrics registered")
   func registered() async throws {
     let running = try await TestAPI().features.all.map { "\(type(of: $0))" }
@@ -41,6 +58,22 @@ struct RouteTests {
       "POST leases/:id/report", "POST leases/:id/end", "GET profiles/:node", "POST ping",
     ]
     #expect(open.sorted() == expected.sorted())
+  }
+
+  @Test("a request whose answer a crash has kept from the disk is not run again")
+  func interrupted() async throws {
+    let api = try await TestAPI()
+    var request = APIRequest(API.createToken, body: TokenRequest(spendMicros: 1))
+    request.idempotencyKey = "first"
+    let key = try IdempotencyKey("first", request: "").digest
+    try await api.serve { client in
+      _ = try await client.send(request)
+      let stored = try #require(try api.store.request(under: key))
+      try api.store.setRequest(StoredRequest(request: stored.request, answer: nil), under: key, time: 0)
+      let error = await #expect(throws: NodeClientError.self) { try await client.send(request) }
+      #expect(error?.problem.type == "urn:p2pnode:interrupted")
+      #expect(try await client.call(API.tokens).count == 1)
+    }
   }
 
   @Test("a token expires by the clock that the node was given")

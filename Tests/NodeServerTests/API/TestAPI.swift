@@ -14,6 +14,7 @@ struct TestAPI {
   let server: APIServer
   let features: Features
   let desk = TestDesk()
+  let store: EntryStore
   private let directory: SettingsDirectory
 
   /// - Parameter usesDesk: whether it serves only the leases of ``desk``, instead of all features.
@@ -30,6 +31,7 @@ struct TestAPI {
         seed: 1),
       store: EntryStore(path: data.resolve("store.sqlite"), network: network, node: identity.nodeID), directory: data,
       memory: MachineMemory(of: identity.nodeID), clock: clock, logger: logger, instruments: instruments)
+    store = await node.store
     let transport = Transport(
       identity: identity, network: network, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: logger,
       delegate: node)

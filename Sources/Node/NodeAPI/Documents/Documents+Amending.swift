@@ -71,5 +71,5 @@ extension AmendRequest.Removable: CaseIterable {
 
 extension API {
   /// Changes one of this node's open orders.
-  public static let amendOrder = APIRoute<AmendRequest, OrderDocument>(.patch, "orders/:id")
+  public static let amendOrder = APIRoute<AmendRequest, OrderDocument>(.patch, "orders/:id", repetition: .atMostOnce)
 }

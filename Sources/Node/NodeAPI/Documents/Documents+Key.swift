@@ -74,7 +74,8 @@ extension API {
   /// The node's key and the end of its feed.
   public static let key = APIRoute<NoBody, KeyDocument>(.get, "key")
   /// Confirms where the node's feed ends.
-  public static let resumeKey = APIRoute<ResumeRequest, KeyDocument>(.post, "key/resume")
+  public static let resumeKey = APIRoute<ResumeRequest, KeyDocument>(.post, "key/resume", repetition: .restartable)
   /// Hands the node's feed over to a new key.
-  public static let rotateKey = APIRoute<RotationRequest, RotationDocument>(.post, "key/rotate")
+  public static let rotateKey = APIRoute<RotationRequest, RotationDocument>(
+    .post, "key/rotate", repetition: .restartable)
 }

@@ -218,13 +218,17 @@ extension API {
   /// One lease.
   public static let lease = APIRoute<NoBody, LeaseDocument>(.get, "leases/:id", access: .token)
   /// Changes what a rented lease runs.
-  public static let setUpLease = APIRoute<LeaseSetupDocument, LeaseDocument>(.put, "leases/:id/setup", access: .token)
+  public static let setUpLease = APIRoute<LeaseSetupDocument, LeaseDocument>(
+    .put, "leases/:id/setup", access: .token, repetition: .restartable)
   /// Ends a lease early.
-  public static let endLease = APIRoute<LeaseNote, LeaseDocument>(.post, "leases/:id/end", access: .token)
+  public static let endLease = APIRoute<LeaseNote, LeaseDocument>(
+    .post, "leases/:id/end", access: .token, repetition: .restartable)
   /// Tells the provider what is wrong with the machine.
-  public static let reportLease = APIRoute<LeaseNote, LeaseDocument>(.post, "leases/:id/report", access: .token)
+  public static let reportLease = APIRoute<LeaseNote, LeaseDocument>(
+    .post, "leases/:id/report", access: .token, repetition: .atMostOnce)
   /// Checks a rented machine again.
-  public static let checkLease = APIRoute<NoBody, LeaseCheckDocument>(.post, "leases/:id/check")
+  public static let checkLease = APIRoute<NoBody, LeaseCheckDocument>(
+    .post, "leases/:id/check", repetition: .restartable)
   /// How busy a lease's GPUs are.
   public static let leaseLoad = APIRoute<NoBody, [GPULoadDocument]>(.get, "leases/:id/load")
   /// The end of the start command's output.

@@ -86,5 +86,5 @@ extension API {
   public static let paymentMethods = APIRoute<NoBody, PaymentMethodsDocument>(.get, "payment-methods")
   /// Replaces all payment methods.
   public static let setPaymentMethods = APIRoute<PaymentMethodsDocument, PaymentMethodsDocument>(
-    .put, "payment-methods")
+    .put, "payment-methods", repetition: .restartable)
 }

@@ -46,7 +46,8 @@ extension API {
   /// The API tokens. A token sees only itself.
   public static let tokens = APIRoute<NoBody, [TokenDocument]>(.get, "tokens", access: .token)
   /// Creates a token, and reveals its secret once.
-  public static let createToken = APIRoute<TokenRequest, TokenDocument>(.post, "tokens")
+  public static let createToken = APIRoute<TokenRequest, TokenDocument>(.post, "tokens", repetition: .atMostOnce)
   /// Revokes a token.
-  public static let revokeToken = APIRoute<NoBody, TokenDocument>(.post, "tokens/:name/revoke")
+  public static let revokeToken = APIRoute<NoBody, TokenDocument>(
+    .post, "tokens/:name/revoke", repetition: .restartable)
 }

@@ -332,9 +332,9 @@ extension API {
   /// The connected peers.
   public static let peers = APIRoute<NoBody, [PeerDocument]>(.get, "peers")
   /// Reads the market's addresses again, and connects to them.
-  public static let reloadPeers = APIRoute<NoBody, [String]>(.post, "peers/reload")
+  public static let reloadPeers = APIRoute<NoBody, [String]>(.post, "peers/reload", repetition: .restartable)
   /// The node at a glance.
   public static let status = APIRoute<NoBody, StatusDocument>(.get, "status", access: .token)
   /// Stops the node, a moment after the answer.
-  public static let stop = APIRoute<NoBody, StatusDocument>(.post, "stop")
+  public static let stop = APIRoute<NoBody, StatusDocument>(.post, "stop", repetition: .restartable)
 }

@@ -386,13 +386,14 @@ extension API {
   /// The market's rules and classes.
   public static let network = APIRoute<NoBody, NetworkDocument>(.get, "network", access: .token)
   /// Places an order, once for each `Idempotency-Key`.
-  public static let placeOrder = APIRoute<OrderRequest, OrderDocument>(.post, "orders", access: .token)
+  public static let placeOrder = APIRoute<OrderRequest, OrderDocument>(
+    .post, "orders", access: .token, repetition: .transactional)
   /// The orders of a `scope`.
   public static let orders = APIRoute<NoBody, [OrderDocument]>(.get, "orders")
   /// One order.
   public static let order = APIRoute<NoBody, OrderDocument>(.get, "orders/:id", access: .token)
   /// Cancels one of this node's orders.
-  public static let cancelOrder = APIRoute<NoBody, OrderDocument>(.delete, "orders/:id")
+  public static let cancelOrder = APIRoute<NoBody, OrderDocument>(.delete, "orders/:id", repetition: .restartable)
   /// The order book, as ``bookSummaries`` or ``classBook``.
   public static let book = APIRoute<NoBody, RawContent>(.get, "book", access: .token)
   /// Every class at a glance.

@@ -132,7 +132,9 @@ extension API {
   /// The invoice as JSON.
   public static let salesInvoiceDocument = salesInvoice.answering(SalesInvoiceDocument.self)
   /// Issues a month's invoices to a renter.
-  public static let issueInvoices = APIRoute<InvoiceRequest, InvoicingResultDocument>(.post, "accounts/:node/invoices")
+  public static let issueInvoices = APIRoute<InvoiceRequest, InvoicingResultDocument>(
+    .post, "accounts/:node/invoices", repetition: .atMostOnce)
   /// Cancels an invoice with a credit note.
-  public static let cancelInvoice = APIRoute<NoBody, InvoicingResultDocument>(.post, "sales-invoices/:invoice/cancel")
+  public static let cancelInvoice = APIRoute<NoBody, InvoicingResultDocument>(
+    .post, "sales-invoices/:invoice/cancel", repetition: .restartable)
 }

@@ -319,17 +319,23 @@ extension API {
   /// One account and its history.
   public static let account = APIRoute<NoBody, AccountHistoryDocument>(.get, "accounts/:node")
   /// How to pay a counterparty.
-  public static let bill = APIRoute<PaymentRequest, BillDocument>(.post, "accounts/:node/bill")
+  public static let bill = APIRoute<PaymentRequest, BillDocument>(
+    .post, "accounts/:node/bill", repetition: .restartable)
   /// Records a payment, refund or correction.
-  public static let notePayment = APIRoute<PaymentRequest, AccountLineDocument>(.post, "accounts/:node/payments")
+  public static let notePayment = APIRoute<PaymentRequest, AccountLineDocument>(
+    .post, "accounts/:node/payments", repetition: .atMostOnce)
   /// Waives charges that the renter has not signed.
-  public static let waive = APIRoute<WaiverRequest, AccountHistoryDocument>(.post, "accounts/:node/waive")
+  public static let waive = APIRoute<WaiverRequest, AccountHistoryDocument>(
+    .post, "accounts/:node/waive", repetition: .atMostOnce)
   /// Accepts the counterparty's balance.
-  public static let acceptBalance = APIRoute<NoBody, AccountHistoryDocument>(.post, "accounts/:node/accept")
+  public static let acceptBalance = APIRoute<NoBody, AccountHistoryDocument>(
+    .post, "accounts/:node/accept", repetition: .atMostOnce)
   /// Confirms that a payment arrived.
-  public static let confirmPayment = APIRoute<NoBody, AccountLineDocument>(.post, "payments/:id/confirm")
+  public static let confirmPayment = APIRoute<NoBody, AccountLineDocument>(
+    .post, "payments/:id/confirm", repetition: .restartable)
   /// Reports that a payment did not arrive.
-  public static let declinePayment = APIRoute<NoBody, AccountLineDocument>(.post, "payments/:id/decline")
+  public static let declinePayment = APIRoute<NoBody, AccountLineDocument>(
+    .post, "payments/:id/decline", repetition: .restartable)
   /// What the node has earned.
   public static let earnings = APIRoute<NoBody, [EarningsDocument]>(.get, "earnings")
 }

@@ -11,5 +11,5 @@ public struct SignRequest: Codable, Hashable, Sendable {
 
 extension API {
   /// Signs the provider's meter reading.
-  public static let signLease = APIRoute<SignRequest, LeaseDocument>(.post, "leases/:id/sign")
+  public static let signLease = APIRoute<SignRequest, LeaseDocument>(.post, "leases/:id/sign", repetition: .atMostOnce)
 }

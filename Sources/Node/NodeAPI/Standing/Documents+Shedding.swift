@@ -88,7 +88,7 @@ extension API {
   /// The reports of power events.
   public static let shedReports = APIRoute<NoBody, [ShedReportDocument]>(.get, "shed")
   /// Starts a power event.
-  public static let shed = APIRoute<ShedRequest, ShedReportDocument>(.post, "shed")
+  public static let shed = APIRoute<ShedRequest, ShedReportDocument>(.post, "shed", repetition: .restartable)
   /// Ends the power event early.
-  public static let endShed = APIRoute<NoBody, ShedReportDocument>(.post, "shed/end")
+  public static let endShed = APIRoute<NoBody, ShedReportDocument>(.post, "shed/end", repetition: .restartable)
 }

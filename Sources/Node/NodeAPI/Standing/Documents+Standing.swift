@@ -202,5 +202,6 @@ extension API {
   /// The standing offers and their plan.
   public static let standing = APIRoute<NoBody, StandingDocument>(.get, "standing")
   /// Changes a standing offer.
-  public static let changeStanding = APIRoute<StandingRequest, StandingDocument>(.post, "standing")
+  public static let changeStanding = APIRoute<StandingRequest, StandingDocument>(
+    .post, "standing", repetition: .atMostOnce)
 }

@@ -228,7 +228,9 @@ extension API {
   /// The wallet's balances, channels and transactions.
   public static let wallet = APIRoute<NoBody, WalletDocument>(.get, "wallet")
   /// Starts moving the wallet's funds to an address.
-  public static let withdraw = APIRoute<WithdrawalRequest, WalletDocument>(.post, "wallet/withdraw")
+  public static let withdraw = APIRoute<WithdrawalRequest, WalletDocument>(
+    .post, "wallet/withdraw", repetition: .atMostOnce)
   /// Stops a withdrawal.
-  public static let cancelWithdrawal = APIRoute<NoBody, WalletDocument>(.post, "wallet/withdraw/cancel")
+  public static let cancelWithdrawal = APIRoute<NoBody, WalletDocument>(
+    .post, "wallet/withdraw/cancel", repetition: .restartable)
 }

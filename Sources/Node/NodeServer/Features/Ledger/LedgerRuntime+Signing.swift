@@ -42,8 +42,7 @@ extension LedgerRuntime {
     -> Value
   {
     guard let found = await wait(atMost: .seconds(10), for: find) else {
-      throw Problem.notNow(
-        "The disk is slow or full", "\(what) is signed and takes effect as soon as it is written to disk")
+      throw Problem.notStoredYet(what)
     }
     return found
   }

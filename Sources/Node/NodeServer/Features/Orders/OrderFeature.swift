@@ -106,10 +106,7 @@ struct OrderFeature: NodeFeature {
     case .known(let id): return try await Response.json(document(of: id).repeatingFigures(of: asked.requirements))
     case .refused(let refusal): throw Problem(refusal)
     case .invalid(let problem): throw problem
-    case .otherRequest:
-      throw Problem(
-        status: .unprocessableContent, kind: "idempotency", title: "The idempotency key is already in use",
-        detail: "this Idempotency-Key was already used for a different order; use a new key")
+    case .otherRequest: throw Problem.keyReused
     case .unreadable(let why): throw Problem(.storeFailing(why))
     }
   }

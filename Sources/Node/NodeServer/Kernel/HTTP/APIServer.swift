@@ -11,7 +11,8 @@ struct APIServer: Sendable {
   let events: EventHub
   let dashboard = DashboardRequests()
   private let tokens: any TokenAuthority
-  private var routes = Routes()
+  private let keyedRequests: KeyedRequests
+  private(set) var routes = Routes()
 
   /// - Parameter isBootstrap: whether the node listens on a bootstrap address of the network.
   init(
@@ -19,6 +20,7 @@ struct APIServer: Sendable {
     requestStop: @escaping @Sendable () -> Void
   ) async {
     self.tokens = tokens
+    keyedRequests = KeyedRequests(node: context.node)
     events = EventHub(instruments: context.node.instruments)
     operations = NodeOperations(context, features: features, hub: events, log: log, isBootstrap: isBootstrap)
     let status = StatusSource(
@@ -63,7 +65,9 @@ struct APIServer: Sendable {
     site.addRoutes(to: &routes)
     for route in routes.entries {
       guard let method = HTTPRequest.Method(route.method.rawValue) else { preconditionFailure("an invalid method") }
-      router.on(RouterPath("/v1/\(route.path)"), method: method, use: route.respond)
+      router.on(RouterPath("/v1/\(route.path)"), method: method) { [keyedRequests] request, context in
+        try await keyedRequests.respond(to: request, context: context, by: route)
+      }
     }
     return router
   }

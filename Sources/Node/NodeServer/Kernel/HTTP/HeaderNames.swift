@@ -1,8 +1,10 @@
 import HTTPTypes
 
 extension HTTPField.Name {
-  /// `Idempotency-Key`: requests with the same key place one order.
+  /// `Idempotency-Key`: requests with the same key take effect once.
   static let idempotencyKey = Self("Idempotency-Key")!
+  /// `Idempotent-Replayed`, on the stored answer to an earlier request.
+  static let idempotentReplayed = Self("Idempotent-Replayed")!
   /// `Last-Event-ID`, the id of the last event that a client has seen.
   static let lastEventID = Self("Last-Event-ID")!
   /// `Referrer-Policy`.

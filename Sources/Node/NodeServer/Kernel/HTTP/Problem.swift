@@ -13,6 +13,8 @@ struct Problem: Error {
   var detail: String
   /// Further headers of the response.
   var headers: HTTPFields = [:]
+  /// Whether the request may still take effect, so that its idempotency key has to stay taken.
+  var mayTakeEffect = false
 }
 
 extension Problem {
@@ -45,6 +47,25 @@ extension Problem {
 
   static func notNow(_ title: String, _ detail: String) -> Problem {
     Problem(status: .conflict, kind: "not-now", title: title, detail: detail)
+  }
+
+  static func notStoredYet(_ what: String) -> Problem {
+    var problem = notNow(
+      "The disk is slow or full", "\(what) is signed and takes effect as soon as it is written to disk")
+    problem.mayTakeEffect = true
+    return problem
+  }
+
+  static var keyReused: Problem {
+    Problem(
+      status: .unprocessableContent, kind: "idempotency", title: "The idempotency key is already in use",
+      detail: "this Idempotency-Key was already used for a different request; use a new key")
+  }
+
+  static var interrupted: Problem {
+    Problem(
+      status: .conflict, kind: "interrupted", title: "The first attempt was interrupted",
+      detail: "the first attempt may have taken effect, so it was not repeated; check before you make a new request")
   }
 
   static func contentType(of request: Request) -> Problem {
@@ -84,6 +105,7 @@ extension Problem {
         status: HTTPResponse.Status(code: 507, reasonPhrase: "Insufficient Storage"), kind: "store",
         title: "The node cannot write to its database", detail: refusal.description)
     }
+    if case .notDurableYet = refusal { mayTakeEffect = true }
   }
 
   func response(to request: Request) throws -> Response {

@@ -41,13 +41,7 @@ struct RouteRequest<Body>: Sendable {
   /// The bytes of a JSON body.
   func bytes(limit: Int) async throws -> [UInt8] {
     guard http.isJSON else { throw Problem.contentType(of: http) }
-    do {
-      return Array(buffer: try await http.body.collect(upTo: limit))
-    } catch is NIOTooManyBytesError {
-      throw Problem(
-        status: .contentTooLarge, kind: "too-large", title: "The request body is too large",
-        detail: "the request body can be at most \(limit) bytes")
-    }
+    return try await http.bytes(limit: limit)
   }
 
   /// How much of the end of a log is asked for.
@@ -79,6 +73,19 @@ struct RouteRequest<Body>: Sendable {
         "before is \"\(before.excerpt)\", which is not the full id of an item in this list")
     }
     return items[..<end].suffix(limit)
+  }
+}
+
+extension Request {
+  /// Reads the body, which can be done only once.
+  func bytes(limit: Int) async throws -> [UInt8] {
+    do {
+      return Array(buffer: try await body.collect(upTo: limit))
+    } catch is NIOTooManyBytesError {
+      throw Problem(
+        status: .contentTooLarge, kind: "too-large", title: "The request body is too large",
+        detail: "the request body can be at most \(limit) bytes")
+    }
   }
 }
 

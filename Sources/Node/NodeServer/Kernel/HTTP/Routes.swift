@@ -8,6 +8,7 @@ struct Routes: Sendable {
     let method: API.Method
     let path: String
     let access: API.Access
+    let repetition: Repetition
     let respond: @Sendable (Request, BasicRequestContext) async throws -> Response
   }
 
@@ -24,7 +25,8 @@ struct Routes: Sendable {
   mutating func addResponse<Body>(
     _ route: APIRoute<Body, some Any>, _ respond: @escaping @Sendable (RouteRequest<Body>) async throws -> Response
   ) {
-    let entry = Entry(method: route.method, path: route.path, access: route.access) { request, context in
+    let entry = Entry(method: route.method, path: route.path, access: route.access, repetition: route.repetition) {
+      request, context in
       try await respond(RouteRequest(http: request, parameters: context.parameters))
     }
     entries.append(entry)

@@ -1,7 +1,7 @@
 import NodeAPI
 import NodeCrypto
 
-/// The key under which a client places an order, and what it asks for: hashes of both.
+/// The key under which a client makes a request, and what it asks for: hashes of both.
 struct IdempotencyKey: Hashable, Sendable {
   /// Longest key in characters.
   static let maximumLength = 255
@@ -18,7 +18,7 @@ struct IdempotencyKey: Hashable, Sendable {
   }
 
   /// - Throws: when the key is not 1 to ``maximumLength`` visible ASCII characters.
-  init(_ text: String, request: OrderRequest, token: String? = nil) throws(Problem) {
+  init(_ text: String, request: some Encodable, token: String? = nil) throws(Problem) {
     let isVisible = text.utf8.allSatisfy { (0x21...0x7E).contains($0) }
     guard isVisible, (1...Self.maximumLength).contains(text.utf8.count) else {
       throw .badRequest(

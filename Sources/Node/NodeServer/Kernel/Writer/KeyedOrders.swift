@@ -6,12 +6,11 @@ import Synchronization
 /// Places only one order for all requests with the same idempotency key.
 ///
 /// The store decides. It contains the key together with the order's entry or not at all, so a request that is repeated
-/// after a crash finds its order or places it. Requests that arrive while the first is under way wait for its answer.
+/// after a crash finds its order or places it. ``KeyedRequests`` lets in one request with a key at a time.
 ///
 /// | the key | answer |
 /// |---|---|
 /// | is new | places the order |
-/// | has a request under way | that request's answer |
 /// | has an entry that the failing store has not taken yet | `notDurableYet`, until the store has it |
 /// | is in the store | its order |
 final class KeyedOrders: Sendable {
@@ -31,22 +30,9 @@ final class KeyedOrders: Sendable {
     case unreadable(String)
   }
 
-  private struct UnderWay {
-    let request: Digest
-    var waiters: [CheckedContinuation<Outcome?, Never>] = []
-    /// Why the signed entry with the order is not on disk yet.
-    var trouble: CommandRefusal?
-  }
-
-  /// What a request finds under its key.
-  private enum Found {
-    case nothing
-    case answer(Outcome)
-    case underWay
-  }
-
   private let runtime: NodeRuntime
-  private let underWay = Mutex<[Digest: UnderWay]>([:])
+  /// The requests whose orders are signed and not on disk yet, by key.
+  private let unwritten = Mutex<[Digest: (request: Digest, outcome: Outcome)]>([:])
 
   init(runtime: NodeRuntime) {
     self.runtime = runtime
@@ -56,43 +42,16 @@ final class KeyedOrders: Sendable {
   ///
   /// - Parameter read: reads the order from the request; called when the key is new.
   func place(_ key: IdempotencyKey, _ read: () async -> Result<OrderCommand, Problem>) async -> Outcome {
-    let answer: Outcome? = await withCheckedContinuation { continuation in
-      switch claim(key, for: continuation) {
-      case .nothing: continuation.resume(returning: nil)
-      case .answer(let outcome): continuation.resume(returning: outcome)
-      case .underWay: break
-      }
-    }
-    if case .refused(.notDurableYet)? = answer, let outcome = stored(key) {
-      // The order may be in a store that cannot be read, so the key stays taken.
-      if case .unreadable = outcome { return outcome }
-      // The store has taken the entry meanwhile.
-      finish(key, with: outcome)
+    if let outcome = stored(key) {
+      if case .known = outcome { unwritten.withLock { $0[key.digest] = nil } }
       return outcome
     }
-    if let answer { return answer }
-    let outcome = await first(key, read)
-    finish(key, with: outcome)
-    return outcome
-  }
-
-  /// Looks for a request under the key. If there is none, this one is under way from here on.
-  private func claim(_ key: IdempotencyKey, for continuation: CheckedContinuation<Outcome?, Never>) -> Found {
-    underWay.withLock { table in
-      guard let present = table[key.digest] else {
-        table[key.digest] = UnderWay(request: key.request)
-        return .nothing
-      }
-      guard present.request == key.request else { return .answer(.otherRequest) }
-      if let trouble = present.trouble { return .answer(.refused(trouble)) }
-      table[key.digest]?.waiters.append(continuation)
-      return .underWay
+    if let earlier = unwritten.withLock({ $0[key.digest] }) {
+      return earlier.request == key.request ? earlier.outcome : .otherRequest
     }
-  }
-
-  private func first(_ key: IdempotencyKey, _ read: () async -> Result<OrderCommand, Problem>) async -> Outcome {
-    if let outcome = stored(key) { return outcome }
-    return await submit(under: key, read)
+    let outcome = await submit(under: key, read)
+    if case .refused(.notDurableYet) = outcome { unwritten.withLock { $0[key.digest] = (key.request, outcome) } }
+    return outcome
   }
 
   /// Places an order without a key.
@@ -107,22 +66,6 @@ final class KeyedOrders: Sendable {
       case .failure(let refusal): return .refused(refusal)
       }
     }
-  }
-
-  /// Answers the waiting requests. An order that is signed and not on disk yet stays under way.
-  private func finish(_ key: IdempotencyKey, with outcome: Outcome) {
-    let waiters = underWay.withLock { table -> [CheckedContinuation<Outcome?, Never>] in
-      let waiters = table[key.digest]?.waiters ?? []
-      if case .refused(.notDurableYet(let why)) = outcome {
-        table[key.digest]?.waiters = []
-        table[key.digest]?.trouble = .notDurableYet(why)
-      } else {
-        table[key.digest] = nil
-      }
-      return waiters
-    }
-    let theirs: Outcome = if case .placed(let id) = outcome { .known(id) } else { outcome }
-    for waiter in waiters { waiter.resume(returning: theirs) }
   }
 
   /// What the store has under the key.

@@ -57,6 +57,22 @@ async function call(method, path, body, headers = {}, isText = false) {
   return document;
 }
 
+/** The keys of the changes that have failed in the open dialog, by request. */
+const retryKeys = new Map();
+
+/** Makes the next requests new ones, even if they look like earlier ones. */
+export const forgetRetries = () => retryKeys.clear();
+
+/** Sends a change. Another attempt after a failure has the same key, so the change is made only once. */
+async function change(method, path, body) {
+  if (body?.dry_run) return call(method, path, body);
+  const request = `${method} ${path} ${encode(body ?? {})}`;
+  if (!retryKeys.has(request)) retryKeys.set(request, idempotencyKey());
+  const answer = await call(method, path, body, { "Idempotency-Key": retryKeys.get(request) });
+  retryKeys.delete(request);
+  return answer;
+}
+
 const query = (parameters) => new URLSearchParams(parameters).toString();
 
 /** Fetches plain text. */
@@ -66,16 +82,16 @@ export const getText = (path) => call("GET", path, undefined, {}, true);
 export const get = (path, parameters) => call("GET", parameters ? `${path}?${query(parameters)}` : path);
 
 /** Sends a body and returns the answer. */
-export const post = (path, body, headers) => call("POST", path, body, headers);
+export const post = (path, body) => change("POST", path, body);
 
 /** Changes the resource at a path. */
-export const patch = (path, body) => call("PATCH", path, body);
+export const patch = (path, body) => change("PATCH", path, body);
 
 /** Replaces the resource at a path. */
-export const put = (path, body) => call("PUT", path, body);
+export const put = (path, body) => change("PUT", path, body);
 
 /** Deletes the resource at a path. */
-export const remove = (path) => call("DELETE", path);
+export const remove = (path) => change("DELETE", path);
 
 /** A new idempotency key. */
 export function idempotencyKey() {
@@ -87,7 +103,7 @@ export function idempotencyKey() {
 export async function placeOrder(request, key) {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await post("orders", request, { "Idempotency-Key": key });
+      return await call("POST", "orders", request, { "Idempotency-Key": key });
     } catch (error) {
       if (!(error instanceof Unreachable) || attempt === 3) throw error;
     }

@@ -1,6 +1,6 @@
 // The dialogs that resell hours, pledge them, or offer a share. Each shows the node's preview before anything is signed.
 
-import { Unreachable, post } from "../core/api.js";
+import { post } from "../core/api.js";
 import { h } from "../core/dom.js";
 import { currency, now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
@@ -35,10 +35,6 @@ async function grant({ title, action, fields, request, consequence }) {
 async function submit(request) {
   try {
     return await post("claims", request);
-  } catch (error) {
-    if (!(error instanceof Unreachable)) throw error;
-    // Unlike an order, a claim that is sent twice is made twice.
-    throw new Error("The node is not responding. Check the list of claims before you try again.", { cause: error });
   } finally {
     refresh("portfolio");
   }

@@ -1,7 +1,7 @@
 // A dialog that asks for confirmation, carries out the action, and shows the result.
 
 import { h, setAttribute, setChildren, setText } from "../core/dom.js";
-import { SessionEnded, Unreachable } from "../core/api.js";
+import { SessionEnded, Unreachable, forgetRetries } from "../core/api.js";
 
 /**
  * Opens the dialog.
@@ -79,6 +79,7 @@ export function ask({
       if (isSending) event.preventDefault();
     });
     dialog.addEventListener("close", () => {
+      forgetRetries();
       dialog.remove();
       resolve(result);
     });

@@ -1,0 +1,52 @@
+import Foundation
+import GRDB
+import NodeCrypto
+
+/// A request that came with an idempotency key. Orders have a ``StoredKey`` instead.
+public struct StoredRequest: Hashable, Sendable {
+  /// A hash of the request.
+  public let request: Digest
+  /// The body of its answer; nil until it has succeeded.
+  public let answer: [UInt8]?
+
+  /// A request to keep.
+  public init(request: Digest, answer: [UInt8]?) {
+    self.request = request
+    self.answer = answer
+  }
+}
+
+extension EntryStore {
+  /// Keeps a request under its key, or frees the key with nil. Forgets the requests that are past their time.
+  ///
+  /// - Parameter time: the present, in milliseconds since the Unix epoch.
+  public func setRequest(_ stored: StoredRequest?, under key: Digest, time: Int64) throws(StoreError) {
+    try using { pool in
+      try pool.write { database in
+        try database.execute(
+          sql: "DELETE FROM request_key WHERE key = ? OR time < ?",
+          arguments: [Data(key.bytes), time - Self.keyMilliseconds])
+        guard let stored else { return }
+        let answer = stored.answer.map { Data($0) }
+        try database.execute(
+          sql: "INSERT INTO request_key VALUES (?, ?, ?, ?)",
+          arguments: [Data(key.bytes), Data(stored.request.bytes), answer, time])
+      }
+    }
+  }
+
+  /// The request under a key; nil when there is none, or it was too long ago.
+  public func request(under key: Digest) throws(StoreError) -> StoredRequest? {
+    try using { pool in
+      try pool.read { database in
+        let sql = "SELECT request, answer FROM request_key WHERE key = ?"
+        guard let row = try Row.fetchOne(database, sql: sql, arguments: [Data(key.bytes)]) else { return nil }
+        guard let request = Digest(bytes: try Self.value("request", of: row) as Data) else {
+          throw DatabaseError(resultCode: .SQLITE_CORRUPT, message: "the hash of a request is damaged")
+        }
+        let answer = Data.fromDatabaseValue(row["answer"])
+        return StoredRequest(request: request, answer: answer.map { Array($0) })
+      }
+    }
+  }
+}
