@@ -93,10 +93,3 @@ public struct Income: Sendable {
     }
   }
 }
-
-extension ClaimFile {
-  /// What a lender was credited for pledged hours that were not delivered.
-  fileprivate var compensation: ClaimPosting? {
-    status?.activatedAt == nil ? nil : posting(.refund, to: claim.beneficiary)
-  }
-}
