@@ -1,10 +1,11 @@
+import Market
 import Channels
 import NodeCrypto
 
 /// The hours that bids would buy if their providers had a deposit.
 package struct PlannedPurchases: Sendable {
   /// Those of the bids in the book.
-  package var resting: [Purchase] = []
+  private var resting: [Purchase] = []
   package var patience = ProviderPatience()
   /// Those of the bids that wait to be placed, by a ticket.
   private var waiting: [Int: [Purchase]] = [:]
@@ -12,7 +13,7 @@ package struct PlannedPurchases: Sendable {
 
   package init() {}
 
-  package var all: [Purchase] { resting + waiting.values.joined() }
+  package var all: [Purchase] { resting + waiting.sorted { $0.key < $1.key }.flatMap(\.value) }
 
   package mutating func add(_ purchases: [Purchase]) -> Int {
     nextTicket += 1
@@ -21,6 +22,12 @@ package struct PlannedPurchases: Sendable {
   }
 
   package mutating func remove(ticket: Int) { waiting[ticket] = nil }
+
+  /// - Returns: whether the wallet has something new to cover.
+  package mutating func replaceResting(with planned: [Purchase], now: Timestamp) -> Bool {
+    for purchase in planned { patience.noteWaiting(for: purchase.provider, now: now) }
+    return exchange(&resting, with: planned) != planned && !planned.isEmpty
+  }
 
   /// The ledger counts hours once they are bought, so they must not count here as well.
   package mutating func noteSales(by providers: [NodeID]) {

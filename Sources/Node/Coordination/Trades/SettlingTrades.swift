@@ -41,6 +41,8 @@ package struct SettlingTrades {
 
   package init() {}
 
+  package var isEmpty: Bool { candidates.isEmpty }
+
   /// Notes the providers' profiles for the proposals in an own entry.
   package mutating func noteProposals(in operations: [Operation], board: BulletinBoard) {
     for operation in operations {
@@ -78,7 +80,7 @@ package struct SettlingTrades {
 
   /// The trades of this node among them that can be relied on. Those whose own entry is not on disk yet stay.
   package mutating func take(from core: NodeCore) -> [NewTrade] {
-    guard !candidates.isEmpty else { return [] }
+    guard !isEmpty else { return [] }
     let keys = core.ownKeys
     var found: [NewTrade] = []
     var waiting: [TradeID] = []

@@ -91,6 +91,12 @@ public final class VirtualNetwork {
     events.insert(.action, at: clock + span * 1000, subject: 0, payload: actions.put(action))
   }
 
+  /// Drops all that is scheduled, and with it whatever the actions refer to.
+  public func discardEvents() {
+    events = EventQueue()
+    actions = Pool()
+  }
+
   /// Runs until `condition` holds, for at most `span` milliseconds of virtual time. The condition is evaluated every 20
   /// ms.
   ///

@@ -39,7 +39,8 @@ public final class VirtualNode: Participant {
   private var wakeAt: Timestamp?
   /// Numbers the scheduled timers; only the latest one is valid.
   private var wakeCount: Int32 = 0
-  private var nextCommand: CommandID = 1
+  /// The id that the next command gets.
+  public private(set) var nextCommand: CommandID = 1
   /// Commands since the last start that the core has not answered.
   private(set) var unanswered: Set<CommandID> = []
 
@@ -78,6 +79,8 @@ public final class VirtualNode: Participant {
   var coreGenesis: Genesis
   /// Called before each effect; may crash the node.
   public var onEffect: ((NodeEffect) -> Void)?
+  /// Called after each batch of events.
+  public var onBatch: (() -> Void)?
 
   init(network: VirtualNetwork, index: Int, identity: Identity, bootstrap: [PeerAddress]) {
     self.network = network
@@ -224,6 +227,13 @@ public final class VirtualNode: Participant {
     guard life == startedLife else { return }
     isDraining = false
     scheduleWake()
+    onBatch?()
+  }
+
+  /// Queries the core of a running node without copying it.
+  public func ask<Answer>(_ question: (inout NodeCore) -> Answer) -> Answer {
+    guard let process else { preconditionFailure("the node is down") }
+    return process.ask(question)
   }
 
   /// Fires the timer with this number, unless a later one has replaced it.

@@ -61,9 +61,7 @@ extension LeaseRuntime: LeaseDesk {
     }
     guard lease.own == .renter else { throw .rentersOnly(trade) }
     let claimed = ledger.core.claim(for: lease)
-    guard
-      claimed == lease.sale.micros(for: claim.reading) - lease.sale.micros(for: lease.record.agreedReading?.reading)
-    else {
+    guard ledger.core.signableReading(of: lease) != nil else {
       throw .notNow(
         "the charge for lease \(trade.short()) is already settled or waived, at least in part; use `correct` to "
           + "accept the remainder")

@@ -66,11 +66,7 @@ nonisolated extension WalletRuntime {
     let bids = await node.read { core, now in Array(core.restingBids(now: now).suffix(Self.maximumRestingBids)) }
     var planned: [Purchase] = []
     for (bid, isApart) in bids { planned += await choose(for: bid, isApart: isApart).purchases }
-    let hasChanged = purchases.withLock { [planned] purchases in
-      for purchase in planned { purchases.patience.noteWaiting(for: purchase.provider, now: clock.now) }
-      return exchange(&purchases.resting, with: planned) != planned
-    }
-    guard hasChanged, !planned.isEmpty else { return }
+    guard purchases.withLock({ [planned] in $0.replaceResting(with: planned, now: clock.now) }) else { return }
     await ledger.ask(Set(planned.map(\.provider)), opens: false)
     wake()
   }
