@@ -166,8 +166,9 @@ let simulation = group(
     .target(
       name: "LedgerSimulator",
       dependencies: [
-        "Accounts", "Channels", "EVM", "Gossip", "HeapModule", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles",
-        "Records", "Settlement", "Wire",
+        "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Leases", "Market", "MarketData",
+        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Records", "Settlement", "Simulator", "Standing",
+        "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
     .executableTarget(name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),
   ])
@@ -416,6 +417,7 @@ let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
   "Simulator", "LedgerSimulator", "Standing", "Supplying", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
+  "Profiles", "Supplying", "WorkerCore",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

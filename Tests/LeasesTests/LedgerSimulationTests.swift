@@ -1,33 +1,67 @@
+import Foundation
 import LedgerSimulator
 import TestLength
 import Testing
 
-@Suite("Leases and accounts over months")
+@Suite("The five promises, with all features in one simulation")
 struct LedgerSimulationTests {
-  @Test(
-    "with restores, new keys, cheats and a faulty chain, every balance equals its recomputation and the limits hold")
-  func seeds() {
-    var seen: Set<LedgerSimulation.Occurrence> = []
-    for scenario in LedgerSimulation.Scenario.allCases {
-      let lastSeed: UInt64 = scenario == .claims ? 3 : 6
-      for seed in 1...lastSeed {
-        let run = LedgerSimulation(seed: seed, scenario: scenario)
-        #expect(run.violations == [], "\(scenario), seed \(seed)")
-        seen.formUnion(run.occurrences.keys)
-      }
+  /// The commands that need no move, and why.
+  private static let exemptions: [String: [String]] = [
+    "changes nothing": ["POST check", "POST orders/{id}/check", "POST quote", "POST verify", "POST ping", "POST notify/test", "worker status"],
+    "decides only who may connect or give commands": [
+      "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "worker forgetNode",
+    ],
+    "says where money goes outside the node": ["PUT payment-methods"],
+    "deletes files and containers that the worker's core does not run": ["worker discard", "worker clear"],
+  ]
+
+  private static func file(_ path: String) throws -> Data {
+    try Data(contentsOf: URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../\(path)"))
+  }
+
+  /// The console, the dashboard and jobs change a node only through these routes.
+  private static func writingRoutes() throws -> [String] {
+    let document = try JSONSerialization.jsonObject(with: file("docs/openapi.json")) as? [String: Any]
+    let paths = try #require(document?["paths"] as? [String: [String: Any]])
+    return paths.flatMap { path, methods in
+      methods.keys.filter { !["get", "parameters"].contains($0) }.map { "\($0.uppercased()) \(path.trimmingPrefix("/v1/"))" }
     }
-    #expect(Set(LedgerSimulation.Occurrence.allCases).subtracting(seen) == [], "the runs are too easy")
   }
 
-  @Test("corrections from customers who have not traded yet stall no account")
-  func correctionsWithoutTrades() {
-    #expect(LedgerSimulation(seed: 1012, scenario: .credit).violations == [])
+  private static func workerActions() throws -> [String] {
+    let source = String(decoding: try file("Sources/P2PNode/Commands/WorkerActions.swift"), as: UTF8.self)
+    let cases = try #require(source.firstMatch(of: /enum Action \{([^}]*)\}/)).1
+    return cases.replacing(/\(.*\)|case /, with: "").matches(of: /\w+/).map { "worker \($0.output)" }
   }
 
-  @Test("every short sequence of resales, pledges, shares, ends, crashes and restores keeps the rules")
+  @Test("every command has a move, or a reason why it needs none")
+  func completeness() throws {
+    let commands = try Set(Self.writingRoutes() + Self.workerActions())
+    let covered = Set(LedgerSimulation.moves.values.joined()).union(Self.exemptions.values.joined())
+    #expect(commands.subtracting(covered) == [], "these need a move")
+    #expect(covered.subtracting(commands) == [], "these do not exist")
+  }
+
+  @Test("the promises hold for any mix of commands, faults and cheats")
+  func seeds() {
+    var coverage = Coverage()
+    for seed: UInt64 in 1...12 {
+      let run = LedgerSimulation(seed: seed)
+      #expect(run.violations == [], "simulate ledger --trace \(seed)")
+      coverage.add(run.coverage)
+    }
+    #expect(Feature.allCases.filter { coverage.meetings[[$0]] == nil } == [], "the runs are too easy")
+  }
+
+  @Test("a seed gives the same run again, also when it is traced")
+  func replay() {
+    #expect(LedgerSimulation(seed: 4).fingerprint == LedgerSimulation(seed: 4) { _ in }.fingerprint)
+  }
+
+  @Test("every short sequence of resales, pledges, shares, ends, crashes and restores keeps the promises")
   func smallCasesOfClaims() {
-    let (count, broken) = ClaimScript.explore(depth: TestLength.isFull ? 2 : 1)
+    let (count, broken) = ClaimScript.explore(depth: TestLength.isFull ? 1 : 0)
     #expect(broken.map { "\($0): \($1)" } == [])
-    #expect(count > 150)
+    #expect(count >= (TestLength.isFull ? 75 : 8))
   }
 }

@@ -1,11 +1,11 @@
 import ArgumentParser
 import LedgerSimulator
 
-/// `simulate ledger`: runs leases and accounts over months.
+/// `simulate ledger`: audits the five promises.
 struct Ledger: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ledger",
-    abstract: "Runs leases and accounts over weeks and months, with restores, new keys and dishonest renters.",
+    abstract: "Runs markets, machines, accounts and wallets together, and audits the five promises.",
     discussion: "Prints each broken rule with its seed.")
 
   @Option(help: "The first seed.")
@@ -14,7 +14,7 @@ struct Ledger: ParsableCommand {
   @Option(help: "How many seeds to run.")
   var seeds: UInt64 = 100
 
-  @Option(help: "How the customers pay; without it, each seed runs all.")
+  @Option(help: "What the runs concentrate on; without it, each seed decides.")
   var scenario: LedgerSimulation.Scenario?
 
   @Option(help: "Instead of seeds, play every small case of claims with up to so many moves after each opening.")
@@ -23,30 +23,36 @@ struct Ledger: ParsableCommand {
   @Flag(help: "Print one JSON document.")
   var json = false
 
+  @Option(help: ArgumentHelp("Run only this seed, and print each move and its results.", valueName: "seed"))
+  var trace: UInt64?
+
+  @Flag(help: "Also print how often each move was made, and each pair of features met.")
+  var coverage = false
+
   func run() throws {
     if let depth { try explore(depth: depth) } else { try runSeeds() }
   }
 
   private func explore(depth: Int) throws {
     let (count, broken) = ClaimScript.explore(depth: depth)
-    for (script, violation) in broken { print("\(script): \(violation.rule): \(violation.detail)") }
+    for (script, violation) in broken { print("\(script): \(violation.rule.rawValue): \(violation.detail)") }
     print("\(count) cases, \(broken.count) broken")
     if !broken.isEmpty { throw ExitCode(1) }
   }
 
   private func runSeeds() throws {
-    var broken: [(seed: UInt64, violation: LedgerSimulation.Violation)] = []
-    for seed in start..<start + seeds {
-      let runs = (scenario.map { [$0] } ?? LedgerSimulation.Scenario.allCases).map {
-        LedgerSimulation(seed: seed, scenario: $0)
+    var report = LedgerReport()
+    for offset in 0..<(trace == nil ? seeds : 1) {
+      let seed = trace ?? start &+ offset
+      let run = LedgerSimulation(seed: seed, scenario: scenario, trace: trace == nil ? nil : { print($0) })
+      report.add(run, seed: seed)
+      for violation in run.violations where !json {
+        print("seed \(seed): \(violation.rule.rawValue): \(violation.detail)")
       }
-      guard let violation = runs.flatMap(\.violations).first else { continue }
-      broken.append((seed, violation))
-      if !json { print("seed \(seed): \(violation.rule): \(violation.detail)") }
     }
-    let entries = broken.map { #"{"seed":\#($0.seed),"rule":"\#($0.violation.rule)"}"# }
-    print(json ? #"{"violations":[\#(entries.joined(separator: ","))]}"# : "\(seeds) seeds, \(broken.count) broken")
-    if !broken.isEmpty { throw ExitCode(1) }
+    if coverage, !json { print(report.coverageText) }
+    print(json ? report.json : report.summary)
+    if !report.holds { throw ExitCode(1) }
   }
 }
 

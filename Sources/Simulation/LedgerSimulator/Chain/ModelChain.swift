@@ -99,7 +99,7 @@ final class ModelChain {
   static let baseFee: Int64 = 10_000_000
   static let suggestedPriorityFee: Int64 = 1_000_000
   /// The chain is ten days older than the run, so that a search has somewhere to go.
-  private static let genesis = LedgerSimulation.start - 10 * LedgerSimulation.day
+  private static let genesis = World.monthEnd - 10 * .day
 
   private(set) var blocks = [Block(number: 0, state: ChainState())]
   /// The priority fee below which nothing is mined.

@@ -4,46 +4,50 @@ import Market
 
 /// One round of a wallet, with the RPC server that it uses and the node that it runs in. Either can fail at any step.
 final class ModelServer: Chain, WalletHost {
+  enum Fault: CaseIterable {
+    case down, lagging, wrongChain
+  }
+
   static let confirmations: Int64 = 5
 
-  private unowned let simulation: LedgerSimulation
+  private unowned let world: World
   private let owner: Owner
   private let wallet: EVMAddress
   private let time: Timestamp
   /// Whether the node has been killed in this round. Nothing that it does afterwards has an effect.
   private(set) var isKilled = false
 
-  init(_ simulation: LedgerSimulation, owner: Owner, wallet: EVMAddress, now: Timestamp) {
-    self.simulation = simulation
+  init(_ world: World, owner: Owner, wallet: EVMAddress, now: Timestamp) {
+    self.world = world
     self.owner = owner
     self.wallet = wallet
     time = now
   }
 
-  private var chain: ModelChain { simulation.chain }
+  private var chain: ModelChain { world.miner.chain }
 
   /// Kills the node now and then. A round that sends a transaction is the most interesting one to cut short.
   private func step(oneIn odds: Int64) {
-    if simulation.isNetworkFaulty, simulation.happens(oneIn: odds) { isKilled = true }
+    if world.isFaulty, world.happens(oneIn: odds) { isKilled = true }
   }
 
   private func request(oneIn odds: Int64 = 2000) throws(ChainError) {
     step(oneIn: odds)
-    let isLost = simulation.isNetworkFaulty && simulation.happens(oneIn: 40)
-    guard !isKilled, !isLost, owner.purse.serverFault != .down else { throw .unreachable("timeout") }
+    let isLost = world.isFaulty && world.happens(oneIn: 40)
+    guard !isKilled, !isLost, owner.serverFault != .down else { throw .unreachable("timeout") }
   }
 
   /// The server's latest block. Behind one address there may be several servers, some of which lag.
   private func head() -> Int64 {
-    let lags = owner.purse.serverFault == .lagging && simulation.happens(oneIn: 2)
-    return ModelChain.number(at: time) - (lags ? simulation.draw(1...600) : 0)
+    let lags = owner.serverFault == .lagging && world.happens(oneIn: 2)
+    return ModelChain.number(at: time) - (lags ? world.draw(1...600) : 0)
   }
 
   // MARK: The server
 
   func snapshot(_ query: ChainQuery) throws(ChainError) -> ChainSnapshot {
     try request()
-    guard owner.purse.serverFault != .wrongChain else { throw .wrongChain(1) }
+    guard owner.serverFault != .wrongChain else { throw .wrongChain(1) }
     let head = head()
     let number = head - Self.confirmations + 1
     let state = chain.state(at: number)
@@ -68,7 +72,7 @@ final class ModelServer: Chain, WalletHost {
   func estimateGas(_ call: WalletCall) throws(ChainError) -> Int64 {
     try request(oneIn: 40)
     guard chain.latest.applying(call.action, from: call.sender, at: time) != nil else {
-      if chain.latest.isPaused { simulation.count(.pausedToken) }
+      if chain.latest.isPaused { world.count(.pausedToken) }
       throw .refused("execution reverted")
     }
     return ModelChain.gasUsed
@@ -76,14 +80,14 @@ final class ModelServer: Chain, WalletHost {
 
   func submit(_ transaction: EVMTransaction, making call: WalletCall) throws(ChainError) {
     try request(oneIn: 30)
-    try simulation.broadcast(ModelChain.Submission(transaction: transaction, call: call))
+    try world.miner.broadcast(ModelChain.Submission(transaction: transaction, call: call))
     // The answer can be lost too.
     try request(oneIn: 30)
   }
 
   func deposits(by wallet: EVMAddress, in blocks: ClosedRange<Int64>) throws(ChainError) -> DepositPage {
     try request()
-    guard blocks.count <= owner.purse.logRange else { throw .refused("the range is too wide") }
+    guard blocks.count <= owner.logRange else { throw .refused("the range is too wide") }
     // A server that lags leaves out what it does not have, without saying so.
     let head = head()
     var page = DepositPage(startTime: ModelChain.time(of: blocks.lowerBound))
@@ -91,7 +95,7 @@ final class ModelServer: Chain, WalletHost {
       guard let (submission, hasSucceeded) = block.mined, hasSucceeded, submission.call.sender == wallet,
         case .deposit(let channel, _) = submission.call.action
       else { continue }
-      simulation.count(.depositFound)
+      world.count(.depositFound)
       page.channels.append(channel)
       page.lowestNonce = min(page.lowestNonce ?? .max, submission.transaction.nonce)
     }
@@ -101,12 +105,12 @@ final class ModelServer: Chain, WalletHost {
   // MARK: The node
 
   func demand(after report: WalletReport) -> WalletDemand {
-    if !isKilled { simulation.post(.wallet(report), to: owner) }
-    return simulation.walletDemand(of: owner)
+    if !isKilled { owner.node?.post(.wallet(report)) }
+    return owner.node?.wallets?.demand ?? WalletDemand(node: owner.key)
   }
 
   func save(_ memory: WalletMemory) {
-    step(oneIn: memory == owner.purse.disk[wallet] ? 2000 : 200)
-    if !isKilled { owner.purse.disk[wallet] = memory }
+    step(oneIn: memory == owner.disk.wallets[wallet] ? 2000 : 200)
+    if !isKilled { owner.disk.wallets[wallet] = memory }
   }
 }

@@ -1,0 +1,46 @@
+/// Checks the five promises, with one audit for each.
+///
+/// What should be true is worked out from signed documents, the book, the chain and what containers have computed.
+/// Nodes are asked only for what they show their owners, which is then compared with that.
+struct Audit {
+  let world: World
+
+  /// Checks what must hold at all times, every few minutes until the last lease is over.
+  func watch() {
+    world.after(world.draw(.minute...(.slot))) {
+      guard world.time < world.horizon else { return }
+      for provider in world.providers { SupplyAudit(provider).check() }
+      DeliveryAudit(world: world).checkLenders()
+      PriceAudit(world: world).check()
+      watch()
+    }
+  }
+
+  /// Checks what containers have run, once the leases are over.
+  func checkLeases() {
+    for provider in world.providers {
+      SupplyAudit(provider).checkDeliveries()
+      BudgetAudit(world: world).check(provider)
+    }
+  }
+
+  /// Checks the money, once honest owners have paid and withdrawn everything.
+  func checkAccounts() {
+    var papers = Papers()
+    for row in world.honestOwners.flatMap(\.disk.rows) { papers.read(row) { _ in } }
+    DeliveryAudit(world: world).check(papers)
+    PaymentAudit(world: world).check(papers)
+    RevenueAudit(world: world, papers: papers).check()
+  }
+}
+
+extension World {
+  /// Each provider with each other honest owner.
+  var honestAccounts: [(owner: Owner, provider: Owner)] {
+    providers.flatMap { provider in honestOwners.filter { $0 !== provider }.map { ($0, provider) } }
+  }
+
+  func deals(from provider: Owner, to renter: Owner) -> [Deal] {
+    deals.filter { $0.provider === provider && $0.renter === renter }
+  }
+}

@@ -1,0 +1,71 @@
+import Accounts
+import Leases
+import Market
+
+/// Promise 2: strangers cost a provider no more than its budget.
+struct BudgetAudit {
+  let world: World
+
+  func check(_ provider: Owner) {
+    // A restored provider has forgotten what strangers who stay away have used.
+    guard provider.machine != nil, provider.restoredAt == nil else { return }
+    var total: Int64 = 0
+    for stranger in world.owners where stranger.cheat != nil {
+      let deals = world.deals(from: provider, to: stranger)
+      let paid = provider.papers.debits(of: provider, with: stranger) + tolerance(for: deals)
+      let used = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.end).removing(blindTimes(of: provider))) }
+      // A pause follows the worker's last report, and a renter gets a minute for its check.
+      let lag = deals.sum { $0.micros(gpuSeconds: 70 * Int64($0.terms.gpus)) }
+      let credit = provider.settings.policy.strangerMicros
+      world.require(
+        used <= credit + paid + lag, .credit, "\(stranger) has used \(money(used)) with a credit of \(money(credit))")
+      total += max(0, deals.sum(loss) - paid)
+      deals.forEach(checkBill)
+    }
+    let budget = provider.settings.policy.strangersMicros
+    world.require(total <= budget, .budget, "\(provider) has lost \(money(total)) of \(money(budget))")
+  }
+
+  /// The times in which a provider could neither pause a lease nor sell its hours.
+  private func blindTimes(of provider: Owner) -> [Period] {
+    (provider.outages + (provider.machine?.outages ?? [])).map { Period(since: $0.since, until: $0.until + .minute) }
+  }
+
+  /// A deposit counts for the first reading, the grace for its voucher, and the reading that notices the arrears.
+  private func tolerance(for deals: [Deal]) -> Int64 {
+    deals.filter { $0.renter.cheat?.makesDeposit == true }.sum { deal in
+      deal.micros(
+        gpuSeconds: 5 * deal.provider.settings.policy.rules.readingMilliseconds / 1000 * Int64(deal.terms.gpus))
+    }
+  }
+
+  /// The value of the provider's own hours that a lease has used or kept off the market.
+  private func loss(from deal: Deal) -> Int64 {
+    let papers = deal.provider.papers
+    guard papers.claim(behind: deal) == nil else { return 0 }
+    let kept = papers.heldHours(of: deal).union(deal.computed.part(to: deal.terms.end))
+    return deal.micros(for: kept.removing(blindTimes(of: deal.provider)))
+  }
+
+  private func checkBill(of deal: Deal) {
+    // After a fault or a change of terms, a lower bill may be right.
+    let provider = deal.provider
+    guard deal.features.isDisjoint(with: [.machine, .settings, .resale]), provider.isUndisturbed(since: deal.soldAt),
+      let record = provider.papers.leases[deal.trade], record.isAccepted, !record.isPaused
+    else { return }
+    var owed = deal.delivered
+    if let end = deal.givenBackAt, deal.earlyEnd == .wholeWindow { owed = owed.union(deal.sale.hours.part(from: end)) }
+    let rules = provider.settings.policy.rules
+    let tolerated = (rules.readingMilliseconds + 2 * rules.skewMilliseconds) / 1000 * Int64(deal.terms.gpus)
+    let billed = record.reading?.gpuSeconds ?? 0
+    world.require(
+      billed >= owed.gpuSeconds - tolerated, .ending, "\(deal): \(billed) of \(owed.gpuSeconds) GPU-seconds")
+  }
+
+  /// A forged end counts no earlier than the last reading before it, and no later than now.
+  func checkEndTime(of deal: Deal, meteredUntil: Timestamp) {
+    guard let end = deal.provider.node?.ledger.leases.lease(deal.trade)?.endTime else { return }
+    let earliest = meteredUntil - deal.provider.settings.policy.rules.skewMilliseconds
+    world.require(earliest <= end && end <= world.time, .endTime, "\(deal) has ended at \(world.text(end))")
+  }
+}

@@ -1,0 +1,83 @@
+import Accounts
+import Leases
+import Market
+
+/// Promise 3: nobody pays for what a provider did not deliver.
+struct DeliveryAudit {
+  let world: World
+
+  func check(_ papers: Papers) {
+    for deal in world.deals where deal.renter.cheat == nil {
+      world.require(
+        papers.cost(of: deal) <= deal.terms.total.micros, .total, "\(deal) costs \(money(papers.cost(of: deal)))")
+      checkReading(of: deal, papers)
+      checkClaimedHours(of: deal, papers)
+    }
+    for (renter, provider) in world.honestAccounts {
+      let collected = world.miner.collectedMicros(from: renter, by: provider)
+      let earned = papers.debits(of: renter, with: provider)
+      world.require(
+        collected <= earned, .advance, "\(provider) has \(money(collected)) of \(renter), and earned \(money(earned))")
+    }
+    world.honestOwners.filter { $0.settings.wallet != nil }.forEach(checkWithdrawal)
+  }
+
+  private func checkReading(of deal: Deal, _ papers: Papers) {
+    guard !deal.isSignedByHand else { return }
+    var payable = deal.delivered.removing(deal.lockouts)
+    if let end = deal.givenBackAt { payable = payable.union(deal.sale.hours.part(from: end)) }
+    // Each start, pause and stop takes a moment, and is rounded to whole seconds.
+    let rounding = 3 * Int64(payable.blocks.count + 1) * Int64(deal.terms.gpus)
+    let signed = papers.signedGPUSeconds(of: deal)
+    world.require(
+      signed <= payable.gpuSeconds + rounding, .usableTime, "\(deal): \(signed) GPU-seconds for \(world.text(payable))")
+  }
+
+  private func checkClaimedHours(of deal: Deal, _ papers: Papers) {
+    guard let failure = papers.failureTime(of: deal), deal.givenBackAt == nil else { return }
+    let resold = papers.resales(of: deal).map {
+      $0.sale.hours.part(to: papers.failureTime(of: $0) ?? .maximum).union(papers.heldHours(of: $0))
+    }
+    for recorded in papers.claims(on: deal) {
+      let payable = recorded.hours.intersection(deal.sale.hours.part(to: failure.nextSlot).union(resold.total))
+      // What the lender gets instead of the hours lowers the borrower's debt.
+      let passedOn =
+        recorded.status.activatedAt == nil ? 0 : papers.micros(.refund, of: recorded.id, to: recorded.claim.beneficiary)
+      let kept = papers.micros(.hours, of: recorded.id) - passedOn
+      world.require(
+        kept <= deal.micros(for: payable) + 1, .undeliveredClaim,
+        "claim \(recorded.id.short()) on \(deal) costs \(money(kept)) for \(world.text(payable))")
+    }
+  }
+
+  private func checkWithdrawal(of owner: Owner) {
+    let miner = world.miner
+    let earned = world.owners.sum {
+      miner.collectedMicros(from: $0, by: owner) - miner.collectedMicros(from: owner, by: $0)
+    }
+    let missing = Miner.startingMicros + earned - miner.chain.latest.tokens[owner.savings, default: 0]
+    world.require(missing == 0, .withdrawal, "\(owner) lacks \(money(missing))")
+    let hasGas = miner.chain.latest.gas[owner.savings, default: 0] > 0
+    world.require(
+      hasGas && owner.node?.wallets?.isWithdrawing == false, .withdrawal, "that of \(owner) does not finish")
+  }
+
+  /// A lender's node shows something new within minutes after the collateral's machine has become unavailable.
+  func checkLenders() {
+    let since = world.time - .slot
+    for provider in world.providers where provider.isUndisturbed(since: since) {
+      for pledge in provider.papers.claims where pledge.claim.kind == .pledge && pledge.status.stage == .active {
+        guard let deal = (pledge.claim.hours?.lease).flatMap(world.deal), let machine = provider.machine,
+          machine.changedAt < since, machine.isRunning,
+          pledge.status.registeredAt < since, let lender = world.owner(of: pledge.claim.beneficiary),
+          lender.isUndisturbed(since: since),
+          let shown = lender.document(of: pledge.id), shown.state == .active
+        else { continue }
+        let ahead = pledge.hours.part(from: world.time)
+        let hasFailed = provider.papers.failureTime(of: deal).map { $0 < since } ?? false
+        guard !ahead.isEmpty, hasFailed || ahead.removing(machine.maintenance) != ahead else { continue }
+        world.require(shown.note != nil, .lenderWarned, "claim \(pledge.id.short()) shows \(shown.warnings)")
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+import Accounts
+import Invoicing
+import Market
+
+/// Promise 4, for accounts: what is paid stays paid, and both sides see the same.
+struct PaymentAudit {
+  let world: World
+
+  func check(_ papers: Papers) {
+    for (owner, provider) in world.honestAccounts {
+      guard let own = owner.node?.accounts, let theirs = provider.node?.accounts else {
+        preconditionFailure("a node is down")
+      }
+      let names = "\(owner) and \(provider)"
+      let bought = own.journal(of: provider.key)
+      let sold = theirs.journal(of: owner.key)
+      let expected = papers.balance(of: owner, with: provider)
+      let shown = [-bought.agreed.net, sold.agreed.net]
+      world.require(
+        shown == [expected, expected], .balance, "\(names) show \(shown.map(money)), not \(money(expected))")
+      world.require(
+        bought.claimed.net == -sold.claimed.net, .unsigned, "\(names): \(bought.claimed) and \(sold.claimed)")
+      let claims = sold.charges.values.filter(sold.isSold).sum(sold.claim(for:))
+      world.require(sold.claimed.sold == claims, .unsigned, "\(names): the claims add up to \(money(claims))")
+
+      // One of the two may have just begun a routine comparison.
+      let isShared = own.isShared(with: provider.key) || theirs.isShared(with: owner.key)
+      let doubts = [own.doubt(about: provider.key), theirs.doubt(about: owner.key)]
+      let isConnected = owner.market.ask { $0.peer(provider.key) != nil }
+      world.require(!isConnected || (isShared && !doubts.contains(.notCompared)), .compared, names)
+    }
+    for provider in world.providers {
+      for stranger in world.owners where stranger.cheat != nil { checkAccount(of: stranger, with: provider) }
+    }
+  }
+
+  /// A cheat returns nothing after a restore, so its balance is right or in doubt.
+  private func checkAccount(of stranger: Owner, with provider: Owner) {
+    guard let accounts = provider.node?.accounts, accounts.doubt(about: stranger.key) == nil,
+      !world.deals(from: provider, to: stranger).isEmpty
+    else { return }
+    let expected = provider.papers.balance(of: stranger, with: provider)
+    let shown = accounts.journal(of: stranger.key).agreed.net
+    world.require(
+      shown == expected, .balance, "\(provider) shows \(money(shown)) for \(stranger), not \(money(expected))")
+  }
+
+  /// Checks a claim a minute after the payment that its party's node asked for has arrived.
+  func check(_ payment: Payment, settles action: ClaimAction, of id: ClaimID, at provider: Owner) {
+    let papers = provider.papers
+    guard provider.isUndisturbed(since: payment.time - .slot),
+      world.owner(of: payment.payer)?.isUndisturbed(since: payment.time - .slot) == true,
+      provider.restoredAt == nil, papers.payments[payment.key] != nil,
+      let status = papers.claims.first(where: { $0.id == id })?.status
+    else { return }
+    let isWaiting = action == .accept ? status.stage == .accepted : status.stage < .closing
+    world.require(
+      !isWaiting, .purpose, "claim \(id.short()) is \(status.stage) after \(payment.reference) to \(action) it")
+  }
+}

@@ -1,0 +1,51 @@
+/// What the audit demands. The number is that of the promise.
+public enum Rule: String, CaseIterable, Sendable {
+  case freeHours = "1: all that is free on a machine can be rented as one lease"
+  case resaleListed = "1: the unsold hours of a resale are on offer"
+  case soldOnce = "1: no hour is sold twice"
+  case claimedOnce = "1: no hour carries two claims"
+  case deliveredOnce = "1: no hour is delivered twice"
+
+  case budget = "2: all strangers together cost no more than the budget"
+  case credit = "2: a stranger uses no more than its credit"
+  case ending = "2: no way of ending a lease makes it cheaper"
+  case endTime = "2: no end time is believed unchecked"
+  case ownDeposit = "2: a deposit covers only its own renter"
+
+  case usableTime = "3: a renter pays only for time in which it could use the machine"
+  case undeliveredClaim = "3: claimed hours that the provider does not deliver cost nothing"
+  case lenderWarned = "3: a lender is told when its collateral cannot be delivered"
+  case total = "3: no lease costs more than its total"
+  case advance = "3: a provider collects only what it has earned"
+  case withdrawal = "3: a withdrawal brings back all that was not spent"
+
+  case balance = "4: every balance equals its recomputation"
+  case unsigned = "4: both sides agree on what only one has signed"
+  case compared = "4: connected nodes finish comparing their account"
+  case validMessages = "4: no valid message is refused"
+  case readable = "4: what a node has stored can be read"
+  case purpose = "4: a payment settles what it was made for"
+  case paidStaysPaid = "4: a renter does not withdraw what it has paid"
+  case repeatedRequest = "4: a repeated request has no second effect"
+  case proceeds = "4: a claim gets its part of what buyers have paid"
+  case refundedRevenue = "4: what was refunded is not reported as revenue"
+  case loanIsNoSale = "4: a recovered loan is no sale"
+  case salesAgree = "4: sales and invoices agree on both sides"
+  case debt = "4: a lender gets the debt, and the borrower the rest"
+  case escrow = "4: what the provider holds in escrow is passed on"
+  case overpromised = "4: no more than all earnings are promised"
+  case accusation = "4: an honest provider is not accused"
+
+  case suggestion = "5: fresh keys cannot move the suggested price out of its bounds"
+  case followedPrice = "5: fresh keys cannot move an offer out of its bounds"
+  case collateral = "5: collateral is worth no more than it has cost"
+  case unpricedCollateral = "5: a lender is warned of collateral without a price"
+}
+
+/// A rule that a run has broken.
+public struct Violation: Hashable, Sendable {
+  /// The rule.
+  public let rule: Rule
+  /// When, and what was found.
+  public let detail: String
+}

@@ -1,0 +1,132 @@
+import Accounts
+import Leases
+import Market
+import NodeCore
+import OrderBook
+
+/// Promise 1: what is free can be bought, and no hour is sold twice.
+struct SupplyAudit {
+  /// Well within how far ahead the standing offers sell.
+  private static let reach = 8 * Int64.hour
+
+  private let provider: Owner
+  private let papers: Papers
+  private let sales: [Deal]
+  private let time: Timestamp
+
+  init(_ provider: Owner) {
+    self.provider = provider
+    papers = provider.papers
+    sales = provider.world.deals.filter { $0.provider === provider }
+    time = provider.world.time
+  }
+
+  private var world: World { provider.world }
+  private var ownSales: [Deal] { sales.filter { papers.claim(behind: $0) == nil } }
+
+  func check() {
+    guard let machine = provider.machine, isSettled(since: time - .minute) else { return }
+    checkDoubleSales(on: machine)
+    let free = freeHours(on: machine)
+    let unlisted = unlistedResales(on: machine)
+    guard unrentablePart(of: free) != nil || !unlisted.isEmpty else { return }
+    let standing = provider.settings.standing
+    // The provider has a minute.
+    world.after(.minute) {
+      let later = SupplyAudit(provider)
+      guard later.isSettled(since: time), machine.changedAt < time, provider.settings.standing == standing else {
+        return
+      }
+      for id in later.unlistedResales(on: machine) {
+        world.require(!unlisted.contains(id), .resaleListed, "claim \(id.short())")
+      }
+      let stillFree = later.freeHours(on: machine)
+      guard stillFree.part(to: free.end) == free.part(from: later.firstSlot),
+        let block = later.unrentablePart(of: stillFree)
+      else { return }
+      world.require(
+        false, .freeHours, "\(provider) does not offer \(world.text(Timetable(block))) of \(world.text(stillFree))")
+    }
+  }
+
+  /// Whether the provider has been able to act, and the witness has its feed.
+  private func isSettled(since start: Timestamp) -> Bool {
+    guard provider.isUndisturbed(since: start), provider.market.ask({ $0.state == .running }) else { return false }
+    // A restored provider has to hear from its renters what has become of their leases.
+    if let restoredAt = provider.restoredAt,
+      sales.contains(where: {
+        $0.soldAt < restoredAt && time < $0.terms.end && !$0.renter.isUndisturbed(since: restoredAt)
+      })
+    {
+      return false
+    }
+    return provider.hasPublishedItsFeed
+  }
+
+  // MARK: What is free
+
+  private var firstSlot: Timestamp { max(time + 30_000, provider.shedUntil).nextSlot }
+
+  private func freeHours(on machine: Machine) -> Timetable {
+    // A broken machine repeats its trial once a minute, and an index may not exist.
+    guard let standing = provider.settings.standing, !standing.price.hasPrefix("index"),
+      time > machine.changedAt + 2 * .minute
+    else { return Timetable() }
+    let gpus = min(machine.workingGPUs, Int64(standing.gpus.prefix(while: \.isNumber)) ?? .max)
+    let forSale = Timetable(GPUBlock(gpus: gpus, start: firstSlot, end: (time + Self.reach).nextSlot))
+    // Hours that are offered by hand have terms of their own.
+    return forSale.removing(machine.maintenance + provider.offersByHand).subtracting(
+      ownSales.map(papers.heldHours).total)
+  }
+
+  /// Tries the longest lease for each number of GPUs.
+  private func unrentablePart(of free: Timetable) -> GPUBlock? {
+    let leases = Set(free.blocks.map(\.gpus)).sorted().flatMap { gpus in
+      free.intersection(Timetable(GPUBlock(gpus: gpus, start: .zero, end: .maximum))).blocks.filter { $0.gpus == gpus }
+    }
+    return world.witness.ask { market in
+      let others = Set(market.feeds.sorted.map(\.author)).subtracting([provider.key])
+      return leases.first { market.quote($0.bid(atMost: 1000 * .dollar), skipping: others, now: time).cheapest.isEmpty }
+    }
+  }
+
+  private func unlistedResales(on machine: Machine) -> [ClaimID] {
+    guard machine.workingGPUs == machine.gpus.count, time > machine.changedAt + 2 * .minute else { return [] }
+    let offered = world.witness.ask { $0.book.orders(ownedBy: provider.key).filter(\.isOpen).map(\.id) }
+    let unlisted = papers.claims.filter { resale in
+      guard resale.claim.kind == .resale, resale.status.stage == .active else { return false }
+      let sold = sales.filter { resale.status.offers.contains($0.terms.offer) }.map(\.sale.hours).total
+      let unsold = resale.hours.subtracting(sold).part(from: firstSlot + 3 * .slot).removing(machine.maintenance)
+      return !unsold.isEmpty && !resale.status.offers.contains(where: offered.contains)
+    }
+    return unlisted.map(\.id)
+  }
+
+  // MARK: What is sold
+
+  private func checkDoubleSales(on machine: Machine) {
+    // An offer's first sale can come moments before its claim lists it.
+    let held = ownSales.filter { $0.soldAt < time - 5000 }.map(papers.heldHours).total.part(from: time.nextSlot)
+    world.require(
+      held.blocks.allSatisfy { $0.gpus <= machine.gpus.count }, .soldOnce, "\(provider) has sold \(world.text(held))")
+    for deal in sales where time < deal.terms.end {
+      let claimed = papers.claims(on: deal).map(\.heldHours).total
+      world.require(deal.sale.hours.contains(claimed), .claimedOnce, "\(deal): \(world.text(claimed))")
+      let resold = papers.resales(of: deal).map(papers.heldHours).total
+      world.require(deal.sale.hours.contains(resold), .soldOnce, "\(deal) is resold as \(world.text(resold))")
+    }
+  }
+
+  func checkDeliveries() {
+    for deal in sales {
+      // One container takes a moment to make way for the next.
+      let excess = deliveredWithResales(deal).subtracting(deal.sale.hours)
+      world.require(
+        excess.blocks.allSatisfy { $0.end - $0.start < 5000 }, .deliveredOnce, "\(deal): \(world.text(excess))")
+    }
+  }
+
+  private func deliveredWithResales(_ deal: Deal) -> Timetable {
+    deal.delivered.adding(papers.resales(of: deal).map(deliveredWithResales).total)
+  }
+}

@@ -1,0 +1,133 @@
+import Accounts
+import Coordination
+import Leases
+import Market
+import NodeCore
+import NodeCrypto
+import WorkerProtocol
+
+/// Connects a node's leases with its own worker, and with the machines that it rents.
+final class LeaseDriver {
+  private enum Link {
+    case closed, awaitingReport, open
+  }
+
+  private unowned let node: RunningNode
+  private(set) var machine: WorkerMachine
+  private var listing = ProviderListing(declared: ProfileSettings())
+  private var link = Link.closed
+
+  init(_ node: RunningNode) {
+    self.node = node
+    let health = node.owner.machine.map { _ in MachineHealth(socket: "worker", now: node.world.time) }
+    machine = WorkerMachine(World.genesis, health: health)
+    listing.hasOffered = node.owner.role == .provider
+  }
+
+  private var world: World { node.world }
+
+  func carryOut(_ effect: LeaseEffect) {
+    switch effect {
+    case .prepare(let sale, let ids, let setup, let former, let isPaused):
+      let among = ids.isEmpty ? machine.ids(of: sale.terms.gpuClass) : ids
+      send(
+        .prepare(
+          node.ledger.leases.workerLease(
+            for: sale, on: among, setup, after: former, isPaused: isPaused, now: world.time)))
+    case .stop(let trade): send(.stop(lease: trade.hex))
+    case .prefetch(let images): send(.prefetch(images: images))
+    case .check(let ready, _): visit(ready.trade) { .checked(ready, $0.map { .found($0) } ?? .unreachable) }
+    case .look(let trade): visit(trade) { .looked(trade, answers: $0 != nil) }
+    case .probe(let trade): visit(trade) { .entered(trade, $0 == nil ? .unreachable : .succeeded) }
+    case .askWhetherDone(let trade):
+      if world.happens(oneIn: 4) { node.after(100) { self.node.post(.lease(.done(trade))) } }
+    case .tell(let trade, _):
+      guard let lease = node.ledger.leases.lease(trade), lease.own == .provider, let time = lease.endTime else {
+        return
+      }
+      node.market.post(.supply(.leaseEnded(trade, at: min(time, world.time))))
+      node.supply?.wake()
+    case .keep, .send, .booked, .refuse: preconditionFailure("the ledger carries these out itself")
+    }
+  }
+
+  /// Looks for the GPUs in a lease's container.
+  private func visit(_ trade: TradeID, result: @escaping ([LeasedGPU]?) -> LeaseEvent) {
+    node.after(world.draw(50...900)) { [self] in node.post(.lease(result(reach(trade)))) }
+  }
+
+  private func reach(_ trade: TradeID) -> [LeasedGPU]? {
+    guard let provider = world.deal(trade)?.provider, let host = provider.node, node.owner.cheat != .skipsCheck else {
+      return nil
+    }
+    let isConnected = [provider, node.owner].allSatisfy { $0.isUndisturbed(since: world.time) }
+    guard host === node || (isConnected && host.ledger.leases.access(to: trade, now: world.time) != .none) else {
+      return nil
+    }
+    return provider.machine?.visibleGPUs(of: trade)?.map(LeasedGPU.init)
+  }
+
+  // MARK: The worker
+
+  func connectWorker() {
+    guard let worker = node.owner.machine, link == .closed else { return }
+    guard worker.isRunning else { return loseWorker() }
+    link = .awaitingReport
+    worker.handle(.nodeConnected(readsStatus: true))
+  }
+
+  func loseWorker() {
+    link = .closed
+    changeMachine { $0.health?.disconnected(.unreachable(cause: "it has stopped"), now: world.time) }
+  }
+
+  private func send(_ command: WorkerCommand) {
+    if link != .closed { node.after(1) { self.node.owner.machine?.handle(.command(command)) } }
+  }
+
+  func receive(_ message: WorkerMessage) {
+    if link != .closed { node.after(1) { self.take(message) } }
+  }
+
+  private func take(_ message: WorkerMessage) {
+    switch message {
+    case .meters(let report):
+      for (id, meter) in report.meters.sorted(by: { $0.key < $1.key }) {
+        if let trade = TradeID(hex: id) { node.post(.lease(.metered(trade, Usage(meter)))) }
+      }
+    case .machine(let report) where link != .closed:
+      changeMachine { $0.update(report, now: world.time) }
+      guard exchange(&link, with: .open) == .awaitingReport else { return }
+      let running = report.running.compactMap { id, gpus in TradeID(hex: id).map { ($0, machine.leased(gpus)) } }
+      node.post(.lease(.workerConnected(running: Dictionary(uniqueKeysWithValues: running))))
+    case .lease(let id, let outcome):
+      if let trade = TradeID(hex: id) { node.post(.lease(.worker(trade, WorkerReport(outcome)))) }
+    case .machine, .unknown: break
+    }
+  }
+
+  private func changeMachine(_ change: (inout WorkerMachine) -> Void) {
+    let before = machine.sellable
+    change(&machine)
+    publishListing()
+    if machine.sellable != before { reportMachine() }
+    guard case .interrupted = machine.availability.state else { return }
+    node.after(5000) { [self] in changeMachine { $0.health?.advance(to: world.time) } }
+  }
+
+  func reportMachine() {
+    guard node.owner.machine != nil else { return }
+    let sellable = machine.sellable
+    node.market.post(.supply(.machineChanged(gpus: sellable.gpus, availability: sellable.availability, cluster: nil)))
+    node.supply?.wake()
+  }
+
+  func publishListing() {
+    listing.deposits = node.wallets?.publishedTerms
+    guard
+      let change = listing.takeChange(
+        machine: machine, policy: node.owner.settings.policy, strangers: node.limits.otherBuyers)
+    else { return }
+    node.market.post(.changeProfile { change.apply(to: &$0) })
+  }
+}

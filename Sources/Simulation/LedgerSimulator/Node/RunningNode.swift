@@ -1,0 +1,173 @@
+import Accounts
+import Coordination
+import Gossip
+import Leases
+import Market
+import NodeCore
+import NodeCrypto
+import Profiles
+import Records
+import Simulator
+
+/// One life of a node's process. It passes events between the market core and the ledger, and decides nothing.
+final class RunningNode {
+  unowned let owner: Owner
+  private(set) var ledger: LedgerCore
+  private(set) var limits = CreditLimits()
+  private(set) lazy var leases = LeaseDriver(self)
+  private(set) lazy var wallets = WalletDriver(self)
+  private(set) lazy var supply = owner.role == .provider ? SupplyDriver(self) : nil
+  private lazy var timer = Alarm(on: self) { [unowned self] in post(.timer) }
+  private lazy var ticker = Alarm(on: self) { [unowned self] in tick() }
+  private var settling = SettlingTrades()
+  private var replies: [CommandID: (Result<OrderID, CommandRefusal>) -> Void] = [:]
+  private var interests: [NodeID] = []
+  private var wantedPeers: [NodeID] = []
+  private var diskBusyUntil = Timestamp.zero
+
+  init(of owner: Owner) {
+    self.owner = owner
+    let (trades, formerKeys) = owner.market.ask { ($0.ownTrades, $0.predecessors(of: $0.own)) }
+    for trade in trades { owner.world.noteSettled(trade.sale) }
+    ledger = LedgerCore(
+      identity: owner.market.identity, formerKeys: formerKeys, network: World.genesis.networkID,
+      currency: World.genesis.currency, policy: owner.settings.policy, rows: owner.disk.rows, trades: trades,
+      now: owner.world.time)
+  }
+
+  var world: World { owner.world }
+  var market: VirtualNode { owner.market }
+  var accounts: AccountCore { ledger.accounts }
+
+  func start() {
+    world.require(ledger.storeFaults.isEmpty, .readable, "\(owner): \(ledger.storeFaults)")
+    market.onEffect = { [unowned self] in follow($0) }
+    market.onBatch = { [unowned self] in takeTrades() }
+    market.post(.delivering(owner.machine == nil ? .byHand : .worker, ledgerVersion: LedgerVersion.current.rawValue))
+    leases.reportMachine()
+    wallets?.start()
+    for event in market.ask({ $0.keyEvents(watching: accounts.watchedKeys) }) { post(event) }
+    if market.storeOrigin == .copied { post(.restored) }
+    post(.feedRecovering(market.ask { $0.state == .recovering }))
+    postProfile(of: owner.key)
+    post(.start)
+    for provider in ledger.providersWithoutProfile { postProfile(of: provider) }
+    supply?.wake()
+    leases.connectWorker()
+    ticker.set(after: 5000)
+  }
+
+  /// Does something later, unless the process has ended by then.
+  func after(_ milliseconds: Int64, _ act: @escaping () -> Void) {
+    world.after(milliseconds) { [self] in if owner.node === self { act() } }
+  }
+
+  // MARK: The market
+
+  func submit(_ command: OrderCommand, then reply: @escaping (Result<OrderID, CommandRefusal>) -> Void = { _ in }) {
+    let id = market.command(command)
+    replies[id] = reply
+  }
+
+  /// Dials a node and asks for its conditions.
+  func ask(_ other: NodeID, opens: Bool = false) {
+    interests.append(other)
+    after(.minute) { self.interests.removeFirst() }
+    post(.asked(other, opens: opens))
+  }
+
+  private func follow(_ effect: NodeEffect) {
+    switch effect {
+    case .persist(let entry, let operations):
+      settling.note(operations)
+      guard entry.author == owner.key else { return }
+      market.ask { settling.noteProposals(in: operations, board: $0.board) }
+      supply?.wake()
+    case .greeted(let peer, let delivery, let version):
+      after(0) { self.post(.greeted(peer, delivery, LedgerVersion(announced: version))) }
+    case .heard(let message, let peer):
+      let isFaulty = world.isFaulty && world.happens(oneIn: 30)
+      for _ in 0..<(isFaulty ? world.draw(0...2) : 1) {
+        after(isFaulty ? world.draw(1...20_000) : 0) { self.post(.received(message, from: peer)) }
+      }
+    case .keepBulletin(let bulletin):
+      if let profile = bulletin.signedProfile { after(0) { self.post(.profile(profile)) } }
+    case .places(let id, let order): supply?.notePlaced(order, by: id)
+    case .reply(let id, let result): after(0) { self.replies.removeValue(forKey: id)?(result) }
+    default: break
+    }
+  }
+
+  private func takeTrades() {
+    guard !settling.isEmpty else { return }
+    for trade in market.ask({ settling.take(from: $0) }) {
+      world.noteSettled(trade.sale)
+      after(0) { [self] in
+        for event in trade.events { post(event) }
+        if trade.sale.terms.buyer == owner.key { wallets?.bought(from: trade.sale.terms.provider) }
+      }
+    }
+  }
+
+  private func postProfile(of key: NodeID) {
+    if let profile = market.ask({ $0.profile(of: key) }) { post(.profile(profile)) }
+  }
+
+  // MARK: The ledger
+
+  func post(_ event: LedgerEvent) { change { $0.handle(event, now: world.time, into: &$1) } }
+
+  func change<Value>(_ body: (inout LedgerCore, inout [LedgerEffect]) throws -> Value) rethrows -> Value {
+    var effects: [LedgerEffect] = []
+    let value = try body(&ledger, &effects)
+    for effect in effects { carryOut(effect) }
+    if let wake = ledger.nextWake { timer.set(after: max(5, wake - world.time)) }
+    let wanted = ledger.wantedPeers + interests
+    if exchange(&wantedPeers, with: wanted) != wanted { market.post(.leasesOpen(with: wanted)) }
+    return value
+  }
+
+  private func carryOut(_ effect: LedgerEffect) {
+    switch effect {
+    case .write(let rows, let token): write(rows, token)
+    case .send(let message, let other): market.post(.tell(other, message))
+    case .refuse(let other, let error):
+      world.require(world.owner(of: other)?.cheat != nil, .validMessages, "\(owner) from \(other.short()): \(error)")
+    case .lease(let effect): leases.carryOut(effect)
+    case .needsSetup(let trade): after(0) { self.post(.lease(.setUp(Setup(trade: trade, revision: 1)))) }
+    case .limits(let new):
+      limits = new
+      market.post(.creditLimits(new))
+      leases.publishListing()
+    case .wakeWallet: wallets?.wake()
+    case .sold(let sale): market.post(.supply(.sold(sale.trade, sale.terms)))
+    case .publish(let proof): market.post(.leaseBroken(proof))
+    }
+  }
+
+  private func write(_ rows: [StoredRow], _ token: WriteToken?) {
+    // A disk writes in order.
+    diskBusyUntil = max(world.time, diskBusyUntil, owner.diskFullUntil) + world.draw(2...30)
+    after(diskBusyUntil - world.time) { [self] in
+      owner.store(rows)
+      if let token { post(.written(token)) }
+      ticker.set(after: 5000)
+      if rows.contains(where: { $0.kind == .account }) { supply?.wake() }
+    }
+  }
+
+  /// A real node ticks every five seconds, which matters only after something has happened.
+  private func tick() {
+    let events = market.ask {
+      $0.keyEvents(watching: accounts.watchedKeys) + $0.tradeEvents(unknownTo: accounts.ownKeys)
+    }
+    for event in events { post(event) }
+    if supply == nil, accounts.isFeedRecovering { post(.feedRecovering(market.ask { $0.state == .recovering })) }
+    post(.tick(connected: market.ask { Set($0.peers.map(\.node)) }))
+    wallets?.coverRestingBids()
+    if market.ask({ $0.peer(world.witness.nodeID) == nil }) {
+      market.post(.join(through: VirtualNetwork.address(of: world.witness.index)))
+    }
+    ticker.set(after: .minute)
+  }
+}

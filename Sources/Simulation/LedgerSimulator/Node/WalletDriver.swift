@@ -1,0 +1,102 @@
+import Accounts
+import Channels
+import Coordination
+import EVM
+import Market
+import NodeCrypto
+
+/// Runs the rounds of a node's wallets, and has deposits made ahead of its bids.
+final class WalletDriver {
+  private unowned let node: RunningNode
+  /// The wallet of the present key comes first.
+  private var cores: [WalletCore]
+  private var purchases = PlannedPurchases()
+  private lazy var alarm = Alarm(on: node) { [unowned self] in runRounds() }
+
+  /// Nil for a node without a wallet.
+  init?(_ node: RunningNode) {
+    let owner = node.owner
+    guard var policy = owner.settings.wallet, let present = owner.addresses.first else { return nil }
+    policy.payout = owner.savings
+    self.node = node
+    cores = zip(owner.walletKeys, owner.addresses).map { key, address in
+      WalletCore(
+        key: key, asset: Miner.asset, policy: policy, successor: address == present ? nil : present,
+        memory: owner.disk.wallets[address] ?? WalletMemory())
+    }
+  }
+
+  private var world: World { node.world }
+  var publishedTerms: ChannelTerms? { cores[0].publishedTerms }
+  var isWithdrawing: Bool { cores[0].destination != nil }
+
+  var demand: WalletDemand {
+    var demand = node.market.ask { node.ledger.walletDemand(now: world.time).completed(by: $0) }
+    for purchase in purchases.all { demand.add(purchase) }
+    return demand
+  }
+
+  func start() {
+    for core in cores { node.post(.wallet(core.report(isFresh: false))) }
+    wake()
+  }
+
+  func wake(after pause: Int64 = 0) { alarm.set(after: max(pause, cores[0].earliestRound - world.time)) }
+
+  /// Begins to send everything to an address, or with nil stops that.
+  func withdraw(to address: EVMAddress?) {
+    cores[0].withdraw(to: address, now: world.time)
+    node.owner.disk.wallets[cores[0].address] = cores[0].memory
+    wake()
+  }
+
+  private func runRounds() {
+    // A cheat turns its wallet off while its node runs.
+    guard node.owner.settings.wallet != nil else { return }
+    for index in cores.indices {
+      var core = cores[index]
+      let server = ModelServer(world, owner: node.owner, wallet: core.address, now: world.time)
+      core.runRound(on: server, host: server, now: world.time)
+      guard !server.isKilled else {
+        world.count(.killedInRound)
+        return node.owner.crash(for: world.draw(1000...2 * .minute))
+      }
+      cores[index] = core
+    }
+    node.leases.publishListing()
+    wake(after: cores.map { $0.pause(now: world.time) }.min() ?? 0)
+  }
+
+  // MARK: Bids
+
+  func prepay(for bid: Bid, then place: @escaping () -> Void) {
+    let planned = choose(for: bid, isApart: false)
+    guard !node.ledger.uncovered(planned, now: world.time).isEmpty else { return place() }
+    for purchase in planned { node.ask(purchase.provider) }
+    let ticket = purchases.add(planned)
+    wake(after: 1000)
+    node.after(20_000) { [self] in
+      purchases.remove(ticket: ticket)
+      place()
+    }
+  }
+
+  func coverRestingBids() {
+    let bids = node.market.ask { $0.restingBids(now: world.time) }
+    let planned = bids.flatMap { choose(for: $0.bid, isApart: $0.isApart) }
+    guard purchases.replaceResting(with: planned, now: world.time) else { return }
+    for purchase in planned { node.ask(purchase.provider) }
+    wake()
+  }
+
+  func bought(from provider: NodeID) {
+    purchases.noteSales(by: [provider])
+    wake()
+  }
+
+  private func choose(for bid: Bid, isApart: Bool) -> [Purchase] {
+    let demand = node.ledger.walletDemand(now: world.time)
+    let planner = node.market.ask { DepositPlanner(market: $0, accounts: node.accounts, wallet: cores[0], demand: demand, now: world.time) }
+    return planner.choose(for: bid, isApart: isApart, skipping: purchases.patience.skipped(now: world.time)).purchases
+  }
+}

@@ -1,0 +1,108 @@
+import Accounts
+import Market
+
+/// The end of every run: leases finish, honest owners pay and invoice, wallets are emptied, and the audit follows.
+struct Closing {
+  let world: World
+
+  func play() {
+    let audit = Audit(world: world)
+    world.run(for: world.horizon + 2 * .slot - world.time)
+    audit.checkLeases()
+    for owner in world.owners where owner.cheat != nil { owner.stop() }
+    settle()
+    let hasWallets = world.honestOwners.contains { $0.settings.wallet != nil }
+    let isProviderAway = hasWallets && world.happens(oneIn: 3)
+    if isProviderAway { withdraw(world.customers, without: world.providers) }
+    skipDay()
+    settle()
+    invoice()
+    if world.happens(oneIn: 4) { world.pick(world.honestOwners).map(FaultMoves(world: world).restore) }
+    world.run(for: 2 * .slot)
+    if hasWallets {
+      withdraw(world.honestOwners)
+      skipDay()
+    }
+    compareAccounts()
+    audit.checkAccounts()
+    for owner in world.owners { owner.plans = [:] }
+  }
+
+  /// One payment can make another due: a buyer's brings its holder proceeds, which pay for the holder's lease.
+  private func settle() {
+    world.log("everybody settles")
+    compareAccounts()
+    for owner in world.honestOwners {
+      FaultMoves(world: world).resume(owner)
+      owner.confirmPayments()
+    }
+    for _ in 0..<3 {
+      world.run(for: .minute)
+      payDebts()
+    }
+    world.run(for: 2 * .minute)
+  }
+
+  /// Providers pay only what their nodes ask them to. An advance has to come back by itself.
+  func payDebts() {
+    for provider in world.providers {
+      for payer in world.honestOwners where payer !== provider {
+        let hasRented = world.deals.contains { $0.renter === payer && $0.provider === provider }
+        if payer.role == .customer || hasRented { payer.pay(provider, payer.debt(to: provider)) }
+      }
+      for (key, micros) in provider.node?.accounts.payoutsByHand ?? [] {
+        if let payee = world.owner(of: key), payee.cheat == nil { provider.pay(payee, micros) }
+      }
+    }
+  }
+
+  private func compareAccounts() {
+    for (owner, provider) in world.honestAccounts { owner.node?.ask(provider.key) }
+    world.run(for: 40_000)
+  }
+
+  private func invoice() {
+    let moves = MoneyMoves(world: world)
+    for (owner, provider) in world.honestAccounts {
+      for month in [Month(of: world.start), Month(of: world.time)] {
+        moves.issue(.month(month, .supplement), by: provider, to: owner)
+        moves.issue(.month(month, .supplement), by: owner, to: provider)
+      }
+    }
+    world.run(for: .minute)
+  }
+
+  /// - Parameter absent: those who stay away until the notices have run out.
+  private func withdraw(_ owners: [Owner], without absent: [Owner] = []) {
+    let debts = world.honestAccounts.map { $0.owner.debt(to: $0.provider) }
+    for owner in absent { owner.stop() }
+    for owner in owners { world.miner.refill(owner) }
+    world.run(for: 20_000)
+    for owner in owners {
+      world.log("\(owner) withdraws")
+      owner.node?.wallets?.withdraw(to: owner.savings)
+    }
+    world.run(for: 3 * .slot)
+    skipDay(without: absent)
+    for ((owner, provider), before) in zip(world.honestAccounts, debts) where owner.restoredAt == nil {
+      let debt = owner.debt(to: provider)
+      world.require(debt <= before, .paidStaysPaid, "\(owner) owes \(provider) \(money(debt)) after its withdrawal")
+    }
+  }
+
+  /// Everything is switched off for longer than a withdrawal notice.
+  private func skipDay(without absent: [Owner] = []) {
+    for owner in world.owners {
+      owner.stop()
+      owner.machine?.stop(losingPower: true)
+    }
+    world.witness.crash(commitSurvives: true)
+    world.run(for: .day + .hour)
+    world.witness.start()
+    for owner in world.honestOwners where !absent.contains(where: { $0 === owner }) {
+      owner.machine?.start()
+      owner.start()
+    }
+    world.run(for: 2 * .slot)
+  }
+}

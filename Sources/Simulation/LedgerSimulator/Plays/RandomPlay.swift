@@ -1,0 +1,68 @@
+import Accounts
+import Channels
+import Market
+
+/// Draws the parties of a run and their moves.
+struct RandomPlay {
+  private static let length = 2 * Int64.hour
+
+  let world: World
+  let scenario: LedgerSimulation.Scenario?
+
+  func play() {
+    let features = drawFeatures()
+    addParties(usingWallets: features.contains(.wallet))
+    let moves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
+    let weighted = moves.flatMap { repeatElement($0, count: $0.weight) }
+    world.run(for: .minute)
+    world.isFaulty = world.happens(oneIn: 2)
+    Audit(world: world).watch()
+    while world.time < world.start + Self.length, let move = world.pick(weighted) {
+      let before = world.actionCount
+      move.play()
+      guard world.actionCount > before else {
+        world.run(for: 10_000)
+        continue
+      }
+      world.coverage.moves[move.name, default: 0] += 1
+      // Some moves come while the messages and writes of the last one are under way.
+      world.run(for: world.draw(world.happens(oneIn: 4) ? 0...300 : 0...4 * .minute))
+    }
+    world.isFaulty = false
+  }
+
+  /// Each run leaves some features out, so that the others meet more often.
+  private func drawFeatures() -> Set<Feature> {
+    var features = Set(Feature.allCases.filter { _ in world.draw(1...5) <= 3 })
+    switch scenario {
+    case .credit: features = features.subtracting([.wallet]).union([.stranger, .payment])
+    case .deposits: features.formUnion([.wallet, .stranger, .unattended])
+    case .claims: features.formUnion([.resale, .pledge, .share])
+    case nil: break
+    }
+    return features
+  }
+
+  private func addParties(usingWallets: Bool) {
+    var wallet = WalletPolicy()
+    wallet.gasRateMicros = (world.happens(oneIn: 2) ? 4000 : 40_000) * .dollar
+    wallet.pollMilliseconds = .slot
+    let paysFirst = usingWallets && (scenario == .deposits || world.happens(oneIn: 2))
+    for _ in 0..<3 {
+      var settings = Settings()
+      if paysFirst || (usingWallets && !world.happens(oneIn: 3)) { settings.wallet = wallet }
+      world.add(.customer, settings)
+    }
+    let machines = [Int(world.draw(4...10))] + (world.happens(oneIn: 3) ? [world.happens(oneIn: 2) ? 0 : 2] : [])
+    for gpus in machines {
+      var settings = Settings()
+      settings.wallet = usingWallets ? wallet : nil
+      settings.sell(gpus == 0 ? "2 h100-sxm-80g" : "all", at: money(world.draw(1_800_000...2_400_000)))
+      settings.policy.earlyEnd = world.happens(oneIn: 2) ? .wholeWindow : .timeUsed
+      settings.policy.strangerMicros = paysFirst ? 0 : world.draw(2...6) * .dollar
+      settings.policy.strangersMicros = world.draw(8...24) * .dollar
+      if !paysFirst { settings.policy.known = Set(world.customers.filter { _ in !world.happens(oneIn: 4) }.map(\.key)) }
+      world.add(.provider, settings, gpus: gpus)
+    }
+  }
+}

@@ -1,0 +1,42 @@
+import Leases
+import Market
+import NodeCrypto
+import Settlement
+
+/// A trade, and what really became of it.
+final class Deal: CustomStringConvertible {
+  let sale: Sale
+  let provider: Owner
+  let renter: Owner
+  let soldAt: Timestamp
+  /// What ending early cost at the time of the sale.
+  let earlyEnd: EarlyEndTerm
+  var features: Set<Feature> = []
+  /// The GPUs on which its container could compute.
+  var computed = Timetable()
+  /// When its renter ended it.
+  var givenBackAt: Timestamp?
+  /// Whether its renter has signed a reading that its node would not.
+  var isSignedByHand = false
+  /// The times in which its renter tried to get in and could not.
+  var lockouts: [Period] = []
+
+  init(_ sale: Sale, provider: Owner, renter: Owner, soldAt: Timestamp) {
+    self.sale = sale
+    self.provider = provider
+    self.renter = renter
+    self.soldAt = soldAt
+    earlyEnd = provider.settings.policy.earlyEnd
+  }
+
+  var trade: TradeID { sale.trade }
+  var terms: Terms { sale.terms }
+  var description: String { "lease \(trade.short())" }
+
+  /// What it has computed within its window.
+  var delivered: Timetable { computed.part(from: terms.start, to: terms.end) }
+
+  func involves(_ owner: Owner) -> Bool { provider === owner || renter === owner }
+  func micros(gpuSeconds: Int64) -> Int64 { terms.price.total(gpus: 1, seconds: gpuSeconds)?.micros ?? 0 }
+  func micros(for hours: Timetable) -> Int64 { micros(gpuSeconds: hours.gpuSeconds) }
+}

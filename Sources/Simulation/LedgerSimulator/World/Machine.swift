@@ -1,0 +1,184 @@
+import Leases
+import Market
+import NodeCrypto
+import WorkerCore
+import WorkerProtocol
+
+/// The real worker core with virtual containers. It records what each lease could really compute.
+final class Machine {
+  /// What the owner and the hardware decide.
+  struct Condition {
+    var wishes = OwnerWishes()
+    var lostGPUs: Set<String> = []
+    /// Whether containers fail to start.
+    var isBroken = false
+  }
+
+  let gpus: [LeasedGPUDocument]
+  private(set) var condition = Condition()
+  /// When the condition last changed, or the worker stopped or started.
+  private(set) var changedAt: Timestamp
+  /// The times in which the worker was down.
+  private(set) var outages: [Period] = []
+  private unowned let owner: Owner
+  /// Nil while the worker is down.
+  private var core: WorkerCore?
+  private var life = 0
+  private var meters = LeaseMeters()
+  private var records: [String: HeldLease] = [:]
+  private var containers: [String: HeldLease] = [:]
+  private var accountedUntil = Timestamp.zero
+
+  init(gpus count: Int, of owner: Owner) {
+    self.owner = owner
+    gpus = (0..<count).map { LeasedGPUDocument(id: "GPU-\($0)", name: "NVIDIA H100 80GB HBM3", memoryMib: 81_559) }
+    changedAt = owner.world.time
+    start()
+  }
+
+  private var world: World { owner.world }
+  var isRunning: Bool { core != nil }
+
+  /// How many GPUs could be leased now.
+  var workingGPUs: Int64 {
+    isRunning && !condition.isBroken && condition.wishes.drainReason == nil
+      ? Int64(gpus.count - condition.lostGPUs.count) : 0
+  }
+
+  /// The slots that planned maintenance touches.
+  var maintenance: [Period] {
+    condition.wishes.maintenance.map { Period(since: .zero + $0.startMs, until: .zero + $0.endMs) }
+  }
+
+  /// The GPUs that a lease's container finds; nil if it cannot be reached.
+  func visibleGPUs(of trade: TradeID) -> [LeasedGPUDocument]? {
+    let id = trade.hex
+    guard isRunning, let held = containers.values.first(where: { $0.lease.lease == id }) else { return nil }
+    return held.gpus.filter { !condition.lostGPUs.contains($0.id) }
+  }
+
+  func change(_ body: (inout Condition) -> Void) {
+    account()
+    body(&condition)
+    changedAt = world.time
+    handle(.owner(condition.wishes))
+    let present = gpus.filter { !condition.lostGPUs.contains($0.id) }.map { ObservedGPU(document: $0) }
+    handle(.gpus(GPUObservation(gpus: present, driver: nil, startedMs: world.time.milliseconds)))
+  }
+
+  // MARK: The process
+
+  func start() {
+    guard core == nil else { return }
+    core = WorkerCore()
+    if !outages.isEmpty { outages[outages.count - 1].until = world.time }
+    meters.stop(except: Set(containers.values.map(\.lease.lease)))
+    handle(.kept(records.sorted { $0.key < $1.key }.map(\.value)))
+    change { _ in }
+    after(1000) { self.owner.node?.leases.connectWorker() }
+    tick()
+  }
+
+  func stop(losingPower: Bool) {
+    guard isRunning else { return }
+    handle(.timer)
+    core = nil
+    outages.append(Period(since: world.time, until: .maximum))
+    life += 1
+    changedAt = world.time
+    if losingPower { containers = [:] }
+    owner.node?.leases.loseWorker()
+  }
+
+  /// A real worker ticks every second. Leases begin and end on whole minutes, so those are the ticks that matter.
+  private func tick() {
+    after(.minute - world.time.milliseconds % .minute) { [self] in
+      handle(.timer)
+      tick()
+    }
+  }
+
+  private func after(_ milliseconds: Int64, _ act: @escaping () -> Void) {
+    world.after(milliseconds) { [self, life] in if self.life == life { act() } }
+  }
+
+  // MARK: Events and effects
+
+  func handle(_ event: WorkerEvent) {
+    account()
+    var effects: [WorkerEffect] = []
+    core?.handle(event, now: world.time.milliseconds, into: &effects)
+    guard let delivered = core?.delivered else { return }
+    let (changed, hasSwitched) = meters.advance(delivered, samples: [:], now: world.time.milliseconds)
+    switch event {
+    case .nodeConnected: report(meters.meters)
+    case .timer: report(changed)
+    default: if hasSwitched { report(changed) }
+    }
+    for effect in effects { carryOut(effect) }
+  }
+
+  private func report(_ meters: [String: LeaseMeter]) {
+    owner.node?.leases.receive(.meters(MeterReport(meters: meters, machine: "", uses: nil)))
+  }
+
+  private func carryOut(_ effect: WorkerEffect) {
+    switch effect {
+    case .report(let message): owner.node?.leases.receive(message)
+    case .keep(let held):
+      records[held.id] = held
+      containers[held.id]?.lease.lease = held.lease.lease
+    case .start(let held): after(300) { self.startContainer(held) }
+    case .wipe(let id):
+      records[id] = nil
+      removeContainer(id)
+    case .close(let id): removeContainer(id)
+    case .check(let scope): after(500) { self.check(scope) }
+    case .answerOwner: break
+    }
+  }
+
+  private func startContainer(_ held: HeldLease) {
+    guard !condition.isBroken || containers[held.id] != nil else {
+      after(2000) { self.handle(.timer) }
+      return handle(.startFailed(held, .other("the engine fails")))
+    }
+    account()
+    containers[held.id] = held
+    if held.lease.isPaused == true { world.count(.pause) }
+    world.log(
+      "  \(owner) \(held.lease.isPaused == true ? "pauses" : "runs") lease \(held.lease.lease.prefix(12)) on \(held.gpus.count) GPUs"
+    )
+    handle(.started(held))
+  }
+
+  private func removeContainer(_ id: String) {
+    after(300) { [self] in
+      account()
+      if let held = containers.removeValue(forKey: id) {
+        world.log("  \(owner) removes lease \(held.lease.lease.prefix(12))")
+      }
+      handle(.containerRemoved(id))
+      handle(.wiped(id))
+    }
+  }
+
+  private func check(_ scope: CheckScope) {
+    var result = MachineCheckResult(findings: [], fingerprint: "")
+    if case .trial(let gpus) = scope {
+      result.triedGPUs = gpus
+      if condition.isBroken { result.findings = [CheckFinding("engine", .failed, "it starts no container")] }
+    }
+    handle(.checked(result))
+  }
+
+  /// Credits the leases with the time since the last change.
+  private func account() {
+    let since = exchange(&accountedUntil, with: world.time)
+    for held in containers.values where since < world.time && held.lease.isPaused != true {
+      let working = held.gpus.count { !condition.lostGPUs.contains($0.id) }
+      let block = GPUBlock(gpus: Int64(working), start: since, end: world.time)
+      TradeID(hex: held.lease.lease).flatMap(world.deal)?.computed.append(block)
+    }
+  }
+}

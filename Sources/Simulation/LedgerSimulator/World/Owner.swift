@@ -1,0 +1,129 @@
+import Accounts
+import EVM
+import Leases
+import Market
+import NodeCore
+import NodeCrypto
+import Simulator
+
+/// A party with all that outlives its node's process: keys, settings, disk and machine.
+final class Owner: CustomStringConvertible {
+  enum Role: Equatable {
+    case provider, customer
+    case stranger(Cheat)
+  }
+
+  unowned let world: World
+  let role: Role
+  let market: VirtualNode
+  var settings: Settings
+  var disk = Disk()
+  var diskFullUntil = Timestamp.zero
+  var backup: (disk: Disk, feeds: VirtualStore)?
+  private(set) var machine: Machine?
+  /// Nil while the node is down.
+  private(set) var node: RunningNode?
+  /// The present key, then those of replaced identities.
+  private(set) var walletKeys: [WalletKey] = []
+  private(set) var addresses: [EVMAddress] = []
+  /// Where its earnings and withdrawals go.
+  let savings: EVMAddress
+  var serverFault: ModelServer.Fault?
+  /// The most blocks that its RPC server searches at a time.
+  let logRange: Int
+  /// What it will do with the leases that each of its bids buys.
+  var plans: [OrderID: (Deal) -> Void] = [:]
+  /// The windows of the offers that it has placed by hand.
+  var offersByHand: [Period] = []
+  /// The latest end of a power event.
+  var shedUntil = Timestamp.zero
+  /// The times in which its node was down, cut off or unable to write.
+  var outages: [Period] = []
+  private(set) var restoredAt: Timestamp?
+  private var readPapers = Papers()
+  private var unread = Disk()
+
+  init(_ role: Role, _ settings: Settings, gpus: Int, in world: World) {
+    self.world = world
+    self.role = role
+    self.settings = settings
+    self.settings.policy.hasWorker = gpus > 0
+    logRange = Int(world.draw(50_000...500_000))
+    savings = EVMAddress(of: WalletKey(of: world.newIdentity(), network: World.genesis.networkID))
+    market = world.network.addNode(identity: world.newIdentity())
+    if gpus > 0 { machine = Machine(gpus: gpus, of: self) }
+  }
+
+  var key: NodeID { market.nodeID }
+  var cheat: Cheat? { if case .stranger(let cheat) = role { cheat } else { nil } }
+  var description: String { "\(cheat == nil ? "\(role)" : "stranger")\(market.index)" }
+
+  func has(_ key: NodeID) -> Bool { key == market.nodeID || market.formerIDs.contains(key) }
+
+  /// Whether its node has been running and reachable since a moment.
+  func isUndisturbed(since time: Timestamp) -> Bool { !outages.contains { $0.until > time } }
+
+  /// Whether the witness has the feed of its running node up to the same entry.
+  var hasPublishedItsFeed: Bool {
+    market.ask { $0.feeds.head(of: key).sequence } == world.witness.ask { $0.feeds.head(of: key).sequence }
+  }
+
+  // MARK: The disk
+
+  /// The signed documents that its node has ever stored.
+  var papers: Papers {
+    for row in exchange(&unread, with: Disk()).rows {
+      readPapers.read(row) { line in if role == .provider { world.log("  \(self) stores \(line(world))") } }
+    }
+    return readPapers
+  }
+
+  func store(_ rows: [StoredRow]) {
+    disk.write(rows)
+    unread.write(rows.filter { $0.bytes != nil })
+    if world.isTracing { _ = papers }
+  }
+
+  /// Replaces the disk of a stopped node with the backup, or with an empty one.
+  func restore() {
+    _ = papers
+    disk = backup?.disk ?? Disk()
+    market.store = backup?.feeds ?? world.network.emptyStore
+    market.storeOrigin = .copied
+    restoredAt = world.time
+  }
+
+  // MARK: The process
+
+  func start() {
+    guard node == nil else { return }
+    if !market.isListening { market.start() }
+    if let last = outages.lastIndex(where: { $0.until == .maximum }) {
+      outages[last].until = world.time
+      world.log("\(self) starts as \(key.short())")
+    }
+    if settings.wallet != nil, walletKeys.count < market.names.count {
+      walletKeys.insert(WalletKey(of: market.identity, network: World.genesis.networkID), at: 0)
+      addresses = walletKeys.map(EVMAddress.init(of:))
+    }
+    node = RunningNode(of: self)
+    node?.start()
+  }
+
+  /// The node loses what is not on its disk.
+  func stop() {
+    guard node.take() != nil else { return }
+    world.log("\(self) stops")
+    market.onEffect = nil
+    market.onBatch = nil
+    market.crash(commitSurvives: world.happens(oneIn: 2))
+    outages.append(Period(since: world.time, until: .maximum))
+    // A node that is down no longer tries to get in.
+    for deal in world.deals where deal.renter === self { deal.lockouts.removeAll { $0.until > world.time } }
+  }
+
+  func crash(for milliseconds: Int64) {
+    stop()
+    world.after(milliseconds, start)
+  }
+}

@@ -1,0 +1,51 @@
+import Leases
+import Market
+
+extension Int64 {
+  // Spans in milliseconds.
+  static let minute: Int64 = 60_000
+  static let slot = 5 * minute
+  static let hour = 60 * minute
+  static let day = 24 * hour
+
+  /// One unit of the market's currency, in micro-units.
+  static let dollar: Int64 = 1_000_000
+}
+
+func money(_ micros: Int64) -> String { Decimal.format(micros: micros) }
+
+extension Timestamp {
+  /// The start of the first slot that does not begin earlier.
+  var nextSlot: Timestamp { World.genesis.start(of: World.genesis.slot(startingFrom: self)) }
+}
+
+extension GPUBlock {
+  init(gpus: Int64, slots: SlotRange) {
+    self.init(gpus: gpus, start: World.genesis.start(of: slots.start), end: World.genesis.start(of: slots.end))
+  }
+
+  var slots: SlotRange {
+    SlotRange(start: World.genesis.slot(containing: start), end: World.genesis.slot(startingFrom: end))
+  }
+
+  /// A bid for exactly these hours as one lease.
+  func bid(atMost micros: Int64) -> Bid {
+    Bid(
+      gpuClasses: GPUClassList(World.gpuClass), gpus: Int32(gpus), durationSlots: slots.count, window: slots,
+      price: Price(micros: micros), minimumGPUs: Int32(gpus), expiry: start)
+  }
+
+  func offer(at micros: Int64) -> Offer {
+    Offer(gpuClass: World.gpuClass, gpus: Int32(gpus), window: slots, price: Price(micros: micros), expiry: end - .slot)
+  }
+}
+
+extension Timetable {
+  func removing(_ periods: [Period]) -> Timetable {
+    periods.reduce(self) { $0.subtracting($0.part(from: $1.since, to: $1.until)) }
+  }
+}
+
+extension Sequence<Timetable> {
+  var total: Timetable { reduce(Timetable()) { $0.adding($1) } }
+}

@@ -1,0 +1,49 @@
+import LedgerSimulator
+
+/// What many runs of `simulate ledger` have found.
+struct LedgerReport {
+  private static let namedSeeds = 8
+
+  private var count = 0
+  private var broken: [(seed: UInt64, rules: [Rule])] = []
+  private var coverage = Coverage()
+
+  var holds: Bool { broken.isEmpty }
+
+  mutating func add(_ run: LedgerSimulation, seed: UInt64) {
+    count += 1
+    coverage.add(run.coverage)
+    if !run.violations.isEmpty { broken.append((seed, run.violations.map(\.rule))) }
+  }
+
+  var json: String {
+    let entries = broken.map { #"{"seed":\#($0.seed),"rule":"\#($0.rules[0].rawValue)"}"# }
+    return #"{"violations":[\#(entries.joined(separator: ","))]}"#
+  }
+
+  /// The broken rules, each with its first seeds.
+  var summary: String {
+    let lines = Rule.allCases.compactMap { rule -> String? in
+      let seeds = broken.filter { $0.rules.contains(rule) }.map { "\($0.seed)" }
+      guard !seeds.isEmpty else { return nil }
+      return
+        "\(seeds.count) x promise \(rule.rawValue) (seeds \(seeds.prefix(Self.namedSeeds).joined(separator: ", ")))"
+    }
+    return (lines + ["\(count) seeds, \(broken.count) broken"]).joined(separator: "\n")
+  }
+
+  var coverageText: String {
+    let moves = LedgerSimulation.moves.keys.sorted().map { "\($0) \(coverage.moves[$0] ?? 0)" }
+    let results = Occurrence.allCases.map { "\($0) \(coverage.occurrences[$0] ?? 0)" }
+    let features = Feature.allCases
+    let header = [[""] + features.map(\.rawValue), Array(repeating: "---", count: features.count + 1)]
+    let rows = features.map { one in [one.rawValue] + features.map { "\(coverage.meetings[[one, $0]] ?? 0)" } }
+    let table = (header + rows).map { "| \($0.joined(separator: " | ")) |" }
+    return """
+      Moves: \(moves.joined(separator: ", "))
+      Results: \(results.joined(separator: ", "))
+      Leases that two features have touched:
+      \(table.joined(separator: "\n"))
+      """
+  }
+}
