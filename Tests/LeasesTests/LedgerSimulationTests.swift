@@ -7,7 +7,10 @@ import Testing
 struct LedgerSimulationTests {
   /// The commands that need no move, and why.
   private static let exemptions: [String: [String]] = [
-    "changes nothing": ["POST check", "POST orders/{id}/check", "POST quote", "POST verify", "POST ping", "POST notify/test", "worker status"],
+    "changes nothing": [
+      "POST check", "POST orders/{id}/check", "POST quote", "POST verify", "POST ping", "POST notify/test",
+      "worker status",
+    ],
     "decides only who may connect or give commands": [
       "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "worker forgetNode",
     ],
@@ -24,14 +27,16 @@ struct LedgerSimulationTests {
     let document = try JSONSerialization.jsonObject(with: file("docs/openapi.json")) as? [String: Any]
     let paths = try #require(document?["paths"] as? [String: [String: Any]])
     return paths.flatMap { path, methods in
-      methods.keys.filter { !["get", "parameters"].contains($0) }.map { "\($0.uppercased()) \(path.trimmingPrefix("/v1/"))" }
+      methods.keys.filter { !["get", "parameters"].contains($0) }.map {
+        "\($0.uppercased()) \(path.trimmingPrefix("/v1/"))"
+      }
     }
   }
 
   private static func workerActions() throws -> [String] {
     let source = String(decoding: try file("Sources/P2PNode/Commands/WorkerActions.swift"), as: UTF8.self)
     let cases = try #require(source.firstMatch(of: /enum Action \{([^}]*)\}/)).1
-    return cases.replacing(/\(.*\)|case /, with: "").matches(of: /\w+/).map { "worker \($0.output)" }
+    return cases.replacing(#/\(.*\)|\bcase\b/#, with: "").matches(of: /\w+/).map { "worker \($0.output)" }
   }
 
   @Test("every command has a move, or a reason why it needs none")

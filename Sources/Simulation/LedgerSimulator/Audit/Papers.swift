@@ -15,8 +15,11 @@ struct Papers {
 
     var isOpen: Bool { status.stage != .closed }
     var hours: Timetable { claim.hours?.timetable ?? Timetable() }
-    /// The hours that its provider cannot sell as its own.
-    var heldHours: Timetable { isOpen ? hours : status.withheld }
+    /// Its hours up to the moment at which it was closed, or from which the provider has taken them back.
+    var keptHours: Timetable {
+      let cutoff = claim.hours.flatMap { status.returns[$0.lease] } ?? .maximum
+      return hours.part(to: min(cutoff, status.closedAt ?? .maximum))
+    }
   }
 
   /// Receives a line for the trace, which is built only if there is one.
@@ -92,19 +95,26 @@ struct Papers {
 
   // MARK: Claims
 
-  var claims: [RecordedClaim] {
-    statuses.sorted { $0.key < $1.key }.compactMap { id, status in
-      grants[id].map { RecordedClaim(id: id, claim: $0, status: status) }
+  var claims: [RecordedClaim] { claims(among: statuses.keys) }
+
+  private func claims(among ids: some Sequence<ClaimID>) -> [RecordedClaim] {
+    ids.sorted().compactMap { id in
+      guard let claim = grants[id], let status = statuses[id] else { return nil }
+      return RecordedClaim(id: id, claim: claim, status: status)
     }
   }
 
   /// In any order.
   var postings: [ClaimPosting] { rankedPostings.values.map(\.posting) }
 
-  func claims(on deal: Deal) -> [RecordedClaim] { claims.filter { $0.claim.hours?.lease == deal.trade } }
+  func claims(on deal: Deal) -> [RecordedClaim] {
+    claims(among: grants.filter { $0.value.hours?.lease == deal.trade }.keys)
+  }
 
   /// The claim whose hours a trade has sold.
-  func claim(behind deal: Deal) -> RecordedClaim? { claims.first { $0.status.offers.contains(deal.terms.offer) } }
+  func claim(behind deal: Deal) -> RecordedClaim? {
+    claims(among: statuses.filter { $0.value.offers.contains(deal.terms.offer) }.keys).first
+  }
 
   /// The trades that have sold hours of a lease again.
   func resales(of deal: Deal) -> [Deal] {
@@ -135,7 +145,19 @@ struct Papers {
   /// The hours of a lease that its renter or a claim still has.
   func heldHours(of deal: Deal) -> Timetable {
     guard let end = endTime(of: deal) else { return deal.sale.hours }
-    return deal.sale.hours.part(to: end.nextSlot).union(claims(on: deal).map(\.heldHours).total)
+    return deal.sale.hours.part(to: end.nextSlot).union(claimedHours(of: deal))
+  }
+
+  /// The hours of a lease that its claims hold, for themselves or for their buyers.
+  func claimedHours(of deal: Deal) -> Timetable {
+    let held = claims(on: deal).map { recorded in
+      let resales = deal.provider.world.deals.filter { recorded.status.offers.contains($0.terms.offer) }
+      let sold = resales.map {
+        $0.sale.hours.part(to: recorded.status.returns[$0.trade] ?? .maximum).union(claimedHours(of: $0))
+      }
+      return recorded.keptHours.union(sold.total)
+    }
+    return held.total
   }
 
   func signedGPUSeconds(of deal: Deal) -> Int64 { leases[deal.trade]?.agreedReading?.reading.gpuSeconds ?? 0 }

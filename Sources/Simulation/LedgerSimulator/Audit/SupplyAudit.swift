@@ -94,9 +94,12 @@ struct SupplyAudit {
     guard machine.workingGPUs == machine.gpus.count, time > machine.changedAt + 2 * .minute else { return [] }
     let offered = world.witness.ask { $0.book.orders(ownedBy: provider.key).filter(\.isOpen).map(\.id) }
     let unlisted = papers.claims.filter { resale in
-      guard resale.claim.kind == .resale, resale.status.stage == .active else { return false }
+      // A note tells the holder why its hours are off the market.
+      guard resale.claim.kind == .resale, resale.status.stage == .active, resale.status.note.isEmpty else {
+        return false
+      }
       let sold = sales.filter { resale.status.offers.contains($0.terms.offer) }.map(\.sale.hours).total
-      let unsold = resale.hours.subtracting(sold).part(from: firstSlot + 3 * .slot).removing(machine.maintenance)
+      let unsold = resale.keptHours.subtracting(sold).part(from: firstSlot + 3 * .slot).removing(machine.maintenance)
       return !unsold.isEmpty && !resale.status.offers.contains(where: offered.contains)
     }
     return unlisted.map(\.id)
@@ -110,7 +113,7 @@ struct SupplyAudit {
     world.require(
       held.blocks.allSatisfy { $0.gpus <= machine.gpus.count }, .soldOnce, "\(provider) has sold \(world.text(held))")
     for deal in sales where time < deal.terms.end {
-      let claimed = papers.claims(on: deal).map(\.heldHours).total
+      let claimed = papers.claimedHours(of: deal)
       world.require(deal.sale.hours.contains(claimed), .claimedOnce, "\(deal): \(world.text(claimed))")
       let resold = papers.resales(of: deal).map(papers.heldHours).total
       world.require(deal.sale.hours.contains(resold), .soldOnce, "\(deal) is resold as \(world.text(resold))")

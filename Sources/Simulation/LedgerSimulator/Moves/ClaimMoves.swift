@@ -13,12 +13,13 @@ struct ClaimMoves {
       Move("share", .share, weight: 2, play: share),
       Move("buy claimed hours", nil, weight: 3) { buyClaimedHours() },
     ]
-    return grants + ClaimAction.allCases.map { action in
-      Move("claim \(action)", nil, "POST claims/{id}/instructions") {
-        let open = world.honestOwners.flatMap { owner in owner.claims(allowing: action).map { (owner, $0) } }
-        if let (owner, id) = world.pick(open) { instruct(action, on: id, by: owner) }
+    return grants
+      + ClaimAction.allCases.map { action in
+        Move("claim \(action)", nil, "POST claims/{id}/instructions") {
+          let open = world.honestOwners.flatMap { owner in owner.claims(allowing: action).map { (owner, $0) } }
+          if let (owner, id) = world.pick(open) { instruct(action, on: id, by: owner) }
+        }
       }
-    }
   }
 
   private func selection(of deal: Deal) -> HoursSelection {
@@ -45,11 +46,17 @@ struct ClaimMoves {
     world.did(nil, by: borrower, on: deal, "asks \(lender) for a loan")
     if !deal.features.contains(.wallet) { borrower.pay(deal.provider, borrower.debt(to: deal.provider) + cost) }
     world.after(30_000) {
-      guard let id = borrower.pledge(deal, selection(of: deal), to: lender, for: world.draw(1...max(1, cost / 2)), due: due) else { return }
+      guard
+        let id = borrower.pledge(deal, selection(of: deal), to: lender, for: world.draw(1...max(1, cost / 2)), due: due)
+      else { return }
       world.after(world.draw(20_000...3 * .minute)) { instruct(.accept, on: id, by: lender) }
-      if world.happens(oneIn: 2) { world.after(due - world.time - world.draw(0...6 * .minute)) { instruct(.repay, on: id, by: borrower) } }
+      if world.happens(oneIn: 2) {
+        world.after(due - world.time - world.draw(0...6 * .minute)) { instruct(.repay, on: id, by: borrower) }
+      }
       world.after(due - world.time + world.draw(0...(.slot))) {
-        if lender.instruct(.foreclose, on: id) { world.after(world.draw(.minute...10 * .minute)) { buyClaimedHours(of: id) } }
+        if lender.instruct(.foreclose, on: id) {
+          world.after(world.draw(.minute...10 * .minute)) { buyClaimedHours(of: id) }
+        }
       }
     }
   }
@@ -60,13 +67,19 @@ struct ClaimMoves {
     let isSold = world.happens(oneIn: 2)
     let draft = ClaimDraft.share(
       Claim.Earnings(period: period, gpuClass: nil), investor: investor.key, basisPoints: world.draw(1...6000),
-      capMicros: isSold ? world.draw(.dollar...20 * .dollar) : nil, priceMicros: isSold ? world.draw(1...5 * .dollar) : 0)
-    guard let id = provider.grant(draft) else { return }
+      capMicros: isSold ? world.draw(.dollar...20 * .dollar) : nil,
+      priceMicros: isSold ? world.draw(1...5 * .dollar) : 0)
+    let key = world.actionCount
+    guard let id = provider.grant(draft, idempotencyKey: key) else { return }
     world.after(world.draw(10_000...10 * .minute)) { instruct(.accept, on: id, by: investor) }
     guard world.happens(oneIn: 4) else { return }
     // The answer was lost, and the client sends the request again.
+    if world.happens(oneIn: 2) { world.after(world.draw(0...60)) { provider.crash(for: 1000) } }
     world.after(world.draw(1...30_000)) {
-      world.require(provider.grant(draft) == nil, .repeatedRequest, "\(provider) has granted \(id.short()) twice")
+      guard provider.restoredAt == nil else { return }
+      world.require(
+        provider.grant(draft, idempotencyKey: key) == nil, .repeatedRequest,
+        "\(provider) has granted \(id.short()) twice")
     }
   }
 
@@ -74,7 +87,8 @@ struct ClaimMoves {
   private func instruct(_ action: ClaimAction, on id: ClaimID, by owner: Owner) {
     guard owner.instruct(action, on: id), action == .accept || action == .repay else { return }
     world.after(.minute) {
-      guard let accounts = owner.node?.accounts, let file = accounts.claims[id], let micros = accounts.payableMicros(for: file),
+      guard let accounts = owner.node?.accounts, let file = accounts.claims[id],
+        let micros = accounts.payableMicros(for: file, now: world.time),
         let provider = world.owner(of: file.claim.provider)
       else { return }
       let hasOtherPayment = accounts.journal(of: provider.key).claimed.paid > 0
@@ -87,11 +101,14 @@ struct ClaimMoves {
   func buyClaimedHours(of id: ClaimID? = nil, by chosen: Owner? = nil) {
     let claims = world.providers.flatMap(\.papers.claims).filter { id == nil || $0.id == id }
     let offers = claims.flatMap(\.status.offers).compactMap { offer in world.witness.ask { $0.book.state(of: offer) } }
-    guard let offer = world.pick(offers.filter(\.isOpen))?.order.body, let buyer = chosen ?? world.pickRunning(world.customers) else { return }
+    guard let offer = world.pick(offers.filter(\.isOpen))?.order.body,
+      let buyer = chosen ?? world.pickRunning(world.customers)
+    else { return }
     var hours = GPUBlock(gpus: world.draw(1...Int64(offer.gpus)), slots: offer.window)
     hours.start = max(hours.start, (world.time + 11 * .minute).nextSlot)
     hours.end = min(hours.end, hours.start + world.draw(2...12) * .slot, world.horizon)
     guard hours.start < hours.end else { return }
-    buyer.buy(hours.bid(atMost: buyer.cheat == nil ? min(offer.price.micros, RentingMoves.priceLimit) : offer.price.micros))
+    buyer.buy(
+      hours.bid(atMost: buyer.cheat == nil ? min(offer.price.micros, RentingMoves.priceLimit) : offer.price.micros))
   }
 }

@@ -111,6 +111,19 @@ extension Owner {
     return file.id
   }
 
+  /// - Returns: nil unless this request has granted a claim.
+  func grant(_ draft: ClaimDraft, idempotencyKey key: Int) -> ClaimID? {
+    guard let node else { return nil }
+    switch API.grantClaim.repetition.step(after: disk.requests[key] ?? .unused) {
+    case .run: break
+    case .recordAndRun: disk.requests[key] = .begun
+    case .replay, .refuseAsInterrupted, .refuseAsReused: return nil
+    }
+    let id = grant(draft)
+    node.after(100) { self.disk.requests[key] = id == nil ? .unused : .answered }
+    return id
+  }
+
   @discardableResult
   func resell(_ deal: Deal, _ selection: HoursSelection = HoursSelection(), at micros: Int64) -> ClaimID? {
     grant(.resale(deal.trade, selection, ask: Price(micros: micros), terms: resaleTerms(of: deal)))

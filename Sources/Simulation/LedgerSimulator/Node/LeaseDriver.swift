@@ -119,6 +119,7 @@ final class LeaseDriver {
     guard node.owner.machine != nil else { return }
     let sellable = machine.sellable
     node.market.post(.supply(.machineChanged(gpus: sellable.gpus, availability: sellable.availability, cluster: nil)))
+    node.ticker.set(after: 5000)
     node.supply?.wake()
   }
 

@@ -18,7 +18,7 @@ final class RunningNode {
   private(set) lazy var wallets = WalletDriver(self)
   private(set) lazy var supply = owner.role == .provider ? SupplyDriver(self) : nil
   private lazy var timer = Alarm(on: self) { [unowned self] in post(.timer) }
-  private lazy var ticker = Alarm(on: self) { [unowned self] in tick() }
+  private(set) lazy var ticker = Alarm(on: self) { [unowned self] in tick() }
   private var settling = SettlingTrades()
   private var replies: [CommandID: (Result<OrderID, CommandRefusal>) -> Void] = [:]
   private var interests: [NodeID] = []
@@ -163,6 +163,7 @@ final class RunningNode {
     }
     for event in events { post(event) }
     if supply == nil, accounts.isFeedRecovering { post(.feedRecovering(market.ask { $0.state == .recovering })) }
+    post(market.ask { .outages(of: ledger.claimedLeases, in: $0) })
     post(.tick(connected: market.ask { Set($0.peers.map(\.node)) }))
     wallets?.coverRestingBids()
     if market.ask({ $0.peer(world.witness.nodeID) == nil }) {

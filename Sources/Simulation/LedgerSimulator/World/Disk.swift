@@ -1,11 +1,14 @@
 import Accounts
 import Channels
 import EVM
+import NodeAPI
 
 /// What a node stores besides the feeds.
 struct Disk {
   var wallets: [EVMAddress: WalletMemory] = [:]
   var supply = SupplyDriver.Files()
+  /// By idempotency key.
+  var requests: [Int: Repetition.History] = [:]
   private var ledger: [[UInt8]: StoredRow] = [:]
 
   /// The ledger's rows, in the order in which a store returns them.
