@@ -12,6 +12,7 @@ struct DeliveryAudit {
         papers.cost(of: deal) <= deal.terms.total.micros, .total, "\(deal) costs \(money(papers.cost(of: deal)))")
       checkReading(of: deal, papers)
       checkClaimedHours(of: deal, papers)
+      checkCollateral(of: deal, papers)
     }
     for (renter, provider) in world.honestAccounts {
       let collected = world.miner.collectedMicros(from: renter, by: provider)
@@ -47,6 +48,21 @@ struct DeliveryAudit {
       world.require(
         kept <= deal.micros(for: payable) + 1, .undeliveredClaim,
         "claim \(recorded.id.short()) on \(deal) costs \(money(kept)) for \(world.text(payable))")
+    }
+  }
+
+  /// Pledged hours that no buyer has are lost with their lease, and during maintenance.
+  private func checkCollateral(of deal: Deal, _ papers: Papers) {
+    let provider = deal.provider
+    guard let machine = provider.machine, provider.restoredAt == nil, papers.resales(of: deal).isEmpty else { return }
+    for pledge in papers.claims(on: deal) where pledge.claim.kind == .pledge && pledge.isOpen {
+      let failed = papers.failureTime(of: deal).map { [Period(since: $0, until: .maximum)] } ?? []
+      let lost = pledge.hours.subtracting(pledge.hours.removing(machine.maintenance + failed))
+      // The provider counts outages once for each reading.
+      let due = min(deal.micros(for: lost.part(from: lost.start + .slot)), pledge.claim.capMicros ?? 0)
+      let credited = papers.micros(.refund, of: pledge.id, to: pledge.claim.beneficiary)
+      world.require(
+        credited >= due, .lenderFirst, "claim \(pledge.id.short()) has \(money(credited)) for \(world.text(lost))")
     }
   }
 

@@ -45,6 +45,17 @@ struct PaymentAudit {
       shown == expected, .balance, "\(provider) shows \(money(shown)) for \(stranger), not \(money(expected))")
   }
 
+  func check(_ invoices: [Invoice], by seller: Owner, to customer: Owner) {
+    // A discount stays due on its invoice, and has a credit note of its own.
+    let papers = seller.papers
+    guard world.time > world.horizon, papers.balance(of: customer, with: seller) <= 0,
+      papers.micros(.correction, from: customer, to: seller) == 0
+    else { return }
+    for invoice in invoices where invoice.kind == .invoice {
+      world.require(invoice.due.count == 0, .paidInvoice, "\(seller) asks \(customer) for \(invoice.due)")
+    }
+  }
+
   /// Checks a claim a minute after the payment that its party's node asked for has arrived.
   func check(_ payment: Payment, settles action: ClaimAction, of id: ClaimID, at provider: Owner) {
     let papers = provider.papers

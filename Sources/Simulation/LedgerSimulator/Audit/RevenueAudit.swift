@@ -21,6 +21,7 @@ struct RevenueAudit {
       checkSales(by: owner, to: provider)
     }
     world.customers.forEach(checkFindings)
+    world.providers.forEach(checkTax)
   }
 
   // MARK: Proceeds
@@ -141,6 +142,20 @@ struct RevenueAudit {
       ownHours.sum { papers.micros(.proceeds, of: $0.id) } + papers.micros(.correction, from: seller, to: buyer)
     world.require(
       sales <= most, .loanIsNoSale, "\(seller) shows sales of \(money(sales)), and its hours brought \(money(most))")
+  }
+
+  private func checkTax(of provider: Owner) {
+    // A stranger may have left before it stated its rate.
+    guard let accounts = provider.node?.accounts,
+      papers.claims.allSatisfy({ world.owner(of: $0.claim.grantor)?.cheat == nil })
+    else { return }
+    let rate = provider.settings.policy.invoicing.taxBasisPoints
+    for amount in Income(of: accounts).adjustments where amount.kind == .passedOn {
+      let tax = amount.micros * rate / (Claim.whole + rate)
+      world.require(
+        abs(amount.taxMicros - tax) <= 1, .tax,
+        "\(provider) deducts \(money(amount.micros)) with \(money(amount.taxMicros))")
+    }
   }
 
   private func checkFindings(of owner: Owner) {

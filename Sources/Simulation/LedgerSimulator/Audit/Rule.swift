@@ -14,6 +14,7 @@ public enum Rule: String, CaseIterable, Sendable {
 
   case usableTime = "3: a renter pays only for time in which it could use the machine"
   case undeliveredClaim = "3: claimed hours that the provider does not deliver cost nothing"
+  case lenderFirst = "3: the credit for undelivered collateral goes to the lender first"
   case lenderWarned = "3: a lender is told when its collateral cannot be delivered"
   case total = "3: no lease costs more than its total"
   case advance = "3: a provider collects only what it has earned"
@@ -31,6 +32,8 @@ public enum Rule: String, CaseIterable, Sendable {
   case refundedRevenue = "4: what was refunded is not reported as revenue"
   case loanIsNoSale = "4: a recovered loan is no sale"
   case salesAgree = "4: sales and invoices agree on both sides"
+  case paidInvoice = "4: a paid invoice asks for nothing"
+  case tax = "4: proceeds are passed on with their tax"
   case debt = "4: a lender gets the debt, and the borrower the rest"
   case escrow = "4: what the provider holds in escrow is passed on"
   case overpromised = "4: no more than all earnings are promised"

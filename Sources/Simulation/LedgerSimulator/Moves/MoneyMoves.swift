@@ -80,6 +80,7 @@ struct MoneyMoves {
       let invoices = try accounts.newInvoices(to: customer.key, order, now: world.time)
       guard !invoices.isEmpty, seller.perform(.issue(invoices)) else { return }
       world.did(.invoice, by: seller, "invoices \(customer) for \(invoices.map { money($0.ledgerMicros) })")
+      PaymentAudit(world: world).check(invoices, by: seller, to: customer)
     } catch {
       world.log("  \(seller) cannot invoice \(customer): \(error)")
     }
