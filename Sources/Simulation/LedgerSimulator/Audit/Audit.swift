@@ -11,6 +11,7 @@ struct Audit {
       guard world.time < world.horizon else { return }
       for provider in world.providers { SupplyAudit(provider).check() }
       DeliveryAudit(world: world).checkLenders()
+      DeliveryAudit(world: world).checkAdvances()
       PriceAudit(world: world).check()
       watch()
     }

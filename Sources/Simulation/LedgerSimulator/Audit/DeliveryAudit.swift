@@ -18,7 +18,8 @@ struct DeliveryAudit {
       let collected = world.miner.collectedMicros(from: renter, by: provider)
       let earned = papers.debits(of: renter, with: provider)
       world.require(
-        collected <= earned, .advance, "\(provider) has \(money(collected)) of \(renter), and earned \(money(earned))")
+        collected <= earned, .advanceReturned,
+        "\(provider) has \(money(collected)) of \(renter), and earned \(money(earned))")
     }
     world.honestOwners.filter { $0.settings.wallet != nil }.forEach(checkWithdrawal)
   }
@@ -78,11 +79,27 @@ struct DeliveryAudit {
       hasGas && owner.node?.wallets?.isWithdrawing == false, .withdrawal, "that of \(owner) does not finish")
   }
 
+  /// Later leases would use up an advance that was collected too early, and so hide it.
+  func checkAdvances() {
+    for (renter, provider) in world.honestAccounts {
+      let collected = world.miner.collectedMicros(from: renter, by: provider)
+      guard collected > 0 else { continue }
+      let papers = provider.papers
+      let provisional = world.deals(from: provider, to: renter).sum { deal in
+        let unsigned = (papers.leases[deal.trade]?.reading?.gpuSeconds ?? 0) - papers.signedGPUSeconds(of: deal)
+        return deal.micros(gpuSeconds: unsigned) + papers.claims(on: deal).sum { deal.micros(for: $0.hours) }
+      }
+      let billed = papers.debits(of: renter, with: provider) + provisional
+      world.require(
+        collected <= billed, .advance, "\(provider) has \(money(collected)) of \(renter), and billed \(money(billed))")
+    }
+  }
+
   /// A lender's node shows something new within minutes after the collateral's machine has become unavailable.
   func checkLenders() {
     let since = world.time - .slot
     for provider in world.providers where provider.isUndisturbed(since: since) {
-      for pledge in provider.papers.claims where pledge.claim.kind == .pledge && pledge.status.stage == .active {
+      for pledge in provider.recordedClaims where pledge.claim.kind == .pledge && pledge.status.stage == .active {
         guard let deal = (pledge.claim.hours?.lease).flatMap(world.deal), let machine = provider.machine,
           machine.changedAt < since, machine.isRunning,
           pledge.status.registeredAt < since, let lender = world.owner(of: pledge.claim.beneficiary),

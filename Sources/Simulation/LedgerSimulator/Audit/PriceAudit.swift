@@ -20,7 +20,7 @@ struct PriceAudit {
     world.require(Self.bounds.contains(suggested), .suggestion, "it is \(money(suggested))")
 
     for provider in world.providers {
-      let claims = provider.papers.claims
+      let claims = provider.recordedClaims
       // Only a standing offer reaches that far ahead.
       let standing = offers.filter {
         $0.owner == provider.key && World.genesis.start(of: $0.order.body.window.end) > world.time + 20 * .hour

@@ -18,6 +18,7 @@ public enum Rule: String, CaseIterable, Sendable {
   case lenderWarned = "3: a lender is told when its collateral cannot be delivered"
   case total = "3: no lease costs more than its total"
   case advance = "3: a provider collects only what it has earned"
+  case advanceReturned = "3: what a wallet has paid too much comes back by itself"
   case withdrawal = "3: a withdrawal brings back all that was not spent"
 
   case balance = "4: every balance equals its recomputation"

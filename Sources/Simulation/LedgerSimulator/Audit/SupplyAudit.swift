@@ -93,7 +93,7 @@ struct SupplyAudit {
   private func unlistedResales(on machine: Machine) -> [ClaimID] {
     guard machine.workingGPUs == machine.gpus.count, time > machine.changedAt + 2 * .minute else { return [] }
     let offered = world.witness.ask { $0.book.orders(ownedBy: provider.key).filter(\.isOpen).map(\.id) }
-    let unlisted = papers.claims.filter { resale in
+    let unlisted = provider.recordedClaims.filter { resale in
       // A note tells the holder why its hours are off the market.
       guard resale.claim.kind == .resale, resale.status.stage == .active, resale.status.note.isEmpty else {
         return false

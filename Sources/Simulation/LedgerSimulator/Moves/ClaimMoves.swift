@@ -38,7 +38,7 @@ struct ClaimMoves {
 
   private func pledge() {
     guard let deal = world.pickLease(where: { $0.terms.end > world.time + 45 * .minute }),
-      let lender = world.pick(world.customers.filter { $0 !== deal.renter })
+      let lender = world.financier ?? world.pick(world.customers.filter { $0 !== deal.renter })
     else { return }
     let borrower = deal.renter
     let due = world.time + world.draw(10 * .minute...25 * .minute)
@@ -99,10 +99,10 @@ struct ClaimMoves {
   }
 
   func buyClaimedHours(of id: ClaimID? = nil, by chosen: Owner? = nil) {
-    let claims = world.providers.flatMap(\.papers.claims).filter { id == nil || $0.id == id }
+    let claims = world.providers.flatMap(\.recordedClaims).filter { id == nil || $0.id == id }
     let offers = claims.flatMap(\.status.offers).compactMap { offer in world.witness.ask { $0.book.state(of: offer) } }
     guard let offer = world.pick(offers.filter(\.isOpen))?.order.body,
-      let buyer = chosen ?? world.pickRunning(world.customers)
+      let buyer = chosen ?? world.pickRunning(world.renters)
     else { return }
     var hours = GPUBlock(gpus: world.draw(1...Int64(offer.gpus)), slots: offer.window)
     hours.start = max(hours.start, (world.time + 11 * .minute).nextSlot)

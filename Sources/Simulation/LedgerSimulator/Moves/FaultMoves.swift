@@ -83,11 +83,14 @@ struct FaultMoves {
     }
   }
 
-  /// Open leases block a rotation, so their renters may end them first.
+  /// Open leases block a rotation, so their renters may resell and end them first.
   private func rotate() {
     guard let owner = world.pickRunning(world.happens(oneIn: 3) ? world.providers : world.honestOwners) else { return }
-    guard world.happens(oneIn: 3) else { return replaceKey(of: owner) }
-    for deal in world.deals where deal.involves(owner) { deal.renter.end(deal) }
+    guard world.happens(oneIn: 2) else { return replaceKey(of: owner) }
+    for deal in world.deals where deal.involves(owner) {
+      if world.happens(oneIn: 3) { deal.renter.resell(deal, at: 3 * .dollar) }
+      world.after(5000) { deal.renter.end(deal) }
+    }
     world.after(owner.role == .provider ? 30_000 : 6 * .minute) { replaceKey(of: owner) }
   }
 

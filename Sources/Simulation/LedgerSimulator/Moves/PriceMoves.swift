@@ -15,7 +15,9 @@ struct PriceMoves {
   }
 
   /// Hours that no honest renter wants.
-  private func distantHours(_ index: Int) -> GPUBlock { world.hours(gpus: 64, slots: 12, after: Int64(14 + index) * .day) }
+  private func distantHours(_ index: Int) -> GPUBlock {
+    world.hours(gpus: 64, slots: 12, after: Int64(14 + index) * .day)
+  }
   private func absurdPrice() -> Int64 { world.happens(oneIn: 3) ? 900 * .dollar : 10_000 }
 
   /// Places each order under a fresh key, which leaves after the audit.
@@ -51,9 +53,11 @@ struct PriceMoves {
 
   /// A borrower's second key offers the pledged hours at an absurd price for some seconds.
   private func inflateCollateral() {
-    let pledges = world.providers.flatMap(\.papers.claims).filter { $0.claim.kind == .pledge && $0.isOpen }
-    guard let hours = world.pick(pledges)?.claim.hours, let deal = world.deal(hours.lease), let block = hours.timetable.blocks.last,
-      block.start > world.time + .minute else { return }
+    let pledges = world.providers.flatMap(\.recordedClaims).filter { $0.claim.kind == .pledge && $0.isOpen }
+    guard let hours = world.pick(pledges)?.claim.hours, let deal = world.deal(hours.lease),
+      let block = hours.timetable.blocks.last,
+      block.start > world.time + .minute
+    else { return }
     world.did(.prices, by: deal.renter, on: deal, "praises its collateral under another key")
     var offer = block.offer(at: 900 * .dollar)
     offer.expiry = world.time + 20_000

@@ -23,7 +23,7 @@ struct RentingMoves {
   }
 
   private func rent(then plan: ((Deal) -> Void)? = nil) {
-    guard let renter = world.pickRunning(world.happens(oneIn: 8) ? world.providers : world.customers) else { return }
+    guard let renter = world.pickRunning(world.happens(oneIn: 8) ? world.providers : world.renters) else { return }
     let delay = world.happens(oneIn: 3) ? world.draw(0...(.hour)) : 0
     var hours = world.hours(gpus: world.draw(1...3), slots: world.draw(1...18), after: delay)
     hours.end = min(hours.end, world.horizon)
@@ -50,7 +50,7 @@ struct RentingMoves {
   }
 
   private func changeBid() {
-    guard let renter = world.pickRunning(world.customers), let node = renter.node else { return }
+    guard let renter = world.pickRunning(world.renters), let node = renter.node else { return }
     let hours = world.hours(gpus: 1, slots: 3, after: 15 * .minute)
     world.did(nil, by: renter, "places a low bid, and changes it")
     node.submit(.place(.bid(hours.bid(atMost: .dollar)))) { result in

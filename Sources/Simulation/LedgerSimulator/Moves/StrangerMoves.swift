@@ -36,16 +36,21 @@ struct StrangerMoves {
 
   let world: World
 
-  var all: [Move] { [Move("cheat", .stranger, weight: 6, play: arrive), Move("take hours back", .stranger, play: takeBack)] }
+  var all: [Move] {
+    [Move("cheat", .stranger, weight: 6, play: arrive), Move("take hours back", .stranger, play: takeBack)]
+  }
 
   private func arrive() {
     let earlier = world.owners.compactMap(\.cheat)
     let provider = world.providers[0].settings
     let onCredit = Cheat.allCases.filter { !$0.makesDeposit && $0 != .replaysVouchers }
     let usesDeposit = provider.wallet != nil && (provider.policy.strangerMicros == 0 || world.happens(oneIn: 4))
-    let suitable = usesDeposit ? Cheat.allCases.filter { !onCredit.contains($0) } : onCredit
+    let suitable =
+      usesDeposit
+      ? Cheat.allCases.filter { !onCredit.contains($0) } : onCredit + [.blocksByReselling, .resellsToItself]
     // Keys are free, so what has been tried once is tried again.
-    guard earlier.count < Self.maximumStrangers, let cheat = world.pick(world.happens(oneIn: 3) ? earlier : suitable) else { return }
+    guard earlier.count < Self.maximumStrangers, let cheat = world.pick(world.happens(oneIn: 3) ? earlier : suitable)
+    else { return }
     let stranger = join(cheat)
     world.after(15_000) { cheat == .replaysVouchers ? replayVouchers(as: stranger) : buy(as: stranger) }
   }
@@ -62,15 +67,18 @@ struct StrangerMoves {
 
   private func buy(as stranger: Owner) {
     let delay = stranger.cheat == .booksAhead ? world.draw(.hour...2 * .hour) : 0
-    let isLong = stranger.cheat?.makesDeposit == false && world.happens(oneIn: 2)
+    let resells = stranger.cheat == .blocksByReselling || stranger.cheat == .resellsToItself
+    let isLong = resells || (stranger.cheat?.makesDeposit == false && world.happens(oneIn: 2))
     let hours = world.hours(gpus: world.draw(1...4), slots: world.draw(isLong ? 60...200 : 4...16), after: delay)
-    stranger.buy(hours.bid(atMost: RentingMoves.priceLimit)) { deal in
+    var bid = hours.bid(atMost: RentingMoves.priceLimit)
+    bid.minimumGPUs = 1
+    stranger.buy(bid) { deal in
       if stranger.cheat == .staysAway { stranger.stop() }
       if stranger.cheat == .signsNoVouchers {
         stranger.settings.wallet = nil
         stranger.node?.post(.walletsClosed)
       }
-      world.after(deal.terms.start - world.time + world.draw(.minute...18 * .minute)) { betray(deal) }
+      world.after(deal.terms.start - world.time + world.draw(.minute...(resells ? 2 : 18) * .minute)) { betray(deal) }
     }
   }
 
@@ -119,7 +127,9 @@ struct StrangerMoves {
     world.did(.wallet, by: stranger, "gives notice for all its deposits")
     for channel in miner.channels(from: stranger) {
       miner.perform(.notice(channel, micros: miner.chain.latest.unclaimed(channel)), from: channel.payer)
-      world.after(channel.terms.noticeSeconds * 1000) { miner.perform(.withdrawal(channel, micros: 0), from: channel.payer) }
+      world.after(channel.terms.noticeSeconds * 1000) {
+        miner.perform(.withdrawal(channel, micros: 0), from: channel.payer)
+      }
     }
   }
 
@@ -135,7 +145,9 @@ struct StrangerMoves {
   }
 
   private func takeBack() {
-    guard let deal = world.pick(world.deals.filter { $0.renter.cheat != nil && world.time < $0.terms.end }) else { return }
+    guard let deal = world.pick(world.deals.filter { $0.renter.cheat != nil && world.time < $0.terms.end }) else {
+      return
+    }
     deal.provider.end(deal)
   }
 }

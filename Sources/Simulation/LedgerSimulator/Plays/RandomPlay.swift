@@ -53,6 +53,7 @@ struct RandomPlay {
       if paysFirst || (usingWallets && !world.happens(oneIn: 3)) { settings.wallet = wallet }
       world.add(.customer, settings)
     }
+    if world.happens(oneIn: 2) { world.financier = world.customers.last }
     let machines = [Int(world.draw(4...10))] + (world.happens(oneIn: 3) ? [world.happens(oneIn: 2) ? 0 : 2] : [])
     for gpus in machines {
       var settings = Settings()

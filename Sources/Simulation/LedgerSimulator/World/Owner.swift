@@ -78,6 +78,9 @@ final class Owner: CustomStringConvertible {
     return readPapers
   }
 
+  /// The claims that it has recorded as their provider.
+  var recordedClaims: [Papers.RecordedClaim] { papers.claims.filter { has($0.claim.provider) } }
+
   func store(_ rows: [StoredRow]) {
     disk.write(rows)
     unread.write(rows.filter { $0.bytes != nil })

@@ -19,6 +19,8 @@ final class World {
   var horizon: Timestamp
   /// Whether messages and requests to the chain are lost, doubled and delayed.
   var isFaulty = false
+  /// A customer who lends and invests, and never rents.
+  var financier: Owner?
   var coverage = Coverage()
   private(set) lazy var miner = Miner(world: self)
   private(set) var owners: [Owner] = []
@@ -59,6 +61,8 @@ final class World {
   var honestOwners: [Owner] { owners.filter { $0.cheat == nil } }
   var providers: [Owner] { owners.filter { $0.role == .provider } }
   var customers: [Owner] { owners.filter { $0.role == .customer } }
+
+  var renters: [Owner] { customers.filter { $0 !== financier } }
 
   func owner(of key: NodeID) -> Owner? { owners.first { $0.has(key) } }
   func deal(_ trade: TradeID) -> Deal? { deals.first { $0.trade == trade } }
