@@ -2,7 +2,7 @@ import NodeCrypto
 import Testing
 import WorkerProtocol
 
-@testable import NodeServer
+@testable import Coordination
 
 @Suite("Groups of leases")
 struct LeaseGroupTests {
