@@ -38,6 +38,23 @@ struct UnattendedTests {
     #expect(pair.desks[0].core.access(to: pair.sale.trade, now: start + (480 + 24 * 60) * minute) == .none)
   }
 
+  @Test("ending it frees only what the provider can no longer bill", arguments: [EarlyEndTerm.timeUsed, .wholeWindow])
+  func costCeiling(term: EarlyEndTerm) throws {
+    var pair = try unattended(minutes: 60, earlyEnd: term)
+    func ceiling(after milliseconds: Int64) -> Int64? {
+      pair.desks[1].core.lease(pair.sale.trade)?.costCeilingMicros(now: pair.now + milliseconds)
+    }
+    pair.isConnected = false
+    pair.run(to: 15)
+    #expect(ceiling(after: 0) == 4 * dollar)
+    pair.post(.givenUp(pair.sale.trade, note: ""), to: 1)
+    #expect(ceiling(after: 2 * day) == (term == .timeUsed ? dollar : 4 * dollar))
+    pair.isConnected = true
+    comeBack(&pair)
+    pair.run(to: 20)
+    #expect(ceiling(after: 2 * day) == nil)
+  }
+
   @Test("it is still paused when the renter's cover runs out")
   func cover() throws {
     var pair = try unattended()

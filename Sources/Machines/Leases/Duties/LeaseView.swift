@@ -64,6 +64,14 @@ public struct LeaseView: Sendable {
     return sale.micros(gpuSeconds: agreed.gpuSeconds + sale.gpuSeconds(from: agreed.time, to: sale.terms.end))
   }
 
+  /// Of a renter: the most that it can cost without the owner's consent; nil once no more readings are expected.
+  public func costCeilingMicros(now: Timestamp) -> Int64? {
+    let awaitsClaims = now < sale.terms.end && !(sale.withheld.isEmpty && lease.consigned.isEmpty)
+    guard state(now: now).isOver, !awaitsClaims else { return sale.terms.total.micros }
+    let awaitsReading = now < fetchEnd || lease.hasUrgentNews || lease.owedRest > 0
+    return awaitsReading ? sale.micros(gpuSeconds: lease.ceiling(at: sale.terms.end)) : nil
+  }
+
   /// How it has ended early; nil if it has not, or while its provider is checking why.
   public var earlyEnding: EarlyEnding? { lease.earlyEnding }
 

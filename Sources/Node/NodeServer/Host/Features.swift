@@ -17,9 +17,9 @@ struct Features {
   let tokens: TokenBook
 
   init(_ context: NodeContext) async throws {
-    tokens = try TokenBook(context)
     let notices = try NoticeRuntime(context)
     let ledger = try await LedgerRuntime(context)
+    tokens = try TokenBook(context, ledger: ledger)
     let market = MarketFeature(node: context.node, ledger: ledger)
     let relays = try await RelayRuntime(context, ledger: ledger)
     let leases = await LeaseRuntime(context, ledger: ledger, relays: relays, tokens: tokens)

@@ -1,3 +1,4 @@
+import Accounts
 import HTTPTypes
 import Logging
 import Market
@@ -17,10 +18,12 @@ final class TokenBook: TokenAuthority {
   private static let repeatMilliseconds: Int64 = 3_600_000
 
   private let runtime: NodeRuntime
+  private let ledger: LedgerRuntime
   private let store: Mutex<TokenStore>
   private var now: Int64 { runtime.clock.now.milliseconds }
 
-  init(_ context: NodeContext) throws {
+  init(_ context: NodeContext, ledger: LedgerRuntime) throws {
+    self.ledger = ledger
     runtime = context.node
     store = Mutex(try TokenStore(directory: context.directory.path))
     if store.withLock({ $0.log.wasCutShort }) {
@@ -190,28 +193,34 @@ final class TokenBook: TokenAuthority {
     }
   }
 
-  /// Gives back what decided bids have not spent.
+  /// Gives back what bids have not bought, and what their leases have not cost.
   private func countDecided() async {
     let open = store.withLock { store in
       store.tokens.keys.flatMap { store.undecidedBids(of: $0) }.compactMap { $0.bid.order.flatMap { OrderID(hex: $0) } }
     }
     guard !open.isEmpty else { return }
-    let spent = await runtime.read { core, now in
-      open.reduce(into: [String: Int64]()) { spent, id in
+    let bought = await runtime.read { core, now in
+      open.reduce(into: [String: [Terms]]()) { bought, id in
         guard let state = core.ownOrderState(id, now: now)?.state, state != .open, core.undecidedCount(of: id) == 0
         else { return }
         let trades = core.ledger.trades(of: id).compactMap { core.ledger[$0] }.filter {
           $0.state == .settled && core.isOwn($0.terms.buyer)
         }
-        spent[id.hex] = trades.reduce(0) { $0 + $1.terms.total.micros }
+        bought[id.hex] = trades.map(\.terms)
       }
+    }
+    let costsByOrder = await LedgerActor.run {
+      bought.mapValues { trades in trades.map { ledger.core.cost(ofPurchase: $0, now: runtime.clock.now) } }
     }
     update { store in
       var records: [TokenBidLog.Record] = []
       for name in store.tokens.keys.sorted() {
         for (number, bid) in store.undecidedBids(of: name) {
-          guard let order = bid.order, let micros = spent[order] else { continue }
-          records.append(TokenBidLog.Record(token: name, number: number, bid: bid.decided(micros: micros)))
+          guard let order = bid.order, let costs = costsByOrder[order] else { continue }
+          var counted = bid
+          counted.micros = costs.sum(\.micros)
+          counted.isDecided = costs.allSatisfy(\.isFinal)
+          if counted != bid { records.append(TokenBidLog.Record(token: name, number: number, bid: counted)) }
         }
       }
       return records

@@ -3,7 +3,7 @@ struct TokenBid: Codable, Equatable, Sendable {
   /// Names the request until there is an order.
   let ticket: String
   let timeMs: Int64
-  /// The most that it can cost, and once it is decided what it has bought.
+  /// The most that it can cost, and once it is decided what it has cost.
   var micros: Int64
   var order: String?
   var isDecided = false
