@@ -31,7 +31,13 @@ final class Counter {
 
     func demand(after report: WalletReport) -> WalletDemand {
       for (_, status) in report.channels ?? [] where status.isRetired { demand.channels[status.id]?.isRetired = true }
-      return demand
+      var current = demand
+      for (_, status) in report.channels ?? [] {
+        guard let use = demand.channels[status.id] else { continue }
+        let returned = max(0, use.voucher.totalMicros - status.state.balanceMicros)
+        current.channels[status.id]?.advanceMicros = max(0, use.advanceMicros - returned)
+      }
+      return current
     }
 
     func save(_ memory: WalletMemory) { disk = memory }
@@ -95,7 +101,7 @@ final class Counter {
   }
 
   /// Signs a total in the renter's newest channel, and gives it to both ledgers.
-  func pay(total: Int64) throws {
+  func pay(total: Int64, advance: Int64 = 0) throws {
     let record = try #require(renter.core.memory.channels.last)
     let balance = try #require(record.state).balanceMicros
     let voucher = Voucher(
@@ -105,6 +111,7 @@ final class Counter {
     for (side, other) in [(renter, provider), (provider, renter)] {
       var use = ChannelUse(voucher: voucher, node: other.identity.nodeID, isIncoming: side === provider)
       use.acknowledgedMicros = balance
+      use.advanceMicros = advance
       side.demand.channels[record.channel.id] = use
     }
   }

@@ -43,6 +43,39 @@ struct LocalChainTests {
     #expect(try #require(counter.renter.core.affordableTransactions) < 10)
   }
 
+  @Test("a provider collects what it has earned, returns the advance unasked, and the next deposit is safe from it")
+  func advance() async throws {
+    let counter = try await Counter()
+    try counter.want(30 * dollar)
+    counter.run(counter.renter)
+    try counter.pay(total: 30 * dollar, advance: 23 * dollar)
+    counter.run(counter.provider)
+    #expect(try counter.balances == [67 * dollar, 7 * dollar])
+    try counter.pay(total: 30 * dollar, advance: 22 * dollar)
+    try counter.provider.restart(with: counter.provider.disk)
+    try counter.skip(hour)
+    counter.run(counter.provider)
+    #expect(try counter.balances == [92 * dollar, 8 * dollar])
+    counter.run(counter.renter)
+    #expect(counter.renter.core.memory.channels.map(\.state?.balanceMicros) == [8 * dollar, 33 * dollar])
+  }
+
+  @Test("emptying a wallet waits for an advance with a vanished provider, and leaves what that has earned")
+  func advanceWithVanishedProvider() async throws {
+    let counter = try await Counter()
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    try counter.pay(total: 5 * dollar, advance: 3 * dollar)
+    try counter.want(0)
+    let savings = "0x5555555555555555555555555555555555555555"
+    counter.renter.core.withdraw(to: EVMAddress(savings), now: counter.now)
+    counter.run(counter.renter)
+    try counter.skip(25 * hour)
+    counter.run(counter.renter, counter.provider)
+    #expect(try counter.chain.tokens(of: savings) == 98 * dollar)
+    #expect(try counter.balances == [0, 2 * dollar] && counter.renter.core.destination == nil)
+  }
+
   @Test("a wallet that has only its key finds its deposit through a narrow server, and outwaits a vanished provider")
   func restore() async throws {
     let counter = try await Counter()

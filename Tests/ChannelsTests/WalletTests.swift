@@ -127,6 +127,29 @@ struct WalletTests {
     #expect(core.withdrawals(demand, chainTime: now) == [.notice(channel, micros: 6 * dollar)])
   }
 
+  @Test("a restored renter also leaves what its lost vouchers may have paid")
+  func noticeAfterRestore() throws {
+    let (core, known, channel) = try closing(isIncoming: false, claimed: 0)
+    var demand = known
+    demand.channels[channel.id]?.possibleDebtMicros = 5 * dollar
+    #expect(core.withdrawals(demand, chainTime: now) == [.notice(channel, micros: dollar)])
+  }
+
+  @Test("under notice, a running lease's advance is collected hourly as it is earned, and at once near the deadline")
+  func advanceUnderNotice() throws {
+    var (core, demand, channel) = try closing(isIncoming: true, claimed: dollar)
+    core.memory.channels[0].state?.withdrawal = ChannelState.Withdrawal(micros: 9 * dollar, time: now)
+    demand.channels[channel.id]?.advanceMicros = 2 * dollar
+    demand.channels[channel.id]?.hasOpenLease = true
+    func totals(at time: Timestamp, sinceLastClaim: Int64) -> [Int64] {
+      core.memory.channels[0].claimedAt = time - sinceLastClaim
+      return core.redemptions(demand, chainTime: time, now: time).map(\.totalMicros)
+    }
+    #expect(totals(at: now + 2 * hour, sinceLastClaim: 60_000) == [])
+    #expect(totals(at: now + 2 * hour, sinceLastClaim: hour) == [2 * dollar])
+    #expect(totals(at: now + 23 * hour, sinceLastClaim: 60_000) == [2 * dollar])
+  }
+
   @Test("a provider refunds a deposit only after it has claimed its vouchers")
   func refundAfterClaim() throws {
     let (unclaimed, demand, channel) = try closing(isIncoming: true, claimed: 0)

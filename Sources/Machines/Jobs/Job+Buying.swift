@@ -31,8 +31,8 @@ extension Job {
     return (preparationMs + unattendedMs - workDoneMs).roundedUp(to: stepMs)
   }
 
-  /// Whether the job lets a machine run unattended. A wallet pays for that in advance, and gets nothing back from a
-  /// provider that bills by use. So there the user has to plan more than a step.
+  /// Whether the job lets a machine run unattended. A wallet pays for that in advance, and a provider that bills by
+  /// use could keep more than its bill. So there the user has to plan more than a step.
   package func runsUnattended(on piece: QuoteDocument.Piece) -> Bool {
     guard let unattendedMs = task.unattendedMs else { return false }
     return unattendedMs > task.stepMs || !(piece.isPaidByWallet && piece.terms?.earlyEnd == .timeUsed)

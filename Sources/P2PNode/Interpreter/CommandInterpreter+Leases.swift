@@ -51,7 +51,8 @@ extension CommandInterpreter {
       micros += last.totalMicros
     }
     var warnings = [
-      "You agree to pay up to \(text.money(micros)) for time in which your node cannot check the machine."
+      "You agree to pay up to \(text.money(micros)) for time in which your node cannot check the machine. "
+        + "A dishonest provider can keep all that you pay in advance."
     ]
     if lease.readyMs == nil { warnings.append("Keep your node running until the lease is ready.") }
     let lacking = try await client.call(API.account, lease.counterparty).account.lackingCoverMicros

@@ -58,7 +58,10 @@ extension LaunchPlan {
     let isShort = plan.unattendedMs < job.task.workMs
     let isLimitedByFlags = job.task.unattendedMs ?? 0 < job.task.workMs
     let advice = isLimitedByFlags ? "use --for to plan for longer" : "more time is not available or not covered"
-    let payment = isPaidByWallet ? "; your wallet prepays what your credit does not cover" : ""
+    let advance =
+      "; your wallet prepays what your credit does not cover. What is not billed comes back, but a dishonest or "
+      + "outdated provider can take the whole advance"
+    let payment = isPaidByWallet ? advance : ""
     return [
       ("runs", "for \(span(plan.unattendedMs)) without your node\(trial)" + (isShort ? "; \(advice)" : "")),
       ("risks", "\(words.money(plan.entrustedMicros)) for time that your node cannot check\(payment)"),

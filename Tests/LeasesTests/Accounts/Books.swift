@@ -26,6 +26,7 @@ struct Books {
   var sides: [Side] = []
   var now = start
   var faultsLeft = 0
+  var isConnected = true
   var policies = [MoneyPolicy(), MoneyPolicy()]
   /// The version that each side believes the other to have.
   let version: LedgerVersion
@@ -141,7 +142,7 @@ struct Books {
   }
 
   private mutating func deliver(from side: Int) {
-    guard let bytes = sides[side].sending.take() else { return }
+    guard let bytes = sides[side].sending.take(), isConnected else { return }
     post(.received(.account(bytes), from: Self.keys[side].nodeID), to: 1 - side)
   }
 

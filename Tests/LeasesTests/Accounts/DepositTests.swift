@@ -34,8 +34,10 @@ struct DepositTests {
   }
 
   /// Has the wallets read a channel's state.
-  private mutating func observe(_ channel: Channel, _ state: ChannelState, on sides: [Int] = [1, 0]) {
-    let status = ChannelStatus(id: channel.id, state: state, isRetired: false, changedAt: books.now)
+  private mutating func observe(
+    _ channel: Channel, _ state: ChannelState, isRetired: Bool = false, on sides: [Int] = [1, 0]
+  ) {
+    let status = ChannelStatus(id: channel.id, state: state, isRetired: isRetired, changedAt: books.now)
     for side in sides {
       let report = WalletReport(
         key: keys[side], asset: asset, terms: side == 0 ? terms() : nil, coverValidUntil: books.now + 6 * 60 * minute,
@@ -89,6 +91,106 @@ struct DepositTests {
     #expect(books.balances == [-2 * dollar, 2 * dollar])
     rentAnHour(number: 1)
     #expect(books.journal(0).agreed.received == 6 * dollar, "what was not used pays for the next lease")
+  }
+
+  /// A deposit of 10 USD pays 4 ahead for a lease that is over after it has cost 1.
+  private mutating func leaveAdvance(billedMinutes: Int64 = 15) -> Channel {
+    let channel = funded()
+    let sale = makeSale()
+    books.sides[1].core.accounts.accounts[provider.nodeID]?.unattendedLeases[sale.trade] = (sale.terms.end, 4 * dollar)
+    books.now = start + billedMinutes * minute
+    books.receive(.charge(Charge.lease(sale, agreed: 15, billed: billedMinutes)), from: provider, on: 1)
+    books.settle()
+    books.now = sale.terms.end
+    books.heal()
+    return channel
+  }
+
+  private func demand(_ side: Int) -> WalletDemand { books.sides[side].core.walletDemand(now: books.now) }
+  private func advances(in channel: Channel) -> [Int64?] {
+    [0, 1].map { demand($0).channels[channel.id]?.advanceMicros }
+  }
+  private var unused: [UnusedAdvance] { books.sides.flatMap { $0.core.unusedAdvances(now: books.now) } }
+
+  @Test("a refund of the advance evens both ledgers, both owners are told, and a reorganisation undoes it")
+  mutating func returnedAdvance() {
+    let channel = leaveAdvance()
+    #expect(advances(in: channel) == [3 * dollar, 3 * dollar] && unused == [])
+    #expect(demand(0).rentals.isEmpty, "the provider's own wallet does not pay it back as well")
+    observe(channel, ChannelState(balanceMicros: dollar, claimedMicros: dollar), isRetired: true)
+    for side in 0...1 { books.restart(side) }
+    #expect(books.balances == [0, 0] && advances(in: channel) == [0, 0])
+    #expect(unused.map(\.micros) == [3 * dollar, 3 * dollar])
+    #expect(unused.allSatisfy { $0.outcome == .returned(channel.id) })
+    observe(channel, ChannelState(balanceMicros: 10 * dollar, claimedMicros: dollar))
+    #expect(advances(in: channel) == [3 * dollar, 3 * dollar])
+  }
+
+  @Test("readings that an absent renter has not signed earn the advance")
+  mutating func unsignedReadings() {
+    let channel = leaveAdvance(billedMinutes: 45)
+    #expect(advances(in: channel) == [dollar, dollar])
+  }
+
+  @Test("an advance that is being withdrawn covers nothing, in the eyes of both nodes")
+  mutating func withdrawnAdvance() {
+    let channel = leaveAdvance()
+    for (micros, covering) in [(6 * dollar, 3 * dollar), (9 * dollar, 0)] {
+      let notice = ChannelState.Withdrawal(micros: micros, time: books.now)
+      observe(channel, ChannelState(balanceMicros: 10 * dollar, withdrawal: notice))
+      #expect(books.accounts(0).creditStatus(of: renter.nodeID).sells == (covering > 0))
+      #expect(demand(1).rentals.map(\.owedMicros) == [-covering])
+    }
+  }
+
+  @Test("an advance that the provider has collected is owed back")
+  mutating func collectedAdvance() {
+    let channel = leaveAdvance()
+    observe(channel, ChannelState(balanceMicros: 10 * dollar, claimedMicros: 4 * dollar))
+    #expect(advances(in: channel) == [0, 0] && unused.map(\.micros) == [3 * dollar, 3 * dollar])
+    #expect(unused.allSatisfy { $0.outcome == .owed(after: makeSale().trade) })
+  }
+
+  @Test("an advance that is being refunded by hand is not returned through the channel as well")
+  mutating func refundByHand() throws {
+    let channel = leaveAdvance()
+    try books.note(books.accounts(0).draft(.refund, with: renter.nodeID, micros: 2 * dollar, now: books.now), by: 0)
+    #expect(advances(in: channel)[0] == dollar)
+  }
+
+  @Test("both owners are told what a lease has left of a payment by hand")
+  mutating func advanceByHand() throws {
+    let payment = books.payment(10 * dollar)
+    try books.note(payment)
+    try books.answer(payment)
+    #expect(unused == [])
+    rentAnHour()
+    #expect(unused.map(\.micros) == [6 * dollar, 6 * dollar] && unused.map(\.own) == [.provider, .renter])
+  }
+
+  @Test(
+    "a restored renter leaves an absent provider what its trades can have cost, until the owner accepts the balance")
+  mutating func restoredAlone() throws {
+    let channel = funded()
+    let charge = rentAnHour()
+    books.isConnected = false
+    books.restart(1, with: [], trades: [charge], isRestored: true)
+    observe(channel, ChannelState(balanceMicros: 10 * dollar, claimedMicros: dollar), on: [1])
+    #expect(demand(1).channels[channel.id]?.possibleDebtMicros == 3 * dollar)
+    try books.perform(.acceptBalance(provider.nodeID), by: 1)
+    #expect(demand(1).channels[channel.id]?.possibleDebtMicros == 0)
+  }
+
+  @Test("a purchase counts against a budget in full, and in the end with its bill")
+  mutating func purchaseCost() {
+    let charge = Charge.lease(makeSale(), agreed: 15, billed: 30)
+    books.restart(1, with: [charge.row], trades: [charge])
+    let costs = [30 * minute, 30 * day].map { elapsed in
+      books.now = start + elapsed
+      books.restart(1, trades: [charge])
+      return books.sides[1].core.cost(ofPurchase: charge.sale.terms, now: books.now)
+    }
+    #expect(costs.map(\.micros) == [4 * dollar, 2 * dollar] && costs.map(\.isFinal) == [false, true])
   }
 
   @Test("a notice ends the cover although the channel is topped up, and a voucher that is withdrawn is a debt again")

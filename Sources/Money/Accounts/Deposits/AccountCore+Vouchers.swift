@@ -72,10 +72,12 @@ extension AccountCore {
     guard doubt(about: account) != .notCompared else { return 0 }
     let journal = account.journal
     let agreed = journal.agreed
-    let owed = advanceMicros - agreed.net - journal.claimed.paid
+    // An uncollected advance goes back through its own channel.
+    let held = Advances.received(in: journal).inChannelsMicros
+    let owed = advanceMicros - agreed.net - journal.claimed.paid - held
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
-    let needed = max(0, journal.soldAheadMicros - account.coverMicros)
+    let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
     let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - journal.claimed.paid
     return max(0, min(owed - needed, incurred + advanceMicros))
   }

@@ -95,6 +95,16 @@ public struct ChannelLedger: Sendable {
     return max(0, balance - (status.state.withdrawal?.micros ?? 0) - spentMicros)
   }
 
+  /// What it has paid and the provider has not collected.
+  var uncollectedMicros: Int64 { max(0, spentMicros - (status?.state.claimedMicros ?? 0)) }
+
+  /// Whether what is uncollected may soon go back to the renter.
+  var isClosing: Bool {
+    guard let status else { return false }
+    let staying = status.state.balanceMicros - (status.state.withdrawal?.micros ?? 0)
+    return status.isRetired || staying < spentMicros
+  }
+
   /// Whether the renter has announced more than the provider has acknowledged.
   var isAwaited: Bool { highest.depositMicros > acknowledgedMicros }
 

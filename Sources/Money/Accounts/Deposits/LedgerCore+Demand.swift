@@ -12,17 +12,17 @@ extension LedgerCore {
   ///
   /// - Complexity: O(accounts + channels + live leases).
   public func walletDemand(now: Timestamp) -> WalletDemand {
-    let unfinished = liveLeases.filter { !$0.isFinished(rules, now: now) }
-    func counterparties(as party: Party) -> Set<NodeID> {
-      Set(unfinished.filter { $0.own == party }.map { accounts.presentKey(of: $0.sale.node(party.other)) })
-    }
-    let renters = counterparties(as: .provider)
-    let providers = counterparties(as: .renter)
+    let renters = counterpartiesOfOpenLeases(as: .provider, now: now)
+    let providers = counterpartiesOfOpenLeases(as: .renter, now: now)
 
     var demand = WalletDemand(node: own)
     demand.restoredAt = accounts.restoreTime ?? .zero
     for (node, account) in accounts.accounts.sorted(by: { $0.key < $1.key }) {
       if let rental = accounts.rental(in: account) { demand.rentals.append(rental) }
+      guard !account.journal.channels.channels.isEmpty else { continue }
+      let received = Advances.received(in: account.journal)
+      let paid = accounts.paidAdvances(in: account)
+      let possibleDebt = accounts.possibleDebtMicros(in: account)
       for (id, ledger) in account.journal.channels.channels where accounts.needsWatching(ledger, now: now) {
         var use = ChannelUse(voucher: ledger.highest, node: node, isIncoming: ledger.isIncoming)
         use.acknowledgedMicros = ledger.acknowledgedMicros
@@ -31,14 +31,23 @@ extension LedgerCore {
         if ledger.isIncoming {
           use.hasOpenLease = renters.contains(node) || accounts.doubt(about: account) == .notCompared
           use.isRenterInDebt = account.journal.creditGiven > 0
+          use.advanceMicros = received.byChannel[id] ?? 0
         } else {
           use.hasOpenLease = providers.contains(node)
+          use.advanceMicros = paid.byChannel[id] ?? 0
+          use.possibleDebtMicros = possibleDebt
         }
         demand.channels[id] = use
       }
     }
     for id in leastImportantChannels(in: demand) { demand.channels[id] = nil }
     return demand
+  }
+
+  /// The other owners of the unfinished leases in which this node has a given part.
+  func counterpartiesOfOpenLeases(as party: Party, now: Timestamp) -> Set<NodeID> {
+    let unfinished = liveLeases.filter { $0.own == party && !$0.isFinished(rules, now: now) }
+    return Set(unfinished.map { accounts.presentKey(of: $0.sale.node(party.other)) })
   }
 
   /// The renters' channels beyond the limit: those that are not in use and hold the least.
@@ -61,7 +70,8 @@ extension AccountCore {
     let agreed = journal.agreed
     var rental = Rental(provider: account.node, keys: account.keys)
     let debt = payableDebt(in: account)
-    rental.owedMicros = debt > 0 ? min(debt, allowanceOfNewChannels(in: account)) : min(0, -agreed.net)
+    let paidAhead = max(0, agreed.net - paidAdvances(in: account).returningMicros)
+    rental.owedMicros = debt > 0 ? min(debt, allowanceOfNewChannels(in: account)) : -paidAhead
     rental.claimedMicros = journal.claimed.bought
     rental.bookedMicros = journal.bookedMicros
     if account.hasClaims {

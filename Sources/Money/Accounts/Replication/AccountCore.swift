@@ -227,6 +227,7 @@ public struct AccountCore: Sendable {
     var funds = Funds(journal, keys: account.keys, depositMicros: account.coverMicros, mayBuy: mayBuy)
     funds.debt -= Int128(pending.incoming)
     funds.discount(passedOnMicros: resalePurchaseMicros(of: node), in: journal)
+    countAdvancesAsDeposits(in: &funds, of: journal, now: now)
     credit.note(funds, of: node)
   }
 

@@ -67,7 +67,7 @@ public enum WalletAction: Hashable, Sendable {
 public struct Redemption: Hashable, Sendable {
   /// The channel's highest voucher.
   public let voucher: Voucher
-  /// The claimed total afterwards. It is less than the voucher if the channel holds less.
+  /// The claimed total afterwards. It is less than the voucher if less is earned, or if the channel holds less.
   public let totalMicros: Int64
   /// By how much that raises the claimed total.
   let addedMicros: Int64

@@ -27,6 +27,7 @@ extension WalletCore {
   private var hasUnclaimedChannel: Bool { memory.channels.contains { $0.isIncoming && $0.state?.isEmpty != true } }
 
   private func isWaitingForMoney(_ demand: WalletDemand) -> Bool {
-    lockedMicros(demand) > 0 || !memory.unsettled.isEmpty || memory.channels.contains { $0.state == nil }
+    let awaitsReturn = memory.channels.contains { !$0.isIncoming && $0.returnableMicros(demand) > 0 }
+    return awaitsReturn || !memory.unsettled.isEmpty || memory.channels.contains { $0.state == nil }
   }
 }

@@ -25,13 +25,18 @@ extension WalletCore {
     }
   }
 
-  /// Retires the channels whose renters want their money back, and all of them when the owner withdraws.
+  /// Retires the channels whose renters want their money back or have left an advance unused, and all of them when the
+  /// owner withdraws.
   mutating func reviewIncoming(_ demand: WalletDemand, now: Timestamp) {
     for (index, record) in memory.channels.enumerated() where record.isIncoming && !record.isRetired {
       guard let use = demand.channels[record.channel.id], use.acknowledgedMicros > 0 else { continue }
       // A renter that owes something has to wait for its notice to run out.
       let isAskedBack = record.state?.withdrawal != nil && !use.isRenterInDebt
-      let mayClose = !use.hasOpenLease && (isAskedBack || destination != nil)
+      // The wait lets an advance pay for the renter's next lease.
+      let idleSince = use.advanceMicros > 0 && !use.hasOpenLease ? record.idleSince ?? now : nil
+      memory.channels[index].idleSince = idleSince
+      let hasUnusedAdvance = idleSince.map { now >= $0 + policy.idleMilliseconds } ?? false
+      let mayClose = !use.hasOpenLease && (isAskedBack || hasUnusedAdvance || destination != nil)
       if mayClose || use.isRetired { retire(index, now: now) }
     }
   }
@@ -42,7 +47,7 @@ extension WalletCore {
       guard record.isIncoming, let state = record.state, let use = demand.channels[record.channel.id] else {
         return nil
       }
-      let total = record.spentMicros(demand)
+      let total = record.earnedMicros(demand)
       let added = total - state.claimedMicros
       guard added > 0, isDue(added, of: record, use, chainTime: chainTime, now: now) else { return nil }
       let deadline = record.withdrawalDeadline ?? .maximum
@@ -59,6 +64,10 @@ extension WalletCore {
     let cost = typicalCostMicros
     let sinceLastClaim = record.claimedAt.map { chainTime - $0 } ?? now - record.watchedSince
     if state.withdrawal != nil || record.isRetired {
+      // Each reading earns a little more of an advance, and claiming every time would spend it on gas.
+      let hasTime = chainTime + Self.closingIntervalMilliseconds < record.withdrawalDeadline ?? .maximum
+      let isStillEarning = use.hasOpenLease && use.advanceMicros > 0
+      if isStillEarning, hasTime { return sinceLastClaim >= Self.closingIntervalMilliseconds }
       let isFirst = record.claimedAt.map { $0 < state.withdrawal?.time ?? .maximum } ?? true
       return isFirst || added >= cost || sinceLastClaim >= Self.closingIntervalMilliseconds
     }
@@ -78,13 +87,13 @@ extension WalletCore {
     }
   }
 
-  /// The refunds that are due. A channel is refunded once the ledger counts it as no cover, and its vouchers are claimed.
+  /// The refunds that are due. A channel is refunded once the ledger counts it as no cover, and its earnings are claimed.
   func refunds(_ demand: WalletDemand) -> [WalletAction] {
     memory.channels.compactMap { record in
       guard record.isIncoming, let state = record.state, let use = demand.channels[record.channel.id] else {
         return nil
       }
-      let isClaimed = record.spentMicros(demand) == state.claimedMicros
+      let isClaimed = record.earnedMicros(demand) == state.claimedMicros
       guard use.isRetired, !use.hasOpenLease, isClaimed, !state.isEmpty else { return nil }
       return .refund(record.channel, micros: state.balanceMicros - state.claimedMicros)
     }

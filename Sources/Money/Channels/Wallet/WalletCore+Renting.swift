@@ -146,17 +146,18 @@ extension WalletCore {
     activeAt = now
   }
 
-  /// The notices and withdrawals that are due. What vouchers have paid stays for the provider, however late it claims.
+  /// The notices and withdrawals that are due. What the provider has earned stays for it, however late it claims.
   func withdrawals(_ demand: WalletDemand, chainTime: Timestamp) -> [WalletAction] {
     outgoing.filter(\.isRetired).compactMap { record in
       let channel = record.channel
-      let unspent = record.unspentMicros(demand)
       if let withdrawal = record.state?.withdrawal, let deadline = record.withdrawalDeadline {
         let isOver = chainTime >= deadline
         return isOver && record.state?.isEmpty == false ? .withdrawal(channel, micros: withdrawal.micros) : nil
       }
-      let maySignMore = demand.channels[channel.id]?.isRetired == false
-      return unspent > 0 && !maySignMore ? .notice(channel, micros: unspent) : nil
+      let use = demand.channels[channel.id]
+      let micros = record.returnableMicros(demand) - (use?.possibleDebtMicros ?? 0)
+      let maySignMore = use?.isRetired == false
+      return micros > 0 && !maySignMore ? .notice(channel, micros: micros) : nil
     }
   }
 }

@@ -129,6 +129,10 @@ public struct ChannelUse: Sendable {
   public var hasOpenLease = false
   /// Whether the renter owes this node anything.
   public var isRenterInDebt = false
+  /// The part of the voucher that is neither earned nor collected.
+  public var advanceMicros: Int64 = 0
+  /// Of a restored renter: what vouchers that it has lost may have paid on top of this one.
+  public var possibleDebtMicros: Int64 = 0
 
   /// A channel that is not in use.
   public init(voucher: Voucher, node: NodeID, isIncoming: Bool) {
@@ -140,6 +144,6 @@ public struct ChannelUse: Sendable {
   /// Whether the renter has announced more than the provider has acknowledged.
   public var isAwaited: Bool { voucher.depositMicros > acknowledgedMicros }
 
-  /// The total that the provider may claim.
+  /// The total that counts as paid, including an advance.
   public var payableMicros: Int64 { isIncoming ? min(voucher.totalMicros, acknowledgedMicros) : voucher.totalMicros }
 }

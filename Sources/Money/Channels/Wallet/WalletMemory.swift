@@ -67,7 +67,17 @@ public struct ChannelRecord: Equatable, Codable, Sendable {
     state?.spentMicros(voucherMicros: demand.channels[channel.id]?.payableMicros ?? 0) ?? 0
   }
 
-  /// What still belongs to the renter, in micro-units.
+  /// What belongs to the provider, collected or not, in micro-units.
+  func earnedMicros(_ demand: WalletDemand) -> Int64 {
+    spentMicros(demand) - (demand.channels[channel.id]?.advanceMicros ?? 0)
+  }
+
+  /// What still belongs to the renter, including an advance, in micro-units.
+  public func returnableMicros(_ demand: WalletDemand) -> Int64 {
+    max(0, (state?.balanceMicros ?? 0) - earnedMicros(demand))
+  }
+
+  /// What no voucher has spent, in micro-units.
   public func unspentMicros(_ demand: WalletDemand) -> Int64 {
     max(0, (state?.balanceMicros ?? 0) - spentMicros(demand))
   }

@@ -10,6 +10,7 @@ struct Notice: Equatable, Sendable {
     case sale
     case leaseFailed = "lease_failed"
     case claim
+    case advance
     case test
     case machineDown = "machine_down"
     case gpuWithheld = "gpu_withheld"
@@ -29,7 +30,7 @@ struct Notice: Equatable, Sendable {
     case payoutDue = "payout_due"
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
-    var isTrouble: Bool { ![.sale, .leaseFailed, .claim, .test].contains(self) }
+    var isTrouble: Bool { ![.sale, .leaseFailed, .claim, .advance, .test].contains(self) }
   }
 
   /// Identifies a notice, so that it is announced once.
@@ -77,7 +78,9 @@ struct Notice: Equatable, Sendable {
 
   var kind: Kind { key.kind }
 
-  var logLevel: Logger.Level { state == .resolved || [.sale, .claim, .test].contains(kind) ? .notice : .warning }
+  var logLevel: Logger.Level {
+    state == .resolved || [.sale, .claim, .advance, .test].contains(kind) ? .notice : .warning
+  }
 
   /// - Parameter skipped: how many earlier notices of the kind a rate limit has left out.
   func document(node: NodeID, time: Timestamp, skipped: Int = 0) -> NoticeDocument {

@@ -17,7 +17,9 @@ nonisolated extension WalletRuntime: NoticeSource {
   }
 
   func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
-    Findings(problems: await ledger.read { notices($0) })
+    let advances = await LedgerActor.run { ledger.core.unusedAdvances(now: now) }
+    let events = advances.map { (notice: $0.notice(currency: node.genesis.currency), time: $0.time) }
+    return Findings(events: events, problems: await ledger.read { notices($0) })
   }
 
   /// What needs the owner's attention.
@@ -117,7 +119,7 @@ extension ChannelDocument {
     let deadline = record.withdrawalDeadline
     let state: State
     if record.isRetired || deadline != nil {
-      state = record.unspentMicros(demand) > 0 ? .closing : .closed
+      state = record.returnableMicros(demand) > 0 ? .closing : .closed
     } else if record.state?.isEmpty == true, record.spentMicros(demand) > 0 {
       state = .closed
     } else {

@@ -1,0 +1,84 @@
+import Channels
+import Market
+import Settlement
+
+/// What one node of an account has paid the other beyond all that it has been billed, and where that money is.
+///
+/// An advance stays in its channel until it is earned. Returning it needs no entry: a voucher counts only up to the
+/// channel's balance, so both nodes see the same refund on the chain.
+struct Advances {
+  /// The uncollected advance in each channel that has one, in micro-units.
+  private(set) var byChannel: [ChannelID: Int64] = [:]
+  /// The part of those that is in closing channels, and so covers no lease.
+  private(set) var returningMicros: Int64 = 0
+  /// The part that was paid by hand or has been collected. No channel can return it.
+  private(set) var outsideChannelsMicros: Int64
+
+  /// The advances that this node has received.
+  static func received(in journal: Journal) -> Advances {
+    let agreed = journal.agreed
+    let onItsWay = journal.claimed.paid
+    // Purchases and proceeds are paid out. They do not undo what the other node has paid.
+    let ownDebt = max(0, agreed.bought + agreed.payable - agreed.paid - onItsWay)
+    let surplus = -journal.creditGiven - onItsWay - ownDebt
+    return Advances(min(surplus, agreed.received), in: journal.channels, isIncoming: true)
+  }
+
+  /// The advances that this node has paid.
+  ///
+  /// - Parameter unknownMicros: what the other node may have earned beyond what the journal shows.
+  static func paid(in journal: Journal, unknownMicros: Int64) -> Advances {
+    let agreed = journal.agreed
+    let theirDebt = max(0, agreed.sold + agreed.receivable - agreed.received)
+    let surplus = -journal.creditTaken - unknownMicros - theirDebt
+    return Advances(min(surplus, agreed.paid), in: journal.channels, isIncoming: false)
+  }
+
+  private init(_ micros: Int64, in book: ChannelBook, isIncoming: Bool) {
+    outsideChannelsMicros = max(0, micros)
+    guard micros > 0 else { return }
+    // The oldest channels pay first, so the advance is in the newest.
+    for ledger in book.active.reversed() where ledger.isIncoming == isIncoming {
+      let advance = min(outsideChannelsMicros, ledger.uncollectedMicros)
+      guard advance > 0 else { continue }
+      byChannel[ledger.channel.id] = advance
+      outsideChannelsMicros -= advance
+      if ledger.isClosing { returningMicros += advance }
+    }
+  }
+
+  /// The sum of the uncollected advances.
+  var inChannelsMicros: Int64 { byChannel.values.sum { $0 } }
+}
+
+extension AccountCore {
+  func paidAdvances(in account: Account) -> Advances {
+    .paid(in: account.journal, unknownMicros: unknownCostMicros(in: account))
+  }
+
+  /// What a restored node may owe a provider that has not returned the account yet. Lost vouchers may have paid it.
+  func possibleDebtMicros(in account: Account) -> Int64 {
+    guard doubt(about: account) == .notCompared else { return 0 }
+    return max(0, account.journal.creditTaken + unknownCostMicros(in: account))
+  }
+
+  /// The most that the readings which a restore has lost can add. The own feed still lists the trades.
+  private func unknownCostMicros(in account: Account) -> Int64 {
+    guard let restore, doubt(about: account) == .notCompared else { return 0 }
+    let journal = account.journal
+    let affected = journal.charges.values.filter { charge in
+      !journal.isSold(charge) && charge.stopTime > restore.backupTime && charge.sale.terms.start < restore.time
+    }
+    return affected.sum { max(0, $0.sale.terms.total.micros - journal.cost(of: $0) - journal.claim(for: $0)) }
+  }
+
+  /// A renter can withdraw an uncollected advance, so for its credit that is a deposit and not a payment.
+  func countAdvancesAsDeposits(in funds: inout Funds, of journal: Journal, now: Timestamp) {
+    for (id, micros) in Advances.received(in: journal).byChannel {
+      guard let ledger = journal.channels.channels[id] else { continue }
+      funds.debt += Int128(micros)
+      funds.paid = max(0, funds.paid - Int128(micros))
+      if !ledger.isClosing, wallets.isWatched(ledger.channel, now: now) { funds.deposit += Int128(micros) }
+    }
+  }
+}
