@@ -22,7 +22,7 @@ public struct Balance: Hashable, Sendable {
 /// What one document adds to an account.
 struct Posting {
   /// The sum of a ``Balance`` to which it belongs.
-  enum Column { case sold, bought, received, paid, corrected, receivable, payable }
+  enum Column: Int, CaseIterable { case sold, bought, received, paid, corrected, receivable, payable }
 
   let column: Column
   /// Whether both nodes have signed it.
@@ -32,14 +32,14 @@ struct Posting {
 
 /// Running sums of postings. They are wide enough for whatever strangers have signed.
 struct RunningTotals: Sendable {
-  private var sums: [Posting.Column: Int128] = [:]
+  private var sums = [Int128](repeating: 0, count: Posting.Column.allCases.count)
 
-  mutating func add(_ micros: Int64, to column: Posting.Column) { sums[column, default: 0] += Int128(micros) }
+  mutating func add(_ micros: Int64, to column: Posting.Column) { sums[column.rawValue] += Int128(micros) }
 
   /// The sums, with what channels have paid.
   func balance(addingReceived received: Int128 = 0, paid: Int128 = 0) -> Balance {
     func sum(_ column: Posting.Column, plus added: Int128 = 0) -> Int64 {
-      Int64(jsonClamping: sums[column, default: 0] + added)
+      Int64(jsonClamping: sums[column.rawValue] + added)
     }
     return Balance(
       sold: sum(.sold), bought: sum(.bought), received: sum(.received, plus: received), paid: sum(.paid, plus: paid),
