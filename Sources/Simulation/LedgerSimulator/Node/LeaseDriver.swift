@@ -46,7 +46,7 @@ final class LeaseDriver {
         return
       }
       node.market.post(.supply(.leaseEnded(trade, at: min(time, world.time))))
-      node.supply?.wake()
+      node.noteChange()
     case .keep, .send, .booked, .refuse: preconditionFailure("the ledger carries these out itself")
     }
   }
@@ -119,8 +119,7 @@ final class LeaseDriver {
     guard node.owner.machine != nil else { return }
     let sellable = machine.sellable
     node.market.post(.supply(.machineChanged(gpus: sellable.gpus, availability: sellable.availability, cluster: nil)))
-    node.ticker.set(after: 5000)
-    node.supply?.wake()
+    node.noteChange()
   }
 
   func publishListing() {

@@ -18,7 +18,9 @@ final class RunningNode {
   private(set) lazy var wallets = WalletDriver(self)
   private(set) lazy var supply = owner.role == .provider ? SupplyDriver(self) : nil
   private lazy var timer = Alarm(on: self) { [unowned self] in post(.timer) }
-  private(set) lazy var ticker = Alarm(on: self) { [unowned self] in tick() }
+  private lazy var ticker = Alarm(on: self) { [unowned self] in tick() }
+  private lazy var dialler = Alarm(on: self) { [unowned self] in updatePeers() }
+  private var tickPause: Int64 = 0
   private var settling = SettlingTrades()
   private var replies: [CommandID: (Result<OrderID, CommandRefusal>) -> Void] = [:]
   private var interests: [NodeID] = []
@@ -52,9 +54,8 @@ final class RunningNode {
     postProfile(of: owner.key)
     post(.start)
     for provider in ledger.providersWithoutProfile { postProfile(of: provider) }
-    supply?.wake()
     leases.connectWorker()
-    ticker.set(after: 5000)
+    noteChange()
   }
 
   /// Does something later, unless the process has ended by then.
@@ -74,6 +75,11 @@ final class RunningNode {
     interests.append(other)
     after(.minute) { self.interests.removeFirst() }
     post(.asked(other, opens: opens))
+  }
+
+  private func updatePeers() {
+    let wanted = ledger.wantedPeers + interests
+    if exchange(&wantedPeers, with: wanted) != wanted { market.post(.leasesOpen(with: wanted)) }
   }
 
   private func follow(_ effect: NodeEffect) {
@@ -122,8 +128,7 @@ final class RunningNode {
     let value = try body(&ledger, &effects)
     for effect in effects { carryOut(effect) }
     if let wake = ledger.nextWake { timer.set(after: max(5, wake - world.time)) }
-    let wanted = ledger.wantedPeers + interests
-    if exchange(&wantedPeers, with: wanted) != wanted { market.post(.leasesOpen(with: wanted)) }
+    dialler.set(after: 500)
     return value
   }
 
@@ -151,12 +156,17 @@ final class RunningNode {
     after(diskBusyUntil - world.time) { [self] in
       owner.store(rows)
       if let token { post(.written(token)) }
-      ticker.set(after: 5000)
-      if rows.contains(where: { $0.kind == .account }) { supply?.wake() }
+      if rows.contains(where: { $0.kind == .account }) { noteChange() }
     }
   }
 
   /// A real node ticks every five seconds, which matters only after something has happened.
+  func noteChange() {
+    tickPause = 5000
+    ticker.set(after: tickPause)
+    supply?.wake()
+  }
+
   private func tick() {
     let events = market.ask {
       $0.keyEvents(watching: accounts.watchedKeys) + $0.tradeEvents(unknownTo: accounts.ownKeys)
@@ -169,6 +179,8 @@ final class RunningNode {
     if market.ask({ $0.peer(world.witness.nodeID) == nil }) {
       market.post(.join(through: VirtualNetwork.address(of: world.witness.index)))
     }
-    ticker.set(after: .minute)
+    if ledger.accounts.claims.live.contains(where: \.isOpen) { supply?.wake() }
+    tickPause = min(6 * tickPause, .slot / 2)
+    ticker.set(after: tickPause)
   }
 }

@@ -28,7 +28,7 @@ final class SupplyDriver {
     // A real node reconciles every second, which matters only after a change.
     enqueue(
       { [unowned self] in .reconcile(inputs()) },
-      then: { [unowned self] in wake(after: core.outcome.hasPlanned ? 55_000 : 5000) })
+      then: { [unowned self] in wake(after: core.outcome.hasPlanned ? .slot : 5000) })
   }
 
   init(_ node: RunningNode) {

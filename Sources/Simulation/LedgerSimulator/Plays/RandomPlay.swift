@@ -59,7 +59,7 @@ struct RandomPlay {
       var settings = Settings()
       settings.wallet = usingWallets ? wallet : nil
       settings.sell(gpus == 0 ? "2 h100-sxm-80g" : "all", at: money(world.draw(1_800_000...2_400_000)))
-      settings.policy.earlyEnd = world.happens(oneIn: 2) ? .wholeWindow : .timeUsed
+      settings.policy.earlyEnd = world.happens(oneIn: paysFirst ? 2 : 3) ? .timeUsed : .wholeWindow
       settings.policy.strangerMicros = paysFirst ? 0 : world.draw(2...6) * .dollar
       settings.policy.strangersMicros = world.draw(8...24) * .dollar
       if !paysFirst { settings.policy.known = Set(world.customers.filter { _ in !world.happens(oneIn: 4) }.map(\.key)) }
