@@ -5,12 +5,13 @@ import NodeCrypto
 
 /// What the ledger learns from the feeds about keys.
 extension NodeCore {
-  /// This node's former keys, and the successors of other keys.
+  /// This node's former keys, and the handovers of other owners' keys.
   package func keyEvents(watching keys: [NodeID]) -> [LedgerEvent] {
     let isPartial = ownKeys.contains { (feeds.feed(of: $0)?.base ?? 0) > 0 }
     var events = [LedgerEvent.history(formerKeys: predecessors(of: own), isFeedPartial: isPartial)]
-    for first in keys {
-      let succession = succession(from: first)
+    for key in keys {
+      // A restored node may know only an owner's latest key, and would refuse what the earlier ones have signed.
+      let succession = predecessors(of: key).reversed() + succession(from: key)
       events += zip(succession, succession.dropFirst()).map { LedgerEvent.handedOver(from: $0, to: $1) }
     }
     return events
