@@ -94,7 +94,8 @@ extension AccountCore {
     guard let journal = accounts[node]?.journal, !journal.channels.channels.isEmpty else { return }
     let agreed = journal.agreed
     let owed = agreed.net + journal.claimsOfRunningSales - pendingClaimMicros(with: node).incoming
-    accounts[node]?.arrears.note(paidMicros: agreed.received, owedMicros: owed, now: now)
+    accounts[node]?.arrears.note(
+      paidMicros: agreed.received, owedMicros: owed, isPaused: journal.creditPauses.sold > 0, now: now)
     let cover = presentCover(of: node, now: now)
     accounts[node]?.coverMicros = cover
   }

@@ -7,16 +7,19 @@ import Market
 struct Arrears: Sendable {
   /// What the renter has to have paid in all to be up to date, and since when.
   private var due: (totalMicros: Int64, since: Timestamp)?
+  private var isFirstNote = true
 
   /// Notes what the renter has paid in all and what it owes now.
-  mutating func note(paidMicros: Int64, owedMicros: Int64, now: Timestamp) {
+  mutating func note(paidMicros: Int64, owedMicros: Int64, isPaused: Bool, now: Timestamp) {
+    // A renter that was paused before this node started has had its grace.
+    let wasLate = exchange(&isFirstNote, with: false) && isPaused
     let total = paidMicros + owedMicros
     if owedMicros <= 0 {
       due = nil
     } else if let earlier = due, paidMicros < earlier.totalMicros {
       due = (min(earlier.totalMicros, total), earlier.since)
     } else {
-      due = (total, now)
+      due = (total, wasLate ? .zero : now)
     }
   }
 
