@@ -8,6 +8,7 @@ import Standing
 /// The idempotency keys of new offers are saved first, so that the store tells after a crash which were placed.
 package struct StandingOffers: Sendable {
   enum Step {
+    case adoptRecovered(SupplyInputs)
     case plan(SupplyInputs)
     case planned(SupplyInputs)
     case make(OfferChange, on: MachineName, key: Digest?)
@@ -70,12 +71,12 @@ package struct StandingOffers: Sendable {
 
   mutating func take(_ step: Step, _ context: SupplyContext) -> [SupplyStep] {
     switch step {
+    case .adoptRecovered(let inputs): return adoptRecoveredOffers(inputs, context)
     case .plan(let inputs):
       guard isInUse || !inputs.pricing.offers.isEmpty else { return [] }
-      let notes = adoptRecoveredOffers(inputs, context)
       let found = context.market.supply(now: context.time)
       let job = PlanningJob(standing: self, found: found, inputs: inputs, time: context.time)
-      return notes + [.perform(.plan(job)), .standing(.planned(inputs))]
+      return [.perform(.plan(job)), .standing(.planned(inputs))]
     case .planned(let inputs):
       guard case .planned(let plan) = context.answer else { preconditionFailure("a planning job was not run") }
       let withdraws = plan.changes.contains(where: \.change.withdraws)
@@ -126,7 +127,7 @@ package struct StandingOffers: Sendable {
 
   /// Peers return the offers that were placed after a backup, but not whether a standing offer placed them.
   private mutating func adoptRecoveredOffers(_ inputs: SupplyInputs, _ context: SupplyContext) -> [SupplyStep] {
-    guard let span = record.lostSpan else { return [] }
+    guard let span = record.lostSpan, inputs.canPlan else { return [] }
     record.lostSpan = nil
     let classes = inputs.situation.soldClasses
     let recovered = context.market.book.orders(ownedBy: context.market.own).map(\.order).filter { order in
@@ -134,7 +135,18 @@ package struct StandingOffers: Sendable {
       return span.contains(order.priority.time.milliseconds) && !context.market.isResale(order.id) && !keeps(order.id)
     }
     for order in recovered { record.offers[order.id] = 0 }
-    return recovered.map { .log(.adopted($0.id)) }
+    let notes = recovered.map { SupplyStep.log(.adopted($0.id)) }
+    guard inputs.machine != nil else { return notes }
+
+    // Offers that have left the book would otherwise get back the hours of leases that end early.
+    let sales = context.market.supply(now: context.time).values.flatMap { $0.sales + $0.released }
+    for sale in sales
+    where classes.contains(sale.gpuClass) && context.market.book.order(sale.offer) == nil && !keeps(sale.offer) {
+      record.offers[sale.offer] = 0
+    }
+    // One of them may belong to a claim that has not come back yet, so none is reused.
+    return notes
+      + recovered.map { .standing(.make(.cancel($0.id), on: context.market.machine.machine(selling: $0.id), key: nil)) }
   }
 
   /// The offer whose price a change would raise. If it cannot get its higher price, it must not sell at the old one.

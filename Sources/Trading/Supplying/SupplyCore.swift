@@ -111,7 +111,9 @@ package struct SupplyCore: Sendable {
       guard resales.areKnown else { return [] }
       let moving: [SupplyStep] = inputs.cluster == nil ? [] : [.core(.moveLeases)]
       let planning: [SupplyStep] = inputs.canPlan ? [.core(.plan(inputs))] : []
-      return moving + [.manual(.publish), .core(.recover(then: [.manual(.review)] + planning))]
+      return moving + [
+        .manual(.publish), .core(.recover(then: [.standing(.adoptRecovered(inputs)), .manual(.review)] + planning)),
+      ]
     case .moveLeases:
       let moves = context.market.strandedLeaseMoves(now: context.time)
       return [.tell(.moveLeases(moves))] + moves.map { .log(.moved($0)) }

@@ -40,4 +40,10 @@ package struct StandingRecord: Equatable, Sendable {
   package var lostSpan: Range<Int64>?
 
   package init() {}
+
+  /// Peers return the offers that were placed after a backup, but not whether a standing offer placed them.
+  package mutating func noteRestore(lastEntry: Timestamp, now: Timestamp) {
+    let start = lostSpan?.lowerBound ?? lastEntry.milliseconds + 1
+    lostSpan = start..<max(start, now.milliseconds)
+  }
 }

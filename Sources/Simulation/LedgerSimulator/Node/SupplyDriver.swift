@@ -33,9 +33,12 @@ final class SupplyDriver {
 
   init(_ node: RunningNode) {
     self.node = node
+    let head = node.market.ask { $0.feeds.head(of: $0.own) }
+    if node.market.storeOrigin == .copied {
+      node.owner.disk.supply.core.standing.noteRestore(lastEntry: head.time, now: node.world.time)
+    }
     core = SupplyCore(node.owner.disk.supply.core)
-    let head = node.market.ask { $0.feeds.head(of: $0.own).sequence }
-    files.keyedOrders = files.keyedOrders.filter { $0.value.sequence <= head }
+    files.keyedOrders = files.keyedOrders.filter { $0.value.sequence <= head.sequence }
   }
 
   private var world: World { node.world }

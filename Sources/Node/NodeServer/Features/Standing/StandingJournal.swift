@@ -30,13 +30,6 @@ struct StandingJournal: Codable, Equatable {
     }
   }
 
-  /// Peers return the offers that were placed after a backup, but not whether a standing offer placed them. Without a
-  /// worker, nothing else would keep their GPUs from being offered a second time.
-  mutating func noteRestore(lastEntry: Timestamp, now: Timestamp) {
-    let start = lostSpan?.lowerBound ?? lastEntry.milliseconds + 1
-    lostSpan = start..<max(start, now.milliseconds)
-  }
-
   static func file(in directory: DataDirectory) -> StateFile<StandingJournal> {
     let advice = "Remove it, start the node, and cancel its offers"
     return StateFile(directory.resolve("standing.json"), version: 1, onDamage: .refuse(advice: advice))

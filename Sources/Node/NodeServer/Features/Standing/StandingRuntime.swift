@@ -49,9 +49,9 @@ actor StandingRuntime {
     machine = WorkerMachine(source.genesis)
     let file = StandingJournal.file(in: directory)
     var journal = try file.load() ?? StandingJournal()
-    if context.origin == .copied, leases.worker == nil, !settings.offers.isEmpty {
+    if context.origin == .copied, !settings.offers.isEmpty {
       let lastEntry = await context.node.read { core, _ in core.feeds.head(of: core.own).time }
-      journal.noteRestore(lastEntry: lastEntry, now: context.clock.now)
+      journal.record.noteRestore(lastEntry: lastEntry, now: context.clock.now)
       try file.save(journal)
     }
     self.journal = journal
