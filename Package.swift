@@ -417,7 +417,7 @@ let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
   "Simulator", "LedgerSimulator", "Standing", "Supplying", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
-  "Profiles", "Supplying", "WorkerCore",
+  "Profiles", "WorkerCore",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {
