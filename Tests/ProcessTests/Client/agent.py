@@ -39,8 +39,10 @@ async def main():
         assert (await call("results", job=job, file="outputs/checkpoint.json"))["accuracy"] > 0.8
         await call("results", True, job=job, file="../../train.py")
         # A job that ends before its lease begins leaves all ten minutes to the next one.
-        task["duration"] = "20m"
-        assert "the token has only 0.316666 USD left" in await call("launch", True, **task)
+        task["duration"] = "26m"
+        refusal = await call("launch", True, **task)
+        # The second lease counts in full, and the drained one only with what it delivered.
+        assert 0.5 < float(refusal.split("the token has only ")[1].split()[0]) <= 0.666666, refusal
 
 
 asyncio.run(main())
