@@ -85,10 +85,12 @@ struct ManualOffers: Sendable {
     case .resume(let original, let previous):
       return resume(original, after: previous, context, standing: standing.orders)
     case .placed(let original, let step):
+      let again = SupplyStep.manual(.resume(original: original, previous: step))
       switch context.result {
+      // The old offer has sold more at the last moment.
+      case .failure(.suspended): return [again]
       case .failure(let refusal): return note(refusal, of: original)
       case .success(let id):
-        let again = SupplyStep.manual(.resume(original: original, previous: step))
         return record(id, replacing: original, context) + [.manual(.save(then: [again]))]
       }
     case .cancelForOwner(let id): return cancelForOwner(id, context)
@@ -155,7 +157,10 @@ struct ManualOffers: Sendable {
     }
     let orders = offer.withdrawn + offer.currentReplacements.map(\.id)
     let open = orders.filter { context.market.canStillSell($0, now: context.time) }
-    return open.reduce([.manual(.retire(original: offer.original, orders))]) { [.manual(.cancel($1, then: $0))] }
+    // A replacement that the owner has amended can have replacements of its own.
+    let amended = offer.currentReplacements.map(\.id).filter(hasWithdrawn)
+    let retiring = amended.map(Step.cancelForOwner) + [.retire(original: offer.original, orders)]
+    return open.reduce(retiring.map(SupplyStep.manual)) { [.manual(.cancel($1, then: $0))] }
   }
 
   // MARK: Resuming
@@ -174,8 +179,9 @@ struct ManualOffers: Sendable {
     case .refused(let violation): return note(.policy(violation), of: original)
     case .displace(let id): return [.manual(.cancel(id, then: again))]
     case .withdraw(let id):
+      if offers[index].withdrawn.contains(id) { return [.manual(.cancel(id, then: again))] }
       offers[index].withdraw(id)
-      return [.manual(.save(then: [.manual(.cancel(id, then: again))]))]
+      return [.manual(.save(then: [.manual(.resume(original: original, previous: nil))]))]
     case .place(let replacement, let placement):
       let command = OrderCommand.place(.offer(replacement), placement: placement)
       return [.submit(command, key: offers[index].nextKey), .manual(.placed(original: original, by: step))]

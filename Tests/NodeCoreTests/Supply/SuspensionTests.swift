@@ -124,6 +124,36 @@ struct SuspensionTests {
     #expect(try openOffers().allSatisfy { $0.offer.price == Price(micros: 2_000_000) })
   }
 
+  @Test("an offer stays on sale while it is replaced, and its id leads to the replacement")
+  func seamlessReplacement() throws {
+    let id = try offer()
+    try buy(1, from: 700, until: 900)
+    try buy(2, from: 700, until: 900)
+    supplier.interfere = { [provider] in #expect((try? provider.running().ownOfferedGPUs) == 8) }
+    try endLease(of: 1)
+    #expect(try follow() == ["8 600-1200 less 2 700-900"])
+    try endLease(of: 2)
+    #expect(try follow() == ["8 600-1200"])
+    #expect(try provider.running().openReplacements(of: id, now: provider.time) == openOffers().map(\.id))
+  }
+
+  @Test("a sale just before the replacement is not offered again", arguments: 1...8)
+  func saleDuringReplacement(effect: Int) throws {
+    report(gpus: 64)
+    try offer()
+    try buy(1, from: 700, until: 900)
+    try endLease(of: 1)
+    var count = 0
+    supplier.interfere = {
+      count += 1
+      if count == effect { #expect(throws: Never.self) { try buy(2, from: 700, until: 900) } }
+    }
+    let offers = try follow()
+    let sale = try #require(provider.settled.first { $0.terms.gpus == 2 })
+    let isFromReplacement = try openOffers().first?.id == sale.terms.offer
+    #expect(offers == [isFromReplacement ? "8 600-1200" : "8 600-1200 less 2 700-900"])
+  }
+
   @Test("no piece is smaller than the owner's minimum")
   func minimum() throws {
     try offer(minimumGPUs: 4)

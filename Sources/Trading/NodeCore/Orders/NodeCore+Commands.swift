@@ -24,12 +24,13 @@ extension NodeCore {
 
   /// The command with what the owner's policy and the machine add to an offer.
   private func completed(_ command: OrderCommand, at time: Timestamp) -> OrderCommand {
-    guard case .place(let body, let isApart, let placement) = command,
+    guard case .place(let body, let isApart, var placement) = command,
       case .offer(var offer) = offerPolicy.completing(body)
     else { return command }
     let name = placement.machine ?? bestMachine(for: offer, at: time)
     offer.attributes = stock(of: name).availability.addingDriver(to: offer.attributes)
-    return .place(.offer(offer), isApart: isApart, placement: OrderPlacement(machine: name, cutouts: placement.cutouts))
+    placement.machine = name
+    return .place(.offer(offer), isApart: isApart, placement: placement)
   }
 
   private mutating func refusal(of command: OrderCommand, at time: Timestamp) -> CommandRefusal? {
@@ -38,6 +39,11 @@ extension NodeCore {
     if let storeTrouble { return .storeFailing(storeTrouble) }
     switch command {
     case .place(let body, _, let placement):
+      if let old = placement.predecessor {
+        // A replacement is checked once its predecessor has made room.
+        if canStillSell(old.id, now: time) { return nil }
+        if old != predecessor(old.id) { return .suspended(old.id) }
+      }
       do { try OrderRules.check(body, placedAt: time, genesis: genesis) } catch { return .order(error) }
       if let violation = violation(of: body, replacing: nil) { return .policy(violation) }
       let name = placement.machine ?? .sole
@@ -111,6 +117,9 @@ extension NodeCore {
     var done = 0
     for (id, command) in outbox.commands {
       guard builder.hasRoom else { break }
+      if case .place(_, _, let placement) = command, let old = placement.predecessor, exchange.isLive(old.id, of: own) {
+        write(.cancel(old.id), &builder)
+      }
       // Checked again: time has passed, and earlier commands of the same entry count.
       if let error = refusal(of: command, at: builder.time) {
         done += 1

@@ -3,6 +3,14 @@ import NodeCrypto
 
 /// How this node places an order, beyond its terms: which machines and hours it is about.
 public struct OrderPlacement: Equatable, Sendable {
+  /// An offer that is cancelled in the entry that places its replacement, so that its hours never leave the book.
+  struct Predecessor: Equatable, Sendable {
+    let id: OrderID
+    /// The sales that the replacement allows for. After any other, the offer is only cancelled.
+    let sales: Set<TradeID>
+  }
+
+  var predecessor: Predecessor?
   /// Of an offer: the machine of the cluster that it sells; nil to let the node choose.
   public var machine: MachineName?
   /// Of an offer: the cutouts of its ``OfferShape``.

@@ -25,9 +25,32 @@ extension NodeCore {
   ///
   /// - Parameter standing: the orders that standing offers have placed.
   public func resumptionStep(for offer: SuspendedOffer, standing: Set<OrderID>, now: Timestamp) -> ResumptionStep {
-    guard let unsold = unsold(of: offer, now: now) else { return .expired }
-    // The node may have crashed between recording a withdrawal and cancelling the order.
-    if let id = offer.withdrawn.first(where: { canStillSell($0, now: now) }) { return .withdraw(id) }
+    guard let unsold = unsold(of: offer, now: now) else {
+      // The owner may have extended a replacement, and still knows it by the original's id.
+      return openReplacements(of: offer.original, now: now).isEmpty ? .expired : .wait
+    }
+    let step = placingStep(for: offer, unsold: unsold, standing: standing, now: now)
+    guard let old = unsold.leaving.first else { return step }
+    guard unsold.leaving.count == 1, case .place(let replacement, var placement) = step else { return .withdraw(old) }
+    placement.predecessor = predecessor(old)
+    return .place(replacement, placement)
+  }
+
+  /// The offers that now sell the hours of one that the node has withdrawn, the oldest first.
+  public func openReplacements(of id: OrderID, now: Timestamp) -> [OrderID] {
+    guard let offer = suspendedOffers.first(where: { $0.withdrawn.contains(id) }) else { return [] }
+    return offer.currentReplacements.map(\.id).flatMap {
+      canStillSell($0, now: now) ? [$0] : openReplacements(of: $0, now: now)
+    }
+  }
+
+  func predecessor(_ id: OrderID) -> OrderPlacement.Predecessor {
+    OrderPlacement.Predecessor(id: id, sales: Set(committedSales(of: id).map(\.id)))
+  }
+
+  private func placingStep(
+    for offer: SuspendedOffer, unsold: UnsoldHours, standing: Set<OrderID>, now: Timestamp
+  ) -> ResumptionStep {
     let home = machine.machine(selling: offer.replacements.last?.id ?? offer.original)
     guard machine.whole.availability.state == .selling,
       let (name, planned) = bestPlan(for: unsold, from: home, standing: standing, now: now)
@@ -58,7 +81,7 @@ extension NodeCore {
     for unsold: UnsoldHours, from home: MachineName, standing: Set<OrderID>, now: Timestamp
   ) -> (machine: MachineName, shapes: [OfferShape])? {
     let gpuClass = unsold.terms.gpuClass
-    let movable = Set(unsold.movable.map(\.id))
+    let movable = Set(unsold.movable.map(\.id) + unsold.leaving)
     let everything = unsold.shapes()
     // An offer that is on sale in full needs no look at each machine of a cluster.
     guard !unsold.areOnSale else { return nil }
@@ -111,6 +134,7 @@ extension NodeCore {
       let slots = terms.window.remainder(from: genesis.slot(startingFrom: now))
     else { return nil }
     var unsold = UnsoldHours(terms: terms, slots: slots, limits: genesis.limits)
+    unsold.leaving = offer.withdrawn.filter { canStillSell($0, now: now) }
     for id in offer.withdrawn { unsold.gpus.add(unsoldGPUs(of: id)) }
     for replacement in offer.replacements {
       let outline = OfferBlock(gpus: Int64(replacement.gpus), slots: replacement.window)

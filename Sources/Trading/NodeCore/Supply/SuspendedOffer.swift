@@ -52,7 +52,7 @@ public struct SuspendedOffer: Hashable, Sendable {
 
 /// The next step towards putting a suspended offer back on sale.
 public enum ResumptionStep: Equatable, Sendable {
-  /// Record this offer as withdrawn, and cancel it.
+  /// Record this offer as withdrawn, or cancel it if it is recorded already.
   case withdraw(OrderID)
   /// Cancel this order of a standing offer. Offers placed by hand have priority.
   case displace(OrderID)

@@ -14,6 +14,8 @@ struct UnsoldHours {
   /// The open replacements on these terms, with what each has left. That is part of ``gpus``, so that pieces can be
   /// joined when the gap between them closes.
   var movable: [(id: OrderID, gpus: StepCalendar)] = []
+  /// The offers that are recorded as withdrawn, but not cancelled yet.
+  var leaving: [OrderID] = []
   /// The slots that leases have released. They sell even if they are fewer than the shortest lease.
   var released: [SlotRange] = []
 
