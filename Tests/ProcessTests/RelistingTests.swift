@@ -33,6 +33,8 @@ extension ContainerTests {
         }
         try await restartAndPlan()
         #expect(try await openOffers(of: provider).map { [$0.id: $0.gpus] } == [[relisted.id: 2]])
+        let amended: OrderDocument = try await provider.document("amend", "\(original.id) at 3")
+        #expect(amended.id == relisted.id && amended.priceMicros == 3_000_000)
 
         // The machine has room for them again, so only the node's memory keeps it from offering them a second time.
         #expect(try await provider.command("cancel", relisted.id).isSuccess)

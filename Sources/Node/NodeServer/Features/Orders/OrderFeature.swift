@@ -54,10 +54,14 @@ struct OrderFeature: NodeFeature {
     routes.add(API.amendOrder) { request in
       let id = try await identifier(request)
       try await refuseIfResale(id)
-      return try await amend(id, by: try await request.body())
+      return try await amendOrderOrReplacements(id, by: try await request.body())
     }
     routes.add(API.checkOrder) { request in try await check(try await request.body()) }
-    routes.add(API.checkAmendment) { request in try await check(identifier(request), by: request.body()) }
+    routes.add(API.checkAmendment) { request in
+      let id = try await identifier(request)
+      let change = try await request.body()
+      return try await check(targets(of: change, to: id)[0], by: change)
+    }
     routes.add(API.why) { request in
       let id = try await identifier(request)
       let answer = await WriterActor.run {
@@ -231,6 +235,34 @@ struct OrderFeature: NodeFeature {
       warnings.append(doubt)
     }
     return (before, body, warnings)
+  }
+
+  /// The orders that a change applies to: the order itself, or those with which the node has replaced it. Never empty.
+  private func targets(of request: AmendRequest, to id: OrderID) async throws -> [OrderID] {
+    let replacements = await node.read { core, now in core.openReplacements(of: id, now: now) }
+    guard replacements.count > 1 else { return [replacements.first ?? id] }
+    for replacement in replacements {
+      let (before, body, _) = try await amended(replacement, by: request)
+      guard body.window != before.body.window else { continue }
+      let ids = replacements.map { $0.short(10) }.joined(separator: ", ")
+      throw Problem.notNow("The offer has been split", "to change its hours, amend one of its parts: \(ids)")
+    }
+    return replacements
+  }
+
+  /// An offer's id keeps working after the node has replaced the offer. The answer is then the first replacement.
+  private func amendOrderOrReplacements(_ id: OrderID, by request: AmendRequest) async throws -> OrderDocument {
+    do {
+      return try await amend(id, by: request)
+    } catch let refusal as CommandRefusal {
+      guard await node.read({ core, _ in core.suspendedOfferIndex(of: id) != nil }) else { throw refusal }
+    }
+    // Between two steps of the supply core, so that no replacement is under way.
+    return try await standing.turns.run {
+      var answers: [OrderDocument] = []
+      for target in try await targets(of: request, to: id) { answers.append(try await amend(target, by: request)) }
+      return answers[0]
+    }
   }
 
   /// Amends an own order; the answer says whether it kept its priority.
