@@ -22,9 +22,8 @@ public struct ChannelBook: Sendable {
 
   /// The channels that hold money or may, the oldest first.
   var active: [ChannelLedger] {
-    activeIDs.compactMap { channels[$0] }.sorted {
-      ($0.channel.salt.openedAt, $0.channel.id) < ($1.channel.salt.openedAt, $1.channel.id)
-    }
+    let ages = activeIDs.compactMap { id in channels[id].map { (openedAt: $0.channel.salt.openedAt, id: id) } }
+    return ages.sorted(by: <).compactMap { channels[$0.id] }
   }
 
   mutating func post(_ signed: Signed<Voucher>, isIncoming: Bool) {
