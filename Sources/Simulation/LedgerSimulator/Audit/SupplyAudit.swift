@@ -122,8 +122,8 @@ struct SupplyAudit {
 
   func checkDeliveries() {
     for deal in sales {
-      // One container takes a moment to make way for the next.
-      let excess = deliveredWithResales(deal).subtracting(deal.sale.hours)
+      // One container takes a moment to make way for the next, and none is stopped while the worker is down.
+      let excess = deliveredWithResales(deal).subtracting(deal.sale.hours).removing(provider.machine?.outages ?? [])
       world.require(
         excess.blocks.allSatisfy { $0.end - $0.start < 5000 }, .deliveredOnce, "\(deal): \(world.text(excess))")
     }

@@ -22,7 +22,8 @@ struct Move {
   static func all(in world: World) -> [Move] {
     let topics = [
       RentingMoves(world: world).all, ProvidingMoves(world: world).all, MoneyMoves(world: world).all,
-      ClaimMoves(world: world).all, FaultMoves(world: world).all, StrangerMoves(world: world).all, PriceMoves(world: world).all,
+      ClaimMoves(world: world).all, FaultMoves(world: world).all, StrangerMoves(world: world).all,
+      PriceMoves(world: world).all,
     ]
     return Array(topics.joined())
   }

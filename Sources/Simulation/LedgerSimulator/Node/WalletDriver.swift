@@ -96,7 +96,9 @@ final class WalletDriver {
 
   private func choose(for bid: Bid, isApart: Bool) -> [Purchase] {
     let demand = node.ledger.walletDemand(now: world.time)
-    let planner = node.market.ask { DepositPlanner(market: $0, accounts: node.accounts, wallet: cores[0], demand: demand, now: world.time) }
+    let planner = node.market.ask {
+      DepositPlanner(market: $0, accounts: node.accounts, wallet: cores[0], demand: demand, now: world.time)
+    }
     return planner.choose(for: bid, isApart: isApart, skipping: purchases.patience.skipped(now: world.time)).purchases
   }
 }

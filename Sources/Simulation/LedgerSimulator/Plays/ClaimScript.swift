@@ -7,12 +7,14 @@ public struct ClaimScript: Sendable, CustomStringConvertible {
   /// Something that one of the parties does, or that happens to it.
   enum Step: CaseIterable {
     case resellAll, resellOneGPU, withdraw, pledge, share, accept, decline, repay, foreclose, buy, holderEnds, buyerEnds
-    case loanFallsDue, leaseBegins, everybodyPays, providerCrashes, providerIsRestored, holderIsRestored, lenderIsRestored
+    case loanFallsDue, leaseBegins, everybodyPays, providerCrashes, providerIsRestored, holderIsRestored,
+      lenderIsRestored
   }
 
   /// The moves that lead to the positions from which all continuations are explored.
   private static let openings: [[Step]] = [
-    [], [.resellAll], [.resellOneGPU, .buy], [.resellOneGPU, .leaseBegins], [.pledge], [.pledge, .accept, .everybodyPays],
+    [], [.resellAll], [.resellOneGPU, .buy], [.resellOneGPU, .leaseBegins], [.pledge],
+    [.pledge, .accept, .everybodyPays],
     [.pledge, .accept, .everybodyPays, .loanFallsDue, .foreclose], [.share, .accept],
   ]
 
@@ -41,7 +43,9 @@ public struct ClaimScript: Sendable, CustomStringConvertible {
       count += 1
       if let violation = violations.first { broken.append((script, violation)) }
       guard violations.isEmpty, script.moves.count < depth else { continue }
-      waiting += Step.allCases.map { Self(opening: script.opening, moves: script.moves + [$0], isRacing: script.isRacing) }
+      waiting += Step.allCases.map {
+        Self(opening: script.opening, moves: script.moves + [$0], isRacing: script.isRacing)
+      }
     }
     return (count, broken)
   }
