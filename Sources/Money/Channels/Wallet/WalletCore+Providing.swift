@@ -83,7 +83,9 @@ extension WalletCore {
   func payouts(_ snapshot: ChainSnapshot) -> [WalletAction] {
     snapshot.unsettledMicros.sorted { $0.key < $1.key }.compactMap { payout, micros in
       let isWorthwhile = micros / Self.worthwhileMultiple >= typicalCostMicros
-      return micros > 0 && (memory.unsettled.contains(payout) || isWorthwhile) ? .payout(payout, micros: micros) : nil
+      // A reorganisation can undo a payout, and after a withdrawal no later claim would take it along.
+      let isDue = memory.unsettled.contains(payout) || memory.destination != nil
+      return micros > 0 && (isDue || isWorthwhile) ? .payout(payout, micros: micros) : nil
     }
   }
 
