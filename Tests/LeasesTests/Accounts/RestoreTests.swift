@@ -3,6 +3,7 @@ import Market
 import NodeCrypto
 import Records
 import Testing
+import Wire
 
 @testable import Accounts
 
@@ -82,6 +83,27 @@ struct RestoreTests {
     books.now = books.now + day
     books.heal()
     #expect(books.accounts(side).refusedEntries.isEmpty == !isInvalid)
+  }
+
+  @Test("an unreadable entry loses no other, and explains only one missing group", arguments: [UInt8(1), 2])
+  func unreadable(missingGroups: UInt8) throws {
+    var books = try traded()
+    let record = try #require(books.accounts(1).accounts[provider.nodeID]?.record)
+    var message = AccountMessage(entries: Array(record.entries))
+    message.groups = Set(record.hashes.values).union((0..<missingGroups).map { Blake2b.hash([$0]) })
+    var wire = message.wire
+    wire.entries.append(WireAccountEntry())
+    books.isConnected = false
+    books.restart(0, with: [], trades: charges, isRestored: true)
+    for _ in 0..<6 {
+      books.now = books.now + minute
+      books.post(.received(.account(wire.encoded()), from: renter.nodeID), to: 0)
+      books.settle()
+    }
+    #expect(books.balances == [8 * dollar, -8 * dollar])
+    let isExplained = missingGroups == 1
+    #expect(books.accounts(0).doubt(about: renter.nodeID) == (isExplained ? nil : .notCompared))
+    #expect(books.accounts(0).refusedEntries.values.map(\.name) == (isExplained ? ["an unreadable entry"] : []))
   }
 
   @Test("a comparison does not finish while the other node has entries that have not arrived")

@@ -16,6 +16,8 @@ public struct AccountMessage: Sendable {
   private(set) var entries: [Digest: AccountEntry] = [:]
   /// The hashes of the groups of all the sender's entries.
   var groups: Set<Digest> = []
+  /// Of a received message: what is wrong with each entry that was left out.
+  private(set) var unreadableEntries: [DocumentError] = []
 
   init(entries: [AccountEntry] = []) {
     for entry in entries { add(entry) }
@@ -59,5 +61,33 @@ extension AccountMessage: WireCoded {
     guard groups.count <= 256, self.wire == wire else {
       throw .field("a list", value: "out of order or too long", allowed: "ascending, each element once")
     }
+  }
+
+  /// Reads a message from the other node, without the entries that cannot be read.
+  static func received(_ bytes: [UInt8]) throws(DocumentError) -> AccountMessage {
+    do {
+      return try AccountMessage(decoding: bytes)
+    } catch {
+      guard bytes.count <= maximumBytes else { throw error }
+    }
+    var errors: [DocumentError] = []
+    func readable<Part, Entry>(_ parts: [Part], by read: (Part) throws(DocumentError) -> Entry) -> [Part] {
+      var kept: [Part] = []
+      for part in parts {
+        do {
+          _ = try read(part)
+          kept.append(part)
+        } catch {
+          errors.append(error)
+        }
+      }
+      return kept
+    }
+    var wire = try WireAccount(canonical: bytes)
+    wire.payments = readable(wire.payments, by: SignedPayment.init(wire:))
+    wire.entries = readable(wire.entries, by: AccountEntry.init(wire:))
+    var message = try AccountMessage(wire: wire)
+    message.unreadableEntries = errors
+    return message
   }
 }

@@ -177,7 +177,7 @@ public struct LedgerCore: Sendable {
       switch message {
       case .lease(let bytes): post(.received(try LeaseMessage(decoding: bytes), from: node), now: now, into: &effects)
       case .account(let bytes):
-        post(.received(try AccountMessage(decoding: bytes), from: node), now: now, into: &effects)
+        post(.received(try AccountMessage.received(bytes), from: node), now: now, into: &effects)
       case .streamRequest, .relay: break
       }
     } catch {

@@ -54,9 +54,9 @@ extension AccountCore {
     if message.isOpen { account.open() }
   }
 
-  /// - Returns: what is wrong with the first invalid entry. The others are taken all the same.
+  /// - Returns: what is wrong with the first invalid entry. The others are still taken.
   private func takeEntries(of message: AccountMessage, into account: inout Account, now: Timestamp) -> DocumentError? {
-    var firstError: DocumentError?
+    var firstError = message.unreadableEntries.first
     // Other entries refer to charges, and receipts to vouchers.
     func stage(_ entry: AccountEntry) -> Int { entry.charge != nil ? 0 : entry.voucher != nil ? 1 : 2 }
     for entry in message.sortedEntries.sorted(by: { stage($0) < stage($1) }) {

@@ -7,6 +7,10 @@ public struct RefusedEntry: Hashable, Sendable {
   public let name: String
   /// The node that refuses it.
   public let refuser: AccountSide
+}
+
+extension RefusedEntry {
+  fileprivate static let unreadable = RefusedEntry(name: "an unreadable entry", refuser: .own)
 
   fileprivate init(entry: AccountEntry, refuser: AccountSide) {
     self.refuser = refuser
@@ -41,15 +45,23 @@ struct Comparison: Sendable {
     var refused: AccountEntry?
   }
 
+  private enum Group: Hashable, Comparable {
+    /// The groups with unreadable entries, whose keys are unknown.
+    case unreadable
+    case numbered(UInt8)
+  }
+
   private struct Difference {
     let since: Timestamp
-    var groups: Set<UInt8>
+    var groups: Set<Group>
     var messages = 0
   }
 
   private var arriving = ArrivingGroup()
   /// The other node's groups that differ and that have arrived in full, each with an entry in which it differs.
   private var seen: [UInt8: (hash: Digest, example: RefusedEntry)] = [:]
+  /// The hashes of the other node's groups that have arrived with an unreadable entry.
+  private var unreadableGroups: Set<Digest> = []
   private var difference: Difference?
   /// Whether the records differ only by entries that keep being refused.
   private(set) var isFinished = false
@@ -60,6 +72,7 @@ struct Comparison: Sendable {
   mutating func reconsider() {
     arriving = ArrivingGroup()
     seen = [:]
+    unreadableGroups = []
     isFinished = false
   }
 
@@ -78,12 +91,20 @@ struct Comparison: Sendable {
     seen = seen.filter { message.groups.contains($0.value.hash) && record.hashes[$0.key] != $0.value.hash }
     isFinished = false
     let unseen = message.groups.subtracting(record.hashes.values).subtracting(seen.values.map(\.hash))
-    guard unseen.isEmpty else { return }
+    // Each unreadable entry explains one hash that the others do not add up to.
+    if unseen.count <= message.unreadableEntries.count { unreadableGroups = unseen }
+    guard unseen.isSubset(of: unreadableGroups) else { return }
 
-    let differing = Set(record.hashes.filter { !message.groups.contains($0.value) }.keys).union(seen.keys)
+    let numbers = Set(record.hashes.filter { !message.groups.contains($0.value) }.keys).union(seen.keys)
+    let differing = Set(numbers.map(Group.numbered)).union(unseen.isEmpty ? [] : [.unreadable])
     let lasting = lastingGroup(among: differing, now: now)
     isFinished = lasting != nil
-    refusedEntry = lasting.flatMap { seen[$0]?.example ?? record.refusedEntry(in: $0, scope, except: []) }
+    refusedEntry =
+      switch lasting {
+      case .numbered(let group): seen[group]?.example ?? record.refusedEntry(in: group, scope, except: [])
+      case .unreadable: .unreadable
+      case nil: nil
+      }
   }
 
   private mutating func append(_ entry: AccountEntry, known: AccountEntry?) {
@@ -101,7 +122,7 @@ struct Comparison: Sendable {
   }
 
   /// A group that has differed for long enough; nil if there is none yet.
-  private mutating func lastingGroup(among differing: Set<UInt8>, now: Timestamp) -> UInt8? {
+  private mutating func lastingGroup(among differing: Set<Group>, now: Timestamp) -> Group? {
     let continued = difference.flatMap { $0.groups.isDisjoint(with: differing) ? nil : $0 }
     var present = continued ?? Difference(since: now, groups: differing)
     present.groups.formIntersection(differing)
