@@ -15,6 +15,7 @@ struct Shop {
   private(set) var limits = CreditLimits()
   /// The leases that the worker runs, and since when.
   private(set) var running: [TradeID: Timestamp] = [:]
+  var isWorkerAway = false
   private var rows: [[UInt8]: StoredRow] = [:]
   private var trades: [(sale: Sale, receipt: Receipt)] = []
   private var renters: [NodeID: Identity] = [:]
@@ -34,7 +35,15 @@ struct Shop {
       currency: "USD", policy: policy, rows: Array(rows.values), trades: trades,
       now: now)
     post(.start)
-    post(.lease(.workerConnected(running: running.mapValues { _ in makeGPUs(2) })))
+    if !isWorkerAway { post(.lease(.workerConnected(running: running.mapValues { _ in makeGPUs(2) }))) }
+  }
+
+  /// The accounts of a customer that has received everything.
+  func accounts(of key: Identity) -> AccountCore {
+    let entries = core.accounts.accounts[key.nodeID].map { Array($0.record.entries) } ?? []
+    let row = StoredRow(.account, key: [], bytes: AccountMessage(entries: entries).encoded())
+    return LedgerCore(identity: key, network: networkID, currency: "USD", policy: policy, rows: [row], now: now)
+      .accounts
   }
 
   func allowance(of key: Identity) -> CreditLimits.Allowance { limits.buyers[key.nodeID] ?? limits.otherBuyers }
@@ -98,6 +107,7 @@ struct Shop {
       for row in written { rows[[UInt8(row.kind.rawValue)] + row.key] = row }
       return token.map { [.written($0)] } ?? []
     case .limits(let new): limits = new
+    case .lease where isWorkerAway: break
     case .lease(.prepare(let sale, _, _, let former, _)) where former == nil:
       running[sale.trade] = running[sale.trade] ?? now
       return [.lease(.worker(sale.trade, .prepared(makeGPUs(2))))]

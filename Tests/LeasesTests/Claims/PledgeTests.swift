@@ -100,4 +100,36 @@ struct PledgeTests {
     #expect(shop.owed(by: lender) == -6 * dollar)
     #expect(hoursMicros(claim) == 6 * dollar)
   }
+
+  @Test("what a lender gets for undelivered hours repays the loan, and is nobody's revenue")
+  mutating func compensation() throws {
+    let (sale, claim) = borrow(debt: 6)
+    shop.post(.outages([sale.trade: sale.hours.part(from: start + 120 * minute, to: start + 240 * minute)]))
+    shop.skip(day)
+    #expect(hoursMicros(claim) == 38 * dollar)
+
+    let accounts = shop.core.accounts
+    let earned = try #require(accounts.journal(of: renter.nodeID).charges[sale.trade]).agreedMicros + 32 * dollar
+    let borrowed = shop.accounts(of: renter)
+    for revenue in [
+      accounts.revenue(with: renter.nodeID, by: .own), borrowed.revenue(with: provider.nodeID, by: .other),
+    ] {
+      #expect(revenue[sale.trade].paidMicros == earned)
+      #expect(revenue.billableItems.sum(\.micros) == earned)
+    }
+    let incomes = [accounts, borrowed, shop.accounts(of: lender)].map {
+      Income(of: $0).netMicros(in: start..<Timestamp.maximum)
+    }
+    #expect(incomes == [earned, -5 * dollar, 5 * dollar])
+  }
+
+  @Test("a lender writes off its loan when the pledge closes unpaid", arguments: [true, false])
+  mutating func writeOff(isFunded: Bool) {
+    _ = borrow(debt: 6, isFunded: isFunded)
+    shop.skip(day)
+    #expect(Income(of: shop.accounts(of: lender)).adjustments.isEmpty)
+    shop.skip(30 * day)
+    #expect(Income(of: shop.accounts(of: lender)).adjustments.map(\.micros) == (isFunded ? [-dollar] : []))
+    #expect(Income(of: shop.accounts(of: renter)).adjustments.isEmpty)
+  }
 }

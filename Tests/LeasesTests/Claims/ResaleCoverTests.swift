@@ -118,4 +118,50 @@ struct ResaleCoverTests {
       #expect(shop.status(claim)?.note.contains("replaced its key") == true)
     }
   }
+
+  @Test("no holder pays for hours that were resold twice and not delivered")
+  mutating func nestedFailure() {
+    let (_, outer) = resell(at: 2 * dollar, paying: 404 * dollar)
+    let bought = shop.sell(to: buyer, from: 60 * minute, minutes: 120, offer: offer)
+    let inner = shop.resell(bought, at: 2 * dollar, by: buyer)
+    let innerOffer = OrderID(word0: 0, word1: 0, word2: 0, word3: 78)
+    shop.post(.listed(innerOffer, for: inner))
+    let last = shop.sell(to: lender, from: 120 * minute, minutes: 60, offer: innerOffer)
+    shop.run(to: 150)
+    shop.post(.lease(.worker(last.trade, .failed("drained"))))
+    shop.run(to: 181)
+    shop.skip(minute)
+    #expect(shop.file(inner)?.posting(.hours, to: buyer.nodeID)?.micros == shop.owed(by: lender))
+    #expect(shop.status(inner)?.excusedGPUSeconds != 0)
+    #expect(shop.status(outer)?.excusedGPUSeconds == shop.status(inner)?.excusedGPUSeconds)
+  }
+
+  @Test("sold hours are credited if the worker never returns")
+  mutating func workerGone() {
+    let (sale, claim) = resell(at: 2 * dollar, paying: 404 * dollar)
+    shop.sell(to: buyer, from: 60 * minute, minutes: 6000, offer: offer)
+    shop.run(to: 90)
+    shop.isWorkerAway = true
+    shop.restart()
+    shop.post(.outages([sale.trade: sale.hours]))
+    shop.skip(sale.terms.end - shop.now)
+    #expect(shop.status(claim)?.excusedGPUSeconds == 0, "the worker can still report that the lease ran")
+    for _ in 0..<10 { shop.skip(day) }
+    #expect(shop.file(claim)?.posting(.hours, to: renter.nodeID)?.micros == shop.owed(by: buyer))
+  }
+
+  @Test("the same hours are resold at most sixteen times")
+  mutating func depth() {
+    var listed: OrderID?
+    for count in Int64(0)...16 {
+      let key = Identity(seed: [UInt8](repeating: UInt8(20 + count), count: 32))
+      shop.receive(100 * dollar, from: key)
+      let sale = shop.sell(to: key, from: count * 60 * minute, minutes: (18 - count) * 60, offer: listed)
+      let claim = shop.resell(sale, at: 2 * dollar, by: key)
+      #expect(shop.status(claim)?.note == (count < 16 ? "" : "these hours have already been resold 16 times"))
+      let next = OrderID(word0: 0, word1: 0, word2: 1, word3: UInt64(count))
+      shop.post(.listed(next, for: claim))
+      listed = next
+    }
+  }
 }

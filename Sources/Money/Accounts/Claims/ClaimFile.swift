@@ -149,11 +149,9 @@ public struct ClaimFile: Sendable {
   }
 
   /// What the lender has been credited for pledged hours that were not delivered. It repays the debt as proceeds do.
-  public var compensationMicros: Int64 { compensation?.micros ?? 0 }
-
-  var compensation: ClaimPosting? {
-    guard claim.kind == .pledge, status?.activatedAt != nil else { return nil }
-    return posting(.refund, to: claim.beneficiary)
+  public var compensationMicros: Int64 {
+    guard claim.kind == .pledge, status?.activatedAt != nil else { return 0 }
+    return posting(.refund, to: claim.beneficiary)?.micros ?? 0
   }
 
   /// The proceeds that beneficiaries have been credited, by the postings that this node knows.

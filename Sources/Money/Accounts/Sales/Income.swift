@@ -1,4 +1,3 @@
-import Invoicing
 import Market
 import NodeCrypto
 
@@ -12,7 +11,7 @@ public struct Income: Sendable {
       case passedOn
       /// The proceeds of a revenue share.
       case share
-      /// What a lender has recovered beyond its loan.
+      /// What a lender has recovered beyond its loan, or has lost of it.
       case interest
     }
 
@@ -46,10 +45,8 @@ public struct Income: Sendable {
     for file in accounts.claims.all {
       switch file.claim.kind {
       case .share: addProceeds(of: file, isProvider: accounts.provides(file.claim))
-      case .pledge where accounts.provides(file.claim): addCompensation(of: file)
-      case .pledge:
-        addInterest(of: file, isBorrower: accounts.ownKeys.contains(file.claim.grantor))
-      case .resale: continue
+      case .pledge where !accounts.provides(file.claim): addInterest(of: file, in: accounts)
+      case .pledge, .resale: continue
       }
     }
   }
@@ -67,29 +64,27 @@ public struct Income: Sendable {
     }
   }
 
-  /// What a lender gets for undelivered hours stays in the borrower's charge for them, with the tax of that charge.
-  private mutating func addCompensation(of pledge: ClaimFile) {
-    guard let posting = pledge.compensation else { return }
-    let rate = sales.first { $0.posting?.claim == pledge.id }?.taxBasisPoints ?? 0
-    let tax = TaxTreatment.tax(includedIn: posting.micros, basisPoints: rate)
-    adjustments.append(Adjustment(kind: .passedOn, time: posting.time, micros: -posting.micros, taxMicros: -tax))
-  }
-
-  /// What the lender recovers returns its loan first.
-  private mutating func addInterest(of pledge: ClaimFile, isBorrower: Bool) {
+  /// What the lender recovers returns its loan first. It writes off what is missing when the pledge closes.
+  private mutating func addInterest(of pledge: ClaimFile, in accounts: AccountCore) {
+    let isBorrower = accounts.ownKeys.contains(pledge.claim.grantor)
     // Anybody can send a pledge and its status, but a lender takes postings only after it has accepted.
-    guard let status = pledge.status, isBorrower || pledge.postingCount > 0 else { return }
-    var recoveries = pledge.postings.compactMap { posting -> (time: Timestamp, micros: Int64)? in
-      guard let sale = posting.sale else { return nil }
-      return (posting.time, isBorrower ? max(0, pledge.claim.proceeds(of: sale) - posting.micros) : posting.micros)
+    guard let status = pledge.status, status.activatedAt != nil, isBorrower || pledge.postingCount > 0 else { return }
+    let journal = accounts.journal(of: pledge.claim.provider)
+    var recoveries = pledge.postings.map { posting -> (time: Timestamp, micros: Int64) in
+      if isBorrower { return (posting.time, journal.lenderMicros(in: posting, claims: accounts.claims)) }
+      let isRecovery = posting.kind == .proceeds || posting.kind == .refund
+      return (posting.time, isRecovery ? posting.micros : 0)
     }
-    if let posting = pledge.compensation { recoveries.append((posting.time, posting.micros)) }
     if let closedAt = status.closedAt { recoveries.append((closedAt, status.repaidMicros)) }
     var principal = pledge.claim.priceMicros
     for (time, micros) in recoveries.sorted(by: <) {
       let interest = micros - principal.take(atMost: micros)
       guard interest > 0 else { continue }
       adjustments.append(Adjustment(kind: .interest, time: time, micros: isBorrower ? -interest : interest))
+    }
+    // Nobody has forgiven the debt, so the borrower gains nothing.
+    if let closedAt = status.closedAt, principal > 0, !isBorrower {
+      adjustments.append(Adjustment(kind: .interest, time: closedAt, micros: -principal))
     }
   }
 }

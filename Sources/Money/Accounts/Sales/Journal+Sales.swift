@@ -26,18 +26,31 @@ extension Journal {
   private func claimSales(by seller: AccountSide, claims: ClaimBook) -> [SalesEntry] {
     var chargeable: [TradeID: Int64] = [:]
     let entries = postings(owedTo: seller).compactMap { posting -> SalesEntry? in
+      let lenderMicros = lenderMicros(in: posting, claims: claims)
       if let lease = posting.lease, let charge = charges[lease] {
         let micros = chargeable[lease, default: charge.maximumWithheldMicros].take(atMost: posting.micros)
-        return SalesEntry(.withheldHours(posting, micros: micros))
+        return SalesEntry(.withheldHours(posting, micros: micros - lenderMicros))
       }
-      guard let sale = posting.sale, let claim = claims[posting.claim]?.claim, posting.party == claim.grantor else {
-        return nil
-      }
-      // Foreclosed hours are the borrower's sale, including the part of the proceeds that repays the lender.
-      let micros = claim.kind == .pledge ? max(posting.micros, claim.proceeds(of: sale)) : posting.micros
-      return SalesEntry(.resale(posting, micros: micros))
+      guard posting.kind == .proceeds, posting.party == claims[posting.claim]?.claim.grantor else { return nil }
+      return SalesEntry(.resale(posting, micros: posting.micros + lenderMicros))
     }
     return entries.filter { $0.micros > 0 }
+  }
+
+  /// What a borrower repays its lender through a posting for GPU time, in micro-units.
+  ///
+  /// The proceeds of foreclosed hours are credited without that amount. The charge for pledged hours includes it, in
+  /// place of hours that were not delivered. It follows from the borrower's documents, so both nodes find the same.
+  public func lenderMicros(in posting: ClaimPosting, claims: ClaimBook) -> Int64 {
+    guard let file = claims[posting.claim], file.claim.kind == .pledge, posting.party == file.claim.grantor else {
+      return 0
+    }
+    if let sale = posting.sale { return max(0, file.claim.proceeds(of: sale) - posting.micros) }
+    guard let lease = posting.lease, let price = charges[lease]?.sale.terms.price, let status = file.status else {
+      return 0
+    }
+    let deliveredMicros = price.cost(gpuSeconds: max(0, status.withheld.gpuSeconds - status.excusedGPUSeconds))
+    return max(0, min(posting.micros - deliveredMicros, file.distributedMicros))
   }
 
   /// The owner that has sold a trade.

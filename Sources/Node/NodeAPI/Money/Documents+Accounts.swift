@@ -266,7 +266,7 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
     case passedOn = "passed_on"
     /// What this node's revenue shares have brought it, less what it has distributed to the holders of its own.
     case shares
-    /// What this node has recovered beyond its loans, less what it has repaid beyond what it borrowed.
+    /// What this node has recovered beyond its loans, less what it has lost of them and the interest that it has paid.
     case interest
 
     /// In the order of the cases.

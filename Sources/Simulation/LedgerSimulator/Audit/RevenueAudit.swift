@@ -26,6 +26,11 @@ struct RevenueAudit {
 
   // MARK: Proceeds
 
+  /// What a lease costs, without what its provider has passed on to lenders for undelivered hours.
+  private func revenue(of deal: Deal) -> Int64 {
+    papers.cost(of: deal) - papers.claims.filter { $0.claim.hours?.lease == deal.trade }.sum(compensation)
+  }
+
   /// What a buyer has paid for a trade. It is one amount unless the account has corrections or debts, which name no trade.
   private func paidMicros(for deal: Deal) -> (least: Int64, most: Int64) {
     let renter = deal.renter
@@ -33,7 +38,7 @@ struct RevenueAudit {
     let admitted = papers.micros(.correction, from: provider, to: renter)
     let unpaid =
       papers.micros(.correction, from: renter, to: provider) + max(0, papers.balance(of: renter, with: provider))
-    var cost = papers.cost(of: deal)
+    var cost = revenue(of: deal)
     if provider.machine == nil {
       let others = world.deals(from: provider, to: renter).filter { $0 !== deal }.sum(\.terms.total.micros)
       let admittedSince = papers.payments.values.filter {
@@ -89,7 +94,7 @@ struct RevenueAudit {
     for buyer in world.customers {
       let corrected =
         papers.micros(.correction, from: provider, to: buyer) - papers.micros(.correction, from: buyer, to: provider)
-      let revenue = max(0, world.deals(from: provider, to: buyer).sum(papers.cost) + corrected)
+      let revenue = max(0, world.deals(from: provider, to: buyer).sum(revenue(of:)) + corrected)
       let reported = reports.filter { buyer.has($0.terms.buyer) }.sum(\.paidMicros)
       world.require(
         reported <= revenue, .refundedRevenue,
