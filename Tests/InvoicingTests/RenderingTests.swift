@@ -38,7 +38,9 @@ struct RenderingTests {
     #expect(expected.filter { !page.contains($0) } == [])
   }
 
-  @Test("a paid invoice asks for nothing, and its cancellation states no payment", arguments: ["", "HRB 12345"])
+  @Test(
+    "a paid invoice asks for nothing, and its cancellation states no payment",
+    arguments: ["", "HRB 12345", String(repeating: "x", count: Invoice.maximumNoteBytes)])
   func prepaid(note: String) throws {
     var seller = TestSeller()
     seller.settings.note = note
@@ -48,7 +50,10 @@ struct RenderingTests {
     #expect(invoice.xml().contains("<ram:TotalPrepaidAmount>3.57<"))
     #expect(invoice.xml().contains("<ram:DuePayableAmount>0.00<"))
     #expect(invoice.html().contains("Paid in full."))
-    #expect(try seller.cancel(invoice).map(\.note) == [note])
+    #expect(InvoiceHistory([invoice]).unbilled(of: seller.sales).isEmpty)
+    let cancellations = try seller.cancel(invoice)
+    #expect(cancellations.map(\.note) == [note])
+    #expect(cancellations.map(\.lines.count) == [1])
   }
 
   @Test(
@@ -86,6 +91,7 @@ struct RenderingTests {
   private static func documentsOfEveryKind() throws -> [Invoice] {
     let variations: [(inout TestSeller) -> Void] = [
       { $0.settings.note = "HRB 12345" },
+      { $0.settings.note = String(repeating: "x", count: Invoice.maximumNoteBytes) },
       { $0.currency = "EUR" },
       { $0.customer = TestSeller.customer(in: "GR", taxID: "EL094259216") },
       { $0.customer = TestSeller.customer(in: "GB", taxID: "GB123456789") },

@@ -21,14 +21,14 @@ extension [InvoiceLine] {
   /// What a line's tag, length and net amount add to its encoding, at most.
   private static var overheadBytes: Int { 10 }
 
-  /// The lines in batches that each fit in one document.
+  /// The lines in batches that each fit in one document, along with a line for the prepaid amount.
   func batched() -> [[InvoiceLine]] {
     var batches: [[InvoiceLine]] = []
     var batch: [InvoiceLine] = []
     var batchBytes = 0
     for line in self {
       let lineBytes = line.wire.encoded().count + Self.overheadBytes
-      let isFull = batch.count == Invoice.maximumLines || batchBytes + lineBytes > Self.maximumBytes
+      let isFull = batch.count == Invoice.maximumLines - 1 || batchBytes + lineBytes > Self.maximumBytes
       if isFull, !batch.isEmpty {
         batches.append(batch)
         batch = []
