@@ -13,6 +13,8 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
   public static let name = "p2pnode-invoice-v1"
   /// The name of the same format when a line is a voucher or a claim, or has its own tax rate. The first release cannot verify those.
   public static let extendedName = "p2pnode-invoice-v2"
+  /// The name of the same format when a line sets off a part of a posting against a loan.
+  public static let setOffName = "p2pnode-invoice-v3"
   /// Stands before each part of the document, which follows as JSON in Base64 at the end of a line.
   private static let mark = name + ":"
 
@@ -33,7 +35,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
       let format = (try? NodeJSON.decode(Head.self, from: bytes))?.format
-      guard format == name || format == extendedName else { return nil }
+      guard [name, extendedName, setOffName].contains(format) else { return nil }
       return (try NodeJSON.decode(from: bytes), true)
     }
     guard bytes.starts(with: "month".utf8) || bytes.starts(with: "<!doctype".utf8) else { return nil }

@@ -1,6 +1,7 @@
 /// The statement of account: what both sides have signed in a month, with the proofs. `GET /v1/invoices/{month}`.
 public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// `p2pnode-invoice-v1`, or `p2pnode-invoice-v2` if a line is a voucher or a claim, or has a tax rate of its own.
+  /// With a `set_off` line it is `p2pnode-invoice-v3`.
   public var format: String
   /// The network's id.
   public var network: String
@@ -69,7 +70,7 @@ public struct InvoicePartyDocument: Codable, Hashable, Sendable {
 public struct InvoiceLineDocument: Codable, Hashable, Sendable {
   /// The lease's id, or the payment's.
   public var id: String
-  /// `lease`, `payment`, `voucher`, `refund`, `correction` or `claim`.
+  /// `lease`, `payment`, `voucher`, `refund`, `correction`, `claim` or `set_off`.
   public var kind: String
   /// The last moment of a lease's window, or when a payment was noted.
   public var timeMs: Int64

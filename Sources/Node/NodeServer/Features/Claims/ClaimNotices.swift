@@ -34,12 +34,7 @@ final class ClaimNotices: NoticeSource {
     for view in views {
       let claim = view.document
       if claim.role != .provider { findings.events += view.events(claim, currency: currency, now: now) }
-      let note = view.file.status?.outcome == nil ? claim.note : nil
-      let warnings = [note?.asSentence].compactMap { $0 } + claim.warnings
-      guard !warnings.isEmpty, claim.state != .pending else { continue }
-      let message = "\(claim.title): \(warnings.joined(separator: " ")) \(claim.hint)"
-      var notice = Notice(.claimWarning, subject: claim.id, message)
-      notice.revision = "\(claim.warnings.count) \(view.findings.count)\(note ?? "")"
+      guard let notice = view.warning(claim) else { continue }
       findings.problems.append(notice)
       warned.insert(view.file.id)
     }
@@ -54,8 +49,19 @@ final class ClaimNotices: NoticeSource {
 }
 
 extension ClaimView {
+  /// What is wrong with the claim, including the provider's note while it is in force.
+  func warning(_ claim: ClaimDocument) -> Notice? {
+    let note = file.status?.outcome == nil ? claim.note : nil
+    let warnings = [note?.asSentence].compactMap { $0 } + claim.warnings
+    guard !warnings.isEmpty, claim.state != .pending else { return nil }
+    let message = "\(claim.title): \(warnings.joined(separator: " ")) \(claim.hint)"
+    var notice = Notice(.claimWarning, subject: claim.id, message)
+    notice.revision = "\(claim.warnings.count) \(findings.count)\(note ?? "")"
+    return notice
+  }
+
   /// The latest change of the claim's state, undelivered hours, each sale, and each statement.
-  fileprivate func events(_ claim: ClaimDocument, currency: String, now: Timestamp) -> [Findings.Event] {
+  func events(_ claim: ClaimDocument, currency: String, now: Timestamp) -> [Findings.Event] {
     guard let status = file.status else { return [] }
     func event(_ subject: String, at time: Timestamp, _ message: String) -> Findings.Event {
       let text = "\(claim.title) \(message) \(claim.hint)"

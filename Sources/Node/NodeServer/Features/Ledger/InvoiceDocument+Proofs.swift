@@ -34,8 +34,11 @@ extension InvoiceDocument {
       let vouchers = journal.channels.channels.values.flatMap(\.payments).filter {
         month.times.contains($0.voucher.statement.time) && $0.provenMicros > 0
       }
+      func lenderMicros(_ signed: Signed<ClaimPosting>) -> Int64 {
+        journal.lenderMicros(in: signed.statement, claims: core.claims)
+      }
       let postings = journal.postingsOfClaims.filter {
-        month.times.contains($0.statement.time) && $0.statement.micros > 0
+        month.times.contains($0.statement.time) && ($0.statement.micros > 0 || lenderMicros($0) > 0)
       }
       let keys = Set(
         postings.flatMap { [$0.signer, $0.statement.party] }
@@ -54,9 +57,11 @@ extension InvoiceDocument {
       }
       lines += try payments.map { try line($0, taxBasisPoints: rates.corrections[$0.payment.key]) }
       lines += try vouchers.map(line)
-      lines += try postings.map { try line($0, taxBasisPoints: rates.postings[$0.statement.id]) }
+      lines += try postings.flatMap {
+        try postingLines($0, lenderMicros: lenderMicros($0), taxBasisPoints: rates.postings[$0.statement.id])
+      }
     }
-    lines.sort { ($0.timeMs, $0.id) < ($1.timeMs, $1.id) }
+    lines.sort { ($0.timeMs, $0.id, $0.kind) < ($1.timeMs, $1.id, $1.kind) }
     (grossMicros, taxMicros, paidMicros) = sums
     format = requiredFormat
     signature = identity.sign(try signedBytes(), domain: .invoice, network: network).hex
@@ -69,9 +74,9 @@ extension InvoiceDocument {
       ([issuer] + parties).allSatisfy({ (0...10_000).contains($0.taxBasisPoints) })
     else { throw InvoiceError("the format, the market, the month or a party is malformed") }
     var seen: Set<String> = []
-    for (index, shown) in lines.enumerated() {
+    for (index, shown) in lines.enumerated() where setOff(after: index - 1) == nil {
       do {
-        let (proven, key) = try proven(shown, network: network)
+        let (proven, key) = try proven(shown, setOff: setOff(after: index), network: network)
         guard proven == shown else {
           throw InvoiceError(
             "it does not match what was signed: \(proven.text), "
@@ -93,8 +98,17 @@ extension InvoiceDocument {
       paidMicros: paidMicros)
   }
 
+  /// The second line of a posting, which is checked together with the first.
+  private func setOff(after index: Int) -> InvoiceLineDocument? {
+    guard lines.indices.dropLast().contains(index), lines[index].kind == ClaimPosting.lineKind else { return nil }
+    let next = lines[index + 1]
+    return next.kind == ClaimPosting.setOffKind ? next : nil
+  }
+
   /// The line that a proof gives, and the key under which it counts once.
-  private func proven(_ shown: InvoiceLineDocument, network: NetworkID) throws -> (InvoiceLineDocument, String) {
+  private func proven(_ shown: InvoiceLineDocument, setOff: InvoiceLineDocument?, network: NetworkID) throws -> (
+    InvoiceLineDocument, String
+  ) {
     guard let proof = Data(base64Encoded: shown.proof) else { throw InvoiceError("the proof is not valid Base64") }
     let rate = shown.taxBasisPoints
     guard (0...10_000).contains(rate ?? 0) else { throw InvoiceError("the tax rate is not between 0 and 100%") }
@@ -104,7 +118,10 @@ extension InvoiceDocument {
     }
     guard shown.kind != ClaimPosting.lineKind else {
       let signed = try posting(proof: proof, network: network)
-      return (try line(signed, taxBasisPoints: rate), signed.statement.id.hex)
+      let lenderMicros = Int64(clamping: setOff?.grossMicros.magnitude ?? 0)
+      let expected = try postingLines(signed, lenderMicros: lenderMicros, taxBasisPoints: rate)
+      guard expected.dropFirst().first == setOff else { throw InvoiceError("its set-off does not match it") }
+      return (expected[0], signed.statement.id.hex)
     }
     guard let receipt = shown.receipt else {
       let signed = try SignedPayment(decoding: Array(proof))
@@ -123,6 +140,7 @@ extension InvoiceDocument {
 
   /// The oldest format that can hold the lines.
   private var requiredFormat: String {
+    if lines.contains(where: { $0.kind == ClaimPosting.setOffKind }) { return InvoiceFormat.setOffName }
     let isExtended = lines.contains {
       $0.taxBasisPoints != nil || [ChannelPayment.kind, ClaimPosting.lineKind].contains($0.kind)
     }

@@ -54,6 +54,10 @@ extension PaymentMethod {
 extension ClaimPosting {
   /// The kind of its lines in accounts and statements.
   static let lineKind = "claim"
+  /// The kind of the line for what a borrower repays through it.
+  static let setOffKind = "set_off"
+
+  var setOffWording: String { "repaid to the lender, claim \(IssuedText.id(claim.hex))" }
 
   var text: String {
     let what =
