@@ -144,7 +144,7 @@ package struct StandingOffers: Sendable {
     where classes.contains(sale.gpuClass) && context.market.book.order(sale.offer) == nil && !keeps(sale.offer) {
       record.offers[sale.offer] = 0
     }
-    // One of them may belong to a claim that has not come back yet, so none is reused.
+    // One of them may belong to a claim that has not been recovered yet, so none is reused.
     return notes
       + recovered.map { .standing(.make(.cancel($0.id), on: context.market.machine.machine(selling: $0.id), key: nil)) }
   }

@@ -36,7 +36,7 @@ package struct SupplyCore: Sendable {
   /// The market waits while steps are taken.
   private static let maximumStepsAtOnce = 16
 
-  /// What has come of the latest request.
+  /// The result of the latest request.
   package private(set) var outcome = SupplyOutcome()
   package private(set) var standing: StandingOffers
   private var manual: ManualOffers

@@ -14,7 +14,7 @@ package struct FollowedPrice: Codable, Equatable, Sendable {
   /// Zero for a price that has always had limits. Missing in the files of versions that had none.
   private var inheritedMicros: Int64? = 0
 
-  /// The last index that a version without limits saw. It stands in for a missing reference price, so that an upgrade
+  /// The last index that a version without limits saw. It replaces a missing reference price, so that an upgrade
   /// takes nothing off the market.
   var inheritedIndex: Price? { inheritedMicros == 0 ? nil : Price(micros: inheritedMicros ?? indexMicros) }
 
