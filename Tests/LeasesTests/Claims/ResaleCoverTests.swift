@@ -111,12 +111,36 @@ struct ResaleCoverTests {
     shop.sell(to: buyer, from: 120 * minute, minutes: 60, offer: offer)
     shop.leave(sale)
     #expect(shop.core.unfinishedBusiness(now: shop.now).claims == [claim])
+    shop.skip(0)
+    #expect(shop.file(claim)?.expectedMicros == 3_800_000)
     for _ in 0..<2 {
       shop.restart(after: minute, newKey: Identity(seed: [UInt8](repeating: 9, count: 32)))
       #expect(shop.owed(by: renter) == -400 * dollar)
       #expect(shop.status(claim)?.excusedGPUSeconds == 720_000)
+      #expect(shop.file(claim)?.expectedMicros == 0)
       #expect(shop.status(claim)?.note.contains("replaced its key") == true)
     }
+  }
+
+  @Test("a renter ends its booking at no cost once the provider runs under a new key")
+  func abandonedBooking() {
+    var books = Books()
+    let sale = makeSale(from: 60 * minute, minutes: 60, number: 0)
+    let newKey = Identity(seed: [UInt8](repeating: 9, count: 32)).nodeID
+    books.post(.greeted(provider.nodeID, .worker, .current), to: 1)
+    books.post(.traded(sale, Charge.lease(sale, agreed: 0).receipt), to: 1)
+    books.settle()
+    books.post(.handedOver(from: provider.nodeID, to: newKey), to: 1)
+    books.heal()
+    #expect(books.sides[1].core.leases.lease(sale.trade)?.state(now: books.now) == .scheduled)
+    #expect(books.sides[1].core.wantedPeers.contains(newKey))
+    #expect(books.journal(1).bookedMicros == 4 * dollar)
+
+    books.post(.greeted(newKey, .worker, .current), to: 1)
+    books.heal()
+    #expect(books.sides[1].core.abandonedRentals.map(\.record.renterClaim?.end.fault) == [.provider])
+    #expect(books.journal(1).bookedMicros == 0)
+    #expect(books.journal(1).agreed.net == 0)
   }
 
   @Test("no holder pays for hours that were resold twice and not delivered")

@@ -142,6 +142,7 @@ public struct LedgerCore: Sendable {
       post(LeaseEvent.timer, now: now, into: &effects)
     case .tick(let connected):
       tidy(connected: connected, now: now, into: &effects)
+      endAbandonedRentals(now: now, into: &effects)
       post(AccountEvent.timer, now: now, into: &effects)
       reviewLiveClaims(now: now, into: &effects)
     }

@@ -35,7 +35,9 @@ extension ClaimFile {
     guard claim.hours != nil else { return 0 }
     return sales.sum { sale in
       let isFinal = sale.charge.record.hasEnd || sale.charge.agreedMicros > 0
-      let due = isFinal ? sale.charge.agreedMicros : sale.terms.total.micros
+      let returned = sale.charge.sale.hours.subtracting(heldHours(of: sale))
+      let bookedMicros = sale.terms.total.micros - sale.terms.price.cost(gpuSeconds: returned.gpuSeconds)
+      let due = isFinal ? sale.charge.agreedMicros : max(0, bookedMicros)
       return max(0, due.scaled(by: claim.basisPoints, over: Claim.whole) - claim.proceeds(of: sale))
     }
   }

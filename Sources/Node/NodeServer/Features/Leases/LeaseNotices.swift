@@ -50,6 +50,7 @@ final class LeaseNotices: NoticeSource {
         findings.events.append((lease.failureNotice, failureTime))
       }
     }
+    findings.events += ledger.core.abandonedRentals.map { ($0.abandonmentNotice, $0.endTime ?? now) }
 
     let accounts = ledger.core.accounts
     let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
@@ -82,5 +83,15 @@ final class LeaseNotices: NoticeSource {
     sold.pause = lease.record.reading?.pause
     if sold.isOver, lease.record.claimedReading != nil { sold.unsignedMicros = ledger.core.claim(for: lease) }
     return sold
+  }
+}
+
+extension LeaseView {
+  fileprivate var abandonmentNotice: Notice {
+    let provider = sale.terms.provider
+    let message =
+      "Lease \(sale.trade.short()) from \(provider.short()) has ended because its provider replaced its key. "
+      + "You owe nothing for the remaining hours. Rent them again if you still need them."
+    return Notice(.leaseFailed, subject: sale.trade.hex, message, lease: sale.trade, counterparty: provider)
   }
 }
