@@ -37,6 +37,14 @@ struct PledgeTests {
     #expect(shop.owed(by: lender) == -6 * dollar)
   }
 
+  @Test("the suggested payment is the payout that is due, without the borrower's advance")
+  mutating func payout() {
+    _ = borrow(debt: 6)
+    shop.receive(100 * dollar)
+    #expect(shop.core.accounts.payoutsByHand.map(\.micros) == [dollar])
+    #expect(shop.core.accounts.suggestedPaymentMicros(to: renter.nodeID) == dollar)
+  }
+
   @Test("a price is paid although the payer has since run up a debt beyond its credit")
   mutating func price() {
     let (_, claim) = borrow(debt: 6, isFunded: false)

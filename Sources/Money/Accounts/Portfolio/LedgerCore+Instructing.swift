@@ -66,6 +66,13 @@ extension AccountCore {
     }
   }
 
+  /// What to pay a node if the owner names no amount. A payout leaves out what that node has paid in advance.
+  public func suggestedPaymentMicros(to payee: NodeID) -> Int64 {
+    let payout = payoutsByHand.first { $0.node == presentKey(of: payee) }
+    let journal = journal(of: payee)
+    return payout?.micros ?? -journal.agreed.net - journal.claimed.paid
+  }
+
   /// What the owner can do about a claim now.
   public func actions(for file: ClaimFile, now: Timestamp) -> [ClaimAction] {
     let kind = file.claim.kind

@@ -86,7 +86,7 @@ extension AccountCore {
       throw Problem.notNow("The balance may be incomplete", "\(doubt.text(about: payee)); specify the amount to pay")
     }
     let journal = journal(of: payee)
-    let owed = -journal.agreed.net - journal.claimed.paid
+    let owed = suggestedPaymentMicros(to: payee)
     guard owed > 0 else {
       let waiting = journal.claimed.paid > 0 ? " apart from payments that it has not confirmed yet" : ""
       throw Problem.notNow(
