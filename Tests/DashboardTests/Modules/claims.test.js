@@ -31,6 +31,6 @@ test("a lender sees the debt, the value, and what it still has to pay", () => {
   const facts = Object.fromEntries(claimFacts(pledge, "USD", now));
   equal([claimRole(pledge), facts.Loan, facts["Provider's fee"]], ["lender", "4.00 USD", "5%"]);
   equal(facts.Value, "4.94 USD; you are warned below 120% of the debt");
-  equal(facts.Cost, "6.00 USD; no hour is valued above its cost");
+  equal(facts.Cost, "6.00 USD; no hour is valued above its cost or far above the reference price");
   holds(claimWarnings({ ...pledge, payable_micros: 4_000_000 }, "USD")[0].startsWith("You need to pay 4.00 USD."));
 });

@@ -135,7 +135,8 @@ extension DocumentText {
       rows.append(
         ("value", claim.state == .closed ? nil : "\(value); you are warned if it falls below \(ratio) of the debt"))
       rows.append(("based on", hours.pricedGpuSeconds.map { "other nodes' orders for \(gpuHours($0)) GPU-hours" }))
-      rows.append(("cost", hours.costMicros.map { "\(money($0)); no hour is valued above its cost" }))
+      let limits = "no hour is valued above its cost or far above the reference price"
+      rows.append(("cost", hours.costMicros.map { "\(money($0)); \(limits)" }))
     }
     let fee = Decimal.percent(basisPoints: 10_000 - claim.basisPoints)
     let isSelling = !isPledge || claim.state == .foreclosed

@@ -118,7 +118,8 @@ function hoursFacts(claim, money, now) {
     ["Debt", `${money(claim.outstanding_micros ?? 0)}, due ${moment(claim.due_ms, now)}`],
     claim.state !== "closed" && ["Value", `${value}; you are warned below ${percent(claim.warning_basis_points)} of the debt`],
     hours.priced_gpu_seconds !== undefined && ["Based on", `Other nodes' orders for ${gpuHours(hours.priced_gpu_seconds)} GPU-hours`],
-    hours.cost_micros !== undefined && ["Cost", `${money(hours.cost_micros)}; no hour is valued above its cost`],
+    hours.cost_micros !== undefined
+      && ["Cost", `${money(hours.cost_micros)}; no hour is valued above its cost or far above the reference price`],
   ];
   return [
     ["Lease", `${shortID(hours.lease)}, ${claim.gpu_class}`],
