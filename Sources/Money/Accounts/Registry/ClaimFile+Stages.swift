@@ -73,17 +73,19 @@ extension ClaimFile {
   private func negotiate(_ status: inout ClaimStatus, _ facts: ClaimFacts) {
     let now = facts.time
     let deadline = deadline(of: status, facts.rules)
+    // A provider that decides late must not charge for pledged hours, which all come after the deadline.
+    let closingTime = min(now, deadline)
     if facts.failureTime != nil || facts.isUnderFormerKey {
-      status.close(.withdrawn, note: "the provider cannot deliver the hours", at: now)
+      status.close(.withdrawn, note: "the provider cannot deliver the hours", at: closingTime)
     } else if status.stage == .accepted, claim.priceMicros == 0 || facts.paidCharge == .price {
       // Money that has arrived counts before any instruction, so that neither side can back out of a deal that is paid.
       status.activate(at: now)
     } else if instruction(.cancel, of: claim.grantor, status, facts) != nil {
-      status.close(.withdrawn, at: now)
+      status.close(.withdrawn, at: closingTime)
     } else if instruction(.cancel, of: claim.beneficiary, status, facts) != nil {
-      status.close(.declined, at: now)
+      status.close(.declined, at: closingTime)
     } else if facts.lease?.earlyEnding != nil {
-      status.close(.withdrawn, note: "the lease has ended", at: now)
+      status.close(.withdrawn, note: "the lease has ended", at: closingTime)
     } else if now >= deadline {
       let missing = status.stage == .unsecured ? "the hours were not paid for" : "it was not accepted and paid"
       status.close(.expired, note: "\(missing) in time", at: deadline)

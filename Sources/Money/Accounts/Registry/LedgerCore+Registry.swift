@@ -15,7 +15,13 @@ extension LedgerCore {
     guard hasStarted else { return }
     for id in ids {
       guard let file = accounts.claims[id] else { continue }
-      if accounts.provides(file.claim), !awaitsParties(of: file, now: now) { decide(file, now: now, into: &effects) }
+      if accounts.provides(file.claim) {
+        if awaitsParties(of: file, now: now) {
+          accounts.callParties(of: file)
+        } else {
+          decide(file, now: now, into: &effects)
+        }
+      }
       if let lease = file.claim.hours.flatMap({ leases.lease($0.lease) }) { encumber(lease, now: now, into: &effects) }
     }
   }
@@ -208,6 +214,16 @@ extension AccountCore {
   func awaitsComparison(with node: NodeID) -> Bool {
     guard restore != nil else { return false }
     return accounts[presentKey(of: node)].map { doubt(about: $0) == .notCompared } ?? true
+  }
+
+  /// Has the parties of a recorded claim dialled. One that the claim never reached has no reason to call.
+  fileprivate mutating func callParties(of file: ClaimFile) {
+    guard let status = file.status, status.outcome != .refused else { return }
+    for party in file.parties {
+      guard let node = counterparty(of: (file.claim.provider, party)) else { continue }
+      ensureAccount(with: node)
+      accounts[node]?.hasClaims = true
+    }
   }
 
   /// Whether this node provides a lease, and has not compared its account with the renter since a restore.
