@@ -14,9 +14,10 @@ struct DeliveryAudit {
       checkClaimedHours(of: deal, papers)
       checkCollateral(of: deal, papers)
     }
-    for (renter, provider) in world.honestAccounts {
+    for (renter, provider) in world.honestAccounts where !provider.cheatedRenters.contains(where: renter.has) {
       let collected = world.miner.collectedMicros(from: renter, by: provider)
-      let earned = papers.debits(of: renter, with: provider)
+      let unsigned = world.deals(from: provider, to: renter).sum { unsignedEarnings(from: $0, papers) }
+      let earned = papers.debits(of: renter, with: provider) + unsigned
       world.require(
         collected <= earned, .advanceReturned,
         "\(provider) has \(money(collected)) of \(renter), and earned \(money(earned))")
@@ -24,10 +25,19 @@ struct DeliveryAudit {
     world.honestOwners.filter { $0.settings.wallet != nil }.forEach(checkWithdrawal)
   }
 
+  /// What a provider has billed for hours that ran or were kept for the renter, who has not signed for them.
+  private func unsignedEarnings(from deal: Deal, _ papers: Papers) -> Int64 {
+    guard let record = papers.leases[deal.trade] else { return 0 }
+    let absence = record.ends.first { $0.end.reason == .renterAbsent }
+    let keptReady = deal.sale.hours.part(to: absence?.end.time ?? .zero)
+    let provided = deal.payable.union(deal.delivered).union(keptReady)
+    let billed = min(record.reading?.gpuSeconds ?? 0, provided.gpuSeconds)
+    return deal.micros(gpuSeconds: max(0, billed - papers.signedGPUSeconds(of: deal)))
+  }
+
   private func checkReading(of deal: Deal, _ papers: Papers) {
     guard !deal.isSignedByHand else { return }
-    var payable = deal.delivered.removing(deal.lockouts)
-    if let end = deal.givenBackAt { payable = payable.union(deal.sale.hours.part(from: end)) }
+    let payable = deal.payable
     // Each start, pause and stop takes a moment, and is rounded to whole seconds.
     let rounding = 3 * Int64(payable.blocks.count + 1) * Int64(deal.terms.gpus)
     let signed = papers.signedGPUSeconds(of: deal)
@@ -81,7 +91,7 @@ struct DeliveryAudit {
 
   /// Later leases would use up an advance that was collected too early, and so hide it.
   func checkAdvances() {
-    for (renter, provider) in world.honestAccounts {
+    for (renter, provider) in world.honestAccounts where !provider.cheatedRenters.contains(where: renter.has) {
       let collected = world.miner.collectedMicros(from: renter, by: provider)
       guard collected > 0 else { continue }
       let papers = provider.papers

@@ -134,12 +134,13 @@ struct Papers {
     let times = (leases[deal.trade]?.ends ?? []).map {
       $0.isSigned(by: .provider) ? $0.end.time : deal.givenBackAt ?? $0.end.time
     }
-    return times.min()
+    return (times + [deal.abandonedAt].compactMap { $0 }).min()
   }
 
   /// When a provider admitted that it does not deliver the rest of a lease.
   func failureTime(of deal: Deal) -> Timestamp? {
     leases[deal.trade]?.ends.first { $0.end.fault == .provider && $0.isSigned(by: .provider) }?.end.time
+      ?? deal.abandonedAt
   }
 
   /// The hours of a lease that its renter or a claim still has.

@@ -27,7 +27,11 @@ struct PaymentAudit {
       let isShared = own.isShared(with: provider.key) || theirs.isShared(with: owner.key)
       let doubts = [own.doubt(about: provider.key), theirs.doubt(about: owner.key)]
       let isConnected = owner.market.ask { $0.peer(provider.key) != nil }
-      world.require(!isConnected || (isShared && !doubts.contains(.notCompared)), .compared, names)
+      let hasRefusal = [(owner, provider), (provider, owner)].contains {
+        $0.invoices(to: $1) != $0.timelyInvoices(to: $1)
+      }
+      let isFinished = (isShared || hasRefusal) && !doubts.contains(.notCompared)
+      world.require(!isConnected || isFinished, .compared, names)
     }
     for provider in world.providers {
       for stranger in world.owners where stranger.cheat != nil { checkAccount(of: stranger, with: provider) }

@@ -137,7 +137,7 @@ struct RevenueAudit {
     world.require(
       sales == purchases, .salesAgree, "\(seller) has sold \(money(sales)), and \(buyer) has bought \(money(purchases))"
     )
-    let issued = own.invoices(with: buyer.key, by: .own).invoices
+    let issued = seller.timelyInvoices(to: buyer)
     let received = theirs.invoices(with: seller.key, by: .other).invoices
     world.require(
       issued == received, .salesAgree, "\(buyer) has \(received.count) of the \(issued.count) invoices of \(seller)")

@@ -76,7 +76,15 @@ struct SupplyAudit {
     let forSale = Timetable(GPUBlock(gpus: gpus, start: firstSlot, end: (time + Self.reach).nextSlot))
     // Hours that are offered by hand have terms of their own.
     return forSale.removing(machine.maintenance + provider.offersByHand).subtracting(
-      ownSales.map(papers.heldHours).total)
+      ownSales.map(papers.heldHours).total.adding(proposedHours))
+  }
+
+  /// The hours that wait for the answer of a bidder, who may have accepted them.
+  private var proposedHours: Timetable {
+    let proposals = world.witness.ask { market in
+      market.ledger.latest(.max, before: nil) { $0.state == .proposed && $0.terms.provider == provider.key }
+    }
+    return proposals.map(\.terms).map { Timetable(GPUBlock(gpus: Int64($0.gpus), start: $0.start, end: $0.end)) }.total
   }
 
   /// Tries the longest lease for each number of GPUs.

@@ -33,7 +33,10 @@ struct FaultMoves {
     else { return }
     world.did(.crash, by: deal.renter, on: deal, "cannot get in")
     world.count(.lockout)
-    deal.lockouts.append(Period(since: world.time, until: world.time + length))
+    // An unattended lease keeps working for its renter.
+    if !deal.features.contains(.unattended) {
+      deal.lockouts.append(Period(since: world.time, until: world.time + length))
+    }
     deal.renter.node?.post(.lease(.entered(deal.trade, .unreachable)))
   }
 
@@ -86,7 +89,7 @@ struct FaultMoves {
   /// Open leases block a rotation, so their renters may resell and end them first.
   private func rotate() {
     guard let owner = world.pickRunning(world.happens(oneIn: 3) ? world.providers : world.honestOwners) else { return }
-    guard world.happens(oneIn: 2) else { return replaceKey(of: owner) }
+    guard world.happens(oneIn: 2) else { return replaceKey(of: owner, isForced: world.happens(oneIn: 6)) }
     for deal in world.deals where deal.involves(owner) {
       if world.happens(oneIn: 3) { deal.renter.resell(deal, at: 3 * .dollar) }
       world.after(5000) { deal.renter.end(deal) }
@@ -94,11 +97,14 @@ struct FaultMoves {
     world.after(owner.role == .provider ? 30_000 : 6 * .minute) { replaceKey(of: owner) }
   }
 
-  private func replaceKey(of owner: Owner) {
+  private func replaceKey(of owner: Owner, isForced: Bool = false) {
     guard let node = owner.node, owner.market.ask({ $0.state == .running }),
-      node.ledger.unfinishedBusiness(now: world.time).isEmpty
+      isForced || node.ledger.unfinishedBusiness(now: world.time).isEmpty
     else { return }
-    world.did(.rotation, by: owner, "rotates its key")
+    world.did(.rotation, by: owner, isForced ? "rotates its key by force" : "rotates its key")
+    for deal in world.deals where deal.terms.provider == owner.key && world.time < deal.terms.end {
+      deal.abandonedAt = world.time
+    }
     let successor = world.newIdentity()
     owner.market.successor = successor
     owner.backup = nil

@@ -2,7 +2,7 @@ import Accounts
 import Invoicing
 import Market
 
-/// What honest owners do with their accounts and wallets.
+/// What owners do with their accounts and wallets.
 struct MoneyMoves {
   let world: World
 
@@ -19,6 +19,7 @@ struct MoneyMoves {
         "invoice", .invoice, weight: 2, "POST accounts/{node}/invoices", "POST sales-invoices/{invoice}/cancel",
         play: invoice),
       Move("withdraw", .wallet, "POST wallet/withdraw", "POST wallet/withdraw/cancel", play: withdraw),
+      Move("collect early", .wallet, play: collectEarly),
     ]
   }
 
@@ -65,7 +66,7 @@ struct MoneyMoves {
   private func invoice() {
     guard let seller = world.pickRunning(world.honestOwners) else { return }
     for customer in world.honestOwners where customer !== seller {
-      let last = seller.node?.accounts.invoices(with: customer.key, by: .own).invoices.last
+      let last = seller.invoices(to: customer).last
       if let last, world.happens(oneIn: 3) {
         issue(.cancellation(of: last), by: seller, to: customer)
       } else {
@@ -74,15 +75,27 @@ struct MoneyMoves {
     }
   }
 
-  func issue(_ order: InvoiceOrder, by seller: Owner, to customer: Owner) {
+  func issue(_ order: InvoiceOrder, by seller: Owner, to customer: Owner, daysAhead: Int64 = 0) {
     guard let accounts = seller.node?.accounts else { return }
     do {
-      let invoices = try accounts.newInvoices(to: customer.key, order, now: world.time)
+      let invoices = try accounts.newInvoices(to: customer.key, order, now: world.time + daysAhead * .day)
       guard !invoices.isEmpty, seller.perform(.issue(invoices)) else { return }
       world.did(.invoice, by: seller, "invoices \(customer) for \(invoices.map { money($0.ledgerMicros) })")
       PaymentAudit(world: world).check(invoices, by: seller, to: customer)
     } catch {
       world.log("  \(seller) cannot invoice \(customer): \(error)")
+    }
+  }
+
+  /// A provider bypasses its node, and takes a whole voucher with the advance in it.
+  private func collectEarly() {
+    guard let provider = world.pickRunning(world.providers), let ledger = provider.node?.ledger else { return }
+    let uses = ledger.walletDemand(now: world.time).channels.sorted { $0.key < $1.key }.map(\.value)
+    guard let use = world.pick(uses.filter { $0.isIncoming && $0.advanceMicros > 0 }) else { return }
+    world.did(.wallet, by: provider, "collects an advance of \(money(use.advanceMicros))")
+    provider.cheatedRenters.append(use.node)
+    world.miner.chain.change(now: world.time) {
+      _ = $0.redeem(use.voucher, totalMicros: use.voucher.totalMicros, by: provider.savings)
     }
   }
 

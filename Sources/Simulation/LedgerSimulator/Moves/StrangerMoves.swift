@@ -51,8 +51,12 @@ struct StrangerMoves {
     // Keys are free, so what has been tried once is tried again.
     guard earlier.count < Self.maximumStrangers, let cheat = world.pick(world.happens(oneIn: 3) ? earlier : suitable)
     else { return }
-    let stranger = join(cheat)
-    world.after(15_000) { cheat == .replaysVouchers ? replayVouchers(as: stranger) : buy(as: stranger) }
+    // A crowd bids at the same moment, before the provider has counted any of its leases.
+    let count = world.happens(oneIn: 12) ? Self.maximumStrangers - earlier.count : 1
+    for _ in 0..<count {
+      let stranger = join(cheat)
+      world.after(15_000) { cheat == .replaysVouchers ? replayVouchers(as: stranger) : buy(as: stranger) }
+    }
   }
 
   private func join(_ cheat: Cheat) -> Owner {

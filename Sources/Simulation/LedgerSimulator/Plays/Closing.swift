@@ -14,14 +14,15 @@ struct Closing {
     let hasWallets = world.honestOwners.contains { $0.settings.wallet != nil }
     let isProviderAway = hasWallets && world.happens(oneIn: 3)
     if isProviderAway { withdraw(world.customers, without: world.providers) }
-    skipDay()
+    skip(days: 1)
+    awaitLostClaims()
     settle()
     invoice()
-    if world.happens(oneIn: 4) { world.pick(world.honestOwners).map(FaultMoves(world: world).restore) }
+    if world.happens(oneIn: 4) { world.pick(world.honestOwners).map(restore) }
     world.run(for: 2 * .slot)
     if hasWallets {
       withdraw(world.honestOwners)
-      skipDay()
+      skip(days: 1)
     }
     compareAccounts()
     audit.checkAccounts()
@@ -56,6 +57,21 @@ struct Closing {
     }
   }
 
+  /// A restored provider waits for a week before it credits shares without the claims that have not come back.
+  private func awaitLostClaims() {
+    guard world.providers.contains(where: { $0.node?.accounts.hasAllClaims(now: world.time) == false }) else { return }
+    skip(days: 6)
+  }
+
+  /// The others may first issue invoices with a date in the future, which the restored node keeps refusing.
+  private func restore(_ owner: Owner) {
+    for seller in world.honestOwners where seller !== owner && world.happens(oneIn: 2) {
+      guard let last = seller.invoices(to: owner).last else { continue }
+      MoneyMoves(world: world).issue(.cancellation(of: last), by: seller, to: owner, daysAhead: 20)
+    }
+    FaultMoves(world: world).restore(owner)
+  }
+
   private func compareAccounts() {
     for (owner, provider) in world.honestAccounts { owner.node?.ask(provider.key) }
     world.run(for: 40_000)
@@ -83,21 +99,21 @@ struct Closing {
       owner.node?.wallets?.withdraw(to: owner.savings)
     }
     world.run(for: 3 * .slot)
-    skipDay(without: absent)
+    skip(days: 1, without: absent)
     for ((owner, provider), before) in zip(world.honestAccounts, debts) where owner.restoredAt == nil {
       let debt = owner.debt(to: provider)
       world.require(debt <= before, .paidStaysPaid, "\(owner) owes \(provider) \(money(debt)) after its withdrawal")
     }
   }
 
-  /// Everything is switched off for longer than a withdrawal notice.
-  private func skipDay(without absent: [Owner] = []) {
+  /// Everything is switched off. A day is longer than a withdrawal notice.
+  private func skip(days: Int64, without absent: [Owner] = []) {
     for owner in world.owners {
       owner.stop()
       owner.machine?.stop(losingPower: true)
     }
     world.witness.crash(commitSurvives: true)
-    world.run(for: .day + .hour)
+    world.run(for: days * .day + .hour)
     world.witness.start()
     for owner in world.honestOwners where !absent.contains(where: { $0 === owner }) {
       owner.machine?.start()

@@ -16,6 +16,8 @@ final class Deal: CustomStringConvertible {
   var computed = Timetable()
   /// When its renter ended it.
   var givenBackAt: Timestamp?
+  /// When its provider replaced the key that had sold it, before the end of its window.
+  var abandonedAt: Timestamp?
   /// Whether its renter has signed a reading that its node would not.
   var isSignedByHand = false
   /// The times in which its renter tried to get in and could not.
@@ -35,6 +37,12 @@ final class Deal: CustomStringConvertible {
 
   /// What it has computed within its window.
   var delivered: Timetable { computed.part(from: terms.start, to: terms.end) }
+
+  /// The hours that its renter could use or has given back.
+  var payable: Timetable {
+    let givenBack = givenBackAt.map { sale.hours.part(from: $0) } ?? Timetable()
+    return delivered.removing(lockouts).union(givenBack)
+  }
 
   func involves(_ owner: Owner) -> Bool { provider === owner || renter === owner }
   func micros(gpuSeconds: Int64) -> Int64 { terms.price.total(gpus: 1, seconds: gpuSeconds)?.micros ?? 0 }

@@ -1,5 +1,6 @@
 import Accounts
 import EVM
+import Invoicing
 import Leases
 import Market
 import NodeCore
@@ -35,6 +36,8 @@ final class Owner: CustomStringConvertible {
   var plans: [OrderID: (Deal) -> Void] = [:]
   /// The windows of the offers that it has placed by hand.
   var offersByHand: [Period] = []
+  /// The renters whose advances it has collected before earning them.
+  var cheatedRenters: [NodeID] = []
   /// The latest end of a power event.
   var shedUntil = Timestamp.zero
   /// The times in which its node was down, cut off or unable to write.
@@ -59,6 +62,15 @@ final class Owner: CustomStringConvertible {
   var description: String { "\(cheat == nil ? "\(role)" : "stranger")\(market.index)" }
 
   func has(_ key: NodeID) -> Bool { key == market.nodeID || market.formerIDs.contains(key) }
+
+  /// The invoices that it has issued to a customer, without those that are dated in the future.
+  func timelyInvoices(to customer: Owner) -> [Invoice] {
+    invoices(to: customer).filter { $0.issueDate <= CalendarDate(of: world.time) }
+  }
+
+  func invoices(to customer: Owner) -> [Invoice] {
+    node?.accounts.invoices(with: customer.key, by: .own).invoices ?? []
+  }
 
   /// Whether its node has been running and reachable since a moment.
   func isUndisturbed(since time: Timestamp) -> Bool { !outages.contains { $0.until > time } }

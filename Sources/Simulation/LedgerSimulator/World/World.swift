@@ -37,6 +37,7 @@ final class World {
     var conditions = Conditions()
     conditions.batching = 0...0
     conditions.verification = 0...0
+    conditions.shortestSleep = 50
     network = VirtualNetwork(genesis: Self.genesis, seed: seed, conditions: conditions)
     network.gossip = .unhurried
     start = Self.monthEnd - .random(in: 1...4, using: &chance) * .hour

@@ -22,6 +22,8 @@ public struct Conditions: Sendable, Equatable {
   public var commit: ClosedRange<Int64> = 1...8
   /// Duration of verifying an entry.
   public var verification: ClosedRange<Int64> = 0...5
+  /// The least time after which a node's timer fires, in milliseconds.
+  public var shortestSleep: Int64 = 1
   /// Duration of reading one part of an answer to a history request.
   public var serving: ClosedRange<Int64> = 0...3
   /// How long a node collects events before it handles them as a batch.

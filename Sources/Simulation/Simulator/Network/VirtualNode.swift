@@ -251,7 +251,7 @@ public final class VirtualNode: Participant {
 
   private func scheduleWake() {
     guard let next = process?.ask({ $0.nextWake }) else { return }
-    let due = max(next, time + 1)
+    let due = max(next, time + network.conditions.shortestSleep)
     guard due != wakeAt else { return }
     wakeAt = due
     wakeCount &+= 1
