@@ -1,5 +1,5 @@
-import Market
 import Channels
+import Market
 import NodeCrypto
 
 /// The hours that bids would buy if their providers had a deposit.
