@@ -1,8 +1,9 @@
 import Leases
 import Market
+import NodeCrypto
 import Settlement
 
-/// Rented leases whose provider has replaced its key. A new key delivers none of them, and cannot sign their ends.
+/// Leases whose provider has replaced its key. A new key delivers none of them, and cannot sign their ends.
 extension LedgerCore {
   /// The live leases that this node has ended for that reason.
   public var abandonedRentals: [LeaseView] {
@@ -27,6 +28,15 @@ extension LedgerCore {
         // No worker will run the lease, which ends it as the provider's failure.
         post(.worker(lease.sale.trade, .failed("it replaced its key")), now: now, into: &effects)
       }
+    }
+  }
+
+  /// Stops the containers of leases that a former key has sold. Nothing would bill them, or pause them at their limit.
+  func stopAbandonedSales(among running: [TradeID], into effects: inout [LedgerEffect]) {
+    let formerKeys = accounts.ownKeys.dropFirst()
+    for trade in running where !formerKeys.isEmpty && leases.lease(trade) == nil {
+      let sellers = accounts.accounts.values.compactMap { $0.journal.charges[trade]?.sale.terms.provider }
+      if sellers.contains(where: formerKeys.contains) { effects.append(.lease(.stop(trade))) }
     }
   }
 }

@@ -97,6 +97,7 @@ public struct LedgerCore: Sendable {
     case .profile(let signed):
       saw(signed, now: now, into: &effects)
     case .lease(let event):
+      if case .workerConnected(let running) = event { stopAbandonedSales(among: running.keys.sorted(), into: &effects) }
       post(event, now: now, into: &effects)
     case .written(let token):
       didWrite(token, now: now, into: &effects)
