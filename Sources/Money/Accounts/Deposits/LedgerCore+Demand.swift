@@ -64,6 +64,9 @@ extension LedgerCore {
 }
 
 extension AccountCore {
+  /// How long after a restore the wallet also reads the incoming channels that seem finished.
+  private static let rereadingMilliseconds: Int64 = 7 * 86_400_000
+
   /// What this node has to pay the other node of an account; nil if it has never bought from it.
   fileprivate func rental(in account: Account) -> Rental? {
     let journal = account.journal
@@ -87,6 +90,9 @@ extension AccountCore {
     let isAnnounced = ledger.isAwaited && wallets.announced[ledger.channel.id] != nil
     if isAnnounced, wallets.accepts(ledger.channel) { return true }
     let isOwn = !ledger.isIncoming || ledger.acknowledgedMicros > 0
+    // A channel that was empty in a backup may have been topped up since.
+    let isNewlyRestored = restore.map { now < $0.time + Self.rereadingMilliseconds } ?? false
+    if isOwn, ledger.isIncoming, isNewlyRestored { return true }
     return isOwn && ledger.status?.isFinished(now: now) != true
   }
 }
