@@ -193,6 +193,7 @@ struct WorkerCoreTests {
     #expect(machine(.startFailed(held, .other("it was stopped"))).isEmpty)
     #expect(machine(.timer, after: WorkerCore.longestWait).isEmpty, "no retry overtakes the start that is under way")
     #expect(Self.outcomes(machine(.started(paused))) == [.prepared])
+    #expect(machine.core.delivered.isEmpty, "its meter stands still")
   }
 
   @Test("a lease that has run waits for an engine that does not answer, however long that takes")

@@ -98,8 +98,11 @@ package struct WorkerCore: Sendable {
     reportChanges(into: &effects)
   }
 
-  /// The leases that are not over and have all their GPUs, in any order.
-  package var delivered: [Entry] { leases.values.filter { !$0.isOver && $0.incompleteSince == nil } }
+  /// The leases that are not over or paused and have all their GPUs, in any order. Only their meters run, so a node that
+  /// has forgotten a pause cannot bill it.
+  package var delivered: [Entry] {
+    leases.values.filter { !$0.isOver && $0.incompleteSince == nil && $0.held.lease.isPaused != true }
+  }
 
   package var sortedLeases: [Entry] { leases.values.sorted { $0.held.id < $1.held.id } }
 
