@@ -130,6 +130,7 @@ struct DepositTests {
   mutating func unsignedReadings() {
     let channel = leaveAdvance(billedMinutes: 45)
     #expect(advances(in: channel) == [dollar, dollar])
+    #expect(demand(0).rentals.isEmpty, "the provider's wallet does not pay the earned part back")
   }
 
   @Test("an advance that is being withdrawn covers nothing, in the eyes of both nodes")
@@ -289,6 +290,32 @@ struct DepositTests {
     observe(old, ChannelState(balanceMicros: 10 * dollar), on: [1])
     #expect(books.journal(1).channels.channels[old.id]?.spentMicros == 4 * dollar, "the same total as before")
     #expect(books.journal(1).agreed.net == 0)
+  }
+
+  @Test("a restored renter pays nothing into a channel that its provider does not accept")
+  mutating func refusedChannel() {
+    let refused = channel(payout: EVMAddress(of: keys[1]))
+    observe(refused, ChannelState(balanceMicros: 10 * dollar))
+    books.now = books.now + minute
+    let accepted = funded()
+    books.now = books.now + minute
+    books.restart(1, with: Array(books.sides[1].disk.values), isRestored: true)
+    observe(accepted, ChannelState(balanceMicros: 10 * dollar))
+    rentAnHour()
+    #expect(books.journal(1).channels.channels[refused.id]?.spentMicros == 0)
+    #expect(books.balances == [0, 0])
+  }
+
+  @Test("a renter that stays away delays the emptying of a restored provider's wallet for a day")
+  mutating func absentAfterRestore() {
+    let channel = funded()
+    books.isConnected = false
+    books.restart(0, with: Array(books.sides[0].disk.values), isRestored: true)
+    let withdrawing = WalletReport(key: keys[0], asset: asset, terms: nil, coverValidUntil: .maximum, channels: nil)
+    books.post(.wallet(withdrawing), to: 0)
+    let core = books.sides[0].core
+    #expect(core.walletDemand(now: books.now).channels[channel.id]?.hasOpenLease == true)
+    #expect(core.walletDemand(now: books.now + day).channels[channel.id]?.hasOpenLease == false)
   }
 
   @Test("a restored renter does not count the vouchers of a deposit that a reorganisation has undone")

@@ -45,7 +45,9 @@ extension AccountCore {
       // The provider may hold a voucher from before the restore that it has not returned. Paying from the same channel
       // signs the same total again, where another channel would pay twice.
       let isOld = isFromBeforeRestore(ledger.channel)
-      let usable = isOld ? balance : status.isRetired ? 0 : min(balance, ledger.acknowledgedMicros)
+      let mayLackReceipt = isOld && account.providerAccepts(ledger.channel)
+      let receivedMicros = mayLackReceipt ? balance : min(balance, ledger.acknowledgedMicros)
+      let usable = status.isRetired && !isOld ? 0 : receivedMicros
       let amount = max(0, min(debt, usable - total, isOld ? .max : allowance))
       debt -= amount
       if !isOld { allowance -= amount }
@@ -74,12 +76,17 @@ extension AccountCore {
     let agreed = journal.agreed
     // An uncollected advance goes back through its own channel.
     let held = Advances.received(in: journal).inChannelsMicros
-    let owed = advanceMicros - agreed.net - journal.claimed.paid - held
+    // Readings that the other node has yet to sign have used up part of what it has paid ahead.
+    let used = min(journal.claimed.sold, max(0, agreed.received - agreed.sold - agreed.receivable))
+    let owed = advanceMicros - agreed.net - journal.claimed.paid - held - used
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
+    // Claimed hours are charged ahead, so the wallet may have collected for some that were later lost and credited.
+    let collected = journal.channels.receivedMicros - held
+    let overcollected = max(0, collected - agreed.sold - agreed.receivable - journal.claimed.sold)
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
     let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - journal.claimed.paid
-    return max(0, min(owed - needed, incurred + advanceMicros))
+    return max(0, min(owed - needed, incurred + overcollected + advanceMicros))
   }
 
   /// Notes whether a rented lease has to be paid in advance, because it runs unattended on a machine that was checked.
@@ -152,5 +159,13 @@ extension AccountCore {
   func accepts(_ signed: Signed<DepositReceipt>, in account: Account) -> Bool {
     guard !ownKeys.contains(signed.signer) else { return true }
     return account.record.channels[signed.statement.channel]?.salt.hasRenter(among: ownKeys) == true
+  }
+}
+
+extension Account {
+  /// Whether the other node still takes deposits into a channel. If not, it never collects beyond its last receipt.
+  fileprivate func providerAccepts(_ channel: Channel) -> Bool {
+    let presentTerms = record.conditions[node]?.statement.deposits ?? channel.terms
+    return channel.salt.hasProvider(among: [node]) && channel.terms == presentTerms
   }
 }

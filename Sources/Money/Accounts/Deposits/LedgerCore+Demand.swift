@@ -29,7 +29,8 @@ extension LedgerCore {
         // A voucher that is still being written would come as a surprise to the wallet.
         use.isRetired = ledger.status?.isRetired == true && account.replica.isDurable
         if ledger.isIncoming {
-          use.hasOpenLease = renters.contains(node) || accounts.doubt(about: account) == .notCompared
+          use.hasOpenLease =
+            renters.contains(node) || accounts.awaitsVouchers(of: ledger.channel, in: account, now: now)
           use.isRenterInDebt = account.journal.creditGiven > 0
           use.advanceMicros = received.byChannel[id] ?? 0
         } else {
@@ -84,6 +85,13 @@ extension AccountCore {
     }
     let isCustomer = agreed.bought > 0 || agreed.paid > 0 || rental.claimedMicros > 0 || rental.bookedMicros > 0
     return isCustomer || debt > 0 ? rental : nil
+  }
+
+  /// Whether a restored provider leaves a channel open for the vouchers that its renter may return. A renter that stays
+  /// away delays the emptying of a wallet only for a day.
+  fileprivate func awaitsVouchers(of channel: Channel, in account: Account, now: Timestamp) -> Bool {
+    guard let restore, doubt(about: account) == .notCompared else { return false }
+    return wallets.accepts(channel) || now < restore.time + Restore.comparisonMilliseconds
   }
 
   fileprivate func needsWatching(_ ledger: ChannelLedger, now: Timestamp) -> Bool {

@@ -32,7 +32,7 @@ public struct Conditions: Signable, WireCoded {
   public let business: Business
   /// How the author sells to the reader; nil when one of the two has only ``LedgerVersion/payments``.
   public let terms: SalesTerms?
-  /// The deposits with which the reader can pay what claims bring the author; nil without a wallet or a claim.
+  /// The deposits that the author takes, stated to the parties of its claims and channels; nil without a wallet.
   public var deposits: ChannelTerms?
 
   /// The first version that can read these conditions.

@@ -58,7 +58,9 @@ extension AccountCore {
   /// What this node owes the parties of its claims and no wallet can pay, by ascending nodes.
   public var payoutsByHand: [(node: NodeID, micros: Int64)] {
     claims.accounts.sorted().compactMap { node in
-      guard let account = accounts[node], account.journal.agreed.payable > 0 else { return nil }
+      guard let account = accounts[node], account.journal.agreed.payable > 0 || account.journal.agreed.sold > 0 else {
+        return nil
+      }
       let asset = account.record.conditions[node]?.statement.deposits?.asset
       let micros = payableDebt(in: account)
       guard micros > 0, !wallets.reports.values.contains(where: { $0.asset == asset }) else { return nil }

@@ -7,9 +7,6 @@ import Settlement
 
 /// What a node does about claims: every node keeps its leases in line with them, and their provider decides them.
 extension LedgerCore {
-  /// For how long after a restore a claim waits for its parties to return what they know.
-  private static let comparisonMilliseconds: Int64 = 86_400_000
-
   /// Brings some claims up to date.
   mutating func review(claims ids: [ClaimID], now: Timestamp, into effects: inout [LedgerEffect]) {
     guard hasStarted else { return }
@@ -36,7 +33,7 @@ extension LedgerCore {
   /// - Complexity: O(live claims + accounts), and O(n log n) in the entries of each account that has changed.
   mutating func reviewLiveClaims(now: Timestamp, into effects: inout [LedgerEffect]) {
     guard hasStarted else { return }
-    let isRecovering = accounts.restoreTime.map { now < $0 + 2 * AccountCore.claimRecoveryMilliseconds } ?? false
+    let isRecovering = accounts.isRecovering(now: now)
     if isRecovering {
       let mayLackClaims = accounts.mayLackClaims(now: now)
       for lease in leases.leases
@@ -114,7 +111,7 @@ extension LedgerCore {
   private func awaitsParties(of file: ClaimFile, now: Timestamp) -> Bool {
     guard let restoreTime = accounts.restoreTime else { return false }
     // Only a resale's holder knows which offers were placed for it.
-    guard now < restoreTime + Self.comparisonMilliseconds || file.claim.kind == .resale else { return false }
+    guard now < restoreTime + Restore.comparisonMilliseconds || file.claim.kind == .resale else { return false }
     return file.status?.registeredAt ?? .zero <= restoreTime && file.parties.contains(where: accounts.awaitsComparison)
   }
 

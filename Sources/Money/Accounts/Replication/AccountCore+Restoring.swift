@@ -79,6 +79,11 @@ extension AccountCore {
     effects.append(.note([StoredRow(recoveryOf: account.node, stage: stage, after: restore)]))
   }
 
+  /// Whether a restore is so recent that what comes back can still change finished leases and claims.
+  func isRecovering(now: Timestamp) -> Bool {
+    restore.map { now < $0.time + 2 * Self.claimRecoveryMilliseconds } ?? false
+  }
+
   /// Why the balance with a node may be incomplete; nil when there is no reason to think so.
   public func doubt(about node: NodeID) -> Doubt? { accounts[presentKey(of: node)].flatMap(doubt(about:)) }
 

@@ -282,7 +282,8 @@ public struct AccountCore: Sendable {
       pauseAfterMilliseconds: policy.rules.pauseAfterMilliseconds,
       endAfterMilliseconds: policy.rules.endAfterMilliseconds, number: account.number, methods: policy.methods,
       business: business, terms: version == .payments ? nil : terms)
-    if version >= .claims, account.hasClaims { conditions.deposits = wallets.presentTerms }
+    let mayBePaid = account.hasClaims || !account.record.channels.isEmpty
+    if version >= .claims, mayBePaid { conditions.deposits = wallets.presentTerms }
     guard conditions != last else { return }
     conditions.time = max(now, conditions.time + 1)
     account.add(conditions.signed(by: identity, network: network))

@@ -39,7 +39,8 @@ extension WalletCore {
     if let searchOutage, now >= searchOutage.since + Self.patienceMilliseconds {
       problems.append(.searchFailing(searchOutage.error))
     }
-    let needsGas = terms != nil || memory.channels.contains { $0.state?.isEmpty == false }
+    let holdsTokens = (snapshot?.tokenMicros ?? 0) > 0
+    let needsGas = terms != nil || holdsTokens || memory.channels.contains { $0.state?.isEmpty == false }
     if needsGas, let affordable = affordableTransactions, affordable < Self.comfortableTransactions {
       problems.append(.lowGas(transactions: affordable))
     }
