@@ -20,6 +20,10 @@ extension ClaimFile {
     var withheld = soldHours(in: status, facts).union(lockedHours(in: status, facts.rules))
     // A restored provider may not know every sale, and a lease is forgotten a week after its end.
     if facts.lease == nil || facts.sales.count < status.salesCount { withheld = withheld.union(status.withheld) }
+    // It may have forgotten how the lease ended, too.
+    if let closedAt = status.closedAt, closedAt < facts.restoreTime {
+      withheld = withheld.union(status.withheld.part(to: facts.restoreTime))
+    }
     if let ending = facts.lease?.earlyEnding, ending.isAbandoned {
       // The lease's last reading leaves these hours out, so they stay owed here whatever becomes of them.
       let owed = status.stage == .closed ? status.withheld : hours

@@ -22,6 +22,7 @@ extension LedgerCore {
     guard let hours = claim.hours else { return facts }
 
     facts.lease = leases.lease(hours.lease)
+    facts.restoreTime = accounts.restoreTime ?? .zero
     facts.isUnderFormerKey = claim.provider != own
     facts.outages = registry.outages[hours.lease] ?? Timetable()
     facts.lostGPUSeconds = registry.notes[file.id]?.lostGPUSeconds ?? 0
