@@ -127,9 +127,10 @@ package struct StandingOffers: Sendable {
 
   /// Peers return the offers that were placed after a backup, but not whether a standing offer placed them.
   private mutating func adoptRecoveredOffers(_ inputs: SupplyInputs, _ context: SupplyContext) -> [SupplyStep] {
-    guard let span = record.lostSpan, inputs.canPlan else { return [] }
+    guard let span = record.lostSpan else { return [] }
     record.lostSpan = nil
-    let classes = inputs.situation.soldClasses
+    // The worker may be down, so what it has cannot decide this.
+    let classes = context.market.genesis.gpuClassIndices.filter(inputs.pricing.maySell)
     let recovered = context.market.book.orders(ownedBy: context.market.own).map(\.order).filter { order in
       guard case .offer(let offer) = order.body, classes.contains(offer.gpuClass) else { return false }
       return span.contains(order.priority.time.milliseconds) && !context.market.isResale(order.id) && !keeps(order.id)

@@ -56,6 +56,11 @@ package struct Situation: Sendable {
   /// The classes that standing offers sell.
   package var soldClasses: [GPUClassIndex] { Set(shares.map(\.id.gpuClass)).sorted() }
 
+  /// Whether a standing offer would sell GPUs of a class, if a machine had any.
+  package func maySell(_ gpuClass: GPUClassIndex) -> Bool {
+    offers.contains { $0.gpuClass == nil || $0.gpuClass == gpuClass }
+  }
+
   /// How many GPUs each share of one class has in a period: those that the ones before it leave.
   func gpus(of shares: [Share], in period: Period) -> [Int64] {
     var rest = shares.first.flatMap { machine?[$0.id.gpuClass] } ?? .max
