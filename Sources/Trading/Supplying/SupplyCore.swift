@@ -11,7 +11,8 @@ import Standing
 ///
 /// 1. Claims take their hours.
 /// 2. A power event withdraws its hours. That depends on no file.
-/// 3. Stranded leases move, and the store reveals the offers that were placed but not recorded.
+/// 3. Silent buyers lose their reservations, stranded leases move, and the store reveals the offers that were placed but
+///    not recorded.
 /// 4. Offers that a machine cannot deliver are withdrawn.
 /// 5. Offers placed by hand get their hours back.
 /// 6. Standing offers sell the remainder.
@@ -111,7 +112,9 @@ package struct SupplyCore: Sendable {
       guard resales.areKnown else { return [] }
       let moving: [SupplyStep] = inputs.cluster == nil ? [] : [.core(.moveLeases)]
       let planning: [SupplyStep] = inputs.canPlan ? [.core(.plan(inputs))] : []
-      return moving + [
+      let lapsed = context.market.lapsedReservations(now: context.time)
+      let releasing: [SupplyStep] = lapsed.isEmpty ? [] : [.tell(.reservationsLapsed(lapsed))]
+      return releasing + moving + [
         .manual(.publish), .core(.recover(then: [.standing(.adoptRecovered(inputs)), .manual(.review)] + planning)),
       ]
     case .moveLeases:

@@ -54,10 +54,12 @@ struct Shop {
   /// Sells two GPUs at 4 USD an hour together.
   @discardableResult
   mutating func sell(
-    to key: Identity = renter, from: Int64 = 0, minutes: Int64, continuing former: Sale? = nil, offer: OrderID? = nil
+    to key: Identity = renter, from: Int64 = 0, minutes: Int64, continuing former: Sale? = nil, offer: OrderID? = nil,
+    takerSide: Side = .bid
   ) -> Sale {
     var terms = makeSale(from: from, minutes: minutes, number: UInt64(trades.count)).terms
     terms.buyer = key.nodeID
+    terms.takerSide = takerSide
     terms.offer = offer ?? terms.offer
     let sale = Sale(terms, memoryMiB: 80_000)
     renters[key.nodeID] = key

@@ -295,6 +295,25 @@ struct SuspensionTests {
     try offer(2)
   }
 
+  @Test("hours that wait for a silent bidder are offered again, and only once when it is back")
+  func silentBidder() throws {
+    let id = try network.place(genesis.offer(8, at: 3, from: 600, until: 1200), on: provider)
+    try buy(6, from: 700, until: 900)
+    buyer.crash(commitSurvives: true)
+    try network.amend(id, to: genesis.offer(8, at: 2, from: 600, until: 1200), on: provider)
+    network.run(for: 30_000)
+    try follow()
+    #expect(try openOffers().map(\.id) == [id], "the answer may be on its way")
+
+    network.run(for: 60_000)
+    #expect(try follow() == ["8 600-1200"])
+    #expect(try openOffers().map(\.id) != [id])
+
+    buyer.start()
+    network.run(for: 60_000)
+    #expect(try follow().count == 1)
+  }
+
   @Test("offers state the machine's present driver, unless the owner declares one")
   func driver() throws {
     report(driver: "570.1")

@@ -109,13 +109,20 @@ struct Lease: Hashable, Sendable {
   // MARK: Documents
 
   mutating func received(_ message: LeaseMessage, _ rules: LeaseRules, now: Timestamp) {
-    let hadEnd = record.hasEnd
-    add(message.record)
+    merge(message.record, isComplete: true, rules, now: now)
     replica.heard(isSame: message.record == record, asks: message.asks)
-    if !hadEnd, record.hasEnd { noteReceivedEnd(rules, now: now) }
     if let lockout = message.lockout { consider(lockout, rules, now: now) }
     if own == .renter { coverDeadline = message.coverDeadline }
-    if origin == .restored { origin = .stored }
+  }
+
+  /// Adds verified documents from the other node.
+  ///
+  /// - Parameter isComplete: whether it has no others to return after a restore.
+  mutating func merge(_ other: LeaseRecord, isComplete: Bool, _ rules: LeaseRules, now: Timestamp) {
+    let hadEnd = record.hasEnd
+    changeRecord { $0.merge(other) }
+    if !hadEnd, record.hasEnd { noteReceivedEnd(rules, now: now) }
+    if isComplete, origin == .restored { origin = .stored }
   }
 
   /// Signs what the renter wants to run, unless that is known.
@@ -138,7 +145,6 @@ struct Lease: Hashable, Sendable {
   mutating func add(_ ready: SignedReady) { changeRecord { $0.insert(ready) } }
   mutating func add(_ reading: SignedReading) { changeRecord { $0.insert(reading) } }
   mutating func add(_ end: SignedEnd) { changeRecord { $0.insert(end) } }
-  private mutating func add(_ other: LeaseRecord) { changeRecord { $0.merge(other) } }
 
   private mutating func changeRecord(_ change: (inout LeaseRecord) -> Void) {
     replica.change { record in

@@ -121,6 +121,12 @@ public struct LeaseCore: Sendable {
     case .givenUp(let trade, let note):
       held[trade]?.giveUp(note, signer, now: now)
       return [trade]
+    case .renterReplacedKey(let trade, let record, let isComplete):
+      held[trade]?.merge(record, isComplete: isComplete, rules, now: now)
+      return [trade]
+    case .voided(let trade, let reason):
+      held[trade]?.void(reason, signer, now: now)
+      return [trade]
     case .metered(let trade, let usage):
       if held[trade] == nil { earlyUsage[trade] = usage }
       held[trade]?.meter.usage = usage

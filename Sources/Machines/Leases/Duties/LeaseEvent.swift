@@ -29,6 +29,11 @@ public enum LeaseEvent: Sendable {
   case setUp(Setup)
   /// The owner of this node ends the lease; the note says why.
   case givenUp(TradeID, note: String)
+  /// The renter has replaced its key and sends no more messages about the lease. The account has these documents of it,
+  /// and after a restore it may not be complete yet.
+  case renterReplacedKey(TradeID, LeaseRecord, isComplete: Bool)
+  /// The lease cannot be delivered, and ends without a further charge.
+  case voided(TradeID, VoidReason)
   /// The worker says for how long a lease's machine has been there.
   case metered(TradeID, Usage)
   /// The worker says that the renter of an unattended lease has marked its work as done.
@@ -49,6 +54,14 @@ public enum LeaseEvent: Sendable {
   case termStated(EarlyEndTerm, by: NodeID)
   /// ``LeaseCore/nextWake`` has come.
   case timer
+}
+
+/// Why a lease cannot be delivered, whatever its machine does.
+public enum VoidReason: Sendable {
+  /// The provider has replaced the key that sold it.
+  case providerReplacedKey
+  /// The buyer's answer came so late that the provider has offered the hours again.
+  case lateAnswer
 }
 
 /// What the worker has done for a lease.

@@ -72,6 +72,9 @@ public struct LeaseView: Sendable {
     return awaitsReading ? sale.micros(gpuSeconds: lease.ceiling(at: sale.terms.end)) : nil
   }
 
+  /// Whether this node was restored, and has not heard from the other since.
+  public var isRestored: Bool { lease.origin == .restored }
+
   /// How it has ended early; nil if it has not, or while its provider is checking why.
   public var earlyEnding: EarlyEnding? { lease.earlyEnding }
 

@@ -60,6 +60,15 @@ extension Lease {
     }
   }
 
+  mutating func void(_ reason: VoidReason, _ signer: LeaseSigner, now: Timestamp) {
+    switch reason {
+    case .providerReplacedKey: end(.notPrepared, fault: .provider, note: "it replaced its key", signer, now: now)
+    case .lateAnswer:
+      let note = "the buyer's node answered after the provider had offered these hours again"
+      end(.unpaid, fault: .renter, note: note, signer, now: now)
+    }
+  }
+
   // MARK: The other node's ends
 
   /// Fixes when and why the lease stopped, once the first end has arrived from the other node.

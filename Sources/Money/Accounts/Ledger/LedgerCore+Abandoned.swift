@@ -3,7 +3,7 @@ import Market
 import NodeCrypto
 import Settlement
 
-/// Leases whose provider has replaced its key. A new key delivers none of them, and cannot sign their ends.
+/// Leases of a key that has been replaced. A new key neither delivers them nor signs anything for them.
 extension LedgerCore {
   /// The live leases that this node has ended for that reason.
   public var abandonedRentals: [LeaseView] {
@@ -25,9 +25,25 @@ extension LedgerCore {
       if deliveries[newKey] == nil {
         ungreeted[newKey] = max(ungreeted[newKey] ?? .zero, terms.end)
       } else {
-        // No worker will run the lease, which ends it as the provider's failure.
-        post(.worker(lease.sale.trade, .failed("it replaced its key")), now: now, into: &effects)
+        post(.voided(lease.sale.trade, .providerReplacedKey), now: now, into: &effects)
       }
+    }
+  }
+
+  /// Gives sold leases the last documents of their renters' former keys, which only the accounts still exchange.
+  mutating func updateSalesToFormerKeys(
+    among candidates: [LeaseView], now: Timestamp, into effects: inout [LedgerEffect]
+  ) {
+    for lease in candidates where lease.own == .provider {
+      let renter = lease.sale.terms.buyer
+      guard accounts.presentKey(of: renter) != renter,
+        let charge = accounts.journal(of: renter).charges[lease.sale.trade]
+      else { continue }
+      var merged = lease.record
+      merged.merge(charge.record)
+      let isComplete = !accounts.awaitsComparison(with: renter)
+      guard merged != lease.record || (lease.isRestored && isComplete) else { continue }
+      post(.renterReplacedKey(lease.sale.trade, charge.record, isComplete: isComplete), now: now, into: &effects)
     }
   }
 

@@ -25,6 +25,22 @@ extension LedgerCore {
     effects += entries.compactMap { $0.charge?.brokenLease }.map(LedgerEffect.publish)
   }
 
+  /// Takes a trade that has settled while the node was running.
+  mutating func enter(_ sale: Sale, _ receipt: Receipt, now: Timestamp, into effects: inout [LedgerEffect]) {
+    let isNew = receipts[sale.trade] == nil && savedLeases[sale.trade] == nil && !predatesRestore(sale)
+    let hasLapsed = sale.terms.provider == own && sale.terms.hasReservationLapsed(at: now)
+    let charge = Charge(sale, receipt: receipt, record: savedLeases[sale.trade]?.record)
+    post(.charged(charge), now: now, into: &effects)
+    takeUp(sale, receipt, now: now, into: &effects)
+    if isNew, hasLapsed { post(.voided(sale.trade, .lateAnswer), now: now, into: &effects) }
+  }
+
+  private func predatesRestore(_ sale: Sale) -> Bool {
+    // A proposal's deadline is at most the time for an answer after the trade.
+    let soldAt = sale.terms.deadline - rules.saleLeadMilliseconds
+    return accounts.restore.map { soldAt <= $0.time } ?? false
+  }
+
   /// Shows a trade, and gives it to the leases' core if a worker delivers it.
   mutating func takeUp(_ sale: Sale, _ receipt: Receipt, now: Timestamp, into effects: inout [LedgerEffect]) {
     let terms = sale.terms
@@ -79,9 +95,7 @@ extension LedgerCore {
   private mutating func begin(_ sale: Sale, now: Timestamp, into effects: inout [LedgerEffect]) {
     let saved = savedLeases.removeValue(forKey: sale.trade)
     let isProvider = sale.terms.provider == own
-    // A proposal's deadline is at most the time for an answer after the trade.
-    let soldAt = sale.terms.deadline - rules.saleLeadMilliseconds
-    let wasRestored = accounts.restore.map { soldAt <= $0.time } ?? false
+    let wasRestored = predatesRestore(sale)
     let origin: LeaseOrigin = wasRestored ? .restored : saved == nil ? .new : .stored
     var notes = saved?.notes ?? LeaseNotes()
     if saved == nil {

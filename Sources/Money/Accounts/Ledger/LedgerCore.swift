@@ -89,9 +89,7 @@ public struct LedgerCore: Sendable {
       leases.rules = policy.rules
       post(.policy(policy), now: now, into: &effects)
     case .traded(let sale, let receipt):
-      let charge = Charge(sale, receipt: receipt, record: savedLeases[sale.trade]?.record)
-      post(.charged(charge), now: now, into: &effects)
-      takeUp(sale, receipt, now: now, into: &effects)
+      enter(sale, receipt, now: now, into: &effects)
     case .proposedUnder(let signed, let trade):
       if let sale = sales[trade] { keep(signed, for: sale, now: now, into: &effects) }
     case .profile(let signed):
@@ -144,6 +142,8 @@ public struct LedgerCore: Sendable {
     case .tick(let connected):
       tidy(connected: connected, now: now, into: &effects)
       endAbandonedRentals(now: now, into: &effects)
+      let unsettled = accounts.isRecovering(now: now) ? leases.leases : liveLeases
+      updateSalesToFormerKeys(among: unsettled, now: now, into: &effects)
       post(AccountEvent.timer, now: now, into: &effects)
       reviewLiveClaims(now: now, into: &effects)
     }
@@ -256,6 +256,7 @@ public struct LedgerCore: Sendable {
     }
     for event in events { post(event, now: now, into: &effects) }
     for charge in recovered { takeUp(charge.sale, charge.receipt, now: now, into: &effects) }
+    updateSalesToFormerKeys(among: recovered.compactMap { leases.lease($0.sale.trade) }, now: now, into: &effects)
     accounts.claims.activity.noteChange(of: claims)
     review(claims: claims, now: now, into: &effects)
     // Each lease's reaction can change the others' cover, so it is looked up when it is delivered.

@@ -47,6 +47,8 @@ public struct MachineCapacity: Sendable {
 
   /// A sale is booked once it is settled and on disk, but it holds its GPUs from the moment this node commits to it.
   var unbooked: [TradeID: SoldGPUs] = [:]
+  /// The undecided trades whose buyers stay silent. Each is booked like a lease that has ended before its start.
+  private var lapsed: Set<TradeID> = []
   /// The leases whose released hours must not be offered again on their offer's terms.
   var relisted: Set<TradeID> = []
 
@@ -57,6 +59,9 @@ public struct MachineCapacity: Sendable {
   private var nextPruningCount = Self.smallestPruningCount
 
   // MARK: Machines
+
+  /// Whether a worker has said what it has, so that no offer can exceed that.
+  public var isKnown: Bool { whole.gpus != nil }
 
   /// What a machine can sell. Whatever stops the whole cluster stops each of its machines.
   func stock(of name: MachineName) -> MachineStock {
@@ -100,6 +105,7 @@ public struct MachineCapacity: Sendable {
   /// - Parameter present: the current slot. Sales that have ended by then may be forgotten.
   /// - Complexity: O(1) amortized.
   mutating func book(_ sold: SoldGPUs, trade: TradeID, buyer: NodeID? = nil, present: Slot) {
+    endLapse(of: trade)
     unbooked[trade] = nil
     guard bookings[trade] == nil, present < sold.slots.end else { return }
     if bookings.count >= nextPruningCount { forgetSales(endedBy: present) }
@@ -110,13 +116,31 @@ public struct MachineCapacity: Sendable {
   }
 
   private mutating func forgetSales(endedBy present: Slot) {
-    for (trade, booking) in bookings where booking.sold.slots.end <= present {
-      bookings[trade] = nil
-      tradesByMachine[booking.machine]?.remove(trade)
-      tradesByOffer[booking.sold.offer]?.remove(trade)
-    }
+    for (trade, booking) in bookings where booking.sold.slots.end <= present { forget(trade) }
     tradesByOffer = tradesByOffer.filter { !$0.value.isEmpty }
     nextPruningCount = max(Self.smallestPruningCount, 2 * bookings.count)
+  }
+
+  private mutating func forget(_ trade: TradeID) {
+    lapsed.remove(trade)
+    guard let booking = bookings.removeValue(forKey: trade) else { return }
+    tradesByMachine[booking.machine]?.remove(trade)
+    tradesByOffer[booking.sold.offer]?.remove(trade)
+  }
+
+  /// Releases all hours of an undecided trade.
+  mutating func lapse(_ trade: TradeID, present: Slot) {
+    guard let sold = unbooked[trade] else { return }
+    book(sold, trade: trade, present: present)
+    release(trade, from: sold.slots.start)
+    if bookings[trade] != nil { lapsed.insert(trade) }
+  }
+
+  /// Notes that a trade is decided. If it had lapsed, its lease or its offer now has hours that others may offer too.
+  mutating func endLapse(of trade: TradeID) {
+    guard lapsed.contains(trade) else { return }
+    forget(trade)
+    needsReview = true
   }
 
   /// Gives a sale to a machine, which may be the one that it has.

@@ -20,6 +20,7 @@ public struct OwnSupply: Sendable {
 extension NodeCore {
   mutating func noteSale(_ trade: Trade) {
     let terms = trade.terms
+    if !awaitsBuyer(trade) { machine.endLapse(of: trade.id) }
     let isUnbooked = isCommittedSale(trade) && machine.bookings[trade.id] == nil && exchange.book.time < terms.end
     machine.unbooked[trade.id] = isUnbooked ? genesis.sold(by: terms) : nil
   }
@@ -60,9 +61,23 @@ extension NodeCore {
     exchange.ledger.trades(of: offer).compactMap { exchange.ledger[$0] }.filter(isCommittedSale)
   }
 
+  /// The sales that have waited too long for their buyers and still hold the machine's own GPUs, ascending.
+  ///
+  /// There are none without a worker, because nothing could end a lease whose answer arrives after all.
+  public func lapsedReservations(now: Timestamp) -> [TradeID] {
+    guard state == .running, machine.isKnown else { return [] }
+    return machine.unbooked.keys.sorted().filter { id in
+      guard let trade = exchange.ledger[id], awaitsBuyer(trade), !isResale(trade.terms.offer) else { return false }
+      return trade.terms.hasReservationLapsed(at: now)
+    }
+  }
+
   private func isCommittedSale(_ trade: Trade) -> Bool {
+    trade.terms.provider == own && (trade.state == .settled || awaitsBuyer(trade))
+  }
+
+  private func awaitsBuyer(_ trade: Trade) -> Bool {
     // A stranger's proposal binds nothing until it is accepted.
-    let isOwnProposal = trade.state == .proposed && trade.terms.taker == own
-    return trade.terms.provider == own && (trade.state == .settled || trade.state == .held || isOwnProposal)
+    trade.state == .held || (trade.state == .proposed && trade.terms.taker == own)
   }
 }

@@ -20,6 +20,8 @@ public enum SupplyEvent: Sendable {
   case leaseStarted(TradeID, on: MachineName)
   /// A lease has ended early, which releases its remaining slots.
   case leaseEnded(TradeID, at: Timestamp)
+  /// Release the hours of ``NodeCore/lapsedReservations(now:)``.
+  case reservationsLapsed([TradeID])
   /// Make the moves of ``NodeCore/strandedLeaseMoves(now:)``, and forget the placements that are over.
   case moveLeases([LeaseMove])
   /// Clear ``MachineCapacity/needsReview`` if ``NodeCore/overpromised(now:yielding:)`` finds nothing.
@@ -48,6 +50,8 @@ extension NodeCore {
     case .leaseStarted(let trade, let name):
       if machine.cluster != nil { machine.move(machine.holder(of: trade), to: name, tie: .started) }
     case .leaseEnded(let trade, let time): machine.release(trade, from: genesis.slot(startingFrom: time))
+    case .reservationsLapsed(let trades):
+      for trade in trades { machine.lapse(trade, present: genesis.slot(containing: now)) }
     case .moveLeases(let moves):
       prunePlacements(now: now)
       for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }

@@ -66,6 +66,7 @@ extension NodeCore {
     guard let trade = exchange.ledger[id] else {
       duties.forget(id)
       machine.unbooked[id] = nil
+      machine.endLapse(of: id)
       return
     }
     if trade.terms.provider == own { noteSale(trade) }
