@@ -25,7 +25,7 @@ extension DocumentBuilder {
     let gpus = Int64(offer.gpus)
     doubts.gpusOnOffer = OrderDoubts.gpusOnOffer(
       offered(gpus, offer.window), with: others.map { offered(Int64($0.gpus), $0.window) })
-    if let all = doubts.gpusOnOffer {
+    if let all = doubts.gpusOnOffer, !core.machine.isKnown {
       doubts.warnings.append(OrderDoubts.gpus(gpus, of: genesis.gpuClass(at: offer.gpuClass).id, amongAll: all))
     }
     return doubts

@@ -10,6 +10,7 @@ import { doubtGPUs, doubtPrice } from "../lib/doubts.js";
 import { centsText, decimalsOf, formatMicros, micros, total } from "../lib/money.js";
 import { leaseState } from "../lib/leases.js";
 import { outcomeOf } from "../lib/outcome.js";
+import { hasWorker } from "../lib/provider.js";
 import { inSlots } from "../lib/slots.js";
 import { termsOf } from "../lib/terms.js";
 import { shortID } from "../lib/text.js";
@@ -41,6 +42,7 @@ export async function confirmPlace(request) {
   const outlook = h("div", { class: "outlook" });
   if (isBid) fillQuote(outlook, request);
   else setChildren(outlook, offerOutlook(order).map((text) => h("p", { text })));
+  if (!isBid) refresh("standing");
   let stop = () => {};
   const placed = await ask({
     title: isBid ? "Place this bid?" : "Place this offer?", action: isBid ? "Place bid" : "Place offer",
@@ -72,7 +74,9 @@ export async function confirmPlace(request) {
 
 /** Questions about what looks like a mistake in an order. */
 function doubtsAbout(order) {
-  const gpus = order.side === "offer" ? doubtGPUs(order, [...state.orders.values()]) : "";
+  // With a worker, the node refuses an offer for GPUs that are not free.
+  const isUnchecked = order.side === "offer" && !(state.standing && hasWorker(state.standing));
+  const gpus = isUnchecked ? doubtGPUs(order, [...state.orders.values()]) : "";
   return [...doubtsAboutPrice(order), ...(gpus ? [gpus] : [])];
 }
 
