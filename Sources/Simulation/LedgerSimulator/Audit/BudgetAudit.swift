@@ -26,16 +26,21 @@ struct BudgetAudit {
     world.require(total <= budget, .budget, "\(provider) has lost \(money(total)) of \(money(budget))")
   }
 
-  /// The times in which a provider could neither pause a lease nor sell its hours.
+  /// The times in which a provider could neither pause a lease nor sell its hours. A machine that loses power also loses
+  /// what it has run since the last reading.
   private func blindTimes(of provider: Owner) -> [Period] {
-    (provider.outages + (provider.machine?.outages ?? [])).map { Period(since: $0.since, until: $0.until + .minute) }
+    let unread = provider.settings.policy.rules.readingMilliseconds + .minute
+    let machineOutages = (provider.machine?.outages ?? []).map { Period(since: $0.since - unread, until: $0.until) }
+    return (provider.outages + machineOutages).map { Period(since: $0.since, until: $0.until + .minute) }
   }
 
-  /// A deposit counts for the first reading, the grace for its voucher, and the reading that notices the arrears.
+  /// A deposit counts for early entry, the first reading, the grace for its voucher, and the reading that notices the
+  /// arrears.
   private func tolerance(for deals: [Deal]) -> Int64 {
     deals.filter { $0.renter.cheat?.makesDeposit == true }.sum { deal in
-      deal.micros(
-        gpuSeconds: 5 * deal.provider.settings.policy.rules.readingMilliseconds / 1000 * Int64(deal.terms.gpus))
+      let rules = deal.provider.settings.policy.rules
+      let milliseconds = rules.earlyMilliseconds + 4 * rules.readingMilliseconds
+      return deal.micros(gpuSeconds: milliseconds / 1000 * Int64(deal.terms.gpus))
     }
   }
 
@@ -43,7 +48,9 @@ struct BudgetAudit {
   private func loss(from deal: Deal) -> Int64 {
     let papers = deal.provider.papers
     guard papers.claim(behind: deal) == nil else { return 0 }
-    let kept = papers.heldHours(of: deal).union(deal.computed.part(to: deal.terms.end))
+    // A lease that still runs on its credit has not cost the hours ahead.
+    let horizon = papers.endTime(of: deal) == nil ? world.time : .maximum
+    let kept = papers.heldHours(of: deal).part(to: horizon).union(deal.computed.part(to: deal.terms.end))
     return deal.micros(for: kept.removing(blindTimes(of: deal.provider)))
   }
 

@@ -40,9 +40,14 @@ struct DeliveryAudit {
     let payable = deal.payable
     // Each start, pause and stop takes a moment, and is rounded to whole seconds.
     let rounding = 3 * Int64(payable.blocks.count + 1) * Int64(deal.terms.gpus)
+    // A reading is a total, so its renter cannot tell whether a lockout or a failure of the machine has lowered it.
+    let lockedOut = deal.delivered.subtracting(payable).gpuSeconds
+    let failed = deal.features.contains(.machine) ? deal.sale.hours.subtracting(deal.delivered).gpuSeconds : 0
+    let tolerance = rounding + min(lockedOut, failed)
     let signed = papers.signedGPUSeconds(of: deal)
     world.require(
-      signed <= payable.gpuSeconds + rounding, .usableTime, "\(deal): \(signed) GPU-seconds for \(world.text(payable))")
+      signed <= payable.gpuSeconds + tolerance, .usableTime, "\(deal): \(signed) GPU-seconds for \(world.text(payable))"
+    )
   }
 
   private func checkClaimedHours(of deal: Deal, _ papers: Papers) {

@@ -11,6 +11,8 @@ struct RevenueAudit {
   func check() {
     for recorded in papers.claims {
       guard let provider = world.owner(of: recorded.claim.provider) else { continue }
+      // A cheat returns none of its documents to a restored provider.
+      guard world.owner(of: recorded.claim.grantor)?.cheat == nil || provider.restoredAt == nil else { continue }
       checkProceeds(of: recorded, at: provider)
       checkEscrow(of: recorded)
       if recorded.claim.kind == .pledge { checkLoan(recorded) }
@@ -63,7 +65,6 @@ struct RevenueAudit {
   }
 
   private func checkProceeds(of recorded: Papers.RecordedClaim, at provider: Owner) {
-    guard world.owner(of: recorded.claim.grantor)?.cheat == nil || provider.restoredAt == nil else { return }
     let sales = recorded.status.activatedAt == nil ? [] : world.deals.filter { $0.provider === provider }
     let cap = recorded.claim.kind == .share ? recorded.claim.capMicros ?? .max : .max
     let least = min(cap, sales.sum { part(of: paidMicros(for: $0).least, paidFor: $0, for: recorded) })

@@ -1,6 +1,7 @@
 /// What the audit demands. The number is that of the promise.
 public enum Rule: String, CaseIterable, Sendable {
   case freeHours = "1: all that is free on a machine can be rented as one lease"
+  case manualOffer = "1: the unsold hours of an offer placed by hand keep its price"
   case resaleListed = "1: the unsold hours of a resale are on offer"
   case soldOnce = "1: no hour is sold twice"
   case claimedOnce = "1: no hour carries two claims"

@@ -29,7 +29,8 @@ struct SupplyAudit {
     checkDoubleSales(on: machine)
     let free = freeHours(on: machine)
     let unlisted = unlistedResales(on: machine)
-    guard unrentablePart(of: free) != nil || !unlisted.isEmpty else { return }
+    let unavailable = unavailableManualOffers(on: machine)
+    guard unrentablePart(of: free) != nil || !unlisted.isEmpty || !unavailable.isEmpty else { return }
     let standing = provider.settings.standing
     // The provider has a minute.
     world.after(.minute) {
@@ -39,6 +40,9 @@ struct SupplyAudit {
       }
       for id in later.unlistedResales(on: machine) {
         world.require(!unlisted.contains(id), .resaleListed, "claim \(id.short())")
+      }
+      for price in later.unavailableManualOffers(on: machine) {
+        world.require(!unavailable.contains(price), .manualOffer, "that of \(provider) at \(money(price))")
       }
       let stillFree = later.freeHours(on: machine)
       guard stillFree.part(to: free.end) == free.part(from: later.firstSlot),
@@ -53,14 +57,16 @@ struct SupplyAudit {
   private func isSettled(since start: Timestamp) -> Bool {
     guard provider.isUndisturbed(since: start), provider.market.ask({ $0.state == .running }) else { return false }
     // A restored provider has to hear from its renters what has become of their leases.
-    if let restoredAt = provider.restoredAt,
-      sales.contains(where: {
-        $0.soldAt < restoredAt && time < $0.terms.end && !$0.renter.isUndisturbed(since: restoredAt)
-      })
-    {
-      return false
+    if let restoredAt = provider.restoredAt {
+      let renters = sales.filter { $0.soldAt < restoredAt && time < $0.terms.end }.map(\.renter)
+      guard renters.allSatisfy({ $0.isUndisturbed(since: restoredAt) && hasReached($0) }) else { return false }
     }
     return provider.hasPublishedItsFeed
+  }
+
+  /// Finding a node by its key can take minutes with the simulation's sparse gossip.
+  private func hasReached(_ renter: Owner) -> Bool {
+    provider.node?.accounts.doubt(about: renter.key) != .notCompared
   }
 
   // MARK: What is free
@@ -75,27 +81,50 @@ struct SupplyAudit {
     let gpus = min(machine.workingGPUs, Int64(standing.gpus.prefix(while: \.isNumber)) ?? .max)
     let forSale = Timetable(GPUBlock(gpus: gpus, start: firstSlot, end: (time + Self.reach).nextSlot))
     // Hours that are offered by hand have terms of their own.
-    return forSale.removing(machine.maintenance + provider.offersByHand).subtracting(
+    return forSale.removing(machine.maintenance + provider.manualOffers.map(\.window)).subtracting(
       ownSales.map(papers.heldHours).total.adding(proposedHours))
   }
 
-  /// The hours that wait for the answer of a bidder, who may have accepted them.
+  /// The hours that wait for the answer of a bidder. It gets a minute, and the provider another to notice.
   private var proposedHours: Timetable {
     let proposals = world.witness.ask { market in
       market.ledger.latest(.max, before: nil) { $0.state == .proposed && $0.terms.provider == provider.key }
     }
-    return proposals.map(\.terms).map { Timetable(GPUBlock(gpus: Int64($0.gpus), start: $0.start, end: $0.end)) }.total
+    let awaited = proposals.map(\.terms).filter { time < $0.deadline + 2 * .minute }
+    return awaited.map { Timetable(GPUBlock(gpus: Int64($0.gpus), start: $0.start, end: $0.end)) }.total
   }
 
   /// Tries the longest lease for each number of GPUs.
-  private func unrentablePart(of free: Timetable) -> GPUBlock? {
+  private func unrentablePart(of free: Timetable, atMost micros: Int64 = 1000 * .dollar) -> GPUBlock? {
     let leases = Set(free.blocks.map(\.gpus)).sorted().flatMap { gpus in
       free.intersection(Timetable(GPUBlock(gpus: gpus, start: .zero, end: .maximum))).blocks.filter { $0.gpus == gpus }
     }
     return world.witness.ask { market in
       let others = Set(market.feeds.sorted.map(\.author)).subtracting([provider.key])
-      return leases.first { market.quote($0.bid(atMost: 1000 * .dollar), skipping: others, now: time).cheapest.isEmpty }
+      return leases.first { market.quote($0.bid(atMost: micros), skipping: others, now: time).cheapest.isEmpty }
     }
+  }
+
+  /// The prices of the offers placed by hand whose unsold hours cannot be rented at that price.
+  private func unavailableManualOffers(on machine: Machine) -> [Int64] {
+    // A restored node has lost which offers it had withdrawn, and a new key starts without offers.
+    guard provider.restoredAt == nil, machine.workingGPUs == machine.gpus.count else { return [] }
+    let unavailable = provider.manualOffers.filter { offer in
+      let hours = Timetable(offer.hours)
+      let overlapping = provider.manualOffers.count { !hours.intersection(Timetable($0.hours)).isEmpty }
+      // Others may have bought its hours while the machine or another offer kept them from it.
+      let lastDisturbance = max(machine.changedAt, provider.shedUntil, provider.rotationTime)
+      guard offer.isInForce, overlapping == 1, lastDisturbance < offer.requestedAt else { return false }
+      let sold = ownSales.filter { offerPrice(of: $0) == offer.priceMicros }.map(papers.heldHours).total
+      // An offer expires a slot before its end.
+      let unsold = hours.subtracting(sold.adding(proposedHours)).part(from: firstSlot + .slot)
+      return unrentablePart(of: unsold, atMost: offer.priceMicros) != nil
+    }
+    return unavailable.map(\.priceMicros)
+  }
+
+  private func offerPrice(of deal: Deal) -> Int64? {
+    provider.market.ask { $0.ownOrderState(deal.terms.offer, now: time)?.order.body.price.micros }
   }
 
   private func unlistedResales(on machine: Machine) -> [ClaimID] {

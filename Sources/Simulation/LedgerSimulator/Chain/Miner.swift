@@ -21,7 +21,7 @@ final class Miner {
     chain.change(now: world.time) { state in
       let saved = state.tokens.removeValue(forKey: owner.savings) ?? 0
       state.tokens[wallet, default: 0] += saved + micros
-      state.gas[wallet] = Self.startingGas
+      for address in [wallet] + (owner.node?.wallets?.lowOnGas ?? []) { state.gas[address] = Self.startingGas }
     }
     world.after(12_000) { owner.node?.wallets?.wake() }
   }
@@ -42,6 +42,11 @@ final class Miner {
   /// Calls the contract without a node.
   func perform(_ action: WalletAction, from sender: EVMAddress) {
     chain.change(now: world.time) { $0 = $0.applying(action, from: sender, at: world.time) ?? $0 }
+  }
+
+  /// Claims a whole voucher without a node.
+  func collect(_ voucher: Voucher, by payee: Owner) {
+    chain.change(now: world.time) { _ = $0.redeem(voucher, totalMicros: voucher.totalMicros, by: payee.savings) }
   }
 
   func broadcast(_ submission: ModelChain.Submission) throws(ChainError) {

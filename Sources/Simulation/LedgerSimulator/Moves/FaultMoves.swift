@@ -29,12 +29,12 @@ struct FaultMoves {
     world.did(.crash, by: owner, "crashes")
     owner.crash(for: length)
     guard length > .minute, let deal = world.pickLease(where: { $0.provider === owner }),
-      deal.renter.openLease(deal)?.state(now: world.time) == .ready
+      let lease = deal.renter.openLease(deal), lease.state(now: world.time) == .ready
     else { return }
     world.did(.crash, by: deal.renter, on: deal, "cannot get in")
     world.count(.lockout)
     // An unattended lease keeps working for its renter.
-    if !deal.features.contains(.unattended) {
+    if !lease.record.isUnattended {
       deal.lockouts.append(Period(since: world.time, until: world.time + length))
     }
     deal.renter.node?.post(.lease(.entered(deal.trade, .unreachable)))
@@ -102,9 +102,7 @@ struct FaultMoves {
       isForced || node.ledger.unfinishedBusiness(now: world.time).isEmpty
     else { return }
     world.did(.rotation, by: owner, isForced ? "rotates its key by force" : "rotates its key")
-    for deal in world.deals where deal.terms.provider == owner.key && world.time < deal.terms.end {
-      deal.abandonedAt = world.time
-    }
+    owner.rotationTime = world.time
     let successor = world.newIdentity()
     owner.market.successor = successor
     owner.backup = nil

@@ -94,9 +94,7 @@ struct MoneyMoves {
     guard let use = world.pick(uses.filter { $0.isIncoming && $0.advanceMicros > 0 }) else { return }
     world.did(.wallet, by: provider, "collects an advance of \(money(use.advanceMicros))")
     provider.cheatedRenters.append(use.node)
-    world.miner.chain.change(now: world.time) {
-      _ = $0.redeem(use.voucher, totalMicros: use.voucher.totalMicros, by: provider.savings)
-    }
+    world.miner.collect(use.voucher, by: provider)
   }
 
   /// The owner empties its wallet or changes its mind, and later sends the money back.

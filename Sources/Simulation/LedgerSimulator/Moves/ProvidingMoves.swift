@@ -2,6 +2,7 @@ import Accounts
 import Leases
 import Market
 import NodeCore
+import NodeCrypto
 import Profiles
 import WorkerProtocol
 
@@ -35,9 +36,32 @@ struct ProvidingMoves {
     guard let provider = world.pickRunning(world.providers), let node = provider.node else { return }
     let hours = world.hours(gpus: world.draw(1...2), slots: world.draw(2...8), after: world.draw(0...(.hour)))
     world.did(.offers, by: provider, "offers \(world.text(Timetable(hours))) by hand")
-    provider.offersByHand.append(Period(since: hours.start, until: hours.end))
-    node.supply?.place(hours.offer(at: world.draw(.dollar...3 * .dollar))) { id in
-      if world.happens(oneIn: 2) { node.after(world.draw(0...30 * .minute)) { node.supply?.cancel(id) } }
+    let offer = ManualOffer(hours: hours, priceMicros: world.draw(.dollar...3 * .dollar), requestedAt: world.time)
+    // The standing offer would otherwise leave no GPU for it.
+    if provider.machine != nil, world.happens(oneIn: 2) {
+      provider.settings.sell("2 h100-sxm-80g", at: "3.01")
+      node.supply?.applySettings()
+    }
+    provider.manualOffers.append(offer)
+    node.after(2000) {
+      node.supply?.place(hours.offer(at: offer.priceMicros)) { id in follow(offer, placedAs: id, by: node) }
+    }
+  }
+
+  /// The owner cancels the offer later, or a renter buys some of it and may give that back.
+  private func follow(_ offer: ManualOffer, placedAs id: OrderID, by node: RunningNode) {
+    offer.isInForce = true
+    guard world.happens(oneIn: 2) else {
+      return node.after(world.draw(0...30 * .minute)) {
+        offer.isInForce = false
+        node.supply?.cancel(id)
+      }
+    }
+    var hours = offer.hours
+    hours.start = hours.end - .slot
+    guard hours.end <= world.horizon else { return }
+    world.pickRunning(world.renters)?.buy(hours.bid(atMost: offer.priceMicros)) { deal in
+      if world.happens(oneIn: 2) { deal.renter.end(deal) }
     }
   }
 

@@ -34,7 +34,7 @@ struct RentingMoves {
     renter.buy(bid, then: plan)
   }
 
-  private func leaveUnattended(_ deal: Deal) {
+  func leaveUnattended(_ deal: Deal) {
     guard deal.renter.openLease(deal) != nil else { return }
     world.did(.unattended, by: deal.renter, on: deal, "runs unattended")
     deal.renter.node?.post(.lease(.setUp(Setup(trade: deal.trade, revision: 1, isUnattended: true))))

@@ -10,6 +10,8 @@ enum Cheat: CaseIterable {
   case neverPays
   /// It disappears once it has a shell.
   case vanishes
+  /// The same, with a lease that runs unattended.
+  case vanishesUnattended
   /// It buys, and never comes.
   case staysAway
   /// It lets its start command run, and never checks the machine.
@@ -23,10 +25,12 @@ enum Cheat: CaseIterable {
   case signsNoVouchers
   /// It gives notice for its whole deposit while its lease runs.
   case withdrawsInLease
+  /// It borrows against hours that its deposit has paid for, and then gives notice for the deposit.
+  case withdrawsAfterBorrowing
   /// It presents another renter's vouchers as its own.
   case replaysVouchers
 
-  var makesDeposit: Bool { self == .signsNoVouchers || self == .withdrawsInLease }
+  var makesDeposit: Bool { [.signsNoVouchers, .withdrawsInLease, .withdrawsAfterBorrowing].contains(self) }
 }
 
 /// What dishonest renters do.
@@ -37,7 +41,30 @@ struct StrangerMoves {
   let world: World
 
   var all: [Move] {
-    [Move("cheat", .stranger, weight: 6, play: arrive), Move("take hours back", .stranger, play: takeBack)]
+    [
+      Move("cheat", .stranger, weight: 6, play: arrive), Move("take hours back", .stranger, play: takeBack),
+      Move("bid and fall silent", .stranger, play: bidAndFallSilent),
+    ]
+  }
+
+  /// A bid rests until the provider lowers its price. The bidder then misses the proposal, or holds back its answer.
+  private func bidAndFallSilent() {
+    let provider = world.providers[0]
+    guard provider.settings.standing?.price.hasPrefix("index") == false, world.happens(oneIn: 2),
+      world.owners.compactMap(\.cheat).count < Self.maximumStrangers
+    else { return }
+    let bidder = join(.staysAway)
+    let hours = world.hours(gpus: world.draw(1...4), slots: world.draw(6...60), after: world.draw(.slot...(.hour)))
+    world.after(15_000) { bidder.buy(hours.bid(atMost: 1_400_000)) }
+    world.after(30_000) {
+      provider.settings.sell(at: "1.40")
+      world.did(.offers, by: provider, "now \(provider.settings)")
+      provider.node?.supply?.applySettings()
+      bidder.node?.duringNextEntry = {
+        world.log("\(bidder) falls silent")
+        bidder.crash(for: world.draw(30_000...30 * .minute))
+      }
+    }
   }
 
   private func arrive() {
@@ -78,6 +105,8 @@ struct StrangerMoves {
     bid.minimumGPUs = 1
     stranger.buy(bid) { deal in
       if stranger.cheat == .staysAway { stranger.stop() }
+      if stranger.cheat == .vanishesUnattended { RentingMoves(world: world).leaveUnattended(deal) }
+      if stranger.cheat == .withdrawsAfterBorrowing { borrow(against: deal) }
       if stranger.cheat == .signsNoVouchers {
         stranger.settings.wallet = nil
         stranger.node?.post(.walletsClosed)
@@ -90,7 +119,7 @@ struct StrangerMoves {
     let stranger = deal.renter
     guard stranger.openLease(deal) != nil else { return }
     switch stranger.cheat {
-    case .vanishes: stranger.stop()
+    case .vanishes, .vanishesUnattended: stranger.stop()
     case .givesBack: stranger.end(deal)
     case .reportsFalsely:
       stranger.report(deal)
@@ -105,12 +134,21 @@ struct StrangerMoves {
       let puppet = join(.neverPays)
       world.after(15_000) { ClaimMoves(world: world).buyClaimedHours(of: id, by: puppet) }
     case .signsNoVouchers: world.after(deal.terms.end - world.time) { withdrawEverything(of: stranger) }
-    case .withdrawsInLease:
+    case .withdrawsInLease, .withdrawsAfterBorrowing:
       // Its node does not learn of the notice, so it keeps signing vouchers.
       stranger.settings.wallet = nil
       withdrawEverything(of: stranger)
     default: break
     }
+  }
+
+  private func borrow(against deal: Deal) {
+    let due = world.time + 10 * .minute
+    guard let lender = world.pickRunning(world.customers),
+      let id = deal.renter.pledge(deal, to: lender, for: .dollar / 10, due: due)
+    else { return }
+    world.after(30_000) { lender.instruct(.accept, on: id) }
+    world.after(due - world.time + .minute) { lender.instruct(.foreclose, on: id) }
   }
 
   private func forgeEnd(of deal: Deal, at time: Timestamp) {

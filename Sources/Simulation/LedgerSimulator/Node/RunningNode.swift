@@ -7,6 +7,7 @@ import NodeCore
 import NodeCrypto
 import Profiles
 import Records
+import Settlement
 import Simulator
 
 /// One life of a node's process. It passes events between the market core and the ledger, and decides nothing.
@@ -20,6 +21,8 @@ final class RunningNode {
   private lazy var timer = Alarm(on: self) { [unowned self] in post(.timer) }
   private lazy var ticker = Alarm(on: self) { [unowned self] in tick() }
   private lazy var dialler = Alarm(on: self) { [unowned self] in updatePeers() }
+  /// Runs while the node's next entry is being written, so that a crash may or may not lose it.
+  var duringNextEntry: (() -> Void)?
   private var tickPause: Int64 = 0
   private var settling = SettlingTrades()
   private var replies: [CommandID: (Result<OrderID, CommandRefusal>) -> Void] = [:]
@@ -87,8 +90,10 @@ final class RunningNode {
     case .persist(let entry, let operations):
       settling.note(operations)
       guard entry.author == owner.key else { return }
+      if let act = duringNextEntry.take() { after(0, act) }
       market.ask { settling.noteProposals(in: operations, board: $0.board) }
       supply?.wake()
+      if operations.contains(where: \.reservesHours) { after(2 * .minute) { self.supply?.wake() } }
     case .greeted(let peer, let delivery, let version):
       after(0) { self.post(.greeted(peer, delivery, LedgerVersion(announced: version))) }
     case .heard(let message, let peer):
@@ -182,5 +187,16 @@ final class RunningNode {
     if ledger.accounts.claims.live.contains(where: \.isOpen) { supply?.wake() }
     tickPause = min(6 * tickPause, .slot / 2)
     ticker.set(after: tickPause)
+  }
+}
+
+extension Operation {
+  /// Whether it leaves the last word on a trade to a buyer, who may never answer.
+  fileprivate var reservesHours: Bool {
+    switch self {
+    case .propose(let signed): !signed.statement.isCutout
+    case .accept(let signed, _): signed.statement.leg != nil
+    default: false
+    }
   }
 }

@@ -30,6 +30,15 @@ final class WalletDriver {
   var publishedTerms: ChannelTerms? { cores[0].publishedTerms }
   var isWithdrawing: Bool { cores[0].destination != nil }
 
+  /// The wallets for which the node asks its owner for gas.
+  var lowOnGas: [EVMAddress] {
+    let demand = demand
+    let asking = cores.filter { core in
+      core.problems(demand, now: world.time).contains { if case .lowGas = $0 { true } else { false } }
+    }
+    return asking.map(\.address)
+  }
+
   var demand: WalletDemand {
     var demand = node.market.ask { node.ledger.walletDemand(now: world.time).completed(by: $0) }
     for purchase in purchases.all { demand.add(purchase) }

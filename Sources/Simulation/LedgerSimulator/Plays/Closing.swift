@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import Market
 
 /// The end of every run: leases finish, honest owners pay and invoice, wallets are emptied, and the audit follows.
@@ -11,6 +12,7 @@ struct Closing {
     audit.checkLeases()
     for owner in world.owners where owner.cheat != nil { owner.stop() }
     settle()
+    collectPayoutsOfStrangers()
     let hasWallets = world.honestOwners.contains { $0.settings.wallet != nil }
     let isProviderAway = hasWallets && world.happens(oneIn: 3)
     if isProviderAway { withdraw(world.customers, without: world.providers) }
@@ -42,6 +44,17 @@ struct Closing {
       payDebts()
     }
     world.run(for: 2 * .minute)
+  }
+
+  /// What a stranger has been paid stays in its channel until it collects that, which it does without its node.
+  private func collectPayoutsOfStrangers() {
+    for provider in world.providers {
+      let channels = provider.node?.ledger.walletDemand(now: world.time).channels ?? [:]
+      for (_, use) in channels.sorted(by: { $0.key < $1.key }) where !use.isIncoming {
+        guard let stranger = world.owner(of: use.node), stranger.cheat != nil else { continue }
+        world.miner.collect(use.voucher, by: stranger)
+      }
+    }
   }
 
   /// Providers pay only what their nodes ask them to. An advance has to come back by itself.

@@ -24,6 +24,8 @@ final class Machine {
   /// Nil while the worker is down.
   private var core: WorkerCore?
   private var life = 0
+  /// After a failure it takes a free GPU to show that the machine works again.
+  private var awaitsTrial = false
   private var meters = LeaseMeters()
   private var records: [String: HeldLease] = [:]
   private var containers: [String: HeldLease] = [:]
@@ -41,7 +43,7 @@ final class Machine {
 
   /// How many GPUs could be leased now.
   var workingGPUs: Int64 {
-    isRunning && !condition.isBroken && condition.wishes.drainReason == nil
+    isRunning && !condition.isBroken && !awaitsTrial && condition.wishes.drainReason == nil
       ? Int64(gpus.count - condition.lostGPUs.count) : 0
   }
 
@@ -140,6 +142,7 @@ final class Machine {
 
   private func startContainer(_ held: HeldLease) {
     guard !condition.isBroken || containers[held.id] != nil else {
+      awaitsTrial = true
       after(2000) { self.handle(.timer) }
       return handle(.startFailed(held, .other("the engine fails")))
     }
@@ -167,6 +170,8 @@ final class Machine {
     var result = MachineCheckResult(findings: [], fingerprint: "")
     if case .trial(let gpus) = scope {
       result.triedGPUs = gpus
+      if awaitsTrial { changedAt = world.time }
+      if condition.isBroken || !gpus.isEmpty { awaitsTrial = condition.isBroken }
       if condition.isBroken { result.findings = [CheckFinding("engine", .failed, "it starts no container")] }
     }
     handle(.checked(result))

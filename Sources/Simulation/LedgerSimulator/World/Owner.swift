@@ -34,14 +34,15 @@ final class Owner: CustomStringConvertible {
   let logRange: Int
   /// What it will do with the leases that each of its bids buys.
   var plans: [OrderID: (Deal) -> Void] = [:]
-  /// The windows of the offers that it has placed by hand.
-  var offersByHand: [Period] = []
+  var manualOffers: [ManualOffer] = []
   /// The renters whose advances it has collected before earning them.
   var cheatedRenters: [NodeID] = []
   /// The latest end of a power event.
   var shedUntil = Timestamp.zero
   /// The times in which its node was down, cut off or unable to write.
   var outages: [Period] = []
+  /// When it last asked for a new key. Its node refuses that while a trade is undecided.
+  var rotationTime = Timestamp.zero
   private(set) var restoredAt: Timestamp?
   private var readPapers = Papers()
   private var unread = Disk()
@@ -120,6 +121,10 @@ final class Owner: CustomStringConvertible {
     if settings.wallet != nil, walletKeys.count < market.names.count {
       walletKeys.insert(WalletKey(of: market.identity, network: World.genesis.networkID), at: 0)
       addresses = walletKeys.map(EVMAddress.init(of:))
+    }
+    for deal in world.deals where deal.provider === self && deal.terms.provider != key && rotationTime < deal.terms.end
+    {
+      deal.abandonedAt = deal.abandonedAt ?? rotationTime
     }
     node = RunningNode(of: self)
     node?.start()
