@@ -80,6 +80,27 @@ struct ShareTests {
     #expect(try file(unpaid).status?.outcome == .expired && books.balances == [0, 0])
   }
 
+  @Test("a transfer stays declined if the node that was offered it has declined under a new key")
+  mutating func declinedTransfer() throws {
+    let claim = try offer(1000)
+    try perform(.accept, on: claim)
+    let oldKey = Identity(seed: [UInt8](repeating: 7, count: 32))
+    let newKey = Identity(seed: [UInt8](repeating: 8, count: 32))
+    books.post(.handedOver(from: oldKey.nodeID, to: newKey.nodeID), to: 0)
+
+    var file = try file(claim)
+    let transfer = ClaimInstruction(
+      claim: claim, action: .transfer(to: oldKey.nodeID), time: books.now + 1, transferCount: 0)
+    let refusal = ClaimInstruction(claim: claim, action: .cancel, time: books.now + 2, transferCount: 0)
+    file.insert(.instruction(transfer.signed(by: renter, network: networkID)))
+    file.insert(.instruction(refusal.signed(by: newKey, network: networkID)))
+
+    let facts = books.sides[0].core.facts(about: file, now: books.now + 3)
+    let status = try #require(file.status)
+    #expect(status.stage == .active)
+    #expect(file.advanced(status, by: facts).transferee == nil)
+  }
+
   @Test("the amount to pay counts on an advance only if no lease needs it", arguments: [(60, 30), (6000, 40)])
   mutating func payable(bookedMinutes: Int64, expected: Int64) throws {
     let lease = Charge.lease(makeSale(minutes: bookedMinutes), agreed: 15)

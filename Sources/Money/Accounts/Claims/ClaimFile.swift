@@ -113,6 +113,13 @@ public struct ClaimFile: Sendable {
     return found.max { ($0.statement.time, $0.signer) < ($1.statement.time, $1.signer) }
   }
 
+  /// The nodes to which a holder has offered the claim, including those that have declined it and are no party.
+  var proposedTransferees: [NodeID] {
+    instructions.values.compactMap { signed in
+      if case .transfer(let node) = signed.statement.action { node } else { nil }
+    }
+  }
+
   /// The time of the latest instruction that one of some keys has signed; zero without one.
   func latestInstructionTime(by keys: Set<NodeID>) -> Timestamp {
     instructions.filter { keys.contains($0.key.signer) }.map(\.value.statement.time).max() ?? .zero

@@ -15,7 +15,8 @@ extension LedgerCore {
   func facts(about file: ClaimFile, now: Timestamp) -> ClaimFacts {
     let claim = file.claim
     let registry = accounts.registry
-    let keys = Set(file.parties + file.beneficiaries + [claim.provider]).map { ($0, accounts.keys(of: $0)) }
+    let named = file.parties + file.beneficiaries + file.proposedTransferees + [claim.provider]
+    let keys = Set(named).map { ($0, accounts.keys(of: $0)) }
     let keysByParty = Dictionary(uniqueKeysWithValues: keys)
     var facts = ClaimFacts(time: now, rules: rules, keys: { keysByParty[$0] ?? [$0] })
     facts.paidCharge = paidCharge(of: file, now: now)
