@@ -109,6 +109,32 @@ struct AccountTests {
     #expect(books.balances == [15 * dollar, -15 * dollar] && books.accounts(0).creditStatus(of: renter.nodeID).sells)
   }
 
+  @Test("which claims a correction settles does not depend on the order in which the ends arrive")
+  func replacedEnd() throws {
+    let sale = makeSale(minutes: 6000)
+    let running = Charge.lease(sale, agreed: 0, billed: 300)
+    func ended(_ signed: SignedEnd) -> Charge {
+      var record = running.record
+      record.insert(signed)
+      return Charge(sale, receipt: running.receipt, record: record)
+    }
+    var admission = correction(15 * dollar, by: 1, in: charged(agreed: 0, claimed: 300))
+    admission.time = sale.terms.start + 100 * minute
+    let confirmed = SignedPayment.signed(admission, by: renter, network: networkID)
+      .confirmed(by: provider, network: networkID)
+    let early = End(trade: sale.trade, time: admission.time, reason: .givenUp, fault: .renter)
+    let late = End(trade: sale.trade, time: admission.time + 200 * minute, reason: .notPrepared, fault: .provider)
+    let agreed = SignedEnd(late, by: provider, as: .provider, network: networkID)
+      .countersigned(by: renter, as: .renter, network: networkID)
+
+    var journal = Journal(ownKeys: [renter.nodeID])
+    journal.post(.charge(ended(SignedEnd(early, by: renter, as: .renter, network: networkID))))
+    journal.post(.payment(confirmed))
+    #expect(journal.claimed.bought == 5 * dollar)
+    journal.post(.charge(ended(agreed)))
+    #expect(journal.claimed.bought == 20 * dollar)
+  }
+
   @Test("a renter cannot waive a claim against itself")
   func ownWaiver() throws {
     var books = charged(agreed: 0, claimed: 300)

@@ -137,7 +137,9 @@ public struct Journal: Sendable {
       if merged.billedMicros > merged.agreedMicros { unsigned.insert(trade) } else { unsigned.remove(trade) }
       if merged.isLease, merged.sale.terms.end > clock { windows.set(trade, to: merged.sale.terms.end) }
       let isSettleable = latestCorrection.map { merged.stopTime <= $0 + Self.settlementSkewMilliseconds } ?? false
-      if isSettleable, wasUnsigned || unsigned.contains(trade) { settleClaims() }
+      // An agreed end replaces the claimed ones, so the stop can also move past the correction that had settled it.
+      let wasSettled = settled[trade] != nil
+      if wasSettled || (isSettleable && (wasUnsigned || unsigned.contains(trade))) { settleClaims() }
     case .payment(let signed):
       post(signed)
     case .waiver(let signed):
