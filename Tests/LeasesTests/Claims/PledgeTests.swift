@@ -37,6 +37,35 @@ struct PledgeTests {
     #expect(shop.owed(by: lender) == -6 * dollar)
   }
 
+  @Test("a discount on earlier hours does not keep the payment of the rest from repaying a loan")
+  mutating func repaymentAfterDiscount() {
+    let (_, claim) = borrow(debt: 6)
+    shop.instruct(.repay, on: claim)
+    let discount = Payment(
+      .correction, payer: renter.nodeID, payee: provider.nodeID, reference: "COR-1", time: shop.now, micros: dollar,
+      currency: "USD")
+    let signed = SignedPayment.signed(discount, by: provider, network: networkID)
+      .confirmed(by: renter, network: networkID)
+    shop.post(.received(.account(AccountMessage(entries: [.payment(signed)]).encoded()), from: renter.nodeID))
+    let asked = shop.owed(by: renter)
+    shop.run(to: 10)
+    shop.receive(asked)
+    #expect(shop.status(claim)?.outcome == .repaid)
+  }
+
+  @Test("a forced rotation credits the hours that a repaid pledge still locks")
+  mutating func rotationAfterRepayment() throws {
+    let (_, claim) = borrow(debt: 6)
+    shop.run(to: 70)
+    shop.instruct(.repay, on: claim)
+    shop.receive(shop.owed(by: renter))
+    shop.restart(after: minute, newKey: Identity(seed: [UInt8](repeating: 9, count: 32)))
+    let status = try #require(shop.status(claim))
+    let locked = status.withheld.part(from: shop.now).gpuSeconds
+    #expect(status.outcome == .repaid && locked > 0)
+    #expect(status.excusedGPUSeconds >= locked)
+  }
+
   @Test("the suggested payment is the payout that is due, without the borrower's advance")
   mutating func payout() {
     _ = borrow(debt: 6)

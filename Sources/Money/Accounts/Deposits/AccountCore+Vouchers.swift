@@ -82,7 +82,8 @@ extension AccountCore {
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
     // Claimed hours are charged ahead, so the wallet may have collected for some that were later lost and credited.
     let collected = journal.channels.receivedMicros - held
-    let overcollected = max(0, collected - agreed.sold - agreed.receivable - journal.claimed.sold)
+    let billed = agreed.sold + agreed.receivable + max(0, agreed.corrected) + journal.claimed.sold
+    let overcollected = max(0, collected - billed)
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
     let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - journal.claimed.paid
@@ -132,14 +133,15 @@ extension AccountCore {
   func allowanceOfNewChannels(in account: Account) -> Int64 {
     guard let restore, account.recovery.stage != .accepted else { return .max }
     let journal = account.journal
-    let recent = journal.charges.values.filter { charge in
-      !journal.isSold(charge) && charge.sale.terms.end > restore.time - Self.restoreMarginMilliseconds
-    }
+    let recent = journal.charges.values.filter { $0.sale.terms.end > restore.time - Self.restoreMarginMilliseconds }
+    let rent = recent.filter { !journal.isSold($0) }.sum(\.agreedMicros)
+    let claimed = recent.filter { journal.isSold($0) && journal.withheldMicros[$0.sale.trade] != nil }
+    let creditedHours = claimed.sum { $0.sale.terms.total.micros - journal.cost(of: $0) }
     let channels = journal.channels.channels.values.filter { !$0.isIncoming && !isFromBeforeRestore($0.channel) }
     let postings = journal.claimPostings.values.map(\.statement).filter { posting in
       !journal.isIncoming(posting) && posting.time > restore.time - Self.restoreMarginMilliseconds
     }
-    return max(0, recent.sum(\.agreedMicros) + postings.sum(\.micros) - channels.sum(\.spentMicros))
+    return max(0, rent + creditedHours + postings.sum(\.micros) - channels.sum(\.spentMicros))
   }
 
   // MARK: What is taken from the other node

@@ -38,7 +38,11 @@ extension ClaimFile {
   /// Records the cutoff that is due, once no offer can sell the hours after it.
   func reclaimHours(in status: inout ClaimStatus, _ facts: ClaimFacts) {
     guard let lease = claim.hours?.lease, status.outcome != .refused else { return }
-    guard !facts.isUnderFormerKey else { return abandonHours(of: lease, in: &status, facts) }
+    guard !facts.isUnderFormerKey else {
+      abandonHours(of: lease, in: &status, facts)
+      status.excusedGPUSeconds = max(status.excusedGPUSeconds, leastExcusedGPUSeconds(in: status, facts))
+      return
+    }
     let isOffMarket = facts.isDelisted || (claim.kind == .pledge && status.stage == .active)
     if isOffMarket, let due = dueCutoff(in: status, facts) { status.returns[lease] = due }
   }
@@ -53,6 +57,16 @@ extension ClaimFile {
     for trade in [lease] + facts.sales.filter({ now < $0.sale.terms.end }).map(\.sale.trade) {
       status.returns[trade] = min(now, status.returns[trade] ?? now)
     }
+  }
+
+  /// What a claim under a former key has lost at least. It includes hours that are neither sold nor on sale, such as
+  /// those that a repaid pledge still locks, or that a buyer has resold and then given back.
+  private func leastExcusedGPUSeconds(in status: ClaimStatus, _ facts: ClaimFacts) -> Int64 {
+    let ahead = status.withheld.part(from: facts.time).gpuSeconds
+    guard claim.kind == .pledge else { return ahead + facts.lostGPUSeconds }
+    let neverSold = facts.sales.reduce(status.withheld) { $0.subtracting($1.sale.hours) }
+    let failed = neverSold.part(from: cutoff(in: status), to: facts.time).gpuSeconds
+    return ahead + facts.lostGPUSeconds + failed
   }
 
   /// What the parties of a claim have to know about its hours; nil if all is well.

@@ -7,7 +7,7 @@ struct ClaimNotes: Hashable, Sendable {
 
   /// The charge that the claim waits for, or last waited for.
   var awaitedCharge: ClaimPosting.Kind?
-  /// What its party had been billed for leases when it was made, in micro-units.
+  /// What its party had been billed for leases when it was made, less later credits, in micro-units.
   var billedMicros: Int64 = 0
   /// Up to when outages are counted.
   var observedUntil: Timestamp

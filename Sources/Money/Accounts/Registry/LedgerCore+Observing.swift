@@ -109,6 +109,8 @@ extension LedgerCore {
         notes.billedMicros = charge.billedMicros
         watch.highestRiskMicros = 0
       }
+      // A credit lowers what was billed before the charge. It must not hide what is billed after it.
+      notes.billedMicros = min(notes.billedMicros, charge.billedMicros)
       watch.highestRiskMicros = max(watch.highestRiskMicros, charge.otherRiskMicros)
     }
     accounts.registry.watches[file.id] = file.isOpen ? watch : nil
