@@ -27,9 +27,12 @@ public struct UnfinishedBusiness: Sendable {
   public let payments: [Payment]
   /// The resales and pledges whose hours this node still has to offer or to hold.
   public let claims: [ClaimID]
+  /// Whether this node was restored and still waits for claims that its profile lists. A new key has no such profile, so
+  /// it could promise the same hours or earnings again.
+  public let lacksClaims: Bool
 
   /// Whether the key can be replaced without losing anything.
-  public var isEmpty: Bool { leases.isEmpty && payments.isEmpty && claims.isEmpty }
+  public var isEmpty: Bool { leases.isEmpty && payments.isEmpty && claims.isEmpty && !lacksClaims }
 }
 
 extension LedgerCore {
@@ -68,6 +71,8 @@ extension LedgerCore {
     let claims = accounts.claims.live.filter { file in
       file.claim.provider == own && file.isOpen && file.status != nil && now < file.remainingHours(in: file.status).end
     }
-    return UnfinishedBusiness(leases: open + unconfirmed.sorted(), payments: payments, claims: claims.map(\.id))
+    return UnfinishedBusiness(
+      leases: open + unconfirmed.sorted(), payments: payments, claims: claims.map(\.id),
+      lacksClaims: !accounts.hasAllClaims(now: now))
   }
 }

@@ -118,6 +118,9 @@ extension LedgerRuntime {
     if !unfinished.claims.isEmpty {
       steps.append("wait until these resales and pledges are over: \(list(unfinished.claims.map { $0.short() }))")
     }
+    if unfinished.lacksClaims {
+      steps.append("wait until their holders have returned the claims that the restore lost, or for a week")
+    }
     if !unfinished.payments.isEmpty {
       steps.append("have these payments confirmed or declined: \(list(unfinished.payments.map(\.reference)))")
     }
