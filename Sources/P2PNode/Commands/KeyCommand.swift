@@ -47,12 +47,13 @@ struct RotateCommand: AsyncParsableCommand {
       throw try output.report(error, kind: "key", title: "The key replacement did not complete", status: 409)
     }
     let retired = NodeID(hex: document.node).map(IdentityFile.retiredName) ?? ""
+    let path = data.directory.path.shellWord
     let text = """
       old key    \(document.node), kept in \(retired)
       new key    \(document.successor)
       The old feed ends at \(document.sequence). Its orders are cancelled: place them again under the new key.
       Keep a copy of \(data.directory.identityFile) and remember its passphrase.
-      Next: p2pnode stop, then p2pnode run --data \(data.directory.path.shellWord)
+      Next: p2pnode stop --data \(path), then p2pnode run --data \(path)
       """
     try output.put(document, text: text)
   }

@@ -55,6 +55,12 @@ extension AccountCore {
     return payable > 0 ? payable : nil
   }
 
+  /// Whether a claim waits for a charge that this node has already paid, so that the provider advances it in a moment.
+  public func isAboutToAdvance(_ file: ClaimFile, now: Timestamp) -> Bool {
+    guard let key = file.awaitedPosting?.key, ownKeys.contains(key.party) else { return false }
+    return payableMicros(for: file, now: now) == nil
+  }
+
   /// What this node owes the parties of its claims and no wallet can pay, by ascending nodes.
   public var payoutsByHand: [(node: NodeID, micros: Int64)] {
     claims.accounts.sorted().compactMap { node in

@@ -158,8 +158,8 @@ struct IndexDeclaration: CommandDeclaration {
     The spot index is the average price per GPU-hour of the last day's trades,
     weighted by GPU-hours. No node counts for more than a sixth, and the highest
     and lowest prices are trimmed, so that no two nodes can set the index. A class
-    has no index if fewer than 12 nodes traded it. docs/internals/PROTOCOL.md has the full
-    definition.
+    has no index unless its volume is spread over at least 12 nodes.
+    docs/internals/PROTOCOL.md has the full definition.
 
     Example: index
     """

@@ -214,7 +214,7 @@ extension DocumentText {
         : "\(lapse) unless you pay for it: pay \(Self.short(lease.counterparty)) AMOUNT"
     }
     guard let deadline = lease.reading?.deadlineMs else { return objection }
-    let moment = time.short(milliseconds: deadline)
+    let moment = time.short(milliseconds: lease.state == .paused ? min(deadline, lease.endMs) : deadline)
     let what = lease.state == .paused ? "it will be ended \(moment)" : "it may be paused as early as \(moment)"
     guard lease.reading?.pauseReason == "credit" else {
       return "\(what): \(objection ?? "the renter has not signed for its usage")"

@@ -23,6 +23,7 @@ extension Portfolio {
       let awaitsOffer = status.stage == .active && status.offers.isEmpty && status.note.isEmpty
       return file.claim.kind == .resale && awaitsOffer ? nil : status
     }
+    await waitForPaidCharge(of: file)
     if let status, status.outcome == .refused {
       throw Problem.notNow(
         "The provider declined", "the provider declined the \(file.claim.kind): \(status.note)")
@@ -42,6 +43,7 @@ extension Portfolio {
       guard let status = accounts.claims[file.id]?.status, status.stage != .closing else { return nil }
       return status != file.status || (action == .reprice && status.ask == ask) ? status : nil
     }
+    if answer != nil { await waitForPaidCharge(of: file) }
     if action == .reprice, let offers = answer?.offers {
       await node.waitUntil(atMost: Self.patience) { core in
         offers.allSatisfy { core.book.state(of: $0).map { !$0.isOpen || $0.price == ask } ?? true }
@@ -53,6 +55,14 @@ extension Portfolio {
         "The provider has not answered yet. Nothing changes until it does, so keep your node running.")
     }
     return document
+  }
+
+  /// The provider first posts a charge and then finds it paid. The owner should not be asked to pay in between.
+  private func waitForPaidCharge(of file: ClaimFile) async {
+    _ = await ledger.wait(atMost: Self.patience) { [clock] accounts -> Bool? in
+      guard let latest = accounts.claims[file.id] else { return true }
+      return accounts.isAboutToAdvance(latest, now: clock.now) ? nil : true
+    }
   }
 
   private func onLedger<Value: Sendable>(

@@ -52,7 +52,14 @@ extension LeaseRuntime: LeaseDesk {
       throw .notNow(
         "lease \(lease.short()) cannot be ended because some of its hours are pledged; see `claim \(pledge.short())`")
     }
-    return try change(lease, by: nil) { handle(.givenUp(lease, note: note)) }
+    _ = try change(lease, by: nil) { handle(.givenUp(lease, note: note)) }
+    // The final bill comes with the other party's signature, which takes a moment if its node is online.
+    await ledger.changes.waitUntil(atMost: .seconds(2)) { @Sendable in await !self.awaitsAgreement(lease) }
+    return try document(of: lease)
+  }
+
+  private func awaitsAgreement(_ trade: TradeID) -> Bool {
+    sales[trade].map { document($0, now: clock.now).isAgreed == false } ?? false
   }
 
   func sign(_ trade: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {

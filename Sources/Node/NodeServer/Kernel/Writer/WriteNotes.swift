@@ -42,7 +42,9 @@ final class WriteNotes {
         }
       }
     }
-    guard obstacle?.name != logged?.name else { return }
+    // The obstacle comes and goes as peers connect, but the node writes nothing until it knows the end.
+    let isStillWaiting = obstacle == nil && !isFeedEndKnown
+    guard obstacle?.name != logged?.name, !isStillWaiting else { return }
     logged = obstacle
     if let obstacle {
       logger.warning("\(obstacle)")
