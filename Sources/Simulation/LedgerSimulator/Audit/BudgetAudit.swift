@@ -13,7 +13,9 @@ struct BudgetAudit {
     for stranger in world.owners where stranger.cheat != nil {
       let deals = world.deals(from: provider, to: stranger)
       let paid = provider.papers.debits(of: provider, with: stranger) + tolerance(for: deals)
-      let used = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.end).removing(blindTimes(of: provider))) }
+      // A lease that lacks a GPU is free, so it uses no credit for the ones that it still has.
+      let unmetered = blindTimes(of: provider) + (provider.machine?.degradedTimes ?? [])
+      let used = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.end).removing(unmetered)) }
       // A pause follows the worker's last report, and a renter gets a minute for its check.
       let lag = deals.sum { $0.micros(gpuSeconds: 70 * Int64($0.terms.gpus)) }
       let credit = provider.settings.policy.strangerMicros
@@ -35,11 +37,12 @@ struct BudgetAudit {
   }
 
   /// A deposit counts for early entry, the first reading, the grace for its voucher, and the reading that notices the
-  /// arrears.
+  /// arrears. The grace starts again when the provider restarts.
   private func tolerance(for deals: [Deal]) -> Int64 {
     deals.filter { $0.renter.cheat?.makesDeposit == true }.sum { deal in
       let rules = deal.provider.settings.policy.rules
-      let milliseconds = rules.earlyMilliseconds + 4 * rules.readingMilliseconds
+      let restarts = deal.provider.outages.count { deal.soldAt < $0.until && $0.since < deal.terms.end }
+      let milliseconds = rules.earlyMilliseconds + Int64(4 + 3 * restarts) * rules.readingMilliseconds
       return deal.micros(gpuSeconds: milliseconds / 1000 * Int64(deal.terms.gpus))
     }
   }

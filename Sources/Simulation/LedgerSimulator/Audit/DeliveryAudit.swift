@@ -18,8 +18,11 @@ struct DeliveryAudit {
       let collected = world.miner.collectedMicros(from: renter, by: provider)
       let unsigned = world.deals(from: provider, to: renter).sum { unsignedEarnings(from: $0, papers) }
       let earned = papers.debits(of: renter, with: provider) + unsigned
+      // A payout waits until it is worth its gas.
+      let dust =
+        papers.claims.contains { renter.has($0.claim.grantor) } ? provider.node?.wallets?.typicalCostMicros ?? 0 : 0
       world.require(
-        collected <= earned, .advanceReturned,
+        collected <= earned + dust, .advanceReturned,
         "\(provider) has \(money(collected)) of \(renter), and earned \(money(earned))")
     }
     world.honestOwners.filter { $0.settings.wallet != nil }.forEach(checkWithdrawal)
@@ -40,10 +43,15 @@ struct DeliveryAudit {
     let payable = deal.payable
     // Each start, pause and stop takes a moment, and is rounded to whole seconds.
     let rounding = 3 * Int64(payable.blocks.count + 1) * Int64(deal.terms.gpus)
-    // A reading is a total, so its renter cannot tell whether a lockout or a failure of the machine has lowered it.
+    // A reading is a total, so its renter cannot tell whether a lockout or a stopped container has lowered it.
     let lockedOut = deal.delivered.subtracting(payable).gpuSeconds
-    let failed = deal.features.contains(.machine) ? deal.sale.hours.subtracting(deal.delivered).gpuSeconds : 0
-    let tolerance = rounding + min(lockedOut, failed)
+    let withheld = papers.claims(on: deal).map(\.status.withheld).total
+    let due = deal.sale.hours.part(to: papers.endTime(of: deal) ?? .maximum).subtracting(withheld)
+    let failed = due.subtracting(deal.delivered).gpuSeconds
+    // A renter learns that a lockout goes on only by trying again.
+    let retrySeconds = deal.renter.settings.policy.rules.retryMilliseconds / 1000
+    let unprobed = retrySeconds * Int64(deal.lockouts.count) * Int64(deal.terms.gpus)
+    let tolerance = rounding + unprobed + min(lockedOut, failed)
     let signed = papers.signedGPUSeconds(of: deal)
     world.require(
       signed <= payable.gpuSeconds + tolerance, .usableTime, "\(deal): \(signed) GPU-seconds for \(world.text(payable))"
@@ -61,8 +69,10 @@ struct DeliveryAudit {
       let passedOn =
         recorded.status.activatedAt == nil ? 0 : papers.micros(.refund, of: recorded.id, to: recorded.claim.beneficiary)
       let kept = papers.micros(.hours, of: recorded.id) - passedOn
+      // After a forced rotation, the containers run for the few seconds until the new key has started.
+      let restart = deal.abandonedAt == nil ? 0 : deal.micros(gpuSeconds: 3 * Int64(deal.terms.gpus))
       world.require(
-        kept <= deal.micros(for: payable) + 1, .undeliveredClaim,
+        kept <= deal.micros(for: payable) + restart + 1, .undeliveredClaim,
         "claim \(recorded.id.short()) on \(deal) costs \(money(kept)) for \(world.text(payable))")
     }
   }

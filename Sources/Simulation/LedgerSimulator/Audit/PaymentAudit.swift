@@ -55,7 +55,8 @@ struct PaymentAudit {
     guard world.time > world.horizon, papers.balance(of: customer, with: seller) <= 0,
       papers.micros(.correction, from: customer, to: seller) == 0
     else { return }
-    for invoice in invoices where invoice.kind == .invoice {
+    // The cancellation of a credit note only mirrors it.
+    for invoice in invoices where invoice.kind == .invoice && !invoice.isCancellation {
       world.require(invoice.due.count == 0, .paidInvoice, "\(seller) asks \(customer) for \(invoice.due)")
     }
   }

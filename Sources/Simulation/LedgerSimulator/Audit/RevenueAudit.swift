@@ -88,7 +88,8 @@ struct RevenueAudit {
       $0.claim.kind == .share && provider.has($0.claim.provider) && $0.status.registeredAt <= time
         && time < min($0.claim.end, $0.status.closedAt ?? .maximum)
     }
-    world.require(promised.sum(\.claim.basisPoints) <= Claim.whole, .overpromised, "with share \(share.id.short())")
+    let isOverpromised = promised.sum(\.claim.basisPoints) > Claim.whole
+    world.require(!isOverpromised || provider.hasAbandonedClaims, .overpromised, "with share \(share.id.short())")
     // A share that has reached its cap hears nothing more.
     guard share.claim.capMicros == nil else { return }
     let reports = papers.postings.filter { $0.claim == share.id }.compactMap(\.sale)

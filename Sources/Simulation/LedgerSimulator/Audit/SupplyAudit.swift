@@ -3,6 +3,7 @@ import Leases
 import Market
 import NodeCore
 import OrderBook
+import Settlement
 
 /// Promise 1: what is free can be bought, and no hour is sold twice.
 struct SupplyAudit {
@@ -87,11 +88,19 @@ struct SupplyAudit {
 
   /// The hours that wait for the answer of a bidder. It gets a minute, and the provider another to notice.
   private var proposedHours: Timetable {
-    let proposals = world.witness.ask { market in
+    hours(of: proposals.filter { time < $0.deadline + 2 * .minute })
+  }
+
+  /// The provider's trades that are not decided.
+  private var proposals: [Terms] {
+    let trades = world.witness.ask { market in
       market.ledger.latest(.max, before: nil) { $0.state == .proposed && $0.terms.provider == provider.key }
     }
-    let awaited = proposals.map(\.terms).filter { time < $0.deadline + 2 * .minute }
-    return awaited.map { Timetable(GPUBlock(gpus: Int64($0.gpus), start: $0.start, end: $0.end)) }.total
+    return trades.map(\.terms)
+  }
+
+  private func hours(of proposals: [Terms]) -> Timetable {
+    proposals.map { Timetable(GPUBlock(gpus: Int64($0.gpus), start: $0.start, end: $0.end)) }.total
   }
 
   /// Tries the longest lease for each number of GPUs.
@@ -136,7 +145,10 @@ struct SupplyAudit {
         return false
       }
       let sold = sales.filter { resale.status.offers.contains($0.terms.offer) }.map(\.sale.hours).total
-      let unsold = resale.keptHours.subtracting(sold).part(from: firstSlot + 3 * .slot).removing(machine.maintenance)
+      // Resold hours stay reserved until their bidder answers.
+      let reserved = hours(of: proposals.filter { resale.status.offers.contains($0.offer) })
+      let unsold = resale.keptHours.subtracting(sold.adding(reserved)).part(from: firstSlot + 3 * .slot).removing(
+        machine.maintenance)
       return !unsold.isEmpty && !resale.status.offers.contains(where: offered.contains)
     }
     return unlisted.map(\.id)

@@ -28,6 +28,7 @@ final class WalletDriver {
 
   private var world: World { node.world }
   var publishedTerms: ChannelTerms? { cores[0].publishedTerms }
+  var typicalCostMicros: Int64 { cores[0].typicalCostMicros }
   var isWithdrawing: Bool { cores[0].destination != nil }
 
   /// The wallets for which the node asks its owner for gas.

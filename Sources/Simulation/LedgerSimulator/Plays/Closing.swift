@@ -18,6 +18,8 @@ struct Closing {
     if isProviderAway { withdraw(world.customers, without: world.providers) }
     skip(days: 1)
     awaitLostClaims()
+    // A wallet without tokens cannot pay out, and its node tells the owner so.
+    for provider in world.providers { world.miner.refill(provider) }
     settle()
     invoice()
     if world.happens(oneIn: 4) { world.pick(world.honestOwners).map(restore) }
@@ -70,10 +72,16 @@ struct Closing {
     }
   }
 
-  /// A restored provider waits for a week before it credits shares without the claims that have not come back.
+  /// A restored provider waits for a week before it credits shares without the claims that have not come back, or
+  /// without the last reading of a resale whose buyer has stayed away.
   private func awaitLostClaims() {
-    guard world.providers.contains(where: { $0.node?.accounts.hasAllClaims(now: world.time) == false }) else { return }
-    skip(days: 6)
+    let lacksClaims = world.providers.contains { $0.node?.accounts.hasAllClaims(now: world.time) == false }
+    let lacksReadings = world.deals.contains { deal in
+      let provider = deal.provider
+      guard provider.restoredAt != nil, let lease = provider.node?.ledger.leases.lease(deal.trade) else { return false }
+      return provider.papers.claim(behind: deal) != nil && lease.undeliveredGPUSeconds(until: .maximum) == nil
+    }
+    if lacksClaims || lacksReadings { skip(days: 6) }
   }
 
   /// The others may first issue invoices with a date in the future, which the restored node keeps refusing.

@@ -20,6 +20,8 @@ final class Machine {
   private(set) var changedAt: Timestamp
   /// The times in which the worker was down.
   private(set) var outages: [Period] = []
+  /// The times in which a GPU was missing.
+  private(set) var degradedTimes: [Period] = []
   private unowned let owner: Owner
   /// Nil while the worker is down.
   private var core: WorkerCore?
@@ -61,7 +63,10 @@ final class Machine {
 
   func change(_ body: (inout Condition) -> Void) {
     account()
+    let wasWhole = condition.lostGPUs.isEmpty
     body(&condition)
+    if wasWhole, !condition.lostGPUs.isEmpty { degradedTimes.append(Period(since: world.time, until: .maximum)) }
+    if !wasWhole, condition.lostGPUs.isEmpty { degradedTimes[degradedTimes.count - 1].until = world.time }
     changedAt = world.time
     handle(.owner(condition.wishes))
     let present = gpus.filter { !condition.lostGPUs.contains($0.id) }.map { ObservedGPU(document: $0) }
@@ -129,7 +134,7 @@ final class Machine {
     case .report(let message): owner.node?.leases.receive(message)
     case .keep(let held):
       records[held.id] = held
-      containers[held.id]?.lease.lease = held.lease.lease
+      handOverContainer(to: held)
     case .start(let held): after(300) { self.startContainer(held) }
     case .wipe(let id):
       records[id] = nil
@@ -138,6 +143,17 @@ final class Machine {
     case .check(let scope): after(500) { self.check(scope) }
     case .answerOwner: break
     }
+  }
+
+  /// An extension takes over a running container. If that happens late, it also gets the time since its start.
+  private func handOverContainer(to held: HeldLease) {
+    guard let formerLease = containers[held.id]?.lease.lease, formerLease != held.lease.lease else { return }
+    containers[held.id]?.lease.lease = held.lease.lease
+    guard let former = TradeID(hex: formerLease).flatMap(world.deal),
+      let next = TradeID(hex: held.lease.lease).flatMap(world.deal)
+    else { return }
+    next.computed = next.computed.union(former.computed.part(from: next.terms.start))
+    former.computed = former.computed.part(to: next.terms.start)
   }
 
   private func startContainer(_ held: HeldLease) {

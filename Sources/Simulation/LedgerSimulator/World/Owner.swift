@@ -43,6 +43,8 @@ final class Owner: CustomStringConvertible {
   var outages: [Period] = []
   /// When it last asked for a new key. Its node refuses that while a trade is undecided.
   var rotationTime = Timestamp.zero
+  /// Whether it has forced a rotation while claims were still missing after a restore.
+  var hasAbandonedClaims = false
   private(set) var restoredAt: Timestamp?
   private var readPapers = Papers()
   private var unread = Disk()
