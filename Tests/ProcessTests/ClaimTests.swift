@@ -27,6 +27,9 @@ extension ContainerTests {
         try await deal.restore(rental.provider, options: ["--worker", rental.worker.socket])
         try await deal.claim(pledge, at: rental.provider, "is back") { $0.state == .active }
         try await deal.claim(resale, at: rental.provider, "is on sale again") { $0.hours?.offers.isEmpty == false }
+        // A restored provider credits a holder only after comparing their account, which the renter has to outlive.
+        let renterID = try rental.renter.id()
+        try await rental.provider.account("the account is compared") { $0.node == renterID && $0.doubt == nil }
 
         try await rental.renter.kill()
         let resold = try await deal.buy(resale, at: "18")
