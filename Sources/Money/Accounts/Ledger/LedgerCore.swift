@@ -116,7 +116,8 @@ public struct LedgerCore: Sendable {
       effects.append(.write([StoredRow(bid, purpose: purpose)], nil))
     case .handedOver(let old, let new):
       post(.handedOver(from: old, to: new), now: now, into: &effects)
-    case .history(let formerKeys, let isFeedPartial):
+    case .history(let formerKeys, let replacedAt, let isFeedPartial):
+      accounts.keyReplacementTimes = replacedAt
       accounts.isFeedPartial = isFeedPartial
       if formerKeys != Array(accounts.ownKeys.dropFirst()) { accounts.setFormerKeys(formerKeys) }
     case .feedRecovering(let isRecovering):

@@ -34,8 +34,8 @@ public enum LedgerEvent: Sendable {
   case extends(OrderID, lease: TradeID?, expiry: Timestamp)
   /// The feeds say that another node's key has taken over from an earlier one.
   case handedOver(from: NodeID, to: NodeID)
-  /// The feeds say which keys this node had before, and whether its own feed lacks its beginning.
-  case history(formerKeys: [NodeID], isFeedPartial: Bool)
+  /// The feeds say which keys this node had before, when each was replaced, and whether its own feed lacks its beginning.
+  case history(formerKeys: [NodeID], replacedAt: [NodeID: Timestamp], isFeedPartial: Bool)
   /// The node has begun or has finished looking for the end of its own feed.
   case feedRecovering(Bool)
   /// This node has placed an offer for a claim's hours.

@@ -29,6 +29,8 @@ struct ClaimFacts {
   var isDelisted = false
   /// Whether the lease was sold under a key that the provider has replaced.
   var isUnderFormerKey = false
+  /// When that key was replaced.
+  var keyReplacementTime: Timestamp?
   /// When the provider was last restored; zero if it never was.
   var restoreTime = Timestamp.zero
   /// The hours of the lease that its machine cannot deliver, as things stand.

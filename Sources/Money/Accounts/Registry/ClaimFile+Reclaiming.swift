@@ -49,13 +49,15 @@ extension ClaimFile {
 
   /// A new key delivers none of a former key's leases, so it credits all hours ahead, whether or not they are sold.
   private func abandonHours(of lease: TradeID, in status: inout ClaimStatus, _ facts: ClaimFacts) {
-    let now = facts.time
+    // A restored provider may get a claim back long after its hours were lost.
+    let wasRestored = facts.restoreTime > .zero
+    let lostAt = wasRestored ? min(facts.time, facts.keyReplacementTime ?? .maximum) : facts.time
     let unsold = status.stage == .closed ? Timetable() : remainingHours(in: status)
-    let lost = unsold.union(soldHours(in: status, facts)).part(from: now)
+    let lost = unsold.union(soldHours(in: status, facts)).part(from: lostAt)
     guard !lost.isEmpty else { return }
     status.excusedGPUSeconds += lost.intersection(status.withheld).gpuSeconds
-    for trade in [lease] + facts.sales.filter({ now < $0.sale.terms.end }).map(\.sale.trade) {
-      status.returns[trade] = min(now, status.returns[trade] ?? now)
+    for trade in [lease] + facts.sales.filter({ lostAt < $0.sale.terms.end }).map(\.sale.trade) {
+      status.returns[trade] = min(lostAt, status.returns[trade] ?? lostAt)
     }
   }
 

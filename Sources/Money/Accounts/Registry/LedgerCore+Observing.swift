@@ -25,6 +25,7 @@ extension LedgerCore {
     facts.lease = leases.lease(hours.lease)
     facts.restoreTime = accounts.restoreTime ?? .zero
     facts.isUnderFormerKey = claim.provider != own
+    facts.keyReplacementTime = accounts.keyReplacementTimes[claim.provider]
     facts.outages = registry.outages[hours.lease] ?? Timetable()
     facts.lostGPUSeconds = registry.notes[file.id]?.lostGPUSeconds ?? 0
     facts.sales = accounts.claims.sales(of: file.status?.offers ?? []).compactMap { trade, buyer in

@@ -35,6 +35,8 @@ public struct AccountCore: Sendable {
   var restore: Restore?
   /// Whether the own feed lacks its beginning, and with it the oldest trades.
   var isFeedPartial = false
+  /// When each of this node's former keys was replaced.
+  var keyReplacementTimes: [NodeID: Timestamp] = [:]
   /// Whether the node is still fetching its own feed, and with it its own profile.
   public internal(set) var isFeedRecovering = false
   /// The versions of the nodes that have been connected.

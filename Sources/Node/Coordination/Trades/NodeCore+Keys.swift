@@ -1,5 +1,6 @@
 import Accounts
 import Gossip
+import Market
 import NodeCore
 import NodeCrypto
 
@@ -8,7 +9,9 @@ extension NodeCore {
   /// This node's former keys, and the handovers of other owners' keys.
   package func keyEvents(watching keys: [NodeID]) -> [LedgerEvent] {
     let isPartial = ownKeys.contains { (feeds.feed(of: $0)?.base ?? 0) > 0 }
-    var events = [LedgerEvent.history(formerKeys: predecessors(of: own), isFeedPartial: isPartial)]
+    let formerKeys = predecessors(of: own)
+    let replacedAt = formerKeys.reduce(into: [NodeID: Timestamp]()) { $0[$1] = successor(of: $1)?.time }
+    var events = [LedgerEvent.history(formerKeys: formerKeys, replacedAt: replacedAt, isFeedPartial: isPartial)]
     for key in keys {
       // A restored node may know only an owner's latest key, and would refuse what the earlier ones have signed.
       let succession = predecessors(of: key).reversed() + succession(from: key)
