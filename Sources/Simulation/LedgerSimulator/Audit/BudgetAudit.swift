@@ -12,7 +12,8 @@ struct BudgetAudit {
     var total: Int64 = 0
     for stranger in world.owners where stranger.cheat != nil {
       let deals = world.deals(from: provider, to: stranger)
-      let paid = provider.papers.debits(of: provider, with: stranger) + tolerance(for: deals)
+      let collectible = world.miner.collectibleMicros(from: stranger, by: provider)
+      let paid = provider.papers.debits(of: provider, with: stranger) + collectible + tolerance(for: deals)
       // A lease that lacks a GPU is free, so it uses no credit for the ones that it still has.
       let unmetered = blindTimes(of: provider) + (provider.machine?.degradedTimes ?? [])
       let used = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.end).removing(unmetered)) }

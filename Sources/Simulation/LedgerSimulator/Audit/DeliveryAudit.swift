@@ -123,7 +123,8 @@ struct DeliveryAudit {
   /// A lender's node shows something new within minutes after the collateral's machine has become unavailable.
   func checkLenders() {
     let since = world.time - .slot
-    for provider in world.providers where provider.isUndisturbed(since: since) {
+    // A provider cannot warn about a claim that it has lost.
+    for provider in world.providers where provider.isUndisturbed(since: since) && !provider.hasAbandonedClaims {
       for pledge in provider.recordedClaims where pledge.claim.kind == .pledge && pledge.status.stage == .active {
         guard let deal = (pledge.claim.hours?.lease).flatMap(world.deal), let machine = provider.machine,
           machine.changedAt < since, machine.isRunning,

@@ -1,8 +1,10 @@
 import Accounts
+import Channels
 import Leases
 import Market
 import NodeCrypto
 import Records
+import Settlement
 import Wire
 
 /// The latest version of each signed document on some disks. It shares the documents' parsers with the ledger, and none
@@ -28,6 +30,8 @@ struct Papers {
   private(set) var leases: [TradeID: LeaseRecord] = [:]
   /// The payments and corrections with two signatures.
   private(set) var payments: [Digest: Payment] = [:]
+  /// The highest total that has been signed in each channel.
+  private(set) var voucherMicros: [ChannelID: Int64] = [:]
   private var grants: [ClaimID: Claim] = [:]
   private var statuses: [ClaimID: ClaimStatus] = [:]
   private var rankedPostings: [Digest: (posting: ClaimPosting, rank: (Int64, UInt64))] = [:]
@@ -50,6 +54,9 @@ struct Papers {
       case .charge(let charge)?:
         if let lease = try? LeaseMessage(decoding: charge.lease) { read(lease.record, of: lease.trade, news: news) }
       case .claim(let claim)?: if let document = try? ClaimRecord(wire: claim) { read(document, news: news) }
+      case .voucher(let wire)?:
+        guard let voucher = try? Signed<Voucher>(wire: wire).statement else { continue }
+        voucherMicros[voucher.channel.id] = max(voucher.totalMicros, voucherMicros[voucher.channel.id] ?? 0)
       default: break
       }
     }

@@ -39,6 +39,14 @@ final class Miner {
     }
   }
 
+  /// What one owner could still collect from another's deposits with the vouchers that it holds.
+  func collectibleMicros(from payer: Owner, by payee: Owner) -> Int64 {
+    channels(from: payer).filter { $0.terms.payout == payee.savings }.sum { channel in
+      guard let state = chain.latest.channels[channel.id] else { return 0 }
+      return state.spentMicros(voucherMicros: payee.papers.voucherMicros[channel.id] ?? 0) - state.claimedMicros
+    }
+  }
+
   /// Calls the contract without a node.
   func perform(_ action: WalletAction, from sender: EVMAddress) {
     chain.change(now: world.time) { $0 = $0.applying(action, from: sender, at: world.time) ?? $0 }
