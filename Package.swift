@@ -27,8 +27,8 @@ let topLevel: [Target] = [
     name: "P2PNode",
     dependencies: [
       "ArgumentParser", "CLibedit", "Files", "Gossip", "Hardware", "Jobs", "Logging", "Market", "NodeAPI", "NodeClient",
-      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Settlement", "Store", "Worker",
-      "WorkerProtocol", "Yams",
+      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "Settlement", "Store",
+      "Worker", "WorkerProtocol", "Workspaces", "Yams",
     ]),
 ]
 
@@ -109,7 +109,9 @@ let machines = group(
     .target(name: "Leases", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
-    .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "WorkerProtocol"]),
+    .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "WorkerProtocol"]),
+    .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "WorkerProtocol"]),
+    .target(name: "Workspaces", dependencies: ["Files", "Programs"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(
       name: "Worker",
@@ -136,7 +138,8 @@ let node = group(
     .target(
       name: "NodeFiles",
       dependencies: [
-        "CVersion", "Files", "Gossip", "Jobs", "Market", "NodeAPI", "NodeCrypto", "WorkerProtocol", "Yams",
+        "CVersion", "Files", "Gossip", "Jobs", "Market", "NodeAPI", "NodeCrypto", "Programs", "Store", "WorkerProtocol",
+        "Workspaces", "Yams",
       ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),
@@ -146,10 +149,10 @@ let node = group(
       name: "NodeServer",
       dependencies: [
         "Accounts", "CQREncode", "ChainClient", "Channels", "Configuration", "Coordination", "Dashboard", "EVM",
-        "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Leases", "Logging", "Market",
-        "MarketData", "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto",
-        "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Records", "Relaying",
-        "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying", "Transport", "UnixSignals",
+        "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Leases", "Logging",
+        "Market", "MarketData", "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto",
+        "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records",
+        "Relaying", "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying", "Transport", "UnixSignals",
         "WorkerProtocol", "Yams",
       ]),
   ])
@@ -167,8 +170,8 @@ let simulation = group(
       name: "LedgerSimulator",
       dependencies: [
         "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Leases", "Market", "MarketData",
-        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Records", "Settlement", "Simulator", "Standing",
-        "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
+        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records", "Settlement",
+        "Simulator", "Standing", "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
     .executableTarget(name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),
   ])
@@ -200,7 +203,8 @@ let tools: [Target] = [
     dependencies: [
       "CMalloc", "CSodium", "GRDB", "Gossip", "Jobs", "Leases", "Logging", "Market", "MarketFiles", "NIOCore",
       "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeProcesses",
-      "OrderBook", "PriceFiles", "Settlement", "Standing", "Store", "Transport", "WorkerProtocol",
+      "OrderBook", "PriceFiles", "Purchasing", "Settlement", "Standing", "Store", "Transport", "WorkerProtocol",
+      "Workspaces",
     ],
     path: "Benchmarks"),
 ]
@@ -287,7 +291,7 @@ let tests: [Target] = [
     name: "ConsoleTests",
     dependencies: [
       "Jobs", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto",
-      "NodeFiles", "P2PNode", "Programs", "WorkerProtocol",
+      "NodeFiles", "P2PNode", "Programs", "Purchasing", "WorkerProtocol", "Workspaces",
     ]),
   .testTarget(
     name: "NodeServerTests",

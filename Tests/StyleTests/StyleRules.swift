@@ -25,6 +25,7 @@ enum StyleRules {
     "Accounts": [],
     "WorkerCore": [],
     "Jobs": [],
+    "Purchasing": [],
     "Standing": [],
     "Supplying": [],
     // For JSON, text encodings and the rules of time zones.

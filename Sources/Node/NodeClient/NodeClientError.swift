@@ -48,7 +48,8 @@ extension NodeClientError: CustomStringConvertible {
 
   /// A warning for a request that may have changed something although it was not answered.
   private static func doubt(_ request: String) -> String {
-    request.hasPrefix("GET ") || [LeaseStream.request, "POST /v1/quote", "POST /v1/verify"].contains(request)
+    let harmless = [LeaseStream.request, "POST /v1/quote", "POST /v1/purchases/plan", "POST /v1/verify"]
+    return request.hasPrefix("GET ") || harmless.contains(request)
       ? "" : "; the request may still have taken effect, so check (for example with `orders`) before you retry"
   }
 }

@@ -59,6 +59,8 @@ public struct JobDocument: Codable, Hashable, Sendable {
 extension API {
   /// The jobs that were launched from the node's directory.
   public static let jobs = APIRoute<NoBody, JobsDocument>(.get, "jobs")
+  /// Tells a job to stop, or to release its machine if it is over.
+  public static let stopJob = APIRoute<NoBody, JobDocument>(.post, "jobs/:id/stop", repetition: .restartable)
   /// The end of a job's log.
   public static let jobLog = APIRoute<NoBody, RawContent>(.get, "jobs/:id/log")
 }

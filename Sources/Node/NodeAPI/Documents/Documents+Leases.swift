@@ -112,6 +112,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var coverDeadlineMs: Int64?
   /// Of a renter: the download that the container waits for; nil when the provider reports none.
   public var download: DownloadDocument?
+  /// Of a renter: why the container has the provider's image instead of the one in the setup; nil when it has that one.
+  public var imageProblem: String?
   /// Of a renter: the container's memory limit; nil when the provider does not report it.
   public var memoryLimitBytes: Int64?
   /// Of a renter: how many programs were killed for lack of memory since the container started; nil for none.
@@ -187,6 +189,8 @@ public struct DownloadDocument: Codable, Hashable, Sendable {
 public struct LeaseNote: Codable, Hashable, Sendable {
   /// For the other party: why the lease ends, or what is wrong with the machine.
   public var note: String?
+  /// `true` ends only this lease, and leaves a renter's extensions of it booked.
+  public var keepsExtensions: Bool?
 
   /// The longest note in bytes.
   public static let maximumBytes = 256
@@ -212,7 +216,18 @@ public struct LeaseCheckDocument: Codable, Hashable, Sendable {
   }
 }
 
+/// The answer of `POST /v1/leases/{id}/tunnel`.
+public struct TunnelDocument: Codable, Hashable, Sendable {
+  /// The address of the lease's server on the node's computer; nil while the server is starting.
+  public var url: String?
+
+  /// A tunnel.
+  public init(url: String?) { self.url = url }
+}
+
 extension API {
+  /// Forwards a local port to the server of a lease's template, until the lease ends.
+  public static let openTunnel = APIRoute<NoBody, TunnelDocument>(.post, "leases/:id/tunnel", repetition: .restartable)
   /// What the node rents and rents out.
   public static let leases = APIRoute<NoBody, [LeaseDocument]>(.get, "leases", access: .token)
   /// One lease.

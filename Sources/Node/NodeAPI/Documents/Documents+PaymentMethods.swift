@@ -20,6 +20,26 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     }
   }
 
+  /// A bank account in any currency.
+  public struct Transfer: Codable, Hashable, Sendable {
+    /// An IBAN, or whatever else a bank needs to find the account.
+    public var account: String
+    /// The account holder's name.
+    public var holder: String
+    /// The currency's code; nil for the market's.
+    public var currency: String?
+    /// The rate of that currency. It is required unless that is the market's.
+    public var rate: String?
+
+    /// An account.
+    public init(account: String, holder: String, currency: String? = nil, rate: String? = nil) {
+      self.account = account
+      self.holder = holder
+      self.currency = currency
+      self.rate = rate
+    }
+  }
+
   /// Where the node receives bitcoin.
   public struct Bitcoin: Codable, Hashable, Sendable {
     /// An on-chain address.
@@ -61,8 +81,10 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     }
   }
 
-  /// Bank transfer.
+  /// Bank transfer in euros.
   public var bank: Bank?
+  /// Bank transfer in any currency. It cannot be combined with ``other``.
+  public var transfer: Transfer?
   /// Bitcoin, on chain or over Lightning.
   public var bitcoin: Bitcoin?
   /// A token such as USDC.

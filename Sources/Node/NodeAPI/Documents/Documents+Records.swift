@@ -29,6 +29,8 @@ public struct RecordDocument: Codable, Hashable, Sendable {
   public var brokenLeases: Int?
   /// `brokenLeases` of a hundred that settled, rounded up; nil without any.
   public var brokenPercent: Int?
+  /// The share of its trades that it answered and delivered, in thousandths; nil without any.
+  public var reliabilityPermille: Int?
   /// Proposals to it that it accepted.
   public var accepts = 0
   /// Proposals to it that it declined.
@@ -112,4 +114,13 @@ extension API {
   public static let ownRecord = APIRoute<NoBody, NodeRecordDocument>(.get, "records")
   /// Any node's public record.
   public static let record = APIRoute<NoBody, NodeRecordDocument>(.get, "records/:node")
+}
+
+extension RecordDocument {
+  /// How many trades one lease counts for if its outcome is proven. Anybody can make up trades.
+  package static let provenWeight = 10
+
+  /// What counts against the node when providers are ranked. Declined proposals do not: most are races for an offer that
+  /// another buyer won.
+  package var weightedFailures: Int { expiries + Self.provenWeight * (brokenLeases ?? 0) }
 }

@@ -216,6 +216,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var trouble: String?
   /// The same, one problem an element.
   public var troubles: [String]?
+  /// Those of the troubles that only wait for the owner, such as a payment to confirm; nil without any.
+  public var reminders: [String]?
   /// What concerns all of its accounts together.
   public var ledger: LedgerStatusDocument?
   /// Why the node writes nothing to its feed, so that orders are refused: `feed-end` while it waits for a peer that knows
@@ -335,6 +337,9 @@ extension API {
   public static let reloadPeers = APIRoute<NoBody, [String]>(.post, "peers/reload", repetition: .restartable)
   /// The node at a glance.
   public static let status = APIRoute<NoBody, StatusDocument>(.get, "status", access: .token)
+  /// Reads `config.yaml` again, as SIGHUP does.
+  public static let reloadSettings = APIRoute<NoBody, StatusDocument>(
+    .post, "settings/reload", repetition: .restartable)
   /// Stops the node, a moment after the answer.
   public static let stop = APIRoute<NoBody, StatusDocument>(.post, "stop", repetition: .restartable)
 }

@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// An image and a start command for a usual purpose, under a short name. Servers listen on the container's loopback
 /// address, which only the renter's ssh reaches.
 public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
@@ -74,5 +76,18 @@ public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
       return "\(need). This machine's driver version is unknown; run nvidia-smi in the lease to see it."
     }
     return version < minimumDriver ? "\(need), and this machine has \(version). CUDA programs may fail." : nil
+  }
+}
+
+extension LeaseTemplate {
+  /// The variable from which JupyterLab takes its token.
+  package static let jupyterTokenVariable = "JUPYTER_TOKEN"
+
+  /// The template whose server a setup starts; nil if it starts none of them.
+  package init?(of setup: LeaseSetupDocument) {
+    guard let command = setup.command, let template = Self.allCases.first(where: { $0.command == command }) else {
+      return nil
+    }
+    self = template
   }
 }

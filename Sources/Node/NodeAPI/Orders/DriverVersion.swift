@@ -1,7 +1,7 @@
 import Market
 
 /// The version of a GPU driver or of CUDA, such as `570.86.15` or `12.8`. Versions are compared number by number.
-public struct DriverVersion: Comparable, Hashable, Codable, Sendable, CustomStringConvertible {
+public struct DriverVersion: Comparable, Hashable, Sendable, CustomStringConvertible {
   /// The forms that are allowed, for an error.
   public static let allowed = "a version such as 570 or 570.86"
 
@@ -25,4 +25,26 @@ public struct DriverVersion: Comparable, Hashable, Codable, Sendable, CustomStri
 
   /// Whether `left` is the older one.
   public static func < (left: Self, right: Self) -> Bool { left.numbers.lexicographicallyPrecedes(right.numbers) }
+}
+
+extension DriverVersion: Codable {
+  private enum FormerKeys: CodingKey {
+    case numbers
+  }
+
+  /// Reads a version as text, or as the list of numbers that earlier jobs have stored.
+  public init(from decoder: any Decoder) throws {
+    if let former = try? decoder.container(keyedBy: FormerKeys.self) {
+      self.init(numbers: try former.decode([UInt32].self, forKey: .numbers))
+      return
+    }
+    let container = try decoder.singleValueContainer()
+    guard let version = DriverVersion(try container.decode(String.self)) else {
+      throw DecodingError.dataCorruptedError(in: container, debugDescription: "allowed: \(Self.allowed)")
+    }
+    self = version
+  }
+
+  /// Writes the version as text.
+  public func encode(to encoder: any Encoder) throws { try description.encode(to: encoder) }
 }

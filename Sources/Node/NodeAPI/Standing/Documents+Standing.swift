@@ -14,6 +14,8 @@ public struct StandingOfferDocument: Codable, Hashable, Sendable {
   public var hours: String?
   /// The shortest lease; nil for one slot.
   public var shortest: String?
+  /// The fewest GPUs in a lease; nil for any number.
+  public var smallest: String?
   /// Where the GPUs are, such as `EU-FR`.
   public var region: String?
   /// The machines of a cluster that it sells, with commas between them; nil for all.

@@ -4,7 +4,7 @@ extension StandingOfferDocument {
   /// The keys in `config.yaml`, each with the word that begins its part of a line.
   package static let parts: [(key: String, word: String)] = [
     ("gpus", "gpus"), ("price", "at"), ("least", "least"), ("ahead", "ahead"), ("hours", "hours"),
-    ("shortest", "shortest"), ("region", "in"), ("machines", "on"),
+    ("shortest", "shortest"), ("smallest", "smallest"), ("region", "in"), ("machines", "on"),
   ]
 
   /// One from its values by their keys.
@@ -15,6 +15,7 @@ extension StandingOfferDocument {
     self.init(gpus: values["gpus"] ?? "all", price: values["price"] ?? "")
     (least, ahead, hours) = (values["least"], values["ahead"], values["hours"])
     (shortest, region) = (values["shortest"], values["region"])
+    smallest = values["smallest"]
     machines = values["machines"]
   }
 
@@ -36,7 +37,7 @@ extension StandingOfferDocument {
 
   /// What it states, in the order of ``parts``.
   package var values: [(key: String, word: String, text: String)] {
-    zip(Self.parts, [gpus, price, least, ahead, hours, shortest, region, machines]).compactMap { part, text in
+    zip(Self.parts, [gpus, price, least, ahead, hours, shortest, smallest, region, machines]).compactMap { part, text in
       text.map { (part.key, part.word, $0) }
     }
   }

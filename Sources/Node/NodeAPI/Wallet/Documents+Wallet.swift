@@ -204,6 +204,10 @@ public struct WalletSettingsDocument: Codable, Hashable, Sendable {
 public struct DepositDocument: Codable, Hashable, Sendable {
   /// What would be added to the channel; 0 if it already holds enough, or if there is a problem.
   public var amountMicros: Int64 = 0
+  /// The most that the wallet locks for the purchase. It is more than the amount while the wallet is short of funds.
+  public var maximumMicros: Int64?
+  /// How much the wallet's balance and limits let it add to the channel now.
+  public var availableMicros: Int64?
   /// About what the transaction costs, in the market's currency.
   public var gasMicros: Int64 = 0
   /// How long it takes at most to get unspent money back.
@@ -224,7 +228,17 @@ public struct WithdrawalRequest: Codable, Hashable, Sendable {
   public init(address: String) { self.address = address }
 }
 
+/// The body of `PUT /v1/wallet`, which turns the wallet on.
+public struct WalletSetupRequest: Codable, Hashable, Sendable {
+  /// The setting `wallet.chain`.
+  public var chain: String
+  /// The setting `wallet.payout`; nil leaves it as it is.
+  public var payout: String?
+}
+
 extension API {
+  /// Saves the wallet's chain and payout address, and applies them.
+  public static let setUpWallet = APIRoute<WalletSetupRequest, WalletDocument>(.put, "wallet", repetition: .restartable)
   /// The wallet's balances, channels and transactions.
   public static let wallet = APIRoute<NoBody, WalletDocument>(.get, "wallet")
   /// Starts moving the wallet's funds to an address.

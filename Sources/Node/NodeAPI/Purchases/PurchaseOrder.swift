@@ -1,0 +1,49 @@
+/// A request with the terms that the renter has confirmed: the body of `POST /v1/purchases`.
+public struct PurchaseOrder: Codable, Hashable, Sendable {
+  /// What was asked for.
+  public var request: PurchaseRequest
+  /// The terms of one of its plans.
+  public var terms: PurchaseTerms
+
+  /// A confirmed plan.
+  public init(request: PurchaseRequest, terms: PurchaseTerms) {
+    self.request = request
+    self.terms = terms
+  }
+}
+
+/// What has become of a purchase: the answer of `POST /v1/purchases`.
+public struct PurchaseOutcome: Codable, Hashable, Sendable {
+  /// How far the purchase has come.
+  public enum State: String, OpenEnum {
+    /// The leases exist.
+    case bought
+    /// A deposit or an answer is on its way. Repeat the request with the same key.
+    case waiting
+    /// Nothing was bought, because nothing is available on the confirmed terms. Plan again.
+    case failed
+    case unknown
+  }
+
+  /// How far the purchase has come.
+  public var state: State
+  /// A lease for each machine; empty unless it is bought.
+  public var leases: [LeaseDocument]
+  /// What it waits for, why it has failed, or why another provider was taken.
+  public var reason: String?
+
+  /// An outcome.
+  public init(_ state: State, leases: [LeaseDocument] = [], reason: String? = nil) {
+    self.state = state
+    self.leases = leases
+    self.reason = reason
+  }
+}
+
+extension API {
+  /// Finds the best ways to buy something, without buying it.
+  public static let planPurchase = APIRoute<PurchaseRequest, PurchasePlans>(.post, "purchases/plan", access: .token)
+  /// Carries out a plan.
+  public static let purchase = APIRoute<PurchaseOrder, PurchaseOutcome>(
+    .post, "purchases", access: .token, repetition: .transactional)
+}

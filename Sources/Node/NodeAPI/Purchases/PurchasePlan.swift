@@ -1,0 +1,90 @@
+/// What a renter agrees to by confirming a plan. No purchase goes beyond it.
+public struct PurchaseTerms: Codable, Hashable, Sendable {
+  /// The provider's id.
+  public var provider: String
+  /// The index of the machine among those of the request; 0 for an extension.
+  public var choice: Int
+  /// The class's id.
+  public var gpuClass: String
+  /// The GPUs of each machine.
+  public var gpus: Int64
+  /// When the lease starts.
+  public var startMs: Int64
+  /// Its length.
+  public var durationMs: Int64
+  /// Micro-units per GPU-hour.
+  public var priceMicros: Int64
+  /// The most that all machines cost together, in micro-units.
+  public var totalMicros: Int64
+  /// The most that the wallet adds to its deposit with the provider, in micro-units.
+  public var lockedMicros: Int64
+  /// What ending the lease early costs.
+  public var earlyEnd: EarlyEndDocument
+  /// For how long the lease runs while the renter's node is off; 0 if it needs the node.
+  public var unattendedMs: Int64 = 0
+
+  /// The terms of a quote.
+  public init(_ quote: QuoteDocument.Piece, choice: Int) {
+    self.choice = choice
+    provider = quote.provider
+    gpuClass = quote.gpuClass
+    gpus = quote.gpus
+    startMs = quote.startMs
+    durationMs = quote.endMs - quote.startMs
+    priceMicros = quote.priceMicros
+    totalMicros = quote.totalMicros
+    lockedMicros = quote.deposit?.maximumMicros ?? 0
+    earlyEnd = quote.account?.credit?.earlyEnd ?? (quote.terms?.earlyEnd == .timeUsed ? .used : .window)
+  }
+}
+
+/// One way to carry out a purchase.
+public struct PurchasePlan: Codable, Hashable, Sendable {
+  /// What the renter confirms.
+  public var terms: PurchaseTerms
+  /// The offer, the machine, and the account with the provider. Its total is for all machines.
+  public var quote: QuoteDocument.Piece
+  /// Where the machine is.
+  public var region: String?
+  /// What all machines cost an hour, in micro-units.
+  public var hourlyMicros: Int64
+  /// For how long the machines are free from the start on.
+  public var freeMs: Int64
+  /// The expected time for fetching the image and sending the data.
+  public var preparationMs: Int64 = 0
+  /// What the whole work is expected to cost, in micro-units.
+  public var expectedMicros: Int64
+  /// How much the renter's credit, advance payments and wallet can cover with this provider, in micro-units.
+  public var coverMicros: Int64
+  /// Sentences that say what is locked, what ending early costs, and how long the lease runs unattended.
+  public var notes: [String] = []
+  /// Sentences about what may go wrong.
+  public var warnings: [String] = []
+  /// Why it cannot be bought; nil if it can.
+  public var obstacle: String?
+  /// What a payment in advance would have to be to cover it, in micro-units; nil if none would help.
+  public var missingMicros: Int64?
+
+  /// A plan that buys exactly what a quote has.
+  public init(terms: PurchaseTerms, quote: QuoteDocument.Piece, hourlyMicros: Int64, coverMicros: Int64) {
+    self.terms = terms
+    self.quote = quote
+    self.hourlyMicros = hourlyMicros
+    self.coverMicros = coverMicros
+    freeMs = terms.durationMs
+    expectedMicros = terms.totalMicros
+  }
+}
+
+/// The answer of `POST /v1/purchases/plan`.
+public struct PurchasePlans: Codable, Hashable, Sendable {
+  /// What can be bought, the best first.
+  public var plans: [PurchasePlan] = []
+  /// The plans that were passed over, each with its obstacle.
+  public var skipped: [PurchasePlan] = []
+  /// Why nothing can be bought; nil if something can.
+  public var reason: String?
+
+  /// No plans yet.
+  public init() {}
+}

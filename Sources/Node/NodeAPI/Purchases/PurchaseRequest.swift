@@ -1,0 +1,73 @@
+/// What a renter wants to buy: the body of `POST /v1/purchases/plan`.
+public struct PurchaseRequest: Codable, Hashable, Sendable {
+  /// The kinds of machine that will do; nil for an extension.
+  public var machines: [MachineRequest]?
+  /// The id of the lease whose machine continues; nil for a new machine.
+  public var extends: String?
+  /// How much time to buy. A provider's shortest lease may be longer.
+  public var durationMs: Int64
+  /// How many machines, all from one provider; nil for one.
+  public var count: Int64?
+  /// How long the whole work takes, if more time will be bought later. It affects only the ranking.
+  public var workMs: Int64?
+  /// The region in or near which the machine should be.
+  public var near: String?
+  /// The only provider to buy from, as its id or the beginning of it.
+  public var provider: String?
+  /// The ids of providers not to buy from.
+  public var avoidedProviders: [String]?
+  /// The highest price per GPU-hour, in micro-units.
+  public var priceMicros: Int64?
+  /// `true` also accepts a provider from which the renter may get no shell automatically.
+  public var byHand: Bool?
+  /// `false` makes the lease pause while the renter's node is off.
+  public var unattended: Bool?
+  /// The start command.
+  public var command: String?
+  /// Variables for the start command and for shells.
+  public var environment: [String: String]?
+  /// The name under which several machines reach each other.
+  public var group: String?
+  /// The name of the workspace to restore on the machine and to save from it.
+  public var workspace: String?
+
+  /// A request for a new machine.
+  public init(machines: [MachineRequest], durationMs: Int64) {
+    self.machines = machines
+    self.durationMs = durationMs
+  }
+
+  /// A request for the time right after a lease.
+  public init(extending lease: String, durationMs: Int64) {
+    extends = lease
+    self.durationMs = durationMs
+  }
+}
+
+/// One kind of machine that a renter accepts.
+public struct MachineRequest: Codable, Hashable, Sendable {
+  /// The ids of the acceptable classes.
+  public var gpuClasses: [String]
+  /// The number of GPUs.
+  public var gpus: Int64
+  /// The most that all of its GPUs may cost an hour, in micro-units.
+  public var hourlyMicros: Int64?
+  /// The image; nil for the provider's own.
+  public var image: String?
+  /// The template that the image is from. Machines whose driver is too old for it are left out.
+  public var template: LeaseTemplate?
+  /// What the machine must be known to have.
+  public var required: MachineDemand?
+  /// What it should have. A machine that does not state these figures is taken as a last resort.
+  public var preferred: MachineDemand?
+  /// How much data will be sent to it.
+  public var dataBytes: Int64?
+  /// A higher rank is taken only when no machine of a lower one is for sale; nil for 0.
+  public var rank: Int?
+
+  /// Any machine with these GPUs.
+  public init(gpuClasses: [String], gpus: Int64) {
+    self.gpuClasses = gpuClasses
+    self.gpus = gpus
+  }
+}

@@ -1,0 +1,48 @@
+/// Files that follow their owner from rental to rental: the element of `GET /v1/workspaces`.
+public struct WorkspaceDocument: Codable, Hashable, Sendable {
+  /// What is happening to a workspace.
+  public enum State: String, OpenEnum {
+    /// Its lease is not ready yet.
+    case waiting
+    case restoring, running, saving
+    /// It is being saved for the last time.
+    case stopping
+    case stopped, unknown
+  }
+
+  /// Its name.
+  public var name: String
+  /// Its current state.
+  public var state: State
+  /// The folder with its files on the node's computer.
+  public var path: String
+  /// The id of the lease that has it, or had it last.
+  public var lease: String?
+  /// When it was last saved; nil if it never was.
+  public var savedMs: Int64?
+  /// The size of its files at that time.
+  public var bytes: Int64?
+  /// How far the present restore or save has come.
+  public var percent: Int?
+  /// Why the last restore or save has failed; nil if it has not.
+  public var problem: String?
+  /// The request that resumes it on a machine like the last one. It has none of that rental's variables.
+  public var request: PurchaseRequest?
+  /// The folders with its earlier states, newest first.
+  public var history: [String] = []
+
+  /// A workspace that was never saved.
+  public init(name: String, state: State, path: String) {
+    self.name = name
+    self.state = state
+    self.path = path
+  }
+}
+
+extension API {
+  /// The node's workspaces, by name.
+  public static let workspaces = APIRoute<NoBody, [WorkspaceDocument]>(.get, "workspaces")
+  /// Starts to save a workspace and then end its lease.
+  public static let stopWorkspace = APIRoute<NoBody, WorkspaceDocument>(
+    .post, "workspaces/:name/stop", repetition: .restartable)
+}
