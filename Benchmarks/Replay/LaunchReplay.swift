@@ -1,6 +1,6 @@
-import Jobs
 import Market
 import OrderBook
+import Purchasing
 
 /// The jobs of a replay placed as `launch` places them, against two simpler choices among the same machines. Each job
 /// keeps one machine for its whole run, and takes any price.

@@ -4,7 +4,7 @@ import NodeAPI
 private struct Kind: Hashable {
   let provider: String
   let gpuClass: String
-  let resources: JobTask.Resources
+  let choice: Int
 }
 
 extension [Candidate] {
@@ -12,10 +12,10 @@ extension [Candidate] {
   ///
   /// Each offer of a cluster is one machine. A group is represented by its most expensive offer, so that a bid at that price
   /// reaches all of them.
-  package func groups(of count: Int, now: Int64) -> [Candidate] {
+  func groups(of count: Int, now: Int64) -> [Candidate] {
     guard count > 1 else { return self }
     let kinds = Dictionary(grouping: self) {
-      Kind(provider: $0.offer.owner, gpuClass: $0.offer.gpuClasses[0], resources: $0.resources)
+      Kind(provider: $0.offer.owner, gpuClass: $0.offer.gpuClasses[0], choice: $0.choice)
     }
     return kinds.values.compactMap { $0.soonestGroup(of: count, now: now) }.sorted { $0.offer.id < $1.offer.id }
   }
@@ -26,7 +26,7 @@ extension [Candidate] {
       let free = filter { $0.machine.waitMs <= waitMs && freeMs($0) >= $0.machine.stepMs }
       let cheapest = free.sorted { $0.offer.priceMicros < $1.offer.priceMicros }.prefix(count)
       guard cheapest.count == count, var group = cheapest.last else { continue }
-      group.group = Candidate.Group(count: count, startMs: now + waitMs)
+      group.groupStartMs = now + waitMs
       group.machine.hourlyMicros *= Int64(count)
       group.machine.waitMs = waitMs
       group.machine.freeMs = cheapest.map(freeMs).min() ?? 0

@@ -1,69 +1,58 @@
 import NodeAPI
 
-/// An offer on which a job could continue.
+/// An offer that could satisfy a purchase.
 package struct Candidate: Sendable {
-  /// Several machines of the offer's provider, of which the offer is the most expensive.
-  struct Group: Sendable {
-    let count: Int
-    /// When all of them are free.
-    let startMs: Int64
-  }
+  /// How far ahead a purchase looks for a start.
+  static let longestWaitMs: Int64 = 86_400_000
 
   package let offer: OrderDocument
-  /// Nil for a task on one machine.
-  var group: Group?
-  package let resources: JobTask.Resources
-  package var machine: Placement.Machine
+  /// The kind of machine that it is for, and the index of that kind in the request.
+  let kind: MachineRequest
+  package let choice: Int
+  /// When all machines of a group are free; nil for a single machine. The offer is the group's most expensive one.
+  var groupStartMs: Int64?
+  var machine: Placement.Machine
   /// What the lease would get, as far as the provider states it.
-  package private(set) var figures: MachineDocument
-  /// Its first step, once the node has quoted it.
-  package private(set) var piece: QuoteDocument.Piece?
+  private var figures: MachineDocument
+  /// Nil until the node has quoted it.
+  private var plan: PurchasePlan?
 
-  /// Nil unless the offer has room for a step that the task allows.
+  /// Nil unless the offer has room for what the request asks.
   ///
   /// - Parameter leases: this node's, which tell who has fetched the image before.
-  package init?(
-    _ offer: OrderDocument, _ resources: JobTask.Resources, for job: Job, leases: [LeaseDocument], slotMs: Int64,
-    now: Int64
+  init?(
+    _ offer: OrderDocument, choice: Int, of request: PurchaseRequest, leases: [LeaseDocument], slotMs: Int64, now: Int64
   ) {
-    let hourly = offer.priceMicros * resources.gpus
-    let figures = offer.leasedMachine(gpus: resources.gpus)
-    guard resources.hasGPUs(offer), resources.accepts(figures), !job.avoided.contains(offer.owner),
-      offer.minimumGpus <= resources.gpus, hourly <= resources.hourlyMicros ?? .max
+    guard let kind = request.machines?[choice], kind.hasGPUs(offer), request.accepts(provider: offer.owner),
+      request.accepts(priceOf: offer, for: kind)
     else { return nil }
-    let step = max(min(job.task.stepMs, job.task.workMs), offer.minimumMs ?? 0).roundedUp(to: slotMs)
-    var (start, end) = (max(offer.startMs, now.roundedUp(to: slotMs)), offer.endMs)
-    for run in offer.calendar ?? [] where offer.gpus - run.usedGpus < resources.gpus {
-      if run.startMs - start >= step {
-        end = run.startMs
-        break
-      }
-      start = max(start, run.endMs)
-    }
-    guard end - start >= step else { return nil }
+    let figures = offer.leasedMachine(gpus: kind.gpus)
+    let stepMs = max(request.durationMs, offer.minimumMs ?? 0).roundedUp(to: slotMs)
+    let periods = offer.freePeriods(gpus: kind.gpus, from: now.roundedUp(to: slotMs))
+    guard kind.accepts(figures), let period = periods.first(where: { $0.lengthMs >= stepMs }),
+      period.startMs - now <= Self.longestWaitMs
+    else { return nil }
     self.offer = offer
-    self.resources = resources
+    self.kind = kind
+    self.choice = choice
     self.figures = figures
-    machine = Placement.Machine(hourlyMicros: hourly, waitMs: start - now, freeMs: end - start, stepMs: step)
-    machine.distance = Placement.Distance(from: job.task.near, to: offer.attributes?.region)
+    machine = Placement.Machine(
+      hourlyMicros: offer.priceMicros * kind.gpus, waitMs: period.startMs - now, freeMs: period.lengthMs, stepMs: stepMs
+    )
+    machine.distance = Placement.Distance(from: request.near, to: offer.attributes?.region)
     machine.hasImage =
-      resources.image.map(figures.images.contains) ?? true
-      || leases.contains { $0.counterparty == offer.owner && !$0.isOver && $0.setup?.image == resources.image }
-    let record = offer.ownerRecord
-    machine.kept = record.settled
-    // Declined proposals do not count: most are races for an offer that another buyer won.
-    machine.broken = record.expiries + Self.provenWeight * (record.brokenLeases ?? 0)
+      kind.image.map(figures.images.contains) ?? true
+      || leases.contains { $0.counterparty == offer.owner && !$0.isOver && $0.setup?.image == kind.image }
+    machine.kept = offer.ownerRecord.settled
+    machine.broken = offer.ownerRecord.weightedFailures
   }
 
-  /// How many trades one lease counts for if its outcome is proven. Anybody can make up trades.
-  private static let provenWeight = 10
+  /// The preferred sizes that the provider does not state.
+  var unknownSizes: [MachineDemand.Figure] { kind.unknownSizes(of: figures) }
 
-  /// The sizes in the task's file that the provider does not state.
-  package var unknownSizes: [MachineDemand.Figure] { resources.unknownSizes(of: figures) }
-
-  /// A sentence for each thing that the task needs and the provider does not state.
+  /// A sentence for each thing that the request needs and the provider does not state.
   package var warnings: [String] {
-    var warnings = [resources.template?.warning(aboutDriver: figures.driver)].compactMap { $0 }
+    var warnings = [kind.template?.warning(aboutDriver: figures.driver)].compactMap { $0 }
     guard !unknownSizes.isEmpty else { return warnings }
     let names = unknownSizes.map(\.noun).joined(separator: ", ")
     warnings.append("The provider does not state its \(names), so the machine may be smaller than the task asks for.")
@@ -75,42 +64,54 @@ package struct Candidate: Sendable {
 
   /// What the node is asked about it.
   package var question: QuoteRequest {
-    var question = QuoteRequest(
-      gpuClass: offer.gpuClasses[0], gpus: resources.gpus, from: offer.owner, for: machine.stepMs)
+    var question = QuoteRequest(gpuClasses: offer.gpuClasses, gpus: kind.gpus)
+    question.durationMs = machine.stepMs
+    question.withinMs = machine.stepMs + Self.longestWaitMs
+    question.requirements = RequirementsDocument(provider: offer.owner)
     question.priceMicros = offer.priceMicros
-    question.startMs = group?.startMs
+    question.startMs = groupStartMs
     return question
   }
 
-  /// The same with the node's answer; nil when the provider gives no shell, or its profile has arrived and rules it out.
-  package func quoted(_ quote: QuoteDocument, now: Int64) -> Candidate? {
-    guard var piece = quote.soonest.pieces.first, piece.delivery == .worker || piece.delivery == .unknown else {
-      return nil
-    }
-    if group != nil {
-      guard piece.terms?.connectsLeases == true else { return nil }
-      piece.priceMicros = offer.priceMicros
-    }
+  /// The same with its plan; nil if the provider's profile has arrived and rules it out.
+  package func quoted(_ plan: PurchasePlan, now: Int64) -> Candidate? {
+    let quote = plan.quote
     var next = self
-    next.piece = piece
-    if offer.machine == nil, let arrived = piece.machine { next.figures = arrived }
-    guard resources.accepts(next.figures) else { return nil }
-    next.machine.hourlyMicros = piece.priceMicros * piece.gpus * Int64(group?.count ?? 1)
-    next.machine.waitMs = piece.startMs - now
+    next.plan = plan
+    if offer.machine == nil, let arrived = quote.machine { next.figures = arrived }
+    guard kind.accepts(next.figures) else { return nil }
+    next.machine.hourlyMicros = plan.hourlyMicros
+    next.machine.waitMs = quote.startMs - now
     // What this node has seen itself counts as proven, and so does not being reachable.
-    let broken = (piece.account.map { $0.leasesBroken + $0.leasesAccused } ?? 0) + (piece.delivery == .worker ? 0 : 1)
-    next.machine.kept = min(machine.kept, 100) + Self.provenWeight * (piece.account?.leasesKept ?? 0)
-    next.machine.broken = machine.broken * 100 / max(machine.kept, 100) + Self.provenWeight * broken
+    let broken = (quote.account.map { $0.leasesBroken + $0.leasesAccused } ?? 0) + (quote.delivery == .worker ? 0 : 1)
+    next.machine.kept = min(machine.kept, 100) + RecordDocument.provenWeight * (quote.account?.leasesKept ?? 0)
+    next.machine.broken = machine.broken * 100 / max(machine.kept, 100) + RecordDocument.provenWeight * broken
     return next
+  }
+
+  /// Its plan, with what the offer and the ranking add to it.
+  func completedPlan(by placement: Placement) -> PurchasePlan? {
+    guard var plan else { return nil }
+    plan.region = offer.attributes?.region
+    plan.freeMs = machine.freeMs
+    plan.preparationMs = placement.preparationMs(on: machine)
+    plan.expectedMicros = Billing.micros(hourly: machine.hourlyMicros, for: placement.boughtMs(on: machine))
+    plan.warnings = warnings + plan.warnings
+    if plan.quote.machine == nil, offer.machine != nil { plan.quote.machine = figures }
+    return plan
   }
 }
 
-extension Placement {
-  /// The candidates by the task's ranks, and within a rank the best first. Machines of unknown size come after all others.
-  package func sorted(_ candidates: [Candidate]) -> [Candidate] {
-    let ranked = ranking(candidates.map(\.machine)).map { candidates[$0] }.sorted {
-      $0.resources.rank < $1.resources.rank
+extension OrderDocument {
+  /// The periods in which an offer has enough free GPUs, the earliest first.
+  func freePeriods(gpus wanted: Int64, from earliestMs: Int64) -> [(startMs: Int64, lengthMs: Int64)] {
+    var periods: [(startMs: Int64, lengthMs: Int64)] = []
+    var start = max(startMs, earliestMs)
+    for run in calendar ?? [] where gpus - run.usedGpus < wanted {
+      periods.append((start, run.startMs - start))
+      start = max(start, run.endMs)
     }
-    return ranked.filter(\.unknownSizes.isEmpty) + ranked.filter { !$0.unknownSizes.isEmpty }
+    periods.append((start, endMs - start))
+    return periods.filter { $0.lengthMs > 0 }
   }
 }

@@ -1,0 +1,85 @@
+import Market
+import NodeAPI
+import WorkerProtocol
+
+/// From a quote to a plan, with everything that a renter has to know before confirming it.
+extension PurchasePlan {
+  /// - Parameters:
+  ///   - quote: its total and its deposit are for all machines.
+  ///   - isUnattended: whether the renter lets the lease run while its node is off.
+  package init(
+    _ quote: QuoteDocument.Piece, choice: Int, for request: PurchaseRequest, isUnattended: Bool, currency: String
+  ) {
+    let creditMicros = quote.account?.credit == nil ? quote.terms?.creditMicros : quote.account?.spareCoverMicros
+    let walletMicros = quote.isPaidByWallet ? quote.deposit?.availableMicros : nil
+    self.init(
+      terms: PurchaseTerms(quote, choice: choice), quote: quote,
+      hourlyMicros: quote.priceMicros * quote.gpus * request.machineCount,
+      coverMicros: (creditMicros ?? 0) + (walletMicros ?? 0))
+
+    let lackingMicros = max(0, terms.totalMicros - coverMicros)
+    if isUnattended, quote.terms?.unattendedKeepMs != nil {
+      let coveredMs = Billing.milliseconds(boughtWith: coverMicros, at: hourlyMicros) / 1000 * 1000
+      terms.unattendedMs = lackingMicros == 0 ? terms.durationMs : coveredMs
+    }
+    notes = [lockNote(currency), terms.earlyEnd.text, absenceNote(isUnattended: isUnattended)]
+    warnings = [quote].deliveryWarnings + coverWarnings(currency) + Self.loginWarnings(for: request)
+    obstacle = obstacle(for: request, isCovered: lackingMicros == 0)
+    if lackingMicros > 0, quote.account?.credit != nil, admission != .refused { missingMicros = lackingMicros }
+  }
+
+  private var providerName: String { IdentifierPrefix.short(terms.provider) }
+
+  private var admission: AdmissionDocument {
+    quote.account?.credit?.admission ?? (quote.terms?.requiresCover == true ? .covered : .credit)
+  }
+
+  private func obstacle(for request: PurchaseRequest, isCovered: Bool) -> String? {
+    let givesShell = quote.delivery != .byHand && quote.delivery != .unreachable
+    guard givesShell || request.byHand == true || request.extends != nil else { return [quote].deliveryWarnings.first }
+    guard request.machineCount == 1 || quote.terms?.connectsLeases == true else {
+      return "Provider \(providerName) does not connect its machines with each other."
+    }
+    guard admission == .refused || (admission == .covered && !isCovered) else { return nil }
+    let explained = [quote].creditWarnings.joined(separator: " ")
+    return explained.isEmpty ? "Provider \(providerName) requires payment in advance." : explained
+  }
+
+  private func lockNote(_ currency: String) -> String {
+    guard let deposit = quote.deposit else {
+      return "Nothing is locked. To pay the provider: p2pnode pay \(providerName)"
+    }
+    guard terms.lockedMicros > 0 else { return "Nothing more is locked: your deposit with the provider covers it." }
+    let locked = "\(Decimal.format(micros: terms.lockedMicros)) \(currency)"
+    let gas = deposit.gasMicros > 0 ? ", for about \(Decimal.format(micros: deposit.gasMicros)) \(currency) in gas" : ""
+    let notice = DurationText.format(milliseconds: deposit.noticeMs)
+    return "Your wallet locks up to \(locked) with the provider\(gas). What is not billed comes back, with at most "
+      + "\(notice) of notice."
+  }
+
+  private func absenceNote(isUnattended: Bool) -> String {
+    guard terms.unattendedMs > 0 else {
+      let isUnsupported = isUnattended && quote.terms?.unattendedKeepMs == nil
+      let lease = isUnsupported ? "this provider cannot run a lease unattended, so it" : "the lease"
+      return "Keep your computer awake: \(lease) pauses while your node is off."
+    }
+    let isWhole = terms.unattendedMs >= terms.durationMs
+    let shownMs = terms.unattendedMs < 60_000 ? terms.unattendedMs : terms.unattendedMs / 60_000 * 60_000
+    let span = isWhole ? "to its end" : "for up to \(DurationText.format(milliseconds: shownMs))"
+    let advance = " Your wallet prepays what your credit does not cover, and a dishonest provider can keep that."
+    return "Once it is ready, the lease runs \(span) even while your computer sleeps, and you pay for that time."
+      + (quote.isPaidByWallet ? advance : "")
+  }
+
+  private func coverWarnings(_ currency: String) -> [String] {
+    guard quote.isPaidByWallet else { return [quote].creditWarnings }
+    guard coverMicros < terms.totalMicros else { return [] }
+    let cover = "\(Decimal.format(micros: coverMicros)) \(currency)"
+    return ["Your wallet and your credit cover only \(cover). The provider will pause the lease when that is used up."]
+  }
+
+  private static func loginWarnings(for request: PurchaseRequest) -> [String] {
+    guard RegistryLogin(environment: request.environment) != nil else { return [] }
+    return ["The provider will see your registry password. Use a token that can only read this image."]
+  }
+}

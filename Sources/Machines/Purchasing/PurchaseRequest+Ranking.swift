@@ -1,0 +1,47 @@
+import NodeAPI
+
+/// Which offers a purchase considers, and in which order.
+extension PurchaseRequest {
+  private var placement: Placement {
+    Placement(workMs: workMs ?? durationMs, dataBytes: (machines?.first?.dataBytes ?? 0) * machineCount)
+  }
+
+  /// The best offer of each provider and class, the best first.
+  ///
+  /// - Parameter leases: this node's, which tell who has fetched the image before.
+  package func candidates(among offers: [OrderDocument], leases: [LeaseDocument], slotMs: Int64, now: Int64)
+    -> [Candidate]
+  {
+    let single = offers.flatMap { offer in
+      (machines ?? []).indices.compactMap {
+        Candidate(offer, choice: $0, of: self, leases: leases, slotMs: slotMs, now: now)
+      }
+    }
+    var seen: Set<[String]> = []
+    return sorted(single.groups(of: Int(machineCount), now: now)).filter {
+      seen.insert([$0.offer.owner] + $0.offer.gpuClasses).inserted
+    }
+  }
+
+  /// The plans of quoted candidates, the best first.
+  package func plans(of quoted: [Candidate]) -> [PurchasePlan] {
+    sorted(quoted).compactMap { $0.completedPlan(by: placement) }
+  }
+
+  /// The question for the time right after a lease.
+  package func question(after lease: LeaseDocument, slotMs: Int64) -> QuoteRequest {
+    var question = QuoteRequest(gpuClasses: [lease.gpuClass], gpus: lease.gpus)
+    question.durationMs = durationMs.roundedUp(to: slotMs)
+    question.withinMs = question.durationMs
+    question.startMs = lease.endMs
+    question.requirements = RequirementsDocument(provider: lease.counterparty)
+    return question
+  }
+
+  /// By the request's ranks, and within a rank the best first. Machines of unknown size come after all others.
+  private func sorted(_ candidates: [Candidate]) -> [Candidate] {
+    let byCost = placement.ranking(candidates.map(\.machine)).map { candidates[$0] }
+    let ranked = byCost.sorted { $0.kind.rank ?? 0 < $1.kind.rank ?? 0 }
+    return ranked.filter(\.unknownSizes.isEmpty) + ranked.filter { !$0.unknownSizes.isEmpty }
+  }
+}

@@ -1,0 +1,60 @@
+import Market
+import NodeAPI
+import WorkerProtocol
+
+/// Why a request for a purchase is refused.
+package struct PurchaseRequestError: Error, CustomStringConvertible {
+  package let description: String
+
+  fileprivate init(_ description: String) { self.description = description }
+}
+
+extension PurchaseRequest {
+  private static let mostKindsOfMachine = 256
+  private static let longestWorkMs: Int64 = 3650 * 86_400_000
+  private static let mostDataBytes: Int64 = 1 << 50
+
+  package var machineCount: Int64 { count ?? 1 }
+
+  /// Refuses what no offer could satisfy, and figures that are too large to calculate with.
+  package func check(in genesis: Genesis) throws(PurchaseRequestError) {
+    func require(_ name: String, _ value: Int64?, in allowed: ClosedRange<Int64>) throws(PurchaseRequestError) {
+      guard let value, !allowed.contains(value) else { return }
+      throw PurchaseRequestError("\(name) is \(value); allowed: \(allowed.lowerBound) to \(allowed.upperBound)")
+    }
+    guard (machines == nil) != (extends == nil) else { throw PurchaseRequestError("set either machines or extends") }
+    let hasSetup = command != nil || environment != nil || group != nil || workspace != nil
+    guard extends == nil || !hasSetup else {
+      throw PurchaseRequestError("an extension keeps its lease's command, environment, group and workspace")
+    }
+    guard workspace == nil || machineCount == 1 else { throw PurchaseRequestError("a workspace is for one machine") }
+    try require("duration_ms", durationMs, in: 1...Self.longestWorkMs)
+    try require("work_ms", workMs, in: 1...Self.longestWorkMs)
+    try require("count", count, in: 1...OrderRequest.maximumMachines)
+    try require("the number of machines", machines.map { Int64($0.count) }, in: 1...Int64(Self.mostKindsOfMachine))
+    for (index, machine) in (machines ?? []).enumerated() {
+      try require("gpus", machine.gpus, in: 1...Int64(genesis.limits.gpusPerOrder))
+      try require("data_bytes", machine.dataBytes, in: 0...Self.mostDataBytes)
+      if let unknown = machine.gpuClasses.first(where: { genesis.gpuClass(named: $0) == nil }) {
+        throw PurchaseRequestError("GPU class is \"\(unknown.excerpt)\"; allowed: a class that `classes` lists")
+      }
+      do { try setup(ofChoice: index).check() } catch { throw PurchaseRequestError("\(error)") }
+    }
+  }
+
+  /// What a new lease runs, apart from its keys.
+  package func setup(ofChoice index: Int) -> LeaseSetupDocument {
+    var setup = LeaseSetupDocument(image: machines?[index].image, command: command, environment: environment)
+    setup.group = group
+    return setup
+  }
+
+  /// The request for another rental like this one, at any provider. The variables are left out, since they may be secret.
+  package var forResuming: PurchaseRequest {
+    var request = self
+    request.provider = nil
+    request.priceMicros = nil
+    request.environment = nil
+    return request
+  }
+}

@@ -1,0 +1,59 @@
+import Market
+import NodeAPI
+
+/// Why no offer suits a request.
+extension PurchaseRequest {
+  /// The first requirement that none of the offers meets.
+  package func shortage(among offers: [OrderDocument], slotMs: Int64, currency: String, now: Int64) -> String {
+    let others = offers.filter { !$0.own && !$0.stale && accepts(provider: $0.owner) }
+    let kinds = (machines ?? []).map { kind in (kind: kind, offers: others.filter(kind.hasGPUs)) }
+    let withGPUs = kinds.filter { !$0.offers.isEmpty }
+    guard let first = withGPUs.first else { return missingGPUs(among: others) }
+
+    let large = withGPUs.flatMap { kind, offers in
+      offers.filter { kind.accepts($0.leasedMachine(gpus: kind.gpus)) }.map { (kind: kind, offer: $0) }
+    }
+    guard !large.isEmpty else { return first.kind.shortfall(among: first.offers) }
+
+    let affordable = large.filter { accepts(priceOf: $0.offer, for: $0.kind) }
+    guard !affordable.isEmpty else {
+      let cheapest = Decimal.format(micros: large.map { $0.offer.priceMicros * $0.kind.gpus }.min() ?? 0)
+      return "the cheapest such machine costs \(cheapest) \(currency) an hour, which is more than your limit"
+    }
+
+    let periods = affordable.flatMap { $0.offer.freePeriods(gpus: $0.kind.gpus, from: now.roundedUp(to: slotMs)) }
+    let span = DurationText.format(milliseconds: durationMs)
+    guard let soonestMs = periods.filter({ $0.lengthMs >= durationMs }).map(\.startMs).min() else {
+      let longest = DurationText.format(milliseconds: periods.map(\.lengthMs).max() ?? 0)
+      return "no such machine is free for \(span) without a break; the longest is free for \(longest)"
+    }
+    guard soonestMs - now <= Candidate.longestWaitMs else {
+      let wait = DurationText.brief(milliseconds: soonestMs - now)
+      return "no such machine is free for \(span) within the next day; the first one is free in \(wait)"
+    }
+    guard machineCount == 1 else {
+      return "no provider has \(machineCount) such machines that are free at the same time and networked together"
+    }
+    return "the providers of such machines do not sell them to your node at the moment"
+  }
+
+  private func missingGPUs(among offers: [OrderDocument]) -> String {
+    let classes = Set((machines ?? []).flatMap(\.gpuClasses))
+    let ofClass = offers.filter { classes.contains($0.gpuClasses[0]) }
+    let wanted = machines?.first?.gpus ?? 1
+    guard let most = ofClass.map(\.gpus).max() else {
+      return provider == nil ? "nobody offers such GPUs" : "that provider offers no such GPUs"
+    }
+    guard wanted <= most else { return "no machine on offer has \(wanted) such GPUs; the largest has \(most)" }
+    let fewest = ofClass.map(\.minimumGpus).filter { $0 > wanted }.min() ?? most
+    return "such GPUs are on offer only in leases of at least \(fewest)"
+  }
+
+  func accepts(provider id: String) -> Bool {
+    id.hasPrefix(provider?.lowercased() ?? "") && avoidedProviders?.contains(id) != true
+  }
+
+  func accepts(priceOf offer: OrderDocument, for kind: MachineRequest) -> Bool {
+    offer.priceMicros <= priceMicros ?? .max && offer.priceMicros * kind.gpus <= kind.hourlyMicros ?? .max
+  }
+}

@@ -1,0 +1,78 @@
+import NodeAPI
+import Purchasing
+import Testing
+
+@testable import P2PNode
+
+@Suite("What a renter is told, and agrees to")
+struct PurchaseTests {
+  private let hour: Int64 = 3_600_000
+
+  /// Four hours at 2.00, from a provider that gives 5.00 of credit, bills by use and runs leases unattended.
+  private func plan(environment: [String: String]? = nil, _ change: (inout QuoteDocument.Piece) -> Void = { _ in })
+    -> PurchasePlan
+  {
+    var piece = QuoteDocument.Piece(
+      offer: "", provider: "aa", providerRecord: RecordDocument(), gpuClass: "h100-sxm-80g", gpus: 1, startMs: 0,
+      endMs: 4 * hour, priceMicros: 2_000_000, totalMicros: 8_000_000)
+    piece.terms = ProviderTermsDocument(
+      requiresCover: false, creditMicros: 5_000_000, earlyEnd: .timeUsed, payments: [])
+    piece.terms?.unattendedKeepMs = hour
+    change(&piece)
+    var request = PurchaseRequest(
+      machines: [MachineRequest(gpuClasses: [piece.gpuClass], gpus: 1)], durationMs: 4 * hour)
+    request.environment = environment
+    return PurchasePlan(piece, choice: 0, for: request, isUnattended: true, currency: "USD")
+  }
+
+  @Test("a lease runs unattended for as long as it is covered")
+  func unattended() {
+    #expect(plan().terms.unattendedMs == 5 * hour / 2)
+    #expect(plan { $0.terms?.creditMicros = 8_000_000 }.terms.unattendedMs == 4 * hour)
+    let attended = plan { $0.terms?.unattendedKeepMs = nil }
+    #expect(attended.terms.unattendedMs == 0 && attended.details.contains("Keep your computer awake"))
+  }
+
+  @Test("a provider that would decline is passed over, with its reason")
+  func obstacle() {
+    #expect(plan().obstacle == nil)
+    #expect(plan { $0.terms?.requiresCover = true }.obstacle?.contains("advance") == true)
+  }
+
+  @Test("a registry password gets a warning")
+  func password() {
+    let login = ["REGISTRY_USERNAME": "name", "REGISTRY_PASSWORD": "secret"]
+    #expect(plan(environment: login).details.contains("will see your registry password"))
+    #expect(!plan().details.contains("password"))
+  }
+
+  @Test("confirmed terms allow a newer plan only if it is at least as good")
+  func allows() {
+    var confirmed = plan().terms
+    confirmed.lockedMicros = 3_000_000
+    func isAllowed(_ change: (inout PurchaseTerms) -> Void) -> Bool {
+      var newer = confirmed
+      change(&newer)
+      return confirmed.allows(newer, now: 0, slotMs: 60_000)
+    }
+    #expect(isAllowed { $0.totalMicros -= 1 })
+    #expect(isAllowed { $0.startMs += 60_000 })
+    #expect(isAllowed { ($0.provider, $0.lockedMicros) = ("bb", 0) })
+    let worse: [(inout PurchaseTerms) -> Void] = [
+      { $0.totalMicros += 1 }, { $0.lockedMicros += 1 }, { $0.provider = "bb" }, { $0.startMs += hour },
+      { $0.durationMs -= 1 }, { $0.earlyEnd = .window }, { $0.unattendedMs = 0 }, { $0.gpuClass = "v100-16g" },
+    ]
+    #expect(worse.map(isAllowed) == worse.map { _ in false })
+  }
+
+  @Test("a shell is warned twice before its lease ends, unless the lease is extended")
+  func endWarning() {
+    let lease = FakeNode.lease(.ready)
+    var warning = EndWarning { "p2pnode \($0)" }
+    let texts = [40, 5, 4, 1, 1].map { warning.take(for: lease, nowMs: lease.endMs - $0 * 60_000) }
+    #expect(texts.map { $0 != nil } == [false, true, false, true, false])
+    #expect(texts[1]?.hasSuffix("p2pnode extend abab by 1h") == true)
+    var other = EndWarning { $0 }
+    #expect(other.take(for: FakeNode.lease(.ready) { $0.extendedBy = "cd" }, nowMs: lease.endMs - 1000) == nil)
+  }
+}
