@@ -51,6 +51,10 @@ struct StreamsSection: Section {
       _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))
       try await waitForEnd(of: lease, provider, worker)
     }
+    let workspaceLease = try await trade(provider, renter)
+    let workspace = try await measureWorkspace(on: workspaceLease, of: renter, in: laboratory)
+    _ = try await provider.client.call(API.endLease, workspaceLease, body: LeaseNote(note: nil))
+    try await waitForEnd(of: workspaceLease, provider, worker)
     for _ in 1...options.runs {
       launches.append(try await launch(provider, renter, worker, in: laboratory.path("project")))
     }
@@ -62,7 +66,7 @@ struct StreamsSection: Section {
       Row("\(name)/start", nodes.start, "ms", floor: direct.start, goal: .atMost(23)),
       Row("\(name)/launch", launches, "ms", floor: nodes.start),
       Row("\(name)/relayed", nodes.copy.minimum / relayed.copy.minimum, "of direct", floor: 1, goal: .atLeast(0.5)),
-    ] + deposit
+    ] + workspace + deposit
   }
 
   /// Restarts the two nodes so that neither can dial the other, and times the same `ssh` through a third.

@@ -1,19 +1,22 @@
 import Foundation
-import Programs
 
 /// Runs a program that ends with its task, and with this process if that is killed.
-enum BackgroundProgram {
+package enum BackgroundProgram {
   private static let longestRun = Duration.seconds(7 * 86_400)
 
+  /// - Parameter problem: called once a second. If it returns a reason, the program is killed.
   /// - Returns: what the program has written to standard output.
-  static func run(_ words: [String], within limit: Duration? = nil) async throws(Program.Failure) -> [UInt8] {
+  package static func run(
+    _ words: [String], within limit: Duration? = nil, unless problem: (@Sendable () -> String?)? = nil
+  ) async throws(Program.Failure) -> [UInt8] {
     let cancellation = Program.Cancellation()
     let result: Result<[UInt8], Program.Failure> = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         Thread.detachNewThread {
           let result = Result { () throws(Program.Failure) in
             try Program.output(
-              of: "setpriv", ["--pdeathsig", "KILL"] + words, within: limit ?? longestRun, cancellation: cancellation)
+              of: "setpriv", ["--pdeathsig", "KILL"] + words, within: limit ?? longestRun, cancellation: cancellation,
+              unless: problem)
           }
           continuation.resume(returning: result)
         }

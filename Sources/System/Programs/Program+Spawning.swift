@@ -17,6 +17,11 @@ extension Program {
     return variables
   }
 
+  /// The path of this program.
+  package static var ownPath: String {
+    (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
+  }
+
   /// The path of an installed program, or nil if there is none.
   package static func find(_ name: String) -> String? {
     if name.hasPrefix("/") { return access(name, X_OK) == 0 ? name : nil }

@@ -1,0 +1,159 @@
+import Files
+import Foundation
+import Programs
+
+/// A folder on this computer that is restored to rented machines and saved from them, with its earlier states.
+///
+/// A save fills a new folder, in which unchanged files are hard links, and puts it in place only once it is complete. So
+/// a machine never writes to the present files or to the history, and never learns of the history.
+package struct Mirror: Sendable {
+  package struct Record: Codable, Sendable {
+    /// The marker of the machine whose files the mirror equals; nil if several have contributed.
+    fileprivate var writer: String?
+    /// Whether a machine has started from the present files.
+    fileprivate var isStartingPoint = false
+    package fileprivate(set) var savedMs: Int64?
+    package fileprivate(set) var bytes: Int64?
+  }
+
+  /// What a restore does with the files that the machine has.
+  package enum Restoring: Sendable {
+    /// The mirror's files replace those of the same name.
+    case overwriting
+    /// Files that the mirror lacks are deleted, too.
+    case exactly
+    /// Newer files on the machine stay.
+    case keepingNewer
+  }
+
+  /// The folder with the present files.
+  package let files: String
+  /// The folder for everything else, on the same file system.
+  private let records: String
+
+  package init(files: String, records: String) {
+    self.files = files
+    self.records = records
+  }
+
+  private var historyFolder: String { records + "/history" }
+  private var incoming: String { records + "/incoming" }
+  private var interrupted: String { records + "/interrupted" }
+  private var complete: String { records + "/complete" }
+  /// Without the record, the next save merges and pins, which loses nothing.
+  private var recordFile: StateFile<Record> {
+    StateFile(records + "/mirror.json", version: 1, onDamage: .setAside { _ in })
+  }
+
+  package func record() throws -> Record { try recordFile.load() ?? Record(isStartingPoint: true) }
+
+  /// The folders with the earlier states, newest first.
+  package func history() throws -> [String] {
+    try generations().sorted { $0.replacedMs > $1.replacedMs }.map(path(of:))
+  }
+
+  /// How far the restore or save with this log has come.
+  package static func percent(in log: String) -> Int? { Transfer.percent(in: log) }
+
+  // MARK: Restoring and saving
+
+  /// - Parameter log: the file that gets rsync's progress.
+  package func restore(to remote: RemoteFolder, _ manner: Restoring, log: String) async throws {
+    try await locked(LOCK_EX) { try prepareFiles() }
+    try await locked(LOCK_SH) {
+      let options: [String] =
+        switch manner {
+        case .overwriting: []
+        case .exactly: ["--delete"]
+        case .keepingNewer: ["--update"]
+        }
+      try await Transfer(remote: remote, log: log).send(files, options: options)
+      var record = try record()
+      record.writer = remote.marker
+      record.isStartingPoint = true
+      try recordFile.save(record)
+    }
+  }
+
+  /// Makes the files equal to the machine's. If another machine has saved or restored them since this one did, the newer
+  /// version of each file wins and nothing is deleted.
+  ///
+  /// - Parameter requiresMarker: false also takes the files of a machine that has no marker, without deleting any.
+  package func save(from remote: RemoteFolder, requiresMarker: Bool = true, log: String) async throws {
+    try await locked(LOCK_EX) {
+      try prepareFiles()
+      // What an interrupted save has received need not be sent again.
+      if exists(incoming) {
+        try Program.remove(interrupted)
+        try move(incoming, to: interrupted)
+      }
+      let bases = [interrupted, files].filter(exists)
+      let bytes = try await Transfer(remote: remote, log: log)
+        .receive(into: incoming, bases: bases, requiresMarker: requiresMarker)
+
+      var record = try record()
+      let isOnlyWriter = requiresMarker && record.writer == remote.marker
+      if !isOnlyWriter {
+        _ = try await BackgroundProgram.run(["cp", "-alu", "--remove-destination", files + "/.", incoming])
+      }
+      let nowMs = Int64(Date().timeIntervalSince1970 * 1000)
+      let hasShrunk = isOnlyWriter && bytes < (record.bytes ?? 0) / 2
+      try replaceFiles(keepingThemAs: Generation(replacedMs: nowMs, isPinned: record.isStartingPoint || hasShrunk))
+      record = Record(writer: isOnlyWriter ? remote.marker : nil, savedMs: nowMs, bytes: bytes)
+      try recordFile.save(record)
+
+      let expired = Generation.expired(among: try generations(), nowMs: nowMs).map(path(of:))
+      for folder in expired + [interrupted].filter(exists) { try Program.remove(folder) }
+    }
+  }
+
+  // MARK: Folders
+
+  private func replaceFiles(keepingThemAs generation: Generation) throws {
+    try move(incoming, to: complete)
+    // An empty folder is not worth keeping.
+    if rmdir(files) != 0 {
+      try Folder.create(historyFolder)
+      try move(files, to: path(of: generation))
+    }
+    try move(complete, to: files)
+  }
+
+  /// Finishes a replacement that a crash has interrupted, or creates the folder for a new mirror.
+  private func prepareFiles() throws {
+    if exists(complete) {
+      if exists(files) { try Program.remove(incoming) }
+      try move(complete, to: exists(files) ? incoming : files)
+    }
+    try Folder.create(files)
+    // The machine's folder gets this mode, and its ssh server refuses a home that others can write to.
+    chmod(files, 0o755)
+  }
+
+  private func generations() throws -> [Generation] { try Folder.names(in: historyFolder).compactMap(Generation.init) }
+
+  private func path(of generation: Generation) -> String { "\(historyFolder)/\(generation.name)" }
+
+  private func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+
+  private func move(_ source: String, to target: String) throws {
+    guard rename(source, target) == 0 else { throw FileError.unwritable(path: target, errno: errno) }
+  }
+
+  /// Several jobs can use one mirror, each from a process of its own.
+  private func locked(_ operation: Int32, _ body: () async throws -> Void) async throws {
+    try Folder.create(records)
+    let path = records + "/mirror.lock"
+    let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+    guard descriptor >= 0 else { throw FileError.unwritable(path: path, errno: errno) }
+    defer {
+      flock(descriptor, LOCK_UN)
+      close(descriptor)
+    }
+    while flock(descriptor, operation | LOCK_NB) != 0 {
+      guard errno == EWOULDBLOCK else { throw FileError.unwritable(path: path, errno: errno) }
+      try await Task.sleep(for: .milliseconds(50))
+    }
+    try await body()
+  }
+}
