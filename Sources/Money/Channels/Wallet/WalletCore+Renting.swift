@@ -35,6 +35,14 @@ public enum DepositRefusal: Hashable, Sendable {
   case blocked(Obstacle.Cause)
 }
 
+/// The bounds of what a wallet locks for a rental, in micro-units.
+public struct DepositBounds: Hashable, Sendable {
+  /// What it deposits at most, once it has the funds.
+  public let maximumMicros: Int64
+  /// What its balance and its limits allow now.
+  public let availableMicros: Int64
+}
+
 /// The renter's side: how much to deposit, and when to take the rest back.
 extension WalletCore {
   /// A deposit, its notice and its withdrawal.
@@ -47,34 +55,54 @@ extension WalletCore {
 
   /// What the wallet does about the rental with a provider.
   public func plan(for rental: Rental, _ demand: WalletDemand, now: Timestamp) -> DepositPlan {
-    let records = channels(with: rental)
-    // A provider takes vouchers from channels that it has acknowledged, and acknowledges those on its present terms.
-    let usable = records.filter { record in
-      let isAcknowledged = demand.channels[record.channel.id]?.acknowledgedMicros ?? 0 > 0
-      return !record.isRetired && (isAcknowledged || record.channel.terms == rental.terms)
-    }
-    let cover = usable.reduce(0) { $0 + $1.unspentMicros(demand) }
+    let cover = coverMicros(for: rental, demand)
     let shortfall = rental.requiredMicros - cover
-    let purpose = rental.hasHoursAhead ? .rent : rental.purpose
-    guard shortfall > (purpose == .payout ? typicalCostMicros : 0) else { return .covered }
+    guard let wanted = wantedMicros(for: rental, shortfall: shortfall) else { return .covered }
     if let refusal = refusal(ofDepositOn: rental.terms, now: now) { return .refused(refusal) }
 
     let limits: [(room: Int64, refusal: DepositRefusal)] = [
       (snapshot?.tokenMicros ?? 0, .balance(shortfall)),
-      (policy.maxPerProviderMicros - records.reduce(0) { $0 + $1.unspentMicros(demand) }, .providerLimit(shortfall)),
+      (roomWithProvider(of: rental, demand), .providerLimit(shortfall)),
       (policy.maxLockedMicros - lockedMicros(demand), .totalLimit(shortfall)),
     ]
     let room = limits.map(\.room).min() ?? 0
-    guard let exceeded = limits.first(where: { $0.room < shortfall }) else {
-      // The provider also counts the free time before a window against the cover.
-      let reserve = (rental.bookedMicros + rental.purchaseMicros) / 10
-      // A channel that is spent to the last unit is redeemed at once, and nothing has to be taken back.
-      let least = purpose == .rent ? policy.minDepositMicros : 0
-      return .deposit(min(max(shortfall + reserve, least), room))
-    }
+    guard let exceeded = limits.first(where: { $0.room < shortfall }) else { return .deposit(min(wanted, room)) }
     // Hours that are bought on credit are paid as they go. Waiting until half is spent keeps the top-ups few.
     let isWorthTopUp = rental.purchaseMicros == 0 && room > cover
     return isWorthTopUp ? .deposit(room) : .refused(exceeded.refusal)
+  }
+
+  /// How much the wallet may lock for the rental with a provider.
+  public func bounds(for rental: Rental, _ demand: WalletDemand) -> DepositBounds {
+    let shortfall = rental.requiredMicros - coverMicros(for: rental, demand)
+    let wanted = wantedMicros(for: rental, shortfall: shortfall) ?? 0
+    let providerRoom = max(0, roomWithProvider(of: rental, demand))
+    let available = min(snapshot?.tokenMicros ?? 0, providerRoom, policy.maxLockedMicros - lockedMicros(demand))
+    return DepositBounds(maximumMicros: min(wanted, providerRoom), availableMicros: max(0, available))
+  }
+
+  /// A provider takes vouchers from channels that it has acknowledged, and acknowledges those on its present terms.
+  private func coverMicros(for rental: Rental, _ demand: WalletDemand) -> Int64 {
+    let usable = channels(with: rental).filter { record in
+      let isAcknowledged = demand.channels[record.channel.id]?.acknowledgedMicros ?? 0 > 0
+      return !record.isRetired && (isAcknowledged || record.channel.terms == rental.terms)
+    }
+    return usable.reduce(0) { $0 + $1.unspentMicros(demand) }
+  }
+
+  /// The deposit that makes up for a shortfall; nil if none is needed.
+  private func wantedMicros(for rental: Rental, shortfall: Int64) -> Int64? {
+    let purpose = rental.hasHoursAhead ? .rent : rental.purpose
+    guard shortfall > (purpose == .payout ? typicalCostMicros : 0) else { return nil }
+    // The provider also counts the free time before a window against the cover.
+    let reserve = (rental.bookedMicros + rental.purchaseMicros) / 10
+    // A channel that is spent to the last unit is redeemed at once, and nothing has to be taken back.
+    let least = purpose == .rent ? policy.minDepositMicros : 0
+    return max(shortfall + reserve, least)
+  }
+
+  private func roomWithProvider(of rental: Rental, _ demand: WalletDemand) -> Int64 {
+    policy.maxPerProviderMicros - channels(with: rental).reduce(0) { $0 + $1.unspentMicros(demand) }
   }
 
   private func refusal(ofDepositOn terms: ChannelTerms?, now: Timestamp) -> DepositRefusal? {

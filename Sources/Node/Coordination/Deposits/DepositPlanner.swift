@@ -1,6 +1,7 @@
 import Accounts
 import Channels
 import Market
+import NodeAPI
 import NodeCore
 import NodeCrypto
 import OrderBook
@@ -68,15 +69,40 @@ package struct DepositPlanner {
     }
   }
 
-  /// What the wallet would do for the provider of each purchase.
-  package func plans(for purchases: [Purchase]) -> [NodeID: DepositPlan] {
-    var demand = demand
-    for purchase in purchases { demand.add(purchase) }
-    var plans: [NodeID: DepositPlan] = [:]
-    for rental in demand.rentals where purchases.contains(where: { $0.provider == rental.provider }) {
-      plans[rental.provider] = wallet.plan(for: rental, demand, now: time)
+  /// What the wallet would lock with the provider of each purchase.
+  ///
+  /// - Parameter explain: puts a refusal into words.
+  package func documents(for purchases: [Purchase], explain: (DepositRefusal) -> String) -> [NodeID: DepositDocument] {
+    let (demand, rentals) = demand(with: purchases)
+    var documents: [NodeID: DepositDocument] = [:]
+    for rental in rentals {
+      let bounds = wallet.bounds(for: rental, demand)
+      var document = DepositDocument(noticeMs: rental.terms?.noticeMilliseconds ?? 0)
+      document.maximumMicros = bounds.maximumMicros
+      document.availableMicros = bounds.availableMicros
+      switch wallet.plan(for: rental, demand, now: time) {
+      case .covered: break
+      case .deposit(let micros):
+        document.amountMicros = micros
+        document.gasMicros = wallet.typicalCostMicros
+      case .refused(let refusal): document.problem = explain(refusal)
+      }
+      documents[rental.provider] = document
     }
-    return plans
+    return documents
+  }
+
+  /// What the wallet would do for the provider of each purchase.
+  private func plans(for purchases: [Purchase]) -> [NodeID: DepositPlan] {
+    let (demand, rentals) = demand(with: purchases)
+    return Dictionary(uniqueKeysWithValues: rentals.map { ($0.provider, wallet.plan(for: $0, demand, now: time)) })
+  }
+
+  /// The demand once the purchases are made, and its rentals with their providers.
+  private func demand(with purchases: [Purchase]) -> (WalletDemand, [Rental]) {
+    var total = demand
+    for purchase in purchases { total.add(purchase) }
+    return (total, total.rentals.filter { rental in purchases.contains { $0.provider == rental.provider } })
   }
 
   private func admission(by provider: NodeID) -> SalesTerms.Admission {

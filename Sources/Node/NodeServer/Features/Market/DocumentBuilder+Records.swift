@@ -21,6 +21,8 @@ extension DocumentBuilder {
     document.rejects.stopping = own.rejects.stopping
     document.rejects.noHold = own.rejects.noHold
     document.expiries = record.expiries
+    let attempts = document.settled + document.weightedFailures
+    document.reliabilityPermille = attempts == 0 ? nil : 1000 * document.settled / attempts
     document.acceptPercent = record.acceptPercent
     document.proposals = own.proposals
     document.releases = own.releases

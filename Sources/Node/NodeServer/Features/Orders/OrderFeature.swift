@@ -10,6 +10,9 @@ struct OrderFeature: NodeFeature {
   private static let standingWarning =
     "a standing offer keeps these hours on sale and will undo this change; use `standing` to change it"
 
+  /// The kind of the problem with which a bid is refused while its deposit is on its way.
+  static let pendingDeposit = "deposit"
+
   let leases: LeaseRuntime
   private let node: NodeRuntime
   private let standing: StandingRuntime
@@ -78,8 +81,26 @@ struct OrderFeature: NodeFeature {
   /// `POST /v1/orders`: 201 for a new order, 200 for one that was placed before under the same key.
   private func place(_ request: RouteRequest<OrderRequest>) async throws -> Response {
     let asked = try await request.body()
+    let key = try request.http.headers[.idempotencyKey].map {
+      try IdempotencyKey($0, request: asked, token: Caller.token)
+    }
+    let (id, doubts) = try await place(asked, under: key)
+    var answer = try await document(of: id).repeatingFigures(of: asked.requirements)
+    guard let doubts else { return try Response.json(answer) }
+    answer.gpusOnOffer = doubts.gpusOnOffer
+    answer.warnings = doubts.warnings.isEmpty ? nil : doubts.warnings
+    var response = try Response.json(answer, status: .created)
+    response.headers[.location] = "/v1/orders/\(id.hex)"
+    return response
+  }
+
+  /// Places an order within the caller's budget, after the deposits that it needs.
+  ///
+  /// - Returns: no doubts for an order that was placed before under the same key.
+  func place(_ asked: OrderRequest, under key: IdempotencyKey?) async throws -> (
+    id: OrderID, doubts: DocumentBuilder.Doubts?
+  ) {
     let (lease, token) = (try await extendedLease(of: asked), Caller.token)
-    let key = try request.http.headers[.idempotencyKey].map { try IdempotencyKey($0, request: asked, token: token) }
     let ticket = key?.digest.hex ?? Hex.encode(Sodium.randomBytes(count: 16))
     var found = DocumentBuilder.Doubts()
     func read() async -> Result<OrderCommand, Problem> {
@@ -100,14 +121,8 @@ struct OrderFeature: NodeFeature {
     if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases.extend(lease, by: id) }
     if let token { tokens.conclude(ticket, of: token, outcome) }
     switch outcome {
-    case .placed(let id):
-      var answer = try await document(of: id).repeatingFigures(of: asked.requirements)
-      answer.gpusOnOffer = found.gpusOnOffer
-      answer.warnings = found.warnings.isEmpty ? nil : found.warnings
-      var response = try Response.json(answer, status: .created)
-      response.headers[.location] = "/v1/orders/\(id.hex)"
-      return response
-    case .known(let id): return try await Response.json(document(of: id).repeatingFigures(of: asked.requirements))
+    case .placed(let id): return (id, found)
+    case .known(let id): return (id, nil)
     case .refused(let refusal): throw Problem(refusal)
     case .invalid(let problem): throw problem
     case .otherRequest: throw Problem.keyReused
@@ -133,7 +148,7 @@ struct OrderFeature: NodeFeature {
       let waiting = "The deposit with \(provider.short()) is not confirmed yet"
       guard bid.timeInForce.isImmediate else { return (["\(waiting). The bid can buy from it afterwards."], true) }
       throw Problem(
-        status: .serviceUnavailable, kind: "deposit", title: waiting,
+        status: .serviceUnavailable, kind: Self.pendingDeposit, title: waiting,
         detail: "nothing was bought; try again in a moment")
     }
   }

@@ -21,7 +21,7 @@ struct QuoteRoutes: Sendable {
     }
   }
 
-  private func quote(_ request: QuoteRequest) async throws -> QuoteDocument {
+  func quote(_ request: QuoteRequest) async throws -> QuoteDocument {
     let resolver = await demands.resolver(for: request.requirements)
     let demand = try MachineDemand(request.requirements)
     let bid = try await demands.applying(demand, to: resolver.resolve(request))

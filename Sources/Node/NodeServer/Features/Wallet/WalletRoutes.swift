@@ -10,6 +10,11 @@ struct WalletRoutes: Sendable {
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.wallet) { _ in await wallet.document() }
+    routes.add(API.setUpWallet) { request in
+      let wanted = try await request.body()
+      try await wallet.ledger.configuration.edits.run { try await setUp(wanted) }
+      return await wallet.document()
+    }
     routes.add(API.withdraw) { request in
       let text = try await request.body().address
       try await setDestination(Self.destination(text, from: view()))
@@ -19,6 +24,27 @@ struct WalletRoutes: Sendable {
       _ = try view()
       try await setDestination(nil)
       return await wallet.document()
+    }
+  }
+
+  private func setUp(_ wanted: WalletSetupRequest) async throws {
+    // On another chain, the node would stop watching the deposits that it has.
+    guard wallet.view == nil || wallet.view?.settings.connection.name == wanted.chain else {
+      throw Problem.notNow(
+        "The wallet is on another chain", "withdraw its funds, then change wallet.chain in config.yaml")
+    }
+    guard !wanted.chain.isEmpty, wanted.payout?.isEmpty != true else { throw Problem.badRequest("a value is empty") }
+    let source = wallet.ledger.configuration
+    var values: [String: String] = [:]
+    values[WalletSettings.chain.name] = wallet.view == nil ? wanted.chain : nil
+    values[WalletSettings.payout.name] = wanted.payout
+    let file: ConfigurationText
+    do { file = try source.edited(values) } catch { throw Problem.badRequest("\(error)") }
+    do {
+      try file.save()
+      await wallet.apply(try source.settings())
+    } catch {
+      throw Problem.notNow("The wallet was not set up", "\(error)")
     }
   }
 

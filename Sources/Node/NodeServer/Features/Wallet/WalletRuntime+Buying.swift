@@ -85,21 +85,8 @@ nonisolated extension WalletRuntime {
 
   private func deposits(for purchases: [Purchase]) async -> [NodeID: DepositDocument] {
     guard let view, !purchases.isEmpty else { return [:] }
-    let plans = await plan { $0.plans(for: purchases) }
-    var documents: [NodeID: DepositDocument] = [:]
-    for purchase in purchases {
-      guard let plan = plans?[purchase.provider] else { continue }
-      var document = DepositDocument(noticeMs: purchase.terms.noticeMilliseconds)
-      switch plan {
-      case .covered: break
-      case .deposit(let micros):
-        document.amountMicros = micros
-        document.gasMicros = view.wallet.typicalCostMicros
-      case .refused(let refusal): document.problem = text(view).sentence(refusal)
-      }
-      documents[purchase.provider] = document
-    }
-    return documents
+    let words = text(view)
+    return await plan { $0.documents(for: purchases, explain: words.sentence) } ?? [:]
   }
 
   // MARK: Choosing providers

@@ -257,6 +257,9 @@ nonisolated extension WalletRuntime: NodeFeature {
       wallet.configure(settings.optionalSection())
       wallet.runDueRounds()
     }
+    // Whoever has changed the settings looks at the wallet next. A round that is under way may take longer.
+    let wanted: WalletSettings? = settings.optionalSection()
+    await ledger.changes.waitUntil(atMost: .seconds(2)) { view?.settings == wanted }
   }
 
   func run() async throws {

@@ -80,10 +80,10 @@ extension WalletSettings {
   private static let standardConfirmations: Int64 = 5
   private static let anAddress = "0x and 40 hexadecimal digits with a correct checksum"
 
-  private static let chain = ConfigurationKey.live(
+  static let chain = ConfigurationKey.live(
     "wallet.chain", allowed: KnownChain.all.map(\.name).joined(separator: ", ") + ", or a chain id",
     "The chain on which the node pays and gets paid; set it to enable the wallet")
-  private static let payout = ConfigurationKey.live(
+  static let payout = ConfigurationKey.live(
     "wallet.payout", allowed: anAddress,
     "The address that receives your earnings; set it to accept deposits from renters")
   private static let rpc = ConfigurationKey.live(

@@ -1,0 +1,124 @@
+import Coordination
+import Files
+import Leases
+import Logging
+import Market
+import NodeAPI
+import NodeCrypto
+import NodeFiles
+import Purchasing
+import WorkerProtocol
+
+/// Gives each new lease its first setup, and its workspace.
+///
+/// What a purchase runs is on disk before its bid is signed, so no interruption leaves a billed lease without its image.
+@LedgerActor
+final class PlannedSetups {
+  private struct Entry: Codable {
+    /// The key under which the store has the purchase's bid.
+    let key: String
+    let setup: LeaseSetupDocument
+    /// The request that resumes its workspace; nil without one.
+    let workspaceRequest: PurchaseRequest?
+    let expiryMs: Int64
+  }
+
+  private struct Document: Codable {
+    var purchases: [Entry]
+  }
+
+  /// How long after the planned end an entry is kept, in case the lease starts late.
+  private static let marginMs: Int64 = 3_600_000
+
+  private let leases: LeaseRuntime
+  private let file: StateFile<Document>
+  private var entries: [Entry]
+
+  init(leases: LeaseRuntime) throws {
+    self.leases = leases
+    let logger = leases.logger
+    file = StateFile(
+      leases.context.directory.resolve("purchases.json"), version: 1,
+      onDamage: .setAside { logger.warning("\($0); a lease that is being bought may start with the default image") })
+    entries = try file.load()?.purchases ?? []
+    leases.ledger.observe { update in
+      if case .needsSetup(let trade) = update { self.setUp(trade) }
+    }
+  }
+
+  /// Throws if a lease could not carry the request's setup.
+  func checkSize(of request: PurchaseRequest) throws(LeaseRefusal) {
+    for choice in (request.machines ?? []).indices {
+      var setup = Self.setup(for: request, choice: choice)
+      setup.keys = (try? leases.keys.authorized()) ?? []
+      try LeaseRuntime.checkSize(of: setup)
+    }
+  }
+
+  func add(for request: PurchaseRequest, _ plan: PurchasePlan, under key: IdempotencyKey) throws {
+    let terms = plan.terms
+    var setup = Self.setup(for: request, choice: terms.choice)
+    if request.unattended != false, plan.quote.terms?.unattendedKeepMs != nil { setup.unattended = true }
+    let entry = Entry(
+      key: key.digest.hex, setup: setup, workspaceRequest: request.workspace == nil ? nil : request.forResuming,
+      expiryMs: terms.startMs + terms.durationMs + Self.marginMs)
+    do {
+      try save(entries.filter { $0.key != entry.key } + [entry])
+    } catch {
+      throw Problem(.storeFailing("\(error)"))
+    }
+  }
+
+  /// The entries contain the renter's variables, so they are not kept longer than they can be needed.
+  func forgetExpired() {
+    let current = entries.filter { leases.clock.now.milliseconds < $0.expiryMs }
+    guard current.count < entries.count else { return }
+    do { try save(current) } catch {
+      leases.logger.warning("could not remove finished purchases", metadata: ["why": "\(error)"])
+    }
+  }
+
+  private func save(_ new: [Entry]) throws {
+    try file.save(Document(purchases: new))
+    entries = new
+  }
+
+  private static func setup(for request: PurchaseRequest, choice: Int) -> LeaseSetupDocument {
+    var setup = request.setup(ofChoice: choice)
+    guard LeaseTemplate(of: setup) == .jupyter else { return setup }
+    let token = Hex.encode(Sodium.randomBytes(count: 24))
+    setup.environment = [LeaseTemplate.jupyterTokenVariable: token].merging(setup.environment ?? [:]) { $1 }
+    return setup
+  }
+
+  // MARK: New leases
+
+  /// A lease that a plain bid has bought runs the provider's own image, until its renter says something else.
+  private func setUp(_ trade: TradeID) {
+    let entry = attempting("a lease starts with the default image", trade) { try self.entry(for: trade) } ?? nil
+    var setup = entry?.setup ?? LeaseSetupDocument()
+    setup.keys =
+      attempting("a lease starts without ssh keys, so you cannot log in", trade, leases.keys.authorized) ?? []
+    if let request = entry?.workspaceRequest, let name = request.workspace {
+      attempting("a lease starts without its workspace", trade) {
+        try WorkspaceFolder(name, in: leases.context.directory).attach(to: trade.hex, boughtWith: request)
+      }
+    }
+    leases.handle(.setUp(Setup(trade, setup, problem: "")))
+  }
+
+  private func entry(for trade: TradeID) throws -> Entry? {
+    guard let bid = leases.sales[trade]?.terms.bid else { return nil }
+    return try entries.last { entry in
+      try Digest(hex: entry.key).flatMap(leases.node.store.orderKey)?.order == bid
+    }
+  }
+
+  @discardableResult
+  private func attempting<Value>(_ consequence: String, _ trade: TradeID, _ body: () throws -> Value) -> Value? {
+    do { return try body() } catch {
+      leases.logger.error("\(consequence)", metadata: ["lease": "\(trade.short())", "why": "\(error)"])
+      return nil
+    }
+  }
+}

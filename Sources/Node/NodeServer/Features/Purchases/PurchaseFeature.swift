@@ -1,0 +1,58 @@
+import HTTPTypes
+import Hummingbird
+import Market
+import NodeAPI
+import NodeFiles
+import Purchasing
+
+/// Plans and carries out purchases, for `rent`, `extend`, jobs and the page alike.
+struct PurchaseFeature: NodeFeature {
+  private let orders: OrderFeature
+  private let planner: PurchasePlanner
+  private let setups: PlannedSetups
+
+  init(orders: OrderFeature, wallet: WalletRuntime) async throws {
+    self.orders = orders
+    planner = PurchasePlanner(quotes: QuoteRoutes(wallet: wallet), leases: orders.leases)
+    setups = try await PlannedSetups(leases: orders.leases)
+  }
+
+  private var leases: LeaseRuntime { orders.leases }
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.planPurchase) { try await planner.plans(for: permitted($0.body())) }
+    routes.add(API.purchase) { call in
+      var order = try await call.body()
+      guard let text = call.http.headers[.idempotencyKey] else {
+        throw Problem.badRequest("a purchase needs an Idempotency-Key, with which you can ask for its outcome again")
+      }
+      let key = try IdempotencyKey(text, request: order, token: Caller.token)
+      order.request = try await permitted(order.request)
+      return try await PurchaseRun(order: order, key: key, planner: planner, orders: orders, setups: setups).advance()
+    }
+  }
+
+  func run() async throws {
+    await Periodic.run(every: .seconds(600)) { await setups.forgetExpired() }
+  }
+
+  /// A request that is valid, and limited to what the caller's token may buy.
+  private func permitted(_ asked: PurchaseRequest) async throws -> PurchaseRequest {
+    do { try asked.check(in: leases.node.genesis) } catch { throw Problem.badRequest("\(error)") }
+    try await setups.checkSize(of: asked)
+    if let name = asked.workspace, !WorkspaceFolder.isName(name) {
+      throw Problem.badRequest("workspace is \"\(name.excerpt)\"; allowed: \(WorkspaceFolder.allowedNames)")
+    }
+    guard let token = Caller.token else { return asked }
+    guard asked.workspace == nil else { throw Problem.token(token, "cannot use a workspace") }
+    guard let machines = asked.machines,
+      let allowed = await leases.tokens.documents().first(where: { $0.name == token })?.gpuClasses
+    else { return asked }
+    guard machines.flatMap(\.gpuClasses).contains(where: allowed.contains) else {
+      throw Problem.token(token, "cannot buy these GPUs; it is limited to \(allowed.joined(separator: ", "))")
+    }
+    var request = asked
+    for index in machines.indices { request.machines?[index].gpuClasses.removeAll { !allowed.contains($0) } }
+    return request
+  }
+}

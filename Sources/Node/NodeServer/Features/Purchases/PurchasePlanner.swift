@@ -1,0 +1,162 @@
+import Market
+import NodeAPI
+import NodeCore
+import NodeCrypto
+import NodeFiles
+import Purchasing
+
+/// Gathers the offers and quotes from which the plans for a purchase are made.
+struct PurchasePlanner: Sendable {
+  /// The node dials each provider that it quotes, so only the best few are compared in full.
+  private static let finalists = 3
+  private static let mostQuotes = 15
+  private static let mostFetchedProfiles = 8
+  private static let mostOffersPerClass = 1000
+
+  let quotes: QuoteRoutes
+  let leases: LeaseRuntime
+
+  private var node: NodeRuntime { leases.node }
+  private var genesis: Genesis { node.genesis }
+  private var nowMs: Int64 { node.clock.now.milliseconds }
+
+  /// - Parameter request: it has passed its check.
+  func plans(for request: PurchaseRequest) async throws -> PurchasePlans {
+    let warnings = try await workspaceWarnings(for: request)
+    var answer = request.extends == nil ? await newMachinePlans(for: request) : try await extensionPlans(for: request)
+    answer.skipped = answer.plans.filter { $0.obstacle != nil }
+    answer.plans = Array(answer.plans.filter { $0.obstacle == nil }.prefix(Self.finalists))
+    answer.reason = answer.plans.isEmpty ? answer.skipped.first?.obstacle ?? answer.reason : nil
+    for index in answer.plans.indices { answer.plans[index].warnings += warnings }
+    return answer
+  }
+
+  /// - Throws: if the workspace is on a machine already.
+  private func workspaceWarnings(for request: PurchaseRequest) async throws -> [String] {
+    guard let name = request.workspace else { return [] }
+    let workspace = WorkspaceFolder(name, in: leases.context.directory).document
+    if workspace.state != .stopped, let id = workspace.lease, let lease = await leases.leases(matching: id).first,
+      !lease.isOver || (lease.extendedBy != nil && lease.ending == nil)
+    {
+      throw Problem.notNow(
+        "The workspace is in use",
+        "workspace \(name) is on lease \(lease.name); connect to that lease, or stop the workspace first")
+    }
+    return workspace.problem.map { ["Workspace \(name) may lack its latest changes: \($0)"] } ?? []
+  }
+
+  /// A quote for one machine as a plan for all of them.
+  private func plan(_ piece: QuoteDocument.Piece, choice: Int, for request: PurchaseRequest, isUnattended: Bool) async
+    -> PurchasePlan
+  {
+    var all = piece
+    if request.machineCount > 1 {
+      let each = Billing.micros(hourly: piece.priceMicros * piece.gpus, for: piece.endMs - piece.startMs)
+      all.totalMicros = Int64(clamping: Int128(each) * Int128(request.machineCount))
+      all.deposit = await quotes.wallet.deposits(for: [all]).first?.value
+    }
+    return PurchasePlan(all, choice: choice, for: request, isUnattended: isUnattended, currency: genesis.currency)
+  }
+
+  // MARK: New machines
+
+  private func newMachinePlans(for request: PurchaseRequest) async -> PurchasePlans {
+    var offers = await offers(for: request)
+    if await fetchProfiles(for: request, of: offers) { offers = await self.offers(for: request) }
+    let hasImage = request.machines?.contains { $0.image != nil } == true
+    let own = hasImage ? await leases.leases(matching: "") : []
+    let candidates = request.candidates(among: offers, leases: own, slotMs: genesis.slotMilliseconds, now: nowMs)
+
+    var unasked = candidates.prefix(Self.mostQuotes)
+    var quoted: [Candidate] = []
+    var answer = PurchasePlans()
+    while !unasked.isEmpty, answer.plans.count(where: { $0.obstacle == nil }) < Self.finalists {
+      quoted += await quote(Array(unasked.prefix(Self.finalists)), for: request)
+      unasked = unasked.dropFirst(Self.finalists)
+      answer.plans = request.plans(of: quoted)
+    }
+    answer.reason = request.shortage(
+      among: offers, slotMs: genesis.slotMilliseconds, currency: genesis.currency, now: nowMs)
+    return answer
+  }
+
+  private func offers(for request: PurchaseRequest) async -> [OrderDocument] {
+    let classes = Set((request.machines ?? []).flatMap(\.gpuClasses)).sorted().compactMap(genesis.gpuClass(named:))
+    let ids = await node.document { builder in
+      let stale = builder.core.ownersNotTaken(now: builder.now)
+      return classes.flatMap { builder.openOrders($0, .offer, limit: Self.mostOffersPerClass, stale: stale) }
+    }
+    return await BookRoutes(node: node).openOrders(ids)
+  }
+
+  /// Fetches the missing profiles of the cheapest offers, if the request depends on them.
+  ///
+  /// - Returns: whether any were missing.
+  private func fetchProfiles(for request: PurchaseRequest, of offers: [OrderDocument]) async -> Bool {
+    let demanding = (request.machines ?? []).filter { !$0.demand.isEmpty }
+    let unknown = offers.filter { offer in offer.machine == nil && demanding.contains { $0.hasGPUs(offer) } }
+    let cheapest = unknown.sorted { $0.priceMicros < $1.priceMicros }.prefix(Self.mostFetchedProfiles)
+    let providers = cheapest.compactMap { NodeID(hex: $0.owner) }
+    await node.fetchProfiles(of: providers)
+    await node.waitForProfiles(of: providers)
+    return !providers.isEmpty
+  }
+
+  /// Quotes the candidates side by side, and keeps their order.
+  private func quote(_ candidates: [Candidate], for request: PurchaseRequest) async -> [Candidate] {
+    let answers = candidates.map { candidate in Task { await quote(candidate, for: request) } }
+    var quoted: [Candidate] = []
+    for answer in answers {
+      if let candidate = await answer.value { quoted.append(candidate) }
+    }
+    return quoted
+  }
+
+  private func quote(_ candidate: Candidate, for request: PurchaseRequest) async -> Candidate? {
+    // The question is invalid only if it reaches beyond the market's horizon, where nothing is for sale.
+    guard var piece = try? await quotes.quote(candidate.question).soonest.pieces.first else { return nil }
+    // A group's bid has to reach its most expensive machine.
+    if request.machineCount > 1 { piece.priceMicros = candidate.offer.priceMicros }
+    let plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: request.unattended != false)
+    return candidate.quoted(plan, now: nowMs)
+  }
+
+  // MARK: Extensions
+
+  private func extensionPlans(for request: PurchaseRequest) async throws -> PurchasePlans {
+    let id = request.extends ?? ""
+    let found = await leases.leases(matching: id).first { $0.id == id && leases.tokens.isVisible(order: $0.bid) }
+    guard let lease = found, lease.role == .renter else {
+      throw Problem.badRequest("extends is \"\(id.excerpt)\"; allowed: the id of a lease that this node rents")
+    }
+    var answer = PurchasePlans()
+    guard !lease.isOver, lease.extendedBy == nil else {
+      answer.reason = "lease \(lease.name) \(lease.isOver ? "has ended" : "has an extension already")"
+      return answer
+    }
+    let question = request.question(after: lease, slotMs: genesis.slotMilliseconds)
+    guard var piece = try await quotes.quote(question).cheapest.pieces.first else {
+      answer.reason = "the GPUs of lease \(lease.name) are not for sale for that long right after it ends"
+      return answer
+    }
+    // The quote is for the provider's cheapest machine, and a group may have more expensive ones.
+    if request.machineCount > 1 { piece.priceMicros = max(piece.priceMicros, await highestPrice(inGroupOf: lease)) }
+    var plan = await plan(piece, choice: 0, for: request, isUnattended: lease.setup?.unattended == true)
+    let price = "\(Decimal.format(micros: piece.priceMicros)) \(genesis.currency) per GPU-hour"
+    if piece.priceMicros > lease.priceMicros {
+      plan.warnings.append("The price has risen from \(Decimal.format(micros: lease.priceMicros)) to \(price).")
+    }
+    if piece.priceMicros > request.priceMicros ?? .max {
+      plan.obstacle = "The price is now \(price), which is more than your limit."
+    }
+    answer.plans = [plan]
+    return answer
+  }
+
+  private func highestPrice(inGroupOf lease: LeaseDocument) async -> Int64 {
+    let members = await leases.leases(matching: "").filter { other in
+      other.counterparty == lease.counterparty && other.endMs == lease.endMs && other.setup?.group == lease.setup?.group
+    }
+    return members.map(\.priceMicros).max() ?? 0
+  }
+}
