@@ -18,7 +18,8 @@ public struct PaymentMethod: Hashable, Sendable {
   public var currency: String
   /// The rate at which the payee takes it; nil when it states none.
   public var rate: Rate?
-  /// Of a bank account: whose it is.
+  /// Of a bank account: whose it is. An account in another currency than the euro has the kind ``Kind/other``, which
+  /// released nodes can show and pay.
   public var holder = ""
   /// Of a token: its contract.
   public var contract = ""
@@ -34,6 +35,9 @@ public struct PaymentMethod: Hashable, Sendable {
     self.currency = currency
     self.rate = rate
   }
+
+  /// Whether the money goes to a bank account, in whichever currency.
+  public var isBankTransfer: Bool { kind == .bank || (kind == .other && !holder.isEmpty) }
 
   /// Everything that decides where the money goes and what it is.
   public var destination: String {

@@ -20,7 +20,7 @@ extension PaymentMethod {
   /// A transfer of tokens has no reference, and anybody can read it on the chain and call it their own. So the third to
   /// sixth decimals of its amount are the number of the payer's account.
   func amount(worth micros: Int64, account: Int64) -> Int64 {
-    let step = kind == .bank || kind == .token ? Self.cent : 1
+    let step = isBankTransfer || kind == .token ? Self.cent : 1
     let tag = kind == .token ? Int128(account) * Self.tagStep : 0
     let steps = (exactAmount(worth: micros) - tag + step - 1) / step
     return Int64(clamping: steps * step + tag)

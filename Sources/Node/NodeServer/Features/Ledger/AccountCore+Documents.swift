@@ -122,7 +122,10 @@ extension AccountCore {
     guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return line }
     // The author chooses what it signs, so the owner has to see where that is not what it has asked for.
     if let method = payment.method, !policy.accepts(method) {
-      line.text = "the address or rate does not match yours: " + line.text
+      let isRateOfPayer = policy.methods.contains { $0.destination == method.destination && $0.rate == nil }
+      let doubt =
+        isRateOfPayer ? "you state no rate, so the payer chose one" : "the address or rate does not match yours"
+      line.text = "\(doubt): \(line.text)"
     }
     if payment.time < now - Self.paymentAgeMilliseconds { line.text = "dated more than a week ago: " + line.text }
     if payment.kind != .correction, let earlier = possibleDuplicate(of: payment) {

@@ -88,6 +88,11 @@ extension LedgerRuntime {
     let query = try IdentifierQuery("other node", digits)
     let seen = await node.read { core, _ in core.feeds.sorted.map(\.author) + core.peers.map(\.node) }
     let others = (seen + core.accounts.counterparties).filter { !core.accounts.ownKeys.contains($0) }
+    // A lease's name stands for its other party.
+    if !others.contains(where: query.matches), case let sales = core.sales.matching(query.text), sales.count == 1 {
+      let terms = sales[0].terms
+      return core.accounts.presentKey(of: core.accounts.ownKeys.contains(terms.buyer) ? terms.provider : terms.buyer)
+    }
     return core.accounts.presentKey(of: try query.only(among: others, hint: "`accounts` lists them"))
   }
 }

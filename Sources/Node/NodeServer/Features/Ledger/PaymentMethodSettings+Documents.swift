@@ -33,14 +33,18 @@ extension PaymentMethodSettings {
       (Self.symbol, token?.symbol ?? kept(Self.symbol)),
       (Self.decimals, token?.decimals.map { String($0) } ?? kept(Self.decimals)),
       (Self.tokenRate, token?.rate),
+      (Self.transferAccount, document.transfer?.account),
+      (Self.transferHolder, document.transfer?.holder),
+      (Self.transferCurrency, document.transfer?.currency),
+      (Self.transferRate, document.transfer?.rate),
       (Self.other, document.other),
     ]
   }
 
   /// Refuses a rate that none of the methods uses, so that a request is never accepted in part.
   func checkRatesAreUsed(by methods: [PaymentMethod]) throws(ConfigurationError) {
-    let used = methods.filter { $0.rate != nil }.compactMap { Self.rateKey(of: $0.kind) }
-    for key in [Self.bankRate, Self.bitcoinRate, Self.tokenRate] {
+    let used = methods.filter { $0.rate != nil }.map { Self.rateKey(of: $0.kind) }
+    for key in [Self.bankRate, Self.bitcoinRate, Self.tokenRate, Self.transferRate] {
       guard layers[key]?.layer != nil, !used.contains(key) else { continue }
       throw layers.refusal(
         of: key, because: "only a method with an address and a currency other than \(currency) has a rate")
@@ -58,6 +62,8 @@ extension PaymentMethodsDocument {
       case .bank: bank = Bank(iban: method.address, holder: method.holder, rate: rate)
       case .bitcoin: bitcoin = Bitcoin(address: method.address, lightning: bitcoin?.lightning, rate: rate)
       case .lightning: bitcoin = Bitcoin(address: bitcoin?.address, lightning: method.address, rate: rate)
+      case .other where method.isBankTransfer:
+        transfer = Transfer(account: method.address, holder: method.holder, currency: method.currency, rate: rate)
       case .other: other = method.address
       case .token:
         token = Token(address: method.address, contract: method.contract, chain: method.chain, rate: rate)

@@ -17,7 +17,27 @@ struct PaymentMethodSettings {
     for kind in PaymentMethod.Kind.allCases {
       if let method = try method(kind) { methods.append(method) }
     }
-    return methods
+    return methods + [try transfer(besides: methods)].compactMap { $0 }
+  }
+
+  /// The bank account that is not paid in euros by IBAN.
+  private func transfer(besides others: [PaymentMethod]) throws(ConfigurationError) -> PaymentMethod? {
+    guard let account = try layers.value(Self.transferAccount, Self.account) else { return nil }
+    guard !others.contains(where: { $0.kind == .other }) else {
+      throw layers.refusal(of: Self.transferAccount, because: "it cannot be combined with \(Self.other.name)")
+    }
+    let code = try layers.value(Self.transferCurrency) { $0.wholeMatch(of: /[A-Z]{3}/) == nil ? nil : $0 }
+    var method = PaymentMethod(.other, address: account, currency: code ?? currency)
+    method.holder = try layers.required(Self.transferHolder) { !$0.isEmpty && Field.isLine($0, atMost: 70) ? $0 : nil }
+    if method.currency != currency { method.rate = try layers.required(Self.transferRate, Self.rate) }
+    return method
+  }
+
+  /// Any line describes an account, but one that looks like an IBAN needs the right check digits.
+  private static func account(_ text: String) -> String? {
+    let iban = text.uppercased().wholeMatch(of: /(?:IBAN +)?([A-Z]{2}[0-9]{2}[A-Z0-9 ]+)/).map { String($0.1) }
+    guard iban.map({ address($0, of: .bank) != nil }) ?? true else { return nil }
+    return address(text, of: .other)
   }
 
   private func method(_ kind: PaymentMethod.Kind) throws(ConfigurationError) -> PaymentMethod? {
@@ -36,9 +56,7 @@ struct PaymentMethodSettings {
     if let fault = method.addressFault {
       throw layers.refusal(of: fault == .invalidContract ? Self.contract : addressKey, because: fault.description)
     }
-    if let rateKey = Self.rateKey(of: kind), method.currency != currency {
-      method.rate = try layers.value(rateKey, Self.rate)
-    }
+    if method.currency != currency { method.rate = try layers.value(Self.rateKey(of: kind), Self.rate) }
     return method
   }
 
@@ -72,12 +90,12 @@ struct PaymentMethodSettings {
     }
   }
 
-  static func rateKey(of kind: PaymentMethod.Kind) -> ConfigurationKey? {
+  static func rateKey(of kind: PaymentMethod.Kind) -> ConfigurationKey {
     switch kind {
     case .bitcoin, .lightning: bitcoinRate
     case .token: tokenRate
     case .bank: bankRate
-    case .other: nil
+    case .other: transferRate
     }
   }
 
@@ -111,10 +129,21 @@ struct PaymentMethodSettings {
     "pay.bank.holder", allowed: "a name of at most 70 bytes", "The name of the account holder")
   static let bankRate = ConfigurationKey.live(
     "pay.bank.rate", allowed: aRate, "The value of one euro in the market's currency")
+  static let transferAccount = ConfigurationKey.live(
+    "pay.transfer.account", allowed: "an IBAN with the right check digits, or one line of at most 200 bytes",
+    "A bank account in any currency, such as: routing 021000021, account 1234567")
+  static let transferHolder = ConfigurationKey.live(
+    "pay.transfer.holder", allowed: "a name of at most 70 bytes", "The name of that account's holder")
+  static let transferCurrency = ConfigurationKey.live(
+    "pay.transfer.currency", allowed: "a currency's code, such as GBP",
+    "The currency of transfers to that account; by default, the market's")
+  static let transferRate = ConfigurationKey.live(
+    "pay.transfer.rate", allowed: aRate, "The value of one unit of that currency in the market's currency")
   static let other = ConfigurationKey.live(
     "pay.other", allowed: "one line of at most 200 bytes", "Instructions for any other way to pay")
 
   static let keys = [
-    bitcoin, lightning, bitcoinRate, token, contract, chain, symbol, decimals, tokenRate, iban, holder, bankRate, other,
+    bitcoin, lightning, bitcoinRate, token, contract, chain, symbol, decimals, tokenRate, iban, holder, bankRate,
+    transferAccount, transferHolder, transferCurrency, transferRate, other,
   ]
 }
