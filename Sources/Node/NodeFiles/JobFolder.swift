@@ -40,6 +40,24 @@ package struct JobFolder: Sendable {
     return job
   }
 
+  /// Whether nothing is left to do for it.
+  package var isDone: Bool { !has("private/secrets") }
+  package var isToStop: Bool { has("stop") }
+  package var isToRelease: Bool { has("release") }
+
+  package var runner: BackgroundCommand { BackgroundCommand(["job", id, "run"], lockedIn: file(""), for: directory) }
+
+  /// Starts the runner, unless one runs or none is needed.
+  package func resume() throws {
+    if !isDone { try runner.start() }
+  }
+
+  /// Tells the runner to stop the job, or to give back the machine of one that is over.
+  package func requestStop() throws {
+    try WholeFile.replace(file(job().state.isOver ? "release" : "stop"), with: "")
+    try resume()
+  }
+
   /// The last `bytes` of the log, as plain text without control sequences.
   package func logTail(bytes: Int) throws -> String {
     var filter = LogFilter(keepsStyles: false)

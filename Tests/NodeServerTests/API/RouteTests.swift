@@ -29,7 +29,8 @@ struct RouteTests {
   func repetition() async throws {
     let routes = try await TestAPI().server.routes.entries.filter { $0.method != .get }
     let harmless = routes.filter { $0.repetition == .harmless }.map(\.path)
-    #expect(harmless.sorted() == ["check", "orders/:id/check", "ping", "quote", "verify"], "declare its `repetition`")
+    let expected = ["check", "orders/:id/check", "ping", "purchases/plan", "quote", "verify"]
+    #expect(harmless.sorted() == expected, "declare its `repetition`")
 
     let document = try JSONSerialization.jsonObject(with: Repository.data("docs/openapi.json")) as? [String: Any]
     let paths = try #require(document?["paths"] as? [String: [String: [String: Any]]])
@@ -55,7 +56,8 @@ struct RouteTests {
     let expected = [
       "GET network", "GET book", "GET depth", "GET index", "GET candles", "POST quote", "GET tokens", "POST orders",
       "GET orders/:id", "GET leases", "GET leases/:id", "GET leases/:id/log", "PUT leases/:id/setup",
-      "POST leases/:id/report", "POST leases/:id/end", "GET profiles/:node", "POST ping",
+      "POST leases/:id/report", "POST leases/:id/end", "GET profiles/:node", "POST ping", "POST purchases/plan",
+      "POST purchases",
     ]
     #expect(open.sorted() == expected.sorted())
   }

@@ -39,7 +39,8 @@ struct TestAPI {
       node: node, identity: identity, origin: .latest, directory: data, configuration: directory.source(),
       settings: try directory.settings(), transport: transport, listening: HostPort(host: "127.0.0.1", port: 1))
     features = try await Features(context)
-    let deskFeature = DeskFeature(routes: LeaseRoutes(desk: desk, tokens: features.tokens, clock: clock))
+    let deskRoutes = LeaseRoutes(desk: desk, tokens: features.tokens, clock: clock, directory: data)
+    let deskFeature = DeskFeature(routes: deskRoutes)
     server = await APIServer(
       context, features: usesDesk ? [deskFeature] : features.all, tokens: features.tokens,
       log: NodeLog(level: .critical, format: .json, instruments: instruments), isBootstrap: false, requestStop: {})

@@ -37,7 +37,7 @@ final class TestDesk: LeaseDesk {
     try change(lease) { $0.setup = setup }
   }
 
-  func end(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
+  func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument {
     try change(lease) { ($0.state, $0.reason) = (.ended, note) }
   }
 

@@ -74,7 +74,7 @@ def main():
     network = node.ask("/v1/network")
     for path in ("status", "peers", "records", "profiles", "book", "proofs", "key", "wallet"):
         node.ask(f"/v1/{path}")
-    for path in ("suggested-prices", "payment-methods", "jobs", "templates", "ssh-command"):
+    for path in ("suggested-prices", "payment-methods", "jobs", "templates", "ssh-command", "workspaces"):
         node.ask(f"/v1/{path}")
     for gpu_class in network["gpu_classes"]:
         name = urllib.parse.quote(gpu_class["id"])
@@ -98,6 +98,8 @@ def main():
             node.ask(f"/v1/orders/{order['id']}/why")
     quote = {"gpu_classes": ["any"], "gpus": 1, "duration_ms": 600_000, "within_ms": 3_600_000}
     assert node.ask("/v1/quote", "POST", quote)["cheapest"]["pieces"], "a quote without a piece"
+    wanted = {"machines": [{"gpu_classes": ["a100-sxm-80g"], "gpus": 1}], "duration_ms": 600_000, "by_hand": True}
+    assert node.ask("/v1/purchases/plan", "POST", wanted)["plans"], "an offer without a plan"
     order = {"side": "bid", "gpu_classes": ["any"], "gpus": 4, "price_micros": 10, "duration_ms": 600_000,
              "requirements": {"regions": ["EU"], "minimum_vram_mib": 1}}
     assert node.ask("/v1/check", "POST", order)["warnings"], "a price of nearly nothing is not doubted"

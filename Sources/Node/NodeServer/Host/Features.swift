@@ -7,7 +7,8 @@ struct Features {
   static let types: [any NodeFeature.Type] = [
     NoticeRuntime.self, SupplyDriver.self, LeaseRuntime.self, LedgerRuntime.self, WalletRuntime.self,
     StandingRuntime.self, RelayRuntime.self, TokenBook.self, Portfolio.self, MarketFeature.self, OrderFeature.self,
-    EvidenceFeature.self, KeyFeature.self, JobFeature.self, JoiningFeature.self,
+    PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
+    JoiningFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
@@ -26,13 +27,15 @@ struct Features {
     let wallet = try await WalletRuntime(context, ledger: ledger)
     let portfolio = Portfolio(leases: leases)
     let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex)
+    let orders = OrderFeature(standing: standing, wallet: wallet, tokens: tokens)
     await notices.follow([LeaseNotices(leases: leases), wallet, ClaimNotices(portfolio: portfolio)])
     all = [
-      leases, ledger, wallet, relays, standing.supply, standing, notices, tokens, portfolio, market,
-      OrderFeature(standing: standing, wallet: wallet, tokens: tokens),
+      leases, ledger, wallet, relays, standing.supply, standing, notices, tokens, portfolio, market, orders,
+      try await PurchaseFeature(orders: orders, wallet: wallet),
       EvidenceFeature(portfolio: portfolio),
       KeyFeature(node: context.node, ledger: ledger, wallet: wallet),
       JobFeature(directory: context.directory),
+      WorkspaceFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),
     ]
   }

@@ -116,9 +116,7 @@ package struct NodeHost {
     let api = await APIServer(
       context, features: features.all, tokens: features.tokens, log: log, isBootstrap: isBootstrap,
       requestStop: stop.open)
-    let reloader = ConfigurationReloader(
-      source: options.source, settings: settings, operations: api.operations, log: log, hangups: hangups,
-      terminalIsGone: stop.open)
+    let hangupListener = HangupListener(reloader: api.reloader, hangups: hangups, terminalIsGone: stop.open)
     let node = NodeService(
       runtime: context.node, transport: context.transport, port: context.listening.port, known: known,
       events: api.events)
@@ -131,7 +129,7 @@ package struct NodeHost {
 
     // Services stop in reverse order: the node, which answers the waiting requests, stops before the API.
     let essential: [any Service] = [socket, httpService(of: api, after: announced), node]
-    let others: [any Service] = features.all + [reloader, api.operations]
+    let others: [any Service] = features.all + [hangupListener, api.operations]
     var configuration = ServiceGroupConfiguration(
       services: essential.map { .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup) },
       gracefulShutdownSignals: [.sigterm, .sigint], logger: quietLogger)

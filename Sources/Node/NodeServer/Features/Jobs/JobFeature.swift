@@ -1,4 +1,5 @@
 import Hummingbird
+import Jobs
 import NIOCore
 import NIOPosix
 import NodeAPI
@@ -11,6 +12,18 @@ struct JobFeature: NodeFeature {
   func addRoutes(to routes: inout Routes) {
     routes.add(API.jobs) { _ in
       try await NIOThreadPool.singleton.runIfActive { JobsDocument(in: directory) }
+    }
+    routes.add(API.stopJob) { request in
+      let digits = try IdentifierQuery("job", request.parameter("id")).text
+      return try await NIOThreadPool.singleton.runIfActive {
+        let folder = try Self.job(beginningWith: digits, in: directory)
+        do {
+          try folder.requestStop()
+          return JobDocument(try folder.job())
+        } catch {
+          throw Problem.notNow("The job was not stopped", "\(error)")
+        }
+      }
     }
     routes.addResponse(API.jobLog) { request in
       let digits = try request.parameter("id")

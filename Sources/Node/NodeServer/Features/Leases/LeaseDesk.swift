@@ -14,8 +14,10 @@ protocol LeaseDesk: Sendable {
 
   /// Ends a lease before its window is over.
   ///
-  /// - Parameter note: why, for the other party; may be empty.
-  func end(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument
+  /// - Parameters:
+  ///   - note: why, for the other party; may be empty.
+  ///   - keepsExtensions: whether a renter's extensions of it stay booked.
+  func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument
 
   /// The last bytes that the start command has written, at most `limit`; also after the lease.
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8]

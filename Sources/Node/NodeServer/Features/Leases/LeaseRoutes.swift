@@ -1,8 +1,10 @@
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import NIOPosix
 import NodeAPI
 import NodeCrypto
+import NodeFiles
 import WorkerProtocol
 
 /// What this node rents and rents out.
@@ -10,6 +12,7 @@ struct LeaseRoutes: Sendable {
   let desk: any LeaseDesk
   let tokens: TokenBook
   let clock: NodeClock
+  let directory: DataDirectory
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.leases) { request in try await leases(request) }
@@ -20,19 +23,37 @@ struct LeaseRoutes: Sendable {
       do throws(LeaseSetupError) { try setup.check() } catch { throw Problem.badRequest("\(error)") }
       return try await desk.setUp(lease, setup)
     }
-    routes.add(API.endLease) { try await desk.end(identifier($0), note: note(in: $0)) }
+    routes.add(API.endLease) { request in
+      let lease = try await identifier(request)
+      let body = try await checkedBody(of: request)
+      return try await desk.end(lease, note: body.note ?? "", keepsExtensions: body.keepsExtensions == true)
+    }
     routes.add(API.reportLease) { request in
       let lease = try await identifier(request)
-      let note = try await note(in: request)
+      let note = try await checkedBody(of: request).note ?? ""
       guard !note.isEmpty else {
         throw Problem.badRequest("note is required: describe the problem in at most \(LeaseNote.maximumBytes) bytes")
       }
       return try await desk.report(lease, note: note)
     }
+    routes.add(API.openTunnel) { try await openTunnel(to: lease($0)) }
     routes.add(API.checkLease) { try await desk.check(identifier($0)) }
     routes.add(API.signLease) { try await desk.sign(identifier($0), upTo: $0.body().claimedMicros) }
     routes.add(API.leaseLoad) { try await desk.load(of: identifier($0)) }
     routes.addResponse(API.leaseLog) { try await .log(desk.log(of: identifier($0), limit: $0.logBytes())) }
+  }
+
+  /// The tunnel is a process of its own, so that it outlives a restart of the node.
+  private func openTunnel(to lease: LeaseDocument) async throws -> TunnelDocument {
+    guard lease.role == .renter, !lease.isOver, lease.setup.flatMap(LeaseTemplate.init(of:)) != nil else {
+      throw LeaseRefusal.notNow("lease \(lease.name) does not run a template with a server for you")
+    }
+    let folder = TunnelFolder(of: lease.id, in: directory)
+    return try await NIOThreadPool.singleton.runIfActive {
+      if let problem = try folder.takeProblem() { throw LeaseRefusal.notNow(problem) }
+      try folder.process.start()
+      return TunnelDocument(url: try folder.address())
+    }
   }
 
   /// A page of the leases: the latest ones, or those before the one that the request names.
@@ -72,13 +93,14 @@ struct LeaseRoutes: Sendable {
     return try IdentifierQuery("lease", text).only(among: visible, hint: "`leases` lists them")
   }
 
-  /// The note in the body of a request; empty if there is no note or no body.
-  private func note(in request: RouteRequest<LeaseNote>) async throws -> String {
-    let note = try await request.body(ifEmpty: LeaseNote(note: nil)).note ?? ""
+  /// The body of a request, which may have none.
+  private func checkedBody(of request: RouteRequest<LeaseNote>) async throws -> LeaseNote {
+    let body = try await request.body(ifEmpty: LeaseNote(note: nil))
+    let note = body.note ?? ""
     guard note.utf8.count <= LeaseNote.maximumBytes else {
       throw Problem.badRequest("note has \(note.utf8.count) bytes; allowed: at most \(LeaseNote.maximumBytes)")
     }
-    return note
+    return body
   }
 }
 

@@ -14,11 +14,17 @@ extension LeaseRuntime: LeaseDesk {
     return sales.matching(digits).map { document($0, now: now) }
   }
 
-  func setUp(_ lease: TradeID, _ setup: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument {
-    let length = Setup(lease, setup, problem: "").encoded().count + End.maximumNoteBytes
+  /// Throws if a setup leaves no room for a report.
+  nonisolated static func checkSize(of setup: LeaseSetupDocument) throws(LeaseRefusal) {
+    let anyLease: TradeID = Blake2b.hash([])
+    let length = Setup(anyLease, setup, problem: "").encoded().count + End.maximumNoteBytes
     guard length <= Setup.maximumBytes else {
       throw .notNow("the setup is \(length) bytes in total; allowed: at most \(Setup.maximumBytes)")
     }
+  }
+
+  func setUp(_ lease: TradeID, _ setup: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument {
+    try Self.checkSize(of: setup)
     // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
     let terms = ledger.core.profile(of: lease)?.profile.terms
     guard setup.unattended != true || terms?.unattendedKeepMilliseconds != nil else {
@@ -46,16 +52,25 @@ extension LeaseRuntime: LeaseDesk {
     }
   }
 
-  func end(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
-    let pledge = core.lease(lease).flatMap(ledger.core.pledge(blockingEndOf:))?.id
-    if let pledge {
+  func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument {
+    let extensions = keepsExtensions ? [] : rentedExtensions(of: lease)
+    for trade in [lease] + extensions {
+      guard let pledge = core.lease(trade).flatMap(ledger.core.pledge(blockingEndOf:))?.id else { continue }
       throw .notNow(
-        "lease \(lease.short()) cannot be ended because some of its hours are pledged; see `claim \(pledge.short())`")
+        "lease \(trade.short()) cannot be ended because some of its hours are pledged; see `claim \(pledge.short())`")
     }
-    _ = try change(lease, by: nil) { handle(.givenUp(lease, note: note)) }
+    _ = try change(lease, by: nil) {
+      // The last one first, so that none of them takes over the container in between.
+      for trade in extensions.reversed() + [lease] { handle(.givenUp(trade, note: note)) }
+    }
     // The final bill comes with the other party's signature, which takes a moment if its node is online.
     await ledger.changes.waitUntil(atMost: .seconds(2)) { @Sendable in await !self.awaitsAgreement(lease) }
     return try document(of: lease)
+  }
+
+  private func rentedExtensions(of trade: TradeID) -> [TradeID] {
+    guard let lease = core.lease(trade), lease.own == .renter else { return [] }
+    return sequence(first: lease) { self.core.successor(of: $0.sale) }.dropFirst().map(\.sale.trade)
   }
 
   private func awaitsAgreement(_ trade: TradeID) -> Bool {

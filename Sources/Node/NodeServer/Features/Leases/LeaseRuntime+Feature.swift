@@ -19,7 +19,7 @@ nonisolated extension LeaseRuntime: NodeFeature {
   ]
 
   func addRoutes(to routes: inout Routes) {
-    LeaseRoutes(desk: self, tokens: tokens, clock: clock).addRoutes(to: &routes)
+    LeaseRoutes(desk: self, tokens: tokens, clock: clock, directory: context.directory).addRoutes(to: &routes)
     routes.add(API.templates) { [node] _ in TemplatesDocument(classes: await node.document { $0.network().gpuClasses })
     }
     let command = OwnersShell(environment: context.configuration.environment).sshCommand(for: context.directory)

@@ -62,7 +62,8 @@ extension LeaseRuntime {
       ContainerProgress.Download(image: $0.image, receivedBytes: $0.receivedBytes, seconds: $0.seconds)
     }
     return ContainerProgress(
-      download: download, outOfMemoryKills: report.outOfMemoryKills, memoryLimitBytes: report.memoryLimitBytes)
+      download: download, outOfMemoryKills: report.outOfMemoryKills, memoryLimitBytes: report.memoryLimitBytes,
+      imageProblem: report.imageProblem)
   }
 }
 
@@ -72,6 +73,7 @@ extension LeaseDocument {
     guard let progress = lease.progress else { return }
     memoryLimitBytes = progress.memoryLimitBytes
     outOfMemoryKills = progress.outOfMemoryKills > 0 ? progress.outOfMemoryKills : nil
+    imageProblem = isOver ? nil : progress.imageProblem
     guard let running = progress.download, !isOver else { return }
     download = DownloadDocument(
       image: running.image, receivedBytes: running.receivedBytes, elapsedMs: running.seconds * 1000,

@@ -104,8 +104,7 @@ final class LeaseRuntime {
     case .termsChanged: publishListing()
     case .sold(let sale): reportSupply(.sold(sale.trade, sale.terms))
     case .lease(let effect): perform(effect)
-    case .needsSetup(let trade): setUpByDefault(trade)
-    case .counterparties, .traded, .needsWallet, .changed: break
+    case .counterparties, .traded, .needsSetup, .needsWallet, .changed: break
     }
   }
 
@@ -143,17 +142,6 @@ final class LeaseRuntime {
       let change = listing.takeChange(machine: machine, policy: ledger.settings.policy, strangers: strangers)
     else { return }
     node.updateProfile { change.apply(to: &$0) }
-  }
-
-  /// Lets a rented lease run the provider's own image, until its renter says something else.
-  private func setUpByDefault(_ trade: TradeID) {
-    var authorized: [String] = []
-    do { authorized = try keys.authorized() } catch {
-      logger.error(
-        "a lease starts without ssh keys, so you cannot log in to it",
-        metadata: ["lease": "\(trade.short())", "why": "\(error)"])
-    }
-    handle(.setUp(Setup(trade: trade, revision: 1, keys: authorized)))
   }
 
   private func perform(_ effect: LeaseEffect) {

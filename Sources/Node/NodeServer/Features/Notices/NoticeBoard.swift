@@ -66,13 +66,16 @@ struct NoticeBoard: Sendable {
   }
 
   /// The present problems as lines for `status`.
-  var troubles: [String] {
-    Notice.Kind.allCases.flatMap { kind -> [String] in
-      let messages = problems.filter { $0.kind == kind }.map(\.message)
-      let hidden = messages.count - Self.maximumShownPerKind
-      guard hidden > 0 else { return messages }
-      return Array(messages.prefix(Self.maximumShownPerKind)) + ["\(hidden) more \(kind.rawValue) notices."]
-    }
+  var troubles: [String] { Notice.Kind.allCases.flatMap(lines(of:)) }
+
+  /// The lines that are good news, and only wait for the owner.
+  var reminders: [String] { lines(of: .paymentWaiting) }
+
+  private func lines(of kind: Notice.Kind) -> [String] {
+    let messages = problems.filter { $0.kind == kind }.map(\.message)
+    let hidden = messages.count - Self.maximumShownPerKind
+    guard hidden > 0 else { return messages }
+    return Array(messages.prefix(Self.maximumShownPerKind)) + ["\(hidden) more \(kind.rawValue) notices."]
   }
 
   private static func recovery(from key: Notice.Key) -> Notice? {

@@ -40,6 +40,7 @@ extension NoticeRuntime: NodeFeature {
 
   func addStatus(to status: inout StatusDocument) async {
     status.troubles? += board.troubles
+    status.reminders = board.reminders.isEmpty ? nil : board.reminders
     if let failure = await sender.trouble { status.troubles?.append(failure) }
   }
 

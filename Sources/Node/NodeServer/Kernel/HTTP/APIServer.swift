@@ -9,6 +9,7 @@ struct APIServer: Sendable {
 
   let operations: NodeOperations
   let events: EventHub
+  let reloader: ConfigurationReloader
   let dashboard = DashboardRequests()
   private let tokens: any TokenAuthority
   private let keyedRequests: KeyedRequests
@@ -23,6 +24,8 @@ struct APIServer: Sendable {
     keyedRequests = KeyedRequests(node: context.node)
     events = EventHub(instruments: context.node.instruments)
     operations = NodeOperations(context, features: features, hub: events, log: log, isBootstrap: isBootstrap)
+    reloader = ConfigurationReloader(
+      source: context.configuration, settings: context.settings, operations: operations, log: log)
     let status = StatusSource(
       runtime: context.node, listen: context.listening.description, startedAt: context.clock.now, operations: operations
     )
@@ -33,6 +36,10 @@ struct APIServer: Sendable {
     }
     EventRoutes(events: events, sources: sources, genesis: context.node.genesis).addRoutes(to: &routes)
     routes.add(API.status) { _ in await status.document() }
+    routes.add(API.reloadSettings) { [reloader] _ in
+      if let refusal = await reloader.reload() { throw Problem.notNow("The settings were not reloaded", refusal) }
+      return await status.document()
+    }
     routes.add(API.stop) { _ in
       requestStop()
       return await status.document()

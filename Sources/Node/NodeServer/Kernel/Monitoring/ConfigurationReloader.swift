@@ -1,43 +1,20 @@
-import Glibc
 import Logging
-import ServiceLifecycle
 import Synchronization
-import UnixSignals
 
-/// Reads the configuration again when the process gets SIGHUP. Settings that can change while the node runs do so at
-/// once; the log names those that need a restart. With an invalid configuration nothing changes, and log and status say
-/// why until a valid one is read.
-struct ConfigurationReloader: Service {
+/// Reads the configuration again. Settings that can change while the node runs do so at once; the log names those that
+/// need a restart. With an invalid configuration nothing changes, and log and status say why until a valid one is read.
+struct ConfigurationReloader: Sendable {
   let source: ConfigurationSource
   /// The settings at the start of the node.
   let settings: NodeSettings
   let operations: NodeOperations
   let log: NodeLog
-  let hangups: UnixSignalsSequence
-  /// Called when the signal means that the node's terminal was closed.
-  let terminalIsGone: @Sendable () -> Void
-
-  private let hadTerminal = Self.hasTerminal
 
   private var logger: Logger { log.logger() }
 
-  func run() async throws {
-    for await _ in hangups.cancelOnGracefulShutdown() {
-      if hadTerminal, !Self.hasTerminal {
-        terminalIsGone()
-      } else {
-        await reload()
-      }
-    }
-  }
-
-  /// Whether standard error is a terminal that is still open.
-  private static var hasTerminal: Bool {
-    var attributes = termios()
-    return tcgetattr(STDERR_FILENO, &attributes) == 0
-  }
-
-  private func reload() async {
+  /// - Returns: why the configuration was refused; nil if it applies now.
+  @discardableResult
+  func reload() async -> String? {
     let new: NodeSettings
     do {
       new = try await source.edits.run {
@@ -51,7 +28,7 @@ struct ConfigurationReloader: Service {
       let reason = (error as? ConfigurationError)?.brief ?? "\(error)"
       operations.configurationTrouble.withLock { $0 = "\(outcome): \(reason)" }
       logger.error("\(outcome)", metadata: ["why": "\(error)"])
-      return
+      return reason
     }
     log.level = new.logLevel
     operations.configurationTrouble.withLock { $0 = nil }
@@ -66,6 +43,7 @@ struct ConfigurationReloader: Service {
       logger.warning(
         "settings that change at the next start", metadata: ["settings": "\(waiting.joined(separator: ", "))"])
     }
+    return nil
   }
 }
 

@@ -1,0 +1,45 @@
+import Files
+import Programs
+import Store
+
+/// A subcommand of this program that runs detached from the terminal and from the node, at most once for its folder.
+package struct BackgroundCommand: Sendable {
+  private let arguments: [String]
+  private let folder: String
+
+  init(_ words: [String], lockedIn folder: String, for directory: DataDirectory) {
+    arguments = words + ["--data", directory.path]
+    self.folder = folder
+  }
+
+  package var isRunning: Bool {
+    do { _ = try DirectoryLock(directory: folder) } catch {
+      if case .held = error { return true }
+    }
+    return false
+  }
+
+  /// Starts the command, unless it is running.
+  package func start() throws {
+    guard !isRunning else { return }
+    try Program.run("setsid", ["--fork", Program.ownPath] + arguments)
+  }
+
+  /// Runs the command's work in this process.
+  ///
+  /// - Returns: false if another process is doing that.
+  @discardableResult
+  package func runIfAlone(_ work: () async throws -> Void) async throws -> Bool {
+    try Folder.create(folder)
+    // Whoever looks for the command holds the lock for a moment, and so does a predecessor that is just ending.
+    for _ in 0..<10 {
+      if let lock = try? DirectoryLock(directory: folder) {
+        defer { withExtendedLifetime(lock) {} }
+        try await work()
+        return true
+      }
+      try await Task.sleep(for: .milliseconds(50))
+    }
+    return false
+  }
+}
