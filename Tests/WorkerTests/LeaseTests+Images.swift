@@ -87,6 +87,29 @@ extension LeaseTests {
     _ = try await worker.engine("image", "exists", worker.image)
   }
 
+  @Test("a private image runs only for a lease that has its password")
+  func privateImage() async throws {
+    let worker = try await TestWorker(gpus: 2)
+    let image = try await SlowImage(for: worker)
+    defer { image.registry.closeInput() }
+    try image.scratch.write("", to: "release")
+    try image.scratch.write("Basic " + Data("name:secret".utf8).base64EncodedString(), to: "login")
+    // podman sends a login only to the host in the image's name, so the registry acts as a proxy instead of a mirror.
+    let port = try String(contentsOfFile: image.scratch.path + "/port", encoding: .utf8)
+    let insecure = "[[registry]]\nlocation = 'registry.example.com'\ninsecure = true\n"
+    try insecure.write(toFile: worker.folder + "/registries.conf", atomically: true, encoding: .utf8)
+    try await worker.kill()
+    try await worker.start(proxy: "http://127.0.0.1:\(port)")
+    let node = try await worker.connect()
+    _ = try await node.report()
+    let login = ["REGISTRY_USERNAME": "name", "REGISTRY_PASSWORD": "secret"]
+    let own = try worker.lease("abcdef01", environment: login, image: image.name)
+    #expect(try await node.send(.prepare(own)).outcome == .prepared)
+    #expect(try await worker.shell("abcdef01", "cat ~/.cache/model") == "weights\n")
+    #expect(try await node.send(.prepare(try worker.lease("abcdef02", image: image.name))).outcome != .prepared)
+    try await worker.remove()
+  }
+
   private static let memoryGiB = ProcessInfo.processInfo.physicalMemory >> 30
 
   private static func progress(of lease: String, on worker: TestWorker) async throws -> LeaseProgress {

@@ -31,6 +31,10 @@ extension WorkerCore {
       if entry.hasRun { return startLater(held.id, exits: entry.exits, now: now) }
       // The node asks again, and the lease gets other GPUs.
       return end(held.id, as: .busy(reason: failure.description), now: now, into: &effects)
+    case .badImage(let reason):
+      // It may be the machine's fault after all, which a trial with the provider's own image shows.
+      machine.health.requestTrial()
+      return end(held.id, as: .unrunnable(reason: reason), now: now, into: &effects)
     case .noRoom:
       if makeRoom(into: &effects) { return startLater(held.id, exits: 0, now: now) }
     case .engineUnavailable where entry.hasRun:

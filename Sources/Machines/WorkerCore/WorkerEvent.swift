@@ -44,13 +44,15 @@ package enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
   case gpuInUse(id: String, use: String)
   /// The engine does not say whether the container exists.
   case engineUnavailable(String)
+  /// The renter's image does not run, and the lease has no files yet for which to start another.
+  case badImage(String)
   case other(String)
 
   package var description: String {
     switch self {
     case .noRoom: "the machine has no room for the lease's disk"
     case .gpuInUse: "another program uses its GPU"
-    case .engineUnavailable(let reason), .other(let reason): reason
+    case .engineUnavailable(let reason), .badImage(let reason), .other(let reason): reason
     }
   }
 }

@@ -63,6 +63,8 @@ public struct LeaseProgress: Codable, Hashable, Sendable {
   public var download: ImageDownload?
   /// How many programs the kernel has killed for lack of memory since the container started.
   public var outOfMemoryKills: Int64
+  /// Why the container has the provider's image instead of the renter's; nil if it has the right one.
+  public var imageProblem: String?
   /// The container's memory limit; nil while no container runs.
   public var memoryLimitBytes: Int64?
   /// What the worker gave the container. Unlike the result of a check, nothing in the container can influence it. Nil

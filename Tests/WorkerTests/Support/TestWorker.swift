@@ -130,7 +130,11 @@ final class TestWorker: Sendable {
   }
 
   /// Starts the process, and returns when it serves.
-  func start() async throws {
+  ///
+  /// - Parameter proxy: the server through which it downloads images.
+  func start(proxy: String? = nil) async throws {
+    var environment = environment
+    for name in ["HTTP_PROXY", "HTTPS_PROXY"] { environment[name] = proxy ?? environment[name] }
     let log = ProcessLog(path: folder + "/log")
     let standIns = folder + "/gpus.json"
     let options = self.options + (FileManager.default.fileExists(atPath: standIns) ? ["--stand-in", standIns] : [])

@@ -26,9 +26,14 @@ public struct ContainerProgress: Hashable, Sendable {
   public let outOfMemoryKills: Int64
   /// The container's memory limit; nil when it is not known.
   public let memoryLimitBytes: Int64?
+  /// Why the container has the provider's image instead of the renter's; nil if it has the right one.
+  public let imageProblem: String?
 
   /// A report with the figures brought into their ranges.
-  public init(download: Download? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil) {
+  public init(
+    download: Download? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil, imageProblem: String? = nil
+  ) {
+    self.imageProblem = imageProblem.map { Field.ascii($0, maximumBytes: 1024) }
     self.download = download
     self.outOfMemoryKills = Self.clamped(outOfMemoryKills)
     self.memoryLimitBytes = memoryLimitBytes.map(Self.clamped)

@@ -17,6 +17,8 @@ struct Prerequisites {
   /// The smallest disk that is worth a lease.
   private static let minimumDiskBytes = 5 * DiskBudget.gigabyte
 
+  /// Keeps renters' shells alive between connections. A machine that was set up without it still sells.
+  private static let dtach = Need(name: "dtach", package: "dtach")
   private static let openCLPackage = "ocl-icd-libopencl1"
 
   private let settings: WorkerSettings
@@ -56,12 +58,14 @@ struct Prerequisites {
       }
       return CheckFinding(need.name, .ok, path)
     }
-    return [rights] + programs
+    guard Self.dtach.path == nil else { return [rights] + programs }
+    let consequence = "it is not installed, so a renter's programs end when the connection is lost"
+    return [rights] + programs + [CheckFinding(Self.dtach.name, .warning, consequence, fix: "sudo apt install dtach")]
   }
 
   /// The Debian packages of what is missing, apart from the GPUs' driver.
   var missingPackages: [String] {
-    var packages = Set(needs.filter { $0.path == nil }.map(\.package))
+    var packages = Set((needs + [Self.dtach]).filter { $0.path == nil }.map(\.package))
     let needsOpenCL = settings.standIns == nil && ContainerTools.installed([OpenCLDevice.libraryName]).isEmpty
     if needsOpenCL { packages.insert(Self.openCLPackage) }
     return packages.sorted()

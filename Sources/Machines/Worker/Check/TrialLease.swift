@@ -64,7 +64,7 @@ struct TrialLease {
   // MARK: Steps
 
   private func fetchImage() throws -> String {
-    try surroundings.images.fetch(settings.images[0], isKnown: false, cancellation) { $0 }
+    try surroundings.images.fetch(settings.images[0], login: nil, isKnown: false, cancellation) { $0 }
   }
 
   private func start(on gpus: [MachineGPU]) throws -> String {

@@ -1,6 +1,7 @@
 import Foundation
 import Programs
 import WorkerCore
+import WorkerProtocol
 
 /// The programs that can run containers.
 public enum EngineKind: String, CaseIterable, Codable, Sendable {
@@ -58,7 +59,9 @@ protocol ContainerEngine: Sendable {
   /// The command that fetches an image from its registry without the provider's passwords, which are not for renters.
   ///
   /// - Parameter staging: an empty folder that is removed afterwards.
-  func pullCommand(for image: String, staging: String) throws -> PullCommand
+  ///
+  /// - Parameter login: the only one that the download may use.
+  func pullCommand(for image: String, login: RegistryLogin?, staging: String) throws -> PullCommand
 
   /// The folder with the files of the image that a container holds.
   func files(heldBy holder: String, _ cancellation: Program.Cancellation) throws -> String

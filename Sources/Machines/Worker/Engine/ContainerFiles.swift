@@ -14,6 +14,10 @@ enum ContainerFiles {
   /// The ssh server's receive window. Dropbear 2020.81, which Ubuntu 22.04 has, refuses to start with a larger one.
   static let receiveWindow = 1 << 20
 
+  /// The server drops a client that misses three of these intervals. Until then, a program that writes much to that
+  /// client's terminal has to wait.
+  private static let keepAliveSeconds = 60
+
   /// The command line of one of the worker's programs.
   static func tool(_ name: String) -> [String] {
     ["\(tools)/ld.so", "--library-path", "\(tools)/lib", "\(tools)/\(name)"]
@@ -62,7 +66,8 @@ enum ContainerFiles {
       ) < /dev/null &
     fi
     exec \(tool("dropbear").joined(separator: " ")) \(logsConnections ? "-E" : "") \\
-      -F -m -s -W \(receiveWindow) -P \(folder)/none -r \(folder)/host-key -c \(folder)/shell -p 127.0.0.1:\(port) \\
+      -F -m -s -K \(keepAliveSeconds) -W \(receiveWindow) \\
+      -P \(folder)/none -r \(folder)/host-key -c \(folder)/shell -p 127.0.0.1:\(port) \\
       < /dev/null > /dev/null
 
     """

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import WorkerProtocol
 
 /// Docker, which lacks two things that a lease needs.
 ///
@@ -29,10 +30,11 @@ struct Docker: ContainerEngine {
     return info.contains(#""CDISpecDirs":["/"#) ? .current : .none
   }
 
-  func pullCommand(for image: String, staging: String) throws -> PullCommand {
+  func pullCommand(for image: String, login: RegistryLogin?, staging: String) throws -> PullCommand {
+    try WholeFile.replace(staging + "/config.json", with: login?.configuration(for: image) ?? "{}")
     let root = try run(["info", "--format", "{{.DockerRootDir}}"])
     return PullCommand(
-      words: [command.program] + command.options + ["pull", "--quiet", image],
+      words: [command.program, "--config", staging, "pull", "--quiet", image],
       stagingFolders: [root + "/tmp", Self.containerdStaging], imageFolder: root)
   }
 

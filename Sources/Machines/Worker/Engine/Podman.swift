@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import WorkerProtocol
 
 /// Podman, which runs a container in any folder and can pause between making its network and starting it.
 struct Podman: ContainerEngine {
@@ -17,9 +18,9 @@ struct Podman: ContainerEngine {
     return version >= ProgramVersion(5, 1) ? .current : .onlyVersion5
   }
 
-  func pullCommand(for image: String, staging: String) throws -> PullCommand {
-    let passwords = staging + "/no-passwords.json"
-    try WholeFile.replace(passwords, with: "{}")
+  func pullCommand(for image: String, login: RegistryLogin?, staging: String) throws -> PullCommand {
+    let passwords = staging + "/passwords.json"
+    try WholeFile.replace(passwords, with: login?.configuration(for: image) ?? "{}")
     // Other transports than a registry's would read the machine's files.
     let pull = ["pull", "--quiet", "--authfile", passwords, "docker://\(image)"]
     return PullCommand(

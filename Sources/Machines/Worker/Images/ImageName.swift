@@ -1,5 +1,7 @@
 /// Rules for the names of images.
 enum ImageName {
+  static let dockerHub = "docker.io"
+
   /// The name without a tag next to a digest. Podman refuses both together, and the digest decides anyway.
   static func canonical(_ image: String) -> String {
     guard let at = image.firstIndex(of: "@") else { return image }
@@ -17,11 +19,14 @@ enum ImageName {
   }
 
   /// The host that has the image, without a port.
-  static func registryHost(of image: String) -> String {
+  static func registryHost(of image: String) -> String { String(registry(of: image).prefix { $0 != ":" }) }
+
+  /// The host that has the image, with its port if the name has one.
+  static func registry(of image: String) -> String {
     let words = image.split(separator: "/", omittingEmptySubsequences: false)
     guard words.count > 1, let registry = words.first,
       registry == "localhost" || registry.contains(where: { ".:".contains($0) })
-    else { return "docker.io" }
-    return String(registry.prefix { $0 != ":" })
+    else { return dockerHub }
+    return String(registry)
   }
 }

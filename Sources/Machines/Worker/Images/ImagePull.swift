@@ -28,11 +28,15 @@ final class ImagePull: Sendable {
   }
 
   let image: String
+  let login: RegistryLogin?
   let cancellation = Program.Cancellation()
   private let start = ContinuousClock.now
   private let state = Mutex(State())
 
-  init(_ image: String) { self.image = image }
+  init(_ image: String, login: RegistryLogin?) {
+    self.image = image
+    self.login = login
+  }
 
   var progress: ImageDownload {
     let seconds = (ContinuousClock.now - start).components.seconds
@@ -69,7 +73,7 @@ final class ImagePull: Sendable {
     try Folder.create(staging)
     // What cannot be removed now is removed at the worker's next start.
     defer { try? Program.remove(staging) }
-    let command = try engine.pullCommand(for: image, staging: staging)
+    let command = try engine.pullCommand(for: image, login: login, staging: staging)
     state.withLock { $0.lastActivity = .now }
     // The download must not outlive the worker, whose successor clears the staging folder.
     let words = ["--pdeathsig", "KILL"] + command.words

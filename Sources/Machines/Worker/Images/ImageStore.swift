@@ -7,12 +7,18 @@ import WorkerProtocol
 /// The images of leases. A download belongs to the store and not to a start of a lease, so it continues through pauses
 /// and restarts of the container for as long as anybody wants the image.
 final class ImageStore: Sendable {
+  /// A download with a login is shared only by leases that have the same login.
+  private struct Source: Hashable {
+    let image: String
+    let login: RegistryLogin?
+  }
+
   private struct State {
     /// The images of present and later leases.
     var wanted: [String] = []
     /// How many starts are about to give each image to a container.
     var claims: [String: Int] = [:]
-    var pulls: [String: ImagePull] = [:]
+    var pulls: [Source: ImagePull] = [:]
     /// When the registry last confirmed a renter's image.
     var confirmed: [String: ContinuousClock.Instant] = [:]
     /// When the background download last looked at each image.
@@ -48,7 +54,7 @@ final class ImageStore: Sendable {
 
   /// The download of an image; nil when none runs.
   func download(of image: String) -> ImageDownload? {
-    state.withLock { $0.pulls[ImageName.canonical(image)] }?.progress
+    state.withLock { $0.pulls.values.first { $0.image == ImageName.canonical(image) } }?.progress
   }
 
   /// The images that the provider keeps ready and that may be published: never a renter's, and none whose name would
@@ -68,7 +74,7 @@ final class ImageStore: Sendable {
     let next: String? = state.withLock { state in
       state.wanted = now.map(ImageName.canonical) + later
       let needed = needed(state)
-      for (image, pull) in state.pulls where !needed.contains(image) { pull.cancellation.cancel() }
+      for pull in state.pulls.values where !needed.contains(pull.image) { pull.cancellation.cancel() }
       state.prefetched = state.prefetched.filter { needed.contains($0.key) && .now < $0.value + Self.prefetchInterval }
       // Leases that wait get the whole line.
       guard !state.isPrefetching, state.claims.isEmpty,
@@ -81,7 +87,7 @@ final class ImageStore: Sendable {
     guard let next else { return }
     Thread.detachNewThread {
       do {
-        try self.ensure(next, isKnown: true, Program.Cancellation())
+        try self.ensure(next, login: nil, isKnown: true, Program.Cancellation())
       } catch {
         self.log("could not pre-pull the image \(next): \(error)")
       }
@@ -97,7 +103,8 @@ final class ImageStore: Sendable {
   ///   - isKnown: whether the lease has had the image before.
   ///   - use: gets the name under which the engine has the image.
   func fetch<Value>(
-    _ name: String, isKnown: Bool, _ cancellation: Program.Cancellation, _ use: (String) throws -> Value
+    _ name: String, login: RegistryLogin?, isKnown: Bool, _ cancellation: Program.Cancellation,
+    _ use: (String) throws -> Value
   ) throws -> Value {
     let image = ImageName.canonical(name)
     state.withLock { state in
@@ -110,13 +117,15 @@ final class ImageStore: Sendable {
         if state.claims[image] == 0 { state.claims[image] = nil }
       }
     }
-    try ensure(image, isKnown: isKnown, cancellation)
+    try ensure(image, login: login, isKnown: isKnown, cancellation)
     return try use(image)
   }
 
   /// The registry is asked about a renter's image even if the machine has it, so that no renter gets an image that only
   /// the provider may see.
-  private func ensure(_ image: String, isKnown: Bool, _ cancellation: Program.Cancellation) throws {
+  private func ensure(_ image: String, login: RegistryLogin?, isKnown: Bool, _ cancellation: Program.Cancellation)
+    throws
+  {
     let isOwn = own.contains(image)
     // The lock waits for a removal that began before the image was claimed.
     let isProvenPublic = cache.withLock { $0[image]?.bytes != nil }
@@ -127,7 +136,8 @@ final class ImageStore: Sendable {
     if isHere, isFresh { return }
     if !isOwn, !isHere || isProvenPublic { try changeCache { $0.use(image) } }
 
-    let pull = runningPull(of: image, mayFallBack: isHere && isProvenPublic)
+    let pull = runningPull(
+      from: Source(image: image, login: login), mayFallBack: isHere && isProvenPublic && login == nil)
     while true {
       if let result = pull.result { return try result.get() }
       guard !cancellation.isCancelled else { throw StorageError("it was stopped") }
@@ -136,20 +146,20 @@ final class ImageStore: Sendable {
   }
 
   /// - Parameter mayFallBack: whether the copy on this machine will do if the registry fails.
-  private func runningPull(of image: String, mayFallBack: Bool) -> ImagePull {
+  private func runningPull(from source: Source, mayFallBack: Bool) -> ImagePull {
     state.withLock { state in
-      if let pull = state.pulls[image], !pull.cancellation.isCancelled { return pull }
-      let pull = ImagePull(image)
-      state.pulls[image] = pull
+      if let pull = state.pulls[source], !pull.cancellation.isCancelled { return pull }
+      let pull = ImagePull(source.image, login: source.login)
+      state.pulls[source] = pull
       Thread.detachNewThread {
         var result = Result<Void, StorageError>.success(())
         do {
           try self.download(pull, retries: !mayFallBack)
         } catch {
-          if mayFallBack { self.log("using the local copy of the image \(image): \(error)") }
+          if mayFallBack { self.log("using the local copy of the image \(source.image): \(error)") }
           if !mayFallBack { result = .failure(StorageError("\(error)")) }
         }
-        self.state.withLock { if $0.pulls[image] === pull { $0.pulls[image] = nil } }
+        self.state.withLock { if $0.pulls[source] === pull { $0.pulls[source] = nil } }
         pull.finish(result)
       }
       return pull
@@ -164,6 +174,7 @@ final class ImageStore: Sendable {
     try pull.run(with: engine, staging: staging, retries: retries) { self.remove(beyond: 0) > 0 }
     guard let details = try engine.inspect(image: image) else { throw StorageError("the engine has lost it") }
     if former == nil { log("the image \(image) is ready: \(details.bytes / 1_000_000) MB") }
+    guard pull.login == nil else { return try forgetThatIsPublic(image) }
     state.withLock { state in
       state.confirmed = state.confirmed.filter { .now < $0.value + Self.freshness }
       state.confirmed[image] = .now
@@ -173,6 +184,16 @@ final class ImageStore: Sendable {
     // A tag that has moved leaves its former image without a name. It is removed once no lease holds it.
     guard let former, former.id != details.id, let left = try engine.inspect(image: former.id) else { return }
     if left.tags?.isEmpty ?? true { try changeCache { $0.use(former.id) } }
+  }
+
+  /// What a login has downloaded is given to no lease without the registry's consent, and goes with its last lease.
+  private func forgetThatIsPublic(_ image: String) throws {
+    state.withLock { $0.confirmed[image] = nil }
+    try changeCache { cache in
+      guard cache[image] != nil else { return }
+      cache.remove(image)
+      cache.use(image)
+    }
   }
 
   /// Removes renters' images that no lease has, as far as they exceed their room.

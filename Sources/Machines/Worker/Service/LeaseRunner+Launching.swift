@@ -29,7 +29,7 @@ extension LeaseRunner {
       try disk.detachRoot()
       try engine.remove(imageHolder)
     }
-    let imageFiles = try holdImage(wanted.image, isKnown: !isNew, cancellation)
+    let imageFiles = try holdImage(of: wanted, isKnown: !isNew, cancellation)
     let image = try engine.image(heldBy: imageHolder)
     var container = wanted
     container.engine = settings.engine
@@ -71,10 +71,15 @@ extension LeaseRunner {
   }
 
   /// - Returns: the folder with the image's files.
-  private func holdImage(_ image: String, isKnown: Bool, _ cancellation: Program.Cancellation) throws -> String {
+  private func holdImage(of container: MadeContainer, isKnown: Bool, _ cancellation: Program.Cancellation) throws
+    -> String
+  {
+    let image = container.image
+    // The login is for the renter's image, and not for the provider's that may replace it.
+    let login = image == container.setup.image ? RegistryLogin(environment: container.setup.environment) : nil
     noteAwaited(image: image)
     defer { noteAwaited(image: nil) }
-    return try surroundings.images.fetch(image, isKnown: isKnown, cancellation) { name in
+    return try surroundings.images.fetch(image, login: login, isKnown: isKnown, cancellation) { name in
       try engine.hold(name, as: imageHolder)
       return try engine.files(heldBy: imageHolder, cancellation)
     }

@@ -62,18 +62,21 @@ extension LeaseRunner {
     let gpus = try waitForGPUs(held, cancellation)
     if isFirst { try requireUnused(gpus) }
     let own = surroundings.settings.images[0]
+    let hasFiles = LeaseDisk(folder: folder).bytes != nil
     func start(_ container: MadeContainer) throws {
       try launch(container, for: .lease, on: gpus, minimumDiskBytes: held.lease.minimumDiskBytes, cancellation)
     }
     do {
       try start(MadeContainer(setup: setup, image: setup.image ?? own))
     } catch {
-      // A renter who mistypes an image keeps the lease and its files.
       guard let image = setup.image, image != own, !(error is StartFailure), !cancellation.isCancelled else {
         throw error
       }
+      let problem = "The image \(image) does not run here: \(error)."
+      guard hasFiles else { throw StartFailure.badImage(problem) }
+      // A renter who mistypes another image keeps the lease and its files.
       try engine.remove(name)
-      let notice = "The image \(image) does not run here: \(error). This is \(own)."
+      let notice = "\(problem) This is \(own)."
       try start(MadeContainer(setup: setup, image: own, notice: notice))
     }
   }

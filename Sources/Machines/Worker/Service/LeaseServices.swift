@@ -21,7 +21,9 @@ struct LeaseServices {
       var progress = runner.progress
       // An extension has the container that an earlier lease was sold, which proves nothing about its own profile.
       let hasOwnContainer = live != nil && held.id == held.lease.lease
-      if hasOwnContainer { progress.allocation = (try? runner.folder.madeWith.load())?.allocation }
+      let container = live == nil ? nil : try? runner.folder.madeWith.load()
+      if hasOwnContainer { progress.allocation = container?.allocation }
+      progress.imageProblem = container?.notice
       connection.put(progress)
     // A renter's node signs readings only for a machine that answers, and unsigned readings pause a lease.
     case (.load, nil) where runner.progress.download != nil: serveLoad()

@@ -28,6 +28,7 @@ final class ContainerTools: Sendable {
     Tool(name: "sleep", places: ["sleep"]),
     Tool(name: "rsync", places: ["rsync"], package: "rsync", isCommand: true),
     Tool(name: "scp", places: ["scp"], isCommand: true),
+    Tool(name: "dtach", places: ["dtach"], isCommand: true),
   ]
 
   /// The programs without which no renter gets in, where they can be, and the Debian packages that have them.

@@ -165,6 +165,7 @@ extension ClusterWorker {
     for kind in [KubernetesAPI.Kind.pods, .secrets, .volumeClaims, .networkPolicies] {
       try await api.delete(kind, named: name)
     }
+    try await api.delete(.secrets, named: PodPlan.loginName(ofPod: name))
   }
 
   private func claimedObjects() -> Set<String> {

@@ -54,6 +54,7 @@ struct PodServices: Sendable {
     var progress = LeaseProgress(
       download: download, outOfMemoryKills: container.formerKills + container.kills,
       memoryLimitBytes: allocation?.memoryBytes)
+    if container.live != nil { progress.imageProblem = launcher.pods[pod]?.annotations[ClusterLabel.notice] }
     // An extension has the container that an earlier lease was sold, which proves nothing about its own profile.
     if held.id == held.lease.lease { progress.allocation = allocation }
     return progress
