@@ -1,5 +1,6 @@
 import Jobs
 import NodeAPI
+import Purchasing
 import Testing
 
 @testable import P2PNode
@@ -32,10 +33,12 @@ struct JobMachineTests {
     return offer
   }
 
+  private func request(for task: JobTask) -> PurchaseRequest {
+    Job(id: "", task: task, createdMs: 0, results: "").machineRequest
+  }
+
   private func candidates(_ task: JobTask, _ offers: [OrderDocument]) -> [Candidate] {
-    let job = Job(id: "", task: task, createdMs: 0, results: "")
-    let all = offers.compactMap { Candidate($0, task.resources[0], for: job, leases: [], slotMs: 10_000, now: 0) }
-    return Placement(workMs: hour, dataBytes: 0).sorted(all)
+    request(for: task).candidates(among: offers, leases: [], slotMs: 10_000, now: 0)
   }
 
   private func owners(_ task: JobTask, _ offers: [OrderDocument]) -> [String] {
@@ -64,11 +67,27 @@ struct JobMachineTests {
   @Test("a task that no machine is large enough for is told why")
   func shortfall() throws {
     let known = Array(offers.dropFirst())
-    let reason = try #require(try task("disk_size: 2TB").shortfall(among: known))
+    let reason = try request(for: task("disk_size: 2TB")).shortage(among: known, slotMs: 1000, currency: "USD", now: 0)
     #expect(reason.hasSuffix("1 GPU in one machine, at least 2000 GB disk, but the best on offer is 1000 GB disk"))
-    #expect(try task("disk_size: 1TB").shortfall(among: known) == nil)
-    #expect(try task("disk_size: 2TB").shortfall(among: []) == nil)
     #expect(throws: JobError.self) { try task("", "--ram", "64") }
+  }
+
+  @Test("a purchase that finds nothing names the first requirement that no offer meets")
+  func shortage() {
+    func reason(_ change: (inout PurchaseRequest) -> Void) -> String {
+      var request = PurchaseRequest(machines: [MachineRequest(gpuClasses: ["h100-sxm-80g"], gpus: 2)], durationMs: hour)
+      change(&request)
+      let offers = [offer("a", at: 2_000_000, disk: nil) { $0.minimumGpus = 2 }]
+      return request.shortage(among: offers, slotMs: 1000, currency: "USD", now: 0)
+    }
+    let reasons = [
+      reason { $0.machines?[0].gpuClasses = ["v100-16g"] }: "nobody offers such GPUs",
+      reason { $0.machines?[0].gpus = 9 }: "the largest has 8",
+      reason { $0.machines?[0].gpus = 1 }: "leases of at least 2",
+      reason { $0.machines?[0].hourlyMicros = 3_990_000 }: "costs 4.00 USD an hour",
+      reason { $0.durationMs = 13 * hour }: "the longest is free for 12h",
+    ]
+    for (reason, expected) in reasons { #expect(reason.contains(expected)) }
   }
 
   @Test("a template's CUDA version and the size of the provider's machines apply by themselves")

@@ -1,5 +1,6 @@
 import Jobs
 import NodeAPI
+import Purchasing
 import Testing
 
 extension JobTests {
@@ -38,12 +39,16 @@ extension JobTests {
     var piece = QuoteDocument.Piece(
       offer: "", provider: "", providerRecord: RecordDocument(), gpuClass: "", gpus: 4, startMs: 0, endMs: hour,
       priceMicros: 2_000_000, totalMicros: 0)
+    func plan() -> PurchasePlan {
+      PurchasePlan(piece, choice: 0, for: job.machineRequest, isUnattended: false, currency: "USD")
+    }
     piece.terms = ProviderTermsDocument(requiresCover: false, creditMicros: 20_000_000, earlyEnd: nil, payments: [])
-    #expect(job.coveredMs(of: 7 * hour, like: piece, stepMs: hour) == 2 * hour)
+    #expect(job.coveredMs(of: 7 * hour, like: plan(), stepMs: hour) == 2 * hour)
     piece.deposit = DepositDocument(noticeMs: 1)
-    #expect(job.coveredMs(of: 7 * hour, like: piece, stepMs: hour) == 7 * hour)
+    piece.deposit?.availableMicros = 100_000_000
+    #expect(job.coveredMs(of: 7 * hour, like: plan(), stepMs: hour) == 7 * hour)
     job.budgetMicros = job.spentMicros + 33_000_000
-    #expect(job.coveredMs(of: 7 * hour, like: piece, stepMs: hour) == 4 * hour)
+    #expect(job.coveredMs(of: 7 * hour, like: plan(), stepMs: hour) == 4 * hour)
   }
 
   @Test("the user is warned half an hour before the budget stops the task, and no longer once it is raised")

@@ -1,5 +1,6 @@
 import Jobs
 import NodeAPI
+import Purchasing
 import Testing
 
 @Suite("What a job buys")
@@ -30,9 +31,9 @@ struct JobTests {
     (job.budgetMicros, job.machines) = (price * 7 + 5, [Job.Machine(resources: JobTask.Resources(), stepMs: hour)])
     while case let span = job.affordableMs(of: hour, hourlyMicros: price * 4, slotMs: 10_000), span > 0 {
       job.machines[0].leases.append(
-        FakeNode.lease(.ready) { $0.totalMicros = Job.micros(hourly: price * 4, for: span) })
+        FakeNode.lease(.ready) { $0.totalMicros = Billing.micros(hourly: price * 4, for: span) })
     }
-    #expect((0..<Job.micros(hourly: price * 4, for: 10_000)).contains(job.budgetMicros - job.spentMicros))
+    #expect((0..<Billing.micros(hourly: price * 4, for: 10_000)).contains(job.budgetMicros - job.spentMicros))
   }
 
   @Test("a machine is extended in its last minutes, and one that has failed costs only until it was left")

@@ -3,6 +3,7 @@ import Jobs
 import Market
 import NodeAPI
 import Programs
+import Purchasing
 import Testing
 
 @testable import P2PNode
@@ -149,13 +150,13 @@ struct TaskScriptTests {
     let offered = ["550.54", "570.86", nil].map {
       MachineDocument(gpus: 1, perGPU: nil, offeredDriver: $0, isProbed: false)
     }
-    #expect(try offered.map(resources("--driver", "570").accepts) == [false, true, false])
-    #expect(try offered.map(resources("--template", "vllm").accepts) == [false, true, true])
+    #expect(try offered.map(resources("--driver", "570").request.accepts) == [false, true, false])
+    #expect(try offered.map(resources("--template", "vllm").request.accepts) == [false, true, true])
     var oldCUDA = MachineDocument(gpus: 1)
     oldCUDA.cuda = "12.2"
     let images = ["nvidia/cuda:13.0.0-base", "pytorch/pytorch:2.8.0-cuda12.8-cudnn9", "rapids:25-cu130", "python:3.13"]
-    #expect(try images.map { try resources("--image", $0).accepts(oldCUDA) } == [false, true, false, true])
-    #expect(try offered.map(resources().accepts) == [true, true, true])
+    #expect(try images.map { try resources("--image", $0).request.accepts(oldCUDA) } == [false, true, false, true])
+    #expect(try offered.map(resources().request.accepts) == [true, true, true])
     #expect(try resources("--template", "vllm").gpuClasses == ["h100"])
     #expect(throws: JobError.self) { try resources("--template", "vllm", "--class", "v100") }
     #expect(throws: JobError.self) { try resources("--driver", "newest") }

@@ -38,6 +38,9 @@ package struct AcceleratorName {
     model = Self.aliases[model] ?? model
   }
 
+  /// The short names by which the classes can be asked for.
+  package static func models(of classes: [GPUClass]) -> [String] { Set(classes.compactMap(\.modelNames.last)).sorted() }
+
   /// The ids of the classes that it stands for.
   package func matches(among classes: [GPUClass]) -> [String] {
     if classes.contains(where: { $0.id == text }) { return [text] }

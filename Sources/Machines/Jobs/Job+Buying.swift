@@ -1,4 +1,5 @@
 import NodeAPI
+import Purchasing
 
 /// What a job buys, and when.
 ///
@@ -16,16 +17,16 @@ extension Job {
 
   /// As much of a span as the budget still buys, in whole slots.
   package func affordableMs(of spanMs: Int64, hourlyMicros: Int64, slotMs: Int64) -> Int64 {
-    min(spanMs, Self.milliseconds(boughtWith: budgetMicros - spentMicros, at: hourlyMicros) / slotMs * slotMs)
-  }
-
-  private static func milliseconds(boughtWith micros: Int64, at hourlyMicros: Int64) -> Int64 {
-    Int64(clamping: Int128(max(0, micros)) * 3_600_000 / Int128(max(1, hourlyMicros)))
+    min(spanMs, Billing.milliseconds(boughtWith: budgetMicros - spentMicros, at: hourlyMicros) / slotMs * slotMs)
   }
 
   // MARK: The planned time
 
   /// How much time a new machine should have in advance, in whole steps.
+  package func plannedMs(on plan: PurchasePlan) -> Int64 {
+    plannedMs(stepMs: plan.terms.durationMs, preparationMs: plan.preparationMs)
+  }
+
   package func plannedMs(stepMs: Int64, preparationMs: Int64) -> Int64 {
     guard let unattendedMs = task.unattendedMs, unattendedMs - workDoneMs > stepMs else { return stepMs }
     return (preparationMs + unattendedMs - workDoneMs).roundedUp(to: stepMs)
@@ -53,12 +54,23 @@ extension Job {
 
   /// As many whole steps of a span as the budget and the renter's cover allow.
   ///
-  /// - Parameter piece: a quote for one step, which has the price and the cover.
-  package func coveredMs(of spanMs: Int64, like piece: QuoteDocument.Piece, stepMs: Int64) -> Int64 {
-    let coverMicros = piece.isPaidByWallet ? .max : piece.account?.spareCoverMicros ?? piece.terms?.creditMicros ?? 0
-    let hourlyMicros = piece.priceMicros * piece.gpus * Int64(task.machineCount)
-    let longest = Self.milliseconds(boughtWith: min(coverMicros, budgetMicros - spentMicros), at: hourlyMicros)
+  /// - Parameter step: the plan for one step, which has the price and the cover.
+  package func coveredMs(of spanMs: Int64, like step: PurchasePlan, stepMs: Int64) -> Int64 {
+    let availableMicros = min(step.coverMicros, budgetMicros - spentMicros)
+    let longest = Billing.milliseconds(boughtWith: availableMicros, at: step.hourlyMicros)
     return min(spanMs, longest) / stepMs * stepMs
+  }
+
+  /// How much of its planned time the job holds on a new machine, as far as that is free and covered.
+  package func coveredPlannedMs(on step: PurchasePlan) -> Int64 {
+    coveredMs(of: min(plannedMs(on: step), step.freeMs), like: step, stepMs: step.terms.durationMs)
+  }
+
+  /// Whether the job buys its planned time at once: because the provider bills only what is used, or because it is too
+  /// short for a trial period.
+  package func buysPlannedTimeAtOnce(on step: PurchasePlan) -> Bool {
+    let skipsTrial = step.terms.earlyEnd == .used || !needsTrial(plannedMs: plannedMs(on: step))
+    return step.quote.terms?.unattendedKeepMs != nil && skipsTrial && coveredPlannedMs(on: step) > step.terms.durationMs
   }
 
   /// Until when the present machine runs if the renter pays nothing more.
@@ -66,7 +78,7 @@ extension Job {
   /// - Parameter account: the one with its provider.
   package func coveredEndMs(by account: AccountDocument) -> Int64 {
     guard let machine = machines.last else { return 0 }
-    return machine.endMs - Self.milliseconds(boughtWith: account.lackingCoverMicros, at: machine.hourlyMicros)
+    return machine.endMs - Billing.milliseconds(boughtWith: account.lackingCoverMicros, at: machine.hourlyMicros)
   }
 
   /// The spans to ask a provider for, the longest first, in case it is not free for all of the first.
@@ -93,41 +105,53 @@ extension Job {
     return max(0, plannedEndMs - machine.endMs).roundedUp(to: machine.stepMs)
   }
 
-  /// The question for the time right after what the present machine has.
-  package func extending(by spanMs: Int64) -> QuoteRequest? {
-    guard let last = machines.last?.leases.last else { return nil }
-    var question = QuoteRequest(gpuClass: last.gpuClass, gpus: last.gpus, from: last.counterparty, for: spanMs)
-    question.startMs = last.endMs
-    question.withinMs = spanMs
-    return question
+  // MARK: Requests
+
+  /// The request for the first step on a new machine.
+  package var machineRequest: PurchaseRequest {
+    var request = PurchaseRequest(machines: task.resources.map(\.request), durationMs: min(task.stepMs, task.workMs))
+    request.count = Int64(task.machineCount)
+    request.workMs = workLeftMs
+    request.near = task.near
+    request.avoidedProviders = avoided.sorted()
+    // The job authorizes that itself, after its trial period.
+    request.unattended = false
+    return request
   }
 
-  /// The bid for a quoted span; nil when the job may not pay that.
-  package func bid(for piece: QuoteDocument.Piece, on machine: Machine, slotMs: Int64) -> OrderRequest? {
-    let count = Int64(task.machineCount)
-    // The quote is for the provider's cheapest machine, and a group may have more expensive ones.
-    let present = count == 1 ? [] : machine.members.compactMap(\.leases.last?.priceMicros)
-    let price = present.reduce(piece.priceMicros, max)
-    let hourly = price * piece.gpus
-    let span = affordableMs(of: piece.endMs - piece.startMs, hourlyMicros: hourly * count, slotMs: slotMs)
-    // A provider that has raised its price by more than a quarter has to win against the others again.
-    let first = machine.leases.first?.priceMicros ?? piece.priceMicros
-    guard span > 0, hourly <= machine.resources.hourlyMicros ?? .max, piece.priceMicros <= first + first / 4 else {
-      return nil
+  /// The request for another span on the machine of a plan.
+  package func request(like plan: PurchasePlan, for spanMs: Int64) -> PurchaseRequest {
+    var request = machineRequest
+    request.durationMs = spanMs
+    request.provider = plan.terms.provider
+    for index in task.resources.indices {
+      request.machines?[index].gpuClasses = index == plan.terms.choice ? [plan.terms.gpuClass] : []
     }
-    var bid = OrderRequest(side: .bid, gpuClasses: [piece.gpuClass], gpus: piece.gpus, priceMicros: price)
-    bid.durationMs = span
-    bid.timeInForce = "fok"
-    bid.requirements = RequirementsDocument(provider: piece.provider)
-    // A new machine may slip by a slot while the bid is on its way. A group takes a second round of messages.
-    let slipMs = machine.leases.isEmpty ? min(count, 2) * slotMs : 0
-    bid.startMs = machine.leases.last?.endMs
-    bid.endMs = piece.startMs + span + slipMs
-    bid.machines = count == 1 ? nil : count
-    // A group that is free only later must not be looked for from now on, slot by slot.
-    if count > 1, bid.startMs == nil { bid.startMs = piece.startMs }
-    bid.extends = machine.leases.last?.id ?? OrderRequest.newMachine
-    return bid
+    return request
+  }
+
+  /// The request for the time right after what the present machine has.
+  package func extending(by spanMs: Int64) -> PurchaseRequest? {
+    guard let last = machines.last?.leases.last else { return nil }
+    var request = PurchaseRequest(extending: last.id, durationMs: spanMs)
+    request.count = Int64(task.machineCount)
+    return request
+  }
+
+  /// The purchase of as much of a plan as the budget allows; nil when the job may not pay its price.
+  package func order(for plan: PurchasePlan, on machine: Machine, slotMs: Int64) -> PurchaseOrder? {
+    var terms = plan.terms
+    let hourlyMicros = terms.priceMicros * terms.gpus
+    terms.durationMs = affordableMs(of: terms.durationMs, hourlyMicros: plan.hourlyMicros, slotMs: slotMs)
+    terms.totalMicros = Billing.micros(hourly: hourlyMicros, for: terms.durationMs) * Int64(task.machineCount)
+    terms.unattendedMs = 0
+    // A provider that has raised its price steeply has to win against the others again.
+    let firstMicros = machine.members.compactMap(\.leases.first?.priceMicros).max() ?? terms.priceMicros
+    guard terms.durationMs > 0, hourlyMicros <= machine.resources.hourlyMicros ?? .max,
+      !Billing.isSteepRise(from: firstMicros, to: terms.priceMicros)
+    else { return nil }
+    let request = machine.leases.isEmpty ? request(like: plan, for: terms.durationMs) : extending(by: terms.durationMs)
+    return request.map { PurchaseOrder(request: $0, terms: terms) }
   }
 
   // MARK: The end
@@ -145,22 +169,5 @@ extension Job {
     let moreMs = affordableMs(of: 2 * Self.budgetNoticeMs, hourlyMicros: machine.hourlyMicros, slotMs: slotMs)
     let stopMs = signalMs(forEndAt: machine.endMs + moreMs)
     return moreMs < 2 * Self.budgetNoticeMs && (0...horizonMs).contains(stopMs - now) ? stopMs : nil
-  }
-}
-
-extension QuoteRequest {
-  /// A question to one provider, for a start within a day.
-  package init(gpuClass: String, gpus: Int64, from provider: String, for milliseconds: Int64) {
-    self.init(gpuClasses: [gpuClass], gpus: gpus)
-    durationMs = milliseconds
-    withinMs = milliseconds + 86_400_000
-    requirements = RequirementsDocument(provider: provider)
-  }
-}
-
-extension RequirementsDocument {
-  fileprivate init(provider: String) {
-    self.init()
-    providers = [provider]
   }
 }

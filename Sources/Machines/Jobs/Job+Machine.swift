@@ -1,4 +1,5 @@
 import NodeAPI
+import Purchasing
 
 extension Job {
   /// One machine of a group: leases that follow each other.
@@ -111,7 +112,7 @@ extension Job {
       let from = isInherited ? max(lease.startMs, sinceMs) : lease.startMs
       let until = isRestFree ? stopMs : lease.endMs
       guard from > lease.startMs || until < lease.endMs else { return lease.totalMicros }
-      return Job.micros(hourly: lease.priceMicros * lease.gpus, for: max(0, until - from).roundedUp(to: 1000))
+      return Billing.micros(hourly: lease.priceMicros * lease.gpus, for: max(0, until - from).roundedUp(to: 1000))
     }
 
     /// Adds the leases of one step, one for each machine.

@@ -1,4 +1,5 @@
 import NodeAPI
+import Purchasing
 
 /// Keeping a machine after its job, so that the next launch needs no purchase, no download and no full upload.
 extension Job {
@@ -43,7 +44,7 @@ extension Job {
   /// What the expected work costs on a machine that was taken over.
   package func expectedMicros(onInherited machine: Machine) -> Int64 {
     let missingMs = max(0, machine.sinceMs + task.workMs - machine.endMs).roundedUp(to: machine.stepMs)
-    return Self.micros(hourly: machine.hourlyMicros, for: machine.isBilledByUse ? task.workMs : missingMs)
+    return Billing.micros(hourly: machine.hourlyMicros, for: machine.isBilledByUse ? task.workMs : missingMs)
   }
 
   /// The machine that an earlier job keeps, as this job would have it; nil if there is none that suits the task.
@@ -54,8 +55,8 @@ extension Job {
     else { return nil }
     let figures = lease.machine ?? MachineDocument(gpus: lease.gpus)
     let suitable = task.resources.filter { kind in
-      kind.gpuClasses.contains(lease.gpuClass) && kind.gpus == lease.gpus && kind.accepts(figures)
-        && kind.unknownSizes(of: figures).isEmpty && lease.priceMicros * lease.gpus <= kind.hourlyMicros ?? .max
+      kind.gpuClasses.contains(lease.gpuClass) && kind.gpus == lease.gpus && kind.request.accepts(figures)
+        && kind.request.unknownSizes(of: figures).isEmpty && lease.priceMicros * lease.gpus <= kind.hourlyMicros ?? .max
     }
     guard let resources = suitable.min(by: { $0.rank < $1.rank }) else { return nil }
 

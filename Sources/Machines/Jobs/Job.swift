@@ -1,4 +1,3 @@
-import Market
 import NodeAPI
 
 /// A task on its way to a result.
@@ -39,8 +38,11 @@ package struct Job: Codable, Hashable, Sendable {
   /// The task's exit status.
   package var status: Int32?
   package var machines: [Machine] = []
-  /// The bid whose outcome is not known yet. It is written down first, and its number is its idempotency key.
+  /// The purchase whose outcome is not known yet. It is written down first, and its number is its idempotency key.
+  package var purchase: PurchaseOrder?
+  /// Where an earlier version has written down a bid in the same way.
   package var bid: OrderRequest?
+  /// How many purchases it has begun.
   package var bids = 0
 
   package init(id: String, task: JobTask, createdMs: Int64, results: String) {
@@ -66,10 +68,5 @@ package struct Job: Codable, Hashable, Sendable {
       leases[0].terms?.connectsLeases != true || leases.count >= Self.mostFailuresOfCluster
     }
     return Set(providers.keys)
-  }
-
-  /// The price of some time at an hourly rate.
-  package static func micros(hourly: Int64, for milliseconds: Int64) -> Int64 {
-    Price(micros: hourly).total(gpus: 1, seconds: milliseconds / 1000)?.micros ?? .max
   }
 }

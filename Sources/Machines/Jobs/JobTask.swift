@@ -1,4 +1,5 @@
 import NodeAPI
+import Purchasing
 
 /// What a renter wants to have done.
 package struct JobTask: Codable, Hashable, Sendable {

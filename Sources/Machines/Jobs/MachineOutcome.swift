@@ -37,6 +37,7 @@ package enum MachineOutcome: Equatable, Sendable {
       case (.renter, .renter, _): .stopped
       case (.renter, _, .renterAbsent): .left(reason, .absentRenter)
       case (.renter, _, .unpaid): .failed("\(reason). See what you owe with: p2pnode accounts \(provider)")
+      case (.renter, _, _) where lease.readyMs == nil: .failed("\(reason). Check the image's name")
       case (.renter, _, _): .failed("\(reason). Check whether the task changes system files")
       }
   }

@@ -9,6 +9,9 @@ package struct TaskPlaces: Sendable {
   /// Where the worker puts an rsync for images that have none, or an old one.
   package static let tools = "/run/p2pnode/tools/bin"
 
+  /// The command that runs that rsync on the machine.
+  package static let rsync = "PATH=\(tools):$PATH rsync"
+
   let attempt: String
   /// The folder that outlives the container.
   let workspace: String

@@ -28,13 +28,7 @@ extension Bucket {
   func upload(from outbox: String) async throws {
     guard (try? FileManager.default.contentsOfDirectory(atPath: outbox))?.isEmpty == false else { return }
     try await copying("written") {
-      if route == .localFolder {
-        _ = try await BackgroundProgram.run([
-          "rsync", "--recursive", "--times", "--update", "--exclude=.~tmp~", outbox + "/", location,
-        ])
-      } else {
-        _ = try await Rclone.run(["copy", "--update", "--exclude", ".~tmp~/", outbox, location])
-      }
+      _ = try await Rclone.run(["copy", "--update", "--exclude", ".~tmp~/", outbox, location])
     }
   }
 

@@ -2,8 +2,7 @@ import Files
 import Foundation
 import Jobs
 import NodeFiles
-import Programs
-import Store
+import WorkerProtocol
 
 /// What commands and the runner change in a job's folder.
 extension JobFolder {
@@ -14,6 +13,10 @@ extension JobFolder {
     let variables: [[String]]
     /// Those with which rclone reaches the job's buckets. They are never sent.
     var storageVariables: [[String]]?
+
+    var registryLogin: RegistryLogin? {
+      RegistryLogin(environment: Dictionary(variables.map { ($0[0], $0[1]) }) { $1 })
+    }
   }
 
   /// What the user has changed since the launch. Only the runner writes `job.json`, so this has a file of its own.
@@ -58,22 +61,13 @@ extension JobFolder {
     try save(job)
   }
 
-  /// Whether nothing is left to do for it.
-  var isDone: Bool { !has("private/secrets") }
   func markDone() throws { try FileManager.default.removeItem(atPath: file("private")) }
-
-  var isToStop: Bool { has("stop") }
-
-  var isToRelease: Bool { has("release") }
 
   /// Tells the runner to stop the job, or to give back the machine of one that is over, and waits a while until it has.
   func stop() async throws {
     let job = try job()
-    guard job.state.isOver else {
-      try WholeFile.replace(file("stop"), with: "")
-      return try await wait(seconds: Self.stopSeconds + Int(job.task.graceMs / 1000))
-    }
-    try WholeFile.replace(file("release"), with: "")
+    try requestStop()
+    guard job.state.isOver else { return try await wait(seconds: Self.stopSeconds + Int(job.task.graceMs / 1000)) }
     try await wait(seconds: Self.stopSeconds) { _ in isDone }
   }
 
@@ -109,12 +103,6 @@ extension JobFolder {
       if try holds(job()) { return }
       try await Task.sleep(for: .milliseconds(100))
     }
-  }
-
-  /// Starts the runner, unless one runs or none is needed. It belongs to no terminal.
-  func resume() throws {
-    guard !isDone, (try? DirectoryLock(directory: file(""))) != nil else { return }
-    try Program.run("setsid", ["--fork", SSHHosts.program, "job", id, "run", "--data", directory.path])
   }
 
   /// Starts the runners that a restart has ended, except where this process could not write the outputs.

@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeFiles
+import WorkerProtocol
 
 /// Getting a machine for a job, and more time on it.
 extension JobRunner {
@@ -30,12 +31,12 @@ extension JobRunner {
     let deadline = SuspendingClock.now + Self.longestSearch
     while !folder.isToStop {
       try followWishes()
-      let market = try await JobMarket(for: job, client)
-      if try await buyMachine(in: market) { return }
+      let found = try await client.call(API.planPurchase, body: job.machineRequest)
+      if try await buyMachine(among: found.plans) { return }
       guard SuspendingClock.now < deadline else {
         throw JobError("no suitable machine became available within an hour")
       }
-      let reason = market.shortfall.map { " (\($0))" } ?? ""
+      let reason = found.reason.map { " (\($0))" } ?? ""
       try tell("waiting for a machine to become available\(reason)", .buying)
       try await Task.sleep(for: .seconds(10))
     }
@@ -62,23 +63,22 @@ extension JobRunner {
   }
 
   /// - Returns: whether it has bought one.
-  private func buyMachine(in market: JobMarket) async throws -> Bool {
-    let shown = market.candidates.filter { job.bids == 0 && $0.offer.owner == job.firstProvider }
-    var isBudgetUsedUp = !market.candidates.isEmpty
-    for candidate in shown + market.candidates {
-      var machine = Job.Machine(resources: candidate.resources, stepMs: candidate.machine.stepMs)
-      machine.hasStatedDisk = candidate.figures.diskMib != nil
-      let shortestMs = max(candidate.offer.minimumMs ?? 0, job.shortestUsefulMs)
-      let pieces = [try await market.longerFirstPurchase(of: candidate, for: job, client), candidate.piece]
-      for piece in pieces.compactMap({ $0 }) {
-        guard let bid = job.bid(for: piece, on: machine, slotMs: market.network.slotMs),
-          bid.durationMs ?? 0 >= shortestMs
+  private func buyMachine(among steps: [PurchasePlan]) async throws -> Bool {
+    let slotMs = try await client.call(API.network).slotMs
+    let shown = steps.filter { job.bids == 0 && $0.terms.provider == job.firstProvider }
+    var isBudgetUsedUp = !steps.isEmpty
+    for step in shown + steps {
+      var machine = Job.Machine(resources: job.task.resources[step.terms.choice], stepMs: step.terms.durationMs)
+      machine.hasStatedDisk = step.quote.machine?.diskMib != nil
+      if job.runsUnattended(on: step.quote) { machine.plannedMs = job.plannedMs(on: step) }
+      for plan in try await longerPlans(than: step, slotMs: slotMs) + [step] {
+        guard let order = job.order(for: plan, on: machine, slotMs: slotMs),
+          order.terms.durationMs >= job.shortestUsefulMs, try await isForSale(order, shortenedFrom: plan)
         else { continue }
         isBudgetUsedUp = false
-        if job.runsUnattended(on: piece) { machine.plannedMs = market.plannedMs(candidate, for: job) }
         job.machines.append(machine)
-        guard try await place(bid) else { continue }
-        for warning in candidate.warnings { try tell(warning) }
+        guard try await buy(order) else { continue }
+        for warning in plan.warnings { try log(warning) }
         return true
       }
     }
@@ -86,6 +86,22 @@ extension JobRunner {
       throw JobError("the budget of \(money(job.budgetMicros)) is used up; outputs: \(job.results). \(resumeAdvice)")
     }
     return false
+  }
+
+  /// The plan for the job's whole planned time, if it buys that at once and can start as soon.
+  private func longerPlans(than step: PurchasePlan, slotMs: Int64) async throws -> [PurchasePlan] {
+    guard job.buysPlannedTimeAtOnce(on: step) else { return [] }
+    let request = job.request(like: step, for: job.coveredPlannedMs(on: step))
+    return try await client.call(API.planPurchase, body: request).plans.filter {
+      $0.terms.startMs <= step.terms.startMs + slotMs
+    }
+  }
+
+  /// What the budget leaves of a step may be less than the provider's shortest lease.
+  private func isForSale(_ order: PurchaseOrder, shortenedFrom plan: PurchasePlan) async throws -> Bool {
+    guard order.terms.durationMs < plan.terms.durationMs else { return true }
+    let shorter = try await client.call(API.planPurchase, body: order.request).plans
+    return shorter.contains { $0.terms.durationMs == order.terms.durationMs }
   }
 
   // MARK: Extending
@@ -115,8 +131,8 @@ extension JobRunner {
         if try await buyAhead(job.missingMs(now: now), slotMs: slotMs) { return }
         observed.nextPurchaseAheadMs = now + Self.purchaseAheadRetryMs
       }
-      if job.isNextStepDue(now: now), let piece = try await quoteExtension(by: machine.stepMs) {
-        _ = try await buy(piece, slotMs: slotMs)
+      if job.isNextStepDue(now: now), let plan = try await planExtension(by: machine.stepMs) {
+        _ = try await buy(plan, slotMs: slotMs)
       }
     } catch let error as NodeClientError where !error.isPassing {
       // What is paid for continues.
@@ -128,22 +144,22 @@ extension JobRunner {
 
   /// - Returns: whether it has bought some of the time.
   private func buyAhead(_ missingMs: Int64, slotMs: Int64) async throws -> Bool {
-    guard machine.canRunUnattended, let step = try await quoteExtension(by: machine.stepMs) else { return false }
+    guard machine.canRunUnattended, let step = try await planExtension(by: machine.stepMs) else { return false }
     let coveredMs = job.coveredMs(of: missingMs, like: step, stepMs: machine.stepMs)
     for spanMs in Job.spans(upTo: coveredMs, stepMs: machine.stepMs) {
-      if let piece = try await quoteExtension(by: spanMs), try await buy(piece, slotMs: slotMs) { return true }
+      if let plan = try await planExtension(by: spanMs), try await buy(plan, slotMs: slotMs) { return true }
     }
     return false
   }
 
-  private func quoteExtension(by spanMs: Int64) async throws -> QuoteDocument.Piece? {
-    guard let question = job.extending(by: spanMs) else { return nil }
-    return try await client.call(API.quote, body: question).cheapest.pieces.first
+  private func planExtension(by spanMs: Int64) async throws -> PurchasePlan? {
+    guard let request = job.extending(by: spanMs) else { return nil }
+    return try await client.call(API.planPurchase, body: request).plans.first
   }
 
-  private func buy(_ piece: QuoteDocument.Piece, slotMs: Int64) async throws -> Bool {
-    guard let bid = job.bid(for: piece, on: machine, slotMs: slotMs) else { return false }
-    return try await place(bid)
+  private func buy(_ plan: PurchasePlan, slotMs: Int64) async throws -> Bool {
+    guard let order = job.order(for: plan, on: machine, slotMs: slotMs) else { return false }
+    return try await buy(order)
   }
 
   private func warnAboutBudget(now: Int64, slotMs: Int64) async throws {
@@ -155,35 +171,38 @@ extension JobRunner {
         + "To raise it: p2pnode job \(job.id) budget AMOUNT")
   }
 
-  // MARK: Bidding
+  // MARK: Purchases
 
   /// - Returns: whether it has bought a lease.
-  private func place(_ bid: OrderRequest) async throws -> Bool {
-    job.bid = bid
+  private func buy(_ order: PurchaseOrder) async throws -> Bool {
+    job.purchase = order
     job.bids += 1
     try folder.save(job)
-    return try await concludeBid()
+    return try await concludePurchase()
   }
 
-  /// Places the bid that is written down, or finds it, and waits for its outcome.
+  /// Begins or continues the purchase that is written down, and waits for its outcome.
   @discardableResult
-  func concludeBid() async throws -> Bool {
-    guard let bid = job.bid else { return false }
-    var leases: [LeaseDocument] = []
+  func concludePurchase() async throws -> Bool {
+    guard job.purchase != nil || job.bid != nil else { return false }
+    var outcome = PurchaseOutcome(.failed)
     var refusal: ProblemDocument?
     do {
-      leases = try await client.leases(boughtWith: bid, key: "job-\(job.id)-\(job.bids)")
+      outcome = try await outcomeOfPurchase()
     } catch NodeClientError.problem(let problem) where problem.status < 500 {
       refusal = problem
     }
 
+    let leases = outcome.leases
     let extended = leases.count > 1 ? try await client.leases() : []
+    job.purchase = nil
     job.bid = nil
     guard let lease = leases.first else {
       if machine.leases.isEmpty { job.machines.removeLast() }
       try folder.save(job)
-      // 422: its hours have passed meanwhile.
+      // 422: the hours of an earlier version's bid have passed meanwhile.
       if let refusal, refusal.status != 422 { throw NodeClientError.problem(refusal) }
+      if let reason = outcome.reason { try tell("could not buy: \(reason)") }
       return false
     }
     machine.add(leases, successors: extended.reduce(into: [:]) { $0[$1.id] = $1.extendedBy })
@@ -194,6 +213,34 @@ extension JobRunner {
       "bought \(span) from \(IdentifierPrefix.short(lease.counterparty)) for \(cost): \(hosts)",
       job.state == .buying ? .starting : nil)
     return true
+  }
+
+  private func outcomeOfPurchase() async throws -> PurchaseOutcome {
+    let key = "job-\(job.id)-\(job.bids)"
+    guard var order = job.purchase else { return try await outcomeOfFormerBid(key: key) }
+    if order.request.extends == nil {
+      // This may contain a registry's password, so it is not written down with the job.
+      let setup = try shells[0].setup(from: LeaseSetupDocument())
+      order.request.environment = setup.environment
+      order.request.group = setup.group
+    }
+    return try await client.buy(order, key: key)
+  }
+
+  /// A job that was buying when the program was upgraded has to find out whether its bid has traded.
+  private func outcomeOfFormerBid(key: String) async throws -> PurchaseOutcome {
+    guard let bid = job.bid else { return PurchaseOutcome(.failed) }
+    let client = client
+    let id = try await client.place(bid, key: key).id
+    while true {
+      let order = try await client.call(API.order, id)
+      let leases = try await client.leases().filter { $0.bid == id }
+      let mayGetMore = order.state == .open || order.undecided != 0 || order.gpusTraded != 0
+      guard leases.count < job.task.machineCount, mayGetMore, try await now() < order.endMs else {
+        return PurchaseOutcome(leases.isEmpty ? .failed : .bought, leases: leases)
+      }
+      try await Task.sleep(for: .seconds(1))
+    }
   }
 
   /// The names under which `ssh` reaches the machines.

@@ -53,7 +53,7 @@ extension JobRunner {
         failure = failure ?? error
       }
     }
-    for bucket in job.task.buckets ?? [] {
+    for bucket in job.task.buckets ?? [] where bucket.route == .throughRenter {
       for outbox in job.outboxes(of: bucket) { try await bucket.upload(from: outbox) }
     }
     if let failure { throw failure }
@@ -130,7 +130,7 @@ extension JobRunner {
   /// Gives a lease the job's image, and authorizes it to run unattended if its provider can do that.
   func setUp(_ lease: LeaseDocument, isUnattended: Bool) async throws {
     guard let present = lease.setup else { return }
-    var wanted = shells[0].setup(from: present)
+    var wanted = try shells[0].setup(from: present)
     if isUnattended, lease.terms?.unattendedKeepMs != nil { wanted.unattended = true }
     if job.task.unattendedMs == nil, job.unattendedUntilMs == nil, machine.inheritance != nil {
       wanted.unattended = nil

@@ -1,4 +1,3 @@
-import Files
 import Foundation
 import Jobs
 import Market
@@ -6,7 +5,6 @@ import NodeAPI
 import NodeClient
 import NodeConsole
 import NodeFiles
-import Store
 
 /// Takes a job from machine to machine until it is over, in a process of its own.
 ///
@@ -48,14 +46,9 @@ actor JobRunner {
   }
 
   static func run(_ folder: JobFolder) async throws {
-    // Whoever looks for a runner holds the lock for a moment.
-    for _ in 0..<5 {
-      if let lock = try? DirectoryLock(directory: folder.file("")) {
-        defer { withExtendedLifetime(lock) {} }
-        try WholeFile.replace(folder.file("ssh_config"), with: SSHHosts(folder.directory).text + "  BatchMode yes\n")
-        return try await JobRunner(folder).run()
-      }
-      try await Task.sleep(for: .milliseconds(50))
+    try await folder.runner.runIfAlone {
+      try SSHHosts(folder.directory).writeForPrograms(to: folder.file("ssh_config"))
+      try await JobRunner(folder).run()
     }
   }
 
@@ -72,7 +65,7 @@ actor JobRunner {
   }
 
   private func step() async throws {
-    try await concludeBid()
+    try await concludePurchase()
     if job.state.isOver {
       try await keepMachine()
       try await release()

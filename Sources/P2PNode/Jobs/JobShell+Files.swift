@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Jobs
 import Programs
+import Workspaces
 
 /// Sending a job's files to its machine and fetching its outputs, with `rsync`.
 extension JobShell {
@@ -49,6 +50,7 @@ extension JobShell {
 
   /// Sends the local copy of a bucket, and on top of it what the task has written on earlier machines.
   private func send(_ bucket: Bucket) async throws {
+    guard bucket.route != .localFolder else { return try await restore(bucket) }
     let target = places.folder(of: bucket)
     guard !bucket.isFile else { return try await send([bucket.localCopy], to: target) }
     try await send(["--recursive", "--delete", bucket.localCopy + "/"], to: target + "/")
@@ -120,7 +122,8 @@ extension JobShell {
       places.workdir, into: results, differences + rules.map { "--include=" + $0 } + ["--exclude=*"],
       showsProgress: showsProgress)
 
-    for bucket in buckets where bucket.isWritable && bucket.route != .direct {
+    for bucket in buckets where bucket.route == .localFolder { try await save(bucket, showsProgress: showsProgress) }
+    for bucket in buckets where bucket.isWritable && bucket.route == .throughRenter {
       try await fetch(
         places.folder(of: bucket), into: job.outboxes(of: bucket)[rank],
         ["--mkpath", "--compare-dest", bucket.localCopy, "--prune-empty-dirs"], showsProgress: showsProgress)
@@ -143,8 +146,7 @@ extension JobShell {
     defer { if showsProgress { unlink(folder.file("progress")) } }
     let options = [
       "--times", "--modify-window=-1", "--protect-args", "--timeout=120", "--info=progress2", "--no-inc-recursive",
-      "--outbuf=N", "--rsh", "ssh -F \"\(folder.file("ssh_config"))\"",
-      "--rsync-path", "PATH=\(TaskPlaces.tools):$PATH rsync",
+      "--outbuf=N", "--rsh", SSHHosts.command(readingOnly: folder.file("ssh_config")), "--rsync-path", TaskPlaces.rsync,
     ]
     let progress = showsProgress ? folder.file("progress") : "/dev/null"
     do {
@@ -152,12 +154,5 @@ extension JobShell {
     } catch {
       guard error.status == Self.vanishedStatus else { throw error }
     }
-  }
-}
-
-extension Program.Failure {
-  /// rsync's last line only names its exit status. The cause comes first.
-  fileprivate var firstMessage: String {
-    errorOutput.split(whereSeparator: \.isNewline).first.map { String($0.prefix(300)) } ?? reason
   }
 }

@@ -21,12 +21,18 @@ struct JobShell: Sendable {
     MachineScripts(places: places, jobID: job.id, mark: job.mark(on: machine), known: machine.members[rank].start)
   }
 
-  /// A lease's setup with the job's image and mark.
-  func setup(from present: LeaseSetupDocument) -> LeaseSetupDocument {
+  /// A lease's setup with the job's image, its registry's login, and the job's mark.
+  func setup(from present: LeaseSetupDocument) throws -> LeaseSetupDocument {
     guard let mark = job.mark(on: machine) else { return present }
     var setup = present
     setup.image = resources.image
-    setup.environment = (present.environment ?? [:]).merging([TaskPlaces.markVariable: mark]) { $1 }
+    var variables = present.environment ?? [:]
+    // Another variable would restart a container that the job has taken over.
+    if variables[TaskPlaces.markVariable] != mark, let login = try folder.secrets().registryLogin {
+      variables.merge(login.environment) { $1 }
+    }
+    variables[TaskPlaces.markVariable] = mark
+    setup.environment = variables
     setup.group = job.groupName
     return setup
   }

@@ -164,7 +164,9 @@ struct LaunchOptions: ParsableArguments {
     one.gpuClasses = try names.components(separatedBy: ",").flatMap { name in
       let found = AcceleratorName(name).matches(among: file.classes)
       guard !found.isEmpty else {
-        throw JobError("the GPU", is: name, allowed: file.classes.map(\.id).joined(separator: ", "))
+        let near = NearestWord.question(for: name, among: AcceleratorName.models(of: file.classes))
+        throw JobError(
+          "the GPU", is: name, allowed: "one that `p2pnode classes` lists" + (near.map { "; \($0)" } ?? ""))
       }
       return found
     }

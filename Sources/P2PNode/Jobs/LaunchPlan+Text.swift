@@ -2,6 +2,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeConsole
+import Purchasing
 
 /// The plan for a person.
 extension LaunchPlan {
@@ -24,7 +25,7 @@ extension LaunchPlan {
     let what =
       "\(machines)\(plan.gpus) x \(plan.gpuClass) from \(IdentifierPrefix.short(plan.provider)) "
       + "at \(words.money(plan.priceMicros)) per GPU-hour"
-    let stepMicros = Job.micros(hourly: plan.priceMicros * plan.gpus * Int64(plan.nodes), for: plan.stepMs)
+    let stepMicros = Billing.micros(hourly: plan.priceMicros * plan.gpus * Int64(plan.nodes), for: plan.stepMs)
     let billing = plan.terms?.earlyEnd == .timeUsed ? "you pay only for the time used" : "you pay for each step in full"
     let start = words.time.short(milliseconds: plan.startMs)
     return [
@@ -35,7 +36,12 @@ extension LaunchPlan {
       ("starts", "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),
       ("costs", "about \(words.money(plan.expectedMicros)), at most \(words.money(plan.budgetMicros))"),
       ("steps", "of \(span(plan.stepMs)) for \(words.money(stepMicros)); \(billing)"),
-    ]
+    ] + lockRows
+  }
+
+  private var lockRows: [Row] {
+    guard document.lockedMicros > 0 else { return [] }
+    return [("locks", "up to \(words.money(document.lockedMicros)) in your wallet, and more for later steps")]
   }
 
   private var image: String {

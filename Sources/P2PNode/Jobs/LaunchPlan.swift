@@ -6,6 +6,8 @@ import NodeClient
 import NodeCrypto
 import NodeFiles
 import Programs
+import Purchasing
+import WorkerProtocol
 
 /// A job before anything is bought: what it will cost, from whom, and when.
 struct LaunchPlan {
@@ -33,6 +35,8 @@ struct LaunchPlan {
     var trialMs: Int64 = 0
     /// What the node signs for that time without seeing the machine.
     var entrustedMicros: Int64 = 0
+    /// The most that the wallet locks for the planned time.
+    var lockedMicros: Int64 = 0
     var warnings: [String] = []
 
     var currency = ""
@@ -84,35 +88,46 @@ struct LaunchPlan {
     self.client = client
     variables = draft.variables
 
-    let market = try await JobMarket(for: job, client)
-    network = market.network
-    job.token = market.token?.name
+    network = try await client.call(API.network)
+    let token = client.token == nil ? nil : try await client.call(API.tokens).first
+    job.token = token?.name
     job.currency = network.currency
     let atMost = try options.atMost.map { try LaunchOptions.amount($0, "--at-most") }
-    let limit = min(atMost ?? .max, market.token?.leftMicros ?? .max)
+    let limit = min(atMost ?? .max, token?.leftMicros ?? .max)
     job.budgetMicros = limit
 
     let now = try await client.call(API.status).timeMs
     if !options.newMachine, let (earlier, machine) = Self.keptMachine(for: job, in: directory, now: now) {
       job.predecessor = earlier
       let workMs = max(job.task.workMs, job.task.unattendedMs ?? 0).roundedUp(to: machine.stepMs)
-      if atMost == nil { job.budgetMicros = min(limit, Job.micros(hourly: machine.hourlyMicros, for: 2 * workMs)) }
+      if atMost == nil { job.budgetMicros = min(limit, Billing.micros(hourly: machine.hourlyMicros, for: 2 * workMs)) }
       var reusing = job
       reusing.machines = [machine]
-      var nextStep: QuoteDocument.Piece?
-      if let question = reusing.extending(by: machine.stepMs) {
-        nextStep = try await client.call(API.quote, body: question).cheapest.pieces.first
+      var nextStep: PurchasePlan?
+      if let request = reusing.extending(by: machine.stepMs) {
+        nextStep = try await client.call(API.planPurchase, body: request).plans.first
       }
-      isPaidByWallet = nextStep?.isPaidByWallet == true
+      isPaidByWallet = nextStep?.quote.isPaidByWallet == true
       document = Document(reusing: machine, of: earlier, for: reusing, nextStep: nextStep, now: now)
+      let missingMs = now + document.unattendedMs - machine.endMs
+      if isPaidByWallet, missingMs > 0, let request = reusing.extending(by: missingMs) {
+        document.lockedMicros = try await client.call(API.planPurchase, body: request).lockedMicros ?? 0
+      }
     } else {
-      let best = try Self.bestCandidate(in: market, limit: limit, isUsersLimit: limit == atMost)
-      let plannedMicros = Job.micros(hourly: best.machine.hourlyMicros, for: market.plannedMs(best, for: job))
-      let usualMicros = max(plannedMicros, Int64(clamping: 2 * Int128(market.expectedMicros(best))))
+      var request = job.machineRequest
+      request.environment = RegistryLogin(environment: variables)?.environment
+      let found = try await client.call(API.planPurchase, body: request)
+      let best = try Self.bestPlan(among: found, limit: limit, isUsersLimit: limit == atMost, network.currency)
+      let plannedMicros = Billing.micros(hourly: best.hourlyMicros, for: job.plannedMs(on: best))
+      let usualMicros = max(plannedMicros, Int64(clamping: 2 * Int128(best.expectedMicros)))
       if atMost == nil { job.budgetMicros = min(limit, usualMicros) }
-      job.firstProvider = best.offer.owner
-      isPaidByWallet = best.piece?.isPaidByWallet == true
-      document = try Document(buying: best, in: market, for: job)
+      job.firstProvider = best.terms.provider
+      isPaidByWallet = best.quote.isPaidByWallet
+      document = Document(buying: best, for: job)
+      if isPaidByWallet, job.coveredPlannedMs(on: best) > best.terms.durationMs {
+        let planned = job.request(like: best, for: job.coveredPlannedMs(on: best))
+        document.lockedMicros = try await client.call(API.planPurchase, body: planned).lockedMicros ?? 0
+      }
     }
     document.currency = network.currency
     document.budgetMicros = job.budgetMicros
@@ -134,14 +149,11 @@ struct LaunchPlan {
     return affordable.max { $0.1.endMs < $1.1.endMs }
   }
 
-  private static func bestCandidate(in market: JobMarket, limit: Int64, isUsersLimit: Bool) throws -> Candidate {
-    if let best = market.candidates.first(where: { market.expectedMicros($0) <= limit }) { return best }
-    guard let least = market.candidates.map(market.expectedMicros).min() else {
-      throw JobError(
-        (market.shortfall ?? "no provider with automatic delivery has such GPUs available in the next day")
-          + "; run `p2pnode book` to see what is on offer")
-    }
-    let currency = market.network.currency
+  private static func bestPlan(among found: PurchasePlans, limit: Int64, isUsersLimit: Bool, _ currency: String) throws
+    -> PurchasePlan
+  {
+    if let best = found.plans.first(where: { $0.expectedMicros <= limit }) { return best }
+    guard let least = found.plans.map(\.expectedMicros).min() else { throw JobError(found.failure) }
     let amount = "\(Market.Decimal.format(micros: limit)) \(currency)"
     throw JobError(
       "the task is expected to cost \(Market.Decimal.format(micros: least)) \(currency), but "
@@ -165,30 +177,33 @@ struct LaunchPlan {
 }
 
 extension LaunchPlan.Document {
-  fileprivate init(buying candidate: Candidate, in market: JobMarket, for job: Job) throws {
-    guard var piece = candidate.piece else { throw JobError("the provider has not quoted its machine") }
-    let stepMs = candidate.machine.stepMs
-    piece.totalMicros = market.expectedMicros(candidate)
+  fileprivate init(buying step: PurchasePlan, for job: Job) {
+    let terms = step.terms
     self.init(
-      provider: piece.provider, gpuClass: piece.gpuClass, gpus: piece.gpus, priceMicros: piece.priceMicros,
-      stepMs: stepMs, startMs: piece.startMs,
-      endMs: piece.startMs + market.placement.preparationMs(on: candidate.machine) + job.task.workMs,
-      machine: piece.machine, terms: piece.terms, image: candidate.resources.image ?? piece.machine?.images.first,
-      expectedMicros: piece.totalMicros)
-    warnings = candidate.warnings + [piece].deliveryWarnings + [piece].creditWarnings
-    guard job.runsUnattended(on: piece), piece.terms?.unattendedKeepMs != nil else { return }
+      provider: terms.provider, gpuClass: terms.gpuClass, gpus: terms.gpus, priceMicros: terms.priceMicros,
+      stepMs: terms.durationMs, startMs: terms.startMs, endMs: terms.startMs + step.preparationMs + job.task.workMs,
+      machine: step.quote.machine, terms: step.quote.terms,
+      image: job.task.resources[terms.choice].image ?? step.quote.machine?.images.first,
+      expectedMicros: step.expectedMicros)
+    lockedMicros = terms.lockedMicros
+    warnings = step.warnings
+    if terms.totalMicros <= step.coverMicros, step.coverMicros < step.expectedMicros, step.quote.delivery == .worker {
+      let cover = "\(Market.Decimal.format(micros: step.coverMicros)) \(job.currency)"
+      warnings.append("Your credit and funds cover \(cover). The job pauses after that, unless you pay before then.")
+    }
+    guard job.runsUnattended(on: step.quote), step.quote.terms?.unattendedKeepMs != nil else { return }
 
-    let plannedMs = market.plannedMs(candidate, for: job)
-    let coveredMs = job.coveredMs(of: min(plannedMs, candidate.machine.freeMs), like: piece, stepMs: stepMs)
+    let plannedMs = job.plannedMs(on: step)
+    let coveredMs = job.coveredPlannedMs(on: step)
     // The first step is bought even if it is not covered, and then runs until the cover is used up.
-    unattendedMs = coveredMs > 0 ? coveredMs : job.coveredMs(of: stepMs, like: piece, stepMs: 1000)
-    entrustedMicros = Job.micros(hourly: candidate.machine.hourlyMicros, for: unattendedMs)
+    unattendedMs = coveredMs > 0 ? coveredMs : job.coveredMs(of: terms.durationMs, like: step, stepMs: 1000)
+    entrustedMicros = Billing.micros(hourly: step.hourlyMicros, for: unattendedMs)
     trialMs = job.needsTrial(plannedMs: plannedMs) ? Job.trialMs : 0
   }
 
-  /// - Parameter nextStep: the quote for the step after what the machine has; nil if that is not for sale.
+  /// - Parameter nextStep: the plan for the step after what the machine has; nil if that is not for sale.
   fileprivate init(
-    reusing kept: Job.Machine, of earlier: String, for job: Job, nextStep: QuoteDocument.Piece?, now: Int64
+    reusing kept: Job.Machine, of earlier: String, for job: Job, nextStep: PurchasePlan?, now: Int64
   ) {
     let lease = kept.leases[0]
     let paidMs = max(0, kept.endMs - kept.sinceMs)
@@ -202,7 +217,11 @@ extension LaunchPlan.Document {
     let wantedMs = max(0, plannedMs - paidMs).roundedUp(to: kept.stepMs)
     let moreMs = nextStep.map { job.coveredMs(of: wantedMs, like: $0, stepMs: kept.stepMs) } ?? 0
     unattendedMs = (paidMs + moreMs) / 1000 * 1000
-    entrustedMicros = Job.micros(hourly: kept.hourlyMicros, for: unattendedMs)
+    entrustedMicros = Billing.micros(hourly: kept.hourlyMicros, for: unattendedMs)
     trialMs = job.needsTrial(plannedMs: plannedMs) ? Job.trialMs : 0
   }
+}
+
+extension PurchasePlans {
+  fileprivate var lockedMicros: Int64? { plans.first?.terms.lockedMicros }
 }

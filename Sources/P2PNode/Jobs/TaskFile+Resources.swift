@@ -153,7 +153,9 @@ struct GPURequest {
 
   /// - Parameter name: where the text is from, for the error.
   init(_ text: String, name: String) throws {
-    var parts = text.split(separator: ":").map { $0.trimmingCharacters(in: .whitespaces) }
+    // `2x4090` and `2 x 4090` are how marketplaces write it.
+    let written = text.wholeMatch(of: /([0-9]{1,2}) *[x×] *(.+)/).map { "\($0.2):\($0.1)" } ?? text
+    var parts = written.split(separator: ":").map { $0.trimmingCharacters(in: .whitespaces) }
     let number = parts.count > 1 || name.hasPrefix("--") ? parts.last.flatMap(Double.init) : nil
     if number != nil { parts.removeLast() }
     guard number ?? 1 > 0, number ?? 1 <= Self.maximumCount, number != nil || !parts.isEmpty else {
