@@ -41,8 +41,17 @@ extension ContainerTests {
           let configured = try settings()
           #expect(configured.hasPrefix(original) && configured.contains(/strangers: "?100/))
 
+          #expect(configured.contains(/early_end: "?used/))
+          let payee = try provider.id()
+          let bill = try await eventually("the renter gets a bill without stating a rate") {
+            let answer = try await renter.command("pay", payee, "1.50")
+            return answer.isSuccess ? answer.output : nil
+          }
+          #expect(bill.contains("1.50 USD") && bill.contains(Self.iban), "\(bill)")
+
           // A new price needs no restart, so no passphrase either.
-          let second = try await provide("--yes", "--price", "h100-sxm-80g=3", passphrase: "wrong")
+          let second = try await provide(
+            "--yes", "--price", "h100-sxm-80g=$3", "--billing", "window", passphrase: "wrong")
           #expect(second.exit == .status(0), "\(second)")
           try await eventually("the offer has the new price") { try await prices() == [3_000_000] }
           #expect(try await provider.client.call(API.paymentMethods).bank?.iban == Self.iban)
@@ -50,6 +59,11 @@ extension ContainerTests {
           try await agreement(of: [provider, renter])
           let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 3 from +2h for 1h")
           let lease = try await eventually("the provider has a lease") { try await provider.client.leases().first }
+          #expect(try await provide("--yes", "--min-gpus", "2").isSuccess)
+          try await eventually("the offers have the minimum") {
+            let open = try await provider.client.call(API.orders).filter { $0.state == .open }
+            return Set(open.map(\.minimumGpus)) == [2]
+          }
           let early = try await provide("--undo", "--yes")
           #expect(early.output.contains("keep running"), "\(early)")
           #expect(try await prices().isEmpty)

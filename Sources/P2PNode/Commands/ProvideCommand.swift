@@ -1,5 +1,7 @@
 import ArgumentParser
 import Foundation
+import NodeAPI
+import NodeClient
 import NodeServer
 
 /// `p2pnode provide`: from a machine that has joined a market to GPUs on sale.
@@ -26,6 +28,10 @@ struct ProvideCommand: ReportingCommand {
       "How much one stranger may owe you; 0 makes strangers pay first (default: \(StrangerCredit.standard)).",
       valueName: "amount"))
   var credit: String?
+  @Option(help: "What a renter pays after ending a lease early: the time used, or the whole window (default: used).")
+  var billing: EarlyEndDocument?
+  @Option(help: ArgumentHelp("The fewest GPUs that you rent out in one lease (default: 1).", valueName: "count"))
+  var minGpus: Int?
   @Flag(name: .shortAndLong, help: "Ask nothing: install missing packages, accept the suggested price, and sell.")
   var yes = false
   @Flag(help: "Stop selling, and stop the services once no lease needs them.") var undo = false
@@ -38,7 +44,9 @@ struct ProvideCommand: ReportingCommand {
   var workerOptions: [String] = []
 
   func validate() throws {
-    let hasSettings = !price.isEmpty || region != nil || credit != nil || payment.isGiven || !workerOptions.isEmpty
+    let hasOffer = !price.isEmpty || region != nil || minGpus != nil
+    let hasSettings = hasOffer || credit != nil || billing != nil || payment.isGiven || !workerOptions.isEmpty
+    if let minGpus, minGpus < 1 { throw ValidationError("--min-gpus must be at least 1.") }
     if undo, hasSettings { throw ValidationError("--undo cannot be combined with options that set the machine up.") }
   }
 
@@ -62,21 +70,47 @@ struct ProvideCommand: ReportingCommand {
     _ node: ProviderNode, _ worker: ProviderWorker, _ services: any ProviderServices, _ dialog: SetupDialog
   ) async throws {
     // The flags are checked first, since the machine's check can take minutes.
-    let typedPrices = try TypedPrices(price)
+    let typedPrices = try TypedPrices(price, currency: node.genesis.currency)
     let stated = try node.statedSettings()
-    var settings = payment.settings(besides: stated)
+    let question = PaymentQuestion(node: node, dialog: dialog)
+    var settings = try await question.completing(payment).settings(besides: stated, in: node.genesis.currency)
+    // Somebody who sells already keeps the terms that renters know.
+    let isNew = try !node.isProviding && stated[BillingSetting.name] == nil
+    settings[BillingSetting.name] = (billing ?? (isNew ? .used : nil))?.rawValue
     settings.merge(StrangerCredit.settings(credit, besides: stated)) { $1 }
     settings[ConfigurationKey.worker.name] = worker.socket
     try node.check(settings)
 
     try await worker.prepareMachine(dialog)
     if !payment.isGiven, PaymentSetting.methods(in: stated).isEmpty {
-      settings.merge(try await PaymentQuestion(node: node, dialog: dialog).settings(besides: stated)) { $1 }
+      settings.merge(try await question.settings(besides: stated)) { $1 }
     }
+    try await confirmRestart(of: node, needed: worker.hasNewOptions || node.needsRestart(for: settings), dialog)
     try await services.start(with: settings, passphrase: passphrase.source)
+    if PaymentSetting.methods(in: try node.statedSettings()).isEmpty {
+      dialog.say(
+        "You have no payment method yet. Renters will use your GPUs on credit, and cannot pay until you add one.")
+    }
 
     let sale = MachineSale(node: node, dialog: dialog)
-    try await sale.start(prices: typedPrices, region: region)
+    try await sale.start(prices: typedPrices, region: region, smallest: minGpus)
     try await ProviderSummary(node: node, services: services).show()
   }
+
+  private func confirmRestart(of node: ProviderNode, needed: Bool, _ dialog: SetupDialog) async throws {
+    guard needed, try await node.client.statusIfRunning() != nil else { return }
+    let running = try await node.client.leases().count { $0.role == .provider && $0.state == .ready }
+    guard running > 0 else { return }
+    dialog.say(
+      "This change needs a restart, and \(running) of your leases \(running == 1 ? "is" : "are") running. They keep "
+        + "running, but their renters' connections drop for a moment.")
+    guard await dialog.confirm("Restart now?") else { throw JobError("nothing was changed") }
+  }
 }
+
+/// The setting that says what ending a lease early costs.
+enum BillingSetting {
+  static let name = "credit.early_end"
+}
+
+extension EarlyEndDocument: ExpressibleByArgument {}

@@ -16,12 +16,15 @@ struct DetachedServices: ProviderServices {
 
   func start(with settings: ProviderNode.Settings, passphrase: PassphraseSource) async throws {
     let isRunning = try await node.client.statusIfRunning() != nil
-    let needsStart = try !isRunning || node.check(settings)
+    let needsStart = try !isRunning || node.needsRestart(for: settings)
+    let hasNewSettings = try node.check(settings)
     // Read first, so that a wrong passphrase leaves a running node alone.
-    let secret = needsStart ? try passphrase.readVerified(opening: node.directory, as: node.owner) : nil
+    let known = needsStart ? try passphrase.readVerified(opening: node.directory, as: node.owner) : nil
     try node.save(settings)
     if let worker { try await start(worker) }
-    guard let secret else { return }
+    guard needsStart || hasNewSettings else { return }
+    if !needsStart, try await node.reload() { return }
+    let secret = try known ?? passphrase.readVerified(opening: node.directory, as: node.owner)
     try await node.process.stop()
     try await node.process.startDetached(passphrase: secret)
   }

@@ -6,16 +6,18 @@ import NodeClient
 struct MachineSale {
   /// The worker runs a trial lease of its own when it starts.
   private static let longestWait = Duration.seconds(300)
+  /// How far a price may be from the suggested one without a question.
+  private static let implausibleFactor: Int64 = 4
 
   let node: ProviderNode
   let dialog: SetupDialog
 
   private var currency: String { node.genesis.currency }
 
-  func start(prices: TypedPrices, region: String?) async throws {
+  func start(prices: TypedPrices, region: String?, smallest: Int?) async throws {
     let standing = try await waitForGPUs()
     try prices.check(against: standing.classes.map(\.gpuClass))
-    let hasChanges = !prices.isEmpty || region != nil
+    let hasChanges = !prices.isEmpty || region != nil || smallest != nil
     guard standing.offers.allSatisfy({ $0.isPlain(for: standing.classes) }) else {
       let advice = "Change them with: \(node.command("standing"))"
       guard !hasChanges else { throw JobError("your standing offers have rules that would be lost. \(advice)") }
@@ -31,6 +33,10 @@ struct MachineSale {
       // The offer names its class, so that a better GPU is not sold at this price when it is added later.
       var offer = StandingOfferDocument(gpus: gpus.gpuClass, price: Decimal.format(micros: micros))
       offer.region = region ?? current?.region
+      if let smallest, smallest > gpus.gpus {
+        throw JobError("--min-gpus", is: "\(smallest)", allowed: "at most your \(gpus.gpus) x \(gpus.gpuClass)")
+      }
+      offer.smallest = smallest.map { "\($0)" } ?? current?.smallest
       offers.append(offer)
     }
 
@@ -57,15 +63,32 @@ struct MachineSale {
     }
     if let micros = typed.micros(for: name) {
       dialog.say("Your price for \(name) is \(Decimal.format(micros: micros)) \(currency) per GPU-hour.")
+      guard await isMeant(micros, besides: suggestion) else { throw JobError("your offers were not changed") }
       return micros
     }
     let proposed = current?.price ?? suggestion.map { Decimal.format(micros: $0.priceMicros) }
     guard proposed != nil || !dialog.acceptsDefaults else {
       throw JobError("there is no price to suggest for \(name). Name one with --price.")
     }
-    return try await dialog.ask("Your price for one \(name), in \(currency) per hour", suggestion: proposed) {
-      try LaunchOptions.amount($0, "the price")
+    while true {
+      let micros = try await dialog.ask("Your price for one \(name), in \(currency) per hour", suggestion: proposed) {
+        try TypedPrices.micros($0, named: "the price", currency: currency)
+      }
+      let isUnchanged = current.flatMap { Decimal.parse($0.price) } == micros
+      if isUnchanged { return micros }
+      if await isMeant(micros, besides: suggestion) { return micros }
     }
+  }
+
+  /// Questions a price that looks like a misplaced decimal point.
+  private func isMeant(_ micros: Int64, besides suggestion: SuggestedPriceDocument?) async -> Bool {
+    guard let usual = suggestion?.priceMicros, usual > 0 else { return true }
+    let factor = max(micros, usual) / min(micros, usual)
+    guard factor >= Self.implausibleFactor else { return true }
+    let comparison =
+      micros > usual ? "times the suggested price, so nobody may rent" : "times lower than the suggested price"
+    dialog.say("Warning: that is \(factor) \(comparison).")
+    return await dialog.confirm("Use this price anyway?")
   }
 
   /// Waits until the worker has told the node which GPUs it can sell.
@@ -87,6 +110,7 @@ extension StandingOfferDocument {
   fileprivate func isPlain(for classes: [ClassWeekDocument]) -> Bool {
     var plain = StandingOfferDocument(gpus: gpus, price: price)
     plain.region = region
+    plain.smallest = smallest
     let sellsAll = gpus == "all" || classes.contains { $0.gpuClass == gpus }
     return self == plain && sellsAll && Decimal.parse(price) != nil
   }

@@ -1,3 +1,5 @@
+import Market
+
 /// Asks a new provider how they want to be paid.
 struct PaymentQuestion {
   private enum Choice: String, CaseIterable {
@@ -19,6 +21,35 @@ struct PaymentQuestion {
   let node: ProviderNode
   let dialog: SetupDialog
 
+  private var currency: String { node.genesis.currency }
+
+  /// Asks for the currencies and rates without which the options would give no bill.
+  func completing(_ given: PaymentOptions) async throws -> PaymentOptions {
+    var options = given
+    guard !dialog.acceptsDefaults else { return options }
+    if options.holder != nil, options.bankRate == nil {
+      let usual = options.iban == nil ? currency : "EUR"
+      let code =
+        if let typed = options.bankCurrency { typed.uppercased() } else { try await askForCurrency(suggesting: usual) }
+      options.bankCurrency = code
+      if code != currency { options.bankRate = try await askForRate(of: code) }
+    }
+    if options.bitcoin != nil, options.bitcoinRate == nil, currency != "BTC" {
+      options.bitcoinRate = try await askForRate(of: "BTC")
+    }
+    return options
+  }
+
+  private func askForCurrency(suggesting usual: String) async throws -> String {
+    try await dialog.ask("The account's currency", suggestion: usual) { $0.uppercased() }
+  }
+
+  private func askForRate(of code: String) async throws -> String {
+    try await dialog.ask("What 1 \(code) is worth in \(currency) on your bills") { answer in
+      Decimal.format(micros: try TypedPrices.micros(answer, named: "the rate", currency: currency))
+    }
+  }
+
   /// The settings for the answer, which the node is known to accept.
   func settings(besides stated: ProviderNode.Settings) async throws -> ProviderNode.Settings {
     guard !dialog.acceptsDefaults else { return [:] }
@@ -31,8 +62,9 @@ struct PaymentQuestion {
         }
         return choice
       }
-      let settings = try await options(for: choice).settings(besides: stated)
+      let options = try await completing(options(for: choice))
       do {
+        let settings = try options.settings(besides: stated, in: currency)
         try node.check(settings)
         dialog.say("")
         return settings
@@ -48,7 +80,10 @@ struct PaymentQuestion {
     case .usdc:
       options.usdc = try await dialog.ask("The address that receives your USDC (0x…)") { $0 }
     case .bank:
-      options.iban = try await dialog.ask("IBAN") { $0 }
+      let details = try await dialog.ask("Your IBAN, or your routing and account numbers") { $0 }
+      let isIBAN = details.wholeMatch(of: /[A-Za-z]{2}[0-9]{2}[A-Za-z0-9 ]+/) != nil
+      options.iban = isIBAN ? details : nil
+      options.account = isIBAN ? nil : details
       options.holder = try await dialog.ask("Account holder") { $0 }
     case .bitcoin:
       options.bitcoin = try await dialog.ask("Bitcoin address") { $0 }

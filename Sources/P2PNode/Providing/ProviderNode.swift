@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Market
+import NodeAPI
 import NodeClient
 import NodeFiles
 import NodeServer
@@ -81,6 +82,24 @@ struct ProviderNode {
   @discardableResult
   func check(_ changes: Settings) throws -> Bool {
     try owner.acting { try source.edited(changes).isChanged }
+  }
+
+  /// Whether a running node would have to restart for these changes.
+  func needsRestart(for changes: Settings) throws -> Bool {
+    let fixed = try owner.acting { try source.layers().entries }.filter { !$0.key.isReloadable }.map(\.key.name)
+    return try check(changes.filter { fixed.contains($0.key) })
+  }
+
+  /// Has the running node apply its settings.
+  ///
+  /// - Returns: false if it is of an earlier version, which has to restart instead.
+  func reload() async throws -> Bool {
+    do {
+      _ = try await client.call(API.reloadSettings)
+      return true
+    } catch .problem(let problem) where problem.status == 404 {
+      return false
+    }
   }
 
   /// Writes the changes to `config.yaml`. An empty value removes its setting.

@@ -1,6 +1,6 @@
 /// Keeps a node running in the background, and with it the worker of a machine that sells.
 protocol ProviderServices {
-  /// Saves the settings, and starts the programs. One that runs already is restarted only if its settings have changed,
+  /// Saves the settings, and starts the programs. One that runs already is restarted only for a setting that it cannot reload,
   /// because a restart interrupts renters' connections.
   func start(with settings: ProviderNode.Settings, passphrase: PassphraseSource) async throws
 

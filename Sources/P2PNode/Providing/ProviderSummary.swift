@@ -46,7 +46,8 @@ struct ProviderSummary {
     guard !methods.isEmpty else {
       return "Renters cannot pay you yet. Choose a payment method in the overview, or run this command again."
     }
-    let sentence = "Renters pay you by \(methods.joined(separator: " or "))."
+    let sentence = (["Renters pay you by \(methods.joined(separator: " or "))."] + rateAdvice(settings)).joined(
+      separator: " ")
     guard settings[PaymentSetting.payout] != nil else { return sentence }
     let wallet = try await node.client.call(API.wallet)
     guard wallet.settings?.takesDeposits != true, let chain = wallet.chain, let address = wallet.address else {
@@ -58,13 +59,27 @@ struct ProviderSummary {
       """
   }
 
+  private func rateAdvice(_ settings: ProviderNode.Settings) -> [String] {
+    let currency = node.genesis.currency
+    var advice: [String] = []
+    if settings[PaymentSetting.iban] != nil, settings[PaymentSetting.euroRate] == nil, currency != "EUR" {
+      advice.append("Their bills are in \(currency). To bill in euros, run this command again with --bank-rate.")
+    }
+    if settings[PaymentSetting.bitcoin] != nil, settings[PaymentSetting.bitcoinRate] == nil, currency != "BTC" {
+      advice.append("They get no bill in bitcoin until you run this command again with --bitcoin-rate.")
+    }
+    return advice
+  }
+
   private func credit(_ settings: ProviderNode.Settings) -> String {
     let currency = node.genesis.currency
     let each = settings[StrangerCredit.eachKey] ?? ""
     let together = settings[StrangerCredit.togetherKey] ?? ""
+    let isByUse = settings[BillingSetting.name] == EarlyEndDocument.used.rawValue
+    let billed = isByUse ? "only for the time used" : "for all of it"
     return """
-      A stranger can owe you \(each) \(currency) at most, and all strangers together can cost you \(together) \
-      \(currency) in 30 days.
+      A renter who ends a lease early pays \(billed). A stranger can owe you \(each) \(currency) at most, and all \
+      strangers together can cost you \(together) \(currency) in 30 days.
       """
   }
 }

@@ -62,6 +62,7 @@ struct SystemdServices: ProviderServices {
   func start(with settings: ProviderNode.Settings, passphrase: PassphraseSource) async throws {
     try storePassphrase(from: passphrase)
     let hasNewSettings = try node.check(settings)
+    var needsRestart = try node.needsRestart(for: settings)
     try node.save(settings)
     try worker?.saveOptions()
     let hasNewDropIn = try writeDropIn()
@@ -74,7 +75,11 @@ struct SystemdServices: ProviderServices {
       if !Self.isActive(Self.workerUnit) { try await WorkerListener(socket: worker.socket).stop() }
       try Self.start(Self.workerUnit, restarting: worker.hasNewOptions)
     }
-    try Self.start(Self.nodeUnit, restarting: hasNewSettings || hasNewDropIn)
+    if hasNewSettings, !needsRestart {
+      // A node that is still starting may have read its settings already.
+      needsRestart = try await node.client.statusIfRunning() == nil ? true : !node.reload()
+    }
+    try Self.start(Self.nodeUnit, restarting: needsRestart || hasNewDropIn)
     try await node.client.waitUntilRunning {
       let failed = units.first { !Self.isActive($0) }
       return failed.map { "\($0) has stopped. To see why: sudo journalctl -u \($0)" }

@@ -3,14 +3,21 @@ struct TypedPrices {
   private var general: Int64?
   private var byClass: [String: Int64] = [:]
 
-  init(_ texts: [String]) throws {
+  init(_ texts: [String], currency: String) throws {
     for text in texts {
       let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-      let micros = try LaunchOptions.amount(parts[parts.count - 1], "--price")
+      let micros = try Self.micros(parts[parts.count - 1], named: "--price", currency: currency)
       let former = parts.count == 2 ? byClass.updateValue(micros, forKey: parts[0]) : general
       guard former == nil else { throw JobError("--price \(text) is the second price for the same GPUs") }
       if parts.count == 1 { general = micros }
     }
+  }
+
+  /// Reads an amount, which may have the sign or the code of the market's currency.
+  static func micros(_ text: String, named name: String, currency: String) throws -> Int64 {
+    let marks = [currency] + (["USD": ["$"], "USDC": ["$"], "EUR": ["€"], "GBP": ["£"]][currency] ?? [])
+    let bare = marks.reduce(text.uppercased()) { $0.replacing($1, with: "") }.filter { !$0.isWhitespace }
+    return try LaunchOptions.amount(bare == text.uppercased() ? text : bare, name)
   }
 
   var isEmpty: Bool { general == nil && byClass.isEmpty }

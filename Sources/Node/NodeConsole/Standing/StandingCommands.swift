@@ -33,6 +33,7 @@ struct StandingDeclaration: CommandDeclaration {
       ahead DURATION     how far ahead to sell (default: 7d)
       hours HOURS        when to sell, such as 22:00-08:00, Sat (default: always)
       shortest DURATION  the minimum lease length
+      smallest NUMBER    the minimum number of GPUs in a lease
       in REGION          where the GPUs are
       on MACHINES        only these machines of a cluster, such as gpu1,gpu2
       --dry-run          show what it would offer and would have earned

@@ -202,7 +202,7 @@ private struct Planner {
     let pieces = pieces(of: span, share, for: id)
     let gpus = pieces.filter { $0.slots.common(with: core) != nil }.map(\.room).min() ?? 0
     let window = pieces.split { $0.room < gpus || $0.sold > gpus }.map(Self.slots).first { $0.contains(core) }
-    guard gpus > 0, let window else { return nil }
+    guard gpus >= share.offer.smallestGPUs, let window else { return nil }
     let new = offer(gpus, window, share, span)
     let splitsFreeHours = stretches(of: pieces, share).contains { splits($0, by: new) }
     return splitsFreeHours && mayReplace ? nil : new
@@ -221,9 +221,9 @@ private struct Planner {
     return stretch.map { OfferShape(under: Self.steps($0), limits: genesis.limits) }
   }
 
-  /// The unbroken stretches of free hours that are long enough for a lease.
+  /// The unbroken stretches of free hours that are long and wide enough for a lease.
   private func stretches(of pieces: [Piece], _ share: Share) -> [ArraySlice<Piece>] {
-    pieces.split { $0.free <= 0 }.filter { Self.slots($0).count >= share.offer.shortestSlots }
+    pieces.split { $0.free < share.offer.smallestGPUs }.filter { Self.slots($0).count >= share.offer.shortestSlots }
   }
 
   private static func steps(_ pieces: ArraySlice<Piece>) -> [OfferBlock] {
@@ -264,7 +264,7 @@ private struct Planner {
     attributes.region = share.offer.region ?? attributes.region
     return Offer(
       gpuClass: share.id.gpuClass, gpus: Int32(gpus), window: window, price: span.price,
-      minimumGPUs: genesis.limits.lotGPUs,
+      minimumGPUs: Int32(share.offer.smallestGPUs),
       minimumSlots: share.offer.shortestSlots, attributes: attributes, expiry: genesis.start(of: window.end))
   }
 

@@ -21,6 +21,8 @@ package struct StandingOffer: Equatable, Sendable {
   let aheadMilliseconds: Int64
   let hours: WeeklyHours
   let shortestSlots: Int64
+  /// The fewest GPUs in a lease.
+  let smallestGPUs: Int64
   let region: String?
   /// The machines of the cluster that it sells; nil for all.
   let machines: Set<MachineName>?
@@ -59,6 +61,12 @@ package struct StandingOffer: Equatable, Sendable {
     aheadMilliseconds = try Self.span("ahead", document.ahead, from: 4 * slot, to: horizon) ?? min(horizon, 7 * .day)
     let shortest = try Self.span("shortest", document.shortest, from: 1000, to: aheadMilliseconds / 2) ?? slot
     shortestSlots = (shortest + slot - 1) / slot
+    let lot = Int64(genesis.limits.lotGPUs)
+    let counts = lot...max(lot, gpus ?? Int64(genesis.limits.gpusPerOrder))
+    let allowedCounts = "\(lot) to \(counts.upperBound) GPUs" + (lot == 1 ? "" : ", in lots of \(lot)")
+    smallestGPUs = try Self.read("smallest", document.smallest ?? "\(lot)", allowed: allowedCounts) { text in
+      Int64(text).flatMap { counts.contains($0) && $0.isMultiple(of: lot) ? $0 : nil }
+    }
     hours = try Self.read("hours", document.hours ?? "always", allowed: WeeklyHours.allowed) { WeeklyHours($0) }
     machines = try document.machines.map { text throws(ValueError) in
       try Self.read("machines", text, allowed: MachineName.allowedList) { MachineName.list($0).map(Set.init) }
