@@ -1,0 +1,99 @@
+import ArgumentParser
+import Market
+import NodeAPI
+import NodeConsole
+import NodeFiles
+
+/// `p2pnode workspaces`.
+struct WorkspacesCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(commandName: "workspaces", abstract: "List your workspaces.")
+
+  @OptionGroup var data: DataOption
+  @Flag(help: "Print one JSON document.") var json = false
+
+  func perform() async throws {
+    let workspaces = try WorkspaceFolder.all(in: data.directory).map(\.document)
+    let none = "No workspaces yet. To create one: p2pnode rent --workspace NAME"
+    try show(workspaces, asJSON: json, workspaces.isEmpty ? none : Self.table(workspaces))
+  }
+
+  static func table(_ workspaces: [WorkspaceDocument]) -> String {
+    let nowMs = CommandInterpreter.systemClock().milliseconds
+    var table = TextTable(["WORKSPACE", "STATE", "LEASE", "SAVED", .init("SIZE", .right)])
+    for workspace in workspaces {
+      let lease = workspace.state == .stopped ? nil : workspace.lease.map(IdentifierPrefix.short)
+      let saved = workspace.savedMs.map { "\(DurationText.brief(milliseconds: max(1000, nowMs - $0))) ago" }
+      let cells = [
+        workspace.name, workspace.state.rawValue, lease, saved ?? "never", workspace.bytes.map(ByteText.format),
+      ]
+      table.append(cells.map { .init($0 ?? "") })
+    }
+    let problems = workspaces.compactMap { workspace in workspace.problem.map { "\(workspace.name): \($0)" } }
+    let rows = table.render(colours: Terminal.showsColours(.output), width: Terminal.width)
+    return ([rows] + problems.map(TerminalText.clean)).joined(separator: "\n")
+  }
+}
+
+/// `p2pnode workspace NAME`.
+struct WorkspaceCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "workspace", abstract: "Show a workspace, save it now, or stop it.",
+    discussion: """
+      stop saves the workspace and then ends its lease. To resume it on any machine, run p2pnode rent --workspace NAME.
+
+      keep is used internally: the node starts it to restore and save the workspace.
+
+      Example: p2pnode workspace thesis stop
+      """)
+
+  enum Action: String, CaseIterable, ExpressibleByArgument { case show, save, stop, keep }
+
+  @OptionGroup var data: DataOption
+  @Argument(help: "The workspace's name.") var name: String
+  @Argument(help: "What to do.") var action = Action.show
+  @Flag(name: .shortAndLong, help: "Do not ask before stopping.") var yes = false
+  @Flag(help: "Print the workspace as one JSON document.") var json = false
+
+  func perform() async throws {
+    guard let folder = try WorkspaceFolder.all(in: data.directory).first(where: { $0.name == name }) else {
+      throw JobError("the workspace", is: name, allowed: "one that `p2pnode workspaces` lists")
+    }
+    switch action {
+    case .keep: return try await WorkspaceKeeper.run(folder)
+    case .show: break
+    case .save: try await save(folder)
+    case .stop: try await stop(folder)
+    }
+    let workspace = folder.document
+    let places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
+    try show(workspace, asJSON: json, ([WorkspacesCommand.table([workspace])] + places).joined(separator: "\n"))
+  }
+
+  private func save(_ folder: WorkspaceFolder) async throws {
+    guard try await runningLease(of: folder) != nil else { return }
+    try folder.ask(to: .save)
+    try await WorkspaceProgress.follow(folder) { !folder.isAsked(to: .save) || $0.state == .stopped }
+    if let problem = folder.document.problem { throw JobError("workspace \(name) was not saved: \(problem)") }
+  }
+
+  private func stop(_ folder: WorkspaceFolder) async throws {
+    guard let lease = try await runningLease(of: folder) else { return }
+    if Terminal.isInteractive, !yes, !json, !lease.isOver {
+      let extensions = try await data.client.extensions(of: lease)
+      let question = "Your programs will stop.\(lease.costOfEnding(with: extensions)) Stop workspace \(name)?"
+      guard await TerminalQuestion.ask(question) else { throw JobError("the workspace was not stopped") }
+    }
+    try folder.ask(to: .stop)
+    let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }
+    guard let problem = workspace.problem else { return }
+    let advice = " The lease is still running. To end it anyway: p2pnode end \(lease.name)"
+    throw JobError("\(problem).\(workspace.state == .stopped ? "" : advice)")
+  }
+
+  /// Nil if the workspace is stopped.
+  private func runningLease(of folder: WorkspaceFolder) async throws -> LeaseDocument? {
+    guard let status = try folder.status(), status.state != .stopped else { return nil }
+    if Terminal.isInteractive { try await BackgroundNode(directory: data.directory).ensureRunning() }
+    return try await data.client.leaseWithMachine(of: status.lease)
+  }
+}
