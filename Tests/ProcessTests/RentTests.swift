@@ -26,13 +26,82 @@ extension ContainerTests {
         let rented = try await rent("h100 --for 30m --env WORD=hello --yes", passphrase: [:])
         let tooExpensive = try await rent("h100 --max-price 1.99 --yes")
         let leases = try await renter.client.leases()
-        #expect(try await renter.command("stop").output.contains("lease LEASE unattended"))
+        #expect(leases.map(\.setup?.unattended) == [true])
 
         #expect(
           asked.error.contains("runs in the background") && asked.error.contains("nothing was rented"), "\(asked)")
         #expect(asked.error.contains(/2 x h100-sxm-80g .* 4\.00 +6\.00/), "\(asked)")
         #expect(rented.output.hasPrefix("GPU 0: ") && rented.output.hasSuffix("\nhello\n"), "\(rented)")
-        #expect(tooExpensive.error.contains("no such machine") && leases.map(\.totalMicros) == [1_000_000])
+        #expect(tooExpensive.error.contains("costs 2.00 USD an hour") && leases.map(\.totalMicros) == [1_000_000])
+      }
+    }
+
+    @Test("an image that cannot run is reported and costs nothing, and a steep rise in price is not paid unasked")
+    func surprises() async throws {
+      try await Rental.with { rental in
+        let renter = rental.renter
+        let failed = try await renter.command("rent", "h100", "--image", "localhost/none", "--yes")
+        #expect(failed.exit == .status(1) && failed.error.contains("localhost/none does not run here"), "\(failed)")
+        let lost = try await rental.lease(at: renter, "over") { $0.isOver }
+        #expect(lost.reading?.agreedMicros ?? 0 == 0 && lost.state == .failed)
+
+        let lease = try await rental.rent("h100", "--for", "10m")
+        for offer in try await rental.provider.client.call(API.orders) where offer.state == .open {
+          _ = try await rental.provider.client.call(API.cancelOrder, offer.id)
+        }
+        let _: OrderDocument = try await rental.provider.document("offer", "1 h100-sxm-80g at 9 for 2h")
+        try await agreement(of: [rental.provider, renter])
+        let refused = try await renter.command("extend", lease.name, "10m")
+        #expect(refused.error.contains("has risen from 2.00 USD to 9.00"), "\(refused)")
+        #expect(try await renter.command("extend", lease.name, "10m", "at", "9").exit == .status(0))
+
+        try await eventually("the lease is extended") {
+          try await renter.client.call(API.lease, lease.id).extendedBy != nil
+        }
+        #expect(try await renter.command("end", lease.name).exit == .status(0))
+        #expect(try await renter.client.leases().map(\.isOver) == [true, true, true])
+      }
+    }
+
+    @Test(
+      "a program in the shell outlasts both nodes, and its workspace is resumed at another provider",
+      .enabled(if: TerminalSession.obstacle == nil, "needs tmux"))
+    func workspace() async throws {
+      try await Rental.with(settings: "credit: {early_end: used}\n") { rental in
+        let renter = rental.renter
+        let first = try await rental.rent("h100", "--workspace", "thesis")
+        _ = try await rental.shell(first, "cd /workspace && python3 -m venv --without-pip env")
+        let terminal = try await TerminalSession([NodeBinary.path, "ssh", "--data", renter.directory, first.name])
+        try await terminal.see("the greeting") { $0.joined().contains("runs until") }
+        try await terminal.type(
+          "env/bin/python -c 'print(6 * 7); open(\"result\", \"w\").write(input()); print(7 * 8)'")
+        try await terminal.press("Enter")
+        try await terminal.see("that the program waits") { $0.contains("42") }
+
+        try await renter.kill()
+        try await terminal.see("that the connection is lost") { $0.joined().contains("connection was lost") }
+        try await rental.provider.kill()
+        try await rental.provider.start(options: ["--worker", rental.worker.socket])
+        try await renter.start(peers: [try await rental.provider.address()])
+        _ = try await rental.shell(first, "test -x /tmp/.p2pnode-shells/*")
+        try await terminal.type("trained")
+        try await terminal.press("Enter")
+        try await terminal.see("that the program has finished") { $0.contains("56") }
+
+        let stopped = try await renter.command("workspace", "thesis", "stop")
+        #expect(stopped.exit == .status(0) && stopped.output.contains("stopped"), "\(stopped)")
+        try await rental.withSecondProvider {
+          for offer in try await rental.provider.client.call(API.orders) where offer.state == .open {
+            _ = try await rental.provider.client.call(API.cancelOrder, offer.id)
+          }
+          try await eventually("the first provider's offer is gone") {
+            try await !renter.command("rent", "--dry-run").output.contains(first.counterparty.prefix(8))
+          }
+          let second = try await rental.rent("--workspace", "thesis")
+          #expect(second.counterparty != first.counterparty)
+          let look = "cd /workspace && cat result && env/bin/python -c 'import sys; print(sys.prefix)'"
+          #expect(try await rental.shell(second, look) == "trained/workspace/env\n")
+        }
       }
     }
 

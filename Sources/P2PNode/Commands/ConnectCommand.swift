@@ -1,4 +1,5 @@
 import ArgumentParser
+import Foundation
 import NodeAPI
 import NodeClient
 import Programs
@@ -17,9 +18,11 @@ struct ConnectCommand: AsyncParsableCommand {
     do {
       try refuseInheritedForwarding()
       let client = data.client
+      let warnings = try warnBeforeEnd()
+      defer { warnings?.cancel() }
       var hasWaited = false
       while true {
-        do throws(NodeClientError) { return try connect(client.dataDirectory) } catch {
+        do throws(NodeClientError) { return try await connect(client.dataDirectory) } catch {
           guard case .noStream = error else { throw error }
           // A lease that has just become ready may still have to download its image.
           if hasWaited, (try? await client.call(API.lease, LeaseDocument.digits(of: lease)))?.download == nil {
@@ -53,8 +56,28 @@ struct ConnectCommand: AsyncParsableCommand {
         + "\(files.hosts) now turns that off for leases; run the command again")
   }
 
-  private func connect(_ directory: String) throws(NodeClientError) {
-    try LeaseStream.run(
-      lease: LeaseDocument.digits(of: lease), dataDirectory: directory, service: .ssh, input: 0, output: 1)
+  /// Every `ssh` to a lease runs this command, which shares its terminal.
+  private func warnBeforeEnd() throws -> Task<Void, Never>? {
+    guard isatty(STDERR_FILENO) == 1 else { return nil }
+    let id = LeaseDocument.digits(of: lease)
+    let hosts = try SSHHosts(data.directory)
+    return Task {
+      var warning = EndWarning(command: hosts.typed)
+      await warning.watch(id, hosts.client)
+    }
+  }
+
+  /// The stream blocks, so it gets a thread of its own.
+  private func connect(_ directory: String) async throws(NodeClientError) {
+    let id = LeaseDocument.digits(of: lease)
+    let result: Result<Void, NodeClientError> = await withCheckedContinuation { continuation in
+      Thread.detachNewThread {
+        let result = Result { () throws(NodeClientError) in
+          try LeaseStream.run(lease: id, dataDirectory: directory, service: .ssh, input: 0, output: 1)
+        }
+        continuation.resume(returning: result)
+      }
+    }
+    try result.get()
   }
 }

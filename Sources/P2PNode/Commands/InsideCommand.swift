@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Programs
 import Worker
 
 /// `p2pnode inside`: what the worker runs in a lease's container, where it sees what the renter sees.
@@ -35,7 +36,7 @@ struct InsideCommand: AsyncParsableCommand {
   var port: UInt16 = 0
 
   func run() async throws {
-    if let collectTools { return print(try InsideView.collectTools(in: collectTools, program: SSHHosts.program)) }
+    if let collectTools { return print(try InsideView.collectTools(in: collectTools, program: Program.ownPath)) }
     if let connect { return print(try InsideNetwork.probe(connect, port: port).rawValue) }
     if listen { return try InsideNetwork.listen(on: port) }
     if load { return try FileHandle.standardOutput.write(contentsOf: try await InsideView.load()) }

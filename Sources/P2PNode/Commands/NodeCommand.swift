@@ -40,6 +40,12 @@ extension NodeCommand {
   }
 
   func run() async throws {
+    // A renter who comes back after a reboot begins with this command.
+    if Self.declaration.name == "leases", Terminal.isInteractive, !line.output.isJSON {
+      do { try await BackgroundNode(directory: line.data.directory).ensureRunning() } catch {
+        throw Terminal.report("\(error)")
+      }
+    }
     let interpreter = CommandInterpreter(
       client: line.data.client, format: line.format, screen: Terminal.isInteractive ? TerminalScreen() : nil,
       readsStandardInput: true, patience: Self.patience,

@@ -47,7 +47,8 @@ struct P2PNode: AsyncParsableCommand {
     HelpSection(
       title: "Using a lease",
       entries: [
-        .declared("lease"), .command(SSHConfigCommand.self),
+        .declared("lease"), .command(OpenCommand.self), .command(WorkspacesCommand.self),
+        .command(WorkspaceCommand.self), .command(SSHConfigCommand.self),
         .command(ConnectCommand.self), .topic(.leases),
       ]),
     HelpSection(title: "Money", entries: [.topic(.money), .command(StatementCommand.self)]),

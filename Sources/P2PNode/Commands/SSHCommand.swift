@@ -14,6 +14,9 @@ struct SSHCommand: AsyncParsableCommand {
       Everything after LEASE is passed to ssh, including options such as -L 8888:localhost:8888. Your SSH agent is \
       forwarded only with -A.
 
+      A shell, its foreground program and tunnels come back after a lost connection. If you close the terminal, the \
+      next p2pnode ssh returns to that shell.
+
       To use scp, rsync, sftp or an editor with your leases, run p2pnode ssh-config once.
 
       Example: p2pnode ssh 52c1
@@ -34,9 +37,12 @@ struct SSHCommand: AsyncParsableCommand {
     do {
       let (directory, rest) = try place(words.dropFirst())
       try SSHHosts.requireSSH()
+      if Terminal.isInteractive { try await BackgroundNode(directory: directory).ensureRunning() }
       let hosts = try SSHHosts(directory)
       let lease = try await LeaseEntry.wait(for: name, hosts.client)
-      throw hosts.become(sshTo: lease, rest)
+      try await hosts.logIn(to: lease, rest)
+    } catch let exit as ExitCode {
+      throw exit
     } catch {
       // The status of ssh itself when it does not connect.
       throw Terminal.report("\(error)", status: ExitCode(255))

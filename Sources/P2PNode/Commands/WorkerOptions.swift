@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Programs
 import Worker
 
 /// Where a worker is.
@@ -102,7 +103,7 @@ struct WorkerOptions: ParsableArguments {
   func settings(socket: String, storage: String) -> WorkerSettings {
     // The owner's commands find the socket from any directory.
     let socket = URL(fileURLWithPath: socket).path
-    var settings = WorkerSettings(socket: socket, storage: storage, program: SSHHosts.program, engine: engine?.local)
+    var settings = WorkerSettings(socket: socket, storage: storage, program: Program.ownPath, engine: engine?.local)
     settings.group = group
     settings.runtime = runtime
     if !image.isEmpty { settings.images = image }

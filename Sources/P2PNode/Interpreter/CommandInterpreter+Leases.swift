@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import Purchasing
 import WorkerProtocol
 
 /// What the node rents and lets.
@@ -44,12 +45,8 @@ extension CommandInterpreter {
 
   /// What a renter entrusts to the provider of an unattended lease, and whether its cover lasts.
   private func warnings(aboutLeaving lease: LeaseDocument, _ text: DocumentText) async throws -> [String] {
-    var last = lease
-    var micros = lease.totalMicros - (lease.reading?.agreedMicros ?? 0)
-    while let next = last.extendedBy {
-      last = try await client.call(API.lease, next)
-      micros += last.totalMicros
-    }
+    let extensionsMicros = try await client.extensions(of: lease).map(\.totalMicros).reduce(0, +)
+    let micros = lease.totalMicros - (lease.reading?.agreedMicros ?? 0) + extensionsMicros
     var warnings = [
       "You agree to pay up to \(text.money(micros)) for time in which your node cannot check the machine. "
         + "A dishonest provider can keep all that you pay in advance."
@@ -84,32 +81,34 @@ extension CommandInterpreter {
   func extend(
     _ id: String, by milliseconds: Int64, at priceMicros: Int64?, _ text: DocumentText
   ) async throws -> CommandResult {
-    var lease = try await client.call(API.lease, id)
-    while let next = lease.extendedBy { lease = try await client.call(API.lease, next) }
+    let named = try await client.call(API.lease, id)
+    let lease = try await client.extensions(of: named).last ?? named
     guard lease.role == .renter, !lease.isOver else {
       let what = lease.isOver ? "it has ended" : "you are its provider"
       return .declined("Lease \(lease.name) cannot be extended: \(what).")
     }
-    var provider = RequirementsDocument()
-    provider.providers = [lease.counterparty]
-    var bid = OrderRequest(side: .bid, gpuClasses: [lease.gpuClass], gpus: lease.gpus, priceMicros: 0)
-    bid.durationMs = milliseconds
-    bid.startMs = lease.endMs
-    bid.withinMs = milliseconds
-    bid.timeInForce = "fok"
-    bid.requirements = provider
-    bid.extends = lease.id
-    var price = priceMicros
-    if price == nil {
-      let question = QuoteRequest(for: bid, priceMicros: nil)
-      price = try await client.call(API.quote, body: question).cheapest.pieces.map(\.priceMicros).max()
-    }
-    guard let price else {
+    var request = PurchaseRequest(extending: lease.id, durationMs: milliseconds)
+    request.priceMicros = priceMicros
+    let found = try await client.call(API.planPurchase, body: request)
+    guard let plan = found.plans.first else { return .declined(notExtended(found.reason)) }
+    if let question {
+      guard await question("\(plan.details)\nExtend lease \(named.name) \(plan.summary(text))?") else {
+        return .declined("The lease was not extended.")
+      }
+    } else if priceMicros == nil, Billing.isSteepRise(from: lease.priceMicros, to: plan.terms.priceMicros) {
+      let price = Decimal.format(micros: plan.terms.priceMicros)
+      let former = text.money(lease.priceMicros)
       return .declined(
-        "The GPUs of lease \(lease.name) are not available right after it ends. Run `quote` to price other GPUs.")
+        notExtended("the price has risen from \(former) to \(price) per GPU-hour. To pay that, add: at \(price)"))
     }
-    bid.priceMicros = price
-    return try await place(bid, text)
+    let outcome = try await client.buy(PurchaseOrder(request: request, terms: plan.terms))
+    guard let bid = outcome.leases.first?.bid else { return .declined(notExtended(outcome.reason)) }
+    let result = try await showWithFills(client.call(API.order, bid), text)
+    return result.with(question == nil ? labelled(plan.warnings) : [])
+  }
+
+  private func notExtended(_ reason: String?) -> String {
+    TerminalText.clean("The lease was not extended: \(reason ?? "nothing is available")")
   }
 
   /// Ends a lease. A person is asked first, since nothing brings it back.
@@ -121,7 +120,7 @@ extension CommandInterpreter {
       let loss =
         "\(text.lease(lease, login: login(lease)))\nEverything on the machine will stop, "
         + "and the remaining time will be lost."
-        + Self.costOfEnding(lease)
+        + lease.costOfEnding(with: try await client.extensions(of: lease))
       guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
       let proposal =
         "Hours stay on sale only as far as your credit and payments cover them.\n"
@@ -138,16 +137,30 @@ extension CommandInterpreter {
         "You still owe the remaining hours. Next time, run `resell LEASE at PRICE` first to keep them on sale."
       ]
     }
-    let ended = try await client.call(API.endLease, lease.id, body: LeaseNote(note: note))
+    warnings += try await stopWorkspace(on: lease)
+    let current = try await client.call(API.lease, lease.id)
+    let isEndedByKeeper = current.isOver && !lease.isOver
+    let ended = isEndedByKeeper ? current : try await client.call(API.endLease, lease.id, body: LeaseNote(note: note))
     return show(ended, text).with(labelled(warnings))
   }
 
-  private static func costOfEnding(_ lease: LeaseDocument) -> String {
-    guard lease.role == .renter else { return "" }
-    if lease.earlyEnd == .used { return " \(EarlyEndDocument.used.text)" }
-    return lease.problem == nil
-      ? " You still owe the full price, unless the machine has failed and you report that first."
-      : " If the provider finds that the machine works, it will charge the rest of the price."
+  /// Has the lease's workspace saved, after which its keeper ends the lease.
+  ///
+  /// - Returns: a warning if that has failed.
+  private func stopWorkspace(on lease: LeaseDocument) async throws -> [String] {
+    // A node of an earlier version has no workspaces.
+    let all = (try? await client.call(API.workspaces)) ?? []
+    guard !lease.isOver, var workspace = all.first(where: { $0.lease == lease.id }) else { return [] }
+    workspace = try await client.call(API.stopWorkspace, workspace.name)
+    Terminal.write("Saving workspace \(workspace.name)", to: .error)
+    while workspace.state == .stopping {
+      try await Task.sleep(for: .milliseconds(250))
+      guard let latest = try await client.call(API.workspaces).first(where: { $0.name == workspace.name }) else {
+        break
+      }
+      workspace = latest
+    }
+    return workspace.problem.map { ["Workspace \(workspace.name) may lack its latest changes: \($0)"] } ?? []
   }
 
   /// The end of what the start command has written, which a program of the renter's or of its image wrote.

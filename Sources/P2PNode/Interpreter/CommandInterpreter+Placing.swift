@@ -53,15 +53,18 @@ extension CommandInterpreter {
         guard (try? await Task.sleep(for: pollInterval)) != nil else { break }
         order = try await client.call(API.order, order.id)
       }
-      if case .text = format {
-        let trades = order.gpusTraded ?? 0 > 0 ? try await client.trades(.mine) : []
-        let settled = trades.filter { $0.bid == order.id && $0.state == .settled }
-        var fills: [String] = []
-        for trade in settled { fills.append(await fill(trade, text)) }
-        return show(order) { text.placed($0, fills: fills) }.with(warnings)
-      }
+      return try await showWithFills(order, text).with(warnings)
     }
     return show(order, text.order).with(warnings)
+  }
+
+  /// A bid, and how to use what it has bought.
+  func showWithFills(_ order: OrderDocument, _ text: DocumentText) async throws -> CommandResult {
+    guard case .text = format else { return show(order, text.order) }
+    let trades = order.gpusTraded ?? 0 > 0 ? try await client.trades(.mine) : []
+    var fills: [String] = []
+    for trade in trades where trade.bid == order.id && trade.state == .settled { fills.append(await fill(trade, text)) }
+    return show(order) { text.placed($0, fills: fills) }
   }
 
   /// Cancels the one order whose id begins with `id`.

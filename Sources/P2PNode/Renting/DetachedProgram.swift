@@ -25,7 +25,7 @@ struct DetachedProgram {
     let becoming = otherUser.map {
       ["setpriv", "--reuid", "\($0.userID)", "--regid", "\($0.groupID)", "--init-groups", "--reset-env"]
     }
-    let words = (becoming ?? []) + [SSHHosts.program] + arguments
+    let words = (becoming ?? []) + [Program.ownPath] + arguments
     let streams = [input.fileHandleForReading.fileDescriptor, output, output]
     // The leader of a process group would make setsid fork, and the program would no longer be this process's child.
     process = try withExtendedLifetime(input) {

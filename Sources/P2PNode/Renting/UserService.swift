@@ -18,7 +18,7 @@ struct UserService {
     let isDesktop =
       environment["SSH_CONNECTION"] == nil && (environment["DISPLAY"] ?? environment["WAYLAND_DISPLAY"]) != nil
     // systemd would expand these characters in the command line.
-    let isPlainPath = !(path + SSHHosts.program).contains { "%$".contains($0) }
+    let isPlainPath = !(path + Program.ownPath).contains { "%$".contains($0) }
     guard lingers || isDesktop, isPlainPath else { return nil }
     // A user can have several nodes.
     name = "p2pnode-" + Blake2b.hash(Array(path.utf8), as: Self.self).hex.prefix(8)
@@ -47,7 +47,7 @@ struct UserService {
     let variables = ProcessInfo.processInfo.environment.keys.filter {
       $0 == "PATH" || $0.hasPrefix("P2PNODE_") && $0 != PassphraseSource.variable
     }
-    let command = [SSHHosts.program] + arguments(passphraseFile)
+    let command = [Program.ownPath] + arguments(passphraseFile)
     do {
       try Program.run("systemd-run", options + variables.sorted().map { "--setenv=\($0)" } + command)
     } catch {

@@ -62,10 +62,7 @@ enum LeaseEntry: Equatable {
     var isStartTold = false
     var toldInterval: Int64?
     return try await client.wait(on: [.leases]) { () -> LeaseDocument? in
-      var lease = try await client.call(API.lease, id)
-      while lease.isOver, lease.fetchEndMs == nil, let next = lease.extendedBy {
-        lease = try await client.call(API.lease, next)
-      }
+      let lease = try await client.leaseWithMachine(of: id)
       id = lease.id
       let text = DocumentText(network: network, now: CommandInterpreter.systemClock())
       switch LeaseEntry(lease, time: text.time) {

@@ -15,18 +15,20 @@ struct SSHHosts {
   let options: [(name: String, value: String)]
   /// A client of their node.
   let client: NodeClient
+  let directory: DataDirectory
   private let identity: String
 
   /// The hosts of the node in `directory`.
   ///
   /// - Parameter program: the absolute path of `p2pnode`.
-  init(_ directory: DataDirectory, program: String = SSHHosts.program) throws(SSHSetupError) {
+  init(_ directory: DataDirectory, program: String = Program.ownPath) throws(SSHSetupError) {
     let path = Self.absolute(directory.path)
     let identity = LeaseKeys(DataDirectory(path: path)).privateFile
     for path in [identity, program]
     where path.contains(where: { $0.isNewline || "\"\\".contains($0) }) || path.contains("${") {
       throw .path(path)
     }
+    self.directory = directory
     client = NodeClient(dataDirectory: directory.path)
     self.identity = "\"\(Self.literal(identity))\""
     let words = [program, "connect", "%n", "--data", path]
@@ -42,14 +44,15 @@ struct SSHHosts {
   /// The options as arguments of `ssh`.
   var arguments: [String] { options.flatMap { ["-o", "\($0.name)=\($0.value)"] } }
 
-  /// Replaces this process with `ssh`, so that the terminal, signals and the exit status are its own.
-  ///
-  /// - Returns: why that has failed.
-  func become(sshTo lease: LeaseDocument, _ words: [String]) -> JobError {
-    // The options turn forwarding off in any case. This only spares `connect` a refusal.
-    try? SSHUserFiles(home: UserHome.path).disableForwarding()
-    let number = Program.become("ssh", arguments + [lease.host] + words)
-    return JobError("ssh did not start: \(String(cString: strerror(number)))")
+  /// Writes a configuration for programs that connect without a person.
+  func writeForPrograms(to path: String) throws { try WholeFile.replace(path, with: text + "  BatchMode yes\n") }
+
+  /// The `ssh` command that uses such a file, as rsync's `--rsh` takes it.
+  static func command(readingOnly path: String) -> String { "ssh -F \"\(path)\"" }
+
+  /// A command for this node as the user has to type it.
+  func typed(_ words: String) -> String {
+    "p2pnode \(words)" + (Self.isStandard(directory) ? "" : " --data \(directory.path.shellWord)")
   }
 
   static func requireSSH() throws(JobError) {
@@ -75,9 +78,8 @@ struct SSHHosts {
 
   /// Gives the command that opens a shell in a lease of a node: the short one if `ssh` knows the hosts.
   static func login(by directory: DataDirectory, home: String = UserHome.path) -> @Sendable (LeaseDocument) -> String {
-    let isStandard = absolute(directory.path) == absolute(DataDirectory.standard().path)
-    let name = Program.isInstalled("p2pnode") ? "p2pnode" : program.shellWord
-    let long = "\(name) ssh \(isStandard ? "" : "--data \(directory.path.shellWord) ")"
+    let name = Program.isInstalled("p2pnode") ? "p2pnode" : Program.ownPath.shellWord
+    let long = "\(name) ssh \(isStandard(directory) ? "" : "--data \(directory.path.shellWord) ")"
     guard let identity = try? SSHHosts(directory).identity else { return { long + $0.name } }
     return { lease in
       let written = (try? WholeFile.read(SSHUserFiles(home: home).hosts, limit: SSHUserFiles.maximumBytes)) ?? []
@@ -86,9 +88,8 @@ struct SSHHosts {
     }
   }
 
-  /// The path of this program.
-  static var program: String {
-    (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
+  private static func isStandard(_ directory: DataDirectory) -> Bool {
+    absolute(directory.path) == absolute(DataDirectory.standard().path)
   }
 
   private static func absolute(_ path: String) -> String {
@@ -96,7 +97,7 @@ struct SSHHosts {
   }
 
   /// A value in which `ssh` replaces nothing.
-  private static func literal(_ text: String) -> String { text.replacing("%", with: "%%") }
+  static func literal(_ text: String) -> String { text.replacing("%", with: "%%") }
 }
 
 /// Why `ssh` cannot be set up.

@@ -75,6 +75,13 @@ struct Rental {
     return try await lease(at: renter, "ready") { $0.state == .ready }
   }
 
+  /// Runs `rent` with these words, without opening a shell.
+  func rent(_ words: String...) async throws -> LeaseDocument {
+    let result = try await NodeBinary.run(["rent"] + words + ["--yes", "--json", "--data", renter.directory])
+    guard result.exit == .status(0) else { throw UnexpectedResult(command: words, result: result) }
+    return try NodeJSON.decode(from: result.output.utf8)
+  }
+
   @discardableResult
   func lease(at node: TestNode, _ what: String, _ holds: (LeaseDocument) -> Bool) async throws -> LeaseDocument {
     try await eventually("a lease at \(node.name) is \(what)", within: .seconds(120)) {

@@ -151,9 +151,9 @@ struct ExtendDeclaration: CommandDeclaration {
   let summary = "Extend a lease, keeping its machine and files."
   let details = """
     \(leaseIDHelp)
-    Buys the hours right after the lease from the same provider. PRICE is the most
-    you will pay per GPU-hour, and defaults to the current price. If those hours
-    are not available, nothing is bought.
+    Buys the hours right after the lease from the same provider. In a terminal, it
+    shows the price and asks first. PRICE is the most you will pay per GPU-hour. A
+    script needs it to accept a price that has risen by more than a quarter.
 
     Example: extend 52c1 by 2h
     Example: extend 52c1 by 2h at 0.50
@@ -161,7 +161,7 @@ struct ExtendDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let id = try parser.leaseID(&reader)
-    _ = try reader.expect("by")
+    _ = reader.accept("by")
     let milliseconds = try reader.duration()
     var priceMicros: Int64?
     if !reader.isAtEnd {
@@ -183,8 +183,9 @@ struct EndDeclaration: CommandDeclaration {
   let summary = "End a lease early."
   let details = """
     \(leaseIDHelp)
-    Everything on the machine stops, and you lose the remaining time. NOTE tells
-    the other party why.
+    Everything on the machine stops, and you lose the remaining time, including
+    your extensions of the lease. A workspace is saved first. NOTE tells the other
+    party why.
 
     If you have to pay for the remaining hours anyway, you can resell them. In a
     terminal, end offers to do that. In a script, run resell first.

@@ -22,7 +22,7 @@ extension DocumentText {
       ])
     }
     let notes = leases.flatMap { lease in
-      [reason(lease), lease.download?.text, problem(lease)].compactMap { $0 }.map {
+      [reason(lease), lease.download?.text, lease.imageProblem, problem(lease)].compactMap { $0 }.map {
         TerminalText.clean("\(lease.name): \($0)")
       }
     }
@@ -51,7 +51,7 @@ extension DocumentText {
     var table = TextTable(["", ""])
     for (name, value) in rows { table.append(name, value) }
     var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(money(lease.totalMicros))"]
-    let notes = [reason(lease), lease.download?.text, lease.outOfMemoryText, problem(lease)]
+    let notes = [reason(lease), lease.download?.text, lease.imageProblem, lease.outOfMemoryText, problem(lease)]
     lines += notes.compactMap { $0 }.map(TerminalText.clean)
     lines.append(render(table))
     if lease.role != .provider, !lease.isOver, lease.state != .paused, lease.state != .withheld, lease.stages != [] {

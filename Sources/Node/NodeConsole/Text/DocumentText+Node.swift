@@ -11,7 +11,10 @@ extension DocumentText {
     let uptime = DurationText.brief(milliseconds: status.uptimeMs)
     table.append("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
     // An older node sends only the joined text.
-    for trouble in status.troubles ?? status.trouble.map({ [$0] }) ?? [] { table.append("trouble", trouble, .red) }
+    for trouble in status.troubles ?? status.trouble.map({ [$0] }) ?? [] {
+      let isReminder = status.reminders?.contains(trouble) == true
+      table.append(isReminder ? "to do" : "trouble", trouble, isReminder ? .yellow : .red)
+    }
     table.append("listens on", status.listen ?? "nothing: peers cannot connect to this node")
     for (name, text, style) in reachabilityLines(status) { table.append(name, text, style) }
     table.append("peers", String(status.peers), status.peers == 0 ? .yellow : .plain)

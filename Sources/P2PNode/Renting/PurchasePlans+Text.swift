@@ -1,0 +1,48 @@
+import Market
+import NodeAPI
+import NodeConsole
+
+/// Plans for a person.
+extension PurchasePlans {
+  /// Why nothing can be bought, with what to do.
+  var failure: String {
+    let why = reason ?? "nothing is available"
+    return skipped.isEmpty ? "\(why). To see what is on offer: p2pnode book" : why
+  }
+
+  /// The machines as a table, and the providers that were passed over.
+  func table(_ words: DocumentText) -> String {
+    let columns: [TextTable.Column] = [
+      .init("#"), .init("GPUS"), .init("CORES", .right), .init("RAM", .right), .init("DISK", .right), .init("REGION"),
+      .init("FROM"), .init("PER HOUR", .decimal), .init("TOTAL", .decimal), .init("PROVIDER"),
+    ]
+    var table = TextTable(columns, spare: ["PROVIDER", "REGION", "CORES", "DISK"])
+    for (index, plan) in plans.enumerated() { table.append((["\(index + 1)"] + plan.cells(words)).map { .init($0) }) }
+    let machines = table.render(colours: Terminal.showsColours(.error), width: Terminal.width(of: .error))
+    let passedOver = skipped.prefix(3).compactMap(\.obstacle).map { TerminalText.clean("Skipped: \($0)") }
+    return ([machines] + passedOver).joined(separator: "\n")
+  }
+}
+
+extension PurchasePlan {
+  /// Such as `from Mon 12:00 for 2h, at a total of 0.70 USD`.
+  func summary(_ words: DocumentText) -> String {
+    let span = DurationText.format(milliseconds: terms.durationMs)
+    let start = words.time.short(milliseconds: terms.startMs)
+    return "from \(start) for \(span), at a total of \(words.money(terms.totalMicros))"
+  }
+
+  /// The notes and the warnings, one on each line.
+  var details: String { (notes + warnings).map(TerminalText.clean).joined(separator: "\n") }
+
+  fileprivate func cells(_ words: DocumentText) -> [String] {
+    let machine = quote.machine
+    let texts = [
+      "\(terms.gpus) x \(terms.gpuClass)", machine?.text(of: .cores).map { String($0.prefix { $0 != " " }) },
+      machine?.memoryMib.map(MachineDocument.size), machine?.diskMib.map(MachineDocument.size), region,
+      words.time.short(milliseconds: terms.startMs), Decimal.format(micros: hourlyMicros),
+      Decimal.format(micros: terms.totalMicros), IdentifierPrefix.short(terms.provider),
+    ]
+    return texts.map { $0 ?? "" }
+  }
+}

@@ -1,0 +1,78 @@
+import ArgumentParser
+import Foundation
+import Jobs
+import NodeAPI
+
+/// The options of `rent` that say what to rent.
+struct RentalOptions: ParsableArguments {
+  @Argument(
+    help: ArgumentHelp(
+      "A GPU such as 4090, H100:8 or 40GB+, or several with commas between them (default: any).", valueName: "gpu"))
+  var gpuWords: [String] = []
+  @Option(help: ArgumentHelp("The number of GPUs (default: 1).", valueName: "count")) var gpus: String?
+  @Option(name: .customLong("for"), help: ArgumentHelp("For how long.", valueName: "span")) var duration = "1h"
+  @Option(
+    help: ArgumentHelp(
+      "Restore these files to /workspace, and keep saving them on this computer. The GPU and the image default to "
+        + "those of its last rental.", valueName: "name"))
+  var workspace: String?
+  @Option(help: ArgumentHelp("The maximum hourly price of the whole machine.", valueName: "amount"))
+  var maxPrice: String?
+  @Option(help: "An image with its start command. jupyter and vllm end with a local URL instead of a shell.")
+  var template: LeaseTemplate?
+  @Option(help: "The container image (default: the provider's own).") var image: String?
+  @Option(
+    help: ArgumentHelp(
+      "An environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]"))
+  var env: [String] = []
+  @Option(help: ArgumentHelp("The minimum RAM, such as 64g.", valueName: "size")) var ram: String?
+  @Option(help: ArgumentHelp("The minimum disk space, such as 256g.", valueName: "size")) var disk: String?
+  @Option(help: ArgumentHelp("Prefer machines in or near it, such as EU or FR.", valueName: "region")) var near: String?
+  @Option(help: ArgumentHelp("Rent only from this provider.", valueName: "id")) var provider: String?
+  @Flag(help: "Pause the lease while your node is off, so that you pay only for time that it has checked.")
+  var attended = false
+
+  /// - Parameter former: the request for the workspace's last rental, which fills in what the options leave out.
+  func request(classes: [NetworkDocument.GPUClassDocument], resuming former: PurchaseRequest?) throws -> PurchaseRequest
+  {
+    let (task, variables) = try task(classes: classes, resuming: former?.machines?.first)
+    var machine = task.resources[0].request
+    guard machine.template != .vllm || variables["MODEL"] != nil else {
+      throw JobError("the template vllm needs a model. Name one with --env MODEL=NAME.")
+    }
+    if ram == nil, disk == nil { machine.required = former?.machines?.first?.required }
+    var request = PurchaseRequest(machines: [machine], durationMs: task.workMs)
+    request.near = task.near ?? former?.near
+    request.provider = provider
+    request.unattended = attended ? false : nil
+    request.command = template == nil && image == nil ? former?.command : template?.command
+    request.environment = variables.isEmpty ? nil : variables
+    request.workspace = workspace
+    return request
+  }
+
+  /// The rental as a task of one step, so that its options are read like a job's.
+  private func task(classes: [NetworkDocument.GPUClassDocument], resuming former: MachineRequest?) throws -> (
+    JobTask, [String: String]
+  ) {
+    let typed = gpuWords.isEmpty ? nil : try GPURequest(gpuWords.joined(separator: " "), name: "the GPU")
+    let keepsImage = template == nil && image == nil
+    var options = try LaunchOptions.parse([])
+    options.classes = typed == nil ? former?.gpuClasses.joined(separator: ",") : typed?.model
+    options.gpus = gpus ?? (typed?.count ?? former?.gpus).map { "\($0)" }
+    options.work = duration
+    options.step = duration
+    options.template = keepsImage ? former?.template : template
+    options.image = keepsImage && options.template == nil ? former?.image : image
+    options.env = env
+    options.ram = ram.map(Self.withUnit)
+    options.disk = disk.map(Self.withUnit)
+    options.near = near
+    var file = TaskFile(classes: classes)
+    file.task.resources[0].hourlyMicros = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
+    return try options.task(from: file, environment: ProcessInfo.processInfo.environment)
+  }
+
+  /// Marketplaces state sizes in gigabytes, so people type them without a unit.
+  private static func withUnit(_ size: String) -> String { Int(size) == nil ? size : size + "g" }
+}

@@ -1,0 +1,59 @@
+import ArgumentParser
+import Foundation
+import NodeAPI
+import NodeConsole
+import Programs
+
+/// Running `ssh` for the person at the terminal.
+extension SSHHosts {
+  /// Runs `ssh` with the user's words, and exits with its status. A shell on a terminal and tunnels come back after a lost
+  /// connection; a command is not repeated.
+  ///
+  /// - Parameter advice: a sentence for a new shell to show.
+  func logIn(to lease: LeaseDocument, _ words: [String], advice: String? = nil) async throws -> Never {
+    // The options turn forwarding off in any case. This only spares `connect` a refusal.
+    try? SSHUserFiles(home: UserHome.path).disableForwarding()
+    let onlyForwards = words.contains("-N")
+    guard LastingConnection.isRepeatable(words), !lease.isOver, onlyForwards || Terminal.isInteractive else {
+      let number = Program.become("ssh", arguments + [lease.host] + words)
+      throw JobError("ssh did not start: \(String(cString: strerror(number)))")
+    }
+    let connection =
+      onlyForwards
+      ? LastingConnection(self, words: words)
+      : LastingConnection(self, words: words, shell: LastingShell(greeting: try await greeting(for: lease, advice)))
+    throw ExitCode(try await connection.run(to: lease))
+  }
+
+  private func greeting(for lease: LeaseDocument, _ advice: String?) async throws -> String {
+    let endMs = try await client.extensions(of: lease).last?.endMs ?? lease.endMs
+    let words = DocumentText(network: try await client.call(API.network), now: CommandInterpreter.systemClock())
+    let lines = [
+      "Lease \(lease.name) runs until \(words.time.short(milliseconds: endMs)).",
+      "To open another shell, or to return to this one if you close the terminal: \(typed("ssh \(lease.name)"))",
+      advice,
+    ]
+    return lines.compactMap { $0 }.joined(separator: "\n")
+  }
+
+  /// Runs `ssh` on this terminal. It ends with this process.
+  ///
+  /// - Returns: its exit status.
+  func runSSH(to lease: LeaseDocument, _ words: [String]) async throws -> Int32 {
+    guard let setpriv = Program.find("setpriv") else { throw JobError("setpriv is not installed; it is in util-linux") }
+    let command = ["--pdeathsig", "TERM", "ssh"] + arguments + [lease.host] + words
+    let result: Result<ProcessExit?, POSIXError> = await withCheckedContinuation { continuation in
+      // The signal is sent when the thread that started the child ends, so that thread also waits for it.
+      Thread.detachNewThread {
+        let child = Program.spawn(
+          setpriv, command, streams: [0, 1, 2], environment: ProcessInfo.processInfo.environment, inOwnGroup: false)
+        continuation.resume(returning: child.map(ProcessExit.reap))
+      }
+    }
+    switch try result.get() {
+    case .status(let status): return status
+    case .signal(let signal): return 128 + signal
+    case nil: return 1
+    }
+  }
+}
