@@ -3,17 +3,19 @@ import LedgerSimulator
 import TestLength
 import Testing
 
-@Suite("The five promises, with all features in one simulation")
+@Suite("The six promises, with all features in one simulation")
 struct LedgerSimulationTests {
   /// The commands that need no move, and why.
   private static let exemptions: [String: [String]] = [
     "changes nothing": [
-      "POST check", "POST orders/{id}/check", "POST quote", "POST verify", "POST ping", "POST notify/test",
-      "worker status",
+      "POST check", "POST orders/{id}/check", "POST quote", "POST purchases/plan", "POST verify", "POST ping",
+      "POST notify/test", "POST leases/{id}/tunnel", "worker status",
     ],
     "decides only who may connect or give commands": [
       "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "worker forgetNode",
     ],
+    "reaches the cores only by ending leases": ["POST jobs/{id}/stop", "POST workspaces/{name}/stop"],
+    "applies settings, which the moves change directly": ["POST settings/reload", "PUT wallet"],
     "says where money goes outside the node": ["PUT payment-methods"],
     "deletes files and containers that the worker's core does not run": ["worker discard", "worker clear"],
   ]

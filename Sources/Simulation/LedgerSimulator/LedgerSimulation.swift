@@ -1,4 +1,4 @@
-/// Providers, their customers and dishonest strangers in one market, audited for the five promises.
+/// Providers, their customers and dishonest strangers in one market, audited for the six promises.
 ///
 /// Every node runs the real market, ledger, wallet and supply cores, and every machine the real worker core. Disks,
 /// the network, the chain and containers are virtual. All chance comes from the seed.

@@ -1,11 +1,11 @@
 import ArgumentParser
 import LedgerSimulator
 
-/// `simulate ledger`: audits the five promises.
+/// `simulate ledger`: audits the six promises.
 struct Ledger: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ledger",
-    abstract: "Runs markets, machines, accounts and wallets together, and audits the five promises.",
+    abstract: "Runs markets, machines, accounts and wallets together, and audits the six promises.",
     discussion: "Prints each broken rule with its seed.")
 
   @Option(help: "The first seed.")

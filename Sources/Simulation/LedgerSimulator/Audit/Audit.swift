@@ -1,4 +1,4 @@
-/// Checks the five promises, with one audit for each.
+/// Checks the promises, with one audit for each. A purchase is audited by its move, right after it is made.
 ///
 /// What should be true is worked out from signed documents, the book, the chain and what containers have computed.
 /// Nodes are asked only for what they show their owners, which is then compared with that.

@@ -45,6 +45,9 @@ public enum Rule: String, CaseIterable, Sendable {
   case followedPrice = "5: fresh keys cannot move an offer out of its bounds"
   case collateral = "5: collateral is worth no more than it has cost"
   case unpricedCollateral = "5: a lender is warned of collateral without a price"
+
+  case plannedCost = "6: no purchase costs more than its confirmed plan"
+  case plannedLock = "6: no purchase locks more than its confirmed plan"
 }
 
 /// A rule that a run has broken.

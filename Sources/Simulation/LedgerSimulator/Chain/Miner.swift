@@ -32,6 +32,13 @@ final class Miner {
     return fundedChannels.filter { addresses.contains($0.payer) }
   }
 
+  /// What one owner's deposits with another hold, spent or not.
+  func depositedMicros(by payer: Owner, with payee: Owner) -> Int64 {
+    channels(from: payer).filter { $0.terms.payout == payee.savings }.sum {
+      chain.latest.channels[$0.id]?.balanceMicros ?? 0
+    }
+  }
+
   /// What one owner has collected from another's deposits.
   func collectedMicros(from payer: Owner, by payee: Owner) -> Int64 {
     channels(from: payer).filter { $0.terms.payout == payee.savings }.sum {

@@ -23,7 +23,7 @@ struct Move {
     let topics = [
       RentingMoves(world: world).all, ProvidingMoves(world: world).all, MoneyMoves(world: world).all,
       ClaimMoves(world: world).all, FaultMoves(world: world).all, StrangerMoves(world: world).all,
-      PriceMoves(world: world).all,
+      PriceMoves(world: world).all, PurchaseMoves(world: world).all,
     ]
     return Array(topics.joined())
   }

@@ -3,6 +3,7 @@ import Channels
 import Coordination
 import EVM
 import Market
+import NodeAPI
 import NodeCrypto
 
 /// Runs the rounds of a node's wallets, and has deposits made ahead of its bids.
@@ -104,11 +105,20 @@ final class WalletDriver {
     wake()
   }
 
-  private func choose(for bid: Bid, isApart: Bool) -> [Purchase] {
+  /// What the wallet would lock for a purchase; nil if it cannot pay the provider.
+  func deposit(with provider: NodeID, for micros: Int64) -> DepositDocument? {
+    let planner = planner
+    return planner.documents(for: planner.purchases(costing: [provider: micros])) { "\($0)" }[provider]
+  }
+
+  private var planner: DepositPlanner {
     let demand = node.ledger.walletDemand(now: world.time)
-    let planner = node.market.ask {
+    return node.market.ask {
       DepositPlanner(market: $0, accounts: node.accounts, wallet: cores[0], demand: demand, now: world.time)
     }
-    return planner.choose(for: bid, isApart: isApart, skipping: purchases.patience.skipped(now: world.time)).purchases
+  }
+
+  private func choose(for bid: Bid, isApart: Bool) -> [Purchase] {
+    planner.choose(for: bid, isApart: isApart, skipping: purchases.patience.skipped(now: world.time)).purchases
   }
 }

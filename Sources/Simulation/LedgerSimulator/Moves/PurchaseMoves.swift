@@ -1,0 +1,93 @@
+import Coordination
+import Leases
+import Market
+import NodeAPI
+import NodeCore
+import NodeCrypto
+import OrderBook
+import Purchasing
+
+/// Renting and extending by a plan, which the renter confirms after the market may have moved. This is promise 6.
+struct PurchaseMoves {
+  /// How long after the sale the wallet has certainly made the purchase's deposit.
+  private static let depositMilliseconds: Int64 = 40_000
+
+  let world: World
+
+  var all: [Move] { [Move("rent by a plan", nil, weight: 4, "POST purchases", play: purchase)] }
+
+  private func purchase() {
+    let extended = world.happens(oneIn: 3) ? world.pickLease() : nil
+    guard let renter = extended?.renter ?? world.pickRunning(world.renters),
+      let provider = extended?.provider ?? world.pickRunning(world.providers)
+    else { return }
+    let gpus = extended.map { Int64($0.terms.gpus) } ?? world.draw(1...3)
+    let wish = Wish(provider: provider, gpus: gpus, durationMs: world.draw(1...12) * .slot, extended: extended)
+    renter.market.post(.fetchProfile(provider.key))
+    renter.node?.ask(provider.key)
+    world.after(2000) {
+      guard let confirmed = plan(wish, by: renter)?.terms else { return }
+      world.did(nil, by: renter, "is shown \(money(confirmed.totalMicros)), locking \(money(confirmed.lockedMicros))")
+      world.after(world.draw(0...10 * .minute)) { carryOut(wish, by: renter, confirmed: confirmed) }
+    }
+  }
+
+  private func carryOut(_ wish: Wish, by renter: Owner, confirmed: PurchaseTerms) {
+    let resolver = OrderResolver(genesis: World.genesis, now: world.time)
+    guard let fresh = plan(wish, by: renter)?.terms,
+      confirmed.allows(fresh, now: world.time.milliseconds, slotMs: .slot),
+      case .bid(let bid)? = try? resolver.resolve(fresh.bid(for: wish.request, slotMs: .slot))
+    else { return world.log("  the plan of \(renter) is out of date") }
+    let depositedBefore = world.miner.depositedMicros(by: renter, with: wish.provider)
+    let hadOtherBids = hasOpenBids(renter)
+    let dealsBefore = world.deals(from: wish.provider, to: renter).count
+    // The bid itself counts as one.
+    let actionCount = world.actionCount + 1
+    renter.buy(bid, extending: wish.extended) { deal in
+      let total = deal.terms.total.micros
+      world.require(total <= confirmed.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
+      world.after(Self.depositMilliseconds) {
+        // Any other command or purchase may need a deposit of its own.
+        let isOnlyDeal = world.deals(from: wish.provider, to: renter).count == dealsBefore + 1
+        guard isOnlyDeal, !hadOtherBids, world.actionCount == actionCount else { return }
+        let locked = world.miner.depositedMicros(by: renter, with: wish.provider) - depositedBefore
+        world.require(locked <= confirmed.lockedMicros, .plannedLock, "\(deal) has locked \(money(locked))")
+      }
+    }
+  }
+
+  private func hasOpenBids(_ renter: Owner) -> Bool { renter.market.ask { !$0.restingBids(now: world.time).isEmpty } }
+
+  /// Nil if the provider has no such hours before the end of the run.
+  private func plan(_ wish: Wish, by renter: Owner) -> PurchasePlan? {
+    guard let node = renter.node else { return nil }
+    let genesis = World.genesis
+    let start = wish.extended?.terms.end ?? (world.time + 40_000).nextSlot
+    let hours = GPUBlock(gpus: wish.gpus, start: start, end: start + wish.durationMs)
+    let others = Set(world.providers.map(\.key)).subtracting([wish.provider.key])
+    let bid = hours.bid(atMost: RentingMoves.priceLimit)
+    let matches = renter.market.ask { $0.quote(bid, isApart: false, skipping: others, now: world.time).soonest }
+    guard hours.end + 2 * .slot <= world.horizon, let match = matches.first,
+      let owner = renter.market.ask({ $0.book.order(match.offer)?.owner }), owner == wish.provider.key,
+      let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
+    else { return nil }
+    var quote = QuoteDocument.Piece(
+      offer: match.offer.hex, provider: owner.hex, providerRecord: RecordDocument(),
+      gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: wish.gpus, startMs: hours.start.milliseconds,
+      endMs: hours.end.milliseconds, priceMicros: match.price.micros, totalMicros: total.micros)
+    quote.deposit = node.wallets?.deposit(with: owner, for: total.micros)
+    return PurchasePlan(quote, choice: 0, for: wish.request, isUnattended: false, currency: genesis.currency)
+  }
+}
+
+private struct Wish {
+  let provider: Owner
+  let gpus: Int64
+  let durationMs: Int64
+  let extended: Deal?
+
+  var request: PurchaseRequest {
+    guard let extended else { return PurchaseRequest(machines: [], durationMs: durationMs) }
+    return PurchaseRequest(extending: extended.trade.hex, durationMs: durationMs)
+  }
+}
