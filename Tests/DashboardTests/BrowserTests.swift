@@ -11,7 +11,7 @@ struct BrowserTests {
   }
 
   @Test(
-    "a provider sells and a renter rents, connects, extends and ends, all in the page",
+    "a provider sells and a renter rents, opens JupyterLab, extends, stops and resumes, all in the page",
     .enabled(if: BrowserRun.hasContainers, "needs root and podman"))
   func journeys() throws {
     try expectSuccess(of: .journeys)
@@ -50,12 +50,12 @@ enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
     case .peers: "a peer with another book stands out"
     case .leases: "a lease shows its cost and its ssh command, gets a template, and is ended after a confirmation"
     case .machines: "a machine is found with filters, and rented once although an answer is lost"
-    case .jobs: "a job shows its cost and its log"
+    case .jobs: "a job shows its cost and its log, and is stopped"
     case .crowd: "a thousand offers and four thousand leases are shown in pages and searched in full"
     case .journeys: "a provider's and a renter's journey work with a real worker"
     case .money: "a debt is paid by its QR code, confirmed, listed in a statement that verifies, and invoiced"
     case .standing: "an owner sets a machine up, reads why an hour has its price, and sheds load"
-    case .wallet: "a wallet that is off says how to turn it on, and one that is on withdraws after a confirmation"
+    case .wallet: "a wallet that is off can be set up, and one that is on withdraws after a confirmation"
     case .portfolio: "a share is offered, accepted and proven, and a lease is offered for resale"
     case .load: "ten thousand orders and a thousand changes a second are drawn once a frame"
     case .phone: "no view is wider than a phone"

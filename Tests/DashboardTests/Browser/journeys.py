@@ -3,13 +3,14 @@
 import contextlib
 import json
 import re
+import shlex
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from browser import Visitor, panel, show
+from browser import Visitor, panel
 from nodes import Node, eventually, market
 from playwright.sync_api import Page, expect
 
@@ -35,7 +36,7 @@ def worker(binary: str, directory: Path, image: str) -> Iterator[Path]:
 
 
 def journeys(stage) -> None:
-    """A provider starts selling and sees the sale. A renter rents, connects, extends and ends, and types no price."""
+    """A provider starts selling and sees the sale. A renter rents, connects, extends, stops and resumes."""
     binary = stage.provider.binary
     image = subprocess.check_output([ROOT / "scripts/testnet-image"], text=True).strip()
     with contextlib.ExitStack() as cleanup:
@@ -59,14 +60,14 @@ def journeys(stage) -> None:
         connect(renting, directory)
         expect(panel(selling, "Rented out").locator("tbody tr")).to_contain_text("ready")
         expect(selling.locator(".tiles")).to_contain_text("1 of 2")
-        extend_and_end(renting, renter)
+        open_jupyter(renting, renter)
+        extend_and_stop(renting, renter, directory)
         expect(selling.locator(".tile", has_text="Owed to you")).not_to_contain_text("0.00 USD")
         for visitor in visitors:
             visitor.close()
 
 
 def start_selling(page: Page) -> None:
-    show(page, "overview")
     dialog = page.get_by_role("dialog")
     page.get_by_role("button", name="Start selling").click()
     expect(dialog.get_by_label("per GPU-hour")).to_have_value(re.compile(r"\d\.\d\d"))
@@ -81,6 +82,7 @@ def start_selling(page: Page) -> None:
     dialog.get_by_role("button", name="Save").click()
     expect(dialog.get_by_role("alert")).to_have_text("Account holder is required.")
     dialog.get_by_label("Account holder").fill("<b>Example</b>")
+    dialog.get_by_label("Euro rate").fill("1.08")
     dialog.get_by_role("button", name="Save").click()
     expect(dialog.get_by_role("alert")).to_contain_text("iban")
     dialog.get_by_label("IBAN").fill(IBAN)
@@ -93,7 +95,7 @@ def rent(page: Page, image: str) -> None:
     dialog = page.get_by_role("dialog")
     page.get_by_role("row").filter(has_text="EU-FR").get_by_role("button", name="Rent 1 × H100 SXM 80 GB").click()
     dialog.get_by_label("Duration").fill("48")
-    expect(dialog).to_contain_text("more than your credit with the provider")
+    expect(dialog).to_contain_text("will pause the lease once it has cost 20.00 USD")
     dialog.get_by_label("Duration").fill("1")
     expect(dialog).to_contain_text("(1 h)")
     dialog.get_by_label("Template").select_option("Custom image")
@@ -101,29 +103,48 @@ def rent(page: Page, image: str) -> None:
     dialog.get_by_text("Start command and environment variables").click()
     dialog.get_by_label("Start command").fill('echo "$GREETING"')
     dialog.get_by_label("Environment variables").fill("GREETING=hello from the page")
+    dialog.get_by_label("Workspace").fill("thesis")
     dialog.get_by_role("button", name="Rent", exact=True).click()
     expect(page.get_by_role("article").locator(".pill")).to_have_text("ready")
+    expect(panel(page, "Workspaces")).to_contain_text("running")
+
+
+def shell(page: Page, home: Path, line: str) -> str:
+    """Runs a line with the command that the page shows, in a shell that knows nothing about the node."""
+    command = page.get_by_role("article").first.locator("code").first.inner_text()
+    return subprocess.run(
+        f"{command} {shlex.quote(line)}", shell=True, env={"HOME": home, "PATH": "/usr/bin:/bin"},
+        capture_output=True, text=True, stdin=subprocess.DEVNULL, timeout=60).stdout
 
 
 def connect(page: Page, home: Path) -> None:
-    """The command on the page works in a shell that knows nothing about the node."""
     card = page.get_by_role("article")
-    command = card.locator("code").first.inner_text()
-
-    def greets() -> bool:
-        # The container may still be restarting with the chosen image.
-        shell = subprocess.run(
-            f"{command} printenv GREETING", shell=True, env={"HOME": home, "PATH": "/usr/bin:/bin"},
-            capture_output=True, text=True, stdin=subprocess.DEVNULL, timeout=60)
-        return shell.stdout == "hello from the page\n"
-
-    eventually(f"{command} opens a shell with the renter's variable", greets)
+    assert shell(page, home, "printenv GREETING | tee /workspace/note") == "hello from the page\n"
     card.get_by_role("button", name="Log").click()
     expect(page.get_by_role("dialog")).to_contain_text("hello from the page")
     page.keyboard.press("Escape")
 
 
-def extend_and_end(page: Page, node: Node) -> None:
+def open_jupyter(page: Page, node: Node) -> None:
+    """The template's image cannot be fetched here, so the lease keeps its own, in which `jupyter` is a web server."""
+    template = next(one for one in node.get("templates")["templates"] if one["name"] == "jupyter")
+    [lease] = node.get("leases")
+    setup = {**lease["setup"], "command": template["command"]}
+    setup["environment"] = {"JUPYTER_TOKEN": "secret", "PATH": "/workspace/bin:/usr/bin:/bin"}
+    install = (
+        "cd /workspace; mkdir bin; echo notebooks > lab; "
+        "echo 'cd /workspace; exec python3 -m http.server 8888' > bin/jupyter; chmod +x bin/jupyter")
+    subprocess.run([node.binary, "ssh", "--data", node.directory, lease["host"], install], check=True)
+    node.call("PUT", f"leases/{lease['id']}/setup", setup)
+
+    page.get_by_role("article").get_by_role("button", name="JupyterLab").click()
+    address = page.get_by_role("link", name="Open JupyterLab").get_attribute("href")
+    assert re.fullmatch(r"http://localhost:\d+/lab\?token=secret", address), address
+    assert page.request.get(address).text() == "notebooks\n"
+    page.keyboard.press("Escape")
+
+
+def extend_and_stop(page: Page, node: Node, home: Path) -> None:
     card = page.get_by_role("article").first
     dialog = page.get_by_role("dialog")
     card.get_by_role("button", name="Extend").click()
@@ -139,7 +160,12 @@ def extend_and_end(page: Page, node: Node) -> None:
     expect(dialog.get_by_role("button", name="Put on sale")).to_be_visible()
     page.keyboard.press("Escape")
 
-    card.get_by_role("button", name="End", exact=True).click()
-    expect(dialog).to_contain_text("stays booked")
-    dialog.get_by_role("button", name="End lease").click()
-    expect(page.get_by_role("article", name=first["host"]).locator(".pill")).to_have_text("ended")
+    page.get_by_role("button", name="Stop thesis").click()
+    expect(dialog).to_contain_text("ends too")
+    dialog.get_by_role("button", name="Save and stop").click()
+    page.get_by_role("button", name="Resume thesis").click()
+    assert {lease["state"] for lease in node.get("leases")} == {"ended"}
+    dialog.get_by_role("button", name="Rent", exact=True).click()
+    expect(panel(page, "Workspaces")).to_contain_text("running")
+    expect(card.locator(".pill")).to_have_text("ready")
+    assert shell(page, home, "cat /workspace/note") == "hello from the page\n"

@@ -30,14 +30,14 @@ def machines(stage) -> None:
     confirm = dialog.get_by_role("button", name="Rent", exact=True)
     row.get_by_role("button", name="Rent").click()
     dialog.get_by_label("Duration").fill("6")
-    expect(dialog).to_contain_text("does not have that many GPUs free for that long")
+    expect(dialog).to_contain_text("No such machine is free for 6h")
     expect(confirm).to_be_disabled()
     dialog.get_by_label("Duration").fill("2")
     expect(dialog.locator(".total")).to_have_text("4.94 USD")
     expect(dialog).to_contain_text("hands over machines manually")
     dialog.get_by_label("Template").select_option("vllm")
-    confirm.click()
-    expect(dialog.get_by_role("alert")).to_contain_text("Enter the model")
+    expect(dialog).to_contain_text("Enter the model")
+    expect(confirm).to_be_disabled()
 
     lost = []
 
@@ -48,7 +48,7 @@ def machines(stage) -> None:
         lost.append(route.fetch())
         route.abort()
 
-    page.route("**/v1/orders", lose_first_answer)
+    page.route("**/v1/purchases", lose_first_answer)
     dialog.get_by_label("Template").select_option("default")
     confirm.click()
     expect(page.get_by_role("article").filter(has_text="2 × A100")).to_contain_text("of 4.94 booked")
@@ -137,7 +137,8 @@ def leases(stage) -> None:
 
 
 def jobs(stage) -> None:
-    """Without jobs the view says how to start one. A job, which is a canned answer, shows its cost and its log."""
+    """Without jobs the view says how to start one. A job, which is a canned answer, shows its cost and its log, and
+    is stopped."""
     visitor = Visitor(stage.browser, 375, 720)
     page = visitor.page(stage.renter.link)
     show(page, "jobs")
@@ -150,6 +151,18 @@ def jobs(stage) -> None:
     expect(panel(page, "Jobs").locator("tbody")).to_contain_text(re.compile("<b>train</b>.*exit status 3.*1.24 USD"))
     page.get_by_role("button", name="Log of job 3fa2").click()
     expect(page.get_by_role("region", name="Log")).to_have_text("100%\ndone")
+    page.keyboard.press("Escape")
+
+    def stop(route: Route) -> None:
+        job["state"] = "stopped"
+        route.fulfill(json=job)
+
+    job["state"] = "running"
+    page.route("**/v1/jobs/3fa2/stop", stop)
+    page.get_by_role("button", name="Stop job 3fa2").click()
+    page.get_by_role("dialog").get_by_role("button", name="Stop job").click()
+    expect(panel(page, "Jobs").locator(".pill")).to_have_text("stopped")
+    expect(page.get_by_role("button", name="Stop job 3fa2")).to_have_count(0)
     page.unroute_all(behavior="wait")
     visitor.close()
 

@@ -11,14 +11,24 @@ DESTINATION = "0xfB6916095ca1df60bB79Ce92cE3Ea74c37c5d359"
 
 
 def wallet(stage):
-    """A wallet that is off says how to turn it on, and one that is on withdraws after a confirmation."""
+    """A wallet that is off can be set up, and one that is on withdraws after a confirmation."""
     visitor = Visitor(stage.browser, width=390, height=844)
     page = visitor.page(stage.renter.link)
     show(page, "wallet")
-    expect(panel(page, "The wallet is off")).to_contain_text("wallet.chain: base")
+    dialog = page.get_by_role("dialog")
+    page.get_by_role("button", name="Set up the wallet").click()
+    visitor.expected.append("400")
+    dialog.get_by_label("Payout address").fill("0x1234")
+    dialog.get_by_role("button", name="Save").click()
+    expect(dialog.get_by_role("alert")).to_contain_text("wallet.payout")
 
+    # The real node would now contact the chain's public server.
     canned = CannedWallet()
     page.route(re.compile("/v1/wallet"), canned.answer)
+    dialog.get_by_label("Payout address").fill(DESTINATION)
+    with page.expect_request(lambda request: request.method == "PUT") as saved:
+        dialog.get_by_role("button", name="Save").click()
+    assert saved.value.post_data_json == {"chain": "base", "payout": DESTINATION}
     expect(panel(page, "Balance")).to_contain_text("42.50 USDC")
     expect(page.get_by_text("<b>Low</b> on gas.")).to_be_visible()
     expect(panel(page, "Limits as a renter")).to_contain_text("wallet.max_locked")

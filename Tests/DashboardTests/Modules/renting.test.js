@@ -1,4 +1,3 @@
-import { coverProblem } from "/js/lib/cover.js";
 import { rentalsOf } from "/js/lib/extensions.js";
 import { NO_FILTERS, freePeriod, gpuName, listingsOf, reliabilityText } from "/js/lib/listings.js";
 import { centsText, hourlyText } from "/js/lib/money.js";
@@ -57,33 +56,15 @@ test("each filter rules out what fails it, and a figure that is not stated fails
   }
 });
 
-test("reliability counts broken leases and unanswered proposals, and is never rounded up", () => {
-  const score = (record) => reliabilityText({ settled: 0, expiries: 0, proofs: 0, ...record }).score;
-  const records = [{}, { settled: 5 }, { settled: 9999, broken_leases: 1 }, { settled: 3, expiries: 1 }, { settled: 5, proofs: 1 }];
-  equal(records.map(score), ["New", "100%", "99.9%", "75%", "Proven fraud"]);
+test("reliability is the node's figure, unless fraud is proven", () => {
+  const score = (record) => reliabilityText({ settled: 5, proofs: 0, ...record }).score;
+  const records = [{}, { reliability_permille: 1000 }, { reliability_permille: 999 }, { reliability_permille: 1000, proofs: 1 }];
+  equal(records.map(score), ["New", "100%", "99.9%", "Proven fraud"]);
 });
 
 test("amounts to pay are rounded up to cents, and prices keep a third decimal", () => {
   equal([0, 1, 10_000, 8_400_001].map(centsText), ["0.00", "0.01", "0.01", "8.41"]);
   equal([2_100_000, 346_700].map(hourlyText), ["2.10", "0.347"]);
-});
-
-test("a purchase is checked against what remains of the credit", () => {
-  const problem = (admission, total, fields = {}) => coverProblem({
-    total_micros: total * 1e6,
-    account: {
-      currency: "USD", credit: { admission, limit_micros: 20e6 }, agreed: { net_micros: -4e6 },
-      claimed: { bought_micros: 1e6 }, booked_micros: 5e6,
-    },
-    ...fields,
-  });
-  const verdict = (found) => [found.missingMicros, found.blocksPurchase];
-  equal(problem("credit", 10), null);
-  equal(verdict(problem("credit", 12)), [2_000_000n, false]);
-  equal(verdict(problem("covered", 12)), [2_000_000n, true]);
-  equal(verdict(problem("refused", 1)), [0n, true]);
-  equal(problem("covered", 12, { deposit: {} }), null);
-  holds(problem("credit", 12, { cover_within_ms: HOUR }).text.includes("within 1 h"), "the deadline is missing");
 });
 
 test("a lease and its extensions are one rental, unless it was ended early", () => {
@@ -116,7 +97,8 @@ test("a class is unlisted unless a standing offer applies to it or it is on sale
 test("a provider's tasks name a few of many machines with the same problem", () => {
   const machines = ["a", "b", "c", "d"].map((name) => ({ name, state: "down" }));
   const tasks = tasksOf({
-    status: { peers: 1 }, standing: { machines, troubles: [], offers: [], classes: [] }, isPayable: true,
+    status: { peers: 1, troubles: ["Confirm it."], reminders: ["Confirm it."] },
+    standing: { machines, troubles: [], offers: [], classes: [] }, isPayable: true,
     leases: [{ host: "lease-1", state: "ended", problem: "slow" }],
     accounts: [{ node: "3f2a9c81ab", claimed: { received_micros: 1 } }],
   });

@@ -32,7 +32,7 @@ const PATIENCE_MS = 20_000;
 const ORDER_PATIENCE_MS = 40_000;
 
 async function call(method, path, body, headers = {}, isText = false) {
-  const patience = method === "POST" && path === "orders" ? ORDER_PATIENCE_MS : PATIENCE_MS;
+  const patience = method === "POST" && ["orders", "purchases"].includes(path) ? ORDER_PATIENCE_MS : PATIENCE_MS;
   let response;
   let text;
   try {
@@ -99,11 +99,11 @@ export function idempotencyKey() {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-/** Places an order. If the answer is lost the request is repeated with the same key, so that it is placed only once. */
-export async function placeOrder(request, key) {
+/** Places an order or a purchase. If the answer is lost the request is repeated with the same key, so it has one effect. */
+export async function postWithKey(path, request, key) {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await call("POST", "orders", request, { "Idempotency-Key": key });
+      return await call("POST", path, request, { "Idempotency-Key": key });
     } catch (error) {
       if (!(error instanceof Unreachable) || attempt === 3) throw error;
     }

@@ -1,5 +1,7 @@
 // Selects the view by the fragment of the address: #/market/h100-sxm-80g, #/orders …
 
+import { hasWorker } from "../lib/provider.js";
+import { get } from "./api.js";
 import { mark } from "./frames.js";
 import { state } from "./state.js";
 import { leaveEmptyClass, refresh, showClass, topicsOf } from "./sync.js";
@@ -53,8 +55,16 @@ function take() {
   mark("view");
 }
 
+/** An address without a view opens on the overview if the node has GPUs to sell. */
+async function openOnOverview() {
+  // The other requests report a failure, and the first view stays.
+  const standing = await get("standing").catch(() => null);
+  if (standing && hasWorker(standing) && !location.hash) location.replace(link("overview"));
+}
+
 /** Starts to follow the address. */
 export function route() {
   addEventListener("hashchange", take);
   take();
+  if (!location.hash) openOnOverview();
 }

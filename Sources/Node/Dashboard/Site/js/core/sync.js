@@ -22,11 +22,11 @@ const CANDLES = 160;
 /** The shortest time between two fetches of a topic after events, in milliseconds. */
 const PACE = {
   summaries: 2000, book: 2000, index: 3000, candles: 1500, leases: 500, receipts: 1500, peers: 1000, proofs: 1000,
-  standing: 3000, wallet: 2000, holdings: 2000, offers: 2000, jobs: 2000, provider: 5000,
+  standing: 3000, wallet: 2000, holdings: 2000, offers: 2000, jobs: 2000, provider: 5000, workspaces: 1000,
 };
 /** The topics that change without an event, by the view during which they are fetched. */
 const POLLED_TOPICS = {
-  standing: ["standing"], wallet: ["wallet"], jobs: ["jobs"], overview: ["standing", "provider"],
+  standing: ["standing"], wallet: ["wallet"], jobs: ["jobs"], overview: ["standing", "provider"], leases: ["workspaces"],
 };
 /** The topics that are fetched when a view is opened. */
 export const topicsOf = (view) => (view === "portfolio" ? ["portfolio"] : POLLED_TOPICS[view] ?? []);
@@ -55,6 +55,9 @@ const fetches = {
   },
   jobs: async () => {
     state.jobs = (await get("jobs")).jobs;
+  },
+  workspaces: async () => {
+    state.workspaces = await get("workspaces");
   },
   provider: async () => {
     const latest = areEarningsStale || missed.has("provider") ? get("earnings") : state.provider.earnings;

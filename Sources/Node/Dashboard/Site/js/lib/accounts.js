@@ -29,7 +29,7 @@ const earlyEnds = {
 };
 
 /** What ending a lease early costs; "" when the provider has not said. */
-export const earlyEndText = (term) => earlyEnds[term] ?? "";
+const earlyEndText = (term) => earlyEnds[term] ?? "";
 
 /** A note on each provider of a quote's pieces that has stated its credit. */
 export const creditNotes = (pieces) => [...new Set(pieces.filter(({ account }) => account?.credit).map(({ account, deposit }) =>

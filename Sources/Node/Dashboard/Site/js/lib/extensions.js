@@ -6,6 +6,7 @@ import { micros } from "./money.js";
 /**
  * @typedef {object} Rental
  * @property {object} lease The lease that has the machine now, or will have it first.
+ * @property {object[]} extensions The leases that follow it.
  * @property {object} last Its last extension, or the lease itself.
  * @property {bigint} costMicros What the machine has cost so far, including the leases that this one continues.
  * @property {bigint} totalMicros What it will have cost at the end of the last extension.
@@ -43,6 +44,7 @@ export function rentalsOf(leases) {
     const current = chain.find((lease) => !isOver(lease)) ?? last;
     rentals.set(current, {
       lease: current,
+      extensions: chain.slice(chain.indexOf(current) + 1),
       last,
       costMicros: sum(meteredMicros),
       totalMicros: sum((lease) => (isOver(lease) ? meteredMicros(lease) : micros(lease.total_micros))),

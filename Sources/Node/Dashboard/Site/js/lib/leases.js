@@ -76,6 +76,7 @@ export function leaseNote(lease, now) {
   return [
     pauseNote(lease, now),
     lease.download && downloadNote(lease.download),
+    lease.image_problem && `Your image is not running: ${lease.image_problem}`,
     lease.out_of_memory_kills && memoryNote(lease),
     lease.reading?.objection && `Not signed: ${lease.reading.objection}`,
     lease.problem && `${isRenter ? "You reported" : "The renter reports"}: ${lease.problem}`,

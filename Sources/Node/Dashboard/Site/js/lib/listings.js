@@ -157,12 +157,10 @@ export function listingsOf(offers, network, filters, now) {
  * The part of a provider's trades that it answered and delivered.
  *
  * @param {object} record The provider's public record.
- * @returns {?number} From 0 to 1; null without any trades.
+ * @returns {?number} In thousandths; null without any trades.
  */
-function reliability({ settled, expiries, proofs, broken_leases: broken = 0 }) {
-  if (proofs > 0) return 0;
-  const attempts = settled + expiries;
-  return attempts === 0 ? null : Math.max(0, settled - broken) / attempts;
+function reliability({ proofs, reliability_permille: permille = null }) {
+  return proofs > 0 ? 0 : permille;
 }
 
 /**
@@ -170,10 +168,10 @@ function reliability({ settled, expiries, proofs, broken_leases: broken = 0 }) {
  * @returns {{score: string, basis: string}}
  */
 export function reliabilityText(record) {
-  const share = reliability(record);
+  const permille = reliability(record);
   if (record.proofs > 0) return { score: "Proven fraud", basis: "" };
-  if (share === null) return { score: "New", basis: "no trades yet" };
-  return { score: `${Math.floor(share * 1000) / 10}%`, basis: plural(record.settled, "trade") };
+  if (permille === null) return { score: "New", basis: "no trades yet" };
+  return { score: `${permille / 10}%`, basis: plural(record.settled, "trade") };
 }
 
 const byPrice = (a, b) => Number(a.hourlyMicros - b.hourlyMicros);

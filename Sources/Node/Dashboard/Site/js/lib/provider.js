@@ -39,8 +39,8 @@ export function isUnlisted(week, offers) {
  * @param {object} wallet The answer of `GET /v1/wallet`.
  * @returns {boolean} Whether renters have a way to pay this node.
  */
-export function canBePaid({ bank, bitcoin, token, other }, wallet) {
-  return Boolean(bank || bitcoin || token || other || wallet.settings?.takes_deposits);
+export function canBePaid({ bank, transfer, bitcoin, token, other }, wallet) {
+  return Boolean(bank || transfer || bitcoin || token || other || wallet.settings?.takes_deposits);
 }
 
 /**

@@ -31,3 +31,9 @@ export function gpuHours(gpuSeconds) {
 
 /** A name of the API as text: `order_closed` is "order closed". */
 export const words = (name) => name.replaceAll("_", " ").replaceAll("-", " ");
+
+/** One of the node's messages as a sentence. The backticks around its commands are meant for a terminal. */
+export function sentence(message) {
+  const text = message.replaceAll("`", "");
+  return text.charAt(0).toUpperCase() + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
+}

@@ -6,7 +6,7 @@ import { now } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { hasFreeHours } from "../lib/claims.js";
 import { whatEnds } from "../lib/leases.js";
-import { centsText } from "../lib/money.js";
+import { centsText, micros } from "../lib/money.js";
 import { span } from "../lib/time.js";
 import { resell } from "../portfolio/granting.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
@@ -49,7 +49,7 @@ export function reportProblem(lease) {
  * @param {object} lease
  * @returns {string}
  */
-function costOfEnding(lease) {
+function costOfLease(lease) {
   if (lease.problem) return "You reported a problem, so your node does not sign for the remaining time.";
   if (lease.early_end === "used" && lease.ready_ms) return "You pay only for the time used.";
   return `You still pay the full ${centsText(lease.total_micros)} ${lease.currency}.`;
@@ -57,17 +57,28 @@ function costOfEnding(lease) {
 
 /**
  * @param {import("../lib/extensions.js").Rental} rental
+ * @returns {string} What it costs to end the lease, which ends its extensions too.
+ */
+export function costOfEnding({ lease, extensions }) {
+  if (extensions.length === 0) return costOfLease(lease);
+  const owed = extensions.filter((one) => one.early_end !== "used" || !one.setup?.unattended);
+  const owedMicros = owed.reduce((total, one) => total + micros(one.total_micros), 0n);
+  const cost = owedMicros === 0n ? "at no cost" : `and you still owe ${centsText(owedMicros)} ${lease.currency} for it`;
+  return `${costOfLease(lease)} The extension (${span(lease.end_ms, extensions.at(-1).end_ms, now())}) ends too, ${cost}.`;
+}
+
+/**
+ * @param {import("../lib/extensions.js").Rental} rental
  * @returns {Promise<?object>}
  */
-export function endLease({ lease, last }) {
+export function endLease(rental) {
+  const { lease } = rental;
   const note = word({ maxlength: NOTE_LENGTH });
-  const extension = `The extension (${span(lease.end_ms, last.end_ms, now())}) stays booked. You can resell or end it separately.`;
   return ask({
     title: `End ${lease.host}?`, action: "End lease", kind: "danger", startsOnBack: true,
     body: [
-      facts([["You give up", whatEnds(lease, now())], ["Cost", costOfEnding(lease), "strong"]]),
+      facts([["You give up", whatEnds(lease, now())], ["Cost", costOfEnding(rental), "strong"]]),
       h("p", { text: "Your programs stop and the container is deleted. You can download /workspace for another hour." }),
-      last === lease ? null : h("p", { class: "warning", text: extension }),
       field("Message to the provider (optional)", note),
     ],
     run: async () => {

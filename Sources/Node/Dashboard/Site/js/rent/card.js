@@ -14,12 +14,19 @@ import { loadWatcher } from "./load.js";
 import { gpusText } from "./names.js";
 import { extend } from "./rent.js";
 import { changeImage, imageText } from "./setup.js";
+import { openJupyter, runsJupyter } from "./tunnel.js";
 
 const isOpen = (lease) => !isOver(lease);
 const hasContainer = (lease) => isOpen(lease) && !lease.by_hand;
 
 /** The buttons of a card. `run` takes the rental. */
 const ACTIONS = [
+  {
+    text: "JupyterLab",
+    kind: "primary",
+    applies: (lease) => lease.state === "ready" && runsJupyter(lease),
+    run: ({ lease }) => openJupyter(lease),
+  },
   { text: "Extend", applies: isOpen, run: extend },
   { text: "Change image", applies: (lease) => isOpen(lease) && Boolean(lease.setup), run: ({ lease }) => changeImage(lease) },
   {
@@ -79,7 +86,7 @@ export function rentalCard() {
     setText(time.detail, span(lease.start_ms, last.end_ms, now()) + (last === lease ? "" : ", extended"));
     setText(cost.value, lease.by_hand ? "Not metered" : `${centsText(rental.costMicros)} ${lease.currency}`);
     setText(cost.detail, isOver(lease) ? hourly : `of ${centsText(rental.totalMicros)} booked, at ${hourly}`);
-    setText(image.value, imageText(lease.setup));
+    setText(image.value, imageText(lease.image_problem ? undefined : lease.setup));
     setText(machine.value, machineText(lease.machine));
     setText(machine.detail, deviceNames(lease.devices));
     setAttribute(machine.detail, "title", lease.devices?.map(({ id }) => id).join("\n") || null);

@@ -1,13 +1,11 @@
-// The dialog behind Rent and Extend. It keeps a quote up to date while the renter chooses, and buys what it shows.
+// The dialog behind Rent, Resume and Extend. It keeps the node's plan up to date while the renter chooses, and buys it.
 
+import { post } from "../core/api.js";
 import { h } from "../core/dom.js";
 import { currency, now } from "../core/state.js";
-import { earlyEndText } from "../lib/accounts.js";
-import { coverProblem } from "../lib/cover.js";
-import { depositNotes, depositProblems } from "../lib/deposits.js";
-import { deliveryWarnings } from "../lib/leases.js";
-import { centsText, hourlyText, micros } from "../lib/money.js";
+import { centsText, hourlyText } from "../lib/money.js";
 import { machineText } from "../lib/profiles.js";
+import { sentence, shortID } from "../lib/text.js";
 import { DAY, HOUR, MINUTE, duration, span } from "../lib/time.js";
 import { button } from "../panels/ui.js";
 import { UNITS } from "../ticket/controls.js";
@@ -16,7 +14,8 @@ import { parseLength } from "../ticket/draft.js";
 import { field, number, select } from "../ticket/fields.js";
 import { pay } from "../ticket/pay.js";
 import { section } from "../wallet/section.js";
-import { Purchase, quoteLease } from "./purchase.js";
+import { gpusText } from "./names.js";
+import { Purchase } from "./purchase.js";
 
 const TYPING_PAUSE_MS = 150;
 const REQUOTE_MS = 5000;
@@ -42,44 +41,47 @@ export function durationField(label, initialMs) {
 }
 
 /**
- * @param {{piece?: object, warnings?: string[], problem?: string}} quote
+ * @param {object} [plan]
+ * @returns {?HTMLElement} Null unless a payment in advance would help.
+ */
+function payButton(plan) {
+  if (!plan?.missing_micros) return null;
+  return h("div", {}, button("Pay in advance", null, () => pay(plan.quote.account, plan.missing_micros)));
+}
+
+/**
+ * @param {{plan?: object, skipped?: object, warnings?: string[], problem?: string}} planned
  * @returns {Array<?HTMLElement>}
  */
-function summaryOf({ piece, warnings, problem }) {
-  if (problem) return [h("p", { class: "problem", text: problem })];
-  if (!piece) return [h("p", { class: "note", text: "Getting the price…" })];
-  const cover = coverProblem(piece);
-  const hourly = micros(piece.price_micros) * BigInt(piece.gpus);
-  const notes = [...depositNotes([piece], currency()), earlyEndText(piece.account?.credit?.early_end)];
-  const allWarnings = [...deliveryWarnings([piece]), ...warnings, ...depositProblems([piece]), cover?.text];
+function summaryOf({ plan, skipped, warnings, problem }) {
+  if (problem) return [h("p", { class: "problem", text: problem }), payButton(skipped)];
+  if (!plan) return [h("p", { class: "note", text: "Getting the price…" })];
+  const { terms, quote } = plan;
+  const runs = span(terms.start_ms, terms.start_ms + terms.duration_ms, now());
   return [
     facts([
-      piece.machine && ["Machine", machineText(piece.machine)],
-      ["Runs", `${span(piece.start_ms, piece.end_ms, now())} (${duration(piece.end_ms - piece.start_ms)})`],
-      ["Price", `${hourlyText(hourly)} ${currency()} per hour`],
-      ["Total", `${centsText(piece.total_micros)} ${currency()}`, "total"],
+      ["GPUs", `${gpusText(terms.gpus, terms.gpu_class)} from ${shortID(terms.provider)}`],
+      quote.machine && ["Machine", machineText(quote.machine)],
+      ["Runs", `${runs} (${duration(terms.duration_ms)})`],
+      ["Price", `${hourlyText(plan.hourly_micros)} ${currency()} per hour`],
+      ["Total", `${centsText(terms.total_micros)} ${currency()}`, "total"],
     ]),
-    ...notes.filter(Boolean).map((text) => h("p", { class: "note", text })),
-    ...allWarnings.filter(Boolean).map((text) => h("p", { class: "warning", text })),
-    cover?.missingMicros > 0n
-      ? h("div", {}, button("Pay in advance", null, () => pay(piece.account, cover.missingMicros))) : null,
+    ...plan.notes.map((text) => h("p", { class: "note", text })),
+    ...[...plan.warnings, ...warnings].map((text) => h("p", { class: "warning", text: sentence(text) })),
+    payButton(plan),
   ];
 }
 
 /**
- * @template T
  * @param {object} options
  * @param {string} options.title
  * @param {string} options.action The text of the button that buys.
  * @param {HTMLElement[]} options.fields
- * @param {function(): object} options.question Reads the fields as a request for a quote, or throws.
- * @param {string} options.unavailable What to say when the provider cannot deliver that.
- * @param {function(object): string[]} [options.warnings] More warnings about a quoted piece.
- * @param {string} [options.extendedID] The lease to extend.
- * @param {function(function(): Promise<object>): Promise<T>} options.run Gets a function that buys the lease.
- * @returns {Promise<?T>} Null if the renter cancels.
+ * @param {function(): object} options.question Reads the fields as the body of `POST /v1/purchases/plan`, or throws.
+ * @param {function(object): string[]} [options.warnings] More warnings about a plan's terms.
+ * @returns {Promise<?object>} The lease; null if the renter cancels.
  */
-export async function checkout({ title, action, fields, question, unavailable, warnings = () => [], extendedID, run }) {
+export async function checkout({ title, action, fields, question, warnings = () => [] }) {
   const purchase = new Purchase();
   const summary = section({ class: "outlook summary", "aria-live": "polite" }, summaryOf);
   const form = h("div", { class: "stack" }, fields);
@@ -99,15 +101,15 @@ export async function checkout({ title, action, fields, question, unavailable, w
     let result;
     try {
       const request = question();
-      const piece = await quoteLease(request);
-      result = piece ? { request, piece, warnings: warnings(piece) } : { problem: unavailable };
+      const { plans: [plan], skipped, reason } = await post("purchases/plan", request);
+      result = plan ? { request, plan, warnings: warnings(plan.terms) } : { problem: sentence(reason), skipped: skipped[0] };
     } catch (error) {
       result = { problem: explainQuestion(error) };
     }
     if (ownTurn !== turn) return;
     quoted = result;
     summary.show(result);
-    dialog.enable(Boolean(result.piece) && !coverProblem(result.piece)?.blocksPurchase);
+    dialog.enable(Boolean(result.plan));
     requoteAfter(REQUOTE_MS);
   }
   const stopQuoting = () => {
@@ -131,9 +133,9 @@ export async function checkout({ title, action, fields, question, unavailable, w
       stopQuoting();
       form.inert = true;
       try {
-        return await run(() => purchase.buy(quoted.request, quoted.piece, extendedID));
+        return await purchase.buy(quoted.request, quoted.plan.terms);
       } catch (error) {
-        // An undecided bid is repeated as it is, so its terms stay on the screen.
+        // An undecided purchase is repeated as it is, so its terms stay on the screen.
         form.inert = purchase.isUndecided;
         if (!purchase.isUndecided) requoteAfter(0);
         throw error;

@@ -20,14 +20,21 @@ const PRIVILEGED_OFFSET = 8000;
 export const sshCommand = (lease) => `${state.sshCommand} ${lease.host}`;
 
 /**
+ * Browsers send a host's cookies to all its ports, and the provider must not get this page's session.
+ *
+ * @param {number|string} port
+ * @returns {string} The origin of a local port, under a name other than the one in the page's address.
+ */
+export const forwardedOrigin = (port) => (location.hostname === "localhost" ? `http://127.0.0.1:${port}` : `http://localhost:${port}`);
+
+/**
  * @param {object} lease
  * @param {number} port In the container.
  * @returns {{command: string, url: string, label: string}}
  */
 function forwarding(lease, port) {
   const localPort = port < FIRST_UNPRIVILEGED_PORT ? port + PRIVILEGED_OFFSET : port;
-  // Browsers send a host's cookies to all its ports, and the provider must not get this page's session.
-  const origin = location.hostname === "localhost" ? `http://127.0.0.1:${localPort}` : `http://localhost:${localPort}`;
+  const origin = forwardedOrigin(localPort);
   const command = `${sshCommand(lease)} -N -L ${localPort}:127.0.0.1:${port}`;
   const template = templateOf(lease.setup);
   const server = template?.port === port ? template.name : null;

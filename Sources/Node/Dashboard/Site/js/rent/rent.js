@@ -1,15 +1,14 @@
-// Renting a machine from the list, and extending a lease.
+// Renting a machine from the list, resuming a workspace, and extending a lease.
 
 import { h } from "../core/dom.js";
 import { go } from "../core/router.js";
 import { now, state } from "../core/state.js";
+import { refresh } from "../core/sync.js";
 import { gpuName } from "../lib/listings.js";
-import { DAY, HOUR, duration, moment } from "../lib/time.js";
-import { ask, explainQuestion } from "../ticket/dialog.js";
-import { field, select } from "../ticket/fields.js";
+import { HOUR, duration, moment } from "../lib/time.js";
+import { field, select, word } from "../ticket/fields.js";
 import { checkout, durationField } from "./checkout.js";
-import { waitFor } from "./purchase.js";
-import { applySetup, setupFields } from "./setup.js";
+import { setupFields, templateOf } from "./setup.js";
 
 /**
  * @param {import("../lib/listings.js").Listing} listing
@@ -24,25 +23,26 @@ function gpuCountMenu({ offer, gpus, maximumGPUs }) {
 }
 
 /**
- * Applies the renter's choice to a new lease. The node first gives it its ssh keys, once it has reached the provider.
- *
- * @param {string} leaseID
- * @param {object} changes
- * @returns {Promise<string>} Why that has failed; "" if it has not.
+ * @param {object} machine What the machine must have.
+ * @param {object} setup What `setupFields` has read.
+ * @returns {object} The parts of a purchase request that say what runs on which machine.
  */
-async function setUpNewLease(leaseID, changes) {
-  if (Object.values(changes).every((value) => value === undefined)) return "";
-  const lease = await waitFor(() => {
-    const latest = state.leases.get(leaseID);
-    return (latest.setup || latest.by_hand) && latest;
-  });
-  if (!lease) return "Your node has not reached the provider yet.";
-  if (!lease.setup) return "This provider hands over its machines manually.";
-  return applySetup(lease, changes).then(() => "", explainQuestion);
+function running(machine, setup) {
+  const { image, command, environment } = setup;
+  return { machines: [{ ...machine, image, template: templateOf(setup)?.name }], command, environment };
 }
 
 /**
- * Asks for the GPU count, the duration and a template, rents the machine, and shows its lease.
+ * @param {object} terms
+ * @returns {string[]}
+ */
+function startWarnings({ start_ms: startMs }) {
+  const isLate = startMs > now() + 2 * state.network.slot_ms;
+  return isLate ? [`This lease does not start until ${moment(startMs, now())}.`] : [];
+}
+
+/**
+ * Asks for the GPU count, the duration, a template and a workspace, rents the machine, and shows its lease.
  *
  * @param {import("../lib/listings.js").Listing} listing
  * @param {number} wantedMs The duration to suggest; 0 for the usual one.
@@ -54,44 +54,55 @@ export async function rent(listing, wantedMs) {
   const gpus = gpuCountMenu(listing);
   const length = durationField("Duration", Math.max(shortestMs, Math.min(wantedMs || HOUR, listing.endMs - listing.startMs)));
   const setup = setupFields(gpuClass.id);
-  const region = offer.attributes?.region;
+  const workspace = word({ maxlength: 64 });
 
   const question = () => {
     const lengthMs = length.read();
     if (lengthMs < shortestMs) throw new Error(`This provider's shortest lease is ${duration(shortestMs)}.`);
+    const name = workspace.value.trim() || undefined;
     return {
-      gpu_classes: [gpuClass.id],
-      gpus: Number(gpus.value),
+      ...running({ gpu_classes: [gpuClass.id], gpus: Number(gpus.value) }, setup.read()),
       duration_ms: lengthMs,
-      end_ms: Math.max(listing.startMs, now()) + lengthMs + DAY,
+      provider: offer.owner,
       price_micros: offer.price_micros,
-      requirements: { providers: [offer.owner], regions: region && [region] },
+      near: offer.attributes?.region,
+      workspace: name,
+      // A workspace is copied over ssh.
+      by_hand: name === undefined,
     };
   };
-  const rented = await checkout({
+  const lease = await checkout({
     title: `Rent ${gpuName(gpuClass)}`,
     action: "Rent",
-    fields: [h("div", { class: "form-grid" }, field("GPUs", gpus), length.element), setup.element],
-    question,
-    unavailable: "This machine does not have that many GPUs free for that long. Try fewer GPUs or a shorter duration.",
-    warnings: (piece) => [
-      piece.start_ms > now() + 2 * state.network.slot_ms && `This lease does not start until ${moment(piece.start_ms, now())}.`,
-      ...setup.warnings(piece.machine?.driver ?? offer.attributes?.driver),
+    fields: [
+      h("div", { class: "form-grid" }, field("GPUs", gpus), length.element),
+      setup.element,
+      field("Workspace (optional)", workspace, "A name under which your node saves the files, so that you can resume on any machine."),
     ],
-    run: async (buy) => {
-      // Invalid input has to fail before any money is spent.
-      const changes = setup.read();
-      const lease = await buy();
-      return { lease, setupFailure: await setUpNewLease(lease.id, changes) };
-    },
+    question,
+    warnings: startWarnings,
   });
-  if (!rented) return;
-  go("leases");
-  if (!rented.setupFailure) return;
-  await ask({
-    title: `You rented ${rented.lease.host}, but its image was not set`,
-    body: [h("p", { class: "problem", text: rented.setupFailure })],
+  if (lease) go("leases");
+}
+
+/**
+ * Rents the best machine that is like a workspace's last one, at any provider.
+ *
+ * @param {object} workspace
+ * @returns {Promise<void>}
+ */
+export async function resume({ name, request }) {
+  const [machine] = request.machines;
+  const length = durationField("Duration", request.duration_ms);
+  const setup = setupFields(machine.gpu_classes[0], { image: machine.image, command: request.command });
+  await checkout({
+    title: `Resume ${name}`,
+    action: "Rent",
+    fields: [length.element, setup.element],
+    question: () => ({ ...request, ...running(machine, setup.read()), duration_ms: length.read() }),
+    warnings: startWarnings,
   });
+  await refresh("workspaces");
 }
 
 /**
@@ -102,25 +113,10 @@ export async function rent(listing, wantedMs) {
  */
 export function extend({ lease, last }) {
   const length = durationField("Extend by", HOUR);
-  const question = () => {
-    const slotMs = state.network.slot_ms;
-    const lengthMs = Math.ceil(length.read() / slotMs) * slotMs;
-    return {
-      gpu_classes: [last.gpu_class],
-      gpus: last.gpus,
-      duration_ms: lengthMs,
-      start_ms: last.end_ms,
-      end_ms: last.end_ms + lengthMs,
-      requirements: { providers: [last.counterparty] },
-    };
-  };
   return checkout({
     title: `Extend ${lease.host}`,
     action: "Extend",
     fields: [length.element, h("p", { text: "The machine keeps running, with all its files and programs." })],
-    question,
-    unavailable: "The provider does not have these GPUs for sale for that long after your lease. Try a shorter time.",
-    extendedID: last.id,
-    run: (buy) => buy(),
+    question: () => ({ extends: last.id, duration_ms: length.read() }),
   });
 }

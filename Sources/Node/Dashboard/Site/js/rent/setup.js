@@ -95,7 +95,8 @@ export function setupFields(gpuClass, present) {
   const command = h("textarea", { rows: 1, spellcheck: "false", text: presentTemplate?.command ? "" : present?.command ?? "" });
   const variables = h("textarea", { rows: 2, spellcheck: "false", placeholder: "NAME=value", text: variableLines.join("\n") });
   const choiceField = field("Template", choice);
-  const imageField = field("Image name", image, "Any image from a public registry that has /bin/sh.");
+  const imageField = field("Image name", image,
+    "Any image with /bin/sh. For a private one, set the variables REGISTRY_USERNAME and REGISTRY_PASSWORD.");
   const modelField = field("Model", model, "The model's name on Hugging Face.");
   const commandField = field("Start command", command);
 
@@ -135,18 +136,6 @@ export function setupFields(gpuClass, present) {
 }
 
 /**
- * Changes what a lease runs. Its ssh keys and other settings stay as they are.
- *
- * @param {object} lease
- * @param {object} changes What `setupFields` has read.
- * @returns {Promise<void>}
- */
-export async function applySetup(lease, changes) {
-  await put(`leases/${lease.id}/setup`, { ...lease.setup, ...changes });
-  await refresh("leases");
-}
-
-/**
  * Asks for another template or image, and applies it.
  *
  * @param {object} lease
@@ -158,6 +147,10 @@ export function changeImage(lease) {
     title: `Change the image of ${lease.host}`, action: "Apply", startsOnBack: true,
     body: [fields.element, h("p", { text: "A change restarts the container. Only /workspace and your home directory are kept." })],
     doubts: () => fields.warnings(lease.machine?.driver),
-    run: () => applySetup(state.leases.get(lease.id), fields.read()),
+    run: async () => {
+      // The ssh keys and the other settings stay as they are.
+      await put(`leases/${lease.id}/setup`, { ...state.leases.get(lease.id).setup, ...fields.read() });
+      await refresh("leases");
+    },
   });
 }

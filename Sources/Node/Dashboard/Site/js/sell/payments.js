@@ -9,14 +9,14 @@ import { ask, facts } from "../ticket/dialog.js";
 import { field, word } from "../ticket/fields.js";
 import { section } from "../wallet/section.js";
 
-const rateHint = (unit) => `What ${unit} is worth in ${currency()}. If you leave it empty, the payer states the rate.`;
+const rateHint = (unit) => `What ${unit} is worth in ${currency()}. Your bills use this rate.`;
 
 /** @returns {Array<{key: string, title: string, required: string[], parts: string[][]}>} A part is a key, a label and a hint. */
 const methods = () => [
   {
     key: "bank",
     title: "Bank transfer in euros",
-    required: ["iban", "holder"],
+    required: ["iban", "holder", "rate"],
     parts: [
       ["iban", "IBAN"],
       ["holder", "Account holder"],
@@ -24,9 +24,20 @@ const methods = () => [
     ],
   },
   {
+    key: "transfer",
+    title: "Bank account in any currency",
+    required: ["account", "holder"],
+    parts: [
+      ["account", "Account details", "An account number with its bank code, in the form that your bank publishes."],
+      ["holder", "Name on the account"],
+      ["currency", "Currency", `A code such as GBP. Leave it empty for ${currency()}.`],
+      ["rate", "Exchange rate", rateHint("one unit of that currency")],
+    ],
+  },
+  {
     key: "bitcoin",
     title: "Bitcoin",
-    required: [],
+    required: ["rate"],
     parts: [["address", "Bitcoin address"], ["lightning", "Lightning address"], ["rate", "Bitcoin rate", rateHint("one bitcoin")]],
   },
   {
@@ -87,10 +98,11 @@ function editPaymentMethods() {
  * @param {{paymentMethods: object, depositChain?: string}} settings
  * @returns {HTMLElement}
  */
-function summaryOf({ paymentMethods: { bank, bitcoin, token, other }, depositChain }) {
+function summaryOf({ paymentMethods: { bank, transfer, bitcoin, token, other }, depositChain }) {
   const rows = [
     depositChain && ["Wallet", `Deposits on ${depositChain}, collected automatically`],
     bank && ["Bank transfer", `${bank.iban}, ${bank.holder}`],
+    transfer && ["Bank account", `${transfer.account}, ${transfer.holder}`],
     bitcoin?.address && ["Bitcoin", bitcoin.address],
     bitcoin?.lightning && ["Lightning", bitcoin.lightning],
     token && ["Token", `${token.address} on chain ${token.chain}`],

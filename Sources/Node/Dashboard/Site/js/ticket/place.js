@@ -2,7 +2,7 @@
 // afterwards what has become of it.
 
 import { h, setChildren, setText } from "../core/dom.js";
-import { idempotencyKey, placeOrder } from "../core/api.js";
+import { idempotencyKey, postWithKey } from "../core/api.js";
 import { onFrame } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
@@ -49,7 +49,7 @@ export async function confirmPlace(request) {
     kind: request.side, doubts: () => doubtsAbout(order),
     body: [facts([[...worthOf(order), "strong"], ...termsOf(order, state.network, now())]), outlook],
     run: async () => {
-      const answer = await placeOrder(request, key);
+      const answer = await postWithKey("orders", request, key);
       refresh("orders");
       refresh("book");
       return answer;

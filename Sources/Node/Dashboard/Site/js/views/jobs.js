@@ -1,14 +1,19 @@
-// The jobs that were started with `p2pnode launch`, each with its log.
+// The jobs that were started with `p2pnode launch`, each with its log and a way to stop it.
 
+import { post } from "../core/api.js";
 import { h, setAttribute, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { now, state } from "../core/state.js";
+import { refresh } from "../core/sync.js";
 import { centsText } from "../lib/money.js";
 import { count } from "../lib/text.js";
 import { moment } from "../lib/time.js";
 import { finder } from "../panels/finder.js";
 import { showLog } from "../panels/log.js";
 import { button, emptyLine, emptyState, list, onView, panel } from "../panels/ui.js";
+import { ask } from "../ticket/dialog.js";
+
+const FINAL_STATES = ["succeeded", "failed", "stopped"];
 
 /**
  * @param {object} job
@@ -17,6 +22,32 @@ import { button, emptyLine, emptyState, list, onView, panel } from "../panels/ui
 function statePill(job) {
   const exit = job.state === "failed" && job.status !== undefined ? `, exit status ${job.status}` : "";
   return h("span", { class: "pill", "data-state": job.state, text: job.state + exit });
+}
+
+/**
+ * @param {string} id
+ * @returns {Promise<void>}
+ */
+function stopJob(id) {
+  return ask({
+    title: `Stop job ${id}?`, action: "Stop job", kind: "danger", startsOnBack: true,
+    body: [h("p", { text: "Its command stops, its results so far are fetched, and its machine is released." })],
+    run: async () => {
+      await post(`jobs/${id}/stop`, {});
+      await refresh("jobs");
+    },
+  });
+}
+
+/**
+ * @param {object} job
+ * @returns {Array<?HTMLElement>}
+ */
+function actionsOf({ id, state: jobState }) {
+  return [
+    button("Log", `Log of job ${id}`, () => showLog(`Log of job ${id}`, `jobs/${id}/log`, "The job has no output yet.")),
+    FINAL_STATES.includes(jobState) ? null : button("Stop", `Stop job ${id}`, () => stopJob(id)),
+  ];
 }
 
 /** @returns {HTMLElement} */
@@ -35,7 +66,7 @@ export function jobsView() {
     ["Lease", "id", (job) => job.host ?? ""],
     ["Last event", "state", (job) => job.note],
     ["Results", "state", (job) => job.results],
-  ], ({ id }) => button("Log", `Log of job ${id}`, () => showLog(`Log of job ${id}`, `jobs/${id}/log`, "The job has no output yet.")));
+  ], actionsOf);
   const status = emptyLine("jobs", "No jobs match your search.");
   const none = emptyState("No jobs yet",
     "A job rents a machine, runs your command on it, and brings the results back. Start one from your project's folder:",

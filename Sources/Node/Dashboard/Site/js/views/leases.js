@@ -10,6 +10,7 @@ import { count, plural } from "../lib/text.js";
 import { finder } from "../panels/finder.js";
 import { emptyLine, onView, panel } from "../panels/ui.js";
 import { rentalCard } from "../rent/card.js";
+import { workspacesPanel } from "../rent/workspaces.js";
 import { rentedOutTable } from "../sell/rentedOut.js";
 import { segments } from "../ticket/fields.js";
 
@@ -20,7 +21,7 @@ export function leasesView() {
     setAttribute(rented, "hidden", roles.has("provider") && !roles.has("renter"));
     setAttribute(rentedOut, "hidden", !roles.has("provider"));
   });
-  return h("div", { class: "stack page" }, rented, rentedOut);
+  return h("div", { class: "stack page" }, rented, workspacesPanel(), rentedOut);
 }
 
 function rentedPanel() {

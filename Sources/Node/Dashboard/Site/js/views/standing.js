@@ -19,7 +19,8 @@ const PARTS = [
   ["price", "Price", "", "2.10, index - 3% or cost + 15%"],
   ["least", "Minimum price", "none", "1.50, cost, or 1.50 and cost"],
   ["hours", "Hours", "always", "For example 22:00-08:00, Sat, Sun, in the node's time zone."],
-  ["ahead", "Sell ahead", "7d", ""], ["shortest", "Shortest lease", "one slot", ""], ["region", "Region", "default", ""],
+  ["ahead", "Sell ahead", "7d", ""], ["shortest", "Shortest lease", "one slot", ""],
+  ["smallest", "Smallest lease", "1", "The fewest GPUs that a renter can take."], ["region", "Region", "default", ""],
   ["machines", "Machines", "all", "For a cluster: machine names, separated by commas."],
 ];
 

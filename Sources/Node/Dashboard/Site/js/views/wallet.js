@@ -3,21 +3,15 @@
 import { h, setAttribute } from "../core/dom.js";
 import { now, state } from "../core/state.js";
 import { balanceFacts, providerSettings, renterLimits } from "../lib/wallet.js";
-import { emptyLine, onView, panel } from "../panels/ui.js";
+import { button, emptyLine, onView, panel } from "../panels/ui.js";
 import { facts } from "../ticket/dialog.js";
 import { channelsPanel } from "../wallet/channels.js";
 import { fundingPanel } from "../wallet/funding.js";
 import { section } from "../wallet/section.js";
 import { settingsPanel } from "../wallet/settings.js";
+import { offPanel, setUpWallet } from "../wallet/setup.js";
 import { transactionsPanel } from "../wallet/transactions.js";
 import { withdrawalPanel } from "../wallet/withdrawal.js";
-
-function offPanel() {
-  return panel("The wallet is off", {}, h("p", { class: "wallet-body" },
-    "To pay providers automatically, set ", h("code", { text: "wallet.chain: base" }),
-    " in config.yaml and restart the node. To get paid as a provider, also set ",
-    h("code", { text: "wallet.payout: ADDRESS" }), " to the address that receives your earnings."));
-}
 
 function balancePanel() {
   const rows = section({ class: "wallet-body" }, facts);
@@ -33,7 +27,7 @@ function walletPanels() {
   const withdrawal = withdrawalPanel();
   const channels = channelsPanel();
   const transactions = transactionsPanel();
-  const provider = settingsPanel("Payment settings as a provider", providerSettings);
+  const provider = settingsPanel("Payment settings as a provider", providerSettings, button("Set payout address", null, setUpWallet));
   const renter = settingsPanel("Limits as a renter", renterLimits);
   const element = h("div", { class: "stack" },
     h("div", { class: "halves" }, h("div", { class: "stack" }, balance, withdrawal), funding),

@@ -16,9 +16,9 @@ function settingList(rows) {
  *
  * @param rowsOf makes `[label, name in config.yaml, value]` rows from the settings and the currency.
  */
-export function settingsPanel(title, rowsOf) {
+export function settingsPanel(title, rowsOf, tool = null) {
   const rows = section({ class: "wallet-body" }, settingList);
-  const element = panel(title, { tools: h("span", { class: "note", text: "Set in config.yaml" }) }, rows);
+  const element = panel(title, { tools: [h("span", { class: "note", text: "Set in config.yaml" }), tool] }, rows);
   element.update = ({ settings }) => rows.show(rowsOf(settings, currency()));
   return element;
 }

@@ -1,0 +1,61 @@
+// The renter's workspaces, each with the button that stops or resumes it.
+
+import { post } from "../core/api.js";
+import { h, setAttribute } from "../core/dom.js";
+import { now, state } from "../core/state.js";
+import { refresh } from "../core/sync.js";
+import { rentalsOf } from "../lib/extensions.js";
+import { bytes } from "../lib/text.js";
+import { moment } from "../lib/time.js";
+import { button, list, onView, panel } from "../panels/ui.js";
+import { ask, facts } from "../ticket/dialog.js";
+import { costOfEnding } from "./actions.js";
+import { resume } from "./rent.js";
+
+/**
+ * @param {object} workspace
+ * @returns {Promise<void>}
+ */
+function stop({ name, lease: leaseID }) {
+  const rental = rentalsOf([...state.leases.values()]).find(({ lease }) => lease.id === leaseID);
+  return ask({
+    title: `Stop ${name}?`, action: "Save and stop", kind: "danger", startsOnBack: true,
+    body: [
+      h("p", { text: "Your node saves the files and then ends the lease. Your programs stop." }),
+      rental ? facts([["Cost", costOfEnding(rental), "strong"]]) : null,
+    ],
+    run: async () => {
+      await post(`workspaces/${name}/stop`, {});
+      await refresh("workspaces");
+    },
+  });
+}
+
+/**
+ * @param {object} workspace
+ * @returns {HTMLElement[]}
+ */
+function actionsOf(workspace) {
+  const { name } = workspace;
+  if (workspace.state === "stopping") return [];
+  if (workspace.state !== "stopped") return [button("Stop", `Stop ${name}`, () => stop(workspace))];
+  return workspace.request ? [button("Resume", `Resume ${name}`, () => resume(workspace))] : [];
+}
+
+/** @returns {HTMLElement} */
+export function workspacesPanel() {
+  // A row's button is made once, so its key changes with what the button needs.
+  const rows = list("Workspaces", (workspace) => [workspace.name, workspace.state, workspace.lease].join(), [
+    ["Workspace", "what strong", (workspace) => workspace.name],
+    ["State", "", (workspace) => workspace.state + (workspace.percent === undefined ? "" : `, ${workspace.percent}%`)],
+    ["Saved", "", (workspace) => (workspace.saved_ms ? moment(workspace.saved_ms, now()) : "never")],
+    ["Size", "number", (workspace) => (workspace.bytes === undefined ? "" : bytes(workspace.bytes))],
+    ["Details", "state", (workspace) => workspace.problem ?? workspace.path],
+  ], actionsOf);
+  const element = panel("Workspaces", {}, rows);
+  onView("leases", ["workspaces"], () => {
+    rows.show(state.workspaces);
+    setAttribute(element, "hidden", state.workspaces.length === 0);
+  });
+  return element;
+}
