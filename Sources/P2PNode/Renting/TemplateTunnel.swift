@@ -9,6 +9,9 @@ import Programs
 
 /// Makes the server of a lease's template reachable on this computer, for as long as the lease runs.
 struct TemplateTunnel {
+  /// How long a container may take to restart with a new start command.
+  private static let restartTime = Duration.seconds(30)
+
   private let lease: LeaseDocument
   private let hosts: SSHHosts
   private let template: LeaseTemplate
@@ -78,12 +81,18 @@ struct TemplateTunnel {
   /// The container may be restarting with the template's image, so a connection that fails is tried again.
   private func waitForServer() async throws {
     let client = hosts.client
+    var formerLog: (text: String, since: ContinuousClock.Instant)?
     while true {
       let current = try await LeaseEntry.wait(for: lease.id, client, waitsForStart: true)
       let probe = ["ssh"] + hosts.arguments + ["-W", "127.0.0.1:\(remotePort)", lease.host]
       if (try? await BackgroundProgram.run(probe, within: .seconds(60))) != nil { return }
       let log = try await client.text(API.leaseLog, current.id)
-      guard !current.isOver, !log.contains("[the start command has ended") else {
+      // The log may still end with the start command that the container had before.
+      let former = formerLog ?? (log, .now)
+      formerLog = former
+      let isCurrent = log != former.text || former.since.duration(to: .now) > Self.restartTime
+      let hasEnded = log.split(whereSeparator: \.isNewline).last?.contains("[the start command has ended") == true
+      guard !current.isOver, !(hasEnded && isCurrent) else {
         let state = current.isOver ? "the lease is over" : "you still have the lease"
         throw JobError(
           "\(template.rawValue) failed to start, and \(state). To see why: p2pnode lease \(lease.name) log")
