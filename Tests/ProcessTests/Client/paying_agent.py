@@ -20,7 +20,7 @@ async def main(program, data):
         # On a busy machine, the container can take half a minute to become ready.
         task = {"command": "echo 42 > outputs/answer", "gpus": 1, "duration": "1m"}
         plan = await call("quote", **task)
-        assert any("Your wallet will deposit 5.00 USD" in warning for warning in plan["warnings"]), plan
+        assert plan["locked_micros"] == 5_000_000, plan
         job = (await call("launch", **task))["id"]
         while "status" not in (status := await call("status", job=job, wait_seconds=10)):
             assert status["state"] != "failed", status

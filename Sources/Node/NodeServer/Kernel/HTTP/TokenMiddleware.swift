@@ -31,11 +31,11 @@ struct TokenMiddleware<Context: RequestContext>: RouterMiddleware {
   {
     guard let secret = request.apiToken else { return try await next(request, context) }
     let name = try tokens.name(of: secret)
-    var parts = request.uri.path.split(separator: "/")
-    if parts.count > 2 { parts[2] = "*" }
-    guard parts.first == "v1",
-      allowed.contains("\(request.method.rawValue) \(parts.dropFirst().joined(separator: "/"))")
-    else {
+    let parts = request.uri.path.split(separator: "/")
+    var pattern = parts
+    if pattern.count > 2 { pattern[2] = "*" }
+    let routes = [parts, pattern].map { "\(request.method.rawValue) \($0.dropFirst().joined(separator: "/"))" }
+    guard parts.first == "v1", routes.contains(where: allowed.contains) else {
       throw Problem.token(name, "cannot use this route; allowed: \(allowed.sorted().joined(separator: ", "))")
     }
     return try await Caller.$token.withValue(name) { try await next(request, context) }
