@@ -14,6 +14,7 @@ package struct Candidate: Sendable {
   var machine: Placement.Machine
   /// What the lease would get, as far as the provider states it.
   private var figures: MachineDocument
+  private let requiredRegion: String?
   /// Nil until the node has quoted it.
   private var plan: PurchasePlan?
 
@@ -23,7 +24,7 @@ package struct Candidate: Sendable {
   init?(
     _ offer: OrderDocument, choice: Int, of request: PurchaseRequest, leases: [LeaseDocument], slotMs: Int64, now: Int64
   ) {
-    guard let kind = request.machines?[choice], kind.hasGPUs(offer), request.accepts(provider: offer.owner),
+    guard let kind = request.machines?[choice], kind.hasGPUs(offer), request.accepts(sourceOf: offer),
       request.accepts(priceOf: offer, for: kind)
     else { return nil }
     let figures = offer.leasedMachine(gpus: kind.gpus)
@@ -36,6 +37,7 @@ package struct Candidate: Sendable {
     self.kind = kind
     self.choice = choice
     self.figures = figures
+    requiredRegion = request.region
     machine = Placement.Machine(
       hourlyMicros: offer.priceMicros * kind.gpus, waitMs: period.startMs - now, freeMs: period.lengthMs, stepMs: stepMs
     )
@@ -67,7 +69,7 @@ package struct Candidate: Sendable {
     var question = QuoteRequest(gpuClasses: offer.gpuClasses, gpus: kind.gpus)
     question.durationMs = machine.stepMs
     question.withinMs = machine.stepMs + Self.longestWaitMs
-    question.requirements = RequirementsDocument(provider: offer.owner)
+    question.requirements = RequirementsDocument(provider: offer.owner, region: requiredRegion)
     question.priceMicros = offer.priceMicros
     question.startMs = groupStartMs
     return question

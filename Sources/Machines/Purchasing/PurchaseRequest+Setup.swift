@@ -53,6 +53,8 @@ extension PurchaseRequest {
   package var forResuming: PurchaseRequest {
     var request = self
     request.provider = nil
+    request.near = near ?? region
+    request.region = nil
     request.priceMicros = nil
     request.environment = nil
     return request

@@ -5,7 +5,7 @@ import NodeAPI
 extension PurchaseRequest {
   /// The first requirement that none of the offers meets.
   package func shortage(among offers: [OrderDocument], slotMs: Int64, currency: String, now: Int64) -> String {
-    let others = offers.filter { !$0.own && !$0.stale && accepts(provider: $0.owner) }
+    let others = offers.filter { !$0.own && !$0.stale && accepts(sourceOf: $0) }
     let kinds = (machines ?? []).map { kind in (kind: kind, offers: others.filter(kind.hasGPUs)) }
     let withGPUs = kinds.filter { !$0.offers.isEmpty }
     guard let first = withGPUs.first else { return missingGPUs(among: others) }
@@ -49,8 +49,10 @@ extension PurchaseRequest {
     return "such GPUs are on offer only in leases of at least \(fewest)"
   }
 
-  func accepts(provider id: String) -> Bool {
-    id.hasPrefix(provider?.lowercased() ?? "") && avoidedProviders?.contains(id) != true
+  func accepts(sourceOf offer: OrderDocument) -> Bool {
+    let isInRegion = region == nil || offer.attributes?.region == region
+    let isAvoided = avoidedProviders?.contains(offer.owner) == true
+    return isInRegion && !isAvoided && offer.owner.hasPrefix(provider?.lowercased() ?? "")
   }
 
   func accepts(priceOf offer: OrderDocument, for kind: MachineRequest) -> Bool {

@@ -27,7 +27,7 @@ extension PurchaseTerms {
     var bid = OrderRequest(side: .bid, gpuClasses: [gpuClass], gpus: gpus, priceMicros: priceMicros)
     bid.durationMs = durationMs
     bid.timeInForce = "fok"
-    bid.requirements = RequirementsDocument(provider: provider)
+    bid.requirements = RequirementsDocument(provider: provider, region: request.region)
     bid.machines = count == 1 ? nil : count
     bid.extends = request.extends ?? OrderRequest.newMachine
     // A group that is free only later must not be looked for from now on, slot by slot.
@@ -38,8 +38,9 @@ extension PurchaseTerms {
 }
 
 extension RequirementsDocument {
-  init(provider: String) {
+  init(provider: String, region: String? = nil) {
     self.init()
     providers = [provider]
+    regions = region.map { [$0] }
   }
 }

@@ -34,7 +34,7 @@ def machines(stage) -> None:
     expect(confirm).to_be_disabled()
     dialog.get_by_label("Duration").fill("2")
     expect(dialog.locator(".total")).to_have_text("4.94 USD")
-    expect(dialog).to_contain_text("hands over machines manually")
+    expect(dialog).to_contain_text("sets up access manually")
     dialog.get_by_label("Template").select_option("vllm")
     expect(dialog).to_contain_text("Enter the model")
     expect(confirm).to_be_disabled()

@@ -12,6 +12,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var workMs: Int64?
   /// The region in or near which the machine should be.
   public var near: String?
+  /// The region that the offer must state.
+  public var region: String?
   /// The only provider to buy from, as its id or the beginning of it.
   public var provider: String?
   /// The ids of providers not to buy from.

@@ -65,7 +65,7 @@ export async function rent(listing, wantedMs) {
       duration_ms: lengthMs,
       provider: offer.owner,
       price_micros: offer.price_micros,
-      near: offer.attributes?.region,
+      region: offer.attributes?.region,
       workspace: name,
       // A workspace is copied over ssh.
       by_hand: name === undefined,
