@@ -42,13 +42,13 @@ extension StreamsSection {
     ]
   }
 
-  /// A checkpoint, and the many small files of a virtual environment.
+  /// A checkpoint, and the many small files of a virtual environment. Zeros would be stored as holes.
   private func writeFiles(to folder: String) throws {
     let mebibytes = max(1, options.scale.streamedMiB / 8)
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    try Data(count: mebibytes << 20).write(to: URL(fileURLWithPath: folder + "/checkpoint"))
+    try Data(repeating: 1, count: mebibytes << 20).write(to: URL(fileURLWithPath: folder + "/checkpoint"))
     for number in 0..<mebibytes * Self.smallFilesPerMiB {
-      try Data(count: Self.smallFileBytes).write(to: URL(fileURLWithPath: "\(folder)/module\(number).py"))
+      try Data(repeating: 1, count: Self.smallFileBytes).write(to: URL(fileURLWithPath: "\(folder)/module\(number).py"))
     }
   }
 

@@ -47,6 +47,15 @@ struct MirrorTests {
     #expect(found.split(separator: "\n") == ["hard", "python", "run", "/usr/bin/python3", "750 2"])
   }
 
+  @Test("a sparse file takes no space for its holes")
+  func sparse() async throws {
+    try await restore(to: "first")
+    try await shell("truncate -s 50M first/disk")
+    try await save(from: "first")
+    #expect(try #require(try mirror.record().bytes) < 1_000_000)
+    #expect(try await shell("stat -c %s saved/files/disk") == "52428800\n")
+  }
+
   @Test("a machine that has lost its files saves nothing, and one that has deleted them leaves the history")
   func emptied() async throws {
     try await restore(to: "first")

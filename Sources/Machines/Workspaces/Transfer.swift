@@ -6,16 +6,17 @@ struct Transfer: Sendable {
   /// rsync's exit status when a file has vanished during the copy, as temporary ones do.
   private static let vanishedStatus: Int32 = 24
   private static let spareBytes: Int64 = 1_000_000_000
-  private static let noRoom = "this computer has no room for the files, or the machine sent more than its disk holds"
+  private static let noRoom = "this computer has no room for the files"
+  private static let tooMuch = "the machine sent more than its disk holds"
 
   let remote: RemoteFolder
-  /// The file that gets rsync's progress, and in the end its statistics.
+  /// The file that gets rsync's progress.
   let log: String
 
   /// Links are stored in a form that leads nowhere on this computer, and are sent back as they were.
   private var options: [String] {
-    let preserved = ["--recursive", "--links", "--hard-links", "--perms", "--times", "--modify-window=-1"]
-    let reporting = ["--info=progress2,stats2", "--no-human-readable", "--no-inc-recursive", "--outbuf=N"]
+    let preserved = ["--recursive", "--links", "--hard-links", "--sparse", "--perms", "--times", "--modify-window=-1"]
+    let reporting = ["--info=progress2", "--no-human-readable", "--no-inc-recursive", "--outbuf=N"]
     return preserved + reporting + ["--munge-links", "--partial", "--protect-args", "--timeout=120"]
       + ["--rsh", remote.shell] + remote.excluded.map { "--exclude=\($0)" }
   }
@@ -30,22 +31,29 @@ struct Transfer: Sendable {
 
   /// Fills an empty folder. Files that one of the bases has are linked to it, and no base is changed.
   ///
-  /// - Returns: the size of all files.
+  /// - Returns: the disk space that the files take.
   func receive(into folder: String, bases: [String], requiresMarker: Bool) async throws(MirrorError) -> Int64 {
     let parent = URL(fileURLWithPath: folder).deletingLastPathComponent().path
-    let floorBytes = max(Self.spareBytes, Self.freeBytes(at: parent) - (remote.maximumBytes ?? .max))
+    let maximumBytes = remote.maximumBytes ?? .max
+    let freeBefore = Self.freeBytes(at: parent)
     // Nothing may run with the owner's rights, and the owner has to be able to read and remove everything.
     let safeModes = "--chmod=Fug-s,Fu+r,Du+rwx"
     let command = ["--rsync-path", requiresMarker ? remote.savingCommand : remote.rsync]
     let arguments = [safeModes] + command + bases.map { "--link-dest=\($0)" } + [remote.location, folder + "/"]
     do {
-      try await run(arguments) { Self.freeBytes(at: parent) < floorBytes ? Self.noRoom : nil }
+      try await run(arguments) {
+        let free = Self.freeBytes(at: parent)
+        guard free >= Self.spareBytes else { return Self.noRoom }
+        // Other programs use up space too, but measuring the folder is slow.
+        guard freeBefore - free > maximumBytes else { return nil }
+        return Self.usedBytes(in: folder) > maximumBytes ? Self.tooMuch : nil
+      }
     } catch {
-      if error.reason == Self.noRoom { try? Program.remove(folder) }
+      if [Self.noRoom, Self.tooMuch].contains(error.reason) { try? Program.remove(folder) }
       if error.errorOutput.contains(RemoteFolder.missingMarker) { throw .emptied }
       throw .failed(error.status == nil ? error.reason : error.firstMessage)
     }
-    return Self.tail(of: log).firstMatch(of: /Total file size: ([0-9]+)/).flatMap { Int64($0.1) } ?? 0
+    return Self.usedBytes(in: folder)
   }
 
   private func run(_ arguments: [String], unless problem: (@Sendable () -> String?)? = nil)
@@ -69,6 +77,12 @@ struct Transfer: Sendable {
     defer { try? file.close() }
     try? file.seek(toOffset: end - min(end, 2000))
     return String(decoding: (try? file.readToEnd()) ?? Data(), as: UTF8.self)
+  }
+
+  /// `du` fails if a file is renamed while it looks, and then the next call measures again.
+  private static func usedBytes(in folder: String) -> Int64 {
+    let output = (try? Program.run("du", ["--summarize", "--block-size=1", folder])) ?? ""
+    return Int64(output.prefix(while: \.isNumber)) ?? 0
   }
 
   private static func freeBytes(at path: String) -> Int64 {
