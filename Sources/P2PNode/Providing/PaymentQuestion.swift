@@ -21,6 +21,11 @@ struct PaymentQuestion {
   let node: ProviderNode
   let dialog: SetupDialog
 
+  /// The currencies of European countries that have IBANs and not the euro.
+  private static let currencies = [
+    "GB": "GBP", "CH": "CHF", "SE": "SEK", "NO": "NOK", "DK": "DKK", "PL": "PLN", "CZ": "CZK", "HU": "HUF", "RO": "RON",
+  ]
+
   private var currency: String { node.genesis.currency }
 
   /// Asks for the currencies and rates without which the options would give no bill.
@@ -28,7 +33,7 @@ struct PaymentQuestion {
     var options = given
     guard !dialog.acceptsDefaults else { return options }
     if options.holder != nil, options.bankRate == nil {
-      let usual = options.iban == nil ? currency : "EUR"
+      let usual = options.iban.map { Self.currencies[$0.prefix(2).uppercased()] ?? "EUR" } ?? currency
       let code =
         if let typed = options.bankCurrency { typed.uppercased() } else { try await askForCurrency(suggesting: usual) }
       options.bankCurrency = code

@@ -16,7 +16,7 @@ struct ProviderSummary {
     let commands = [
       "  Overview      \(node.command("dashboard"))",
       "  Your sales    \(node.command("leases"))",
-      "  Stop selling  sudo p2pnode provide --undo",
+      "  Stop selling  sudo \(node.command("provide --undo").trimmingPrefix("sudo "))",
     ]
     let paragraphs = [
       ([headline] + obstacles.map(TerminalText.clean)).joined(separator: " "),

@@ -8,7 +8,8 @@ struct Newcomer {
   private static var answers: [(prompt: Regex<Substring>, answer: String)] {
     [
       (/[Pp]assphrase[^:]*:$/, TestNode.passphrase), (/\[y\/N\]$/, "y"), (/^Your choice:$/, "2"),
-      (/^IBAN:$/, "DE89 3704 0044 0532 0130 00"), (/^Account holder:$/, "Example Ltd"), (/\[[\d.]+\]:$/, ""),
+      (/^Your IBAN.*:$/, "DE89 3704 0044 0532 0130 00"), (/\[EUR\]:$/, ""), (/^What 1 EUR.*:$/, "1.08"),
+      (/^Account holder:$/, "Example Ltd"), (/\[[\d.]+\]:$/, ""),
       (/lease-\w+.*#$/, "nvidia-smi -L; exit"),
     ]
   }
