@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeFiles
 import NodeProcesses
 import Testing
 
@@ -27,6 +28,7 @@ extension ContainerTests {
         let tooExpensive = try await rent("h100 --max-price 1.99 --yes")
         let leases = try await renter.client.leases()
         #expect(leases.map(\.setup?.unattended) == [true])
+        #expect(try await renter.command("stop").exit == .status(0))
 
         #expect(
           asked.error.contains("runs in the background") && asked.error.contains("nothing was rented"), "\(asked)")
@@ -38,7 +40,7 @@ extension ContainerTests {
 
     @Test("an image that cannot run is reported and costs nothing, and a steep rise in price is not paid unasked")
     func surprises() async throws {
-      try await Rental.with { rental in
+      try await Rental.with(settings: "credit: {early_end: used}\n") { rental in
         let renter = rental.renter
         let failed = try await renter.command("rent", "h100", "--image", "localhost/none", "--yes")
         #expect(failed.exit == .status(1) && failed.error.contains("localhost/none does not run here"), "\(failed)")
@@ -51,6 +53,7 @@ extension ContainerTests {
         }
         let _: OrderDocument = try await rental.provider.document("offer", "1 h100-sxm-80g at 9 for 2h")
         try await agreement(of: [rental.provider, renter])
+        try await rental.lease(at: renter, "ready") { $0.state == .ready }
         let refused = try await renter.command("extend", lease.name, "10m")
         #expect(refused.error.contains("has risen from 2.00 USD to 9.00"), "\(refused)")
         #expect(try await renter.command("extend", lease.name, "10m", "at", "9").exit == .status(0))
@@ -60,6 +63,11 @@ extension ContainerTests {
         }
         #expect(try await renter.command("end", lease.name).exit == .status(0))
         #expect(try await renter.client.leases().map(\.isOver) == [true, true, true])
+        try await eventually("both sides have signed the ends") {
+          try await renter.client.leases().filter { $0.id != lost.id }.allSatisfy { $0.isAgreed == true }
+        }
+        let account = try await renter.account("nothing is booked") { $0.bookedMicros ?? 0 == 0 }
+        #expect(-account.agreed.netMicros < lease.totalMicros, "the extension costs nothing")
       }
     }
 
@@ -102,6 +110,33 @@ extension ContainerTests {
           let look = "cd /workspace && cat result && env/bin/python -c 'import sys; print(sys.prefix)'"
           #expect(try await rental.shell(second, look) == "trained/workspace/env\n")
         }
+      }
+    }
+
+    @Test("resuming first saves what a lease had when it ended without the renter's node")
+    func resumeAfterAbsence() async throws {
+      try await Rental.with { rental in
+        let first = try await rental.rent("h100", "--for", "10m", "--workspace", "thesis")
+        _ = try await rental.shell(first, "echo unsaved > /workspace/result")
+        try await rental.renter.kill()
+        let folder = WorkspaceFolder("thesis", in: DataDirectory(path: rental.renter.directory))
+        try await eventually("the keeper has ended") { !folder.keeper.isRunning }
+        _ = try await rental.provider.client.call(API.endLease, first.id, body: LeaseNote(note: nil))
+
+        // Holding the keeper's lock lets the new rental arrive before any keeper runs.
+        try await folder.keeper.runIfAlone {
+          try await rental.renter.start(peers: [try await rental.provider.address()])
+          try await rental.lease(at: rental.renter, "over") { $0.isOver }
+          let request = try #require(folder.document.request)
+          let plan = try await eventually("there is a plan") {
+            try await rental.renter.client.call(API.planPurchase, body: request).plans.first
+          }
+          #expect(
+            try await rental.renter.client.buy(PurchaseOrder(request: request, terms: plan.terms)).state == .bought)
+          try await eventually("the workspace has a new lease") { folder.document.lease != first.id }
+        }
+        let second = try await rental.lease(at: rental.renter, "ready") { $0.state == .ready }
+        #expect(try await rental.shell(second, "cat /workspace/result") == "unsaved\n")
       }
     }
 

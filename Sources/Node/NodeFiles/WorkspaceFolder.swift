@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Market
 import NodeAPI
 import Workspaces
 
@@ -22,6 +23,8 @@ package struct WorkspaceFolder: Sendable {
     package var state = WorkspaceDocument.State.waiting
     package var isRestored = false
     package var problem: String?
+    /// Why the rental before this one was left without its last save.
+    package var warning: String?
 
     package init(rental: String) {
       self.rental = rental
@@ -73,7 +76,17 @@ package struct WorkspaceFolder: Sendable {
   package func status() throws -> Status? {
     guard let rental = try rentalFile.load() else { return nil }
     let stored = try statusFile.load()
-    return stored?.rental == rental.lease ? stored : Status(rental: rental.lease)
+    guard stored?.rental != rental.lease else { return stored }
+    var status = Status(rental: rental.lease)
+    if let stored, stored.isRestored, let problem = stored.problem {
+      status.warning = "the last changes on lease \(IdentifierPrefix.short(stored.lease)) may be missing: \(problem)"
+    }
+    return status
+  }
+
+  /// The rental to work on. An earlier one that has not had its last save comes before the latest.
+  package func unfinishedStatus() throws -> Status? {
+    try [statusFile.load(), status()].compactMap { $0 }.first { $0.state != .stopped }
   }
 
   package func attach(to lease: String, boughtWith request: PurchaseRequest) throws {
@@ -117,6 +130,7 @@ package struct WorkspaceFolder: Sendable {
       document.state = isStopping && status.state != .stopped ? .stopping : status.state
       document.lease = status.lease
       document.problem = status.problem
+      document.warning = status.warning
       document.percent = Mirror.percent(in: file("progress"))
     } catch {
       document.problem = "\(error)"

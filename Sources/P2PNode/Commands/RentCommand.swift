@@ -72,7 +72,9 @@ struct RentCommand: ReportingCommand {
     let workspace = try await WorkspaceProgress.follow(folder) { workspace in
       guard workspace.lease == lease.id else { return true }
       if let problem = workspace.problem, problem != reported {
-        Terminal.write(TerminalText.clean("warning: \(problem). Trying again; Ctrl-C keeps the lease."), to: .error)
+        let warning = TerminalText.clean("warning: \(problem). Trying again; Ctrl-C keeps the lease.")
+        // The progress has not ended its line.
+        Terminal.write("\n" + warning, to: .error)
       }
       reported = workspace.problem
       return ![.waiting, .restoring].contains(workspace.state)
@@ -80,5 +82,6 @@ struct RentCommand: ReportingCommand {
     guard workspace.lease == lease.id, workspace.state != .stopped else {
       throw JobError("workspace \(folder.name) was not restored on lease \(lease.name). Its saved files are unchanged.")
     }
+    if let warning = workspace.warning { Terminal.write(TerminalText.clean("warning: \(warning)"), to: .error) }
   }
 }

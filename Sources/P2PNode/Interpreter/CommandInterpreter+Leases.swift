@@ -150,15 +150,12 @@ extension CommandInterpreter {
   private func stopWorkspace(on lease: LeaseDocument) async throws -> [String] {
     // A node of an earlier version has no workspaces.
     let all = (try? await client.call(API.workspaces)) ?? []
-    guard !lease.isOver, var workspace = all.first(where: { $0.lease == lease.id }) else { return [] }
-    workspace = try await client.call(API.stopWorkspace, workspace.name)
-    Terminal.write("Saving workspace \(workspace.name)", to: .error)
-    while workspace.state == .stopping {
-      try await Task.sleep(for: .milliseconds(250))
-      guard let latest = try await client.call(API.workspaces).first(where: { $0.name == workspace.name }) else {
-        break
-      }
-      workspace = latest
+    guard !lease.isOver, let name = all.first(where: { $0.lease == lease.id })?.name else { return [] }
+    _ = try await client.call(API.stopWorkspace, name)
+    let workspace = try await WorkspaceProgress.follow(until: { $0.state != .stopping }) {
+      let latest = try await client.call(API.workspaces).first { $0.name == name }
+      guard let latest else { throw JobError("workspace \(name) has been removed") }
+      return latest
     }
     return workspace.problem.map { ["Workspace \(workspace.name) may lack its latest changes: \($0)"] } ?? []
   }

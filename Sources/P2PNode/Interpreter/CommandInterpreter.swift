@@ -158,9 +158,10 @@ struct CommandInterpreter: Sendable {
   private func stop() async throws -> CommandResult {
     let leases = (try? await client.leases()) ?? []
     let orders = (try? await client.call(API.orders)) ?? []
-    // The question already mentions the leases.
-    let left = DocumentText.leftBehind(orders: orders, leases: question == nil ? leases : [])
-    let dependent = DocumentText.leftBehind(orders: [], leases: leases)
+    let workspaces = (try? await client.call(API.workspaces)) ?? []
+    let dependent = DocumentText.leftBehind(orders: [], leases: leases, workspaces: workspaces)
+    // The question already mentions what depends on the node.
+    let left = DocumentText.leftBehind(orders: orders, leases: []) + (question == nil ? dependent : [])
     if let question, !dependent.isEmpty, await !question(dependent.joined(separator: "\n") + " Stop the node anyway?") {
       return .declined("The node was not stopped.")
     }

@@ -69,6 +69,12 @@ struct LastingConnection {
     }
   }
 
+  /// Logs in without showing errors, which would otherwise fill the screen at each attempt.
+  private func answers(_ lease: LeaseDocument) async -> Bool {
+    let probe = ["ssh"] + hosts.arguments + [lease.host, "true"]
+    return (try? await BackgroundProgram.run(probe, within: .seconds(60))) != nil
+  }
+
   /// - Returns: nil if the lease is over.
   private func waitUntilReady(_ lease: LeaseDocument, announces: Bool) async throws -> LeaseDocument? {
     var isTold = !announces
@@ -82,8 +88,9 @@ struct LastingConnection {
           Terminal.write(TerminalText.clean(EndWarning.afterEnd(of: current, time: words.time)), to: .error)
           return nil
         }
-        state = "the lease is \(current.state.rawValue)"
-        if current.state == .ready {
+        let isReady = current.state == .ready
+        state = isReady ? "the machine does not answer" : "the lease is \(current.state.rawValue)"
+        if isReady, await answers(current) {
           if !isTold { Terminal.write("The connection was lost. Reconnecting; press Ctrl-C to stop.", to: .error) }
           return current
         }

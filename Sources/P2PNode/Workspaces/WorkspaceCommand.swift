@@ -28,7 +28,9 @@ struct WorkspacesCommand: ReportingCommand {
       ]
       table.append(cells.map { .init($0 ?? "") })
     }
-    let problems = workspaces.compactMap { workspace in workspace.problem.map { "\(workspace.name): \($0)" } }
+    let problems = workspaces.flatMap { workspace in
+      [workspace.problem, workspace.warning].compactMap { $0 }.map { "\(workspace.name): \($0)" }
+    }
     let rows = table.render(colours: Terminal.showsColours(.output), width: Terminal.width)
     return ([rows] + problems.map(TerminalText.clean)).joined(separator: "\n")
   }

@@ -15,6 +15,8 @@ struct WorkspaceKeeper {
   private static let retryPause = Duration.seconds(10)
   /// How long before the end of a lease the files are saved once more, in case they cannot be fetched afterwards.
   private static let lastSaveLeadMs: Int64 = 120_000
+  /// How long a newer rental waits for the former machine. A node that has just started has yet to reach its provider.
+  private static let formerMachinePatience = Duration.seconds(30)
 
   private let folder: WorkspaceFolder
   private let client: NodeClient
@@ -32,7 +34,7 @@ struct WorkspaceKeeper {
   static func run(_ folder: WorkspaceFolder) async throws {
     try await folder.keeper.runIfAlone {
       try SSHHosts(folder.directory).writeForPrograms(to: folder.file("ssh_config"))
-      while let status = try folder.status(), status.state != .stopped {
+      while let status = try folder.unfinishedStatus() {
         var keeper = WorkspaceKeeper(folder, status)
         try await keeper.followRental()
       }
@@ -40,14 +42,16 @@ struct WorkspaceKeeper {
   }
 
   private mutating func followRental() async throws {
+    var deadline: ContinuousClock.Instant?
     while status.state != .stopped {
-      // A newer rental does not wait for this machine, which gets one more chance.
+      // A newer rental does not wait for this machine, which gets a short time to answer.
       let isReplaced = try folder.status()?.rental != status.rental
+      if isReplaced, deadline == nil { deadline = .now + Self.formerMachinePatience }
       do {
         let lease = try await client.leaseWithMachine(of: status.lease)
         try update { $0.lease = lease.id }
         if lease.isOver || isReplaced {
-          try await finish(lease, isLastChance: isReplaced)
+          try await finish(lease, isLastChance: deadline.map { $0 <= .now } ?? false)
         } else {
           try await tend(lease)
         }

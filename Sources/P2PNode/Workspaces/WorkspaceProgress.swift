@@ -11,14 +11,36 @@ struct WorkspaceProgress {
   static func follow(_ folder: WorkspaceFolder, until isDone: (WorkspaceDocument) -> Bool) async throws
     -> WorkspaceDocument
   {
+    try await follow(until: isDone) {
+      try folder.resume()
+      return folder.document
+    }
+  }
+
+  /// The same for a workspace whose present state `load` returns.
+  static func follow(until isDone: (WorkspaceDocument) -> Bool, load: () async throws -> WorkspaceDocument) async throws
+    -> WorkspaceDocument
+  {
     var progress = WorkspaceProgress()
     defer { progress.endLine() }
     while true {
-      let workspace = folder.document
+      let workspace = try await load()
       if isDone(workspace) { return workspace }
       progress.show(workspace)
-      try folder.resume()
       try await Task.sleep(for: .milliseconds(200))
+    }
+  }
+
+  /// Waits until a lease has its workspace's files, if it has a workspace. Warns if they are not all there.
+  static func waitForRestore(on lease: LeaseDocument, in directory: DataDirectory) async throws {
+    guard lease.state == .ready,
+      let folder = try WorkspaceFolder.all(in: directory).first(where: { $0.document.lease == lease.id })
+    else { return }
+    let isRestoring = { (workspace: WorkspaceDocument) in [.waiting, .restoring].contains(workspace.state) }
+    guard isRestoring(folder.document) else { return }
+    let workspace = try await follow(folder) { !isRestoring($0) || $0.problem != nil }
+    for warning in [workspace.warning, workspace.problem].compactMap({ $0 }) {
+      Terminal.write(TerminalText.clean("warning: workspace \(folder.name): \(warning)"), to: .error)
     }
   }
 

@@ -26,6 +26,8 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   public var percent: Int?
   /// Why the last restore or save has failed; nil if it has not.
   public var problem: String?
+  /// Which changes of the rental before this one could not be saved; nil if all were.
+  public var warning: String?
   /// The request that resumes it on a machine like the last one. It has none of that rental's variables.
   public var request: PurchaseRequest?
   /// The folders with its earlier states, newest first.

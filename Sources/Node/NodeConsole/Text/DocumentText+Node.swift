@@ -83,7 +83,9 @@ extension DocumentText {
   }
 
   /// What a node that has stopped leaves on offer, sold and rented, a line each.
-  public static func leftBehind(orders: [OrderDocument], leases: [LeaseDocument]) -> [String] {
+  public static func leftBehind(orders: [OrderDocument], leases: [LeaseDocument], workspaces: [WorkspaceDocument] = [])
+    -> [String]
+  {
     func open(_ side: OrderDocument.Side) -> Int { orders.count { $0.side == side && $0.state == .open } }
     let running = leases.filter { !$0.isOver }
     return [
@@ -97,6 +99,10 @@ extension DocumentText {
         running.count { $0.role == .renter && $0.byHand != true && $0.setup?.unattended != true }, "lease",
         "still rented to you. Providers pause a lease while your node is off, unless you first run "
           + "`lease LEASE unattended`."
+      ),
+      (
+        workspaces.count { $0.state != .stopped }, "workspace",
+        "on a machine, and will not be saved while your node is off. Start it again before the provider deletes the files."
       ),
     ].filter { $0.0 > 0 }.map { "\(counted($0, $1)) \($0 == 1 ? "is" : "are") \($2)" }
   }

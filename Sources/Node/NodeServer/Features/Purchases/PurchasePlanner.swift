@@ -21,8 +21,13 @@ struct PurchasePlanner: Sendable {
   private var nowMs: Int64 { node.clock.now.milliseconds }
 
   /// - Parameter request: it has passed its check.
-  func plans(for request: PurchaseRequest) async throws -> PurchasePlans {
-    let warnings = try await workspaceWarnings(for: request)
+  func plans(for asked: PurchaseRequest) async throws -> PurchasePlans {
+    let workspace = try await unusedWorkspace(of: asked)
+    let warnings = workspace?.problem.map { ["The workspace may lack its latest changes: \($0)"] } ?? []
+    var request = asked
+    for (index, machine) in (asked.machines ?? []).enumerated() {
+      request.machines?[index].dataBytes = (machine.dataBytes ?? 0) + (workspace?.bytes ?? 0)
+    }
     var answer = request.extends == nil ? await newMachinePlans(for: request) : try await extensionPlans(for: request)
     answer.skipped = answer.plans.filter { $0.obstacle != nil }
     answer.plans = Array(answer.plans.filter { $0.obstacle == nil }.prefix(Self.finalists))
@@ -32,8 +37,8 @@ struct PurchasePlanner: Sendable {
   }
 
   /// - Throws: if the workspace is on a machine already.
-  private func workspaceWarnings(for request: PurchaseRequest) async throws -> [String] {
-    guard let name = request.workspace else { return [] }
+  private func unusedWorkspace(of request: PurchaseRequest) async throws -> WorkspaceDocument? {
+    guard let name = request.workspace else { return nil }
     let workspace = WorkspaceFolder(name, in: leases.context.directory).document
     if workspace.state != .stopped, let id = workspace.lease, let lease = await leases.leases(matching: id).first,
       !lease.isOver || (lease.extendedBy != nil && lease.ending == nil)
@@ -42,7 +47,7 @@ struct PurchasePlanner: Sendable {
         "The workspace is in use",
         "workspace \(name) is on lease \(lease.name); connect to that lease, or stop the workspace first")
     }
-    return workspace.problem.map { ["Workspace \(name) may lack its latest changes: \($0)"] } ?? []
+    return workspace
   }
 
   /// A quote for one machine as a plan for all of them.
@@ -136,7 +141,7 @@ struct PurchasePlanner: Sendable {
     }
     let question = request.question(after: lease, slotMs: genesis.slotMilliseconds)
     guard var piece = try await quotes.quote(question).cheapest.pieces.first else {
-      answer.reason = "the GPUs of lease \(lease.name) are not for sale for that long right after it ends"
+      answer.reason = "its provider offers no lease of that size and length right after lease \(lease.name) ends"
       return answer
     }
     // The quote is for the provider's cheapest machine, and a group may have more expensive ones.

@@ -50,7 +50,7 @@ export function workspacesPanel() {
     ["State", "", (workspace) => workspace.state + (workspace.percent === undefined ? "" : `, ${workspace.percent}%`)],
     ["Saved", "", (workspace) => (workspace.saved_ms ? moment(workspace.saved_ms, now()) : "never")],
     ["Size", "number", (workspace) => (workspace.bytes === undefined ? "" : bytes(workspace.bytes))],
-    ["Details", "state", (workspace) => workspace.problem ?? workspace.path],
+    ["Details", "state", (workspace) => workspace.problem ?? workspace.warning ?? workspace.path],
   ], actionsOf);
   const element = panel("Workspaces", {}, rows);
   onView("leases", ["workspaces"], () => {
