@@ -73,9 +73,15 @@ extension WalletCore {
   }
 
   /// How much the wallet may lock for the rental with a provider.
-  public func bounds(for rental: Rental, _ demand: WalletDemand) -> DepositBounds {
-    let shortfall = rental.requiredMicros - coverMicros(for: rental, demand)
-    let wanted = wantedMicros(for: rental, shortfall: shortfall) ?? 0
+  ///
+  /// - Parameter earlier: the same rental before the purchase; nil if there was none.
+  public func bounds(for rental: Rental, after earlier: Rental?, _ demand: WalletDemand) -> DepositBounds {
+    let cover = coverMicros(for: rental, demand)
+    let shortfall = rental.requiredMicros - cover
+    // A deposit that earlier leases still need may go out first, and each deposit has a minimum.
+    let first = earlier.flatMap { wantedMicros(for: $0, shortfall: $0.requiredMicros - cover) } ?? 0
+    let second = wantedMicros(for: rental, shortfall: shortfall - first) ?? 0
+    let wanted = max(wantedMicros(for: rental, shortfall: shortfall) ?? 0, first + second)
     let providerRoom = max(0, roomWithProvider(of: rental, demand))
     let available = min(snapshot?.tokenMicros ?? 0, providerRoom, policy.maxLockedMicros - lockedMicros(demand))
     return DepositBounds(maximumMicros: min(wanted, providerRoom), availableMicros: max(0, available))

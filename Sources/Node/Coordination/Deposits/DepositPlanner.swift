@@ -76,7 +76,8 @@ package struct DepositPlanner {
     let (demand, rentals) = demand(with: purchases)
     var documents: [NodeID: DepositDocument] = [:]
     for rental in rentals {
-      let bounds = wallet.bounds(for: rental, demand)
+      let earlier = self.demand.rentals.first { $0.provider == rental.provider }
+      let bounds = wallet.bounds(for: rental, after: earlier, demand)
       var document = DepositDocument(noticeMs: rental.terms?.noticeMilliseconds ?? 0)
       document.maximumMicros = bounds.maximumMicros
       document.availableMicros = bounds.availableMicros
