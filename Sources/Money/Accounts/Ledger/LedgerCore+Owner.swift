@@ -46,6 +46,8 @@ extension LedgerCore {
     switch action {
     case .note(let payment): try accounts.note(payment, now: now, into: &produced)
     case .answer(let payment, let wasReceived):
+      // A reading that arrived a moment ago has to count as debt from before the payment.
+      review(claims: accounts.claims.openClaims(with: payment.payer).map(\.id), now: now, into: &effects)
       try accounts.answer(payment, wasReceived: wasReceived, now: now, into: &produced)
     case .waive(let trade, let renter): try accounts.waive(trade, of: renter, now: now, into: &produced)
     case .issue(let invoices): accounts.issue(invoices, now: now, into: &produced)
