@@ -52,7 +52,7 @@ package struct Mirror: Sendable {
     try generations().sorted { $0.replacedMs > $1.replacedMs }.map(path(of:))
   }
 
-  /// How far the restore or save with this log has come.
+  /// The progress of the restore or save that writes this log.
   package static func percent(in log: String) -> Int? { Transfer.percent(in: log) }
 
   // MARK: Restoring and saving

@@ -67,7 +67,7 @@ struct Transfer: Sendable {
     }
   }
 
-  /// How far the transfer with this log has come.
+  /// The progress of the transfer that writes this log.
   static func percent(in log: String) -> Int? {
     tail(of: log).matches(of: #/ ([0-9]{1,3})% /#).last.flatMap { Int($0.1) }
   }

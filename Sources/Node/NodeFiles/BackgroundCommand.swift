@@ -31,7 +31,7 @@ package struct BackgroundCommand: Sendable {
   @discardableResult
   package func runIfAlone(_ work: () async throws -> Void) async throws -> Bool {
     try Folder.create(folder)
-    // Whoever looks for the command holds the lock for a moment, and so does a predecessor that is just ending.
+    // `isRunning` holds the lock for a moment, and so does a previous process that is still exiting.
     for _ in 0..<10 {
       if let lock = try? DirectoryLock(directory: folder) {
         defer { withExtendedLifetime(lock) {} }

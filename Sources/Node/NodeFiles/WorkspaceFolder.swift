@@ -14,7 +14,7 @@ package struct WorkspaceFolder: Sendable {
     let request: PurchaseRequest
   }
 
-  /// How far the keeper has come with a rental. Only the keeper writes this.
+  /// The keeper's progress with a rental. Only the keeper writes this.
   package struct Status: Codable, Equatable, Sendable {
     /// The id of the rental's first lease.
     package let rental: String

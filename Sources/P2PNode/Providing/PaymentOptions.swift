@@ -55,17 +55,17 @@ struct PaymentOptions: ParsableArguments {
       return settings
     }
     let currency = bankCurrency?.uppercased()
-    if let iban, currency ?? "EUR" == "EUR" {
+    if let iban, currency == nil || currency == "EUR" {
       settings = [PaymentSetting.iban: iban, PaymentSetting.holder: holder ?? ""]
       settings[PaymentSetting.euroRate] = bankRate
-      let hasRate = marketCurrency == "EUR" || bankRate ?? stated[PaymentSetting.euroRate] != nil
+      let hasRate = marketCurrency == "EUR" || bankRate != nil || stated[PaymentSetting.euroRate] != nil
       // Without a rate, the account is also billed in the market's currency, which the banks convert.
       guard !hasRate, currency == nil, stated[PaymentSetting.other] == nil else {
         guard hasRate || currency == nil else { throw JobError("transfers in EUR need --bank-rate") }
         return settings
       }
     }
-    let needsRate = currency ?? marketCurrency != marketCurrency
+    let needsRate = currency != nil && currency != marketCurrency
     guard needsRate == (bankRate != nil) else {
       throw JobError("--bank-rate is needed exactly when --bank-currency is not the market's \(marketCurrency)")
     }

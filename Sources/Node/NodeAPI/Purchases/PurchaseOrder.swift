@@ -14,7 +14,7 @@ public struct PurchaseOrder: Codable, Hashable, Sendable {
 
 /// What has become of a purchase: the answer of `POST /v1/purchases`.
 public struct PurchaseOutcome: Codable, Hashable, Sendable {
-  /// How far the purchase has come.
+  /// The state of the purchase.
   public enum State: String, OpenEnum {
     /// The leases exist.
     case bought
@@ -25,7 +25,7 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
     case unknown
   }
 
-  /// How far the purchase has come.
+  /// The state of the purchase.
   public var state: State
   /// A lease for each machine; empty unless it is bought.
   public var leases: [LeaseDocument]

@@ -22,7 +22,7 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   public var savedMs: Int64?
   /// The size of its files at that time.
   public var bytes: Int64?
-  /// How far the present restore or save has come.
+  /// The progress of the current restore or save.
   public var percent: Int?
   /// Why the last restore or save has failed; nil if it has not.
   public var problem: String?

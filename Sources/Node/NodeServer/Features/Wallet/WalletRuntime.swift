@@ -257,7 +257,7 @@ nonisolated extension WalletRuntime: NodeFeature {
       wallet.configure(settings.optionalSection())
       wallet.runDueRounds()
     }
-    // Whoever has changed the settings looks at the wallet next. A round that is under way may take longer.
+    // The owner usually checks the wallet right after changing its settings. A round that is under way may take longer.
     let wanted: WalletSettings? = settings.optionalSection()
     await ledger.changes.waitUntil(atMost: .seconds(2)) { view?.settings == wanted }
   }
