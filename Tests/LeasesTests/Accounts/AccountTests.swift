@@ -127,7 +127,7 @@ struct AccountTests {
     let agreed = SignedEnd(late, by: provider, as: .provider, network: networkID)
       .countersigned(by: renter, as: .renter, network: networkID)
 
-    var journal = Journal(ownKeys: [renter.nodeID])
+    var journal = Journal(ownKeys: [renter.nodeID], other: provider.nodeID)
     journal.post(.charge(ended(SignedEnd(early, by: renter, as: .renter, network: networkID))))
     journal.post(.payment(confirmed))
     #expect(journal.claimed.bought == 5 * dollar)
@@ -184,6 +184,20 @@ struct AccountTests {
     books.post(.handedOver(from: renter.nodeID, to: new), to: 0)
     #expect(books.accounts(0).counterparties == [new])
     #expect(!books.accounts(0).creditStatus(of: new).sells)
+  }
+
+  @Test("an unconfirmed payment follows its payee's new keys, and counts once")
+  func paymentToReplacedKey() throws {
+    var books = Books()
+    try books.note(books.payment(5 * dollar))
+    books.rotate(0, to: Identity(seed: [UInt8](repeating: 3, count: 32)))
+    #expect([books.journal(0).claimed.received, books.journal(1).claimed.paid] == [5 * dollar, 5 * dollar])
+
+    try books.answer(#require(books.accounts(0).waitingPayments.first))
+    books.rotate(0, to: Identity(seed: [UInt8](repeating: 4, count: 32)))
+    #expect(books.balances == [-5 * dollar, 5 * dollar])
+    #expect(books.journal(1).claimed.paid == 0)
+    #expect(books.accounts(0).waitingPayments.isEmpty)
   }
 
   @Test("the debt reaches the latest key when two handovers are followed in reverse order")

@@ -23,6 +23,8 @@ struct Books {
   }
 
   static let keys = [provider, renter]
+  private var identities = keys
+  private var formerKeys: [[NodeID]] = [[], []]
   var sides: [Side] = []
   var now = start
   var faultsLeft = 0
@@ -42,16 +44,17 @@ struct Books {
 
   private func core(_ side: Int, rows: [StoredRow], trades: [Charge]) -> LedgerCore {
     LedgerCore(
-      identity: Self.keys[side], network: networkID, currency: "USD", policy: policies[side], rows: rows,
+      identity: identities[side], formerKeys: formerKeys[side], network: networkID, currency: "USD",
+      policy: policies[side], rows: rows,
       trades: trades.map { ($0.sale, $0.receipt) }, now: now)
   }
 
   private mutating func greet() {
-    for side in 0...1 { post(.greeted(Self.keys[1 - side].nodeID, .byHand, version), to: side) }
+    for side in 0...1 { post(.greeted(identities[1 - side].nodeID, .byHand, version), to: side) }
   }
 
   func accounts(_ side: Int) -> AccountCore { sides[side].core.accounts }
-  func journal(_ side: Int) -> Journal { accounts(side).journal(of: Self.keys[1 - side].nodeID) }
+  func journal(_ side: Int) -> Journal { accounts(side).journal(of: identities[1 - side].nodeID) }
   var balances: [Int64] { [0, 1].map { journal($0).agreed.net } }
 
   func payment(_ micros: Int64) -> Payment {
@@ -62,7 +65,7 @@ struct Books {
     for effect in effects {
       switch effect {
       case .write(let rows, let token): sides[side].writing.append((rows, token))
-      case .send(.account(let bytes), let node) where node == Self.keys[1 - side].nodeID:
+      case .send(.account(let bytes), let node) where node == identities[1 - side].nodeID:
         let sent = (try? AccountMessage(decoding: bytes))?.sortedEntries.compactMap(\.payment)
         if sent == nil { Issue.record("a message is unreadable or too long") }
         if let sent, !sent.isEmpty, !Set(sent).isSubset(of: sides[side].payments) {
@@ -125,6 +128,16 @@ struct Books {
     restart(side, with: Array(sides[side].disk.values), trades: trades)
   }
 
+  /// Restarts a side with a new key, and tells the other side.
+  mutating func rotate(_ side: Int, to successor: Identity) {
+    let former = identities[side].nodeID
+    formerKeys[side].insert(former, at: 0)
+    identities[side] = successor
+    post(.handedOver(from: former, to: successor.nodeID), to: 1 - side)
+    restart(side)
+    heal()
+  }
+
   private mutating func store(_ rows: [StoredRow], on side: Int) {
     for row in rows { sides[side].disk[[UInt8(row.kind.rawValue)] + row.key] = row.bytes == nil ? nil : row }
   }
@@ -143,7 +156,7 @@ struct Books {
 
   private mutating func deliver(from side: Int) {
     guard let bytes = sides[side].sending.take(), isConnected else { return }
-    post(.received(.account(bytes), from: Self.keys[side].nodeID), to: 1 - side)
+    post(.received(.account(bytes), from: identities[side].nodeID), to: 1 - side)
   }
 
   /// What can come next without a fault.
@@ -162,7 +175,7 @@ struct Books {
       all += [after { $0.restart(side) }, after { $0.restart(side, with: [], isRestored: true) }]
       guard let bytes = node.sending else { continue }
       all.append(after { $0.sides[side].sending = nil })
-      all.append(after { $0.post(.received(.account(bytes), from: Self.keys[side].nodeID), to: 1 - side) })
+      all.append(after { $0.post(.received(.account(bytes), from: identities[side].nodeID), to: 1 - side) })
     }
     return all.map { $0.after { $0.faultsLeft -= 1 } }
   }
@@ -170,7 +183,7 @@ struct Books {
   /// Equal for two moments with the same disks, writes, messages and progress of the comparison.
   var fingerprint: [AnyHashable] {
     sides.enumerated().flatMap { side, node -> [AnyHashable] in
-      let account = node.core.accounts.accounts[Self.keys[1 - side].nodeID]
+      let account = node.core.accounts.accounts[identities[1 - side].nodeID]
       return [
         node.disk, node.writing.map(\.rows), node.sending, account?.theirs, account?.replica.isShared,
         account?.replica.questionCount, faultsLeft,

@@ -30,9 +30,9 @@ public struct Payment: CosignedStatement {
   }
 
   /// Who is credited.
-  public let payer: NodeID
+  public private(set) var payer: NodeID
   /// The other node.
-  public let payee: NodeID
+  public private(set) var payee: NodeID
   /// What it is.
   public var kind: Kind
   /// What both know it by.
@@ -65,10 +65,20 @@ public struct Payment: CosignedStatement {
 
   /// The party that signs first: the payee of a correction, the payer of anything else.
   public var author: NodeID { kind == .correction ? payee : payer }
+  /// The party that confirms or declines it.
+  public var answerer: NodeID { kind == .correction ? payer : payee }
   /// The hash of all that it says.
   public var id: Digest { Blake2b.hash(encoded()) }
   /// The same for payments of which only one counts. Banks do not keep the case of a reference.
   public var key: Digest { Blake2b.hash(payer.bytes + payee.bytes + Array(reference.uppercased().utf8)) }
+
+  /// The same payment between other keys of the two owners.
+  func addressed(by author: NodeID, to answerer: NodeID) -> Payment {
+    var payment = self
+    payment.payer = kind == .correction ? answerer : author
+    payment.payee = kind == .correction ? author : answerer
+    return payment
+  }
 
   /// Checks what no signature can make right.
   public func check() throws(DocumentError) {

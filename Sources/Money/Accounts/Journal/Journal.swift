@@ -28,6 +28,8 @@ public struct Journal: Sendable {
 
   /// This node's key and those before it.
   var ownKeys: Set<NodeID>
+  /// The keys with which the two owners sign now.
+  private let presentKeys: Set<NodeID>
   /// Every trade with the other node. For look-up, or to be sorted.
   public private(set) var charges: [TradeID: Charge] = [:]
   /// Every payment and correction, by ``Payment/key``. For look-up, or to be sorted.
@@ -67,7 +69,11 @@ public struct Journal: Sendable {
   private var windows = Schedule<TradeID>()
   private var clock = Timestamp.zero
 
-  init(ownKeys: Set<NodeID>) { self.ownKeys = ownKeys }
+  /// - Parameter ownKeys: this node's key, followed by those before it.
+  init(ownKeys: [NodeID], other: NodeID) {
+    self.ownKeys = Set(ownKeys)
+    presentKeys = Set(ownKeys.prefix(1) + [other])
+  }
 
   // MARK: Balances
 
@@ -172,6 +178,8 @@ public struct Journal: Sendable {
   private mutating func post(_ signed: SignedPayment) {
     let payment = signed.payment
     let key = payment.key
+    // A replaced key will never answer. The author's node notes the payment again for the new key.
+    guard signed.state != .claimed || presentKeys.contains(payment.answerer) else { return }
     if let earlier = payments[key] {
       guard earlier < signed else { return }
       apply(posting(of: earlier), sign: -1)

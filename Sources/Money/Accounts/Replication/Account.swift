@@ -52,10 +52,10 @@ struct Account: Sendable {
   private var pass = Pass.running(after: nil)
   var comparison = Comparison()
 
-  init(with node: NodeID, ownKeys: Set<NodeID>) {
+  init(with node: NodeID, ownKeys: [NodeID]) {
     self.node = node
     keys = [node]
-    journal = Journal(ownKeys: ownKeys)
+    journal = Journal(ownKeys: ownKeys, other: node)
   }
 
   var record: AccountRecord { replica.record }

@@ -26,7 +26,7 @@ extension AccountCore {
 
   /// The journal of the account with an owner, under any of its keys.
   public func journal(of node: NodeID) -> Journal {
-    accounts[presentKey(of: node)]?.journal ?? Journal(ownKeys: Set(ownKeys))
+    accounts[presentKey(of: node)]?.journal ?? Journal(ownKeys: ownKeys, other: node)
   }
 
   /// Changes with each entry that is posted, so that a sum over the journals can be kept until then.
@@ -60,7 +60,10 @@ extension AccountCore {
 
   /// The payments that wait for a second signature, the oldest first.
   public var waitingPayments: [Payment] {
-    accounts.values.flatMap(\.record.waitingPayments.values).sorted { ($0.time, $0.key) < ($1.time, $1.key) }
+    let answerable = accounts.values.flatMap { account in
+      account.record.waitingPayments.values.filter { [own, account.node].contains($0.answerer) }
+    }
+    return answerable.sorted { ($0.time, $0.key) < ($1.time, $1.key) }
   }
 
   /// The other owner of a payment.

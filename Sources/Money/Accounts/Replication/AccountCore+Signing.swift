@@ -47,8 +47,7 @@ extension AccountCore {
   mutating func answer(_ payment: Payment, wasReceived: Bool, now: Timestamp, into effects: inout [AccountEffect])
     throws(DocumentError)
   {
-    let answerer = payment.kind == .correction ? payment.payer : payment.payee
-    guard answerer == own, let node = counterparty(of: payment),
+    guard payment.answerer == own, let node = counterparty(of: payment),
       let known = accounts[node]?.record[payment.key]?.payment, known.payment == payment
     else {
       throw .cannotSign("no other node has reported payment \(payment.reference) to this node's current key")
@@ -64,6 +63,22 @@ extension AccountCore {
       answer = known.countersigned(by: identity, as: .decliner, network: network)
     }
     add(.payment(answer), to: node, now: now, into: &effects)
+  }
+
+  /// Notes this node's unanswered payments again if the other owner has replaced the key that they name.
+  func readdressPayments(in account: inout Account) {
+    // Only a finished comparison shows that the former key has not answered.
+    guard account.keys.count > 1, account.replica.isShared else { return }
+    let stranded = account.record.waitingPayments.values.filter {
+      ownKeys.contains($0.author) && $0.answerer != account.node
+    }
+    for payment in stranded.sorted(by: { $0.key < $1.key }) {
+      let readdressed = payment.addressed(by: own, to: account.node)
+      let versions = ownKeys.flatMap { author in account.keys.map { payment.addressed(by: author, to: $0) } }
+      let isAnswered = versions.compactMap { account.record[$0.key]?.payment }.contains { $0.state != .claimed }
+      guard !isAnswered, account.record[readdressed.key] == nil else { continue }
+      account.add(.payment(.signed(readdressed, by: identity, network: network)), isOwn: true)
+    }
   }
 
   /// The claims against a node that this one can waive: those of leases that are over, the oldest first.

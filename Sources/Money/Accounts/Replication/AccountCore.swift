@@ -143,7 +143,7 @@ public struct AccountCore: Sendable {
   }
 
   mutating func ensureAccount(with node: NodeID) {
-    if accounts[node] == nil { accounts[node] = Account(with: node, ownKeys: Set(ownKeys)) }
+    if accounts[node] == nil { accounts[node] = Account(with: node, ownKeys: ownKeys) }
   }
 
   /// Notes that the feeds have shown more of this node's former keys.
@@ -245,6 +245,7 @@ public struct AccountCore: Sendable {
     // Taken out, so that changing it copies none of its history.
     guard var account = accounts.removeValue(forKey: node) else { return }
     defer { accounts[node] = account }
+    readdressPayments(in: &account)
     signChannelEntries(in: &account, now: now)
     noteAwaitedReceipts(in: account)
     if restating { stateConditions(in: &account, now: now) }
