@@ -153,9 +153,18 @@ struct WalletTests {
   @Test("a provider refunds a deposit only after it has claimed its vouchers")
   func refundAfterClaim() throws {
     let (unclaimed, demand, channel) = try closing(isIncoming: true, claimed: 0)
-    #expect(unclaimed.refunds(demand) == [])
+    #expect(unclaimed.refunds(demand, now: now) == [])
     let (claimed, _, _) = try closing(isIncoming: true, claimed: 4 * dollar)
-    #expect(claimed.refunds(demand) == [.refund(channel, micros: 6 * dollar)])
+    #expect(claimed.refunds(demand, now: now) == [.refund(channel, micros: 6 * dollar)])
+  }
+
+  @Test("a renter in debt gets time to sign for a top-up before it is refunded")
+  func refundAfterTopUp() throws {
+    var (core, demand, channel) = try closing(isIncoming: true, claimed: 4 * dollar)
+    core.memory.channels[0].changedAt = now
+    demand.channels[channel.id]?.isRenterInDebt = true
+    #expect(core.refunds(demand, now: now + 15_000) == [])
+    #expect(core.refunds(demand, now: now + hour) == [.refund(channel, micros: 6 * dollar)])
   }
 
   @Test("a provider is warned while it still has gas, and stops taking deposits before it has none")

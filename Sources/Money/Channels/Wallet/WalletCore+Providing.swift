@@ -11,6 +11,8 @@ extension WalletCore {
   private static let closingIntervalMilliseconds: Int64 = 3_600_000
   /// After so long, anything that is worth more than the gas is claimed.
   private static let longestIntervalMilliseconds: Int64 = 7 * 86_400_000
+  /// How long a renter that is in debt has to sign for a new deposit before that is refunded.
+  private static let voucherWaitMilliseconds: Int64 = 120_000
   /// A claim and its payout, twice over.
   private static let transactionsToTakeDeposits: Int64 = 4
 
@@ -90,13 +92,15 @@ extension WalletCore {
   }
 
   /// The refunds that are due. A channel is refunded once the ledger counts it as no cover, and its earnings are claimed.
-  func refunds(_ demand: WalletDemand) -> [WalletAction] {
+  func refunds(_ demand: WalletDemand, now: Timestamp) -> [WalletAction] {
     memory.channels.compactMap { record in
       guard record.isIncoming, let state = record.state, let use = demand.channels[record.channel.id] else {
         return nil
       }
       let isClaimed = record.earnedMicros(demand) == state.claimedMicros
-      guard use.isRetired, !use.hasOpenLease, isClaimed, !state.isEmpty else { return nil }
+      // A renter cannot see that a channel is retired, and may have just topped it up to pay its debt.
+      let awaitsVoucher = use.isRenterInDebt && now < record.changedAt + Self.voucherWaitMilliseconds
+      guard use.isRetired, !use.hasOpenLease, !awaitsVoucher, isClaimed, !state.isEmpty else { return nil }
       return .refund(record.channel, micros: state.balanceMicros - state.claimedMicros)
     }
   }

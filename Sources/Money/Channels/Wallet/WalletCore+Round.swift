@@ -43,7 +43,8 @@ extension WalletCore {
   ) throws(ChainError) {
     let claims = redemptions(demand, chainTime: snapshot.time, now: now).map { WalletAction.claim([$0]) }
     let others = [
-      deposits(demand, now: now), payouts(snapshot), refunds(demand), withdrawals(demand, chainTime: snapshot.time),
+      deposits(demand, now: now), payouts(snapshot), refunds(demand, now: now),
+      withdrawals(demand, chainTime: snapshot.time),
       transfers(demand, snapshot),
     ].flatMap { $0 }
     let due = Set((claims + others).map(\.subject))
