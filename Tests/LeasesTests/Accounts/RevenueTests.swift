@@ -136,7 +136,8 @@ struct RevenueTests {
       basisPoints: Claim.whole, capMicros: 3_300_000, priceMicros: 3 * dollar,
       loan: Claim.Loan(dueTime: start + minute, warningBasisPoints: 12_000))
     let sale = ReportedSale(leases[2], paidMicros: 4 * dollar, passedOnBasisPoints: Claim.whole)
-    let postings = ClaimFile(claim.signed(by: renter, network: networkID)).missingProceeds(of: sale)
+    let postings = ClaimFile(claim.signed(by: renter, network: networkID)).missingProceeds(
+      of: sale, hasAllPostings: true)
     var policy = MoneyPolicy()
     policy.invoicing.taxBasisPoints = 2500
     books.policies[1] = policy

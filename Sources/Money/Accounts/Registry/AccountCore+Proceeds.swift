@@ -63,7 +63,9 @@ extension AccountCore {
     var changed: Set<NodeID> = []
     for buyer in accounts.keys.sorted() where hasChangedSinceDistribution(buyer, now: now) {
       for (id, sale) in reportableSales(to: buyer, now: now) {
-        guard let postings = claims[id]?.missingProceeds(of: sale), let claim = claims[id]?.claim else { continue }
+        guard let file = claims[id] else { continue }
+        let claim = file.claim
+        let postings = file.missingProceeds(of: sale, hasAllPostings: marks[id]?.awaitedParties.isEmpty == true)
         // An earlier beneficiary may hold postings that this node has lost.
         let isAwaited = postings.contains { claim.kind == .share && awaitsComparison(with: $0.party) }
         for posting in postings where !isAwaited {

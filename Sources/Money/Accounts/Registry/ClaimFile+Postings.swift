@@ -51,7 +51,7 @@ extension ClaimFile {
   /// The lender's part of the credit for pledged hours that were not delivered.
   private func compensation(outOf creditMicros: Int64) -> Int64 {
     guard claim.kind == .pledge, status?.activatedAt != nil else { return 0 }
-    return min(creditMicros, compensationMicros + roomUnderCap)
+    return min(creditMicros, compensationMicros + roomUnderCap(after: postedMicros))
   }
 
   /// The parties that are told about a sale: its beneficiary, and the borrower of a pledge.
@@ -66,7 +66,11 @@ extension ClaimFile {
 
   /// The postings that report a sale and credit what it has newly brought in: to the beneficiary up to the cap, and for
   /// a pledge the rest to the borrower.
-  func missingProceeds(of sale: ReportedSale) -> [ClaimPosting] {
+  ///
+  /// - Parameter hasAllPostings: false while a restored provider has not heard from every beneficiary.
+  func missingProceeds(of sale: ReportedSale, hasAllPostings: Bool) -> [ClaimPosting] {
+    // The postings of an earlier beneficiary may never come back, so until then the status says what was credited.
+    let room = roomUnderCap(after: hasAllPostings ? postedMicros : distributedMicros)
     let parties = recipients(ofLeaseEnding: sale.terms.end)
     let known = parties.map { posting(.proceeds, to: $0, of: sale.trade) }
     let settled =
@@ -74,8 +78,8 @@ extension ClaimFile {
       ? reports(of: sale.charge.sale).sum(claim.proceeds(of:)) + parties.sum(excessMicros(to:))
       : known.sum { $0?.micros ?? 0 }
     let added = max(0, claim.proceeds(of: sale) - settled)
-    let toBeneficiary = min(added, roomUnderCap)
-    guard claim.kind != .share || roomUnderCap > 0 else { return [] }
+    let toBeneficiary = min(added, room)
+    guard claim.kind != .share || room > 0 else { return [] }
     return zip(parties, zip(known, [toBeneficiary, added - toBeneficiary])).compactMap { party, pair in
       let (known, increase) = pair
       guard increase > 0 || known?.sale != sale else { return nil }
@@ -85,11 +89,9 @@ extension ClaimFile {
     }
   }
 
-  private var roomUnderCap: Int64 {
+  private func roomUnderCap(after creditedMicros: Int64) -> Int64 {
     guard let cap = claim.capMicros else { return .max }
-    // After a restore, the postings of an earlier beneficiary may never come back.
-    let distributed = status?.transfers.isEmpty == false ? distributedMicros : postedMicros
-    return max(0, cap - distributed - (status?.repaidMicros ?? 0))
+    return max(0, cap - creditedMicros - (status?.repaidMicros ?? 0))
   }
 
   /// The months before a moment for which each beneficiary of a share is owed a statement.
