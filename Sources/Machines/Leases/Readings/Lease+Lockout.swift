@@ -58,6 +58,8 @@ extension Lease {
     guard notes.isLockedOut else { return }
     let state = LeaseState(of: sale, record: record, now: now)
     if state.isOver { endLockout(at: stopTime) }
+    // Nobody tries to get in while the GPUs are resold, and a lockout that is left open would lose its last part.
+    if state == .withheld { endLockout(at: now) }
     guard state == .ready, !watch.isProbing, now >= watch.nextProbe else { return }
     watch.isProbing = true
     effects.append(.probe(sale.trade))
