@@ -43,7 +43,8 @@ struct DeliveryAudit {
     let payable = deal.payable
     // Each start, pause and stop takes a moment, and is rounded to whole seconds.
     let rounding = 3 * Int64(payable.blocks.count + 1) * Int64(deal.terms.gpus)
-    // A reading is a total, so its renter cannot tell whether a lockout or a stopped container has lowered it.
+    // A reading is one total. If a lease had both a lockout and downtime, its renter cannot tell which one the provider
+    // has deducted, so the audit accepts either.
     let lockedOut = deal.delivered.subtracting(payable).gpuSeconds
     let withheld = papers.claims(on: deal).map(\.status.withheld).total
     let due = deal.sale.hours.part(to: papers.endTime(of: deal) ?? .maximum).subtracting(withheld)

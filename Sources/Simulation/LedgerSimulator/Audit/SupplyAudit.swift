@@ -59,8 +59,11 @@ struct SupplyAudit {
     guard provider.isUndisturbed(since: start), provider.market.ask({ $0.state == .running }) else { return false }
     // A restored provider has to hear from its renters what has become of their leases.
     if let restoredAt = provider.restoredAt {
-      let renters = sales.filter { $0.soldAt < restoredAt && time < $0.terms.end }.map(\.renter)
-      guard renters.allSatisfy({ $0.isUndisturbed(since: restoredAt) && hasReached($0) }) else { return false }
+      let earlier = sales.filter { $0.soldAt < restoredAt && time < $0.terms.end }
+      let hasHeard = earlier.allSatisfy { $0.renter.isUndisturbed(since: restoredAt) && hasReached($0.renter) }
+      // An end that never reached its renter was lost with the disk.
+      let hasLostEnd = earlier.contains { papers.endTime(of: $0) != nil && $0.renter.papers.endTime(of: $0) == nil }
+      guard hasHeard, !hasLostEnd else { return false }
     }
     return provider.hasPublishedItsFeed
   }

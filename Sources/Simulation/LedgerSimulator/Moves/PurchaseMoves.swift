@@ -49,7 +49,7 @@ struct PurchaseMoves {
       world.after(Self.depositMilliseconds) {
         // Any other command or purchase may need a deposit of its own.
         let isOnlyDeal = world.deals(from: wish.provider, to: renter).count == dealsBefore + 1
-        guard isOnlyDeal, !hadOtherBids, world.actionCount == actionCount else { return }
+        guard isOnlyDeal, !hadOtherBids, !hasOpenBids(renter), world.actionCount == actionCount else { return }
         let locked = world.miner.depositedMicros(by: renter, with: wish.provider) - depositedBefore
         world.require(locked <= confirmed.lockedMicros, .plannedLock, "\(deal) has locked \(money(locked))")
       }

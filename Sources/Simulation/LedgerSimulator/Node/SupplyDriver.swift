@@ -28,7 +28,7 @@ final class SupplyDriver {
     // A real node reconciles every second, which matters only after a change.
     enqueue(
       { [unowned self] in .reconcile(inputs()) },
-      then: { [unowned self] in wake(after: core.outcome.hasPlanned && !awaitsBidder ? .slot : 5000) })
+      then: { [unowned self] in wake(after: isSettled ? .slot : 5000) })
   }
 
   init(_ node: RunningNode) {
@@ -43,6 +43,8 @@ final class SupplyDriver {
 
   private var world: World { node.world }
   private var awaitsBidder: Bool { node.market.ask { !$0.lapsedReservations(now: .maximum).isEmpty } }
+
+  private var isSettled: Bool { core.outcome.hasPlanned && core.outcome.failure == nil && !awaitsBidder }
 
   private var files: Files {
     get { node.owner.disk.supply }

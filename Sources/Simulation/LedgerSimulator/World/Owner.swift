@@ -78,9 +78,11 @@ final class Owner: CustomStringConvertible {
   /// Whether its node has been running and reachable since a moment.
   func isUndisturbed(since time: Timestamp) -> Bool { !outages.contains { $0.until > time } }
 
-  /// Whether the witness has the feed of its running node up to the same entry.
+  /// Whether the witness has the feeds of all its keys up to the same entries as its running node.
   var hasPublishedItsFeed: Bool {
-    market.ask { $0.feeds.head(of: key).sequence } == world.witness.ask { $0.feeds.head(of: key).sequence }
+    market.names.allSatisfy { key in
+      market.ask { $0.feeds.head(of: key).sequence } == world.witness.ask { $0.feeds.head(of: key).sequence }
+    }
   }
 
   // MARK: The disk

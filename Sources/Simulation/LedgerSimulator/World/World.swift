@@ -7,7 +7,8 @@ import Simulator
 /// The clock, the chance and the inhabitants of one run.
 final class World {
   /// Runs begin some hours before this moment, so that many cross into a new month.
-  static let monthEnd = Month(of: VirtualNetwork.epoch).times.upperBound
+  /// It is the end of January 2027, because a restored wallet searches no further back than December 2026.
+  static let monthEnd = Month(of: Timestamp(milliseconds: 1_800_000_000_000)).times.upperBound
   static let genesis = SimulatedMarket.genesis(slotSeconds: .slot / 1000, tick: .hour, retry: 2 * .minute)
   static let gpuClass = GPUClassIndex(0)
 
