@@ -70,7 +70,6 @@ public struct GossipCore: Sendable {
     own: NodeID, network: NetworkID, limits: GenesisLimits, agent: String, listenPort: UInt16, advertisedHost: String?,
     bootstrap: [PeerAddress], seed: UInt64, now: Timestamp, parameters: GossipParameters = .standard
   ) {
-    precondition(parameters.views.maximumConnections <= SlotSet.capacity, "more connections than slots for neighbours")
     self.own = own
     self.parameters = parameters
     self.agent = agent

@@ -42,6 +42,16 @@ struct BroadcastTests {
     #expect(broadcast.spread(entry, now: at(1000)) { $0 == 4 } == [])
   }
 
+  @Test("a thousand counterparties all get own entries, and leave room for the overlay")
+  mutating func manyCounterparties() {
+    for connection in 100..<1100 as Range<UInt64> { broadcast.connected(connection, takesAll: false, now: at(0)) }
+    connect(1, 2)
+    broadcast.disconnected(1099)
+    let entries = entries(2)
+    #expect(relay(entries[0], from: 1) == [2])
+    #expect(broadcast.spread(entries[1], now: at(1000)) { _ in false } == [1, 2] + Array(100..<1099))
+  }
+
   @Test("a neighbour that takes only own entries gets no others, and its entries are pushed to the others")
   mutating func direct() {
     connect(1, 2)

@@ -58,11 +58,16 @@ struct Broadcast: Sendable {
     }
   }
 
+  /// The most slots that links to counterparties may take. The others are kept for the overlay.
+  private static let slotsForCounterparties = 80
+
   let parameters: BroadcastParameters
   var neighbours: [UInt64: Neighbour] = [:]
   /// The neighbours, ascending: the order in which messages leave.
   private(set) var connections: [UInt64] = []
   private var slots = SlotSet()
+  /// The links that have no slot. They get only this node's own entries, and nothing is noted about them.
+  private var followers: Set<UInt64> = []
   /// By the slot of the neighbour from which an entry came, then by that of the one it goes to.
   private var cells: [[Cell]] = []
   var items: [UInt64: Item] = [:]
@@ -86,12 +91,18 @@ struct Broadcast: Sendable {
 
   // MARK: Neighbours
 
-  /// Adds a neighbour, whose cells are eager. When there is no slot for it, it gets new entries by comparing heads.
+  /// Adds a neighbour, whose cells are eager. When there is no slot for it, it becomes a follower.
   ///
   /// - Parameter takesAll: whether it gets the entries of all authors, or only this node's own.
   mutating func connected(_ connection: UInt64, takesAll: Bool, now: Timestamp) {
     neighbours[connection]?.takesAll = takesAll
-    guard neighbours[connection] == nil, let slot = slots.firstAbsent else { return }
+    guard neighbours[connection] == nil else { return }
+    let mayHaveSlot = takesAll || neighbours.values.count(where: { !$0.takesAll }) < Self.slotsForCounterparties
+    guard mayHaveSlot, let slot = slots.firstAbsent else {
+      followers.insert(connection)
+      return
+    }
+    followers.remove(connection)
     slots.insert(slot)
     // It is audited at its first announcement, so that a neighbour that passes nothing on is found early.
     neighbours[connection] = Neighbour(
@@ -109,6 +120,7 @@ struct Broadcast: Sendable {
 
   /// Removes a neighbour and its announcements. O(entries remembered).
   mutating func disconnected(_ connection: UInt64) {
+    followers.remove(connection)
     guard let gone = neighbours.removeValue(forKey: connection) else { return }
     slots.remove(gone.slot)
     connections.removeAll { $0 == connection }
@@ -163,7 +175,7 @@ struct Broadcast: Sendable {
   /// An entry has been appended to its feed: it is passed on.
   ///
   /// - Parameter holds: whether a neighbour is known to hold it.
-  /// - Returns: the neighbours to push it to now, ascending; the others hear of it at the next flush.
+  /// - Returns: the links to push it to now; the other neighbours hear of it at the next flush.
   mutating func spread(_ entry: SignedEntry, now: Timestamp, holds: (UInt64) -> Bool) -> [UInt64] {
     let name = Self.name(of: entry.id)
     found(name)
@@ -187,7 +199,7 @@ struct Broadcast: Sendable {
       }
       if item.isNew, let row { cells[row][slot].sent(parameters) }
     }
-    return pushes
+    return item.from == nil ? pushes + followers.sorted().filter { !holds($0) } : pushes
   }
 
   // MARK: Reports

@@ -5,6 +5,7 @@ import NodeCrypto
 struct DirectLinks: Sendable {
   /// Nodes to be connected with, ascending.
   private(set) var wanted: [NodeID] = []
+  private var wantedSet: Set<NodeID> = []
   /// The two parts of ``wanted``. Relays have places of their own, so that a busy node stays reachable.
   var counterparties: [NodeID] = []
   var relays: [NodeID] = []
@@ -15,12 +16,13 @@ struct DirectLinks: Sendable {
   /// By author, the neighbour from which its latest entry first came: the way to the author.
   private(set) var ways: [NodeID: NodeID] = [:]
 
-  func isWanted(_ node: NodeID) -> Bool { wanted.contains(node) }
+  func isWanted(_ node: NodeID) -> Bool { wantedSet.contains(node) }
 
   mutating func want(_ nodes: [NodeID]) {
     wanted = nodes
-    nextSearch = nextSearch.filter { wanted.contains($0.key) }
-    searches = searches.filter { wanted.contains($0.value) }
+    wantedSet = Set(nodes)
+    nextSearch = nextSearch.filter { wantedSet.contains($0.key) }
+    searches = searches.filter { wantedSet.contains($0.value) }
   }
 
   mutating func noteWay(to author: NodeID, by neighbour: NodeID) {

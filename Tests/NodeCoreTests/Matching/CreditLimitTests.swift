@@ -124,6 +124,17 @@ struct CreditLimitTests {
     #expect(try boughtGPUs() == [allowedGPUs == 4 ? 8 : 0, 0])
   }
 
+  @Test("a provider that is full sells only to its renters, and to others once it has room", arguments: [true, false])
+  func full(providerIsMaker: Bool) throws {
+    provider.post(.sellOnly(to: [buyers[1].nodeID]))
+    try trade([(0, 4), (1, 4)], providerIsMaker: providerIsMaker)
+    #expect(try boughtGPUs() == [0, 4])
+
+    provider.post(.sellOnly(to: nil))
+    network.run(for: 60_000)
+    #expect(try boughtGPUs() == [4, 4])
+  }
+
   @Test("nothing is bought from a provider until the debt to it is paid", arguments: [true, false])
   func providers(providerIsMaker: Bool) throws {
     var limits = CreditLimits()

@@ -61,12 +61,14 @@ struct ConfigurationTests {
       texts: [[], ["EU-FR"], ["NA"], []]),
   ]
 
-  @Test("more renters get links and streams, within the connections that gossip has")
+  @Test("every renter gets a link and streams, whichever side dials")
   func renters() throws {
-    let settings = try SettingsDirectory("renters: 80").settings()
-    let views = settings.gossip.views
-    #expect((settings.gossip.direct.maximumInbound, settings.transport.maximumStreams) == (80, 3328))
-    #expect(views.maximumConnections - views.reservedConnections > 80)
+    let settings = try SettingsDirectory("renters: 1000").settings()
+    let (views, direct) = (settings.gossip.views, settings.gossip.direct)
+    #expect(direct.maximumInbound == 1000 && direct.maximumWanted > 1000)
+    #expect(views.maximumConnections - views.reservedConnections > 1000 + views.inboundLimit)
+    #expect(settings.transport.maximumConnections > views.maximumConnections)
+    #expect(settings.transport.maximumStreams > 2 * 1000)
   }
 
   @Test("a flag overrides a variable, a variable config.yaml, and that the default", arguments: layered)

@@ -19,13 +19,16 @@ struct CounterpartyDialer: Sendable {
   private static let maximumFailures = 64
   private static let failureMilliseconds: Int64 = 300_000
 
+  private let maximumTargets: Int
   private var targets: [NodeID: Target] = [:]
   /// When each relay last failed.
   private var failures: [NodeID: Timestamp] = [:]
 
+  init(maximumTargets: Int) { self.maximumTargets = maximumTargets }
+
   mutating func want(_ nodes: [NodeID], now: Timestamp) {
     var wanted: [NodeID: Target] = [:]
-    for node in nodes where wanted.count < GossipParameters.standard.direct.maximumWanted {
+    for node in nodes where wanted.count < maximumTargets {
       wanted[node] = targets[node] ?? Target(nextAttempt: now + Self.headStartMilliseconds)
     }
     targets = wanted

@@ -8,7 +8,7 @@ public struct RelayCore: Sendable {
   private(set) var service: RelayService
   private var check: ReachabilityCheck
   private var selection: RelaySelection
-  private var dialer = CounterpartyDialer()
+  private var dialer: CounterpartyDialer
   private var peers: [NodeID: RelayPeer] = [:]
   private var dialBacksByHost = RateLimiter<String>(TokenRate(perThousandSeconds: 100, burst: 16))
   private var dialBacks: TokenBucket
@@ -26,9 +26,12 @@ public struct RelayCore: Sendable {
   ///   - port: where the node listens.
   ///   - advertisedHost: the host under which its owner says it is reached.
   ///   - usage: what it has relayed so far.
+  ///   - gossip: says how many counterparties it dials.
   public init(
-    port: UInt16, advertisedHost: String?, limits: RelayLimits, usage: RelayUsage, seed: UInt64, now: Timestamp
+    port: UInt16, advertisedHost: String?, limits: RelayLimits, usage: RelayUsage,
+    gossip: GossipParameters = .standard, seed: UInt64, now: Timestamp
   ) {
+    dialer = CounterpartyDialer(maximumTargets: gossip.direct.maximumWanted)
     service = RelayService(limits: limits, usage: usage)
     check = ReachabilityCheck(port: port, advertisedHost: advertisedHost)
     selection = RelaySelection(seed: seed)

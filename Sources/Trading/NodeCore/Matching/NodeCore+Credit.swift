@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 import OrderBook
 import Settlement
 
@@ -7,6 +8,20 @@ import Settlement
 /// The ledger learns of a sale once it is settled and on disk. Until then only this node's core knows of it, so the
 /// core deducts the sale when it commits to it, and returns it if the trade fails.
 extension NodeCore {
+  /// The credit limits, with nothing allowed to a renter for which there is no room.
+  var salesLimits: CreditLimits {
+    guard let admittedRenters else { return creditLimits }
+    var limits = creditLimits
+    limits.buyers = Dictionary(uniqueKeysWithValues: admittedRenters.map { ($0, creditLimits.allowance(of: $0)) })
+    limits.otherBuyers = .none
+    return limits
+  }
+
+  mutating func sellOnly(to renters: Set<NodeID>?) {
+    admittedRenters = renters
+    matchOffersAgain()
+  }
+
   /// Replaces the limits, and matches again the orders that they affect.
   mutating func apply(_ limits: CreditLimits) {
     let previous = creditLimits
@@ -37,9 +52,10 @@ extension NodeCore {
 
   /// The allowances as the book's search needs them; nil when no buyer is limited.
   var buyerAllowances: BuyerAllowances? {
-    guard !creditLimits.buyers.isEmpty || creditLimits.otherBuyers != .any else { return nil }
+    let limits = salesLimits
+    guard !limits.buyers.isEmpty || limits.otherBuyers != .any else { return nil }
     return BuyerAllowances(
-      listed: creditLimits.buyers, others: creditLimits.otherBuyers, slotSeconds: genesis.slotMilliseconds / 1000)
+      listed: limits.buyers, others: limits.otherBuyers, slotSeconds: genesis.slotMilliseconds / 1000)
   }
 
   /// The sales that this node has committed to and that are undecided or not on disk yet, in any order.

@@ -70,6 +70,8 @@ public struct NodeCore: Sendable {
   var profileSchedule = ProfileSchedule()
   /// What the ledger last allowed, less the sales since then.
   public internal(set) var creditLimits = CreditLimits()
+  /// The only nodes that it sells to; nil while it has room for more renters.
+  var admittedRenters: Set<NodeID>?
   /// What waits for the next own entry, and the one on its way to the disk.
   var outbox = Outbox()
   /// Nonces are public and would reveal the generator's state, so they come from a separate generator.
@@ -147,6 +149,7 @@ public struct NodeCore: Sendable {
       leaseParties = nodes
       keepDirectLinks(now: now)
     case .creditLimits(let limits): apply(limits)
+    case .sellOnly(let renters): sellOnly(to: renters)
     case .tell(let node, let message): gossip.send(message, to: node, into: &gossipEffects)
     case .bulletinVerified(let result, let connection):
       gossip.bulletinVerified(result, connection: connection, now: now, into: &gossipEffects)

@@ -57,6 +57,8 @@ public enum NodeEvent: Sendable {
   case rotate(CommandID, Signed<Handover>)
   /// Leases are open with these nodes: stay connected with them.
   case leasesOpen(with: [NodeID])
+  /// The node has as many renters as it can connect: sell only to these. Nil lifts that.
+  case sellOnly(to: Set<NodeID>?)
   /// Stay connected with these relays.
   case keepRelays([NodeID])
   /// Measure the round trip to a peer now.

@@ -41,7 +41,7 @@ extension NodeCore {
       // Its pieces belong together: in other hours nothing is wanted.
       write(.reject(trade.id, .noCapacity, gpusLeft: 0), &builder)
     case .reject(let reason, let left): write(.reject(trade.id, reason, gpusLeft: left), &builder)
-    case .accept where !creditLimits.allow(trade.terms, for: own):
+    case .accept where !salesLimits.allow(trade.terms, for: own):
       // Every release knows this reason, and it counts as nobody's failure.
       write(.reject(trade.id, .noHold, gpusLeft: 0), &builder)
     case .accept where !machineAllowsTrading(trade.terms.makerOrder, at: builder.time):

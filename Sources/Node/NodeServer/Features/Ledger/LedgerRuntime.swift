@@ -44,6 +44,7 @@ final class LedgerRuntime {
   /// The deposits that the node's profile offers to take.
   private(set) var depositTerms: ChannelTerms?
   private var limits = CreditLimits()
+  private var renterCount: RenterCount
   private var hasStarted = false
   private var mayHaveChangedAccounts = true
   private var hasNotedRestore = false
@@ -60,6 +61,7 @@ final class LedgerRuntime {
     logger = context.logger
     configuration = context.configuration
     settings = context.settings.section()
+    renterCount = RenterCount(limit: context.settings.renters)
     isStoreCopied = context.origin == .copied
     payments = try PaymentTracker(directory: context.directory, logger: logger)
     let policy = payments.effectivePolicy(settings.policy, now: clock.now)
@@ -216,8 +218,21 @@ final class LedgerRuntime {
     case .publish(let proof): node.post(.leaseBroken(proof))
     case .wakeWallet: announce(.needsWallet)
     case .needsSetup(let trade): announce(.needsSetup(trade))
-    case .sold(let sale): announce(.sold(sale))
+    case .sold(let sale):
+      changeRenterCount { $0.noteSale(to: sale.terms.buyer) }
+      announce(.sold(sale))
     }
+  }
+
+  private func changeRenterCount(_ change: (inout RenterCount) -> Void) {
+    let before = renterCount.admitted
+    change(&renterCount)
+    // The count may have included renters that have left long ago.
+    if before == nil { renterCount.recount { core.renters(now: clock.now) } }
+    let admitted = renterCount.admitted
+    guard admitted != before else { return }
+    if before == nil { logger.warning("not selling to new renters, because the setting `renters` is reached") }
+    node.post(.sellOnly(to: admitted))
   }
 
   private func announce(_ update: LedgerUpdate) {
@@ -262,6 +277,7 @@ final class LedgerRuntime {
     handle(events)
     handle(.tick(connected: connected))
     if let wake = core.nextWake, wake <= clock.now { fireTimer() }
+    changeRenterCount { $0.recount { core.renters(now: clock.now) } }
     refreshPolicy()
     confirmReceivedPayments()
   }

@@ -52,7 +52,7 @@ final class RelayRuntime: Sendable {
     core = Mutex(
       RelayCore(
         port: UInt16(clamping: listening.port), advertisedHost: advertisedHost, limits: context.settings.section(),
-        usage: usage, seed: Sodium.randomNumber(), now: now))
+        usage: usage, gossip: context.settings.gossip, seed: Sodium.randomNumber(), now: now))
     results = CounterFamily("p2pnode_relay_requests_total", label: "result", in: node.instruments.registry)
     node.acceptRelayLeg.set { self.accept($0) }
     await node.observe { self.nodeUpdated($0) }

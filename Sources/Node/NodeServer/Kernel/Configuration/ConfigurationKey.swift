@@ -95,10 +95,9 @@ extension ConfigurationKey {
   package static let worker = ConfigurationKey(
     name: "worker", kind: .path, standard: nil, allowed: "the path of a Unix socket, such as /run/p2pnode/worker.sock",
     summary: "The socket of `p2pnode worker`, which runs leases in containers; without it, you deliver leases manually")
-  /// Gossip takes 96 inbound connections, and the overlay needs some of them.
   static let renters = ConfigurationKey(
-    name: "renters", kind: .number(32...80), standard: "32", allowed: "32 to 80",
-    summary: "How many renters can be connected to this node at once", hasFlag: false)
+    name: "renters", kind: .number(32...1000), standard: "32", allowed: "32 to 1000",
+    summary: "How many renters this node serves at once", hasFlag: false)
   package static let logLevel = ConfigurationKey(
     name: "log_level", kind: .choice(Logger.Level.allCases.map(\.rawValue)), standard: "notice",
     allowed: Logger.Level.allCases.map(\.rawValue).joined(separator: ", "),

@@ -52,14 +52,19 @@ extension NodeSettings {
   /// The limits of gossip.
   var gossip: GossipParameters {
     var gossip = GossipParameters.standard
+    // Behind NAT the node dials its renters itself, and it still needs its other counterparties.
     gossip.direct.maximumInbound = renters
+    gossip.direct.maximumWanted += renters
+    gossip.views.maximumConnections += renters
     return gossip
   }
 
-  /// The limits of the transport. Each further renter adds streams for its shells and logs.
+  /// The limits of the transport. Each further renter adds a connection, and streams for its shells and logs.
   var transport: TransportConfiguration {
     var transport = TransportConfiguration()
     let furtherRenters = renters - GossipParameters.standard.direct.maximumInbound
+    transport.maximumConnections += furtherRenters
+    transport.maximumConnectionsFromLoopback += furtherRenters
     transport.maximumStreams += furtherRenters * transport.maximumStreamsPerNode
     return transport
   }
