@@ -17,6 +17,25 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: baseline
 ---
+# Your own pods cannot preempt what is sold, and leases never preempt yours.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: p2pnode
+value: 1000000000
+preemptionPolicy: Never
+---
+# A drain or an upgrade waits for running leases. Pods without a controller can only have a number here.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: leases
+  namespace: p2pnode-leases
+spec:
+  minAvailable: 1000000
+  selector:
+    matchLabels: {p2pnode/role: lease}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -119,6 +138,12 @@ spec:
         kubectl.kubernetes.io/default-container: node
     spec:
       serviceAccountName: worker
+      priorityClassName: p2pnode
+      # It may have to run on a machine that is for sale, and its volume may tie it to one.
+      tolerations:
+        - {key: p2pnode/for-sale, operator: Exists}
+        - {key: nvidia.com/gpu, operator: Exists}
+        - {key: amd.com/gpu, operator: Exists}
       # A service named p2pnode would add variables that the node takes for its settings.
       enableServiceLinks: false
       securityContext:
@@ -145,7 +170,9 @@ spec:
           env:
             - {name: P2PNODE_DATA, value: /var/lib/p2pnode/node}
             - {name: P2PNODE_WORKER, value: /run/p2pnode/worker.sock}
-            - {name: P2PNODE_RENTERS, value: "80"}
+            - {name: P2PNODE_RENTERS, value: "1000"}
+          resources:
+            requests: {cpu: 100m, memory: 512Mi}
           securityContext: &unprivileged
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
@@ -161,6 +188,9 @@ spec:
             - --engine=kubernetes
             - --storage=/var/lib/p2pnode/worker
             - --tools-image=P2PNODE_IMAGE
+            - --priority-class=p2pnode
+          resources:
+            requests: {cpu: 50m, memory: 512Mi}
           securityContext: *unprivileged
           volumeMounts:
             - {name: data, subPath: worker, mountPath: /var/lib/p2pnode}

@@ -100,6 +100,19 @@ struct ClusterCoreTests {
     #expect(effects == [.report(lease: "bbbbbbbb", .busy(reason: "0 of the GPUs are free, and the lease needs 1"))])
   }
 
+  @Test("an outage of the device plug-in stops sales, and keeps the leases that run")
+  mutating func devicePlugIn() throws {
+    try run(lease("aaaaaaaa", on: Self.a))
+    handle(.machine(Self.a, Self.facts(Self.a) { $0.healthyGPUs = 0 }))
+    handle(.machine(Self.a, Self.facts(Self.a) { ($0.healthyGPUs, $0.installedGPUs) = (0, 0) }))
+    for _ in 0..<20 {
+      handle(.signOfLife(Self.a), afterSeconds: 30)
+      handle(.timer)
+    }
+    #expect(phase(of: "aaaaaaaa") == .running && core.allMeters["aaaaaaaa"]?.untilMs == now)
+    #expect(core.members[Self.a]?.freeGPUs.isEmpty == true)
+  }
+
   @Test("a cordon stops sales and keeps leases, and a drain of one machine ends only its own")
   mutating func owner() throws {
     try run(lease("aaaaaaaa", on: Self.a))

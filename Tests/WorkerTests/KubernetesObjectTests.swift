@@ -35,6 +35,35 @@ struct KubernetesObjectTests {
     #expect(long.utf8.count <= 64 && MachineName(ofGPU: long).isValid)
   }
 
+  @Test("a GPU is not sold once the owner's pods have the processors or the memory that go with it")
+  func ownersPods() throws {
+    func taken(by containers: String) throws -> Int {
+      let text = #"{"metadata": {"name": "own"}, "spec": {"nodeName": "gpu1", \#(containers)}}"#
+      let pod = try JSONDecoder().decode(PodObject.self, from: Data(text.utf8))
+      return try Self.facts().gpus(takenBy: pod.reservation, Self.settings)
+    }
+    #expect(try taken(by: #""containers": [{"resources": {"requests": {"cpu": "4"}}}]"#) == 0)
+    #expect(try taken(by: #""containers": [{"resources": {"requests": {"cpu": "40"}}}]"#) == 2)
+    let sidecar = #"{"restartPolicy": "Always", "resources": {"requests": {"memory": "250Gi"}}}"#
+    #expect(try taken(by: #""containers": [\#(sidecar)], "initContainers": [\#(sidecar)]"#) == 3)
+  }
+
+  @Test("GKE's own labels name the GPUs, and say when they are shared")
+  func gke() throws {
+    let text = #"{"metadata": {"name": "a", "labels": {"cloud.google.com/gke-accelerator": "nvidia-tesla-a100"}}}"#
+    let facts = MachineFacts(try JSONDecoder().decode(MachineObject.self, from: Data(text.utf8)))
+    #expect(facts.gpuName == "NVIDIA A100-SXM4-40GB" && facts.gpuMemoryMiB == 40_960 && !facts.sharesGPUs)
+    #expect(try Self.facts(labels: #""cloud.google.com/gke-gpu-sharing-strategy": "mps","#).sharesGPUs)
+  }
+
+  @Test("where a lease may reach its own machine, it still waits for its network to be closed")
+  func hostAccess() throws {
+    var settings = Self.settings
+    settings.acceptsHostAccess = true
+    let plan = PodPlan("0123456789abcdef", on: try Self.facts(), for: .lease, setup: LeaseSetupDocument(), settings)
+    #expect(plan.toolsScript.contains("$KUBERNETES_SERVICE_HOST") && !plan.toolsScript.contains("10250"))
+  }
+
   @Test("a machine that is cordoned, has a foreign taint or shares its GPUs does not sell")
   func closed() throws {
     #expect(try Self.facts(spec: #""unschedulable": true"#).closure == "it is cordoned")

@@ -26,6 +26,12 @@ struct ClusterOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The storage class for /workspace (default: the cluster's).", valueName: "name"))
   var storageClass: String?
 
+  @Option(help: ArgumentHelp("The priority class of leases (default: the cluster's).", valueName: "name"))
+  var priorityClass: String?
+
+  @Flag(help: "Sell even if a lease can reach the machine that it runs on, as on EKS.")
+  var acceptHostAccess = false
+
   @Flag(help: "Sell even if leases can reach each other or the cluster.")
   var acceptUnsafeNetwork = false
 
@@ -37,7 +43,8 @@ struct ClusterOptions: ParsableArguments {
     let options = [
       "--kubeconfig": kubeconfig != nil, "--namespace": namespace != nil, "--tools-image": toolsImage != nil,
       "--storage-class": storageClass != nil, "--accept-unsafe-network": acceptUnsafeNetwork,
-      "--idle-machine": !idleMachine.isEmpty,
+      "--idle-machine": !idleMachine.isEmpty, "--priority-class": priorityClass != nil,
+      "--accept-host-access": acceptHostAccess,
     ]
     return options.filter(\.value).keys.sorted()
   }
@@ -88,6 +95,8 @@ extension WorkerOptions {
     settings.keptCPUs = keepCpus
     settings.keptMemoryGB = keepMemory
     settings.acceptsUnsafeNetwork = cluster.acceptUnsafeNetwork
+    settings.acceptsHostAccess = cluster.acceptHostAccess
+    settings.priorityClass = cluster.priorityClass
     settings.idleImage = idleImage
     settings.idleArguments = idle
     settings.idleMachines = cluster.idleMachine

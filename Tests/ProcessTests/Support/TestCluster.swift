@@ -113,7 +113,7 @@ final class TestCluster: Sendable {
   private func workerOptions() async throws -> [String] {
     [
       "--engine", "kubernetes", "--kubeconfig", directory.file("worker.kubeconfig"), "--tools-image", Self.toolsImage,
-      "--image", try await WorkerProcess.makeImage(), "--disk", "1",
+      "--image", try await WorkerProcess.makeImage(), "--disk", "1", "--priority-class", "p2pnode",
     ]
   }
 

@@ -19,8 +19,11 @@ enum ContainerFiles {
   private static let keepAliveSeconds = 60
 
   /// The command line of one of the worker's programs.
-  static func tool(_ name: String) -> [String] {
-    ["\(tools)/ld.so", "--library-path", "\(tools)/lib", "\(tools)/\(name)"]
+  ///
+  /// - Parameter folders: further folders with libraries.
+  static func tool(_ name: String, alsoSearching folders: [String] = []) -> [String] {
+    let libraryPath = (["\(tools)/lib"] + folders).joined(separator: ":")
+    return ["\(tools)/ld.so", "--library-path", libraryPath, "\(tools)/\(name)"]
   }
 
   /// The commands that let the setup's keys in, and no others.

@@ -75,14 +75,18 @@ struct PodObject: KubernetesObject {
     var nodeName: String?
     var containers: [Container]
     var initContainers: [Container]?
+    var overhead: [String: String]?
   }
 
   struct Container: Decodable, Sendable {
     struct Resources: Decodable, Sendable {
       var limits: [String: String]?
+      var requests: [String: String]?
     }
 
     var resources: Resources?
+    /// `Always` makes an init container a sidecar, which keeps running beside the others.
+    var restartPolicy: String?
 
     var gpus: Int {
       GPUResource.allCases.compactMap { resources?.limits?[$0.rawValue].flatMap { Int($0) } }.reduce(0, +)
@@ -121,11 +125,17 @@ struct PodObject: KubernetesObject {
 
   var hasEnded: Bool { status?.phase == "Succeeded" || status?.phase == "Failed" }
 
-  /// The GPUs that the scheduler has set aside for it.
-  var reservedGPUs: Int {
-    guard spec.nodeName != nil, !hasEnded else { return 0 }
-    let atStart = spec.initContainers?.map(\.gpus).max() ?? 0
-    return max(atStart, spec.containers.map(\.gpus).reduce(0, +))
+  /// What the scheduler has set aside for it.
+  var reservation: Reservation {
+    guard spec.nodeName != nil, !hasEnded else { return Reservation() }
+    func reservation(of container: Container) -> Reservation {
+      Reservation(gpus: container.gpus, requests: container.resources?.requests)
+    }
+    let initContainers = spec.initContainers ?? []
+    let sidecars = initContainers.filter { $0.restartPolicy == "Always" }
+    let running = (spec.containers + sidecars).map(reservation).reduce(Reservation(), +)
+    let peak = initContainers.map(reservation).reduce(running, Reservation.larger)
+    return peak + Reservation(gpus: 0, requests: spec.overhead)
   }
 }
 

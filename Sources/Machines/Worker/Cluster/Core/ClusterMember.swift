@@ -15,7 +15,7 @@ struct ClusterMember: Sendable {
   var core = WorkerCore()
   /// Nil when the cluster no longer has the machine.
   var facts: MachineFacts?
-  /// The GPUs that the owner's own pods have.
+  /// The GPUs that the owner's own pods have, or have left too little else for.
   var foreignGPUs = 0
   var wishes = OwnerWishes()
   var meters = LeaseMeters()
@@ -34,6 +34,7 @@ struct ClusterMember: Sendable {
   /// free ones, the highest numbers first, since nothing says which boards they are.
   func observation(now: Int64) -> GPUObservation {
     guard let facts, facts.isReady else { return GPUObservation(gpus: [], driver: facts?.driver, startedMs: now) }
+    guard facts.healthyGPUs > 0 else { return observationWithoutDevicePlugIn(facts) }
     let taken = core.taken
     let all = facts.gpus
     let leasedFirst = all.filter { taken.contains($0.id) } + all.filter { !taken.contains($0.id) }
@@ -45,6 +46,13 @@ struct ClusterMember: Sendable {
       return observed
     }
     // The cluster's count is exact, so no use can be that of a lease which has just ended.
+    return GPUObservation(gpus: gpus, driver: facts.driver, startedMs: .max)
+  }
+
+  /// While the device plug-in is down, the cluster counts no GPU at all, but running pods keep theirs.
+  private func observationWithoutDevicePlugIn(_ facts: MachineFacts) -> GPUObservation {
+    let running = core.sortedLeases.filter { $0.phase == .running }.flatMap(\.held.gpus)
+    let gpus = running.map { ObservedGPU(document: $0, isForRent: false) }
     return GPUObservation(gpus: gpus, driver: facts.driver, startedMs: .max)
   }
 

@@ -25,6 +25,8 @@ public struct ClusterSettings: Sendable {
   public var runtimeClass: String?
   /// The storage class of `/workspace`; nil for the cluster's default.
   public var storageClass: String?
+  /// The priority class of leases; nil for the cluster's default.
+  public var priorityClass: String?
   /// Whether leases reach the internet.
   public var hasInternet = true
   /// The DNS servers of leases. The cluster's own would tell renters about its services.
@@ -37,6 +39,8 @@ public struct ClusterSettings: Sendable {
   public var keptMemoryGB: Int64?
   /// Whether machines sell although leases can reach each other or the cluster.
   public var acceptsUnsafeNetwork = false
+  /// Whether machines sell although a lease can reach the machine that it runs on.
+  public var acceptsHostAccess = false
   /// The image that runs on each GPU that nobody rents.
   public var idleImage: String?
   /// Its arguments, as a shell would split them.

@@ -29,6 +29,8 @@ struct MachineFacts: Equatable, Sendable {
   var addresses: [String] = []
   /// Where its kubelet listens, which no lease may reach.
   var kubelet: Endpoint?
+  /// Whether its network lets every pod reach the machine's node ports, whatever the policy. k3s's kube-router does.
+  var exposesNodePorts = false
   /// Changes when the machine restarts or its software is replaced.
   var fingerprint = ""
 
@@ -52,6 +54,7 @@ struct MachineFacts: Equatable, Sendable {
     healthyGPUs = Self.count(status?.allocatable?[resource.rawValue])
     installedGPUs = max(healthyGPUs, Self.count(status?.capacity?[resource.rawValue]))
     readGPULabels(labels)
+    readGKELabels(labels)
 
     milliCPUs = Quantity.value(of: status?.allocatable?["cpu"], scale: 1000) ?? 0
     memoryBytes = Quantity.value(of: status?.allocatable?["memory"]) ?? 0
@@ -62,6 +65,7 @@ struct MachineFacts: Equatable, Sendable {
       kubelet = Endpoint(address: address, port: port)
     }
     let system = status?.nodeInfo
+    exposesNodePorts = system?.kubeletVersion?.contains("k3s") == true
     let versions = [system?.bootID, system?.kubeletVersion, system?.containerRuntimeVersion, driver, gpuName]
     fingerprint = Fingerprint.of(versions.map { $0 ?? "" })
   }
@@ -93,6 +97,16 @@ struct MachineFacts: Equatable, Sendable {
     }
   }
 
+  /// GKE installs a device plug-in of its own, without GPU Feature Discovery.
+  private mutating func readGKELabels(_ labels: [String: String]) {
+    if GKE.sharingLabels.contains(where: { labels[$0] != nil }) { sharesGPUs = true }
+    guard gpuName == nil, let accelerator = labels[GKE.acceleratorLabel].flatMap({ GKE.accelerators[$0] }) else {
+      return
+    }
+    gpuName = accelerator.name
+    gpuMemoryMiB = accelerator.memoryMiB
+  }
+
   /// The name under which the node knows it: that of Kubernetes, unless that is too long for a GPU's id.
   static func name(ofNode nodeName: String) -> MachineName {
     guard nodeName.utf8.count > MachineName.maximumBytes else { return MachineName(nodeName) }
@@ -122,6 +136,15 @@ struct MachineFacts: Equatable, Sendable {
       milliCpus: max(0, milliCPUs - keptMilliCPUs) / count / 50 * 50,
       memoryBytes: max(0, memoryBytes - keptBytes) / count / memoryStep * memoryStep,
       diskBytes: settings.diskGB * DiskBudget.gigabyte, driver: driver, cuda: cuda)
+  }
+
+  /// How many of its GPUs cannot be leased because other pods have them, or the processors or memory that go with them.
+  func gpus(takenBy others: Reservation, _ settings: ClusterSettings) -> Int {
+    let share = share(settings)
+    let byProcessors = (milliCPUs - others.milliCPUs) / max(1, share.milliCpus ?? 0)
+    let byMemory = (memoryBytes - others.memoryBytes) / max(1, share.memoryBytes ?? 0)
+    let leasable = min(Int64(healthyGPUs - others.gpus), byProcessors, byMemory)
+    return healthyGPUs - Int(max(0, leasable))
   }
 
   /// What keeps it from selling that can be seen without starting a pod.

@@ -61,7 +61,7 @@ extension ClusterWorker {
     guard !owners.isEmpty else { return }
     Task {
       let isReachable = state.withLock { $0.watch.outage == nil }
-      let all = isReachable ? [await podSecurity()] + findings + Self.standingLimits : findings
+      let all = isReachable ? [await podSecurity()] + priorityWarning + findings + Self.standingLimits : findings
       for answer in owners { answer(all) }
     }
   }
@@ -85,6 +85,12 @@ extension ClusterWorker {
     let addresses = state.withLock { $0.watch.machines.values.flatMap(\.addresses) }
     let policy = NetworkPolicies.base(settings, machineAddresses: addresses)
     try await api.apply(.networkPolicies, named: NetworkPolicies.name(for: settings.role), policy)
+  }
+
+  private var priorityWarning: [CheckFinding] {
+    guard settings.priorityClass == nil else { return [] }
+    let fix = "apply the project's manifest, and start the worker with --priority-class p2pnode"
+    return [CheckFinding("priority", .warning, "your own pods can preempt leases", fix: fix)]
   }
 
   /// Whoever takes over the worker could take over the machines, unless the namespace refuses privileged pods.

@@ -12,8 +12,8 @@ struct ClusterWatch {
   var listed: Set<Source> = []
   var failures: [Source: String] = [:]
   var machines: [MachineName: MachineFacts] = [:]
-  /// For each machine, the GPUs of each pod that is not the worker's, by the pod's uid.
-  var foreignPods: [MachineName: [String: Int]] = [:]
+  /// For each machine, what is set aside for each pod that is not the worker's, by the pod's uid.
+  var foreignPods: [MachineName: [String: Reservation]] = [:]
 
   /// Why the cluster cannot be followed; nil when it can.
   var outage: CheckFinding? {
@@ -25,7 +25,10 @@ struct ClusterWatch {
     return CheckFinding("cluster", .failed, reason, fix: fix)
   }
 
-  func foreignGPUs(on name: MachineName) -> Int { foreignPods[name]?.values.reduce(0, +) ?? 0 }
+  func foreignGPUs(on name: MachineName, _ settings: ClusterSettings) -> Int {
+    let reserved = foreignPods[name]?.values.reduce(Reservation(), +) ?? Reservation()
+    return machines[name]?.gpus(takenBy: reserved, settings) ?? 0
+  }
 }
 
 /// Following the cluster. All but ``startWatching()`` runs on the queue.
@@ -85,7 +88,7 @@ extension ClusterWorker {
 
   private func tellCore(about name: MachineName) {
     let (facts, foreignGPUs, isNew) = state.withLock { state in
-      (state.watch.machines[name], state.watch.foreignGPUs(on: name), state.core.members[name]?.facts == nil)
+      (state.watch.machines[name], state.watch.foreignGPUs(on: name, settings), state.core.members[name]?.facts == nil)
     }
     handle(.machine(name, facts, foreignGPUs: foreignGPUs))
     if isNew, facts?.isLabelled == true { handle(.owner(storage.ownerFiles(of: name).wishes, name)) }
@@ -133,17 +136,17 @@ extension ClusterWorker {
     return isCheckOnly == (role == PodRole.check.rawValue)
   }
 
-  /// - Returns: the machine of which other pods now have more or fewer GPUs.
+  /// - Returns: the machine of which other pods now have more or less.
   private func note(_ pod: PodObject, isDeleted: Bool) -> MachineName? {
     guard !isOwn(pod) else {
       launcher.pods.set(pod.metadata.name, to: isDeleted ? nil : PodState(pod))
       return nil
     }
     guard let name = pod.spec.nodeName.map(MachineFacts.name), let uid = pod.metadata.uid else { return nil }
-    let gpus = isDeleted || pod.reservedGPUs == 0 ? nil : pod.reservedGPUs
+    let reservation = isDeleted || pod.reservation == Reservation() ? nil : pod.reservation
     return state.withLock { state in
-      guard state.watch.foreignPods[name]?[uid] != gpus else { return nil }
-      state.watch.foreignPods[name, default: [:]][uid] = gpus
+      guard state.watch.foreignPods[name]?[uid] != reservation else { return nil }
+      state.watch.foreignPods[name, default: [:]][uid] = reservation
       return name
     }
   }
