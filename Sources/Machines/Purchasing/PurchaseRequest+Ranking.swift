@@ -8,17 +8,20 @@ extension PurchaseRequest {
 
   /// The best offer of each provider and class, the best first.
   ///
-  /// - Parameter leases: this node's, which tell who has fetched the image before.
-  package func candidates(among offers: [OrderDocument], leases: [LeaseDocument], slotMs: Int64, now: Int64)
-    -> [Candidate]
-  {
+  /// - Parameters:
+  ///   - leases: this node's, which tell who has fetched the image before.
+  ///   - withinMs: how soon a machine has to be free.
+  package func candidates(
+    among offers: [OrderDocument], leases: [LeaseDocument], withinMs: Int64 = .max, slotMs: Int64, now: Int64
+  ) -> [Candidate] {
     let single = offers.flatMap { offer in
       (machines ?? []).indices.compactMap {
         Candidate(offer, choice: $0, of: self, leases: leases, slotMs: slotMs, now: now)
       }
     }
     var seen: Set<[String]> = []
-    return sorted(single.groups(of: Int(machineCount), now: now)).filter {
+    let timely = single.filter { $0.machine.waitMs <= withinMs }
+    return sorted(timely.groups(of: Int(machineCount), now: now)).filter {
       seen.insert([$0.offer.owner] + $0.offer.gpuClasses).inserted
     }
   }

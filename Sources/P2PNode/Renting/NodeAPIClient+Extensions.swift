@@ -25,7 +25,7 @@ extension LeaseDocument {
     guard role == .renter else { return "" }
     let open = extensions.filter { !$0.isOver }
     guard !open.isEmpty else { return ownCostOfEnding }
-    let owed = open.filter { $0.earlyEnd != .used || $0.setup?.unattended != true }.map(\.totalMicros).reduce(0, +)
+    let owed = open.map { $0.costMicros ?? $0.totalMicros }.reduce(0, +)
     let cost = owed == 0 ? "at no cost" : "and you still owe \(Decimal.format(micros: owed)) \(currency) for them"
     return "\(ownCostOfEnding) The hours that extend it end too, \(cost)."
   }

@@ -64,6 +64,12 @@ public struct LeaseView: Sendable {
     return sale.micros(gpuSeconds: agreed.gpuSeconds + sale.gpuSeconds(from: agreed.time, to: sale.terms.end))
   }
 
+  /// What a lease that is not over costs in all if its renter ends it at a moment.
+  public func micros(ifEndedAt time: Timestamp) -> Int64 {
+    let rest = sale.gpuSeconds(from: max(time, sale.terms.start), to: sale.terms.end)
+    return sale.micros(gpuSeconds: lease.ceiling(at: time) + (lease.owesRest(leavingAt: time) ? rest : 0))
+  }
+
   /// Of a renter: the most that it can cost without the owner's consent; nil once no more readings are expected.
   public func costCeilingMicros(now: Timestamp) -> Int64? {
     let awaitsClaims = now < sale.terms.end && !(sale.withheld.isEmpty && lease.consigned.isEmpty)

@@ -27,11 +27,14 @@ extension Lease {
   }
 
   /// Whether the renter has to pay for the rest of the window.
-  var owesRest: Bool {
+  var owesRest: Bool { hasRenterLeft && owesRest(leavingAt: endTime ?? sale.terms.end) }
+
+  /// Whether a renter that leaves a working machine at a moment has to pay for the rest of the window.
+  func owesRest(leavingAt time: Timestamp) -> Bool {
     // The hours that were bought ahead for an absence are one purchase with the lease that they extend.
     let isPartOfStartedLease = record.isUnattendedExtension && extendsAcceptedLease
-    let hasStarted = record.isAccepted || isPartOfStartedLease || (endTime ?? sale.terms.end) >= sale.terms.start
-    return hasRenterLeft && !(notes.earlyEnd == .timeUsed && hasStarted)
+    let hasStarted = record.isAccepted || isPartOfStartedLease || time >= sale.terms.start
+    return !(notes.earlyEnd == .timeUsed && hasStarted)
   }
 
   /// The GPU-seconds after the stop that the renter still owes.

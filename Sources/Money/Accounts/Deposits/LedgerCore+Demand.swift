@@ -45,6 +45,12 @@ extension LedgerCore {
     return demand
   }
 
+  /// The nodes that need a connection now or later: those with an unfinished lease, or with files to fetch.
+  public func renters(now: Timestamp) -> Set<NodeID> {
+    let fetching = leases.counterparties.filter { leases.leaseInUse(with: $0)?.own == .provider }
+    return counterpartiesOfOpenLeases(as: .provider, now: now).union(fetching)
+  }
+
   /// The other owners of the unfinished leases in which this node has a given part.
   func counterpartiesOfOpenLeases(as party: Party, now: Timestamp) -> Set<NodeID> {
     let unfinished = liveLeases.filter { $0.own == party && !$0.isFinished(rules, now: now) }

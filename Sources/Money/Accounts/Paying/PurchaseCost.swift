@@ -27,4 +27,18 @@ extension LedgerCore {
     guard let ceiling = lease.costCeilingMicros(now: now) else { return PurchaseCost(micros: billed, isFinal: true) }
     return PurchaseCost(micros: max(billed, ceiling), isFinal: false)
   }
+
+  /// What a rented lease costs if it goes no further: the cost of ending it now, and in the end its bill.
+  public func cost(of lease: LeaseView, now: Timestamp) -> PurchaseCost {
+    let terms = lease.sale.terms
+    let journal = accounts.journal(of: terms.provider)
+    guard lease.state(now: now).isOver else {
+      let withheldMicros = journal.withheldMicros[lease.sale.trade] ?? 0
+      return PurchaseCost(micros: lease.micros(ifEndedAt: now) + withheldMicros, isFinal: false)
+    }
+    guard lease.isFinished(rules, now: now), let charge = journal.charges[lease.sale.trade] else {
+      return cost(ofPurchase: terms, now: now)
+    }
+    return PurchaseCost(micros: journal.cost(of: charge) + journal.claim(for: charge), isFinal: true)
+  }
 }

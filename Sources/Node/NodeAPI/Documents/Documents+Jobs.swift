@@ -22,6 +22,10 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var name: String
   /// Its current state.
   public var state: State
+  /// `true` while it waits for its turn and has bought nothing. Its state is then `buying`.
+  public var isQueued: Bool?
+  /// The name of the sweep that it belongs to.
+  public var sweep: String?
   /// The last thing that happened, in words.
   public var note = ""
   /// The currency of the amounts.
@@ -36,7 +40,7 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var status: Int32?
   /// When it was launched.
   public var createdMs: Int64
-  /// The most that its leases can be charged.
+  /// What its leases have cost. A machine that it still has counts with all the time that is bought.
   public var spentMicros: Int64 = 0
   /// The most that it may spend.
   public var budgetMicros: Int64 = 0

@@ -108,6 +108,10 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var reading: ReadingDocument?
   /// What ending it early costs the renter; nil while the provider has not said so.
   public var earlyEnd: EarlyEndDocument?
+  /// Of a renter: what it costs in all if it is ended now, or what it has cost if it is over.
+  public var costMicros: Int64?
+  /// `true` once that cost is the provider's last bill.
+  public var isCostFinal: Bool?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
   public var coverDeadlineMs: Int64?
   /// Of a renter: the download that the container waits for; nil when the provider reports none.

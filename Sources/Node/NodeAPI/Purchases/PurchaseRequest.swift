@@ -10,6 +10,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var count: Int64?
   /// How long the whole work takes, if more time will be bought later. It affects only the ranking.
   public var workMs: Int64?
+  /// `true` accepts only machines that are free now, instead of booking one for later.
+  public var startsNow: Bool?
   /// The region in or near which the machine should be.
   public var near: String?
   /// The region that the offer must state.

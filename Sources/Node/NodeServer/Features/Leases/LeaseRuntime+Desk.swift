@@ -167,6 +167,11 @@ extension LeaseRuntime: LeaseDesk {
     document.ending = LeaseDocument.Ending(lease)
     document.reading = ReadingDocument(lease, claimedMicros: ledger.core.claim(for: lease), isOver: state.isOver)
     document.earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
+    if !isProvider {
+      let cost = ledger.core.cost(of: lease, now: now)
+      document.costMicros = cost.micros
+      document.isCostFinal = cost.isFinal ? true : nil
+    }
     document.coverDeadlineMs = state.isOver ? nil : lease.coverDeadline?.milliseconds
     if case .ended = state, now < lease.fetchEnd, next == nil || lease.record.hasEnd {
       document.fetchEndMs = lease.fetchEnd.milliseconds

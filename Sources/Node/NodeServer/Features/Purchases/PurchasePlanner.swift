@@ -70,7 +70,9 @@ struct PurchasePlanner: Sendable {
     if await fetchProfiles(for: request, of: offers) { offers = await self.offers(for: request) }
     let hasImage = request.machines?.contains { $0.image != nil } == true
     let own = hasImage ? await leases.leases(matching: "") : []
-    let candidates = request.candidates(among: offers, leases: own, slotMs: genesis.slotMilliseconds, now: nowMs)
+    let withinMs = request.startsNow == true ? await nextStartWithinMs : .max
+    let candidates = request.candidates(
+      among: offers, leases: own, withinMs: withinMs, slotMs: genesis.slotMilliseconds, now: nowMs)
 
     var unasked = candidates.prefix(Self.mostQuotes)
     var quoted: [Candidate] = []
@@ -78,11 +80,20 @@ struct PurchasePlanner: Sendable {
     while !unasked.isEmpty, answer.plans.count(where: { $0.obstacle == nil }) < Self.finalists {
       quoted += await quote(Array(unasked.prefix(Self.finalists)), for: request)
       unasked = unasked.dropFirst(Self.finalists)
-      answer.plans = request.plans(of: quoted)
+      // A quote can start a slot later than its offer.
+      answer.plans = request.plans(of: quoted).filter {
+        $0.terms.startMs - nowMs - genesis.slotMilliseconds <= withinMs
+      }
     }
     answer.reason = request.shortage(
       among: offers, slotMs: genesis.slotMilliseconds, currency: genesis.currency, now: nowMs)
     return answer
+  }
+
+  /// How soon a machine that is free now can start: in the first slot that leaves both nodes time for the sale.
+  @LedgerActor private var nextStartWithinMs: Int64 {
+    let rules = leases.core.rules
+    return rules.slotMilliseconds + 2 * rules.saleLeadMilliseconds
   }
 
   private func offers(for request: PurchaseRequest) async -> [OrderDocument] {

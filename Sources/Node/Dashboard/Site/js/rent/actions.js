@@ -61,8 +61,7 @@ function costOfLease(lease) {
  */
 export function costOfEnding({ lease, extensions }) {
   if (extensions.length === 0) return costOfLease(lease);
-  const owed = extensions.filter((one) => one.early_end !== "used" || !one.setup?.unattended);
-  const owedMicros = owed.reduce((total, one) => total + micros(one.total_micros), 0n);
+  const owedMicros = extensions.reduce((total, one) => total + micros(one.cost_micros ?? one.total_micros), 0n);
   const cost = owedMicros === 0n ? "at no cost" : `and you still owe ${centsText(owedMicros)} ${lease.currency} for it`;
   return `${costOfLease(lease)} The extension (${span(lease.end_ms, extensions.at(-1).end_ms, now())}) ends too, ${cost}.`;
 }

@@ -21,7 +21,7 @@ const FINAL_STATES = ["succeeded", "failed", "stopped"];
  */
 function statePill(job) {
   const exit = job.state === "failed" && job.status !== undefined ? `, exit status ${job.status}` : "";
-  return h("span", { class: "pill", "data-state": job.state, text: job.state + exit });
+  return h("span", { class: "pill", "data-state": job.state, text: job.is_queued ? "queued" : job.state + exit });
 }
 
 /**
@@ -56,7 +56,7 @@ export function jobsView() {
   // The other sort orders need a price and a GPU count, which a job does not have.
   const [search] = find.tools;
   // A row's pill is made once, so its key changes with the state.
-  const rows = list("Jobs", (job) => job.id + job.state, [
+  const rows = list("Jobs", (job) => job.id + job.state + job.is_queued, [
     ["Job", "id", (job) => job.id],
     ["Name", "what strong", (job) => job.name],
     ["State", "", () => "", statePill],
