@@ -10,20 +10,21 @@ import Testing
 final class LocalMachine {
   private static let commands = """
     basename bash cat chmod cp cut date df dirname env find grep head ln ls mkdir mktemp mv python3 readlink rm script sed \
-    setsid sh sleep stty tail tee touch tr uname wc
+    setsid sh sleep stty su id tail tee touch tr uname wc
     """
 
   let top: TemporaryDirectory
   let places: TaskPlaces
-  private let attempt = UUID().uuidString
+  private let attempt: String
   private let shell: String
   private var start: TaskStart?
 
-  init(shell: String = "/bin/bash") throws {
+  init(shell: String = "/bin/bash", attempt: String = UUID().uuidString) throws {
+    self.attempt = attempt
     top = try TemporaryDirectory()
     places = TaskPlaces(attempt: attempt, root: top.file("a machine"))
     self.shell = shell
-    for path in [top.file("home"), top.file("bin"), places.control + "/bin"] {
+    for path in [top.file("home"), top.file("bin"), places.control + "/bin/first", top.file("a machine/etc")] {
       try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
     }
     for name in Self.commands.split(separator: " ") {
@@ -36,7 +37,7 @@ final class LocalMachine {
 
   deinit {
     // Ends what the task has left running, and nothing else.
-    let command = "kill -KILL $(grep -ls P2PNODE_TASK=\(attempt) /proc/[0-9]*/environ | cut -d / -f 3)"
+    let command = "kill -KILL $(grep -lsE 'P2PNODE_TASK[=](group-)?\(attempt)' /proc/[0-9]*/environ | cut -d / -f 3)"
     _ = try? Program.run("sh", ["-c", command])
   }
 
@@ -50,8 +51,8 @@ final class LocalMachine {
   }
 
   /// Sends a task's scripts, and starts it.
-  func start(_ task: JobTask, variables: [[String]] = [["SECRET", "it's $5!"]]) throws {
-    for (name, text) in TaskScript(task, places: places, variables: variables).files {
+  func start(_ task: JobTask, group: MachineGroup? = nil, variables: [[String]] = [["SECRET", "it's $5!"]]) throws {
+    for (name, text) in TaskScript(task, places: places, group: group, variables: variables).files {
       let path = "\(places.control)/\(name)"
       try #require(
         FileManager.default.createFile(atPath: path, contents: Data(text.utf8), attributes: [.posixPermissions: 0o700]))

@@ -85,8 +85,9 @@ struct TaskFileTests {
         one
         two
       """
-    let file = try read(text.utf8)
+    var file = try read(text.utf8)
     #expect(try read(#require(text.replacing("\n", with: "\r\n").data(using: .utf16))).task == file.task)
+    file.resolveSources(with: ["FOLDER": "usr"])
     #expect(file.ignored == ["cloud", "autostop.wait_for"])
     #expect(throws: JobError.self) { try LaunchOptions.parse([]).task(from: file, environment: ["KEY": "k"]) }
     let (task, variables) = try LaunchOptions.parse(["--secret", "KEY"]).task(from: file, environment: ["KEY": "k"])

@@ -38,6 +38,7 @@ extension ContainerTests {
     }
 
     private func runFromManifest(in cluster: TestCluster) async throws {
+      try await cluster.kubectl("taint", "nodes", "--all", "p2pnode/for-sale=true:NoSchedule")
       try await TestMarket.with { market in
         try await cluster.kubectl(
           "create", "secret", "generic", "p2pnode", "--namespace", "p2pnode",
@@ -116,19 +117,18 @@ extension ContainerTests {
       try await rental.lease(at: rental.renter, "over") { $0.id == lease.id && $0.isOver }
     }
 
-    /// Rank 0 counts the visits of rank 1. In the first run it then waits, and one machine loses its power.
+    /// Rank 1 visits rank 0 over ssh, which counts the visits. In the first run both then wait, and one machine loses
+    /// its power. Rank 0 is the slower one to set up, and rank 1 relies on that being finished.
     private static let groupTask = """
       num_nodes: 2
       resources: {accelerators: H100:2}
+      setup: '[ $SKYPILOT_NODE_RANK = 1 ] || sleep 3; printf I > /tmp/visit'
       run: |
-        head=$(echo "$SKYPILOT_NODE_IPS" | head -n 1)
         echo "rank $SKYPILOT_NODE_RANK of $SKYPILOT_NUM_NODES has $(cat outputs/visits 2> /dev/null || echo no) visits"
         if [ "$SKYPILOT_NODE_RANK" = 0 ]; then
-          receive='print(socket.create_server(("", 7001)).accept()[0].recv(1).decode(), end="")'
-          python -c "import socket; $receive" >> outputs/visits
+          until [ -e /tmp/visited ]; do sleep 1; done
         else
-          send='socket.create_connection((sys.argv[1], 7001), 5).sendall(b"I")'
-          until python -c "import socket, sys; $send" "$head"; do sleep 1; done 2> /dev/null
+          ssh "$(ssh rank-0 hostname)" 'cat /tmp/visit >> sky_workdir/outputs/visits && touch /tmp/visited' || exit
         fi
         [ -e outputs/resumed ] || { touch outputs/resumed; sleep 9999; }
       """
@@ -155,6 +155,13 @@ extension ContainerTests {
       try await eventually("rank 1 has logged its start") {
         try await rental.renter.command("job", id, "logs").output.contains("(rank 1) rank 1 of 2")
       }
+      let pod = try await cluster.kubectl("get", "pods", "--namespace", TestCluster.namespace, "--output", "yaml")
+      #expect(pod.contains("priorityClassName: p2pnode") && pod.contains("safe-to-evict"))
+      let drain = await #expect(throws: (any Error).self) {
+        try await cluster.kubectl("drain", "gpu1", "--force", "--delete-emptydir-data", "--timeout", "3s")
+      }
+      #expect("\(String(describing: drain))".contains("disruption budget"))
+      try await cluster.kubectl("uncordon", "gpu1")
       try await cluster.order("cut 2")
       let cutMs = try await rental.renter.client.call(API.status).timeMs
       for leaseID in first.leases {

@@ -8,7 +8,9 @@ package struct AcceleratorName {
   private static let vendors = ["nvidia", "amd"]
   /// Words that tell no models apart.
   private static let fillers = ["tesla", "geforce", "instinct", "mega", "generation"]
-  private static let aliases = ["mi300": "mi300x", "rtx6000": "quadrortx6000", "rtxpro6000wk": "rtxpro6000w"]
+  private static let aliases = [
+    "mi300": "mi300x", "rtx6000": "quadrortx6000", "rtxpro6000wk": "rtxpro6000w", "rtxpro6000ws": "rtxpro6000w",
+  ]
   /// The memory in GB of models that clouds still rent out and the catalogue does not have.
   private static let retiredModels: [String: Int64] = ["k80": 12, "m60": 8, "p4": 8, "p40": 24, "p100": 16, "t4g": 16]
 

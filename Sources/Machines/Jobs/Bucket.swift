@@ -12,6 +12,10 @@ package struct Bucket: Codable, Hashable, Sendable {
     case localFolder
   }
 
+  /// While a task runs, a file is uploaded once it has not changed for so long. A checkpoint that is still being written
+  /// would otherwise stay in the bucket under its temporary name.
+  package static let settlingSeconds: Int64 = 15
+
   /// What the task's file calls it, such as `s3://name/path`.
   package let url: String
   /// Its path for rclone, or the local folder.

@@ -42,6 +42,9 @@ package enum GroupVerdict: Equatable, Sendable {
       self = phases.contains(.running) ? .running : .interrupted
     } else if let rank = statuses.firstIndex(where: { $0 != nil && $0 != 0 }), let status = statuses[rank] {
       self = .ended(status: status, rank: rank)
+    } else if let rank = phases.firstIndex(of: .cancelled), !phases.contains(.running) {
+      // The machine that has reported a failure no longer admits it.
+      self = .lost(.killed, rank: rank)
     } else {
       self = statuses.contains(nil) ? .running : .ended(status: 0, rank: 0)
     }

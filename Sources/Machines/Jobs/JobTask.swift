@@ -106,6 +106,8 @@ package struct JobTask: Codable, Hashable, Sendable {
   package var unattendedMs: Int64?
   /// The time between SIGTERM and SIGKILL; nil for the default.
   package var statedGraceMs: Int64?
+  /// The version of Python that it gets; nil for the image's own.
+  package var python: String?
   /// The width of the terminal from which it was launched; nil without one.
   package var terminalColumns: Int?
 

@@ -78,15 +78,19 @@ package struct MachineScripts: Sendable {
 
   /// Ends what earlier tasks have left running, and deletes their outputs and their variables.
   ///
-  /// - Parameter stalePaths: relative to the working directory.
-  package func prepare(stalePaths: [String]) -> String {
-    let stale = stalePaths.map { ($0 == "." ? places.workdir : "\(places.workdir)/\($0)").shellWord }
+  /// - Parameter inheritance: nil unless the machine has just been taken over.
+  package func prepare(after inheritance: Job.Inheritance?) -> String {
+    let stale = (inheritance?.stalePaths ?? []).map {
+      ($0 == "." ? places.workdir : "\(places.workdir)/\($0)").shellWord
+    }
+    let former = inheritance?.preservesWorkdir == true ? inheritance?.job.map(places.formerWorkdir)?.shellWord : nil
     // This script is in the environment of ssh's own shell. With the brackets, the pattern does not match itself.
     return """
       \(Self.preamble)
       for file in $(grep -ls '\(TaskPlaces.tagVariable)[=]' /proc/[0-9]*/environ); do
         kill -KILL "$(echo "$file" | cut -d / -f 3)" 2> /dev/null
       done
+      \(former.map { "[ -e \($0) ] || mv \(places.workdir.shellWord) \($0)" } ?? "")
       rm -rf \(([places.doneMarker.shellWord, places.profile.shellWord] + stale).joined(separator: " "))
       """
   }
@@ -126,12 +130,19 @@ package struct MachineScripts: Sendable {
     """
   }
 
-  /// Writes the names of a few files that the task has written in its working directory, a line each.
-  package var listWrittenFiles: String {
-    """
-    \(Self.preamble)
-    cd \(places.workdir.shellWord) || exit 0
-    find . -type f -newer \(control)/started ! -path '*/.*' ! -name '*.pyc' 2> /dev/null | head -n 3 | cut -c 3-200
-    """
+  /// Writes the names of a few files in the workspace that `run` has written and that are not fetched, a line each.
+  package func listStrayFiles(outputs: [String]) -> String {
+    let ownFolders =
+      outputs.map { "./\(JobTask.workdir)/\($0)" } + [
+        "./job-*", "./miniconda3", "./sky_templates", "./" + TaskTools.pythonFolder,
+      ]
+    let hidden = ["*/.*", "*/__pycache__"]
+    let skipped = (ownFolders + hidden).map { "-path \($0.shellWord)" }.joined(separator: " -o ")
+    return """
+      \(Self.preamble)
+      cd \(workspace) || exit 0
+      find . \\( \(skipped) \\) -prune -o -type f -newer \(places.runMarker.shellWord) -print 2> /dev/null |
+        head -n 3 | cut -c 3-200
+      """
   }
 }

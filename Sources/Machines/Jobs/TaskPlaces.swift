@@ -20,18 +20,29 @@ package struct TaskPlaces: Sendable {
   /// The script that gives every shell the task's variables.
   let profile: String
 
+  /// The folder in which the machines of a group tell each other how far they are. Tasks like to empty `/dev/shm`.
+  let milestones: String
+  let hostsFile: String
+
   /// - Parameter root: what the machine's paths begin with; empty except in tests.
   package init(attempt: String, root: String = "") {
     self.attempt = attempt
     workspace = root + "/workspace"
     memory = root + "/dev/shm/job-\(attempt)"
+    milestones = root + "/run/job-\(attempt)"
+    hostsFile = root + "/etc/hosts"
     profile = root + "/etc/profile.d/p2pnode-job.sh"
   }
 
   /// The folder with the task's scripts, its log and its exit status.
   package var control: String { "\(workspace)/.job-\(attempt)" }
   package var workdir: String { "\(workspace)/\(JobTask.workdir)" }
+  /// The file that is created when `setup` is finished.
+  var runMarker: String { "\(control)/run-started" }
   var doneMarker: String { "\(workspace)/\(WorkerStream.doneMarker)" }
+
+  /// Where an earlier job's working directory is kept.
+  package func formerWorkdir(ofJob id: String) -> String { "\(workspace)/job-\(id)" }
 
   /// The folder that stands for a bucket. It is in the workspace, so that it can be read after the end of the lease.
   package func folder(of bucket: Bucket) -> String { "\(workspace)/.buckets/\(bucket.key)" }

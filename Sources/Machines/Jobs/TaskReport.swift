@@ -25,6 +25,8 @@ package enum TaskPhase: Equatable, Sendable {
   case ended(status: Int32)
   /// It was stopped with SIGTERM, because its time was over or the renter asked for it.
   case interrupted
+  /// It was stopped with SIGTERM, because it has failed on another machine of its group.
+  case cancelled
   /// It is gone without an exit status.
   case lost(TaskLoss)
 }
@@ -70,6 +72,7 @@ package struct TaskReport: Equatable, Sendable {
   package func phase(start: TaskStart?) -> TaskPhase {
     if process != nil { return .running }
     if facts["status"] == "interrupted" { return .interrupted }
+    if facts["status"] == "cancelled" { return .cancelled }
     if let status = number("status") { return .ended(status: Int32(min(status, 255))) }
     guard has("writable") else { return .early }
     if let former = start?.container ?? facts["started"].flatMap({ $0.isEmpty ? nil : String($0) }) {

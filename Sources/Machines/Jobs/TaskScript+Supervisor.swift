@@ -5,21 +5,30 @@ extension TaskScript {
   /// The seconds between two uploads to a bucket that the machine writes itself.
   private static let uploadSeconds = 60
 
+  /// The watcher's exit status when it has stopped the task because another machine has failed.
+  private static let cancelledStatus = 3
+
   /// The task gets a session of its own, so that `kill 0` does not reach this script and a prompt on `/dev/tty` fails
   /// instead of waiting. The watcher ignores SIGTERM once it has begun to stop the task, so its exit status tells
-  /// whether it has.
+  /// whether it has, and why.
   var supervisor: String {
     """
     \(watcher)
     \(bucketCommands)
     \(keyRestoration)
+    \(group.map { "\($0.definitions)\n\($0.joining)\nrestore_keys 2> /dev/null" } ?? "")
     watch_deadline 2> /dev/null &
     watcher=$!
     run_task() (\(TaskPlaces.tagVariable)=\(places.attempt) exec $(command -v setsid) sh \(control)/task 2>&1)
     download_buckets && run_task 2> /dev/null
     status=$?
     kill $watcher $uploader 2> /dev/null
-    ! wait $watcher 2> /dev/null || status=interrupted
+    wait $watcher 2> /dev/null
+    case $? in
+      0) status=interrupted ;;
+      \(Self.cancelledStatus)) status=cancelled ;;
+      *) [ $status = 0 ] || \(group?.announceFailure ?? "true") ;;
+    esac
     restore_keys 2> /dev/null
     upload_buckets || [ $status != 0 ] || status=1
     for folder in \(memory) \(control); do
@@ -41,8 +50,9 @@ extension TaskScript {
       case $(program "$parent") in sh | bash | dash | zsh | busybox) return 1 ;; esac
     }
     watch_deadline() {
-      deadline=
+      deadline= cause=0
       until [ -n "$deadline" ] && [ "$(date +%s)" -ge "$deadline" ]; do
+        ! \(group?.hasFailed ?? "false") || { cause=\(Self.cancelledStatus); break; }
         sleep 1
         restore_keys
         ! read -r written < \(memory)/deadline || deadline=$written
@@ -60,7 +70,7 @@ extension TaskScript {
         sleep 0.5
       done
       [ -z "$running" ] || kill -KILL $running
-      return 0
+      return $cause
     }
     """
   }
@@ -71,6 +81,7 @@ extension TaskScript {
     return """
       restore_keys() {
         [ -s \(folder)/authorized_keys ] || { mkdir -p -m 700 \(folder) && cp /run/p2pnode/lease/keys \(folder)/authorized_keys; }
+        \(group?.authorization ?? "")
       }
       """
   }
@@ -84,12 +95,13 @@ extension TaskScript {
     }
     let download = commands(direct.filter { $0.bytes > 0 }) { "\($0) \($1)" }
     let written = direct.filter(\.isWritable)
-    let repeated = "while sleep \(Self.uploadSeconds); do upload_buckets; done & uploader=$!"
+    let repeated =
+      "while sleep \(Self.uploadSeconds); do upload_buckets --min-age \(Bucket.settlingSeconds)s; done & uploader=$!"
     return """
       exports=$(cat \(control)/variables)
       uploader=
       copy() { (eval "$exports"; PATH=$PATH:\(control)/bin; exec rclone copyto --quiet "$@"); }
-      upload_buckets() { \(commands(written) { "\($1) \($0)" }); }
+      upload_buckets() { \(commands(written) { "\"$@\" \($1) \($0)" }); }
       download_buckets() { \(download) || return; \(written.isEmpty ? "true" : repeated); }
       """
   }

@@ -20,7 +20,8 @@ package struct TaskScript {
     [ ! -f "$p2pnode_conda" ] || . "$p2pnode_conda"
     set +a
     eval "$P2PNODE_EXPORTS"
-    PATH=$PATH:$3
+    PATH=$3/first:$PATH:$3
+    [ ! -f "$3/activate" ] || . "$3/activate"
     unset P2PNODE_EXPORTS
     p2pnode_step=$1
     cd "$2" || exit
@@ -30,13 +31,18 @@ package struct TaskScript {
 
   let task: JobTask
   let places: TaskPlaces
+  /// Nil on a single machine.
+  let group: GroupScript?
   private let idleMs: Int64
   private let variables: [[String]]
 
   /// - Parameters:
   ///   - idleMs: for how long the machine is to stay after the task.
   ///   - variables: each a name and a value.
-  package init(_ task: JobTask, places: TaskPlaces, idleMs: Int64 = 0, variables: [[String]]) {
+  package init(
+    _ task: JobTask, places: TaskPlaces, group: MachineGroup? = nil, idleMs: Int64 = 0, variables: [[String]]
+  ) {
+    self.group = group.map { GroupScript(group: $0, places: places) }
     self.task = task
     self.places = places
     self.idleMs = idleMs
@@ -45,10 +51,13 @@ package struct TaskScript {
 
   /// The files for ``TaskPlaces/control``, by name.
   package var files: [String: String] {
-    let scripts = [
+    var scripts = [
       "main": main, "supervise": supervisor, "task": steps, "step": Self.bashStep, "variables": exports(variables),
-      "tools": TaskTools(task).installation, "setup": task.setup, "run": task.run, "bin/sudo": TaskTools.sudo,
+      "tools": TaskTools(task).installation(in: places), "setup": task.setup, "run": task.run,
+      "bin/sudo": TaskTools.sudo,
     ]
+    if task.buckets != nil { scripts["bin/first/find"] = TaskTools.find }
+    scripts.merge(group?.files ?? [:]) { $1 }
     return scripts.mapValues { $0 + "\n" }
   }
 
@@ -107,11 +116,21 @@ package struct TaskScript {
           */bash)
             P2PNODE_EXPORTS=$p2pnode_exports "$SHELL" --norc -i \(control)/step "$1" \(workdir) \(control)/bin 3>&2 2> /dev/null
             ;;
-          *) (set -- "$SHELL" "$1"; eval "$p2pnode_exports"; PATH=$PATH:\(control)/bin; exec "$@") ;;
+          *) (set -- "$SHELL" "$1"; eval "$p2pnode_exports"; PATH=\(control)/bin/first:$PATH:\(control)/bin; exec "$@") ;;
         esac
       }
-      \(TaskTools(task).installation.isEmpty ? "" : "step \(control)/tools")
-      step \(control)/setup && step \(control)/run
+      \(TaskTools(task).installation(in: places).isEmpty ? "" : "step \(control)/tools")
+      \(group?.definitions ?? "")
+      \(stages.joined(separator: " && "))
       """
+  }
+
+  /// A machine whose `run` has returned may still serve the others, as Ray's workers do, so all end together.
+  private var stages: [String] {
+    let noteStart = "{ touch \(places.runMarker.shellWord) 2> /dev/null; true; }"
+    let all = [
+      "step \(control)/setup", group?.meet(at: .ready), noteStart, "step \(control)/run", group?.meet(at: .done),
+    ]
+    return all.compactMap { $0 }
   }
 }

@@ -25,10 +25,13 @@ extension Bucket {
   }
 
   /// Adds what a task has written. Nothing is deleted, since a stranger's machine has produced these files.
-  func upload(from outbox: String) async throws {
+  ///
+  /// - Parameter ageSeconds: for how long a file must have been unchanged.
+  func upload(from outbox: String, olderThan ageSeconds: Int64?) async throws {
     guard (try? FileManager.default.contentsOfDirectory(atPath: outbox))?.isEmpty == false else { return }
     try await copying("written") {
-      _ = try await Rclone.run(["copy", "--update", "--exclude", ".~tmp~/", outbox, location])
+      let age = ageSeconds.map { ["--min-age", "\($0)s"] } ?? []
+      _ = try await Rclone.run(["copy", "--update", "--exclude", ".~tmp~/"] + age + [outbox, location])
     }
   }
 

@@ -1,9 +1,13 @@
+import Files
 import Foundation
 import NodeFiles
 import Programs
 
 /// What is sent of a local file or folder.
 struct LocalFiles {
+  /// The sizes of the files that are searched for private keys.
+  private static let keyFileBytes: ClosedRange<Int64> = 100...16_384
+
   /// Below the folder; nil when the source is one file.
   private(set) var names: [String]?
   private(set) var bytes: Int64 = 0
@@ -44,6 +48,24 @@ struct LocalFiles {
     var depth = name.count { $0 == "/" }
     for part in target.split(separator: "/") where part != "." && depth >= 0 { depth += part == ".." ? -1 : 1 }
     return target.hasPrefix("/") || depth < 0
+  }
+
+  /// The paths of the files that have a private key.
+  func privateKeys() -> [String] {
+    let paths = names?.map { "\(source)/\($0)" } ?? [source]
+    return paths.filter { path in
+      guard let bytes = Self.status(path)?.bytes, Self.keyFileBytes.contains(bytes),
+        let content = try? WholeFile.read(path, limit: Int(Self.keyFileBytes.upperBound))
+      else { return false }
+      return Self.hasPrivateKey(String(decoding: content, as: UTF8.self))
+    }
+  }
+
+  /// Whether a text has a key in the format of OpenSSH, PEM or PGP, also inside of JSON.
+  static func hasPrivateKey(_ text: String) -> Bool {
+    // The plain search is much faster, and rules out nearly every file.
+    strstr(text, "PRIVATE KEY") != nil
+      && text.contains(/-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(?:\s|\\n)+[A-Za-z0-9]/)
   }
 
   /// The files and the whole folders that are not sent, apart from git's own and the results of jobs.

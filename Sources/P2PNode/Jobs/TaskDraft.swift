@@ -25,19 +25,24 @@ struct TaskDraft {
     }
     switch requester {
     case .agent:
+      file.resolveSources(with: try options.variables(of: file, environment: [:]))
       (task, variables) = try options.task(from: file, environment: [:])
       guard file.repository == nil, file.storages.isEmpty else {
         throw JobError("an agent's task cannot have buckets, volumes or a repository, since they use your credentials")
       }
       try checkSources(below: FileManager.default.currentDirectoryPath)
     case .user(let isDryRun):
-      (task, variables) = try options.task(from: file, environment: ProcessInfo.processInfo.environment)
+      let environment = ProcessInfo.processInfo.environment
+      file.resolveSources(with: try options.variables(of: file, environment: environment))
+      (task, variables) = try options.task(from: file, environment: environment)
       task.terminalColumns = Terminal.width
       try checkSources(below: "/")
       var sources = TaskSources(variables: variables, isDirect: options.directBuckets, isDryRun: isDryRun)
       try await sources.add(from: file, to: &task)
       warnings = sources.warnings
     }
+    if yaml != nil { warnings += task.provideAsSkyPilot(among: file.classes) }
+    if !options.unchecked { try checkNeeds() }
     try checkPorts()
     try measure(without: client.dataDirectory)
     warnings = Self.warnings(about: file, isFromUser: yaml != nil, options) + warnings
@@ -55,19 +60,32 @@ struct TaskDraft {
     return warnings
   }
 
+  /// Refuses what would fail only after the purchase.
+  private func checkNeeds() throws {
+    guard let (line, reason) = TaskNeeds(task).impossibleLine else { return }
+    throw JobError("the task runs `\(line.excerpt)`, but \(reason). To launch it anyway, add --unchecked")
+  }
+
   /// Lists the files, and requires a disk that has room for them.
   private mutating func measure(without secret: String) throws {
     var workdir: [String]?
+    var privateKeys = variables.filter { LocalFiles.hasPrivateKey($0.value) }.keys.sorted().map { "$" + $0 }
     for mount in task.mounts {
       let files = try LocalFiles(mount.source, without: secret)
       fileCount += files.names?.count ?? 1
       bytes += files.bytes
       leftOut += try files.leftOut()
       if mount.target == JobTask.workdir { workdir = files.names }
+      privateKeys += files.privateKeys()
       guard !files.brokenLinks.isEmpty else { continue }
       warnings.append(
         "These links point outside \(mount.source), and will be broken on the machine: \(files.brokenLinks.excerpt). "
           + "Add their targets to `file_mounts`.")
+    }
+    if !privateKeys.isEmpty {
+      warnings.append(
+        "Warning: this sends a private key to the provider, who can copy it and use it as you: \(privateKeys.excerpt). "
+          + "Leave it out, or make a key for this job and revoke it afterwards.")
     }
     warnings += TaskWarnings.all(for: task, workdir: workdir)
     let dataBytes = bytes + (task.buckets ?? []).map(\.bytes).reduce(0, +)

@@ -17,6 +17,13 @@ extension TaskFile {
     let isWritable: Bool
   }
 
+  /// A local path or a bucket's URL. Which of the two it is may depend on a variable.
+  struct Source {
+    let text: String
+    let target: String
+    let isWritable: Bool
+  }
+
   private static let modes = ["MOUNT", "MOUNT_CACHED", "COPY"]
 
   mutating func readMount(_ node: Node, at target: String) throws {
@@ -57,18 +64,27 @@ extension TaskFile {
       let source = try text(entry, "source")
       let name = source.split(separator: "/").last ?? ""
       add(source: source, at: node.sequence == nil ? target : "\(target)/\(name)", isWritable: isWritable)
-      if isWritable, task.mounts.last?.source == source {
-        warnings.append("\(source) is sent from this computer, and what the task writes to \(target) is not kept.")
-      }
     }
   }
 
   private mutating func add(source: String, at target: String, isWritable: Bool) {
-    if source.contains("://") {
-      storages.append(Storage(target: target, place: .url(source), isWritable: isWritable))
-    } else {
-      task.mounts.append(JobTask.Mount(source: source, target: target))
+    let entry = Source(text: source, target: target, isWritable: isWritable)
+    if source.contains("$") { variableSources.append(entry) } else { add(entry, meaning: source) }
+  }
+
+  /// Sorts the sources that have variables into local paths and buckets.
+  mutating func resolveSources(with values: [String: String]) {
+    for source in variableSources { add(source, meaning: source.text.filled(with: values)) }
+    variableSources = []
+  }
+
+  private mutating func add(_ source: Source, meaning text: String) {
+    guard !text.contains("://") else {
+      return storages.append(Storage(target: source.target, place: .url(source.text), isWritable: source.isWritable))
     }
+    task.mounts.append(JobTask.Mount(source: source.text, target: source.target))
+    guard source.isWritable else { return }
+    warnings.append("\(text) is sent from this computer, and what the task writes to \(source.target) is not kept.")
   }
 
   private func place(of bucket: String, store: Node?) throws -> Storage.Place {

@@ -29,6 +29,8 @@ struct TaskFile {
   var variables: [String: String?] = [:]
   var repository: Repository?
   var storages: [Storage] = []
+  /// The sources that wait for the values of their variables.
+  var variableSources: [Source] = []
   /// What has no meaning here.
   var ignored: Set<String> = []
   /// The accelerators that it names, as it writes them.

@@ -23,6 +23,8 @@ struct TaskSources {
   mutating func add(from file: TaskFile, to task: inout JobTask) async throws {
     if let repository = file.repository, let folder = try await reaching({ try await $0.checkOut(repository) }) {
       task.mounts.insert(JobTask.Mount(source: folder, target: JobTask.workdir), at: 0)
+      // SkyPilot clones on the machine, and build tools ask git for the version.
+      task.mounts.insert(JobTask.Mount(source: folder + "/.git", target: JobTask.workdir + "/.git"), at: 1)
     }
     var buckets: [Bucket] = []
     for storage in file.storages {
@@ -50,10 +52,13 @@ struct TaskSources {
     let folder = "\(cache)/repositories/\(name.short(16))"
     let git = ["env", "GIT_TERMINAL_PROMPT=0", "GIT_ALLOW_PROTOCOL=file:git:http:https:ssh", "git"]
     do {
-      _ = try await BackgroundProgram.run(git + ["init", "--quiet", folder])
+      _ = try await BackgroundProgram.run(git + ["init", "--quiet", "--template=", folder])
       _ = try await BackgroundProgram.run(
         git + ["-C", folder, "fetch", "--quiet", "--depth", "1", "--", url, reference])
-      _ = try await BackgroundProgram.run(git + ["-C", folder, "checkout", "--quiet", "--force", "FETCH_HEAD"])
+      _ = try await BackgroundProgram.run(
+        git + ["-C", folder, "checkout", "--quiet", "--force", "-B", "main", "FETCH_HEAD"])
+      // This file has the URL, which the provider need not know.
+      unlink(folder + "/.git/FETCH_HEAD")
     } catch {
       let message = error.errorOutput.split(whereSeparator: \.isNewline).first.map(String.init) ?? error.reason
       throw JobError("\(reference) of \(url) cannot be checked out: \(message)")

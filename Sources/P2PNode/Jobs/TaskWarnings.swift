@@ -7,7 +7,13 @@ enum TaskWarnings {
   /// - Parameter workdir: the names of the files that are sent to the working directory; nil without one.
   static func all(for task: JobTask, workdir: [String]?) -> [String] {
     [syntaxError(in: task.setup, named: "setup"), syntaxError(in: task.run, named: "run")].compactMap { $0 }
-      + missingScript(in: task, workdir: workdir)
+      + missingScript(in: task, workdir: workdir) + unsharedStorage(in: task)
+  }
+
+  private static func unsharedStorage(in task: JobTask) -> [String] {
+    let written = (task.buckets ?? []).filter(\.isWritable).map(\.url)
+    guard task.machineCount > 1, !written.isEmpty else { return [] }
+    return ["Each machine gets its own copy of \(written.excerpt), and does not see what the others write there."]
   }
 
   private static func syntaxError(in script: String, named name: String) -> String? {

@@ -27,6 +27,7 @@ final class ContainerTools: Sendable {
       ], package: "openssh-sftp-server"),
     Tool(name: "sleep", places: ["sleep"]),
     Tool(name: "rsync", places: ["rsync"], package: "rsync", isCommand: true),
+    Tool(name: "ssh", places: ["ssh"], isCommand: true),
     Tool(name: "scp", places: ["scp"], isCommand: true),
     Tool(name: "dtach", places: ["dtach"], isCommand: true),
   ]

@@ -1,0 +1,83 @@
+import Foundation
+import Jobs
+import NodeAPI
+import Testing
+
+@testable import P2PNode
+
+@Suite("What a SkyPilot task expects")
+struct TaskNeedsTests {
+  private func task(_ setup: String, image: String? = nil) -> JobTask {
+    var task = JobTask()
+    task.setup = setup
+    task.resources[0].gpuClasses = ["h100-sxm-80g"]
+    task.resources[0].image = image
+    _ = task.provideAsSkyPilot(among: FakeNode.network.gpuClasses)
+    return task
+  }
+
+  @Test("a task without an image gets the CUDA toolkit, Python and uv if it uses them")
+  func provided() {
+    let compiling = task("pip install flash-attn")
+    #expect(compiling.resources[0].template == .cuda && TaskTools(compiling).names == ["Python 3.10"])
+    #expect(task("# nvcc is not needed\npip install numpy").resources[0].image == nil)
+    #expect(TaskTools(task("conda create -n a\npip install b")).names == ["conda"])
+
+    let own = task("uv sync || curl https://astral.sh/uv/0.1/install.sh | sh; nvcc a.cu", image: "own")
+    #expect(own.resources[0].image == "own" && TaskTools(own).names == ["uv"])
+  }
+
+  @Test("what no container can do is found, unless the task may skip it")
+  func impossible() {
+    let scripts = [
+      "sudo snap install go", "docker run a", "ibstat", "ibstat || true", "if a; then\n  docker run b\nfi",
+    ]
+    #expect(scripts.map { TaskNeeds(task($0)).impossibleLine != nil } == [true, true, true, false, false])
+  }
+
+  @Test("package lists are updated before a task installs a package")
+  func packageLists() throws {
+    let machine = try LocalMachine()
+    let apt = try machine.top.write("#!/bin/sh\necho \"$1\"\n", to: "bin/apt-get")
+    chmod(apt, 0o755)
+    #expect(try machine.perform(setup: "sudo apt-get install -y cowsay", run: "").log == "update\ninstall\n")
+  }
+
+  @Test("sudo runs a shell on its input, and another user's command as that user")
+  func sudo() throws {
+    let machine = try LocalMachine()
+    #expect(try machine.perform(run: "echo 'echo piped' | sudo -s").log == "piped\n")
+    guard getuid() == 0 else { return }
+    #expect(try LocalMachine().perform(run: "cd /; sudo -u nobody /usr/bin/id -un").log == "nobody\n")
+  }
+
+  @Test("a variable can name a bucket or a local folder")
+  func variableSources() throws {
+    var file = TaskFile(classes: FakeNode.network.gpuClasses)
+    try file.read(Array("file_mounts:\n  /data: {source: '${BUCKET}'}\n  /code: $CODE".utf8))
+    file.resolveSources(with: ["BUCKET": "s3://sets", "CODE": "/usr"])
+    #expect(file.storages == [.init(target: "/data", place: .url("${BUCKET}"), isWritable: true)])
+    #expect(file.task.mounts.map(\.target) == ["/code"])
+  }
+
+  @Test("a private key is found by its content, and code that only names one is not")
+  func privateKeys() throws {
+    let directory = try TemporaryDirectory()
+    let header = "-----BEGIN OPENSSH " + "PRIVATE KEY-----"
+    let filler = String(repeating: "A", count: 100)
+    let key = try directory.write("\(header)\n\(filler)\n", to: "deploy")
+    _ = try directory.write("HEADER = \"\(header)\"\n# \(filler)\n", to: "parser.py")
+    #expect(try LocalFiles(directory.path, without: "/none").privateKeys() == [key])
+  }
+
+  @Test("a job is named after its last command, and SkyPilot's name for a workstation GPU is known")
+  func names() {
+    var job = Job(id: "", task: JobTask(), createdMs: 0, results: "")
+    job.task.run = "if true; then\n  python train.py\nfi\n# the end\n"
+    #expect(JobDocument(job).name == "python train.py")
+    let workstation = NetworkDocument.GPUClassDocument(
+      id: "rtxpro6000w-96g", vendor: "NVIDIA", model: "RTX PRO 6000 Workstation", interface: "PCIe", vramMib: 1,
+      boardPowerWatts: 1)
+    #expect(AcceleratorName("RTXPRO6000WS").matches(among: [workstation]) == [workstation.id])
+  }
+}
