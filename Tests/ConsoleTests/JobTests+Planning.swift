@@ -80,6 +80,7 @@ extension JobTests {
     earlier.machines[0].keptUntilMs = start + hour
     var job = running(id: "b")
     job.machines = []
+    job.predecessor = earlier.id
     let machine = try #require(job.inheritedMachine(from: earlier, now: now))
     #expect(machine.inheritance?.stalePaths == ["outputs"] && job.mark(on: machine) == nil)
     job.machines = [machine]
@@ -96,6 +97,51 @@ extension JobTests {
     }
     job.task.resources[0].image = "other"
     #expect(job.inheritedMachine(from: earlier, now: now).map(job.mark) == "b", "another image needs a new container")
+  }
+
+  @Test("jobs that share a lease split its bill, and a job from the queue finds none of the other's files")
+  func sharedBill() throws {
+    let now = start + hour / 4
+    var first = running(earlyEnd: .used)
+    first.machines[0].leases[0].costMicros = 2_000_000
+    #expect(first.spentMicros == 8_400_000, "all that is bought counts while it runs")
+    first.machines[0].leftMs = now
+    first.machines[0].keptUntilMs = start + hour
+    var second = running(id: "b")
+    second.machines = [try #require(second.inheritedMachine(from: first, now: now))]
+    #expect(second.machines[0].inheritance?.stalePaths == ["."])
+
+    second.machines[0].leftMs = now + hour / 4
+    second.machines[0].update(FakeNode.lease(.ended) { $0.costMicros = 4_100_000 })
+    #expect([first.spentMicros, second.spentMicros] == [2_000_000, 2_100_000])
+  }
+
+  @Test("a booking that is stopped before its start costs its window, unless it is billed by use")
+  func stoppedBooking() {
+    let costs = [EarlyEndDocument.window, .used].map { earlyEnd in
+      var job = running(earlyEnd: earlyEnd)
+      job.machines[0].leases[0].costMicros = 8_400_000
+      job.machines[0].leftMs = start - 1
+      return [job.spentMicros, job.machines[0].leases[0].isCheaperToEndAtItsStart(now: start - 1) ? 1 : 0]
+    }
+    #expect(costs == [[8_400_000, 0], [0, 1]])
+  }
+
+  @Test("a job waits for the files of a task that may have finished, however recently it has seen it")
+  func waitingForFiles() {
+    func waitMs(_ reason: LeaseDocument.Ending.Reason, fault: LeaseDocument.Ending.Party) -> Int64 {
+      let lease = FakeNode.lease(.ended) {
+        $0.setup = .init()
+        $0.setup?.unattended = true
+        $0.terms = ProviderTermsDocument(requiresCover: false, creditMicros: 0, earlyEnd: nil, payments: [])
+        $0.terms?.unattendedKeepMs = hour
+        $0.ending = .init(timeMs: 0, by: .provider, fault: fault, reason: reason)
+      }
+      return lease.waitForFiles(lastAnswerMs: 0, patienceMs: 2 * Self.minute, now: 0).untilMs
+    }
+    #expect(waitMs(.givenUp, fault: .renter) == hour)
+    #expect(waitMs(.unpaid, fault: .renter) == 2 * Self.minute)
+    #expect(waitMs(.notPrepared, fault: .provider) == 10_000)
   }
 
   @Test("only a provider's own failure counts against it")

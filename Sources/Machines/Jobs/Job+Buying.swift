@@ -107,11 +107,12 @@ extension Job {
 
   // MARK: Requests
 
-  /// The request for the first step on a new machine.
+  /// The request for the first step on a new machine. A job books nothing for later, so that waiting is free.
   package var machineRequest: PurchaseRequest {
     var request = PurchaseRequest(machines: task.resources.map(\.request), durationMs: min(task.stepMs, task.workMs))
     request.count = Int64(task.machineCount)
     request.workMs = workLeftMs
+    request.startsNow = true
     request.near = task.near
     request.avoidedProviders = avoided.sorted()
     // The job authorizes that itself, after its trial period.

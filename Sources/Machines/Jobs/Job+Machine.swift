@@ -1,5 +1,4 @@
 import NodeAPI
-import Purchasing
 
 extension Job {
   /// One machine of a group: leases that follow each other.
@@ -49,6 +48,8 @@ extension Job {
     package var wasRenterAbsent: Bool?
     /// Whether the task has left its disk full.
     package var isDiskFull: Bool?
+    /// Whether the task has left no outputs, but other files that may be its results.
+    package var hasStrayResults: Bool?
     /// Until when it is kept after the job, for a shell or the next launch; nil if it is not kept.
     package var keptUntilMs: Int64?
     /// Whether its leases were ended, or have passed to another job.
@@ -97,24 +98,6 @@ extension Job {
     /// For how long the job had it; 0 until it is left.
     var usedMs: Int64 { max(0, min(leftMs ?? 0, endMs) - sinceMs) }
 
-    /// The most that the job is charged for it.
-    var costMicros: Int64 {
-      let costs = members.flatMap { member in
-        member.leases.enumerated().map { cost(of: $1, isInherited: $0 < inheritance?.leaseCount ?? 0) }
-      }
-      return costs.reduce(0, +)
-    }
-
-    private func cost(of lease: LeaseDocument, isInherited: Bool) -> Int64 {
-      if isInherited, !lease.isBilledByUse { return 0 }
-      let isRestFree = problem != nil || lease.isBilledByUse || lease.ending?.by == .provider
-      let stopMs = [lease.ending?.timeMs, leftMs, lease.endMs].compactMap { $0 }.min() ?? lease.endMs
-      let from = isInherited ? max(lease.startMs, sinceMs) : lease.startMs
-      let until = isRestFree ? stopMs : lease.endMs
-      guard from > lease.startMs || until < lease.endMs else { return lease.totalMicros }
-      return Billing.micros(hourly: lease.priceMicros * lease.gpus, for: max(0, until - from).roundedUp(to: 1000))
-    }
-
     /// Adds the leases of one step, one for each machine.
     ///
     /// - Parameter successors: for each lease that is extended, the id of its extension.
@@ -130,13 +113,16 @@ extension Job {
       members = all
     }
 
-    /// Takes the terms and the end from the node's present document of one of its leases.
+    /// Takes the terms, the end and the cost from the node's present document of one of its leases.
     package mutating func update(_ lease: LeaseDocument) {
       for rank in members.indices {
         guard let index = members[rank].leases.firstIndex(where: { $0.id == lease.id }) else { continue }
         members[rank].leases[index].terms = lease.terms
         members[rank].leases[index].earlyEnd = lease.earlyEnd
         members[rank].leases[index].ending = lease.ending
+        members[rank].leases[index].state = lease.state
+        members[rank].leases[index].costMicros = lease.costMicros
+        members[rank].leases[index].isCostFinal = lease.isCostFinal
       }
     }
 
@@ -173,5 +159,5 @@ extension Job {
 
 extension LeaseDocument {
   /// Whether ending it early saves the rest.
-  fileprivate var isBilledByUse: Bool { earlyEnd.map { $0 == .used } ?? (terms?.earlyEnd == .timeUsed) }
+  var isBilledByUse: Bool { earlyEnd.map { $0 == .used } ?? (terms?.earlyEnd == .timeUsed) }
 }

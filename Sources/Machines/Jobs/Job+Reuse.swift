@@ -5,6 +5,8 @@ import Purchasing
 extension Job {
   /// What a job has taken over with an earlier job's machine.
   package struct Inheritance: Codable, Hashable, Sendable {
+    /// The earlier job's id; nil in the files of earlier versions.
+    package let job: String?
     /// The image that the container runs, and its ``Job/mark(on:)``.
     let image: String?
     let mark: String?
@@ -12,6 +14,10 @@ extension Job {
     package let sinceMs: Int64
     /// How many of each member's leases the earlier job had bought.
     let leaseCount: Int
+    /// What earlier jobs have paid for those leases; nil if the ledger has not stated it.
+    let paidMicros: Int64?
+    /// Whether the earlier job's working directory is moved aside, because its results may be in there.
+    package let preservesWorkdir: Bool?
     /// What to delete first, relative to the working directory. An old checkpoint must not pass for this job's.
     package let stalePaths: [String]
     /// How many programs of earlier tasks the kernel has killed in the container for lack of memory.
@@ -20,11 +26,13 @@ extension Job {
 
   /// The longest that a machine which is billed by use waits for a corrected task.
   private static let longestRetryMs: Int64 = 300_000
-  /// The time that a new job needs on a machine to buy its next step, beyond the grace period.
+  /// The time that a new job needs to take over a machine and buy its next step, beyond the grace period.
   private static let handoverMs: Int64 = 15_000
 
   /// Until when the last machine is kept, now that the task is over; nil if it is given back at once.
-  package func keepingEndMs(after state: State, now: Int64, slotMs: Int64) -> Int64? {
+  ///
+  /// - Parameter isAwaited: whether a queued job could use it.
+  package func keepingEndMs(after state: State, isAwaited: Bool = false, now: Int64, slotMs: Int64) -> Int64? {
     guard let machine = machines.last, now < machine.endMs else { return nil }
     let remainingMs = machine.endMs - now
     let keptMs: Int64
@@ -38,7 +46,8 @@ extension Job {
     } else {
       keptMs = remainingMs
     }
-    return keptMs > 0 ? now + min(keptMs, remainingMs) : nil
+    let longestMs = max(keptMs, isAwaited ? Self.handoverMs : 0)
+    return longestMs > 0 ? now + min(longestMs, remainingMs) : nil
   }
 
   /// What the expected work costs on a machine that was taken over.
@@ -47,30 +56,48 @@ extension Job {
     return Billing.micros(hourly: machine.hourlyMicros, for: machine.isBilledByUse ? task.workMs : missingMs)
   }
 
-  /// The machine that an earlier job keeps, as this job would have it; nil if there is none that suits the task.
-  package func inheritedMachine(from earlier: Job, now: Int64) -> Machine? {
-    guard let kept = earlier.machines.last, !kept.isReleased, now < kept.keptUntilMs ?? 0, earlier.token == token,
-      kept.members.count == task.machineCount, kept.endMs - now > task.graceMs + Self.handoverMs,
-      let lease = kept.leases.last
+  /// Of the machines that earlier jobs keep, the one that its plan has named, or else the one with the most time left.
+  package func bestInheritedMachine(from earlier: [Job], now: Int64) -> Machine? {
+    let machines = earlier.compactMap { inheritedMachine(from: $0, now: now) }
+    let affordable = machines.filter { expectedMicros(onInherited: $0) <= budgetMicros }
+    return affordable.first { $0.inheritance?.job == predecessor } ?? affordable.max { $0.endMs < $1.endMs }
+  }
+
+  /// The kind of machine as which it could use an earlier job's last machine; nil if that does not suit the task.
+  func resources(onMachineOf earlier: Job) -> JobTask.Resources? {
+    guard wantsNewMachine != true, earlier.token == token, let kept = earlier.machines.last,
+      kept.members.count == task.machineCount, let lease = kept.leases.last
     else { return nil }
     let figures = lease.machine ?? MachineDocument(gpus: lease.gpus)
     let suitable = task.resources.filter { kind in
       kind.gpuClasses.contains(lease.gpuClass) && kind.gpus == lease.gpus && kind.request.accepts(figures)
         && kind.request.unknownSizes(of: figures).isEmpty && lease.priceMicros * lease.gpus <= kind.hourlyMicros ?? .max
     }
-    guard let resources = suitable.min(by: { $0.rank < $1.rank }) else { return nil }
+    return suitable.min { $0.rank < $1.rank }
+  }
+
+  /// The machine that an earlier job keeps, as this job would have it; nil if there is none that suits the task.
+  package func inheritedMachine(from earlier: Job, now: Int64) -> Machine? {
+    guard let kept = earlier.machines.last, !kept.isReleased, now < kept.keptUntilMs ?? 0,
+      kept.endMs - now > task.graceMs + Self.handoverMs, let resources = resources(onMachineOf: earlier)
+    else { return nil }
 
     var machine = Machine(resources: resources, stepMs: kept.stepMs)
     machine.members = kept.members.map { former in
       var member = Member()
-      member.leases = former.leases.filter { now < $0.endMs }
+      member.leases = former.leases.filter { kept.leftMs ?? now < $0.endMs }
       return member
     }
     machine.hasStatedDisk = true
-    let keepsWorkdir = earlier.task.workdirSource == task.workdirSource && kept.isDiskFull != true
+    let leases = machine.members.flatMap(\.leases)
+    // Only a launch that is meant as another try may find what an earlier task has written.
+    let isRetry = sweep == nil && predecessor == earlier.id
+    let keepsWorkdir = isRetry && earlier.task.workdirSource == task.workdirSource && kept.isDiskFull != true
     machine.inheritance = Inheritance(
-      image: kept.resources.image, mark: earlier.mark(on: kept), group: earlier.groupName, sinceMs: now,
-      leaseCount: machine.leases.count,
+      job: earlier.id, image: kept.resources.image, mark: earlier.mark(on: kept), group: earlier.groupName,
+      sinceMs: now, leaseCount: machine.leases.count,
+      paidMicros: leases.allSatisfy { $0.costMicros != nil } ? kept.cost(of: leases) : nil,
+      preservesWorkdir: !keepsWorkdir && kept.hasStrayResults == true && kept.isDiskFull != true,
       stalePaths: keepsWorkdir ? Set(earlier.task.outputs + task.outputs).sorted() : ["."])
     if let unattendedMs = task.unattendedMs, unattendedMs > task.stepMs || kept.plannedMs != nil {
       let plannedMs = plannedMs(stepMs: kept.stepMs, preparationMs: 0)

@@ -27,6 +27,14 @@ package struct Job: Codable, Hashable, Sendable {
   package var firstProvider: String?
   /// The earlier job whose machine it takes over, if that is still there.
   package var predecessor: String?
+  /// Whether it takes over no machine at all.
+  package var wantsNewMachine: Bool?
+  /// The name under which it is listed, limited and stopped with other jobs.
+  package var sweep: String?
+  /// It starts only while fewer jobs of its sweep have a machine.
+  package var maximumRunning: Int?
+  /// Whether it waits for its first machine, and is not buying one. Its state is then ``State/buying``.
+  package var isQueued: Bool?
   /// Whether its results began as a copy of an earlier job's.
   package var isResumed: Bool?
   /// Until when the renter has asked it to run unattended, after the launch.
@@ -52,7 +60,7 @@ package struct Job: Codable, Hashable, Sendable {
     self.results = results
   }
 
-  /// The most that its leases can be charged.
+  /// What its leases have cost. A machine that it still has counts with all the time that is bought.
   package var spentMicros: Int64 { machines.map(\.costMicros).reduce(0, +) }
 
   /// For how long the task has run on the machines that it has left.

@@ -3,10 +3,10 @@ import NodeAPI
 extension JobDocument {
   /// What is shown of a job.
   package init(_ job: Job) {
-    // The lines before the last usually only prepare the shell.
-    let lastCommand = job.task.run.replacing("\\\n", with: "").split(whereSeparator: \.isNewline).last
-    let name = job.task.name.isEmpty ? String(lastCommand ?? "") : job.task.name
+    let name = job.task.name.isEmpty ? job.task.mainCommand : job.task.name
     self.init(id: job.id, name: name, state: State(name: job.state.rawValue), createdMs: job.createdMs)
+    isQueued = job.isQueued == true && !job.state.isOver ? true : nil
+    sweep = job.sweep
     note = job.note
     currency = job.currency
     results = job.results
@@ -18,5 +18,16 @@ extension JobDocument {
     providers = job.machines.compactMap(\.leases.first?.counterparty)
     leases = job.machines.flatMap(\.members).flatMap(\.leases).map(\.id)
     boughtUntilMs = job.machines.last.flatMap { $0.isReleased || $0.leases.isEmpty ? nil : $0.endMs }
+  }
+}
+
+extension JobTask {
+  /// The last command of `run`. Those before it usually only prepare the shell.
+  fileprivate var mainCommand: String {
+    let lines = run.replacing("\\\n", with: "").split(whereSeparator: \.isNewline)
+    let commands = lines.map { $0.drop(while: \.isWhitespace) }.filter { line in
+      line.wholeMatch(of: /(?:|#.*|fi|done|esac|else|wait|EOF|;;|[)}])\s*/) == nil
+    }
+    return String(commands.last ?? "")
   }
 }

@@ -42,3 +42,24 @@ package enum MachineOutcome: Equatable, Sendable {
       }
   }
 }
+
+extension LeaseDocument {
+  /// How long a machine that has failed gets to open the files of its lease, in milliseconds.
+  private static let briefWaitMs: Int64 = 10_000
+
+  /// Until when a job waits for the files of a lease that is over, which tell how its task has ended.
+  ///
+  /// - Parameter lastAnswerMs: when the machine last said that the task runs; nil if the runner has started since.
+  /// - Returns: also whether the task may have finished unseen, so that running it again could repeat all of it.
+  package func waitForFiles(lastAnswerMs: Int64?, patienceMs: Int64, now: Int64) -> (untilMs: Int64, isUnseen: Bool) {
+    guard ending?.fault != .provider else { return (now + Self.briefWaitMs, false) }
+    let stopMs = ending?.timeMs ?? endMs
+    let wasAway = lastAnswerMs.map { stopMs - $0 > 2 * patienceMs } ?? true
+    // That is how a provider ends an unattended lease whose task is done.
+    let mayBeDone = ending?.reason == .givenUp
+    guard setup?.unattended == true, let keepMs = terms?.unattendedKeepMs, wasAway || mayBeDone else {
+      return (now + patienceMs, false)
+    }
+    return (stopMs + keepMs, true)
+  }
+}

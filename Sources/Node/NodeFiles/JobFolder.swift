@@ -44,12 +44,20 @@ package struct JobFolder: Sendable {
   package var isDone: Bool { !has("private/secrets") }
   package var isToStop: Bool { has("stop") }
   package var isToRelease: Bool { has("release") }
+  /// Whether the machine that the job has kept is being given back, or has passed to another job.
+  package var isMachineClaimed: Bool { has("claim") }
 
   package var runner: BackgroundCommand { BackgroundCommand(["job", id, "run"], lockedIn: file(""), for: directory) }
 
-  /// Starts the runner, unless one runs or none is needed.
-  package func resume() throws {
-    if !isDone { try runner.start() }
+  /// Starts the runner, unless one runs or none is needed. The runner of a queued job is started by the job ahead of it.
+  ///
+  /// - Parameter queue: the present one, if the caller has read it already.
+  package func resume(in queue: JobQueue? = nil) throws {
+    guard !isDone else { return }
+    let job = try job()
+    let mayWait = job.isQueued == true && !job.state.isOver && !isToStop
+    if mayWait, (queue ?? OpenJobs(in: directory).queue).jobsAhead(of: job) > 0 { return }
+    try runner.start()
   }
 
   /// Tells the runner to stop the job, or to give back the machine of one that is over.

@@ -58,40 +58,6 @@ struct LaunchCommand: ReportingCommand {
   }
 }
 
-/// `p2pnode jobs`.
-struct JobsCommand: ReportingCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "jobs", abstract: "List your jobs, newest first.")
-
-  @OptionGroup var data: DataOption
-  @Flag(help: "Print one JSON document.") var json = false
-
-  func perform() async throws {
-    let notResumed = JobFolder.resumeAll(in: data.directory)
-    let listing = JobsDocument(in: data.directory)
-    for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
-      Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
-    }
-    let jobs = listing.jobs
-    try show(
-      jobs, asJSON: json, jobs.isEmpty ? "No jobs yet. To start one, see: p2pnode launch --help" : Self.table(jobs))
-  }
-
-  static func table(_ jobs: [JobDocument]) -> String {
-    var table = TextTable(
-      ["JOB", "STATE", .init("SPENT", .decimal), .init("AT MOST", .decimal), "MACHINE", "TOKEN", "NAME"],
-      spare: ["MACHINE"])
-    for job in jobs {
-      let amounts = [job.spentMicros, job.budgetMicros].map { Market.Decimal.format(micros: $0) }
-      table.append(
-        ([job.id, job.state.rawValue] + amounts + [job.host ?? "", job.token ?? "", String(job.name.prefix(24))]).map {
-          .init($0)
-        })
-    }
-    return table.render(colours: Terminal.showsColours(.output), width: Terminal.width)
-  }
-}
-
 /// `p2pnode job ID`.
 struct JobCommand: ReportingCommand {
   static let configuration = CommandConfiguration(

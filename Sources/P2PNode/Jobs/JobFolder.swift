@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Jobs
 import NodeFiles
+import Programs
 import WorkerProtocol
 
 /// What commands and the runner change in a job's folder.
@@ -52,6 +53,10 @@ extension JobFolder {
 
   func create(_ job: Job, secrets: Secrets) throws {
     try Folder.create(file("private/sent"))
+    do { try captureFiles(of: job.task) } catch {
+      try Program.remove(file(""))
+      throw error
+    }
     try FileManager.default.createDirectory(atPath: job.results, withIntermediateDirectories: true)
     // Neither git nor the next job takes them along.
     try Data("*\n".utf8).write(
@@ -67,9 +72,12 @@ extension JobFolder {
   func stop() async throws {
     let job = try job()
     try requestStop()
-    guard job.state.isOver else { return try await wait(seconds: Self.stopSeconds + Int(job.task.graceMs / 1000)) }
-    try await wait(seconds: Self.stopSeconds) { _ in isDone }
+    guard job.state.isOver else { return try await waitUntilStopped() }
+    try await wait(seconds: Self.stopSeconds) { $0.machines.last?.isReleased != false }
   }
+
+  /// Waits a while for a job that has been told to stop.
+  func waitUntilStopped() async throws { try await wait(seconds: Self.stopSeconds + Int(job().task.graceMs / 1000)) }
 
   func wishes() throws -> Wishes { try wishesFile.load() ?? Wishes() }
 
@@ -78,14 +86,13 @@ extension JobFolder {
     var wishes = try wishes()
     change(&wishes)
     try wishesFile.save(wishes)
+    // A job that is behind others has no runner yet, and only a runner writes the job.
+    try runner.start()
     try await wait(seconds: Self.stopSeconds) { job in
       let hasBudget = wishes.budgetMicros ?? job.budgetMicros == job.budgetMicros
       return job.state.isOver || (hasBudget && wishes.unattendedUntilMs == job.unattendedUntilMs)
     }
   }
-
-  /// Whether the machine that the job has kept is being given back, or has passed to another job.
-  var isMachineClaimed: Bool { has("claim") }
 
   /// Takes the right to the machine that the job has kept. Its own runner and a new job may both want it.
   ///
@@ -110,12 +117,13 @@ extension JobFolder {
   /// - Returns: why each of the other unfinished jobs cannot continue.
   static func resumeAll(in directory: DataDirectory) -> [String] {
     var problems: [String] = []
+    let queue = OpenJobs(in: directory).queue
     for folder in all(in: directory) where !folder.isDone {
       do {
         guard access(try folder.job().results, W_OK) == 0 else { continue }
         // A runner has no terminal on which to report that it cannot start.
         _ = try folder.secretsFile.load()
-        try folder.resume()
+        try folder.resume(in: queue)
       } catch {
         problems.append("\(error)")
       }

@@ -6,64 +6,16 @@ import NodeClient
 import NodeFiles
 import WorkerProtocol
 
-/// Getting a machine for a job, and more time on it.
+/// Buying a machine for a job, and more time on it.
 extension JobRunner {
-  /// How long a job waits for a machine to come on sale.
-  private static let longestSearch = Duration.seconds(3600)
   /// The time between two attempts to buy planned hours that were not for sale or not covered.
   private static let purchaseAheadRetryMs: Int64 = 60_000
 
   /// How to continue a job that has ended before its task.
   var resumeAdvice: String { "To continue from its outputs, launch it again with --resume \(job.id)" }
 
-  func findMachine() async throws {
-    guard job.machines.count(where: { !$0.hasRun }) < Job.mostFalseStarts else {
-      throw JobError("the task failed to start on \(Job.mostFalseStarts) machines; see the log for details")
-    }
-    observed = Observations()
-    // Before anything is bought, so that the download costs nothing.
-    for bucket in job.task.buckets ?? [] where bucket.route != .direct {
-      if job.machines.isEmpty { try tell("copying \(bucket.url)") }
-      try await bucket.refreshLocalCopy()
-    }
-    if job.machines.isEmpty, try await takeOverMachine() { return }
-
-    let deadline = SuspendingClock.now + Self.longestSearch
-    while !folder.isToStop {
-      try followWishes()
-      let found = try await client.call(API.planPurchase, body: job.machineRequest)
-      if try await buyMachine(among: found.plans) { return }
-      guard SuspendingClock.now < deadline else {
-        throw JobError("no suitable machine became available within an hour")
-      }
-      let reason = found.reason.map { " (\($0))" } ?? ""
-      try tell("waiting for a machine to become available\(reason)", .buying)
-      try await Task.sleep(for: .seconds(10))
-    }
-    try tell("stopped", .stopped)
-  }
-
-  /// - Returns: whether the job now has the machine that its plan has named.
-  private func takeOverMachine() async throws -> Bool {
-    guard let id = job.predecessor, job.bids == 0 else { return false }
-    let earlier = JobFolder(id, in: folder.directory)
-    guard var inherited = try await job.inheritedMachine(from: earlier.job(), now: now()),
-      try earlier.claimMachine(for: job.id)
-    else {
-      try tell("the machine of job \(id) is no longer available")
-      return false
-    }
-    let lease = try await owner.call(API.lease, inherited.leases[0].id)
-    if lease.setup?.image == inherited.resources.image {
-      inherited.inheritance?.outOfMemoryKills = lease.outOfMemoryKills
-    }
-    job.machines.append(inherited)
-    try tell("reusing the machine of job \(id): \(hosts)", .starting)
-    return true
-  }
-
   /// - Returns: whether it has bought one.
-  private func buyMachine(among steps: [PurchasePlan]) async throws -> Bool {
+  func buyMachine(among steps: [PurchasePlan]) async throws -> Bool {
     let slotMs = try await client.call(API.network).slotMs
     let shown = steps.filter { job.bids == 0 && $0.terms.provider == job.firstProvider }
     var isBudgetUsedUp = !steps.isEmpty
@@ -177,7 +129,9 @@ extension JobRunner {
   private func buy(_ order: PurchaseOrder) async throws -> Bool {
     job.purchase = order
     job.bids += 1
+    let wasQueued = job.isQueued.take() == true
     try folder.save(job)
+    if wasQueued { try advanceQueue() }
     return try await concludePurchase()
   }
 
@@ -199,6 +153,7 @@ extension JobRunner {
     job.bid = nil
     guard let lease = leases.first else {
       if machine.leases.isEmpty { job.machines.removeLast() }
+      if job.machines.isEmpty { job.isQueued = true }
       try folder.save(job)
       // 422: the hours of an earlier version's bid have passed meanwhile.
       if let refusal, refusal.status != 422 { throw NodeClientError.problem(refusal) }

@@ -7,21 +7,14 @@ import Programs
 
 /// The end of a job's time on a machine: stopping the task, fetching what it has left, and saying what has happened.
 extension JobRunner {
-  /// How long a machine may take to close a lease and open it for fetching, in milliseconds.
-  private static let reopeningMs: Int64 = 10_000
-
   /// What became of the task in a lease that is over. It may have ended while this node was off.
   ///
   /// - Returns: nil if only this rank is finished, and the others still run.
   func outcome(afterEndOf lease: LeaseDocument, rank: Int) async throws -> MachineOutcome? {
     let unfinished = MachineOutcome(unfinishedIn: lease)
     guard machine.hasTask else { return unfinished }
-    let endMs = lease.ending?.timeMs ?? lease.endMs
-    // The machine may have a night's work, which is worth waiting for. Otherwise the outputs here are recent.
-    let wasAway = observed.lastAnswerMs.map { endMs - $0 > 2 * job.task.patienceMs } ?? true
-    let keepMs = lease.setup?.unattended == true ? lease.terms?.unattendedKeepMs : nil
-    let isWorthWaiting = wasAway && keepMs != nil && lease.ending?.fault != .provider
-    let deadlineMs = isWorthWaiting ? endMs + (keepMs ?? 0) : try await now() + Self.reopeningMs
+    let (deadlineMs, isUnseen) = lease.waitForFiles(
+      lastAnswerMs: observed.lastAnswerMs, patienceMs: job.task.patienceMs, now: try await now())
 
     while !folder.isToStop {
       do {
@@ -37,7 +30,7 @@ extension JobRunner {
       } catch let error as JobError {
         try Task.checkCancellation()
         guard try await now() < deadlineMs else { break }
-        if isWorthWaiting {
+        if isUnseen {
           try await tell("waiting for the provider, who keeps the outputs until \(time(deadlineMs))")
         }
         observed.trouble = (.now, error.description)
@@ -45,7 +38,7 @@ extension JobRunner {
       }
     }
     guard !folder.isToStop else { return .stopped }
-    guard isWorthWaiting else { return unfinished }
+    guard isUnseen else { return unfinished }
     return .failed("the provider no longer keeps the task's files, so its result is unknown. \(resumeAdvice)")
   }
 
@@ -111,7 +104,7 @@ extension JobRunner {
     let deadline = SuspendingClock.now + .milliseconds(isPatient ? job.task.patienceMs : 0)
     while true {
       do {
-        try await fetchOutputs(showsProgress: true)
+        try await fetchOutputs(isLast: true)
         return nil
       } catch let error as JobError {
         // While the node is off nothing can be fetched, and that must not end the job.
@@ -146,9 +139,20 @@ extension JobRunner {
       if job.task.buckets?.isEmpty == false { sentences.append("Files for buckets are kept in \(job.outbox).") }
     } else {
       try Program.remove(job.outbox)
-      if state == .succeeded, let missing = await missingOutputs() { sentences.append(missing) }
+      if state == .succeeded, let missing = missingOutputs { sentences.append(missing) }
+      if machine.hasRun, let notice = await strayFileNotice() {
+        machine.hasStrayResults = !job.hasResults
+        sentences.append(notice)
+      }
+      openJobs.refresh()
+      let isAwaited = openJobs.queue.awaitsMachine(of: job)
+      if isAwaited, machine.hasStrayResults == true {
+        sentences.append(
+          "If a queued job takes the machine, they move to \(shells[0].places.formerWorkdir(ofJob: job.id)).")
+      }
       if machine.members.allSatisfy({ $0.leases.last?.ending == nil }) {
-        keptUntilMs = try await job.keepingEndMs(after: state, now: now, slotMs: client.call(API.network).slotMs)
+        let slotMs = try await client.call(API.network).slotMs
+        keptUntilMs = job.keepingEndMs(after: state, isAwaited: isAwaited, now: now, slotMs: slotMs)
       }
     }
     if let keptUntilMs {
@@ -167,13 +171,17 @@ extension JobRunner {
   }
 
   /// What to say about a task that has succeeded without a result; nil if it has one.
-  private func missingOutputs() async -> String? {
+  private var missingOutputs: String? {
     let writesToBucket = job.task.buckets?.contains(where: \.isWritable) == true
     guard !job.hasResults, !writesToBucket, !job.task.run.isEmpty else { return nil }
-    let nothing = "It wrote nothing to \(job.task.outputs.joined(separator: " or ")), so there are no outputs."
-    guard let written = try? await shells[0].writtenFiles(), !written.isEmpty else { return nothing }
-    return "\(nothing) It did write \(written.joined(separator: ", ")) in ~/\(JobTask.workdir) on \(hosts). "
-      + "Use --outputs to choose what to download."
+    return "It wrote nothing to \(job.task.outputs.joined(separator: " or ")), so there are no outputs."
+  }
+
+  /// What to say about files that the task has written and that are not downloaded; nil if there are none.
+  func strayFileNotice() async -> String? {
+    guard let names = try? await shells[0].strayFiles(), !names.isEmpty else { return nil }
+    return "It wrote files that are not downloaded, such as \(names.joined(separator: ", ")). Copy them from "
+      + "\(machine.leases.last?.host ?? hosts):/workspace within an hour of the lease's end, and use --outputs next time."
   }
 }
 

@@ -10,20 +10,29 @@ extension JobRunner {
   private static let progressMs: Int64 = 30_000
   /// After so many failures in a row, the user is told that the outputs do not arrive.
   private static let reportedFetchFailures = 3
+  private static let firstStrayFilePause = Duration.seconds(120)
+  private static let longestStrayFilePause = Duration.seconds(900)
 
   func useMachine() async throws {
     observed.trouble = nil
     observed.isTerminating = false
-    let outcome = try await withThrowingTaskGroup(of: MachineOutcome.self) { group in
+    try await withThrowingTaskGroup(of: Void.self) { connections in
+      for rank in machine.members.indices { connections.addTask { try await self.keepConnected(to: rank) } }
+      defer { connections.cancelAll() }
+      try await conclude(followTask())
+    }
+  }
+
+  private func followTask() async throws -> MachineOutcome {
+    try await withThrowingTaskGroup(of: MachineOutcome.self) { group in
       group.addTask { try await self.watchLeases() }
       group.addTask { try await self.runTask() }
       group.addTask { try await self.keepFetching() }
-      group.addTask { try await self.keepForwarding() }
       group.addTask { try await self.keepExtending() }
+      group.addTask { try await self.watchForStrayFiles() }
       defer { group.cancelAll() }
       return try await group.next() ?? .stopped
     }
-    try await conclude(outcome)
   }
 
   /// The pause is at least four times as long as a fetch takes.
@@ -32,7 +41,7 @@ extension JobRunner {
     while true {
       let start = SuspendingClock.now
       do {
-        if job.state == .running { try await fetchOutputs(showsProgress: false) }
+        if job.state == .running { try await fetchOutputs(isLast: false) }
         if failures >= Self.reportedFetchFailures { try tell("downloading the outputs works again") }
         failures = 0
       } catch let error as JobError {
@@ -46,23 +55,44 @@ extension JobRunner {
   }
 
   /// Fetches from all machines, and passes on what the task has written to its buckets.
-  func fetchOutputs(showsProgress: Bool) async throws {
+  ///
+  /// - Parameter isLast: whether the task has stopped writing.
+  func fetchOutputs(isLast: Bool) async throws {
+    let start = ContinuousClock.now
     var failure: JobError?
     for shell in shells {
-      do { try await shell.fetch(showsProgress: showsProgress) } catch let error as JobError {
+      do { try await shell.fetch(showsProgress: isLast) } catch let error as JobError {
         failure = failure ?? error
       }
     }
     for bucket in job.task.buckets ?? [] where bucket.route == .throughRenter {
-      for outbox in job.outboxes(of: bucket) { try await bucket.upload(from: outbox) }
+      for outbox in job.outboxes(of: bucket) {
+        let ageSeconds = start.duration(to: .now).components.seconds + Bucket.settlingSeconds
+        try await bucket.upload(from: outbox, olderThan: isLast ? nil : ageSeconds)
+      }
     }
     if let failure { throw failure }
   }
 
-  private func keepForwarding() async throws -> MachineOutcome {
+  /// Without the shared connection each command makes its own, and reports why that fails.
+  private func keepConnected(to rank: Int) async throws {
     while true {
-      if !machine.resources.forwards.isEmpty { try? await shells[0].forward() }
-      try await Task.sleep(for: .seconds(1))
+      try? await shells[rank].connect()
+      try await Task.sleep(for: .milliseconds(500))
+    }
+  }
+
+  /// A long task should not learn only at its end that its checkpoints were never downloaded.
+  private func watchForStrayFiles() async throws -> MachineOutcome {
+    var pause = Self.firstStrayFilePause
+    while true {
+      try await Task.sleep(for: pause)
+      pause = min(pause * 2, Self.longestStrayFilePause)
+      guard job.state == .running, !observed.hasReportedStrayFiles, let notice = await strayFileNotice() else {
+        continue
+      }
+      observed.hasReportedStrayFiles = true
+      try log(notice)
     }
   }
 

@@ -6,6 +6,7 @@ import NodeClient
 extension JobRunner {
   /// What the machines say, by rank, and whether all of their logs is here.
   typealias Answers = (phases: [TaskPhase], isAll: Bool)
+  private typealias Answer = (rank: Int, phase: TaskPhase, isAll: Bool)
 
   /// What the line begins with that tells the user that it is safe to leave.
   static let unattendedNote = "the job can run without your node until"
@@ -92,19 +93,19 @@ extension JobRunner {
   func look() async throws -> Answers {
     let now = try await now()
     let seconds = signalInSeconds(now: now)
-    let answers = try await withThrowingTaskGroup(of: (rank: Int, phase: TaskPhase, isAll: Bool).self) { group in
+    let results = await withThrowingTaskGroup(of: Answer.self) { group in
       for shell in shells { group.addTask { try await self.look(at: shell, signalInSeconds: seconds) } }
-      var answers: [(rank: Int, phase: TaskPhase, isAll: Bool)] = []
-      for try await answer in group { answers.append(answer) }
-      return answers
+      // One machine that fails must not cut off the logs of the others.
+      var results: [Result<Answer, any Error>] = []
+      while let result = await group.nextResult() { results.append(result) }
+      return results
     }
+    let answers = try results.map { try $0.get() }
     observed.lastAnswerMs = now
     return (answers.sorted { $0.rank < $1.rank }.map(\.phase), answers.allSatisfy(\.isAll))
   }
 
-  private func look(at shell: JobShell, signalInSeconds: Int64) async throws
-    -> (rank: Int, phase: TaskPhase, isAll: Bool)
-  {
+  private func look(at shell: JobShell, signalInSeconds: Int64) async throws -> Answer {
     let rank = shell.rank
     let offset = machine.members[rank].logBytes
     let (report, log) = try await shell.look(logFrom: offset, signalInSeconds: signalInSeconds)
@@ -138,12 +139,12 @@ extension JobRunner {
     // A long copy does not count as silence; one that keeps failing does.
     let before = observed.trouble.take()
     do {
-      var addresses: [String] = []
-      for shell in shells { addresses.append(try await shell.address()) }
+      var peers: [MachineGroup.Peer] = []
+      for shell in shells where shell.isInGroup { peers.append(try await shell.peer()) }
       // The tasks of a group wait for each other, so none starts until all have their files.
       for rank in ranks {
         guard case .new(_, let hasFiles) = phases[rank] else { continue }
-        try await shells[rank].sendFiles(isFirstTime: !machine.hasRun || !hasFiles, addresses: addresses)
+        try await shells[rank].sendFiles(isFirstTime: !machine.hasRun || !hasFiles, peers: peers)
       }
       let now = try await now()
       if job.isReadyToRunUnattended(now: now) {
@@ -210,7 +211,7 @@ extension JobRunner {
       return .left("the task has restarted \(Self.maximumRestarts) times on it", .nobody)
     }
     try tell("\(reason), so the task restarts from its outputs", .starting)
-    do { try await fetchOutputs(showsProgress: true) } catch let error as JobError {
+    do { try await fetchOutputs(isLast: true) } catch let error as JobError {
       try log("could not download the latest outputs: \(error)")
     }
     machine.beginNextAttempt()

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Jobs
 import Market
@@ -27,12 +28,14 @@ actor JobRunner {
     /// The budget about which the user has been warned.
     var warnedBudgetMicros: Int64?
     var downloadInterval: Int64?
+    var hasReportedStrayFiles = false
   }
 
   let folder: JobFolder
   let client: NodeClient
   var job: Job
   var observed = Observations()
+  var openJobs: OpenJobs
 
   private init(_ folder: JobFolder) throws {
     let secrets = try folder.secrets()
@@ -43,11 +46,18 @@ actor JobRunner {
     self.folder = folder
     self.client = client
     job = try folder.job()
+    openJobs = OpenJobs(in: folder.directory)
   }
 
   static func run(_ folder: JobFolder) async throws {
     try await folder.runner.runIfAlone {
-      try SSHHosts(folder.directory).writeForPrograms(to: folder.file("ssh_config"))
+      guard !folder.isDone else { return }
+      // A socket's path is limited to 107 bytes, so the job's folder is named by a descriptor of this process.
+      let descriptor = open(folder.file(""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+      guard descriptor >= 0 else { throw FileError.unreadable(path: folder.file(""), errno: errno) }
+      defer { close(descriptor) }
+      try SSHHosts(folder.directory).writeForPrograms(
+        to: folder.file("ssh_config"), socketFolder: "/proc/\(getpid())/fd/\(descriptor)")
       try await JobRunner(folder).run()
     }
   }
@@ -62,11 +72,13 @@ actor JobRunner {
         try tell("\(error)", .failed)
       }
     }
+    try await recordFinalBills()
   }
 
   private func step() async throws {
     try await concludePurchase()
     if job.state.isOver {
+      try advanceQueue()
       try await keepMachine()
       try await release()
       try folder.markDone()
@@ -112,40 +124,12 @@ actor JobRunner {
     return text.time.short(milliseconds: milliseconds)
   }
 
-  // MARK: Giving back
-
-  /// Waits while the machine is kept for a shell or for the next launch.
-  private func keepMachine() async throws {
-    guard let last = job.machines.last, !last.isReleased, let keptUntilMs = last.keptUntilMs else { return }
-    while !folder.isToRelease, !folder.isMachineClaimed {
-      let now = try await owner.call(API.status).timeMs
-      guard now < keptUntilMs, let lease = last.members[0].lease(at: now),
-        try await !owner.call(API.lease, lease.id).isOver
-      else { return }
-      try await Task.sleep(for: .seconds(1))
+  /// Lets the next queued job begin to look for a machine.
+  func advanceQueue() throws {
+    openJobs.refresh()
+    do { try openJobs.advanceQueue() } catch {
+      try log("could not start the next queued job: \(error). To try again: p2pnode jobs")
     }
-  }
-
-  /// Ends the leases of the last machine, unless another job has taken them over.
-  private func release() async throws {
-    guard job.machines.last?.isReleased == false else { return }
-    let now = try await owner.call(API.status).timeMs
-    let isOwn = try !job.state.isOver || folder.claimMachine(for: job.id)
-    if isOwn {
-      for lease in machine.members.flatMap({ $0.leases.reversed() }) where now < lease.endMs {
-        do throws(NodeClientError) {
-          if let problem = machine.problem {
-            _ = try await owner.call(
-              API.reportLease, lease.id,
-              body: LeaseNote(note: String(problem.unicodeScalars.filter(\.isASCII).prefix(200))))
-          }
-          _ = try await owner.call(API.endLease, lease.id, body: LeaseNote(note: nil))
-        } catch { if error.isPassing { throw error } }
-      }
-    }
-    machine.isReleased = true
-    machine.leftMs = isOwn ? now : min(now, machine.keptUntilMs ?? now)
-    try folder.save(job)
   }
 }
 

@@ -1,6 +1,8 @@
 import Files
 import Foundation
 import Jobs
+import Market
+import NodeFiles
 import Programs
 import Workspaces
 
@@ -8,9 +10,9 @@ import Workspaces
 extension JobShell {
   /// What the names of the folders with the outputs of ranks from 1 on begin with.
   private static let rankFolder = "rank-"
-  /// rsync's exit status when a file has vanished during the copy, as temporary ones do.
-  private static let vanishedStatus: Int32 = 24
-  /// Its statuses for files that cannot be read or written, as opposed to a connection that fails.
+  /// How many files one command removes.
+  private static let filesPerRemoval = 100
+  /// rsync's statuses for files that cannot be read or written, as opposed to a connection that fails.
   private static let fileErrorStatuses: [Int32?] = [3, 11, 23]
 
   /// The folder for this machine's outputs.
@@ -21,10 +23,18 @@ extension JobShell {
 
   /// Sends the files, what was fetched from earlier machines, and the task's scripts.
   ///
-  /// - Parameter addresses: those of all machines, by rank.
-  func sendFiles(isFirstTime: Bool, addresses: [String]) async throws {
+  /// - Parameter peers: all machines of a group, by rank; empty for a single machine.
+  func sendFiles(isFirstTime: Bool, peers: [MachineGroup.Peer]) async throws {
+    // A job that an earlier version has launched has no copies yet.
+    do { try folder.captureFiles(of: job.task) } catch {
+      throw JobError.rentersFault("cannot upload the files: \(error)")
+    }
     let home = try await home()
-    try await run(scripts.prepare(stalePaths: machine.hasRun ? [] : machine.inheritance?.stalePaths ?? []))
+    let inheritance = machine.hasRun ? nil : machine.inheritance
+    try await run(scripts.prepare(after: inheritance))
+    if let earlier = inheritance?.job {
+      try await removeUploads(of: JobFolder(earlier, in: folder.directory), home: home)
+    }
     // `/workspace` and the home outlive a container, and by now have newer outputs than this machine.
     for mount in job.task.mounts
     where isFirstTime || mount.target.hasPrefix("/") && !mount.target.hasPrefix("/workspace") {
@@ -35,17 +45,24 @@ extension JobShell {
     if job.machines.count > 1 || machine.hasRun || job.isResumed == true {
       try await sendOutputs(isFirstTime: isFirstTime)
     }
-    try await sendScripts(addresses: addresses)
+    try await sendScripts(peers: peers)
+  }
+
+  /// Removes the files that an earlier job has sent and that have been deleted since.
+  private func removeUploads(of earlier: JobFolder, home: String) async throws {
+    let deleted = try earlier.uploads().subtracting(folder.uploads())
+    let paths = deleted.map { JobTask.Mount(source: "", target: $0).path(home: home).shellWord }
+    for start in stride(from: 0, to: paths.count, by: Self.filesPerRemoval) {
+      try await run("/bin/rm -f -- \(paths[start...].prefix(Self.filesPerRemoval).joined(separator: " ")); true")
+    }
   }
 
   private func send(_ mount: JobTask.Mount, to target: String) async throws {
-    let files: LocalFiles
-    do { files = try LocalFiles(mount.source, without: folder.directory.path) } catch {
-      throw JobError.rentersFault("cannot upload the files: \(error)")
-    }
-    guard let names = files.names else { return try await send([mount.source], to: target) }
-    try WholeFile.replace(folder.file("private/names"), with: names.map { $0 + "\0" }.joined())
-    try await send(["--from0", "--files-from", folder.file("private/names"), mount.source + "/"], to: target + "/")
+    let snapshot = folder.snapshot(of: mount)
+    guard LocalFiles.status(snapshot)?.isFolder == true else { return try await send([snapshot], to: target) }
+    // A folder that exists, such as /tmp, keeps its mode.
+    let modes = ["--no-perms", "--executability", "--chmod=D755"]
+    try await send(["--recursive", "--sparse"] + modes + [snapshot + "/"], to: target + "/")
   }
 
   /// Sends the local copy of a bucket, and on top of it what the task has written on earlier machines.
@@ -72,10 +89,11 @@ extension JobShell {
     try await send(["--recursive", "--update", results + "/"], to: target)
   }
 
-  private func sendScripts(addresses: [String]) async throws {
+  private func sendScripts(peers: [MachineGroup.Peer]) async throws {
     let script = TaskScript(
-      job.task, places: places, idleMs: resources.idleMs, variables: try variables(addresses: addresses))
-    try FileManager.default.createDirectory(atPath: folder.file("private/sent/bin"), withIntermediateDirectories: true)
+      job.task, places: places, group: try group(of: peers), idleMs: resources.idleMs,
+      variables: try variables(addresses: isInGroup ? peers.map(\.address) : ["127.0.0.1"]))
+    try Folder.create(folder.file("private/sent/bin/first"))
     for (name, text) in script.files { try WholeFile.replace(folder.file("private/sent/" + name), with: text) }
     try await send(["--recursive", "--chmod=F700", folder.file("private/sent/")], to: places.control + "/")
 
@@ -85,13 +103,29 @@ extension JobShell {
     try await send(["--copy-links", rclone], to: places.control + "/bin/rclone")
   }
 
+  private func group(of peers: [MachineGroup.Peer]) throws -> MachineGroup? {
+    guard isInGroup else { return nil }
+    let path = folder.file("private/group-key")
+    if LocalFiles.status(path + ".pub") == nil {
+      unlink(path)
+      try Program.run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "job-\(job.id)", "-f", path])
+    }
+    func text(of file: String) throws -> String {
+      String(decoding: try WholeFile.read(file), as: UTF8.self).trimmingCharacters(in: .newlines)
+    }
+    return try MachineGroup(peers: peers, rank: rank, privateKey: text(of: path), publicKey: text(of: path + ".pub"))
+  }
+
   private func variables(addresses: [String]) throws -> [[String]] {
     let shared = [
       "NUM_GPUS_PER_NODE": "\(resources.gpus)", "NODE_RANK": "\(rank)", "NODE_IPS": addresses.joined(separator: "\n"),
     ]
     var own = shared.merging(["TASK_ID": job.id, "NUM_NODES": "\(addresses.count)"]) { $1 }
     for (name, value) in shared { own["SETUP_" + name] = value }
-    return try own.map { ["SKYPILOT_" + $0, $1] } + [["PYTHONUNBUFFERED", "1"]] + folder.secrets().variables
+    own["CLUSTER_INFO"] = #"{"cluster_name": "job-\#(job.id)", "cloud": "p2pnode", "region": null, "zone": null}"#
+    // SkyPilot's tasks do not run as root, so they do not tell Open MPI to allow that.
+    let usual = ["PYTHONUNBUFFERED", "OMPI_ALLOW_RUN_AS_ROOT", "OMPI_ALLOW_RUN_AS_ROOT_CONFIRM"].map { [$0, "1"] }
+    return try own.map { ["SKYPILOT_" + $0, $1] } + usual + folder.secrets().variables
   }
 
   private func send(_ arguments: [String], to target: String) async throws {
@@ -152,7 +186,7 @@ extension JobShell {
     do {
       _ = try await BackgroundProgram.run(["sh", "-c", #"exec rsync "$@" > "$0""#, progress] + options + arguments)
     } catch {
-      guard error.status == Self.vanishedStatus else { throw error }
+      guard error.status == JobFolder.vanishedStatus else { throw error }
     }
   }
 }

@@ -55,39 +55,43 @@ struct JobShell: Sendable {
     return (report, output.dropFirst(line.count + 1))
   }
 
-  /// The names of a few files that the task has written in its working directory.
-  func writtenFiles() async throws -> [String] {
-    let lines = String(decoding: try await run(scripts.listWrittenFiles), as: UTF8.self).split(separator: "\n")
-    return lines.prefix(3).map { String($0.prefix(200)) }
+  /// The names of a few files in `/workspace` that the task has written outside of its outputs.
+  func strayFiles() async throws -> [String] {
+    let output = try await run(scripts.listStrayFiles(outputs: job.task.outputs))
+    return String(decoding: output, as: UTF8.self).split(separator: "\n").prefix(3).map { String($0.prefix(200)) }
   }
 
-  /// The address under which the other machines of the group reach this one.
-  func address() async throws -> String {
-    guard isInGroup else { return "127.0.0.1" }
-    let address = try await variable("P2PNODE_ADDRESS")
-    guard address.wholeMatch(of: /[0-9a-f.:]{3,45}/) != nil else { throw JobError("the machine has no address") }
-    return address
+  /// How the other machines of the group reach this one.
+  func peer() async throws -> MachineGroup.Peer {
+    let address = try await value(of: "$P2PNODE_ADDRESS")
+    let hostname = try await value(of: "$(PATH=/usr/bin:/bin; cat /proc/sys/kernel/hostname)")
+    guard let peer = MachineGroup.Peer(address: address, hostname: hostname) else {
+      throw JobError("the machine has no valid address or name")
+    }
+    return peer
   }
 
   /// The home of the machine's user: `/root`, or `/workspace` with an earlier worker.
   func home() async throws -> String {
-    let path = try await variable("HOME")
+    let path = try await value(of: "$HOME")
     guard path.hasPrefix("/") else { throw JobError("the machine's HOME is not an absolute path") }
     return path
   }
 
   /// The image's scripts may write something first.
-  private func variable(_ name: String) async throws -> String {
-    let output = try await run(#"printf '\n%s' "$\#(name)""#)
+  private func value(of expansion: String) async throws -> String {
+    let output = try await run(#"printf '\n%s' "\#(expansion)""#)
     let lines = String(decoding: output, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
     return String(lines.last ?? "")
   }
 
-  /// Forwards the ports for as long as the connection lasts.
-  func forward() async throws {
+  /// Holds the connection that all commands and copies share, with the forwarded ports, for as long as it lasts.
+  func connect() async throws {
     let ports = try TunnelPorts()
-    let forwards = resources.forwards.map { ports.sshArgument(local: $0.local, remote: $0.remote) }
-    _ = try await ssh(["-N", "-oExitOnForwardFailure=yes"] + forwards + [host], within: nil)
+    let forwards = (rank == 0 ? resources.forwards : []).map { ports.sshArgument(local: $0.local, remote: $0.remote) }
+    // A socket that a killed ssh has left would keep the next one from sharing its connection.
+    unlink(folder.file(host))
+    _ = try await ssh(["-M", "-N", "-oExitOnForwardFailure=yes"] + forwards + [host], within: nil)
   }
 
   /// Runs a script on the machine, and returns its output.

@@ -9,6 +9,11 @@ extension LeaseTemplate: ExpressibleByArgument {}
 
 /// What can be said of a task beside its file, and wins over that.
 struct LaunchOptions: ParsableArguments {
+  @Option(help: "The job's name (default: the task's, or its last command).") var name: String?
+  @Option(help: ArgumentHelp("List, limit and stop the job with others of this name.", valueName: "name"))
+  var sweep: String?
+  @Option(help: ArgumentHelp("Start only while fewer jobs of the same sweep are running.", valueName: "count"))
+  var maxRunning: Int?
   @Option(help: "GPUs per machine, optionally with a model, such as 2 or H100:8 (default: 1).")
   var gpus: String?
   @Option(help: ArgumentHelp("The number of machines, all from one provider (default: 1).", valueName: "count"))
@@ -41,6 +46,12 @@ struct LaunchOptions: ParsableArguments {
   @Option(help: "The container image (default: the provider's).") var image: String?
   @Option(help: "Use a template's image. Machines whose driver is too old for it are skipped.")
   var template: LeaseTemplate?
+  @Option(
+    help: ArgumentHelp(
+      "The version of Python to install (default: \(TaskTools.usualPython) for a task file that uses pip and names no image).",
+      valueName: "version"))
+  var python: String?
+  @Flag(help: "Launch a task even if it seems to need what no machine here has.") var unchecked = false
   @Option(help: ArgumentHelp("The minimum driver version, such as 570.", valueName: "version"))
   var driver: String?
   @Option(help: ArgumentHelp("The CUDA version that the driver must support, such as 12.8.", valueName: "version"))
@@ -83,6 +94,18 @@ struct LaunchOptions: ParsableArguments {
     return micros
   }
 
+  /// Notes how a job waits for its machine.
+  func configureQueueing(of job: inout Job) throws {
+    if let sweep, sweep.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,63}/) == nil {
+      throw JobError("--sweep", is: sweep, allowed: "up to 64 letters, digits, dots, hyphens and underscores")
+    }
+    if let maxRunning, maxRunning < 1 { throw JobError("--max-running", is: "\(maxRunning)", allowed: "1 or more") }
+    job.isQueued = true
+    job.sweep = sweep
+    job.maximumRunning = maxRunning
+    job.wantsNewMachine = newMachine ? true : nil
+  }
+
   /// The whole task, with absolute sources, and its variables.
   func task(from file: TaskFile, environment: [String: String]) throws -> (JobTask, [String: String]) {
     var task = file.task
@@ -91,6 +114,11 @@ struct LaunchOptions: ParsableArguments {
       throw JobError("--nodes", is: "\(nodes)", allowed: "1 to \(JobTask.machineCounts.upperBound)")
     }
     task.nodes = nodes ?? task.nodes
+    task.name = name ?? task.name
+    if let python, python.wholeMatch(of: /3\.[0-9]{1,2}/) == nil {
+      throw JobError("--python", is: python, allowed: "a version such as 3.12")
+    }
+    task.python = python
     // A shorter step could not be extended in time.
     task.workMs = try Self.span(work, "--for", atLeast: 30) ?? task.workMs
     task.stepMs = try Self.span(step, "--step", atLeast: 30) ?? task.stepMs
@@ -220,7 +248,7 @@ struct LaunchOptions: ParsableArguments {
   }
 
   /// A file gets a variable of this shell only when the command line names it, since a stranger will see the value.
-  private func variables(of file: TaskFile, environment: [String: String]) throws -> [String: String] {
+  func variables(of file: TaskFile, environment: [String: String]) throws -> [String: String] {
     var all = file.variables
     if let envFile { all.merge(try EnvironmentFile.read(envFile)) { $1 } }
     for word in env {

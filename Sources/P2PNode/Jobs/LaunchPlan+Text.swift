@@ -28,12 +28,13 @@ extension LaunchPlan {
     let stepMicros = Billing.micros(hourly: plan.priceMicros * plan.gpus * Int64(plan.nodes), for: plan.stepMs)
     let billing = plan.terms?.earlyEnd == .timeUsed ? "you pay only for the time used" : "you pay for each step in full"
     let start = words.time.short(milliseconds: plan.startMs)
+    let queued = "when its turn comes and a machine is free; until then it costs nothing, and your node has to run"
     return [
       plan.reusedJob.map { ("reuses", "the machine of job \($0): \(what)") } ?? ("buys", what),
       ("machine", plan.machine.map { words.machine($0) } ?? "unknown"),
       ("image", image),
       ("terms", plan.terms.map { words.terms($0) } ?? "unknown"),
-      ("starts", "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),
+      ("starts", plan.isQueued ? queued : "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),
       ("costs", "about \(words.money(plan.expectedMicros)), at most \(words.money(plan.budgetMicros))"),
       ("steps", "of \(span(plan.stepMs)) for \(words.money(stepMicros)); \(billing)"),
     ] + lockRows

@@ -29,6 +29,8 @@ struct LaunchPlan {
     var expectedMicros: Int64
     /// The job whose machine is taken over.
     var reusedJob: String?
+    /// Whether the job has to wait for a machine or for other jobs. That costs nothing.
+    var isQueued = false
     /// For how long the job runs while the renter's node is off; 0 if it needs the node.
     var unattendedMs: Int64 = 0
     /// How long the task has to run before that holds.
@@ -85,6 +87,7 @@ struct LaunchPlan {
       results: "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)/\(id)")
     resumedResults = try options.resume.map { try JobFolder(named: $0, in: directory).job().results }
     job.isResumed = resumedResults == nil ? nil : true
+    try options.configureQueueing(of: &job)
     self.client = client
     variables = draft.variables
 
@@ -97,7 +100,10 @@ struct LaunchPlan {
     job.budgetMicros = limit
 
     let now = try await client.call(API.status).timeMs
-    if !options.newMachine, let (earlier, machine) = Self.keptMachine(for: job, in: directory, now: now) {
+    let openJobs = OpenJobs(in: directory)
+    let obstacle = openJobs.queue.obstacle(for: job)
+    let kept = obstacle == nil ? job.bestInheritedMachine(from: openJobs.keepingMachines, now: now) : nil
+    if let machine = kept, let earlier = machine.inheritance?.job {
       job.predecessor = earlier
       let workMs = max(job.task.workMs, job.task.unattendedMs ?? 0).roundedUp(to: machine.stepMs)
       if atMost == nil { job.budgetMicros = min(limit, Billing.micros(hourly: machine.hourlyMicros, for: 2 * workMs)) }
@@ -116,7 +122,12 @@ struct LaunchPlan {
     } else {
       var request = job.machineRequest
       request.environment = RegistryLogin(environment: variables)?.environment
-      let found = try await client.call(API.planPurchase, body: request)
+      var found = try await client.call(API.planPurchase, body: request)
+      let isFree = found.plans.contains { $0.expectedMicros <= limit }
+      if !isFree {
+        request.startsNow = nil
+        found = try await client.call(API.planPurchase, body: request)
+      }
       let best = try Self.bestPlan(among: found, limit: limit, isUsersLimit: limit == atMost, network.currency)
       let plannedMicros = Billing.micros(hourly: best.hourlyMicros, for: job.plannedMs(on: best))
       let usualMicros = max(plannedMicros, Int64(clamping: 2 * Int128(best.expectedMicros)))
@@ -124,11 +135,14 @@ struct LaunchPlan {
       job.firstProvider = best.terms.provider
       isPaidByWallet = best.quote.isPaidByWallet
       document = Document(buying: best, for: job)
+      document.isQueued = !isFree || obstacle != nil
       if isPaidByWallet, job.coveredPlannedMs(on: best) > best.terms.durationMs {
-        let planned = job.request(like: best, for: job.coveredPlannedMs(on: best))
+        var planned = job.request(like: best, for: job.coveredPlannedMs(on: best))
+        planned.startsNow = request.startsNow
         document.lockedMicros = try await client.call(API.planPurchase, body: planned).lockedMicros ?? 0
       }
     }
+    job.note = obstacle?.note ?? ""
     document.currency = network.currency
     document.budgetMicros = job.budgetMicros
     document.nodes = job.task.machineCount
@@ -137,16 +151,6 @@ struct LaunchPlan {
     document.files = draft.fileCount
     document.leftOut = draft.leftOut
     document.warnings = draft.warnings + document.warnings
-  }
-
-  /// Of the machines that earlier jobs keep, the one with the most time left.
-  private static func keptMachine(for job: Job, in directory: DataDirectory, now: Int64) -> (String, Job.Machine)? {
-    let keeping = JobFolder.all(in: directory).filter { !$0.isDone && !$0.isMachineClaimed && !$0.isToRelease }
-    let machines = keeping.compactMap { folder in
-      (try? folder.job()).flatMap { job.inheritedMachine(from: $0, now: now) }.map { (folder.id, $0) }
-    }
-    let affordable = machines.filter { job.expectedMicros(onInherited: $0.1) <= job.budgetMicros }
-    return affordable.max { $0.1.endMs < $1.1.endMs }
   }
 
   private static func bestPlan(among found: PurchasePlans, limit: Int64, isUsersLimit: Bool, _ currency: String) throws

@@ -45,7 +45,12 @@ struct SSHHosts {
   var arguments: [String] { options.flatMap { ["-o", "\($0.name)=\($0.value)"] } }
 
   /// Writes a configuration for programs that connect without a person.
-  func writeForPrograms(to path: String) throws { try WholeFile.replace(path, with: text + "  BatchMode yes\n") }
+  ///
+  /// - Parameter socketFolder: where `ssh -M` shares its connections, each under its host's name; nil for none.
+  func writeForPrograms(to path: String, socketFolder: String? = nil) throws {
+    let sharing = socketFolder.map { "  ControlPath \($0)/%n\n" } ?? ""
+    try WholeFile.replace(path, with: text + "  BatchMode yes\n" + sharing)
+  }
 
   /// The `ssh` command that uses such a file, as rsync's `--rsh` takes it.
   static func command(readingOnly path: String) -> String { "ssh -F \"\(path)\"" }

@@ -1,0 +1,59 @@
+import NodeAPI
+import Purchasing
+
+/// What a job's machine costs. The amounts are the ledger's, so that jobs and accounts agree.
+extension Job.Machine {
+  private var allLeases: [LeaseDocument] { members.flatMap(\.leases) }
+
+  /// What the job is charged for it. Jobs that have had the same lease one after the other split its bill.
+  var costMicros: Int64 {
+    let isStatedByLedger = allLeases.allSatisfy { $0.costMicros != nil }
+    guard isStatedByLedger, inheritance == nil || inheritance?.paidMicros != nil else { return estimatedMicros }
+    return max(0, cost(of: allLeases) - (inheritance?.paidMicros ?? 0))
+  }
+
+  /// What some of its leases have cost up to the moment when it was left.
+  func cost(of leases: [LeaseDocument]) -> Int64 { leases.map(cost(of:)).reduce(0, +) }
+
+  private func cost(of lease: LeaseDocument) -> Int64 {
+    let statedMicros = lease.costMicros ?? lease.totalMicros
+    guard !lease.isOver else { return statedMicros }
+    guard let leftMs, leftMs < lease.endMs else { return lease.totalMicros }
+    return lease.isCheaperToEndAtItsStart(now: leftMs) ? 0 : statedMicros
+  }
+
+  /// The leases whose bills may still change.
+  ///
+  /// - Parameter wasTakenOver: whether another job pays for the time after this one has left.
+  package func unsettledLeases(wasTakenOver: Bool) -> [LeaseDocument] {
+    allLeases.filter { $0.isCostFinal != true && (!wasTakenOver || $0.endMs <= leftMs ?? 0) }
+  }
+
+  // MARK: The files of earlier versions
+
+  /// Earlier versions stored no cost, so it follows from the times.
+  private var estimatedMicros: Int64 {
+    let costs = members.flatMap { member in
+      member.leases.enumerated().map { estimate(of: $1, isInherited: $0 < inheritance?.leaseCount ?? 0) }
+    }
+    return costs.reduce(0, +)
+  }
+
+  private func estimate(of lease: LeaseDocument, isInherited: Bool) -> Int64 {
+    if isInherited, !lease.isBilledByUse { return 0 }
+    let isRestFree = problem != nil || lease.isBilledByUse || lease.ending?.by == .provider
+    let stopMs = [lease.ending?.timeMs, leftMs, lease.endMs].compactMap { $0 }.min() ?? lease.endMs
+    let from = isInherited ? max(lease.startMs, sinceMs) : lease.startMs
+    let until = isRestFree ? stopMs : lease.endMs
+    guard from > lease.startMs || until < lease.endMs else { return lease.totalMicros }
+    return Billing.micros(hourly: lease.priceMicros * lease.gpus, for: max(0, until - from).roundedUp(to: 1000))
+  }
+}
+
+extension LeaseDocument {
+  /// A provider that bills by use charges in full for a booking that is cancelled, and almost nothing for one that is
+  /// ended as soon as it starts.
+  package func isCheaperToEndAtItsStart(now: Int64) -> Bool {
+    isBilledByUse && !isOver && now < startMs && costMicros ?? 0 > 0
+  }
+}

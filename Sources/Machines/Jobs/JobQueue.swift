@@ -1,0 +1,81 @@
+import NodeAPI
+
+/// Decides which of a renter's queued jobs may get a machine.
+///
+/// Jobs of one sweep that need the same kind of machine start in the order of their launches. Only the first in each such
+/// line needs a process, so a long queue costs nothing.
+package struct JobQueue: Sendable {
+  /// Why a queued job may not take a machine yet.
+  package enum Obstacle: Equatable, Sendable {
+    case earlierJobs
+    /// So many jobs of its sweep have a machine already.
+    case limit(Int)
+  }
+
+  /// The earliest launch first.
+  private let queued: [Job]
+  /// Those that have a machine, or are buying one.
+  private let active: [Job]
+
+  /// - Parameter stopping: the ids of the jobs that have been told to stop.
+  package init(_ jobs: [Job], stopping: Set<String> = []) {
+    let unfinished = jobs.filter { !$0.state.isOver }.sorted { ($0.createdMs, $0.id) < ($1.createdMs, $1.id) }
+    queued = unfinished.filter { $0.isQueued == true && !stopping.contains($0.id) }
+    active = unfinished.filter { $0.isQueued != true }
+  }
+
+  /// Whether any job has a machine, or is buying one.
+  package var hasActiveJobs: Bool { !active.isEmpty }
+
+  /// The queued jobs that wait for no other queued job.
+  package var firstInLine: [Job] { queued.filter { jobsAhead(of: $0) == 0 } }
+
+  /// How many queued jobs start before one.
+  package func jobsAhead(of job: Job) -> Int {
+    guard job.isQueued == true else { return 0 }
+    return queued.count { other in
+      guard (other.createdMs, other.id) < (job.createdMs, job.id), other.isInSweep(of: job) else { return false }
+      // Two lines would both see room under a limit.
+      return job.maximumRunning != nil || other.task.needsSameMachine(as: job.task)
+    }
+  }
+
+  /// Nil if the job may take a machine now.
+  package func obstacle(for job: Job) -> Obstacle? {
+    guard jobsAhead(of: job) == 0 else { return .earlierJobs }
+    guard job.isQueued == true, let limit = job.maximumRunning else { return nil }
+    let running = active.count { $0.id != job.id && $0.isInSweep(of: job) }
+    return running < limit ? nil : .limit(limit)
+  }
+
+  /// Whether a queued job could take over a job's machine.
+  package func awaitsMachine(of job: Job) -> Bool { queued.contains { $0.resources(onMachineOf: job) != nil } }
+
+  /// Whether a purchase could take the hours with which a running job is about to continue.
+  package func wouldDisplaceJob(_ terms: PurchaseTerms, now: Int64) -> Bool {
+    active.compactMap(\.machines.last).contains { machine in
+      guard machine.leftMs == nil, let last = machine.leases.last else { return false }
+      let isSameKind = last.counterparty == terms.provider && last.gpuClass == terms.gpuClass
+      return isSameKind && now < last.endMs && last.endMs <= terms.startMs
+    }
+  }
+}
+
+extension Job {
+  fileprivate func isInSweep(of other: Job) -> Bool { sweep == other.sweep && token == other.token }
+}
+
+extension JobTask {
+  fileprivate func needsSameMachine(as other: JobTask) -> Bool {
+    machineCount == other.machineCount && machineKinds == other.machineKinds
+  }
+
+  /// The size of the files differs with every edit.
+  private var machineKinds: [Resources] {
+    resources.map { stated in
+      var kind = stated
+      kind.dataBytes = nil
+      return kind
+    }
+  }
+}

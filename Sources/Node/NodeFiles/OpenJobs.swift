@@ -1,0 +1,52 @@
+import Foundation
+import Jobs
+
+/// The jobs that are queued, run or keep a machine. Reading them again costs little, since most files do not change.
+package struct OpenJobs: Sendable {
+  private struct Entry {
+    let version: [Int]
+    let folder: JobFolder
+    let job: Job
+  }
+
+  private let directory: DataDirectory
+  private var entries: [String: Entry] = [:]
+
+  package init(in directory: DataDirectory) {
+    self.directory = directory
+    refresh()
+  }
+
+  /// A job that cannot be read is left out. `p2pnode jobs` reports it.
+  package mutating func refresh() {
+    var present: [String: Entry] = [:]
+    for folder in JobFolder.all(in: directory) where !folder.isDone {
+      var status = stat()
+      guard stat(folder.record.path, &status) == 0 else { continue }
+      let version = [Int(status.st_ino), status.st_mtim.tv_sec, status.st_mtim.tv_nsec]
+      if let known = entries[folder.id], known.version == version {
+        present[folder.id] = known
+      } else if let job = try? folder.job() {
+        present[folder.id] = Entry(version: version, folder: folder, job: job)
+      }
+    }
+    entries = present
+  }
+
+  package var queue: JobQueue {
+    JobQueue(entries.values.map(\.job), stopping: Set(entries.filter(\.value.folder.isToStop).keys))
+  }
+
+  /// The finished jobs whose machines another job can take over.
+  package var keepingMachines: [Job] {
+    let finished = entries.values.filter {
+      $0.job.state.isOver && !$0.folder.isMachineClaimed && !$0.folder.isToRelease
+    }
+    return finished.map(\.job).sorted { $0.id < $1.id }
+  }
+
+  /// Starts the runners of the queued jobs whose turn has come.
+  package func advanceQueue() throws {
+    for job in queue.firstInLine { try entries[job.id]?.folder.runner.start() }
+  }
+}

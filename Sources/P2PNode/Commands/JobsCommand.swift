@@ -1,0 +1,108 @@
+import ArgumentParser
+import Foundation
+import Market
+import NodeAPI
+import NodeConsole
+import NodeFiles
+
+/// `p2pnode jobs`.
+struct JobsCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "jobs", abstract: "List your jobs, newest first, or stop several at once.",
+    discussion: """
+      Example: p2pnode jobs --sweep rates --follow
+      Example: p2pnode jobs stop --sweep rates
+      """)
+
+  enum Action: String, CaseIterable, ExpressibleByArgument { case list, stop }
+
+  private static let refreshPause = Duration.seconds(2)
+
+  @OptionGroup var data: DataOption
+  @Argument(help: "What to do.") var action = Action.list
+  @Option(help: ArgumentHelp("Only the jobs that were launched with this --sweep.", valueName: "name")) var sweep:
+    String?
+  @Flag(name: .shortAndLong, help: "Keep the table up to date until all of the jobs have ended.") var follow = false
+  @Flag(name: .shortAndLong, help: "Do not ask before stopping.") var yes = false
+  @Flag(help: "Print one JSON document.") var json = false
+
+  func perform() async throws {
+    if action == .stop { try await stopAll() }
+    let notResumed = JobFolder.resumeAll(in: data.directory)
+    let listing = JobsDocument(in: data.directory)
+    for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
+      Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
+    }
+    var jobs = try selected(listing)
+    while follow, jobs.contains(where: \.isUnfinished) {
+      if !json, Terminal.width != nil { Terminal.write("\u{1B}[H\u{1B}[J" + liveText(of: jobs), to: .output) }
+      try await Task.sleep(for: Self.refreshPause)
+      _ = JobFolder.resumeAll(in: data.directory)
+      jobs = try selected(JobsDocument(in: data.directory))
+    }
+    try show(jobs, asJSON: json, text(of: jobs))
+  }
+
+  private func selected(_ listing: JobsDocument) throws -> [JobDocument] {
+    guard let sweep else { return listing.jobs }
+    let jobs = listing.jobs.filter { $0.sweep == sweep }
+    guard !jobs.isEmpty else { throw JobError("--sweep", is: sweep, allowed: "one that `p2pnode jobs` lists") }
+    return jobs
+  }
+
+  private func stopAll() async throws {
+    let jobs = try selected(JobsDocument(in: data.directory)).filter(\.isUnfinished)
+    if !jobs.isEmpty, !yes, Terminal.isInteractive {
+      guard await TerminalQuestion.ask("Stop these jobs (\(Self.counts(of: jobs)))?") else {
+        throw JobError("nothing was stopped")
+      }
+    }
+    // The latest first, so that no queued job takes over the machine of one that stops.
+    let folders = jobs.map { JobFolder($0.id, in: data.directory) }
+    for folder in folders { try folder.requestStop() }
+    for folder in folders { try await folder.waitUntilStopped() }
+  }
+
+  // MARK: Text
+
+  private func text(of jobs: [JobDocument]) -> String {
+    guard !jobs.isEmpty else { return "No jobs yet. To start one, see: p2pnode launch --help" }
+    let isAboutMany = sweep != nil || follow || action == .stop
+    return Self.table(jobs) + (isAboutMany ? "\n" + Self.summary(of: jobs) : "")
+  }
+
+  /// The jobs that have a machine come last, where a long table does not push them off the screen.
+  private func liveText(of jobs: [JobDocument]) -> String {
+    let isActive = { (job: JobDocument) in job.isUnfinished && job.isQueued != true }
+    return text(of: jobs.filter { !isActive($0) } + jobs.filter(isActive))
+  }
+
+  private static func summary(of jobs: [JobDocument]) -> String {
+    let spent = Market.Decimal.format(micros: jobs.map(\.spentMicros).reduce(0, +))
+    return "\(counts(of: jobs)); \(spent) \(jobs[0].currency) in all"
+  }
+
+  private static func counts(of jobs: [JobDocument]) -> String {
+    let byState = Dictionary(grouping: jobs, by: \.stateText).sorted { $0.key < $1.key }
+    return byState.map { "\($0.value.count) \($0.key)" }.joined(separator: ", ")
+  }
+
+  static func table(_ jobs: [JobDocument]) -> String {
+    let hasSweeps = jobs.contains { $0.sweep != nil }
+    var table = TextTable(
+      ["JOB", "STATE", .init("SPENT", .decimal), .init("AT MOST", .decimal), "MACHINE", "TOKEN"]
+        + (hasSweeps ? ["SWEEP", "NAME"] : ["NAME"]), spare: ["MACHINE"])
+    for job in jobs {
+      let amounts = [job.spentMicros, job.budgetMicros].map { Market.Decimal.format(micros: $0) }
+      let names = (hasSweeps ? [job.sweep ?? ""] : []) + [String(job.name.prefix(24))]
+      let cells = [job.id, job.stateText] + amounts + [job.host ?? "", job.token ?? ""] + names
+      table.append(cells.map { .init($0) })
+    }
+    return table.render(colours: Terminal.showsColours(.output), width: Terminal.width)
+  }
+}
+
+extension JobDocument {
+  fileprivate var isUnfinished: Bool { ![.succeeded, .failed, .stopped].contains(state) }
+  fileprivate var stateText: String { isQueued == true ? "queued" : state.rawValue }
+}

@@ -1,0 +1,109 @@
+import Jobs
+import NodeAPI
+import NodeClient
+import NodeFiles
+
+/// Waiting for a machine: for the job's turn, and then for one that another job leaves or that is free on the market.
+extension JobRunner {
+  /// How long a job waits while no suitable machine is on offer at all.
+  private static let longestSearch = Duration.seconds(3600)
+  private static let queuePause = Duration.milliseconds(250)
+  private static let marketPause = Duration.seconds(2)
+
+  func findMachine() async throws {
+    guard job.machines.count(where: { !$0.hasRun }) < Job.mostFalseStarts else {
+      throw JobError("the task failed to start on \(Job.mostFalseStarts) machines; see the log for details")
+    }
+    observed = Observations()
+    try await prepareFiles()
+
+    var deadline = SuspendingClock.now + Self.longestSearch
+    var nextSearch = SuspendingClock.now
+    while !folder.isToStop {
+      try followWishes()
+      openJobs.refresh()
+      if let obstacle = openJobs.queue.obstacle(for: job) {
+        try tellIfNew(obstacle.note)
+      } else if try await takeOverMachine() {
+        return
+      } else if SuspendingClock.now >= nextSearch {
+        if try await searchMarket() { return }
+        nextSearch = .now + Self.marketPause
+      }
+      if SuspendingClock.now > deadline {
+        try await requireProspect()
+        deadline = .now + Self.longestSearch
+      }
+      try await Task.sleep(for: Self.queuePause)
+    }
+    try tell(job.machines.isEmpty ? "stopped before anything was bought" : "stopped", .stopped)
+  }
+
+  /// Before anything is bought, so that a download costs nothing.
+  private func prepareFiles() async throws {
+    guard !folder.isToStop else { return }
+    for bucket in job.task.buckets ?? [] where bucket.route != .direct {
+      if job.machines.isEmpty { try tell("copying \(bucket.url)") }
+      try await bucket.refreshLocalCopy()
+    }
+  }
+
+  private func tellIfNew(_ note: String) throws {
+    if note != job.note { try tell(note, .buying) }
+  }
+
+  /// - Returns: whether it has bought a machine.
+  private func searchMarket() async throws -> Bool {
+    let found = try await client.call(API.planPurchase, body: job.machineRequest)
+    let now = try await now()
+    let queue = openJobs.queue
+    let usable = found.plans.filter { plan in
+      // The first machine must be one on which the budget lasts, as the launch has promised.
+      let isAffordable = job.isQueued != true || plan.expectedMicros <= job.budgetMicros
+      return isAffordable && !queue.wouldDisplaceJob(plan.terms, now: now)
+    }
+    if try await buyMachine(among: usable) { return true }
+    let reason = found.skipped.first?.obstacle.map { " (\($0))" } ?? ""
+    try tellIfNew("waiting for a free machine, which costs nothing\(reason)")
+    return false
+  }
+
+  /// - Throws: if no machine that the job could use is in sight.
+  private func requireProspect() async throws {
+    var request = job.machineRequest
+    request.startsNow = nil
+    let found = try await client.call(API.planPurchase, body: request)
+    guard !openJobs.queue.hasActiveJobs || job.isQueued != true else { return }
+    guard !found.plans.contains(where: { $0.expectedMicros <= job.budgetMicros }) else { return }
+    let reason = found.reason ?? "those on offer exceed the budget"
+    throw JobError("no suitable machine became available within an hour: \(reason)")
+  }
+
+  /// - Returns: whether the job now has the machine of one that has finished.
+  private func takeOverMachine() async throws -> Bool {
+    let finished = openJobs.keepingMachines
+    guard job.machines.isEmpty, !finished.isEmpty,
+      var inherited = job.bestInheritedMachine(from: finished, now: try await now()),
+      let id = inherited.inheritance?.job
+    else { return false }
+    let lease = try await owner.call(API.lease, inherited.leases[0].id)
+    guard try JobFolder(id, in: folder.directory).claimMachine(for: job.id) else { return false }
+    if lease.setup?.image == inherited.resources.image {
+      inherited.inheritance?.outOfMemoryKills = lease.outOfMemoryKills
+    }
+    job.machines.append(inherited)
+    job.isQueued = nil
+    try tell("reusing the machine of job \(id): \(hosts)", .starting)
+    try advanceQueue()
+    return true
+  }
+}
+
+extension JobQueue.Obstacle {
+  var note: String {
+    switch self {
+    case .earlierJobs: "queued behind earlier jobs, which costs nothing"
+    case .limit(let count): "queued until fewer than \(count) jobs run, which costs nothing"
+    }
+  }
+}
