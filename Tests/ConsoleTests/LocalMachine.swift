@@ -45,7 +45,7 @@ final class LocalMachine {
 
   @discardableResult
   func run(_ script: String) throws -> [UInt8] {
-    let variables = ["HOME=\(top.file("home"))", "SHELL=\(shell)", "PATH=/usr/bin:/bin"]
+    let variables = ["HOME=\(top.file("home"))", "SHELL=\(shell)", "PATH=\(top.file("image")):/usr/bin:/bin"]
     return try Program.output(
       of: "env", ["-i"] + variables + ["setsid", "--wait", "sh", "-c", script], within: .seconds(60))
   }

@@ -8,9 +8,10 @@ package struct MachineScripts: Sendable {
   /// This close to the deadline a look hardly waits, since the next one may have to move it.
   private static let urgentSeconds: Int64 = 30
 
-  /// The image or the task may have set a `PATH` without the usual commands.
+  /// The image may have a `PATH` without the usual commands. Its own folders stay first, because the task inherits this
+  /// and must find the image's Python, not the system's.
   private static let preamble = """
-    PATH=/usr/bin:/bin:$PATH
+    PATH=$PATH:/usr/bin:/bin
     container=$(cat /proc/sys/kernel/random/boot_id)/$(cut -d ' ' -f 22 /proc/1/stat)
     """
 
