@@ -51,6 +51,22 @@ struct TaskNeedsTests {
     #expect(try LocalMachine().perform(run: "cd /; sudo -u nobody /usr/bin/id -un").log == "nobody\n")
   }
 
+  @Test("the image's own Python comes before the system's")
+  func imagePath() throws {
+    let machine = try LocalMachine(shell: "/bin/sh")
+    try machine.run("mkdir '\(machine.top.file("image"))' && ln -s /bin/echo '\(machine.top.file("image/python3"))'")
+    #expect(try machine.perform(run: "python3 of the image").log == "of the image\n")
+  }
+
+  @Test("files outside of the outputs can be kept from the next job")
+  func strayFiles() throws {
+    let machine = try LocalMachine(attempt: "stray")
+    _ = try machine.perform(run: "mkdir outputs runs; touch -d tomorrow outputs/metrics 'runs/a model'")
+    try machine.run(machine.scripts.preserveStrayFiles(outputs: ["outputs"]))
+    try machine.run("rm -r '\(machine.places.workdir)'")
+    #expect(machine.has("job-stray/sky_workdir/runs/a model") && !machine.has("job-stray/sky_workdir/outputs"))
+  }
+
   @Test("a variable can name a bucket or a local folder")
   func variableSources() throws {
     var file = TaskFile(classes: FakeNode.network.gpuClasses)

@@ -31,12 +31,13 @@ extension ContainerTests {
         let stopped: [JobDocument] = try await renter.document("jobs", "stop", "--sweep", "large")
         #expect(stopped.map(\.state) == [.stopped, .stopped] && stopped.allSatisfy(\.leases.isEmpty))
         let lease = try #require(try await renter.client.leases().first)
+        try FileManager.default.removeItem(atPath: project.path + "/p2pnode-results")
         _ = try await rental.shell(lease, "touch ~/go")
 
         for (rate, id) in zip(1...3, ids) {
           let job = try await project.job(id, "is over") { $0.status != nil }
           #expect(try String(contentsOfFile: job.results + "/outputs/config", encoding: .utf8) == "rate=\(rate)\n")
-          #expect(job.note.contains("sky_workdir/stale"), "\(job.note)")
+          #expect(job.note.contains("sky_workdir/stale") && job.note.contains("/workspace/job-\(id)"), "\(job.note)")
         }
         try await eventually("the jobs add up to the bill", within: .seconds(180)) {
           let jobs = try await renter.client.call(API.jobs).jobs

@@ -48,8 +48,6 @@ extension Job {
     package var wasRenterAbsent: Bool?
     /// Whether the task has left its disk full.
     package var isDiskFull: Bool?
-    /// Whether the task has left no outputs, but other files that may be its results.
-    package var hasStrayResults: Bool?
     /// Until when it is kept after the job, for a shell or the next launch; nil if it is not kept.
     package var keptUntilMs: Int64?
     /// Whether its leases were ended, or have passed to another job.

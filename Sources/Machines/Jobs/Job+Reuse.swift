@@ -16,8 +16,6 @@ extension Job {
     let leaseCount: Int
     /// What earlier jobs have paid for those leases; nil if the ledger has not stated it.
     let paidMicros: Int64?
-    /// Whether the earlier job's working directory is moved aside, because its results may be in there.
-    package let preservesWorkdir: Bool?
     /// What to delete first, relative to the working directory. An old checkpoint must not pass for this job's.
     package let stalePaths: [String]
     /// How many programs of earlier tasks the kernel has killed in the container for lack of memory.
@@ -38,7 +36,8 @@ extension Job {
     let keptMs: Int64
     if state == .stopped {
       // Stopping a job in order to correct it must not throw away hours that were bought ahead.
-      keptMs = !machine.isBilledByUse && remainingMs > 2 * machine.stepMs ? remainingMs : 0
+      let isWorthKeeping = sweep != nil || remainingMs > 2 * machine.stepMs
+      keptMs = !machine.isBilledByUse && isWorthKeeping ? remainingMs : 0
     } else if machine.resources.idleMs > 0 {
       keptMs = machine.resources.idleMs
     } else if machine.isBilledByUse {
@@ -97,7 +96,6 @@ extension Job {
       job: earlier.id, image: kept.resources.image, mark: earlier.mark(on: kept), group: earlier.groupName,
       sinceMs: now, leaseCount: machine.leases.count,
       paidMicros: leases.allSatisfy { $0.costMicros != nil } ? kept.cost(of: leases) : nil,
-      preservesWorkdir: !keepsWorkdir && kept.hasStrayResults == true && kept.isDiskFull != true,
       stalePaths: keepsWorkdir ? Set(earlier.task.outputs + task.outputs).sorted() : ["."])
     if let unattendedMs = task.unattendedMs, unattendedMs > task.stepMs || kept.plannedMs != nil {
       let plannedMs = plannedMs(stepMs: kept.stepMs, preparationMs: 0)

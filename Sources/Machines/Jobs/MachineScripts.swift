@@ -84,14 +84,12 @@ package struct MachineScripts: Sendable {
     let stale = (inheritance?.stalePaths ?? []).map {
       ($0 == "." ? places.workdir : "\(places.workdir)/\($0)").shellWord
     }
-    let former = inheritance?.preservesWorkdir == true ? inheritance?.job.map(places.formerWorkdir)?.shellWord : nil
     // This script is in the environment of ssh's own shell. With the brackets, the pattern does not match itself.
     return """
       \(Self.preamble)
       for file in $(grep -ls '\(TaskPlaces.tagVariable)[=]' /proc/[0-9]*/environ); do
         kill -KILL "$(echo "$file" | cut -d / -f 3)" 2> /dev/null
       done
-      \(former.map { "[ -e \($0) ] || mv \(places.workdir.shellWord) \($0)" } ?? "")
       rm -rf \(([places.doneMarker.shellWord, places.profile.shellWord] + stale).joined(separator: " "))
       """
   }
@@ -133,6 +131,18 @@ package struct MachineScripts: Sendable {
 
   /// Writes the names of a few files in the workspace that `run` has written and that are not fetched, a line each.
   package func listStrayFiles(outputs: [String]) -> String {
+    "\(findStrayFiles(outputs: outputs)) -print 2> /dev/null | head -n 3 | cut -c 3-200"
+  }
+
+  /// Gives those files a second name in ``TaskPlaces/strayFiles(ofJob:)``, so that they outlive the working directory.
+  package func preserveStrayFiles(outputs: [String]) -> String {
+    let folder = places.strayFiles(ofJob: jobID).shellWord
+    let link = #"mkdir -p "$0" && cp -fl --parents "$@" "$0""#
+    return "\(findStrayFiles(outputs: outputs)) -exec sh -c \(link.shellWord) \(folder) {} +"
+  }
+
+  /// A script that ends with a `find` command without an action.
+  private func findStrayFiles(outputs: [String]) -> String {
     let ownFolders =
       outputs.map { "./\(JobTask.workdir)/\($0)" } + [
         "./job-*", "./miniconda3", "./sky_templates", "./" + TaskTools.pythonFolder,
@@ -142,8 +152,7 @@ package struct MachineScripts: Sendable {
     return """
       \(Self.preamble)
       cd \(workspace) || exit 0
-      find . \\( \(skipped) \\) -prune -o -type f -newer \(places.runMarker.shellWord) -print 2> /dev/null |
-        head -n 3 | cut -c 3-200
+      find . \\( \(skipped) \\) -prune -o -type f -newer \(places.runMarker.shellWord)
       """
   }
 }

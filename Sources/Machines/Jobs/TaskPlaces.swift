@@ -41,8 +41,8 @@ package struct TaskPlaces: Sendable {
   var runMarker: String { "\(control)/run-started" }
   var doneMarker: String { "\(workspace)/\(WorkerStream.doneMarker)" }
 
-  /// Where an earlier job's working directory is kept.
-  package func formerWorkdir(ofJob id: String) -> String { "\(workspace)/job-\(id)" }
+  /// Where the files that a job has written outside of its outputs are kept from the next job.
+  package func strayFiles(ofJob id: String) -> String { "\(workspace)/job-\(id)" }
 
   /// The folder that stands for a bucket. It is in the workspace, so that it can be read after the end of the lease.
   package func folder(of bucket: Bucket) -> String { "\(workspace)/.buckets/\(bucket.key)" }

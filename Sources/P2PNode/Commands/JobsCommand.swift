@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import Market
 import NodeAPI
+import NodeClient
 import NodeConsole
 import NodeFiles
 
@@ -51,7 +52,10 @@ struct JobsCommand: ReportingCommand {
   }
 
   private func stopAll() async throws {
-    let jobs = try selected(JobsDocument(in: data.directory)).filter(\.isUnfinished)
+    let client = try data.tokenClient()
+    let token = client.token == nil ? nil : try await client.call(API.tokens).first?.name
+    let unfinished = try selected(JobsDocument(in: data.directory)).filter(\.isUnfinished)
+    let jobs = unfinished.filter { token == nil || $0.token == token }
     if !jobs.isEmpty, !yes, Terminal.isInteractive {
       guard await TerminalQuestion.ask("Stop these jobs (\(Self.counts(of: jobs)))?") else {
         throw JobError("nothing was stopped")

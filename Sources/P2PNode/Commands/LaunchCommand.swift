@@ -124,6 +124,7 @@ struct JobCommand: ReportingCommand {
     let spanMs = try LaunchOptions.span(value, "the span") ?? 0
     let untilMs = try await data.tokenClient().call(API.status).timeMs + spanMs + job.task.graceMs
     try await folder.wish { $0.unattendedUntilMs = untilMs }
+    guard job.isQueued != true else { return }
     try await folder.wait(seconds: 20) { $0.state.isOver || $0.note.hasPrefix(JobRunner.unattendedNote) }
   }
 

@@ -28,6 +28,7 @@ extension JobFolder {
 
   /// How long a runner may take to stop a job, beyond the task's grace period.
   private static let stopSeconds = 45
+  private static let supervisionPause = Duration.seconds(60)
 
   /// The folder for the outputs of all jobs that are launched in one directory.
   static let results = "p2pnode-results"
@@ -57,10 +58,7 @@ extension JobFolder {
       try Program.remove(file(""))
       throw error
     }
-    try FileManager.default.createDirectory(atPath: job.results, withIntermediateDirectories: true)
-    // Neither git nor the next job takes them along.
-    try Data("*\n".utf8).write(
-      to: URL(fileURLWithPath: job.results).deletingLastPathComponent().appendingPathComponent(".gitignore"))
+    try job.createResultsFolder()
     try secretsFile.save(secrets)
     try WholeFile.replace(file("log"), with: "")
     try save(job)
@@ -129,6 +127,15 @@ extension JobFolder {
       }
     }
     return problems
+  }
+
+  /// Runs beside the node. Without a runner, a job's machine and the queue behind it would wait until the user looks.
+  static func restartKilledRunners(in directory: DataDirectory) async throws {
+    while true {
+      try await Task.sleep(for: supervisionPause)
+      // The node has logged these problems at its start, and `p2pnode jobs` shows them.
+      _ = resumeAll(in: directory)
+    }
   }
 
   func append(toLog bytes: some Sequence<UInt8>) throws {

@@ -140,15 +140,11 @@ extension JobRunner {
     } else {
       try Program.remove(job.outbox)
       if state == .succeeded, let missing = missingOutputs { sentences.append(missing) }
-      if machine.hasRun, let notice = await strayFileNotice() {
-        machine.hasStrayResults = !job.hasResults
-        sentences.append(notice)
-      }
       openJobs.refresh()
       let isAwaited = openJobs.queue.awaitsMachine(of: job)
-      if isAwaited, machine.hasStrayResults == true {
-        sentences.append(
-          "If a queued job takes the machine, they move to \(shells[0].places.formerWorkdir(ofJob: job.id)).")
+      if machine.hasRun, let notice = await strayFileNotice() {
+        sentences.append(notice)
+        if isAwaited || job.sweep != nil { sentences.append(await preserveStrayFiles()) }
       }
       if machine.members.allSatisfy({ $0.leases.last?.ending == nil }) {
         let slotMs = try await client.call(API.network).slotMs
@@ -181,14 +177,21 @@ extension JobRunner {
   func strayFileNotice() async -> String? {
     guard let names = try? await shells[0].strayFiles(), !names.isEmpty else { return nil }
     return "It wrote files that are not downloaded, such as \(names.joined(separator: ", ")). Copy them from "
-      + "\(machine.leases.last?.host ?? hosts):/workspace within an hour of the lease's end, and use --outputs next time."
+      + "\(machine.leases.first?.host ?? hosts):/workspace within an hour of the lease's end, and use --outputs next time."
   }
-}
 
-extension Job {
-  /// Whether any file has been fetched.
-  fileprivate var hasResults: Bool {
-    let names = (try? FileManager.default.subpathsOfDirectory(atPath: results)) ?? []
-    return names.contains { LocalFiles.status("\(results)/\($0)")?.isFolder == false }
+  /// The next job starts with an empty working directory.
+  ///
+  /// - Returns: a sentence that says where the files are.
+  private func preserveStrayFiles() async -> String {
+    let shell = shells[0]
+    let loss = "The next job on this machine deletes them"
+    guard machine.isDiskFull != true else { return "\(loss), because the disk is full." }
+    do {
+      try await shell.run(shell.scripts.preserveStrayFiles(outputs: job.task.outputs))
+      return "They are kept in \(shell.places.strayFiles(ofJob: job.id))."
+    } catch {
+      return "\(loss), because they could not be set aside: \(error)."
+    }
   }
 }

@@ -57,14 +57,17 @@ extension JobRunner {
     let found = try await client.call(API.planPurchase, body: job.machineRequest)
     let now = try await now()
     let queue = openJobs.queue
-    let usable = found.plans.filter { plan in
-      // The first machine must be one on which the budget lasts, as the launch has promised.
-      let isAffordable = job.isQueued != true || plan.expectedMicros <= job.budgetMicros
-      return isAffordable && !queue.wouldDisplaceJob(plan.terms, now: now)
+    // The first machine must be one on which the budget lasts, as the launch has promised.
+    let affordable = found.plans.filter { job.isQueued != true || $0.expectedMicros <= job.budgetMicros }
+    if try await buyMachine(among: affordable.filter { !queue.wouldDisplaceJob($0.terms, now: now) }) { return true }
+    if affordable.isEmpty, let leastMicros = found.plans.map(\.expectedMicros).min() {
+      try tellIfNew(
+        "waiting for a cheaper machine; a free one needs a budget of \(money(leastMicros)). "
+          + "To raise it: p2pnode job \(job.id) budget AMOUNT")
+    } else {
+      let reason = found.skipped.first?.obstacle.map { " (\($0))" } ?? ""
+      try tellIfNew("waiting for a free machine, which costs nothing\(reason)")
     }
-    if try await buyMachine(among: usable) { return true }
-    let reason = found.skipped.first?.obstacle.map { " (\($0))" } ?? ""
-    try tellIfNew("waiting for a free machine, which costs nothing\(reason)")
     return false
   }
 

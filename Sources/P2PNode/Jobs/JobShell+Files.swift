@@ -79,6 +79,7 @@ extension JobShell {
   /// Usually rank 0 writes the checkpoint that all ranks read. So each machine gets the outputs of rank 0, and on top of
   /// them those of its own that are newer.
   private func sendOutputs(isFirstTime: Bool) async throws {
+    try job.createResultsFolder()
     let target = places.workdir + "/"
     if isFirstTime || rank > 0 {
       let others = isInGroup ? ["--exclude=/\(Self.rankFolder)[0-9]*/"] : []
@@ -146,6 +147,7 @@ extension JobShell {
 
   /// Brings the outputs here, and what the task has written to its buckets.
   func fetch(showsProgress: Bool) async throws {
+    try job.createResultsFolder()
     let rules = job.task.outputs.flatMap { path in
       path.indices.filter { path[$0] == "/" }.map { "/\(path[...$0])" } + ["/\(path)", "/\(path)/**"]
     }

@@ -85,7 +85,7 @@ struct LaunchPlan {
     job = Job(
       id: id, task: draft.task, createdMs: CommandInterpreter.systemClock().milliseconds,
       results: "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)/\(id)")
-    resumedResults = try options.resume.map { try JobFolder(named: $0, in: directory).job().results }
+    resumedResults = try options.resume.map { try Self.results(toResume: JobFolder(named: $0, in: directory).job()) }
     job.isResumed = resumedResults == nil ? nil : true
     try options.configureQueueing(of: &job)
     self.client = client
@@ -153,6 +153,14 @@ struct LaunchPlan {
     document.warnings = draft.warnings + document.warnings
   }
 
+  /// The outputs are copied at launch, so later ones would silently be missing.
+  private static func results(toResume earlier: Job) throws -> String {
+    guard earlier.state.isOver || earlier.hasResults else {
+      throw JobError("job \(earlier.id) has no outputs yet. Wait for it with: p2pnode job \(earlier.id) logs --follow")
+    }
+    return earlier.results
+  }
+
   private static func bestPlan(among found: PurchasePlans, limit: Int64, isUsersLimit: Bool, _ currency: String) throws
     -> PurchasePlan
   {
@@ -171,7 +179,7 @@ struct LaunchPlan {
     let secrets = JobFolder.Secrets(
       token: client.token, variables: variables.map { [$0, $1] }, storageVariables: storageVariables)
     if let resumedResults {
-      try FileManager.default.createDirectory(atPath: job.results, withIntermediateDirectories: true)
+      try job.createResultsFolder()
       try Program.run("cp", ["-a", "--reflink=auto", resumedResults + "/.", job.results], within: .seconds(86_400))
     }
     try folder.create(job, secrets: secrets)

@@ -1,0 +1,24 @@
+import Foundation
+import Jobs
+
+/// The folder on this computer that gets a job's outputs.
+extension Job {
+  /// Whether any file has been fetched.
+  var hasResults: Bool {
+    let names = (try? FileManager.default.subpathsOfDirectory(atPath: results)) ?? []
+    return names.contains { LocalFiles.status("\(results)/\($0)")?.isFolder == false }
+  }
+
+  /// The user may move or delete it at any time, so every transfer begins with this.
+  func createResultsFolder() throws(JobError) {
+    guard LocalFiles.status(results) == nil else { return }
+    do {
+      try FileManager.default.createDirectory(atPath: results, withIntermediateDirectories: true)
+      // Neither git nor the next job takes them along.
+      let ignoreFile = URL(fileURLWithPath: results).deletingLastPathComponent().appendingPathComponent(".gitignore")
+      try Data("*\n".utf8).write(to: ignoreFile)
+    } catch {
+      throw JobError.rentersFault("cannot create \(results): \(error.localizedDescription)")
+    }
+  }
+}
