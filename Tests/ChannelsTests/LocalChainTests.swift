@@ -124,6 +124,7 @@ struct LocalChainTests {
     #expect(try counter.balances == [100 * dollar, 0])
     counter.run(counter.renter)
     #expect(try counter.balances == [95 * dollar, 0])
+    #expect(counter.renter.core.memory.channels.map(\.isRetired) == [false], "the channel stays in use")
 
     // Without a memory, and with a server that has not seen the deposit yet.
     try counter.chain.call("test_setFaults", ["lag": 20])

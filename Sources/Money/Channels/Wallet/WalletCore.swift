@@ -124,8 +124,9 @@ public struct WalletCore: Sendable {
     let hasNewNonce = new.nonce != memory.nonce
     snapshot = new
     observedAt = now
+    let undone = memory.transactions.filter { $0.state == .confirmed && $0.nonce >= new.nonce }
     resolveTransactions(new, now: now)
-    updateChannels(new, now: now)
+    updateChannels(new, undone: undone, now: now)
     if pendingTransactions.isEmpty {
       memory.unsettled = memory.unsettled.filter { new.unsettledMicros[$0] != 0 }
     }
@@ -167,12 +168,14 @@ public struct WalletCore: Sendable {
     activeAt = now
   }
 
-  private mutating func updateChannels(_ new: ChainSnapshot, now: Timestamp) {
+  /// - Parameter undone: the transactions that a reorganisation has taken back. They are sent again.
+  private mutating func updateChannels(_ new: ChainSnapshot, undone: [TransactionRecord], now: Timestamp) {
     for (index, record) in memory.channels.enumerated() {
       guard let state = new.channels[record.channel.id], state != record.state else { continue }
       let before = record.state ?? ChannelState()
+      let undoneMicros = undone.filter { $0.funded == record.channel.id }.reduce(0) { $0 + $1.micros }
       // Its vouchers would be good again if it were topped up.
-      let isBeingEmptied = state.withdrawal != nil || state.balanceMicros < before.balanceMicros
+      let isBeingEmptied = state.withdrawal != nil || state.balanceMicros + undoneMicros < before.balanceMicros
       if isBeingEmptied, !record.isIncoming { memory.channels[index].isRetired = true }
       if record.state != nil, state.claimedMicros > before.claimedMicros { memory.channels[index].claimedAt = new.time }
       memory.channels[index].state = state
