@@ -15,10 +15,15 @@ struct BudgetAudit {
       let collectible = world.miner.collectibleMicros(from: stranger, by: provider)
       let paid = provider.papers.debits(of: provider, with: stranger) + collectible + tolerance(for: deals)
       // A lease that lacks a GPU is free, so it uses no credit for the ones that it still has.
-      let unmetered = blindTimes(of: provider) + (provider.machine?.degradedTimes ?? [])
+      let degraded = provider.machine?.degradedTimes ?? []
+      let unmetered = blindTimes(of: provider) + degraded
       let used = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.end).removing(unmetered)) }
-      // A pause follows the worker's last report, and a renter gets a minute for its check.
-      let lag = deals.sum { $0.micros(gpuSeconds: 70 * Int64($0.terms.gpus)) }
+      // A pause follows the worker's last report, and a renter gets a minute for its check. The same delay
+      // applies each time that a lost GPU returns.
+      let lag = deals.sum { deal in
+        let recoveries = degraded.count { deal.soldAt < $0.until && $0.until < deal.terms.end }
+        return deal.micros(gpuSeconds: 70 * Int64(1 + recoveries) * Int64(deal.terms.gpus))
+      }
       let credit = provider.settings.policy.strangerMicros
       world.require(
         used <= credit + paid + lag, .credit, "\(stranger) has used \(money(used)) with a credit of \(money(credit))")

@@ -14,7 +14,7 @@ struct RevenueAudit {
       // A cheat returns none of its documents to a restored provider.
       guard world.owner(of: recorded.claim.grantor)?.cheat == nil || provider.restoredAt == nil else { continue }
       checkProceeds(of: recorded, at: provider)
-      checkEscrow(of: recorded)
+      if !awaitsRestoredBorrower(recorded, at: provider) { checkEscrow(of: recorded) }
       if recorded.claim.kind == .pledge { checkLoan(recorded) }
       if recorded.claim.kind == .share { checkShare(recorded, of: provider) }
     }
@@ -119,6 +119,14 @@ struct RevenueAudit {
       hasSurplus ? received == debt : received <= debt, .debt,
       "claim \(pledge.id.short()): \(money(received)) of \(money(debt))")
     if papers.micros(.repaid, of: pledge.id) > 0 { world.count(.repayment) }
+  }
+
+  /// Whether a repayment is charged but unpaid, because a restored borrower leaves a doubtful debt to its owner.
+  private func awaitsRestoredBorrower(_ recorded: Papers.RecordedClaim, at provider: Owner) -> Bool {
+    guard recorded.status.repaymentMicros > recorded.status.repaidMicros,
+      let borrower = world.owner(of: recorded.claim.grantor), borrower.node?.accounts.doubt(about: provider.key) != nil
+    else { return false }
+    return provider.node?.accounts.journal(of: borrower.key).agreed.net ?? 0 > 0
   }
 
   /// A price, a loan or a repayment takes effect or comes back, and the provider keeps none of it.

@@ -12,6 +12,8 @@ final class Miner {
   let chain = ModelChain()
   private unowned let world: World
   private var fundedChannels: [Channel] = []
+  /// When transactions were last undone.
+  private(set) var reorganisedAt = Timestamp.zero
 
   init(world: World) { self.world = world }
 
@@ -81,6 +83,7 @@ final class Miner {
     world.after(world.draw(world.happens(oneIn: 2) ? 2000...6000 : 10_000...40_000)) { [self] in
       guard chain.reorganize(from: number, keepsTransactions: world.happens(oneIn: 2)) else { return }
       world.log("the chain reorganises")
+      reorganisedAt = world.time
       world.count(.reorganisation)
       world.after(world.draw(0...20_000), mine)
     }

@@ -11,6 +11,8 @@ import Purchasing
 struct PurchaseMoves {
   /// How long after the sale the wallet has certainly made the purchase's deposit.
   private static let depositMilliseconds: Int64 = 40_000
+  /// How long a wallet may take to repeat a deposit that the chain has undone.
+  private static let repeatMilliseconds: Int64 = 5 * .minute
 
   let world: World
 
@@ -40,6 +42,7 @@ struct PurchaseMoves {
     else { return world.log("  the plan of \(renter) is out of date") }
     let depositedBefore = world.miner.depositedMicros(by: renter, with: wish.provider)
     let hadOtherBids = hasOpenBids(renter)
+    let mayRepeatDeposit = world.time < world.miner.reorganisedAt + Self.repeatMilliseconds
     let dealsBefore = world.deals(from: wish.provider, to: renter).count
     // The bid itself counts as one.
     let actionCount = world.actionCount + 1
@@ -47,6 +50,7 @@ struct PurchaseMoves {
       let total = deal.terms.total.micros
       world.require(total <= confirmed.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
       world.after(Self.depositMilliseconds) {
+        guard renter.node != nil, !mayRepeatDeposit else { return }
         // Any other command or purchase may need a deposit of its own.
         let isOnlyDeal = world.deals(from: wish.provider, to: renter).count == dealsBefore + 1
         guard isOnlyDeal, !hadOtherBids, !hasOpenBids(renter), world.actionCount == actionCount else { return }
