@@ -11,7 +11,7 @@ package struct TaskTools {
   /// Commands of SkyPilot's images that are in Debian's packages of the same names.
   private static let basicCommands = ["curl", "gcc", "git", "jq", "patch", "unzip", "wget"]
 
-  /// Stands in for sudo. The task is root already, so only another user and a shell need any work.
+  /// A replacement for sudo. The task already runs as root, so it only has to handle `-u` and `-s`.
   static let sudo = """
     #!/bin/sh
     user=root shell=

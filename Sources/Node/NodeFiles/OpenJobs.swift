@@ -45,7 +45,7 @@ package struct OpenJobs: Sendable {
     return finished.map(\.job).sorted { $0.id < $1.id }
   }
 
-  /// Starts the runners of the queued jobs whose turn has come.
+  /// Starts the runners of the jobs at the front of the queue.
   package func advanceQueue() throws {
     for job in queue.firstInLine { try entries[job.id]?.folder.runner.start() }
   }
