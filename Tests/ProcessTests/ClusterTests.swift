@@ -157,11 +157,8 @@ extension ContainerTests {
       }
       let pod = try await cluster.kubectl("get", "pods", "--namespace", TestCluster.namespace, "--output", "yaml")
       #expect(pod.contains("priorityClassName: p2pnode") && pod.contains("safe-to-evict"))
-      let drain = await #expect(throws: (any Error).self) {
-        try await cluster.kubectl("drain", "gpu1", "--force", "--delete-emptydir-data", "--timeout", "3s")
-      }
-      #expect("\(String(describing: drain))".contains("disruption budget"))
-      try await cluster.kubectl("uncordon", "gpu1")
+      let refusal = await #expect(throws: (any Error).self) { try await cluster.evictLease() }
+      #expect("\(String(describing: refusal))".contains("disruption budget"))
       try await cluster.order("cut 2")
       let cutMs = try await rental.renter.client.call(API.status).timeMs
       for leaseID in first.leases {

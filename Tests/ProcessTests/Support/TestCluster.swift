@@ -95,6 +95,18 @@ final class TestCluster: Sendable {
     try await kubectl("apply", "--filename", try directory.write(manifest.utf8, to: "manifest.yaml"))
   }
 
+  /// Asks once for the eviction of a lease's pod, as a drain does repeatedly.
+  func evictLease() async throws {
+    let name = try await kubectl(
+      "get", "pods", "--namespace", Self.namespace, "--selector", "p2pnode/role=lease", "--field-selector",
+      "status.phase=Running", "--output", "jsonpath={.items[0].metadata.name}"
+    ).trimmingCharacters(in: .newlines)
+    let eviction = #"{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "\#(name)"}}"#
+    let file = try directory.write(eviction.utf8, to: "eviction.json")
+    try await kubectl(
+      "create", "--raw", "/api/v1/namespaces/\(Self.namespace)/pods/\(name)/eviction", "--filename", file)
+  }
+
   /// The manifest's own pod waits for its secret. Other workers get its rights through a kubeconfig.
   private func applyManifest() async throws {
     let manifest = try String(contentsOfFile: TestPython.root + "/Packaging/kubernetes/p2pnode.yaml", encoding: .utf8)
