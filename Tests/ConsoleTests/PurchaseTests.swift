@@ -33,6 +33,18 @@ struct PurchaseTests {
     #expect(attended.terms.unattendedMs == 0 && attended.details.contains("Keep your computer awake"))
   }
 
+  @Test("a wallet pays ahead by default only to a provider that returns advances", arguments: [true, false])
+  func advance(isReturned: Bool) {
+    var piece = plan().quote
+    piece.deposit = DepositDocument(noticeMs: hour)
+    piece.deposit?.returnsAdvances = isReturned
+    var request = PurchaseRequest(machines: [], durationMs: hour)
+    #expect(request.allowsUnattended(on: piece) == isReturned)
+    request.unattended = true
+    #expect(request.allowsUnattended(on: piece))
+    #expect(plan { $0 = piece }.details.contains("outdated") != isReturned)
+  }
+
   @Test("a provider that would decline is passed over, with its reason")
   func obstacle() {
     #expect(plan().obstacle == nil)

@@ -33,10 +33,12 @@ extension Job {
   }
 
   /// Whether the job lets a machine run unattended. A wallet pays for that in advance, and a provider that bills by
-  /// use could keep more than its bill. So there the user has to plan more than a step.
+  /// use could keep more than its bill. So there the user has to plan more than a step, and the provider has to return
+  /// advances.
   package func runsUnattended(on piece: QuoteDocument.Piece) -> Bool {
     guard let unattendedMs = task.unattendedMs else { return false }
-    return unattendedMs > task.stepMs || !(piece.isPaidByWallet && piece.terms?.earlyEnd == .timeUsed)
+    let canOverpay = piece.isPaidByWallet && piece.terms?.earlyEnd == .timeUsed
+    return !canOverpay || (unattendedMs > task.stepMs && !piece.keepsAdvance)
   }
 
   /// Whether so much planned time waits for the trial period. A task without `run` is over before it needs its time.

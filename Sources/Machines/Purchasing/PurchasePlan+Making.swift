@@ -61,12 +61,14 @@ extension PurchasePlan {
     guard terms.unattendedMs > 0 else {
       let isUnsupported = isUnattended && quote.terms?.unattendedKeepMs == nil
       let lease = isUnsupported ? "this provider cannot run a lease unattended, so it" : "the lease"
-      return "Keep your computer awake: \(lease) pauses while your node is off."
+      let reason = quote.keepsAdvance ? " This provider's outdated node would not return an unused advance." : ""
+      return "Keep your computer awake: \(lease) pauses while your node is off." + reason
     }
     let isWhole = terms.unattendedMs >= terms.durationMs
     let shownMs = terms.unattendedMs < 60_000 ? terms.unattendedMs : terms.unattendedMs / 60_000 * 60_000
     let span = isWhole ? "to its end" : "for up to \(DurationText.format(milliseconds: shownMs))"
-    let advance = " Your wallet prepays what your credit does not cover, and a dishonest provider can keep that."
+    let keeper = quote.keepsAdvance ? "this provider's outdated node keeps" : "a dishonest provider can keep"
+    let advance = " Your wallet prepays what your credit does not cover, and \(keeper) that."
     return "Once it is ready, the lease runs \(span) even while your computer sleeps, and you pay for that time."
       + (quote.isPaidByWallet ? advance : "")
   }
@@ -82,4 +84,9 @@ extension PurchasePlan {
     guard RegistryLogin(environment: request.environment) != nil else { return [] }
     return ["The provider will see your registry password. Use a token that can only read this image."]
   }
+}
+
+extension PurchaseRequest {
+  /// Whether the renter lets a new lease from this provider run while its node is off.
+  package func allowsUnattended(on piece: QuoteDocument.Piece) -> Bool { unattended ?? !piece.keepsAdvance }
 }

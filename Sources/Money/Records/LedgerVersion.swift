@@ -6,9 +6,11 @@ public enum LedgerVersion: UInt32, Comparable, CaseIterable, Sendable {
   case wholeAccounts = 1
   /// An account also has the documents about claims on proceeds.
   case claims = 2
+  /// The messages are the same, and the node's wallet collects only the part of an advance that it has earned.
+  case returnedAdvances = 3
 
   /// The version of this software.
-  public static let current = LedgerVersion.claims
+  public static let current = LedgerVersion.returnedAdvances
 
   /// The version to use with a node that has announced this number.
   public init(announced number: UInt32) { self = LedgerVersion(rawValue: number) ?? .current }

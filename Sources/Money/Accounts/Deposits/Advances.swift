@@ -1,5 +1,7 @@
 import Channels
 import Market
+import NodeCrypto
+import Records
 import Settlement
 
 /// What one node of an account has paid the other beyond all that it has been billed, and where that money is.
@@ -52,6 +54,9 @@ struct Advances {
 }
 
 extension AccountCore {
+  /// Whether a provider's node has said that it collects only what it has earned.
+  public func returnsAdvances(_ provider: NodeID) -> Bool { versions[provider] ?? .payments >= .returnedAdvances }
+
   func paidAdvances(in account: Account) -> Advances {
     .paid(in: account.journal, unknownMicros: unknownCostMicros(in: account))
   }

@@ -81,6 +81,7 @@ package struct DepositPlanner {
       var document = DepositDocument(noticeMs: rental.terms?.noticeMilliseconds ?? 0)
       document.maximumMicros = bounds.maximumMicros
       document.availableMicros = bounds.availableMicros
+      document.returnsAdvances = accounts.returnsAdvances(rental.provider)
       switch wallet.plan(for: rental, demand, now: time) {
       case .covered: break
       case .deposit(let micros):

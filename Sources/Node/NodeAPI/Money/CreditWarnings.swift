@@ -41,6 +41,9 @@ extension [QuoteDocument.Piece] {
 extension QuoteDocument.Piece {
   /// Whether the wallet would cover it with a deposit.
   public var isPaidByWallet: Bool { deposit != nil && deposit?.problem == nil }
+
+  /// Whether the provider would keep all that the wallet pays ahead for an unattended lease, used or not.
+  public var keepsAdvance: Bool { isPaidByWallet && deposit?.returnsAdvances != true }
 }
 
 extension AccountDocument {

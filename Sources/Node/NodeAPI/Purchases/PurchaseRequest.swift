@@ -24,7 +24,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var priceMicros: Int64?
   /// `true` also accepts a provider from which the renter may get no shell automatically.
   public var byHand: Bool?
-  /// `false` makes the lease pause while the renter's node is off.
+  /// `false` makes the lease pause while the renter's node is off. Left out, it is `true` unless the provider would keep
+  /// the wallet's advance.
   public var unattended: Bool?
   /// The start command.
   public var command: String?

@@ -214,6 +214,8 @@ public struct DepositDocument: Codable, Hashable, Sendable {
   public var noticeMs: Int64
   /// Why the wallet cannot make the deposit; nil if it can.
   public var problem: String?
+  /// Whether the provider's node says that it returns the unused part of an advance. Older releases keep it.
+  public var returnsAdvances: Bool?
 
   /// A purchase that needs no deposit.
   public init(noticeMs: Int64) { self.noticeMs = noticeMs }

@@ -58,7 +58,7 @@ final class PlannedSetups {
   func add(for request: PurchaseRequest, _ plan: PurchasePlan, under key: IdempotencyKey) throws {
     let terms = plan.terms
     var setup = Self.setup(for: request, choice: terms.choice)
-    if request.unattended != false, plan.quote.terms?.unattendedKeepMs != nil { setup.unattended = true }
+    if request.allowsUnattended(on: plan.quote), plan.quote.terms?.unattendedKeepMs != nil { setup.unattended = true }
     let entry = Entry(
       key: key.digest.hex, setup: setup, workspaceRequest: request.workspace == nil ? nil : request.forResuming,
       expiryMs: terms.startMs + terms.durationMs + Self.marginMs)

@@ -133,7 +133,8 @@ struct PurchasePlanner: Sendable {
     guard var piece = try? await quotes.quote(candidate.question).soonest.pieces.first else { return nil }
     // A group's bid has to reach its most expensive machine.
     if request.machineCount > 1 { piece.priceMicros = candidate.offer.priceMicros }
-    let plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: request.unattended != false)
+    let isUnattended = request.allowsUnattended(on: piece)
+    let plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: isUnattended)
     return candidate.quoted(plan, now: nowMs)
   }
 
