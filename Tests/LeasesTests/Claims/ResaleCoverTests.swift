@@ -160,6 +160,21 @@ struct ResaleCoverTests {
     #expect(shop.status(outer)?.excusedGPUSeconds == shop.status(inner)?.excusedGPUSeconds)
   }
 
+  @Test("hours that a buyer has kept on sale do not return to their holder after they have passed")
+  mutating func nestedCompletion() {
+    let (_, outer) = resell(at: 2 * dollar, paying: 404 * dollar)
+    let bought = shop.sell(to: buyer, from: 60 * minute, minutes: 120, offer: offer)
+    shop.receive(10 * dollar, from: buyer)
+    let inner = shop.resell(bought, at: 2 * dollar, by: buyer)
+    shop.run(to: 70)
+    shop.leave(bought, as: buyer)
+    shop.run(to: 181)
+    shop.skip(minute)
+    #expect(shop.status(inner)?.outcome == .completed)
+    let keptOnSale = bought.hours.part(from: start + 120 * minute)
+    #expect(shop.status(outer)?.withheld.contains(keptOnSale) == true)
+  }
+
   @Test("sold hours are credited if the worker never returns")
   mutating func workerGone() {
     let (sale, claim) = resell(at: 2 * dollar, paying: 404 * dollar)

@@ -66,7 +66,9 @@ extension ClaimFile {
   func heldHours(in status: ClaimStatus, _ facts: ClaimFacts) -> Timetable {
     // A restored provider may not know every sale.
     guard facts.sales.count >= status.salesCount else { return committedHours }
-    let unsold = status.stage == .closed ? Timetable() : remainingHours(in: status)
+    let remaining = remainingHours(in: status)
+    // Closing frees only the hours that are still to come. Those that have passed cannot be delivered to anyone else.
+    let unsold = status.closedAt.map { remaining.part(from: status.registeredAt, to: $0) } ?? remaining
     return unsold.union(soldHours(in: status, facts))
   }
 

@@ -67,9 +67,22 @@ extension LedgerCore {
   }
 
   /// Whether a resale of a claim's hours has no last reading yet, or a party may know more than this restored node.
+  ///
+  /// Its buyers may have resold the hours again. What was not delivered to the last of them passes up one claim at a time.
   private func isCostUndecided(of file: ClaimFile, now: Timestamp) -> Bool {
     let resales = accounts.claims.sales(of: file.status?.offers ?? []).compactMap { leases.lease($0.trade) }
-    return resales.contains { $0.undeliveredGPUSeconds(until: .maximum) == nil } || awaitsParties(of: file, now: now)
+    let lacksReading = resales.contains { $0.undeliveredGPUSeconds(until: .maximum) == nil }
+    if lacksReading || awaitsParties(of: file, now: now) || hasUnrecordedExcuse(file, now: now) { return true }
+    let onwardClaims = resales.flatMap { accounts.claims(on: $0.sale) }
+    return onwardClaims.contains { isCostUndecided(of: $0, now: now) }
+  }
+
+  /// Whether the claim's next status will excuse more undelivered time than its present one.
+  private func hasUnrecordedExcuse(_ file: ClaimFile, now: Timestamp) -> Bool {
+    guard accounts.provides(file.claim), let status = file.status else { return false }
+    var next = status
+    file.updateHours(in: &next, facts(about: file, now: now))
+    return next.excusedGPUSeconds > status.excusedGPUSeconds
   }
 
   /// The leases that are over and whose cost can still fall, because a resale of their hours has no last reading yet. The
