@@ -37,6 +37,20 @@ struct PledgeTests {
     #expect(shop.owed(by: lender) == -6 * dollar)
   }
 
+  @Test("a resale at a loss goes off sale, instead of holding up a repayment that needs the same money")
+  mutating func repaymentBesideResale() {
+    let (_, pledge) = borrow(debt: 190)
+    let other = shop.sell(from: 15 * minute, minutes: 101 * 60)
+    let resale = shop.resell(other, at: dollar)
+    shop.receive(200 * dollar)
+    #expect(shop.listing(resale)?.price != nil)
+    shop.instruct(.repay, on: pledge)
+    #expect(shop.listing(resale)?.price == nil)
+    #expect(shop.status(pledge)?.stage == .active, "the offer can still trade")
+    shop.skip(2 * minute)
+    #expect(shop.status(pledge)?.outcome == .repaid)
+  }
+
   @Test("a discount on earlier hours does not keep the payment of the rest from repaying a loan")
   mutating func repaymentAfterDiscount() {
     let (_, claim) = borrow(debt: 6)

@@ -6,6 +6,8 @@ import NodeCrypto
 /// Payments settle it after the charges that came before it, and ahead of all later ones. Until it is paid in full, the
 /// party's leases can spend the same money. So it takes effect only if that leaves the party within its credit, or no
 /// deeper in debt than before.
+///
+/// A resale at a loss cannot hold it up for long. That goes off sale if it needs the same money as cover.
 struct AwaitedCharge {
   let kind: ClaimPosting.Kind
   /// What the party has been billed for leases so far, after corrections.
@@ -15,6 +17,8 @@ struct AwaitedCharge {
   private let owedMicros: Int64
   /// The same with unsigned readings, and with what its resales can add.
   private let riskMicros: Int64
+  /// What the party's resales can lose, until their offers have had time to go off sale.
+  private let discountMicros: Int64
   private let limitMicros: Int64
 
   /// Nil unless the charge is on disk, and the provider knows the party's whole account.
@@ -34,7 +38,8 @@ struct AwaitedCharge {
     micros = posting.micros
     billedMicros = journal.agreed.sold + journal.agreed.corrected
     owedMicros = journal.agreed.net - laterMicros
-    riskMicros = journal.creditGiven - laterMicros + resales.addedMicros
+    riskMicros = journal.creditGiven - laterMicros + resales.undiscountedMicros
+    discountMicros = now < time + ClaimWatch.repricingMilliseconds ? resales.discountMicros : 0
     limitMicros = accounts.creditStatus(of: key.party).limitMicros
   }
 
@@ -46,7 +51,7 @@ struct AwaitedCharge {
   ///   - highestRisk: the highest ``otherRiskMicros`` since then.
   func isPaid(billedBefore: Int64, highestRisk: Int64) -> Bool {
     let billedSince = max(0, billedMicros - billedBefore)
-    return owedMicros <= billedSince && riskMicros <= max(limitMicros, highestRisk)
+    return owedMicros <= billedSince && riskMicros + discountMicros <= max(limitMicros, highestRisk)
   }
 }
 

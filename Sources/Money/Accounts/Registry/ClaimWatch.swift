@@ -5,7 +5,7 @@ struct ClaimWatch: Sendable {
   /// How long a holder's wallet has to pay for abandoned hours, and the provider's to find the holder's deposit.
   private static let graceMilliseconds: Int64 = 20_000
   /// How long the offers may take to follow a new price.
-  private static let repricingMilliseconds: Int64 = 60_000
+  static let repricingMilliseconds: Int64 = 60_000
 
   /// The highest ``AwaitedCharge/otherRiskMicros`` of the charge that the claim waits for.
   var highestRiskMicros: Int64 = 0

@@ -91,7 +91,9 @@ extension LedgerCore {
   /// How far a holder would exceed its credit if all its hours sold; nil if its deposits do not cover that.
   private func depositNeeded(by holder: NodeID, now: Timestamp) -> Int64? {
     let spare = accounts.credit.spareFunds(of: holder)
-    let needed = ResaleRisk(of: holder, at: own, in: accounts, now: now).addedMicros - spare.creditMicros
+    // The same money cannot cover a discount and pay a price or a repayment.
+    let creditMicros = spare.creditMicros - accounts.pendingClaimMicros(with: holder).incoming
+    let needed = ResaleRisk(of: holder, at: own, in: accounts, now: now).addedMicros - creditMicros
     return needed <= spare.depositMicros ? needed : nil
   }
 

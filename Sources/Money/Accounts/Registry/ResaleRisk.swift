@@ -9,7 +9,7 @@ import Settlement
 /// price, since the buyer may be another key of its own.
 struct ResaleRisk {
   /// How much less than their leases' prices the unsold hours would bring.
-  private var discountMicros: Int64 = 0
+  private(set) var discountMicros: Int64 = 0
   /// The cost of the unsold hours that are charged already, because their lease has ended.
   private var unsoldMicros: Int64 = 0
   /// The cost of the hours that are charged, although the provider has taken them back.
@@ -44,5 +44,8 @@ struct ResaleRisk {
   var idleMicros: Int64 { unwrittenMicros - reclaimedMicros }
 
   /// What to add to the holder's debt for the loss if all of them sell.
-  var addedMicros: Int64 { idleMicros - unsoldMicros + discountMicros }
+  var addedMicros: Int64 { undiscountedMicros + discountMicros }
+
+  /// The same without the discount, which the provider can avoid by taking the hours off sale.
+  var undiscountedMicros: Int64 { idleMicros - unsoldMicros }
 }
