@@ -86,6 +86,28 @@ struct RevenueTests {
     expect(leases, earned: [4, 4, 4], paid: [4, 4, 3])
   }
 
+  @Test("money that is held against an unsigned reading does not make paid proceeds unpaid")
+  mutating func disputedAdvance() throws {
+    let resold = leases[1].sale
+    let hours = Claim.LeaseHours(
+      lease: resold.trade, timetable: resold.hours, ask: resold.terms.price, gpuClass: resold.terms.gpuClass)
+    let claim = Claim(
+      provider: provider.nodeID, grantor: renter.nodeID, beneficiary: renter.nodeID, time: start, scope: .hours(hours),
+      basisPoints: Claim.whole)
+    let sale = ReportedSale(leases[2], paidMicros: 4 * dollar, passedOnBasisPoints: Claim.whole)
+    let file = ClaimFile(claim.signed(by: renter, network: networkID))
+    let postings = file.missingProceeds(of: sale, hasAllPostings: true)
+    let proceeds = row(of: claim, by: renter, party: renter.nodeID, postings: postings)
+    for side in 0...1 { books.sides[side].disk[[0]] = proceeds }
+    trade([Charge.lease(makeSale(), agreed: 15, billed: 60)])
+    try enter(.payment, 3, by: 1)
+    try enter(.payment, 4, by: 0)
+    for side in 0...1 {
+      let revenue = books.accounts(side).revenue(with: Books.keys[1 - side].nodeID, by: side == 1 ? .own : .other)
+      #expect(revenue.billableItems.map(\.dueMicros) == [0])
+    }
+  }
+
   @Test("a lease stays paid while an older one keeps running")
   mutating func staysPaid() throws {
     trade([leases[1]])

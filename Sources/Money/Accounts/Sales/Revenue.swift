@@ -199,13 +199,17 @@ public struct Revenue: Sendable {
 }
 
 extension Journal {
-  /// What the buyer owes a seller; negative if it has paid ahead. What the seller has paid ahead for leases of its own
-  /// is left out, because that returns none of the buyer's money.
+  /// What the buyer owes a seller; negative if it has paid ahead. What the seller has paid ahead for leases of its own,
+  /// or for readings that it has not signed, is left out, because that returns none of the buyer's money.
   fileprivate func debtMicros(to seller: AccountSide) -> Int64 {
     let sums = agreed
     switch seller {
-    case .own: return sums.net - min(bookedMicros, max(0, sums.paid - sums.bought - sums.payable))
-    case .other: return -sums.net - min(soldAheadMicros, max(0, sums.received - sums.sold - sums.receivable))
+    case .own:
+      let paidAhead = max(0, sums.paid - sums.bought - sums.payable)
+      return sums.net - min(bookedMicros + claimed.bought, paidAhead)
+    case .other:
+      let paidAhead = max(0, sums.received - sums.sold - sums.receivable)
+      return -sums.net - min(soldAheadMicros + claimed.sold, paidAhead)
     }
   }
 }
