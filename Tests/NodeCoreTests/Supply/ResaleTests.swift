@@ -78,6 +78,22 @@ struct ResaleTests {
     #expect(step == .delisted(sales: 0))
   }
 
+  @Test("a bidder that stays silent holds up a closing claim only until its reservation lapses")
+  mutating func silentBidder() throws {
+    listing.price = Price(micros: 1_500_000)
+    let (id, _) = try list()
+    var effects: [NodeEffect] = []
+    core.handle(.timer, now: now + 1000, into: &effects)
+    let proposal = try #require(core.committedSales(of: id).first)
+    listing.price = nil
+    listing.isClosing = true
+    now = now + 2000
+    #expect(run(.cancel(id)) == id)
+    #expect(step == .wait)
+    now = proposal.terms.deadline + 61_000
+    #expect(step == .delisted(sales: 0))
+  }
+
   @Test("hours that are too near to give their holder notice do not sell, and leave the offer")
   mutating func notice() throws {
     let (id, offer) = try list()

@@ -42,7 +42,10 @@ final class SupplyDriver {
   }
 
   private var world: World { node.world }
-  private var awaitsBidder: Bool { node.market.ask { !$0.lapsedReservations(now: .maximum).isEmpty } }
+  private var awaitsBidder: Bool {
+    let isDelisting = node.ledger.listings(now: world.time).contains(where: \.isClosing)
+    return isDelisting || node.market.ask { !$0.lapsedReservations(now: .maximum).isEmpty }
+  }
 
   private var isSettled: Bool { core.outcome.hasPlanned && core.outcome.failure == nil && !awaitsBidder }
 

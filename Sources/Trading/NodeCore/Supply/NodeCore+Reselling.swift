@@ -45,7 +45,7 @@ extension NodeCore {
     let availability = stock(of: name).availability
     guard let price = listing.price.map(validPrice), let gpuClass = genesis.gpuClass(named: listing.terms.gpuClass),
       !availability.isDown
-    else { return open.first.map { .cancel($0.id) } ?? delisting(of: listing) }
+    else { return open.first.map { .cancel($0.id) } ?? delisting(of: listing, now: now) }
     let lead = listing.noticeMilliseconds + (listing.noticeMilliseconds > 0 ? Self.noticeMarginMilliseconds : 0)
     let first = genesis.slot(startingFrom: now + lead)
     var repriced: [OrderID: Offer] = [:]
@@ -80,8 +80,11 @@ extension NodeCore {
         expiry: genesis.start(of: block.slots.end)))
   }
 
-  private func delisting(of listing: ResaleListing) -> ResaleStep {
-    let trades = listing.offers.flatMap(committedSales)
+  /// A bidder that stays silent must not hold up the claim. If its answer arrives after all, the ledger ends that lease.
+  private func delisting(of listing: ResaleListing, now: Timestamp) -> ResaleStep {
+    let trades = listing.offers.flatMap(committedSales).filter { trade in
+      trade.state == .settled || !machine.isKnown || !trade.terms.hasReservationLapsed(at: now)
+    }
     guard listing.isClosing, trades.allSatisfy({ $0.state == .settled }) else { return .wait }
     return .delisted(sales: trades.count)
   }
