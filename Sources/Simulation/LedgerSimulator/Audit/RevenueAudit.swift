@@ -14,7 +14,7 @@ struct RevenueAudit {
       // A cheat returns none of its documents to a restored provider.
       guard world.owner(of: recorded.claim.grantor)?.cheat == nil || provider.restoredAt == nil else { continue }
       checkProceeds(of: recorded, at: provider)
-      if !awaitsRestoredBorrower(recorded, at: provider) { checkEscrow(of: recorded) }
+      if !awaitsBorrower(recorded, at: provider) { checkEscrow(of: recorded) }
       if recorded.claim.kind == .pledge { checkLoan(recorded) }
       if recorded.claim.kind == .share { checkShare(recorded, of: provider) }
     }
@@ -52,7 +52,10 @@ struct RevenueAudit {
     if renter.cheat != nil {
       return (0, min(deal.terms.total.micros, provider.papers.debits(of: provider, with: renter)))
     }
-    return (max(0, cost - unpaid), cost + admitted)
+    // A restored provider no longer knows whose fault an unbilled second was, and takes it off the bill. What it had
+    // credited before stays credited.
+    let highestCost = max(cost, provider.costsAtRestore[deal.trade] ?? 0)
+    return (max(0, cost - unpaid), highestCost + admitted)
   }
 
   /// What a claim gets of a payment for a trade, before its cap.
@@ -121,12 +124,17 @@ struct RevenueAudit {
     if papers.micros(.repaid, of: pledge.id) > 0 { world.count(.repayment) }
   }
 
-  /// Whether a repayment is charged but unpaid, because a restored borrower leaves a doubtful debt to its owner.
-  private func awaitsRestoredBorrower(_ recorded: Papers.RecordedClaim, at provider: Owner) -> Bool {
+  /// Whether a repayment waits for money that the borrower's node leaves to its owner: a debt that is doubtful after a
+  /// restore, or readings that it has refused to sign.
+  private func awaitsBorrower(_ recorded: Papers.RecordedClaim, at provider: Owner) -> Bool {
     guard recorded.status.repaymentMicros > recorded.status.repaidMicros,
-      let borrower = world.owner(of: recorded.claim.grantor), borrower.node?.accounts.doubt(about: provider.key) != nil
+      let borrower = world.owner(of: recorded.claim.grantor), let accounts = borrower.node?.accounts
     else { return false }
-    return provider.node?.accounts.journal(of: borrower.key).agreed.net ?? 0 > 0
+    if accounts.doubt(about: provider.key) != nil {
+      return provider.node?.accounts.journal(of: borrower.key).agreed.net ?? 0 > 0
+    }
+    let isOwnerAsked = accounts.claims[recorded.id].flatMap { accounts.payableMicros(for: $0, now: world.time) } != nil
+    return isOwnerAsked && accounts.journal(of: provider.key).claimed.bought > 0
   }
 
   /// A price, a loan or a repayment takes effect or comes back, and the provider keeps none of it.

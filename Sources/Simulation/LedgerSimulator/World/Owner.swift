@@ -46,6 +46,8 @@ final class Owner: CustomStringConvertible {
   /// Whether it has forced a rotation while claims were still missing after a restore.
   var hasAbandonedClaims = false
   private(set) var restoredAt: Timestamp?
+  /// What the leases that it has sold cost when it was restored, in micro-units.
+  private(set) var costsAtRestore: [TradeID: Int64] = [:]
   private var readPapers = Papers()
   private var unread = Disk()
 
@@ -106,7 +108,8 @@ final class Owner: CustomStringConvertible {
 
   /// Replaces the disk of a stopped node with the backup, or with an empty one.
   func restore() {
-    _ = papers
+    let known = papers
+    for deal in world.deals where deal.provider === self { costsAtRestore[deal.trade] = known.cost(of: deal) }
     disk = backup?.disk ?? Disk()
     market.store = backup?.feeds ?? world.network.emptyStore
     market.storeOrigin = .copied
