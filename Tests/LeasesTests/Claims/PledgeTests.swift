@@ -43,8 +43,10 @@ struct PledgeTests {
     let other = shop.sell(from: 15 * minute, minutes: 101 * 60)
     let resale = shop.resell(other, at: dollar)
     shop.receive(200 * dollar)
+    shop.run(to: 41)
     #expect(shop.listing(resale)?.price != nil)
     shop.instruct(.repay, on: pledge)
+    shop.instruct(.foreclose, on: pledge, by: lender)
     #expect(shop.listing(resale)?.price == nil)
     #expect(shop.status(pledge)?.stage == .active, "the offer can still trade")
     shop.skip(2 * minute)
@@ -85,7 +87,7 @@ struct PledgeTests {
     _ = borrow(debt: 6)
     shop.receive(100 * dollar)
     #expect(shop.core.accounts.payoutsByHand.map(\.micros) == [dollar])
-    #expect(shop.core.accounts.suggestedPaymentMicros(to: renter.nodeID) == dollar)
+    #expect(shop.core.accounts.suggestedPaymentMicros(to: renter.nodeID, now: shop.now) == dollar)
   }
 
   @Test("a price is paid although the payer has since run up a debt beyond its credit")

@@ -112,6 +112,7 @@ struct ShareTests {
     let claim = try offer(1000, price: 40 * dollar)
     try perform(.accept, on: claim)
     #expect(books.accounts(1).payableMicros(for: try file(claim), now: books.now) == expected * dollar)
+    #expect(books.accounts(1).suggestedPaymentMicros(to: provider.nodeID, now: books.now) == expected * dollar)
   }
 
   @Test("a node takes no charge that it has not signed for")

@@ -74,11 +74,14 @@ extension AccountCore {
     }
   }
 
-  /// What to pay a node if the owner names no amount. A payout leaves out what that node has paid in advance.
-  public func suggestedPaymentMicros(to payee: NodeID) -> Int64 {
-    let payout = payoutsByHand.first { $0.node == presentKey(of: payee) }
-    let journal = journal(of: payee)
-    return payout?.micros ?? -journal.agreed.net - journal.claimed.paid
+  /// What to pay a node if the owner names no amount. It is enough for the claims that wait for this node's money, and a
+  /// payout leaves out what that node has paid in advance.
+  public func suggestedPaymentMicros(to payee: NodeID, now: Timestamp) -> Int64 {
+    let node = presentKey(of: payee)
+    let journal = journal(of: node)
+    let payout = payoutsByHand.first { $0.node == node }
+    let owed = payout?.micros ?? -journal.agreed.net - journal.claimed.paid
+    return claims.openClaims(with: node).compactMap { payableMicros(for: $0, now: now) }.reduce(owed, max)
   }
 
   /// What the owner can do about a claim now.

@@ -9,6 +9,14 @@ import NodeCrypto
 ///
 /// A resale at a loss cannot hold it up for long. That goes off sale if it needs the same money as cover.
 struct AwaitedCharge {
+  /// How far its payment has come.
+  enum Progress {
+    case unpaid
+    /// It is paid, and takes effect once the party's resales at a loss have had time to go off sale.
+    case clearing
+    case paid
+  }
+
   let kind: ClaimPosting.Kind
   /// What the party has been billed for leases so far, after corrections.
   let billedMicros: Int64
@@ -49,9 +57,11 @@ struct AwaitedCharge {
   /// - Parameters:
   ///   - billedBefore: ``billedMicros`` when the charge was made.
   ///   - highestRisk: the highest ``otherRiskMicros`` since then.
-  func isPaid(billedBefore: Int64, highestRisk: Int64) -> Bool {
+  func progress(billedBefore: Int64, highestRisk: Int64) -> Progress {
     let billedSince = max(0, billedMicros - billedBefore)
-    return owedMicros <= billedSince && riskMicros + discountMicros <= max(limitMicros, highestRisk)
+    let acceptedRisk = max(limitMicros, highestRisk)
+    guard owedMicros <= billedSince, riskMicros <= acceptedRisk else { return .unpaid }
+    return riskMicros + discountMicros <= acceptedRisk ? .paid : .clearing
   }
 }
 

@@ -23,8 +23,8 @@ struct ClaimFacts {
   /// The lease whose hours are claimed.
   var lease: LeaseView?
   var sales: [Resold] = []
-  /// The charge that the claim waits for, once it is paid.
-  var paidCharge: ClaimPosting.Kind?
+  /// The charge that the claim waits for, with how far it is paid. Empty while that is unknown.
+  var chargeProgress: [ClaimPosting.Kind: AwaitedCharge.Progress] = [:]
   /// Whether none of its offers can trade any more, and all their trades are among ``sales``.
   var isDelisted = false
   /// Whether the lease was sold under a key that the provider has replaced.

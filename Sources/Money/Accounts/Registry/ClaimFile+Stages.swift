@@ -77,7 +77,7 @@ extension ClaimFile {
     let closingTime = min(now, deadline)
     if facts.failureTime != nil || facts.isUnderFormerKey {
       status.close(.withdrawn, note: "the provider cannot deliver the hours", at: closingTime)
-    } else if status.stage == .accepted, claim.priceMicros == 0 || facts.paidCharge == .price {
+    } else if status.stage == .accepted, claim.priceMicros == 0 || facts.chargeProgress[.price] == .paid {
       // Money that has arrived counts before any instruction, so that neither side can back out of a deal that is paid.
       status.activate(at: now)
     } else if instruction(.cancel, of: claim.grantor, status, facts) != nil {
@@ -89,7 +89,7 @@ extension ClaimFile {
     } else if now >= deadline {
       let missing = status.stage == .unsecured ? "the hours were not paid for" : "it was not accepted and paid"
       status.close(.expired, note: "\(missing) in time", at: deadline)
-    } else if status.stage == .unsecured, facts.paidCharge == .hours {
+    } else if status.stage == .unsecured, facts.chargeProgress[.hours] == .paid {
       status.offer(at: now)
     } else if status.stage == .offered, instruction(.accept, of: claim.beneficiary, status, facts) != nil {
       status.stage = .accepted
@@ -126,8 +126,9 @@ extension ClaimFile {
       status.repaymentAt = now
       status.repaymentMicros = debt
     }
-    if facts.paidCharge == .repayment { status.repaidMicros = min(status.repaymentMicros, debt) }
-    let isOverdue = claim.loan.map { now >= $0.dueTime } ?? false
+    if facts.chargeProgress[.repayment] == .paid { status.repaidMicros = min(status.repaymentMicros, debt) }
+    let isDue = claim.loan.map { now >= $0.dueTime } ?? false
+    let isOverdue = isDue && facts.chargeProgress[.repayment] != .clearing
     if status.repaidMicros >= debt {
       if status.stage == .foreclosed { status.beginClosing(.repaid) } else { status.close(.repaid, at: now) }
     } else if now >= claim.end + Self.lateRepaymentMilliseconds {

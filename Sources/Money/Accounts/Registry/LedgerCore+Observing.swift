@@ -19,7 +19,7 @@ extension LedgerCore {
     let keys = Set(named).map { ($0, accounts.keys(of: $0)) }
     let keysByParty = Dictionary(uniqueKeysWithValues: keys)
     var facts = ClaimFacts(time: now, rules: rules, keys: { keysByParty[$0] ?? [$0] })
-    facts.paidCharge = paidCharge(of: file, now: now)
+    facts.chargeProgress = chargeProgress(of: file, now: now)
     guard let hours = claim.hours else { return facts }
 
     facts.lease = leases.lease(hours.lease)
@@ -49,15 +49,15 @@ extension LedgerCore {
     return resold
   }
 
-  private func paidCharge(of file: ClaimFile, now: Timestamp) -> ClaimPosting.Kind? {
+  private func chargeProgress(of file: ClaimFile, now: Timestamp) -> [ClaimPosting.Kind: AwaitedCharge.Progress] {
     // What is still being written may be another charge, or a payout.
     guard let party = file.awaitedPosting?.key.party,
       accounts.accounts[accounts.presentKey(of: party)]?.replica.isDurable == true,
       let charge = AwaitedCharge(of: file, in: accounts, now: now),
       let notes = accounts.registry.notes[file.id], notes.awaitedCharge == charge.kind
-    else { return nil }
+    else { return [:] }
     let highestRisk = accounts.registry.watches[file.id]?.highestRiskMicros ?? 0
-    return charge.isPaid(billedBefore: notes.billedMicros, highestRisk: highestRisk) ? charge.kind : nil
+    return [charge.kind: charge.progress(billedBefore: notes.billedMicros, highestRisk: highestRisk)]
   }
 
   private func addCover(of file: ClaimFile, to facts: inout ClaimFacts) {

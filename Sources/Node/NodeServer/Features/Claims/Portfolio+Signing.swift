@@ -50,10 +50,12 @@ extension Portfolio {
       }
     }
     var document = try await document(of: file)
-    if answer == nil {
-      document.warnings.append(
-        "The provider has not answered yet. Nothing changes until it does, so keep your node running.")
-    }
+    guard answer == nil else { return document }
+    let warning =
+      document.state == .closing
+      ? "The provider is taking the hours off sale. An unanswered bid for them can delay that by a minute or two."
+      : "The provider has not answered yet. Nothing changes until it does, so keep your node running."
+    document.warnings.append(warning)
     return document
   }
 

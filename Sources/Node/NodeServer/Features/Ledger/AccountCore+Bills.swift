@@ -10,7 +10,7 @@ extension AccountCore {
     let offered = conditions(of: payee)?.methods ?? []
     let used = methodsUsed(toPay: payee)
     var completed = request
-    completed.amountMicros = try request.amountMicros ?? amountOwed(to: payee)
+    completed.amountMicros = try request.amountMicros ?? amountOwed(to: payee, now: now)
     completed.way = request.way ?? preferredMethod(among: offered, lastUsed: used.last).map { "\($0.kind)" }
 
     let payment = try payment(with: payee, completed, now: now)
@@ -81,12 +81,12 @@ extension AccountCore {
     return payment
   }
 
-  private func amountOwed(to payee: NodeID) throws -> Int64 {
+  private func amountOwed(to payee: NodeID, now: Timestamp) throws -> Int64 {
     if let doubt = doubt(about: payee) {
       throw Problem.notNow("The balance may be incomplete", "\(doubt.text(about: payee)); specify the amount to pay")
     }
     let journal = journal(of: payee)
-    let owed = suggestedPaymentMicros(to: payee)
+    let owed = suggestedPaymentMicros(to: payee, now: now)
     guard owed > 0 else {
       let waiting = journal.claimed.paid > 0 ? " apart from payments that it has not confirmed yet" : ""
       throw Problem.notNow(
