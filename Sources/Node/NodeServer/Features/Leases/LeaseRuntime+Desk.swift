@@ -1,4 +1,5 @@
 import Accounts
+import Coordination
 import Leases
 import Market
 import NodeAPI
@@ -130,20 +131,12 @@ extension LeaseRuntime: LeaseDesk {
     let terms = sale.terms
     let isProvider = terms.provider == own
     let lease = core.lease(sale.trade)
-    let state = lease?.state(now: now)
     let next = core.successor(of: sale)?.sale.trade
-    var document = LeaseDocument(
-      id: sale.trade.hex, host: host(of: sale.trade), role: isProvider ? .provider : .renter,
-      counterparty: (isProvider ? terms.buyer : terms.provider).hex,
-      state: state.map { .init(name: $0.name) } ?? handState(of: terms, now: now),
-      gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start.milliseconds,
-      endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
-      currency: terms.currency)
-    document.bid = terms.bid.hex
+    var document = LeaseDocument(sale, role: isProvider ? .provider : .renter, host: host(of: sale.trade), now: now)
     let profile = ledger.core.profile(of: sale.trade)?.profile
     document.machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
     document.terms = profile?.terms.map(ProviderTermsDocument.init)
-    guard let lease, let state else {
+    guard let lease else {
       let delivery = isProvider ? .byHand : ledger.core.deliveries[terms.provider]
       if delivery != nil {
         document.byHand = true
@@ -152,9 +145,10 @@ extension LeaseRuntime: LeaseDesk {
       }
       return document
     }
+    let state = lease.state(now: now)
+    document.addStatus(of: lease, in: ledger.core, now: now)
     (document.reason, document.isAgreed) = Self.reason(state, wasPaused: lease.record.isPaused)
     document.reason = document.reason ?? waiting(lease, state)
-    document.readyMs = lease.record.ready?.check?.time.milliseconds
     if let check = lease.record.ready?.check, check.milliseconds > 0 {
       document.checkMs = Int64(check.milliseconds)
     }
@@ -164,14 +158,7 @@ extension LeaseRuntime: LeaseDesk {
     if lease.record.ends.contains(where: { $0.end.reason == .givenUp && $0.end.fault == .renter }) {
       document.isGivenBack = true
     }
-    document.ending = LeaseDocument.Ending(lease)
     document.reading = ReadingDocument(lease, claimedMicros: ledger.core.claim(for: lease), isOver: state.isOver)
-    document.earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
-    if !isProvider {
-      let cost = ledger.core.cost(of: lease, now: now)
-      document.costMicros = cost.micros
-      document.isCostFinal = cost.isFinal ? true : nil
-    }
     document.coverDeadlineMs = state.isOver ? nil : lease.coverDeadline?.milliseconds
     if case .ended = state, now < lease.fetchEnd, next == nil || lease.record.hasEnd {
       document.fetchEndMs = lease.fetchEnd.milliseconds
@@ -189,11 +176,6 @@ extension LeaseRuntime: LeaseDesk {
     let id = trade.hex
     let shared = sales.neighbours(of: trade).map { id.commonPrefix(with: $0.hex).count }.max() ?? 0
     return LeaseDocument.hostPrefix + id.prefix(max(4, shared + 1))
-  }
-
-  /// The state of a lease whose machine people hand over: only time says anything.
-  private func handState(of terms: Terms, now: Timestamp) -> LeaseDocument.State {
-    now < terms.start ? .scheduled : now < terms.end ? .preparing : .ended
   }
 
   /// What a lease waits for, for people.
@@ -236,29 +218,4 @@ extension LeaseRuntime: LeaseDesk {
       }
     return end.note.isEmpty ? reason : "\(reason): \(end.note)"
   }
-}
-
-extension LeaseDocument.Ending {
-  /// Nil unless the lease was ended early. If the two parties disagree, this is what this node has signed.
-  fileprivate init?(_ lease: LeaseView) {
-    let record = lease.record
-    guard let time = lease.endTime,
-      let signed = record.agreedEnd ?? record.claim(of: lease.own) ?? record.claim(of: lease.own.other)
-    else { return nil }
-    // An end is agreed when one party takes the blame and the other countersigns.
-    let author: Leases.Party = signed.isAgreed ? signed.end.fault : signed.isSigned(by: .provider) ? .provider : .renter
-    let reason: Reason =
-      switch signed.end.reason {
-      case .renterAbsent: .renterAbsent
-      case .notAsSold: .notAsSold
-      case .notPrepared: .notPrepared
-      case .givenUp: .givenUp
-      case .unpaid: .unpaid
-      }
-    self.init(timeMs: time.milliseconds, by: .init(author), fault: .init(signed.end.fault), reason: reason)
-  }
-}
-
-extension LeaseDocument.Ending.Party {
-  fileprivate init(_ party: Leases.Party) { self = party == .provider ? .provider : .renter }
 }

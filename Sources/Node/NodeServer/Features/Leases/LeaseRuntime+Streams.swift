@@ -1,3 +1,4 @@
+import Coordination
 import Foundation
 import Gossip
 import Leases
@@ -135,21 +136,6 @@ private final class LogWriter: ChannelInboundHandler {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
-}
-
-extension LeaseState {
-  /// The state's name in documents.
-  var name: String {
-    switch self {
-    case .scheduled: "scheduled"
-    case .preparing: "preparing"
-    case .ready: "ready"
-    case .paused: "paused"
-    case .withheld: "withheld"
-    case .ended: "ended"
-    case .failed: "failed"
-    }
-  }
 }
 
 extension Setup {

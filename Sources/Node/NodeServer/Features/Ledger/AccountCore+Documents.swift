@@ -1,5 +1,6 @@
 import Accounts
 import Channels
+import Coordination
 import Leases
 import Market
 import NodeAPI
@@ -154,10 +155,6 @@ extension Doubt {
     }
     return "the balance may be incomplete: \(reason)"
   }
-}
-
-extension EarlyEndDocument {
-  init(_ term: EarlyEndTerm) { self = term == .timeUsed ? .used : .window }
 }
 
 extension EarlyEndTerm {

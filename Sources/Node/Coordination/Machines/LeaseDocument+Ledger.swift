@@ -1,0 +1,77 @@
+import Accounts
+import Leases
+import Market
+import NodeAPI
+import NodeCrypto
+import Settlement
+
+/// The part of a lease's document that follows from its trade and the ledger. Jobs decide by it.
+extension LeaseDocument {
+  /// The document of a trade. Where people hand the machine over, only time says anything about its state.
+  package init(_ sale: Sale, role: Role, host: String, now: Timestamp) {
+    let terms = sale.terms
+    let state: State = now < terms.start ? .scheduled : now < terms.end ? .preparing : .ended
+    self.init(
+      id: sale.trade.hex, host: host, role: role, counterparty: (role == .provider ? terms.buyer : terms.provider).hex,
+      state: state, gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start.milliseconds,
+      endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
+      currency: terms.currency)
+    bid = terms.bid.hex
+  }
+
+  /// Adds the state of a lease that a worker delivers, and what it costs its renter.
+  package mutating func addStatus(of lease: LeaseView, in ledger: LedgerCore, now: Timestamp) {
+    state = State(name: lease.state(now: now).name)
+    readyMs = lease.record.ready?.check?.time.milliseconds
+    ending = Ending(lease)
+    earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
+    guard role == .renter else { return }
+    let cost = ledger.cost(of: lease, now: now)
+    costMicros = cost.micros
+    isCostFinal = cost.isFinal ? true : nil
+  }
+}
+
+extension LeaseDocument.Ending {
+  /// Nil unless the lease was ended early. If the two parties disagree, this is what this node has signed.
+  fileprivate init?(_ lease: LeaseView) {
+    let record = lease.record
+    guard let time = lease.endTime,
+      let signed = record.agreedEnd ?? record.claim(of: lease.own) ?? record.claim(of: lease.own.other)
+    else { return nil }
+    // An end is agreed when one party takes the blame and the other countersigns.
+    let author: Leases.Party = signed.isAgreed ? signed.end.fault : signed.isSigned(by: .provider) ? .provider : .renter
+    let reason: Reason =
+      switch signed.end.reason {
+      case .renterAbsent: .renterAbsent
+      case .notAsSold: .notAsSold
+      case .notPrepared: .notPrepared
+      case .givenUp: .givenUp
+      case .unpaid: .unpaid
+      }
+    self.init(timeMs: time.milliseconds, by: .init(author), fault: .init(signed.end.fault), reason: reason)
+  }
+}
+
+extension LeaseDocument.Ending.Party {
+  fileprivate init(_ party: Leases.Party) { self = party == .provider ? .provider : .renter }
+}
+
+extension LeaseState {
+  /// The state's name in documents.
+  package var name: String {
+    switch self {
+    case .scheduled: "scheduled"
+    case .preparing: "preparing"
+    case .ready: "ready"
+    case .paused: "paused"
+    case .withheld: "withheld"
+    case .ended: "ended"
+    case .failed: "failed"
+    }
+  }
+}
+
+extension EarlyEndDocument {
+  package init(_ term: EarlyEndTerm) { self = term == .timeUsed ? .used : .window }
+}
