@@ -1,5 +1,6 @@
 import Jobs
 import NodeAPI
+import NodeFiles
 import Purchasing
 import Testing
 
@@ -106,5 +107,24 @@ struct JobMachineTests {
       return try owners(task(""), [offer("usual", at: 2_000_000, disk: nil), cheap]).first
     }
     #expect(winners == ["cheap", "usual", "usual"])
+  }
+
+  @Test("a finished job's folder takes a bill that arrives late, and a running job's is left to its runner")
+  func lateBill() throws {
+    let temporary = try TemporaryDirectory()
+    let folder = JobFolder("ab", in: DataDirectory(path: temporary.file("node")))
+    var lease = FakeNode.lease(.ended)
+    lease.costMicros = 100
+    var job = Job(id: "ab", task: JobTask(), createdMs: 0, results: temporary.file("results"))
+    job.machines = [Job.Machine(resources: JobTask.Resources(), stepMs: hour)]
+    job.concludePurchase(with: [lease])
+    try folder.create(job, secrets: JobFolder.Secrets(token: nil, variables: []))
+
+    lease.costMicros = 250
+    #expect(try folder.updateBills(from: [lease]))
+    #expect(try folder.job().spentMicros == 100)
+    try folder.markDone()
+    #expect(try folder.updateBills(from: [lease]))
+    #expect(try folder.job().spentMicros == 250)
   }
 }

@@ -9,7 +9,10 @@ extension Job.Machine {
   var costMicros: Int64 {
     let isStatedByLedger = allLeases.allSatisfy { $0.costMicros != nil }
     guard isStatedByLedger, inheritance == nil || inheritance?.paidMicros != nil else { return estimatedMicros }
-    return max(0, cost(of: allLeases) - (inheritance?.paidMicros ?? 0))
+    let inheritedCount = inheritance?.leaseCount ?? 0
+    let inherited = members.flatMap { $0.leases.prefix(inheritedCount) }
+    let bought = members.flatMap { $0.leases.dropFirst(inheritedCount) }
+    return max(0, cost(of: inherited) - (inheritance?.paidMicros ?? 0)) + cost(of: bought)
   }
 
   /// What some of its leases have cost up to the moment when it was left.
@@ -20,13 +23,6 @@ extension Job.Machine {
     guard !lease.isOver else { return statedMicros }
     guard let leftMs, leftMs < lease.endMs else { return lease.totalMicros }
     return lease.isCheaperToEndAtItsStart(now: leftMs) ? 0 : statedMicros
-  }
-
-  /// The leases whose bills may still change.
-  ///
-  /// - Parameter wasTakenOver: whether another job pays for the time after this one has left.
-  package func unsettledLeases(wasTakenOver: Bool) -> [LeaseDocument] {
-    allLeases.filter { $0.isCostFinal != true && (!wasTakenOver || $0.endMs <= leftMs ?? 0) }
   }
 
   // MARK: The files of earlier versions

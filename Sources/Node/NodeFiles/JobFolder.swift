@@ -1,6 +1,8 @@
 import Files
 import Foundation
 import Jobs
+import NodeAPI
+import Store
 
 /// What is kept of a job, in `jobs/ID` of the node's directory. The job's runner writes there; commands and the node
 /// read it.
@@ -47,6 +49,12 @@ package struct JobFolder: Sendable {
   /// Whether the machine that the job has kept is being given back, or has passed to another job.
   package var isMachineClaimed: Bool { has("claim") }
 
+  /// Whether that machine has passed to another job.
+  package var wasMachineTakenOver: Bool {
+    let claimant = try? FileManager.default.destinationOfSymbolicLink(atPath: file("claim"))
+    return claimant != nil && claimant != id
+  }
+
   package var runner: BackgroundCommand { BackgroundCommand(["job", id, "run"], lockedIn: file(""), for: directory) }
 
   /// Starts the runner, unless one runs or none is needed. The runner of a queued job is started by the job ahead of it.
@@ -64,6 +72,24 @@ package struct JobFolder: Sendable {
   package func requestStop() throws {
     try WholeFile.replace(file(job().state.isOver ? "release" : "stop"), with: "")
     try resume()
+  }
+
+  /// Gives a finished job the present costs of its leases. Until it is finished, its runner does that.
+  ///
+  /// - Returns: false if the runner has not exited yet.
+  package func updateBills(from leases: [LeaseDocument]) throws -> Bool {
+    guard isDone, try jobWithChangedBills(from: leases) != nil else { return true }
+    guard let lock = try? DirectoryLock(directory: file("")) else { return false }
+    defer { withExtendedLifetime(lock) {} }
+    if let job = try jobWithChangedBills(from: leases) { try record.save(job) }
+    return true
+  }
+
+  private func jobWithChangedBills(from leases: [LeaseDocument]) throws -> Job? {
+    let stored = try job()
+    var updated = stored
+    updated.updateBills(from: leases, wasTakenOver: wasMachineTakenOver)
+    return updated == stored ? nil : updated
   }
 
   /// The last `bytes` of the log, as plain text without control sequences.

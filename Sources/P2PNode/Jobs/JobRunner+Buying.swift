@@ -17,15 +17,12 @@ extension JobRunner {
   /// - Returns: whether it has bought one.
   func buyMachine(among steps: [PurchasePlan]) async throws -> Bool {
     let slotMs = try await client.call(API.network).slotMs
-    let shown = steps.filter { job.bids == 0 && $0.terms.provider == job.firstProvider }
     var isBudgetUsedUp = !steps.isEmpty
-    for step in shown + steps {
-      var machine = Job.Machine(resources: job.task.resources[step.terms.choice], stepMs: step.terms.durationMs)
-      machine.hasStatedDisk = step.quote.machine?.diskMib != nil
-      if job.runsUnattended(on: step.quote) { machine.plannedMs = job.plannedMs(on: step) }
+    for step in steps {
+      let machine = job.newMachine(for: step)
       for plan in try await longerPlans(than: step, slotMs: slotMs) + [step] {
-        guard let order = job.order(for: plan, on: machine, slotMs: slotMs),
-          order.terms.durationMs >= job.shortestUsefulMs, try await isForSale(order, shortenedFrom: plan)
+        guard let order = job.firstOrder(for: plan, on: machine, slotMs: slotMs),
+          try await isForSale(order, shortenedFrom: plan)
         else { continue }
         isBudgetUsedUp = false
         job.machines.append(machine)
@@ -127,9 +124,8 @@ extension JobRunner {
 
   /// - Returns: whether it has bought a lease.
   private func buy(_ order: PurchaseOrder) async throws -> Bool {
-    job.purchase = order
-    job.bids += 1
-    let wasQueued = job.isQueued.take() == true
+    let wasQueued = job.isQueued == true
+    job.beginPurchase(order)
     try folder.save(job)
     if wasQueued { try advanceQueue() }
     return try await concludePurchase()
@@ -149,24 +145,18 @@ extension JobRunner {
 
     let leases = outcome.leases
     let extended = leases.count > 1 ? try await client.leases() : []
-    job.purchase = nil
-    job.bid = nil
+    job.concludePurchase(with: leases, successors: extended.reduce(into: [:]) { $0[$1.id] = $1.extendedBy })
     guard let lease = leases.first else {
-      if machine.leases.isEmpty { job.machines.removeLast() }
-      if job.machines.isEmpty { job.isQueued = true }
       try folder.save(job)
       // 422: the hours of an earlier version's bid have passed meanwhile.
       if let refusal, refusal.status != 422 { throw NodeClientError.problem(refusal) }
       if let reason = outcome.reason { try tell("could not buy: \(reason)") }
       return false
     }
-    machine.add(leases, successors: extended.reduce(into: [:]) { $0[$1.id] = $1.extendedBy })
 
     let span = DurationText.format(milliseconds: lease.endMs - lease.startMs)
     let cost = money(leases.map(\.totalMicros).reduce(0, +))
-    try tell(
-      "bought \(span) from \(IdentifierPrefix.short(lease.counterparty)) for \(cost): \(hosts)",
-      job.state == .buying ? .starting : nil)
+    try tell("bought \(span) from \(IdentifierPrefix.short(lease.counterparty)) for \(cost): \(hosts)")
     return true
   }
 

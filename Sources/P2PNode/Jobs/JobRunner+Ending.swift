@@ -56,10 +56,8 @@ extension JobRunner {
     switch outcome {
     case .left(let why, let blame):
       if let fetchFailure { try log("could not download the latest outputs: \(fetchFailure)") }
-      machine.leftMs = now
-      if blame == .provider { machine.problem = why }
-      if blame == .absentRenter { machine.wasRenterAbsent = true }
-      try tell("leaving the machine: \(why)", .buying)
+      job.leaveMachine(because: why, blaming: blame, now: now)
+      try tell("leaving the machine: \(why)")
     case .ended(let status, let rank):
       let advice = status == 0 ? nil : await advice(on: rank, now: now).advice(forStatus: status)
       let place = status != 0 && machine.members.count > 1 ? " on rank \(rank)" : ""

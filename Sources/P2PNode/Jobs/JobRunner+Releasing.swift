@@ -4,9 +4,6 @@ import NodeClient
 
 /// Keeping a job's machine for the next job, giving it back, and noting what it has cost.
 extension JobRunner {
-  /// How long a finished job waits for its providers' last readings. Until then it shows the most that they can bill.
-  private static let longestBillWait = Duration.seconds(180)
-
   /// Waits while the machine is kept for a shell or for the next launch.
   func keepMachine() async throws {
     guard let last = job.machines.last, !last.isReleased, let keptUntilMs = last.keptUntilMs else { return }
@@ -34,11 +31,11 @@ extension JobRunner {
   private func endLeases() async throws -> Bool {
     let now = try await owner.call(API.status).timeMs
     var hasEndedAll = true
-    for held in machine.members.flatMap({ $0.leases.reversed() }) where now < held.endMs && !held.isOver {
+    for held in job.leasesToEnd(now: now) {
       do throws(NodeClientError) {
         let lease = try await owner.call(API.lease, held.id)
         machine.update(lease)
-        guard !job.state.isOver || !lease.isCheaperToEndAtItsStart(now: now) else {
+        guard job.mayEnd(lease, now: now) else {
           hasEndedAll = false
           continue
         }
@@ -58,25 +55,10 @@ extension JobRunner {
     return try await owner.call(API.endLease, lease.id, body: note)
   }
 
-  /// Follows the job's leases until the ledger has their bills.
-  func recordFinalBills() async throws {
-    let deadline = ContinuousClock.now + Self.longestBillWait
-    let wasTakenOver = try !job.machines.isEmpty && !folder.claimMachine(for: job.id)
-    while ContinuousClock.now < deadline {
-      let before = job
-      var isSettled = true
-      for index in job.machines.indices {
-        let isLast = index == job.machines.count - 1
-        for held in job.machines[index].unsettledLeases(wasTakenOver: isLast && wasTakenOver) {
-          // The node forgets a lease a week after its end.
-          guard let lease = try? await owner.call(API.lease, held.id) else { continue }
-          job.machines[index].update(lease)
-          if lease.costMicros != nil, lease.isCostFinal != true { isSettled = false }
-        }
-      }
-      if job != before { try folder.save(job) }
-      guard !isSettled else { return }
-      try await Task.sleep(for: .seconds(2))
-    }
+  /// Notes what the job's leases have cost so far. From now on the node keeps that up to date, also after its next start.
+  func recordBills() async throws {
+    guard let leases = try? await owner.leases() else { return }
+    job.updateBills(from: leases, wasTakenOver: folder.wasMachineTakenOver)
+    try folder.save(job)
   }
 }

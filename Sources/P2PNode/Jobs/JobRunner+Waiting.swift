@@ -11,7 +11,7 @@ extension JobRunner {
   private static let marketPause = Duration.seconds(2)
 
   func findMachine() async throws {
-    guard job.machines.count(where: { !$0.hasRun }) < Job.mostFalseStarts else {
+    guard !job.hasTooManyFalseStarts else {
       throw JobError("the task failed to start on \(Job.mostFalseStarts) machines; see the log for details")
     }
     observed = Observations()
@@ -55,12 +55,9 @@ extension JobRunner {
   /// - Returns: whether it has bought a machine.
   private func searchMarket() async throws -> Bool {
     let found = try await client.call(API.planPurchase, body: job.machineRequest)
-    let now = try await now()
-    let queue = openJobs.queue
-    // The first machine must be one on which the budget lasts, as the launch has promised.
-    let affordable = found.plans.filter { job.isQueued != true || $0.expectedMicros <= job.budgetMicros }
-    if try await buyMachine(among: affordable.filter { !queue.wouldDisplaceJob($0.terms, now: now) }) { return true }
-    if affordable.isEmpty, let leastMicros = found.plans.map(\.expectedMicros).min() {
+    let candidates = job.candidates(among: found.plans, in: openJobs.queue, now: try await now())
+    if try await buyMachine(among: candidates) { return true }
+    if job.affordablePlans(among: found.plans).isEmpty, let leastMicros = found.plans.map(\.expectedMicros).min() {
       try tellIfNew(
         "waiting for a cheaper machine; a free one needs a budget of \(money(leastMicros)). "
           + "To raise it: p2pnode job \(job.id) budget AMOUNT")
@@ -94,9 +91,8 @@ extension JobRunner {
     if lease.setup?.image == inherited.resources.image {
       inherited.inheritance?.outOfMemoryKills = lease.outOfMemoryKills
     }
-    job.machines.append(inherited)
-    job.isQueued = nil
-    try tell("reusing the machine of job \(id): \(hosts)", .starting)
+    job.takeOver(inherited)
+    try tell("reusing the machine of job \(id): \(hosts)")
     try advanceQueue()
     return true
   }

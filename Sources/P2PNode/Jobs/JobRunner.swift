@@ -72,7 +72,7 @@ actor JobRunner {
         try tell("\(error)", .failed)
       }
     }
-    try await recordFinalBills()
+    try await recordBills()
   }
 
   private func step() async throws {

@@ -58,6 +58,15 @@ public struct LeaseView: Sendable {
     return isShared && !mayGetReading
   }
 
+  /// Whether a lease that is over has time without a reading, for which a provider that was away may still send one.
+  public func lacksLastReading(now: Timestamp) -> Bool {
+    // A cluster meters a lease only up to its machine's last heartbeat.
+    let meterLagMilliseconds: Int64 = 15_000
+    let last = record.reading ?? lease.zeroReading
+    let isMetered = record.isAccepted && !last.isPaused
+    return isMetered && now < fetchEnd && last.time + meterLagMilliseconds < lease.stopTime
+  }
+
   /// What it costs if it runs to the end of its window. Time before the renter's check and in pauses is not billed.
   public var finalMicros: Int64 {
     let agreed = record.agreedReading?.reading ?? lease.zeroReading

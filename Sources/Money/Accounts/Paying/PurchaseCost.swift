@@ -36,7 +36,9 @@ extension LedgerCore {
       let withheldMicros = journal.withheldMicros[lease.sale.trade] ?? 0
       return PurchaseCost(micros: lease.micros(ifEndedAt: now) + withheldMicros, isFinal: false)
     }
-    guard lease.isFinished(rules, now: now), let charge = journal.charges[lease.sale.trade] else {
+    guard lease.isFinished(rules, now: now), !lease.lacksLastReading(now: now),
+      let charge = journal.charges[lease.sale.trade]
+    else {
       return cost(ofPurchase: terms, now: now)
     }
     return PurchaseCost(micros: journal.cost(of: charge) + journal.claim(for: charge), isFinal: true)

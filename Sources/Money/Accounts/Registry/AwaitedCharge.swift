@@ -9,7 +9,7 @@ import NodeCrypto
 ///
 /// A resale at a loss cannot hold it up for long. That goes off sale if it needs the same money as cover.
 struct AwaitedCharge {
-  /// How far its payment has come.
+  /// The state of its payment.
   enum Progress {
     case unpaid
     /// It is paid, and takes effect once the party's resales at a loss have had time to go off sale.

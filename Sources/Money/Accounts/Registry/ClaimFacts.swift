@@ -23,7 +23,7 @@ struct ClaimFacts {
   /// The lease whose hours are claimed.
   var lease: LeaseView?
   var sales: [Resold] = []
-  /// The charge that the claim waits for, with how far it is paid. Empty while that is unknown.
+  /// The charge that the claim waits for, with the state of its payment. Empty while that is unknown.
   var chargeProgress: [ClaimPosting.Kind: AwaitedCharge.Progress] = [:]
   /// Whether none of its offers can trade any more, and all their trades are among ``sales``.
   var isDelisted = false

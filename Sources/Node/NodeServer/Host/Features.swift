@@ -34,7 +34,7 @@ struct Features {
       try await PurchaseFeature(orders: orders, wallet: wallet),
       EvidenceFeature(portfolio: portfolio),
       KeyFeature(node: context.node, ledger: ledger, wallet: wallet),
-      JobFeature(directory: context.directory),
+      JobFeature(directory: context.directory, bills: await JobBills(leases: leases)),
       WorkspaceFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),
     ]

@@ -8,6 +8,11 @@ import NodeFiles
 /// The jobs that were launched from this node's directory.
 struct JobFeature: NodeFeature {
   let directory: DataDirectory
+  let bills: JobBills
+
+  func run() async throws {
+    await Periodic.run(every: .seconds(2)) { await bills.update() }
+  }
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.jobs) { _ in

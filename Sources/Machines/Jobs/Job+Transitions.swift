@@ -1,0 +1,102 @@
+import NodeAPI
+
+/// How a job gets a machine, leaves it and gives it back. The runner and the simulation both take these steps.
+extension Job {
+  // MARK: Getting a machine
+
+  /// The plans that the job can afford. Its first machine must be one on which the budget lasts, as the launch has
+  /// promised.
+  package func affordablePlans(among plans: [PurchasePlan]) -> [PurchasePlan] {
+    plans.filter { isQueued != true || $0.expectedMicros <= budgetMicros }
+  }
+
+  /// The plans to try for a new machine, in order. The provider that the renter was shown comes first.
+  package func candidates(among plans: [PurchasePlan], in queue: JobQueue, now: Int64) -> [PurchasePlan] {
+    let allowed = affordablePlans(among: plans).filter { !queue.wouldDisplaceJob($0.terms, now: now) }
+    let shown = allowed.filter { bids == 0 && $0.terms.provider == firstProvider }
+    return shown + allowed
+  }
+
+  /// The machine that the job has if it buys a plan's step.
+  package func newMachine(for step: PurchasePlan) -> Machine {
+    var machine = Machine(resources: task.resources[step.terms.choice], stepMs: step.terms.durationMs)
+    machine.hasStatedDisk = step.quote.machine?.diskMib != nil
+    if runsUnattended(on: step.quote) { machine.plannedMs = plannedMs(on: step) }
+    return machine
+  }
+
+  /// The purchase that starts a new machine; nil if the budget buys too little time on it.
+  package func firstOrder(for plan: PurchasePlan, on machine: Machine, slotMs: Int64) -> PurchaseOrder? {
+    order(for: plan, on: machine, slotMs: slotMs).flatMap { $0.terms.durationMs >= shortestUsefulMs ? $0 : nil }
+  }
+
+  /// Writes down a purchase for the last machine.
+  package mutating func beginPurchase(_ order: PurchaseOrder) {
+    purchase = order
+    bids += 1
+    isQueued = nil
+  }
+
+  /// Takes the outcome of the purchase. A job whose first purchase has failed is queued again.
+  ///
+  /// - Parameter successors: for each lease that is extended, the id of its extension.
+  package mutating func concludePurchase(with leases: [LeaseDocument], successors: [String: String] = [:]) {
+    purchase = nil
+    bid = nil
+    guard leases.isEmpty else {
+      machines[machines.count - 1].add(leases, successors: successors)
+      if state == .buying { state = .starting }
+      return
+    }
+    if machines.last?.leases.isEmpty == true { machines.removeLast() }
+    if machines.isEmpty { isQueued = true }
+  }
+
+  /// Continues on the machine that an earlier job has kept.
+  package mutating func takeOver(_ inherited: Machine) {
+    machines.append(inherited)
+    isQueued = nil
+    state = .starting
+  }
+
+  // MARK: Giving it back
+
+  /// Whether the job has left as many machines before its task could start as it may.
+  package var hasTooManyFalseStarts: Bool { machines.count { !$0.hasRun } >= Self.mostFalseStarts }
+
+  /// Gives up the last machine in order to look for another.
+  package mutating func leaveMachine(because reason: String, blaming blame: MachineOutcome.Blame, now: Int64) {
+    let last = machines.count - 1
+    machines[last].leftMs = now
+    if blame == .provider { machines[last].problem = reason }
+    if blame == .absentRenter { machines[last].wasRenterAbsent = true }
+    state = .buying
+  }
+
+  /// The last machine's leases that have to be ended. Extensions come first, so that none takes over the container.
+  package func leasesToEnd(now: Int64) -> [LeaseDocument] {
+    let leases = machines.last?.members.flatMap { $0.leases.reversed() } ?? []
+    return leases.filter { now < $0.endMs && !$0.isOver }
+  }
+
+  /// Whether to end one of them now. Only a job that is over has the time to wait for a cheaper moment.
+  package func mayEnd(_ lease: LeaseDocument, now: Int64) -> Bool {
+    !state.isOver || !lease.isCheaperToEndAtItsStart(now: now)
+  }
+
+  /// Takes the present costs of its leases from the ledger. A reading that arrives late can still change them.
+  ///
+  /// - Parameter wasTakenOver: whether another job pays for the last machine from when this one left it.
+  package mutating func updateBills(from leases: [LeaseDocument], wasTakenOver: Bool) {
+    for (index, machine) in machines.enumerated() {
+      let isShared = wasTakenOver && index == machines.count - 1
+      for held in machine.members.flatMap(\.leases) {
+        guard let lease = leases.first(where: { $0.id == held.id }) else { continue }
+        let isOwn = !isShared || held.endMs <= machine.leftMs ?? 0
+        // Its part of a shared lease is fixed, unless the whole bill turns out to be lower.
+        let isOvercharged = lease.isCostFinal == true && lease.costMicros ?? .max < machine.cost(of: [held])
+        if isOwn || isOvercharged { machines[index].update(lease) }
+      }
+    }
+  }
+}

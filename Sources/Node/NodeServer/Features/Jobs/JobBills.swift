@@ -1,0 +1,58 @@
+import Leases
+import Logging
+import NIOPosix
+import NodeAPI
+import NodeCrypto
+import NodeFiles
+import Settlement
+
+/// Keeps what finished jobs have cost in line with the ledger. A provider's last reading can arrive long after a job's
+/// runner has exited.
+@LedgerActor
+final class JobBills {
+  private let leases: LeaseRuntime
+  /// The rented leases that are over and have changed, or whose costs are not final.
+  private var watched: Set<TradeID> = []
+  /// Those of them that the jobs have been given, as they were then.
+  private var recorded: Set<LeaseDocument> = []
+
+  init(leases: LeaseRuntime) {
+    self.leases = leases
+    leases.ledger.observe { update in
+      guard case .changed(let changes) = update else { return }
+      self.watched.formUnion(changes.leases.filter(self.isFinishedRental))
+    }
+  }
+
+  private func isFinishedRental(_ trade: TradeID) -> Bool {
+    guard leases.sales[trade]?.terms.buyer == leases.own else { return false }
+    return leases.core.lease(trade)?.state(now: leases.clock.now).isOver == true
+  }
+
+  func update() async {
+    let trades = exchange(&watched, with: [])
+    let documents = trades.compactMap { leases.sales[$0] }.map { leases.document($0, now: leases.clock.now) }
+    let news = documents.filter { !recorded.contains($0) }
+    var isRecorded = true
+    if !news.isEmpty {
+      // The pool refuses work only while the node stops, and the next start records everything again.
+      isRecorded = (try? await NIOThreadPool.singleton.runIfActive { self.record(news) }) == true
+    }
+    let unsettled = isRecorded ? documents.filter { $0.isCostFinal != true } : documents
+    recorded = isRecorded ? Set(unsettled) : []
+    watched.formUnion(unsettled.compactMap { TradeID(hex: $0.id) })
+  }
+
+  /// - Returns: false if it has to be tried again.
+  private nonisolated func record(_ news: [LeaseDocument]) -> Bool {
+    var isComplete = true
+    for folder in JobFolder.all(in: leases.context.directory) {
+      do {
+        if try !folder.updateBills(from: news) { isComplete = false }
+      } catch {
+        leases.logger.warning("could not update a job's cost", metadata: ["job": "\(folder.id)", "why": "\(error)"])
+      }
+    }
+    return isComplete
+  }
+}
