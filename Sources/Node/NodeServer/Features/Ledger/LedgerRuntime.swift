@@ -24,6 +24,8 @@ final class LedgerRuntime {
   private static let shortestWait: Int64 = 5
   /// How long the node stays connected with a provider that was asked about, or keeps trying.
   private static let interestMilliseconds: Int64 = 60_000
+  /// Up to so many wanted peers are listed again after every event.
+  private static let fewPeers = 64
 
   let node: NodeRuntime
   let identity: Identity
@@ -49,6 +51,7 @@ final class LedgerRuntime {
   private var mayHaveChangedAccounts = true
   private var hasNotedRestore = false
   private var wantedPeers: [NodeID] = []
+  private var isPeerUpdateDue = false
   private var timerDeadline = Timestamp.maximum
   private var isStopped = false
 
@@ -182,7 +185,7 @@ final class LedgerRuntime {
       for effect in effects { perform(effect) }
       let changed = core.takeChanges()
       if !changed.isEmpty { announce(.changed(changed)) }
-      updatePeers()
+      schedulePeerUpdate()
       scheduleTimer()
       changes.signal()
     }
@@ -237,6 +240,17 @@ final class LedgerRuntime {
 
   private func announce(_ update: LedgerUpdate) {
     for observer in observers { observer(update) }
+  }
+
+  /// Listing the peers takes a pass over all renters. A provider with many of them has hundreds of events a second, so
+  /// it does that once for several.
+  private func schedulePeerUpdate() {
+    guard wantedPeers.count > Self.fewPeers else { return updatePeers() }
+    guard !exchange(&isPeerUpdateDue, with: true) else { return }
+    LedgerActor.post(after: .milliseconds(50)) {
+      self.isPeerUpdateDue = false
+      if !self.isStopped { self.updatePeers() }
+    }
   }
 
   /// Tells the node with whom it has to stay connected.
