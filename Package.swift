@@ -169,7 +169,7 @@ let simulation = group(
     .target(
       name: "LedgerSimulator",
       dependencies: [
-        "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Leases", "Market", "MarketData",
+        "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Leases", "Market", "MarketData",
         "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records", "Settlement",
         "Simulator", "Standing", "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
       ]),

@@ -60,6 +60,18 @@ struct LedgerSimulationTests {
     #expect(Feature.allCases.filter { coverage.meetings[[$0]] == nil } == [], "the runs are too easy")
   }
 
+  @Test("jobs keep to their budgets and limits, and report what the ledger bills")
+  func jobs() {
+    var coverage = Coverage()
+    for seed: UInt64 in [9, 40, 63] {
+      let run = LedgerSimulation(seed: seed, scenario: .jobs)
+      #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed)")
+      coverage.add(run.coverage)
+    }
+    let wanted: [Occurrence] = [.jobSucceeded, .jobTookOver, .jobCostChecked]
+    #expect(wanted.filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
+  }
+
   @Test("a seed gives the same run again, also when it is traced")
   func replay() {
     #expect(LedgerSimulation(seed: 4).fingerprint == LedgerSimulation(seed: 4) { _ in }.fingerprint)

@@ -11,6 +11,8 @@ public struct LedgerSimulation: Sendable {
     case deposits
     /// Resales, pledges and shares are all in use.
     case claims
+    /// Renters also launch sweeps of jobs.
+    case jobs
   }
 
   /// The first violation of each rule that the run has broken.

@@ -48,6 +48,9 @@ public enum Rule: String, CaseIterable, Sendable {
 
   case plannedCost = "6: no purchase costs more than its confirmed plan"
   case plannedLock = "6: no purchase locks more than its confirmed plan"
+  case jobBudget = "6: no job spends more than its budget"
+  case jobLimit = "6: no more jobs of a sweep run than it allows"
+  case jobCost = "4: jobs report what their leases have cost"
 }
 
 /// A rule that a run has broken.

@@ -4,7 +4,6 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
-import OrderBook
 import Purchasing
 
 /// Renting and extending by a plan, which the renter confirms after the market may have moved. This is promise 6.
@@ -28,7 +27,7 @@ struct PurchaseMoves {
     renter.market.post(.fetchProfile(provider.key))
     renter.node?.ask(provider.key)
     world.after(2000) {
-      guard let confirmed = plan(wish, by: renter)?.terms else { return }
+      guard let confirmed = wish.plan(by: renter)?.terms else { return }
       world.did(nil, by: renter, "is shown \(money(confirmed.totalMicros)), locking \(money(confirmed.lockedMicros))")
       world.after(world.draw(0...10 * .minute)) { carryOut(wish, by: renter, confirmed: confirmed) }
     }
@@ -36,7 +35,7 @@ struct PurchaseMoves {
 
   private func carryOut(_ wish: Wish, by renter: Owner, confirmed: PurchaseTerms) {
     let resolver = OrderResolver(genesis: World.genesis, now: world.time)
-    guard let fresh = plan(wish, by: renter)?.terms,
+    guard let fresh = wish.plan(by: renter)?.terms,
       confirmed.allows(fresh, now: world.time.milliseconds, slotMs: .slot),
       case .bid(let bid)? = try? resolver.resolve(fresh.bid(for: wish.request, slotMs: .slot))
     else { return world.log("  the plan of \(renter) is out of date") }
@@ -61,37 +60,4 @@ struct PurchaseMoves {
   }
 
   private func hasOpenBids(_ renter: Owner) -> Bool { renter.market.ask { !$0.restingBids(now: world.time).isEmpty } }
-
-  /// Nil if the provider has no such hours before the end of the run.
-  private func plan(_ wish: Wish, by renter: Owner) -> PurchasePlan? {
-    guard let node = renter.node else { return nil }
-    let genesis = World.genesis
-    let start = wish.extended?.terms.end ?? (world.time + 40_000).nextSlot
-    let hours = GPUBlock(gpus: wish.gpus, start: start, end: start + wish.durationMs)
-    let others = Set(world.providers.map(\.key)).subtracting([wish.provider.key])
-    let bid = hours.bid(atMost: RentingMoves.priceLimit)
-    let matches = renter.market.ask { $0.quote(bid, isApart: false, skipping: others, now: world.time).soonest }
-    guard hours.end + 2 * .slot <= world.horizon, let match = matches.first,
-      let owner = renter.market.ask({ $0.book.order(match.offer)?.owner }), owner == wish.provider.key,
-      let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
-    else { return nil }
-    var quote = QuoteDocument.Piece(
-      offer: match.offer.hex, provider: owner.hex, providerRecord: RecordDocument(),
-      gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: wish.gpus, startMs: hours.start.milliseconds,
-      endMs: hours.end.milliseconds, priceMicros: match.price.micros, totalMicros: total.micros)
-    quote.deposit = node.wallets?.deposit(with: owner, for: total.micros)
-    return PurchasePlan(quote, choice: 0, for: wish.request, isUnattended: false, currency: genesis.currency)
-  }
-}
-
-private struct Wish {
-  let provider: Owner
-  let gpus: Int64
-  let durationMs: Int64
-  let extended: Deal?
-
-  var request: PurchaseRequest {
-    guard let extended else { return PurchaseRequest(machines: [], durationMs: durationMs) }
-    return PurchaseRequest(extending: extended.trade.hex, durationMs: durationMs)
-  }
 }

@@ -12,7 +12,8 @@ struct RandomPlay {
   func play() {
     let features = drawFeatures()
     addParties(usingWallets: features.contains(.wallet))
-    let moves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
+    let jobMoves = scenario == .jobs ? JobMoves(world: world).all : []
+    let moves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true } + jobMoves
     let weighted = moves.flatMap { repeatElement($0, count: $0.weight) }
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
@@ -38,7 +39,7 @@ struct RandomPlay {
     case .credit: features = features.subtracting([.wallet]).union([.stranger, .payment])
     case .deposits: features.formUnion([.wallet, .stranger, .unattended])
     case .claims: features.formUnion([.resale, .pledge, .share])
-    case nil: break
+    case .jobs, nil: break
     }
     return features
   }

@@ -22,6 +22,7 @@ final class World {
   var isFaulty = false
   /// A customer who lends and invests, and never rents.
   var financier: Owner?
+  var sweeps: [Sweep] = []
   var coverage = Coverage()
   private(set) lazy var miner = Miner(world: self)
   private(set) var owners: [Owner] = []
