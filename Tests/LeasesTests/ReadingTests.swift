@@ -80,6 +80,21 @@ struct ReadingTests {
     #expect(pair.agreedMinutes == [5, 5] && pair.objection == .noAnswer)
   }
 
+  @Test("with more than eight leases at a provider, one look counts for five minutes", arguments: [7, 8])
+  func manyLeases(others: Int) throws {
+    var pair = try Pair()
+    for index in 0..<others {
+      var terms = pair.sale.terms
+      terms.nonce.low += UInt64(index + 1)
+      _ = pair.desks[1].post(.settled(Sale(terms, memoryMiB: 0), kept: LeaseRecord(), notes: LeaseNotes()))
+    }
+    pair.run(to: 1)
+    pair.machineAnswers = false
+    pair.run(to: 10)
+    #expect(pair.agreedMinutes == (others == 8 ? [5, 5] : [1, 1]))
+    #expect(pair.objection == .noAnswer)
+  }
+
   @Test("a renter whose clock is behind signs later, and the same")
   func clocks() throws {
     var pair = try Pair(minutes: 10)

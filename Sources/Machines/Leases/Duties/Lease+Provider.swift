@@ -32,6 +32,8 @@ extension Lease {
     let isDetached: Bool
     /// Whether it extends a lease that the renter has accepted, even if that has ended since.
     let extendsAcceptedLease: Bool
+    /// Whether the two nodes have many leases with each other.
+    let isOneOfMany: Bool
   }
 
   /// Whether there are GPUs for a lease.

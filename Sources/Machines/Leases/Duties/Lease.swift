@@ -176,7 +176,7 @@ struct Lease: Hashable, Sendable {
     agreeToEnd(signer, rules)
     switch own {
     case .provider: actAsProvider(signer, rules, context: context, now: now, into: &effects)
-    case .renter: actAsRenter(signer, rules, now: now, into: &effects)
+    case .renter: actAsRenter(signer, rules, context: context, now: now, into: &effects)
     }
     write(into: &effects)
     if own == .provider { reportBooking(rules, now: now, into: &effects) }
@@ -201,11 +201,11 @@ struct Lease: Hashable, Sendable {
   }
 
   private mutating func actAsRenter(
-    _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]
+    _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsRenter(signer, now: now) }
     probe(now: now, into: &effects)
-    countersign(signer, rules, now: now, into: &effects)
+    countersign(signer, rules, isOneOfMany: context.isOneOfMany, now: now, into: &effects)
     if isKept { check(now: now, into: &effects) }
   }
 

@@ -210,7 +210,7 @@ public struct LeaseCore: Sendable {
     let context = Lease.Context(
       availability: availability(for: lease, now: now), isExtension: extendsRunningLease(lease, now: now),
       isDetached: former(of: lease).map { !$0.runsInto(lease, now: now) } ?? false,
-      extendsAcceptedLease: extendsAcceptedLease(lease))
+      extendsAcceptedLease: extendsAcceptedLease(lease), isOneOfMany: hasManyLeases(with: lease.counterparty))
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease
     index.update(lease, rules, now: now)
@@ -283,6 +283,17 @@ extension LeaseCore {
   public func lease(_ trade: TradeID) -> LeaseView? {
     held[trade].map { LeaseView($0, promise: bindingPromise(of: $0), rules) }
   }
+
+  /// The other party of a lease; nil unless this node has the given part in it.
+  public func counterparty(of trade: TradeID, as party: Party) -> NodeID? {
+    guard let position = held.index(forKey: trade), held.values[position].own == party else { return nil }
+    return held.values[position].sale.node(party.other)
+  }
+
+  /// Whether this node has so many leases with the other party of a lease that it looks at each one less often.
+  public func isOneOfMany(_ lease: LeaseView) -> Bool { hasManyLeases(with: lease.sale.node(lease.own.other)) }
+
+  private func hasManyLeases(with node: NodeID) -> Bool { index.inUse[node].count > LeaseRules.fewLeases }
 
   /// What is known of all leases, in the order of their starts.
   public var leases: [LeaseView] { inOrder(held.keys).compactMap(lease) }

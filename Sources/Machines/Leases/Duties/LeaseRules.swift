@@ -3,6 +3,11 @@ import Records
 
 /// How long a node waits in the course of a lease. The two nodes may wait differently.
 public struct LeaseRules: Hashable, Sendable {
+  /// A renter with up to so many leases at a provider looks at each machine before each reading.
+  static let fewLeases = 8
+  /// With more, one look counts for so many milliseconds. Each look costs the provider a handshake and a command.
+  public static let lookMilliseconds: Int64 = 300_000
+
   /// How long before its window a provider lets the renter in if the GPUs are free, in milliseconds; never longer than the
   /// lease itself. At most a slot: what is further away can still be sold to others.
   public var earlyMilliseconds: Int64 = 900_000

@@ -22,6 +22,8 @@ extension Lease {
     var isLooking = false
     /// Whether the machine has answered since the last signature.
     var hasAnswered = false
+    /// When it answered; nil if it failed to at the last look.
+    var answerTime: Timestamp?
     /// The GPU-seconds that were signed since it last answered.
     var unseen: Int64 = 0
     /// The numbers of the readings at which it has not answered since then.
@@ -40,7 +42,7 @@ extension Lease {
   }
 
   mutating func countersign(
-    _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]
+    _ signer: LeaseSigner, _ rules: LeaseRules, isOneOfMany: Bool, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
     let waiting = watch.waiting.take()
     guard var claim = record.claimedReading else {
@@ -58,6 +60,8 @@ extension Lease {
     if added > 0 {
       watch.waiting = claim
       guard now >= min(reading.time, stopTime) else { return }
+      let isAnswerRecent = watch.answerTime.map { ($0..<$0 + LeaseRules.lookMilliseconds).contains(now) } ?? false
+      if isOneOfMany, isAnswerRecent { watch.hasAnswered = true }
       // A machine that is paused or wiped cannot answer.
       if LeaseState(of: sale, record: record, now: now) == .ready, !watch.hasAnswered {
         look(now: now, into: &effects)
@@ -89,6 +93,7 @@ extension Lease {
   mutating func looked(answers: Bool, _ rules: LeaseRules, now: Timestamp) {
     watch.isLooking = false
     watch.hasAnswered = answers
+    watch.answerTime = answers ? now : nil
     noteAnswer(answers)
     guard !answers else { return }
     watch.objection = .noAnswer

@@ -18,14 +18,15 @@ private struct ProgressSchedule {
   private var revision: UInt64?
 
   /// Whether a question is due; it counts as asked then.
-  mutating func takeTurn(for lease: LeaseView, now: Timestamp) -> Bool {
+  mutating func takeTurn(for lease: LeaseView, isOneOfMany: Bool, now: Timestamp) -> Bool {
     if lease.record.setup?.setup.revision != revision || !lease.record.isAccepted {
       revision = lease.record.setup?.setup.revision
       changedAt = now
     }
     let isWaiting = lease.progress?.download != nil || now < changedAt + Self.restartMilliseconds
+    let pauseWhileRunning = isOneOfMany ? LeaseRules.lookMilliseconds : Self.runningMilliseconds
     // The clock may have been set back.
-    guard abs(now - askedAt) >= (isWaiting ? Self.waitingMilliseconds : Self.runningMilliseconds) else { return false }
+    guard abs(now - askedAt) >= (isWaiting ? Self.waitingMilliseconds : pauseWhileRunning) else { return false }
     askedAt = now
     return true
   }
@@ -42,8 +43,9 @@ extension LeaseRuntime {
       let trades = Set(leases.map(\.sale.trade))
       schedules = schedules.filter { trades.contains($0.key) }
       for lease in leases {
-        guard schedules[lease.sale.trade, default: ProgressSchedule()].takeTurn(for: lease, now: clock.now)
-        else { continue }
+        let isDue = schedules[lease.sale.trade, default: ProgressSchedule()]
+          .takeTurn(for: lease, isOneOfMany: core.isOneOfMany(lease), now: clock.now)
+        guard isDue else { continue }
         questions.start(for: lease.sale.trade) { await self.refreshProgress(of: lease.sale) }
       }
       for lease in leases where lease.state(now: clock.now) == .ready { keepLog(of: lease) }
