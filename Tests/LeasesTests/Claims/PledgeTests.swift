@@ -53,6 +53,21 @@ struct PledgeTests {
     #expect(shop.status(pledge)?.outcome == .repaid)
   }
 
+  @Test("a loan that is paid cannot be cancelled while the lender's resale at a loss goes off sale")
+  mutating func priceBesideResale() {
+    let other = shop.sell(to: lender, from: 15 * minute, minutes: 101 * 60)
+    let resale = shop.resell(other, at: dollar, by: lender)
+    shop.receive(200 * dollar, from: lender)
+    let sale = shop.sell(minutes: 11 * 60)
+    shop.receive(40 * dollar)
+    #expect(shop.listing(resale)?.price != nil)
+    let pledge = shop.pledge(sale, for: 190 * dollar, debt: 195 * dollar)
+    shop.instruct(.cancel, on: pledge)
+    #expect(shop.status(pledge)?.stage == .accepted)
+    shop.skip(2 * minute)
+    #expect(shop.status(pledge)?.stage == .active)
+  }
+
   @Test("a discount on earlier hours does not keep the payment of the rest from repaying a loan")
   mutating func repaymentAfterDiscount() {
     let (_, claim) = borrow(debt: 6)

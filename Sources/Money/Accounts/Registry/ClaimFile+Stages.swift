@@ -80,6 +80,8 @@ extension ClaimFile {
     } else if status.stage == .accepted, claim.priceMicros == 0 || facts.chargeProgress[.price] == .paid {
       // Money that has arrived counts before any instruction, so that neither side can back out of a deal that is paid.
       status.activate(at: now)
+    } else if status.stage == .accepted, facts.chargeProgress[.price] == .clearing {
+      return
     } else if instruction(.cancel, of: claim.grantor, status, facts) != nil {
       status.close(.withdrawn, at: closingTime)
     } else if instruction(.cancel, of: claim.beneficiary, status, facts) != nil {
