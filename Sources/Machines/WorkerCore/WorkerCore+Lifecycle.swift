@@ -87,7 +87,7 @@ extension WorkerCore {
   }
 
   mutating func startWaiting(now: Int64, into effects: inout [WorkerEffect]) {
-    for entry in sortedLeases {
+    for entry in sortedLeases(where: \.isStarting) {
       guard case .starting(let time?) = entry.phase, time <= now else { continue }
       leases[entry.held.id]?.phase = .starting(notBefore: nil)
       effects.append(.start(entry.held))
@@ -97,7 +97,7 @@ extension WorkerCore {
   // MARK: The end
 
   mutating func stopOverdue(now: Int64, into effects: inout [WorkerEffect]) {
-    for entry in sortedLeases {
+    for entry in sortedLeases(where: { $0.phase == .closed || $0.held.lease.endMs <= now }) {
       let id = entry.held.id
       let fetchEnd = entry.held.fetchEndMs ?? 0
       if entry.phase == .closed, fetchEnd <= now { discard(id, into: &effects) }
@@ -111,7 +111,7 @@ extension WorkerCore {
   }
 
   mutating func stopIncomplete(now: Int64, into effects: inout [WorkerEffect]) {
-    for entry in sortedLeases {
+    for entry in sortedLeases(where: { $0.incompleteSince != nil }) {
       guard let since = entry.incompleteSince, now - since >= Self.patience, !entry.isOver else { continue }
       let reason = "the machine has lost \(missingGPUs(of: entry).joined(separator: " and "))"
       end(entry.held.id, as: .failed(reason: reason), now: now, into: &effects)

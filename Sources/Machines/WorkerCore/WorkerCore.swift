@@ -104,7 +104,12 @@ package struct WorkerCore: Sendable {
     leases.values.filter { !$0.isOver && $0.incompleteSince == nil && $0.held.lease.isPaused != true }
   }
 
-  package var sortedLeases: [Entry] { leases.values.sorted { $0.held.id < $1.held.id } }
+  package var sortedLeases: [Entry] { sortedLeases { _ in true } }
+
+  /// A cluster's timer asks this of every machine each second, and nearly always finds nothing to sort.
+  func sortedLeases(where isIncluded: (Entry) -> Bool) -> [Entry] {
+    leases.values.filter(isIncluded).sorted { $0.held.id < $1.held.id }
+  }
 
   /// What the machine has of a lease.
   package func entry(of lease: String) -> Entry? { leases.values.first { $0.lease == lease } }

@@ -29,6 +29,8 @@ struct Commitments: Sendable {
   private(set) var items: [TradeID: Item] = [:]
   private(set) var due: Set<TradeID> = []
   private(set) var uncovered: Set<TradeID> = []
+  /// The due leases that their renter could still enter before their windows.
+  private(set) var enterable: Set<TradeID> = []
   /// What the covered leases will still cost.
   private(set) var reserved: Int128 = 0
   /// What the uncovered leases will still cost.
@@ -50,11 +52,13 @@ struct Commitments: Sendable {
     items[trade] = item
     due.remove(trade)
     uncovered.remove(trade)
+    enterable.remove(trade)
     guard let item else { return }
     add(item, sign: 1)
     guard item.isActive else { return }
     changed.insert(trade)
     if item.booking.phase == .due { due.insert(trade) }
+    if item.booking.phase == .due, item.booking.wantsEarlyEntry { enterable.insert(trade) }
     guard !item.isCovered else { return }
     uncovered.insert(trade)
     if item.booking.phase == .future { cheapestUncovered = min(cheapestUncovered, item.remaining) }
@@ -76,7 +80,9 @@ struct Commitments: Sendable {
   // MARK: Setting money aside
 
   /// The uncovered leases that run or are about to.
-  var payingAsTheyGo: [Item] { due.intersection(uncovered).compactMap { items[$0] } }
+  var payingAsTheyGo: [Item] { dueAndUncovered.compactMap { items[$0] } }
+
+  var dueAndUncovered: Set<TradeID> { uncovered.intersection(due) }
 
   /// Sets money aside for as many leases as `funds` cover, the earliest first. A covered lease stays covered unless the
   /// funds have shrunk.
@@ -84,7 +90,7 @@ struct Commitments: Sendable {
     if reserved > max(0, funds) {
       for trade in items.filter({ $0.value.isActive && $0.value.isCovered }).keys { setCovered(trade, false) }
     }
-    var candidates = due.intersection(uncovered)
+    var candidates = dueAndUncovered
     let usedSinceReadings = payingAsTheyGo.reduce(0) { $0 + $1.cost(until: now, now: now) }
     var spare = funds - reserved - usedSinceReadings
     let examinesAll = spare >= cheapestUncovered

@@ -119,7 +119,7 @@ struct CreditCore: Sendable {
 
   /// Decides the cover of a renter's leases and how much more it may buy.
   ///
-  /// - Complexity: O(the renter's due leases); O(renters) when the budget's state changes.
+  /// - Complexity: O(the renter's uncovered and enterable leases); O(renters) when the budget's state changes.
   mutating func review(_ node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
     reviewLeases(of: node, now: now, into: &effects)
     if budgetState != reviewedState { reviewAll(now: now, into: &effects) }

@@ -13,6 +13,7 @@ struct Renter: Sendable {
   /// The stranger's credit that its debt and its leases use. Nobody who comes later can take it away.
   private var granted: Int128 = 0
   private var isRevoked = false
+  private var isRequiredInFull = false
 
   init(keys: Set<NodeID>) { funds = Funds(keys: keys) }
 
@@ -84,7 +85,8 @@ struct Renter: Sendable {
   mutating func review(_ policy: MoneyPolicy, budget: Int128, now: Timestamp) -> [TradeID] {
     let isKnown = policy.isKnown(funds.keys)
     let earned = policy.earnedCredit(funds)
-    let isRequiredInFull = admission(policy, budget: budget) == .coveredOnly
+    let wasRequiredInFull = isRequiredInFull
+    isRequiredInFull = admission(policy, budget: budget) == .coveredOnly
     var limit = limit(policy, budget: budget)
     commitments.reserve(from: limit - owed, now: now)
     if !isKnown {
@@ -105,10 +107,12 @@ struct Renter: Sendable {
     let beyondCredit = isStranger && funds.hasChannel ? max(0, owed + funds.deposit - earned - granted) : 0
     share = granted + unpaidHours + beyondCredit
 
-    var affected = commitments.due.union(commitments.changed)
+    // The cover of a running lease that is paid for depends only on the two flags.
+    var affected = commitments.changed.union(commitments.dueAndUncovered).union(commitments.enterable)
     let wasRevoked = isRevoked
     isRevoked = unpaidHours > 0 && share > budget
     if isRevoked != wasRevoked { affected.formUnion(commitments.uncovered) }
+    if isRevoked != wasRevoked || isRequiredInFull != wasRequiredInFull { affected.formUnion(commitments.due) }
     commitments.changed = []
     let runsOut = commitments.runOutTime(of: spare, now: now)
     return affected.sorted().compactMap { trade in
@@ -127,10 +131,10 @@ struct Renter: Sendable {
   private func earlyEntry(spare: Int128, _ rules: LeaseRules, now: Timestamp)
     -> (milliseconds: [TradeID: Int64], micros: Int128)
   {
-    let sales = commitments.due.compactMap { commitments.items[$0]?.booking }.filter(\.wantsEarlyEntry).map(\.sale)
+    let sales = commitments.enterable.compactMap { commitments.items[$0]?.booking.sale }
     guard !sales.isEmpty, spare > 0 else { return ([:], 0) }
     // A lease that is paid as it goes needs something left to start with.
-    let budget = commitments.due.isDisjoint(with: commitments.uncovered) ? spare : spare / 2
+    let budget = commitments.dueAndUncovered.isEmpty ? spare : spare / 2
     var milliseconds: [TradeID: Int64] = [:]
     var micros: Int128 = 0
     for sale in sales {

@@ -53,8 +53,12 @@ extension LedgerCore {
 
   /// The other owners of the unfinished leases in which this node has a given part.
   func counterpartiesOfOpenLeases(as party: Party, now: Timestamp) -> Set<NodeID> {
-    let unfinished = liveLeases.filter { $0.own == party && !$0.isFinished(rules, now: now) }
-    return Set(unfinished.map { accounts.presentKey(of: $0.sale.node(party.other)) })
+    var keys: Set<NodeID> = []
+    for trade in activity.live {
+      guard let key = leases.counterparty(of: trade, as: party), !keys.contains(key) else { continue }
+      if leases.lease(trade)?.isFinished(rules, now: now) == false { keys.insert(key) }
+    }
+    return Set(keys.map(accounts.presentKey))
   }
 
   /// The renters' channels beyond the limit: those that are not in use and hold the least.

@@ -33,10 +33,10 @@ extension LedgerCore {
   public func unusedAdvances(now: Timestamp) -> [UnusedAdvance] {
     var found: [UnusedAdvance] = []
     for own in [Party.provider, .renter] {
-      let busy = counterpartiesOfOpenLeases(as: own, now: now)
+      lazy var busy = counterpartiesOfOpenLeases(as: own, now: now)
       for account in accounts.accounts.values where accounts.doubt(about: account) == nil {
         found += returnedAdvances(in: account, as: own)
-        if !busy.contains(account.node), let owed = owedAdvance(in: account, as: own) { found.append(owed) }
+        if let owed = owedAdvance(in: account, as: own), !busy.contains(account.node) { found.append(owed) }
       }
     }
     return found.sorted { ($0.time, $0.node, $0.micros) < ($1.time, $1.node, $1.micros) }

@@ -22,8 +22,12 @@ extension LedgerCore {
   /// The sales that are not finished or have changed since the last tick, by ascending ids.
   public var liveSales: [Sale] { activity.live.sorted().compactMap { sales[$0] } }
 
-  /// The leases that are not finished or have changed since the last tick, by ascending ids.
-  public var liveLeases: [LeaseView] { activity.live.sorted().compactMap(leases.lease) }
+  /// The leases that are not finished or have changed since the last tick, by ascending ids. A view is a large copy, so
+  /// only those are made whose other party `isIncluded`.
+  public func liveLeases(as party: Party, with isIncluded: (NodeID) -> Bool = { _ in true }) -> [LeaseView] {
+    let trades = activity.live.filter { leases.counterparty(of: $0, as: party).map(isIncluded) ?? false }
+    return trades.sorted().compactMap(leases.lease)
+  }
 
   mutating func retireFinishedLeases(now: Timestamp) {
     let finished = activity.live.filter { trade in

@@ -11,11 +11,10 @@ extension LedgerCore {
   }
 
   private var rentalsFromFormerKeys: [LeaseView] {
-    liveLeases.filter { lease in
-      let provider = lease.sale.terms.provider
-      return lease.own == .renter && accounts.presentKey(of: provider) != provider
-    }
+    liveLeases(as: .renter, with: hasReplacedKey)
   }
+
+  func hasReplacedKey(_ node: NodeID) -> Bool { accounts.presentKey(of: node) != node }
 
   mutating func endAbandonedRentals(now: Timestamp, into effects: inout [LedgerEffect]) {
     for lease in rentalsFromFormerKeys where !lease.state(now: now).isOver {
@@ -36,7 +35,7 @@ extension LedgerCore {
   ) {
     for lease in candidates where lease.own == .provider {
       let renter = lease.sale.terms.buyer
-      guard accounts.presentKey(of: renter) != renter,
+      guard hasReplacedKey(renter),
         let charge = accounts.journal(of: renter).charges[lease.sale.trade]
       else { continue }
       var merged = lease.record

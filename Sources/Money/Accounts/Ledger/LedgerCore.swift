@@ -143,7 +143,7 @@ public struct LedgerCore: Sendable {
     case .tick(let connected):
       tidy(connected: connected, now: now, into: &effects)
       endAbandonedRentals(now: now, into: &effects)
-      let unsettled = accounts.isRecovering(now: now) ? leases.leases : liveLeases
+      let unsettled = accounts.isRecovering(now: now) ? leases.leases : liveLeases(as: .provider, with: hasReplacedKey)
       updateSalesToFormerKeys(among: unsettled, now: now, into: &effects)
       post(AccountEvent.timer, now: now, into: &effects)
       reviewLiveClaims(now: now, into: &effects)

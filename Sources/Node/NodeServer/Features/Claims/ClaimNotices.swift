@@ -30,7 +30,7 @@ final class ClaimNotices: NoticeSource {
 
     let core = portfolio.ledger.core
     let currency = core.accounts.currency
-    var findings = Findings(events: core.liveLeases.compactMap { $0.stageNotice(now: now) })
+    var findings = Findings(events: core.liveLeases(as: .renter).compactMap { $0.stageNotice(now: now) })
     for view in views {
       let claim = view.document
       if claim.role != .provider { findings.events += view.events(claim, currency: currency, now: now) }
@@ -104,7 +104,7 @@ extension LeaseView {
   /// The warning that a running machine is about to lose or regain GPUs.
   fileprivate func stageNotice(now: Timestamp) -> Findings.Event? {
     let change = sale.stage(at: now).end
-    guard own == .renter, state(now: now) == .ready, change < sale.terms.end, change - now <= LeaseDocument.noticeMs
+    guard state(now: now) == .ready, change < sale.terms.end, change - now <= LeaseDocument.noticeMs
     else {
       return nil
     }
