@@ -28,17 +28,10 @@ package struct JobQueue: Sendable {
   package var hasActiveJobs: Bool { !active.isEmpty }
 
   /// The queued jobs that wait for no other queued job.
-  package var firstInLine: [Job] { queued.filter { jobsAhead(of: $0) == 0 } }
+  package var firstInLine: [Job] { queued.filter { job in !queued.contains { $0.isAhead(of: job) } } }
 
   /// How many queued jobs start before one.
-  package func jobsAhead(of job: Job) -> Int {
-    guard job.isQueued == true else { return 0 }
-    return queued.count { other in
-      guard (other.createdMs, other.id) < (job.createdMs, job.id), other.isInSweep(of: job) else { return false }
-      // Two lines would both see room under a limit.
-      return job.maximumRunning != nil || other.task.needsSameMachine(as: job.task)
-    }
-  }
+  package func jobsAhead(of job: Job) -> Int { job.isQueued == true ? queued.count { $0.isAhead(of: job) } : 0 }
 
   /// Nil if the job may take a machine now.
   package func obstacle(for job: Job) -> Obstacle? {
@@ -63,6 +56,12 @@ package struct JobQueue: Sendable {
 
 extension Job {
   fileprivate func isInSweep(of other: Job) -> Bool { sweep == other.sweep && token == other.token }
+
+  fileprivate func isAhead(of other: Job) -> Bool {
+    guard (createdMs, id) < (other.createdMs, other.id), isInSweep(of: other) else { return false }
+    // Two lines would both see room under a limit.
+    return other.maximumRunning != nil || task.needsSameMachine(as: other.task)
+  }
 }
 
 extension JobTask {

@@ -42,6 +42,7 @@ struct JobsCommand: ReportingCommand {
       jobs = try selected(JobsDocument(in: data.directory))
     }
     try show(jobs, asJSON: json, text(of: jobs))
+    if follow, sweep != nil, jobs.contains(where: { $0.state != .succeeded }) { throw ExitCode.failure }
   }
 
   private func selected(_ listing: JobsDocument) throws -> [JobDocument] {
