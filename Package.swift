@@ -201,10 +201,11 @@ let tools: [Target] = [
   .executableTarget(
     name: "Benchmarks",
     dependencies: [
-      "CMalloc", "CSodium", "GRDB", "Gossip", "Jobs", "Leases", "Logging", "Market", "MarketFiles", "NIOCore",
-      "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeProcesses",
-      "OrderBook", "PriceFiles", "Purchasing", "Settlement", "Standing", "Store", "Transport", "WorkerProtocol",
-      "Workspaces",
+      "Accounts", "CMalloc", "CSodium", "GRDB", "Gossip", "Jobs", "Leases", "Logging", "Market", "MarketFiles",
+      "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
+      "NodeProcesses", "OrderBook", "PriceFiles", "Programs", "Purchasing", "Records", "Settlement", "Standing",
+      "Store",
+      "Transport", "Wire", "WorkerProtocol", "Workspaces",
     ],
     path: "Benchmarks"),
 ]

@@ -16,6 +16,8 @@ struct Options: Sendable {
   var testnetDirectory = "Testnet"
   /// The node's program; nil for the one beside this program.
   var nodeBinary: String?
+  /// The program of an earlier version, which is the floor of `node/few-renters`.
+  var baselineBinary: String?
 
   /// The options as the report's last line names them.
   var footer: String { "seed \(seed), \(runs) runs" + (scale == .full ? "" : ", small workloads: no measurement") }
@@ -32,6 +34,7 @@ struct Options: Sendable {
       --seed N          the seed of all streams; 1 without it
       --testnet DIR     where network.json and data are, for the replay; Testnet without it
       --node FILE       the node's program; without it p2pnode, in the directory of this program
+      --baseline FILE   the program of an earlier version, as the floor of node/few-renters
       --json            one JSON document on standard output: {"rows":[{"name","value","unit","floor","ratio","target",
                         "met"}]}
       --help            this
@@ -56,6 +59,7 @@ struct Options: Sendable {
       case "--runs": runs = Int(try Self.number(of: option, from: &rest, in: 1...100))
       case "--seed": seed = try Self.number(of: option, from: &rest, in: 0...UInt64.max)
       case "--node": nodeBinary = try Self.value(of: option, from: &rest, allowed: "a file")
+      case "--baseline": baselineBinary = try Self.value(of: option, from: &rest, allowed: "a file")
       case "--testnet": testnetDirectory = try Self.value(of: option, from: &rest, allowed: "a directory")
       default: throw OptionsError(option: option, value: nil, allowed: "the options that --help lists")
       }
@@ -86,7 +90,7 @@ struct Selection: Hashable, Sendable {
   /// Each section with the names of its workloads.
   static let known: [(section: String, workloads: [String])] = [
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
-    ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster"]),
+    ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
     ("streams", []),
   ]
 

@@ -44,7 +44,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     entries = Dictionary(uniqueKeysWithValues: feeds.feeds.map { ($0[0].author, $0) })
     gossip = GossipCore(
       own: identity.nodeID, network: genesis.networkID, limits: genesis.limits, agent: "benchmark", listenPort: 0,
-      advertisedHost: nil, bootstrap: [bootstrap], seed: seed, now: Self.now)
+      advertisedHost: nil, bootstrap: [bootstrap], seed: seed, now: .present)
     for entry in feeds.feeds.joined() where gossip.restore(entry) != .next {
       throw NodeBenchmarkError.wrong(what: "entry \(entry.sequence) of a feed of our own does not follow")
     }
@@ -58,7 +58,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     queue.async {
       let timer = DispatchSource.makeTimerSource(queue: self.queue)
       timer.schedule(deadline: .now(), repeating: .milliseconds(50))
-      timer.setEventHandler { [weak self] in self?.handle { $0.timer(now: Self.now, into: &$1) } }
+      timer.setEventHandler { [weak self] in self?.handle { $0.timer(now: .present, into: &$1) } }
       timer.resume()
       self.timer = timer
     }
@@ -74,8 +74,6 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     }
     await transport?.shutdown()
   }
-
-  private static var now: Timestamp { Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
 
   private func handle(_ event: (inout GossipCore, inout [GossipEffect]) -> Void) {
     event(&gossip, &effects)
@@ -142,9 +140,9 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     Task {
       do throws(TransportError) {
         let node = try await transport.dial(host: address.host, port: Int(address.port)).remoteNode
-        queue.async { self.handle { core, _ in core.dialed(address, node: node, now: Self.now) } }
+        queue.async { self.handle { core, _ in core.dialed(address, node: node, now: .present) } }
       } catch {
-        queue.async { self.handle { $0.dialFailed(address, isOwn: false, now: Self.now, into: &$1) } }
+        queue.async { self.handle { $0.dialFailed(address, isOwn: false, now: .present, into: &$1) } }
       }
     }
   }
@@ -159,7 +157,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
       let direction: Direction = connection.direction == .inbound ? .inbound : .outbound
       self.handle {
         $0.connected(
-          id, node: connection.remoteNode, address: address, direction: direction, now: Self.now, into: &$1)
+          id, node: connection.remoteNode, address: address, direction: direction, now: .present, into: &$1)
       }
     }
   }
@@ -167,7 +165,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
   func received(_ message: ByteBuffer, from connection: Connection) {
     queue.async {
       self.handle {
-        $0.received(PeerMessage(Array(buffer: message)), on: connection.id.rawValue, now: Self.now, into: &$1)
+        $0.received(PeerMessage(Array(buffer: message)), on: connection.id.rawValue, now: .present, into: &$1)
       }
       connection.consumed(message.readableBytes)
     }
@@ -179,7 +177,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     queue.async {
       self.connections[connection.id.rawValue] = nil
       self.answers[connection.id.rawValue] = nil
-      self.handle { $0.disconnected(connection.id.rawValue, now: Self.now, into: &$1) }
+      self.handle { $0.disconnected(connection.id.rawValue, now: .present, into: &$1) }
     }
   }
 

@@ -20,8 +20,9 @@ final class Laboratory {
   var generator: SplitMix64
   /// Tells a person what is measured now.
   let tell: (String) -> Void
+  /// The path of the nodes' program.
+  let binary: String
 
-  private let binary: String
   private let directory: String
   private var subjects: [Subject] = []
   fileprivate static let passphrase = "benchmark"
@@ -81,6 +82,18 @@ final class Laboratory {
 
   /// A path for a file that is deleted with the laboratory.
   func path(_ name: String) -> String { "\(directory)/\(name)" }
+
+  /// Runs `body`, and closes the laboratory whatever the outcome.
+  func closing<Value>(after body: (Laboratory) async throws -> Value) async throws -> Value {
+    do {
+      let value = try await body(self)
+      await close()
+      return value
+    } catch {
+      await close()
+      throw error
+    }
+  }
 
   /// Stops all nodes and deletes all files.
   func close() async {

@@ -29,25 +29,26 @@ struct NodeSection: Section {
       ("history", HistoryWorkload.timing, { try await HistoryWorkload(scale, runs: options.runs).measure(in: $0) }),
       ("idle", usual, { try await IdleWorkload(scale).measure(in: $0) }),
       ("idle", HistoryWorkload.timing, { try await OpenPageWorkload(scale).measure(in: $0) }),
-      ("cluster", usual, { try await ClusterWorkload(scale).measure(in: $0, binary: binary) }),
+      ("cluster", usual, { try await ClusterWorkload(scale).measure(in: $0) }),
+      ("few-renters", usual, { try await FewRentersWorkload(scale).measure(in: $0, baseline: baseline(for: $0)) }),
     ]
     var rows: [Row] = []
     for workload in workloads where options.selection.includes(workload.name, of: name) {
       let laboratory = try Laboratory(binary: binary, seed: options.seed, timing: workload.timing) {
         progress("\(name)/\(workload.name): \($0)")
       }
-      do {
-        rows += try await workload.run(laboratory)
-      } catch {
-        await laboratory.close()
-        throw error
-      }
-      await laboratory.close()
+      rows += try await laboratory.closing(after: workload.run)
     }
     return rows.map { row in
       var row = row
       row.name = "\(name)/\(row.name)"
       return row
+    }
+  }
+
+  private func baseline(for laboratory: Laboratory) throws -> Laboratory? {
+    try options.baselineBinary.map { binary in
+      try Laboratory(binary: binary, seed: options.seed) { laboratory.tell("baseline: \($0)") }
     }
   }
 }

@@ -101,7 +101,7 @@ private func report(_ arguments: String...) async throws -> Report {
           "history/reading/provider", "history/reading/renter", "idle/processor", "idle/resident", "idle/network",
           "idle", "idle/renter",
           "cluster/processor", "cluster/processor/worker", "cluster/resident", "cluster/resident/worker",
-          "cluster/leases-behind", "cluster/child-processes", "cluster/owner-page",
+          "cluster/leases-behind", "cluster/child-processes", "cluster/owner-page", "few-renters/processor",
         ].map { "node/\($0)" })
     #expect(rows.first { $0.name == "node/cluster/child-processes" }?.value == 1)
     #expect(rows.first { $0.name == "node/cluster/leases-behind" }?.value == 0)

@@ -11,7 +11,7 @@ public enum CounterpartyMessage: Hashable, Sendable {
   /// A message about relaying or reachability, encoded. Any two peers may exchange these.
   case relay([UInt8])
 
-  var wire: WirePeerMessage.OneOf_Message {
+  package var wire: WirePeerMessage.OneOf_Message {
     switch self {
     case .lease(let bytes): .lease(.init(bytes))
     case .streamRequest(let ticket): .streamRequest(.init(ticket))
