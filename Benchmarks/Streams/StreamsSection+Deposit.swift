@@ -12,7 +12,7 @@ extension StreamsSection {
       laboratory.tell("the deposit is left out; it needs scripts/setup --chain")
       return []
     }
-    let chain = try await LocalChain(log: laboratory.path("chain.log"))
+    let chain = try await LocalChain(isPublic: false, log: laboratory.path("chain.log"))
     let strangers = try (1...options.runs).map { try laboratory.subject("stranger\($0)") }
     let friends = try (1...options.runs).map { try laboratory.subject("friend\($0)") }
     let credit =

@@ -19,12 +19,19 @@ from mempool import Mempool
 from server import RPCServer
 from wire import to_hex
 
+PUBLIC_REQUESTS_PER_SECOND = 5
+
 
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--chain-id", type=int, default=31337, help="the chain's id (31337)")
     parser.add_argument("--block-seconds", type=float, default=1, help="the time between empty blocks; 0: none (1)")
     parser.add_argument("--port", type=int, default=0, help="the port to listen on; 0: any free one (0)")
+    parser.add_argument(
+        "--private",
+        action="store_true",
+        help=f"answer eth_getLogs, and more than {PUBLIC_REQUESTS_PER_SECOND} requests a second",
+    )
     options = parser.parse_args()
     for name, minimum, maximum in ("chain_id", 1, 2**63 - 1), ("block_seconds", 0, 86_400), ("port", 0, 65_535):
         value = getattr(options, name)
@@ -46,8 +53,10 @@ def main() -> None:
     faults = Faults()
     mempool = Mempool(chain, faults)
     methods = EthMethods(chain, mempool, faults).by_name() | ControlMethods(chain, mempool, faults).by_name()
+    if not options.private:
+        del methods["eth_getLogs"]
     try:
-        server = RPCServer(options.port, methods, faults)
+        server = RPCServer(options.port, methods, faults, 0 if options.private else PUBLIC_REQUESTS_PER_SECOND)
     except OSError as error:
         sys.exit(f"chain.py: cannot listen on port {options.port}: {error.strerror}")
 

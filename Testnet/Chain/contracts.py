@@ -10,6 +10,7 @@ from evm import keccak
 
 ESCROW = bytes.fromhex("4020074e9dF2ce1deE5A9C1b5c3f541D02a10003")
 COLLECTOR = bytes.fromhex("4020806089470a89826cB9fB1f4059150b550004")
+DATA_FEE_ORACLE = bytes.fromhex("420000000000000000000000000000000000000F")
 # These have no letters, so their lowercase form is also their EIP-55 form.
 TOKEN = bytes.fromhex("7000000000000000000000000000000000000001")
 # The same as ISSUER in Token.vy.
@@ -17,7 +18,12 @@ ISSUER = bytes.fromhex("1000000000000000000000000000000000000001")
 
 FOLDER = Path(__file__).resolve().parent
 CACHE = FOLDER.parents[1] / ".build-chain"
-SOURCES = {ESCROW: "EscrowStandIn.vy", COLLECTOR: "CollectorStandIn.vy", TOKEN: "Token.vy"}
+SOURCES = {
+    ESCROW: "EscrowStandIn.vy",
+    COLLECTOR: "CollectorStandIn.vy",
+    TOKEN: "Token.vy",
+    DATA_FEE_ORACLE: "DataFeeOracle.vy",
+}
 
 
 def genesis_code() -> dict[bytes, bytes]:

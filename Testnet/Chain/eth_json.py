@@ -20,6 +20,11 @@ def block_json(block: Block) -> JSONObject:
     }
 
 
+def full_block_json(block: Block, chain_id: int) -> JSONObject:
+    transactions = [transaction_json(block.receipt.transaction, block, chain_id)] if block.receipt else []
+    return block_json(block) | {"transactions": transactions}
+
+
 def position_json(block: Block | None) -> JSONObject:
     """Where a transaction is. The fields are null while it is in the mempool."""
     if block is None:
@@ -56,6 +61,7 @@ def receipt_json(receipt: Receipt, block: Block) -> JSONObject:
         "gasUsed": hex(outcome.gas_used),
         "cumulativeGasUsed": hex(outcome.gas_used),
         "effectiveGasPrice": hex(transaction.gas_price),
+        "l1Fee": hex(transaction.data_fee),
         "logs": [log_json(log, index, transaction, block) for index, log in enumerate(outcome.logs)],
     }
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from blockchain import Block, Blockchain
-from eth_json import block_json, log_json, receipt_json, transaction_json
+from eth_json import block_json, full_block_json, log_json, receipt_json, transaction_json
 from evm import ZERO_ADDRESS, Call, Outcome, Transaction
 from faults import Faults
 from log_filter import LogFilter
@@ -12,8 +12,8 @@ from wire import (
     ErrorCode,
     JSONObject,
     RPCError,
-    invalid,
     parse_address,
+    parse_boolean,
     parse_data,
     parse_hash,
     parse_object,
@@ -52,10 +52,11 @@ class EthMethods:
         return hex(self._chain.chain_id if self._faults.chain_id is None else self._faults.chain_id)
 
     def block_by_number(self, tag: object, with_transactions: object) -> JSONObject | None:
-        if with_transactions is not False:
-            raise invalid(with_transactions, "false")
         number = self._number(tag)
-        return block_json(self._chain.blocks[number]) if number <= self._head_number else None
+        if number > self._head_number:
+            return None
+        block = self._chain.blocks[number]
+        return full_block_json(block, self._chain.chain_id) if parse_boolean(with_transactions) else block_json(block)
 
     def balance(self, address: object, tag: object) -> str:
         state = self._chain.state_at(self._block(tag))
@@ -122,6 +123,8 @@ class EthMethods:
         number = self._number(tag)
         if number > self._head_number:
             raise RPCError("header not found")
+        if self._faults.kept_states is not None and number <= self._head_number - self._faults.kept_states:
+            raise RPCError("missing trie node")
         return self._chain.blocks[number]
 
     def _visible_block_with(self, transaction_hash: bytes) -> Block | None:

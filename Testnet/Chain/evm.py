@@ -18,6 +18,8 @@ from wire import RPCError
 
 BASE_FEE_WEI = 10_000_000
 BLOCK_GAS_LIMIT = 30_000_000
+# As on a rollup. It is about 1 % of what a deposit costs.
+DATA_FEE_WEI_PER_BYTE = 30_000_000
 ZERO_ADDRESS = bytes(20)
 EIP_1559_TYPE = 2
 
@@ -94,8 +96,12 @@ class Transaction:
         return min(self.max_fee, BASE_FEE_WEI + self.priority_fee)
 
     @property
+    def data_fee(self) -> int:
+        return len(self.signed_bytes) * DATA_FEE_WEI_PER_BYTE
+
+    @property
     def maximum_cost(self) -> int:
-        return self.gas * self.max_fee + self.call.value
+        return self.gas * self.max_fee + self.data_fee + self.call.value
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,6 +211,7 @@ class State:
     def apply(self, transaction: Transaction) -> Outcome:
         """Runs a signed transaction that has the right nonce and enough funds, and charges its fee."""
         computation = self._state.apply_transaction(LondonTypedTransaction.decode(transaction.signed_bytes))
+        self.add_balance(transaction.call.sender, -transaction.data_fee)
         gas_before_refund = transaction.gas - computation.get_gas_remaining()
         refund = self._state.transaction_executor_class.calculate_gas_refund(computation, gas_before_refund)
         return outcome_of(computation, gas_before_refund - refund)

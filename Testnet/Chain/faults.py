@@ -13,6 +13,8 @@ class Faults:
     lag: int = 0
     # The most blocks that eth_getLogs covers.
     max_log_range: int | None = None
+    # For how many of the newest blocks the server has the state.
+    kept_states: int | None = None
     # What eth_chainId reports. Transactions still need the real id.
     chain_id: int | None = None
     # A transaction with a lower tip, in wei, stays in the mempool.

@@ -10,6 +10,7 @@ from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from faults import Faults
+from rate_limit import RateLimit
 from wire import ErrorCode, JSONObject, RPCError
 
 MAXIMUM_REQUEST_BYTES = 1 << 20
@@ -19,26 +20,31 @@ class RPCServer(ThreadingHTTPServer):
     # All nodes of a testnet connect at once, and a connection that overflows the queue is delayed by a second.
     request_queue_size = 256
 
-    def __init__(self, port: int, methods: dict[str, Callable[..., object]], faults: Faults) -> None:
+    def __init__(
+        self, port: int, methods: dict[str, Callable[..., object]], faults: Faults, requests_per_second: int
+    ) -> None:
         super().__init__(("127.0.0.1", port), RequestHandler)
         # Held by whatever reads or changes the chain.
         self.lock = threading.Lock()
         self._methods = methods
         self._signatures = {name: inspect.signature(method) for name, method in methods.items()}
         self._faults = faults
+        self.requests_per_second = requests_per_second
 
     def handle_error(self, request: object, client_address: object) -> None:
         # Tests kill nodes in the middle of requests.
         if not isinstance(sys.exception(), ConnectionError):
             traceback.print_exc()
 
-    def answer(self, body: bytes) -> JSONObject | None:
+    def answer(self, body: bytes, limit: RateLimit) -> JSONObject | None:
         """The response to a request, or None if the server is to appear down."""
         response: JSONObject = {"jsonrpc": "2.0", "id": None}
         try:
             request = parse_request(body)
             response["id"] = request.get("id")
             name = str(request.get("method"))
+            if not name.startswith("test_") and not limit.admits():
+                raise RPCError("over rate limit", ErrorCode.RATE_LIMITED)
             with self.lock:
                 if self._faults.down and not name.startswith("test_"):
                     return None
@@ -77,13 +83,18 @@ class RequestHandler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
 
+    def setup(self) -> None:
+        super().setup()
+        # All clients have the loopback address, so each connection counts as one.
+        self._limit = RateLimit(self.server.requests_per_second)
+
     def do_POST(self) -> None:
         length = self.headers.get("Content-Length", "")
         if not length.isdecimal():
             self.send_error(HTTPStatus.LENGTH_REQUIRED)
         elif int(length) > MAXIMUM_REQUEST_BYTES:
             self.send_error(HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
-        elif response := self.server.answer(self.rfile.read(int(length))):
+        elif response := self.server.answer(self.rfile.read(int(length)), self._limit):
             self._send(HTTPStatus.OK, "application/json", json.dumps(response).encode())
         else:
             self._send(HTTPStatus.SERVICE_UNAVAILABLE, "text/plain", b"service unavailable\n")

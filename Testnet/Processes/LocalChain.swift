@@ -31,14 +31,16 @@ public final class LocalChain: Sendable {
 
   /// Starts the chain, and waits until it answers.
   ///
-  /// - Parameter log: the file for its errors.
-  public init(id: Int64 = LocalChain.standardID, log: String) async throws {
+  /// - Parameters:
+  ///   - isPublic: whether its server allows only five requests a second and refuses logs, as Base's public one does.
+  ///   - log: the file for its errors.
+  public init(id: Int64 = LocalChain.standardID, isPublic: Bool = true, log: String) async throws {
     let errors = ProcessLog(path: log)
     let output = ProcessLog(path: log + ".ready")
     unlink(output.path)
     let process = try ChildProcess(
       executable: Self.root + "/.build-python/bin/python3",
-      arguments: [Self.root + "/Testnet/Chain/chain.py", "--chain-id", "\(id)"],
+      arguments: [Self.root + "/Testnet/Chain/chain.py", "--chain-id", "\(id)"] + (isPublic ? [] : ["--private"]),
       environment: ProcessInfo.processInfo.environment, output: try output.open(), error: try errors.open())
     let deadline = ContinuousClock.now + Self.patience
     var greeting: Greeting?
@@ -64,9 +66,9 @@ public final class LocalChain: Sendable {
     return "wallet: {\((usual + more).joined(separator: ", "))}\n"
   }
 
-  /// Gives an address tokens, and one unit of the chain's own currency for gas.
-  public func fund(_ address: String, micros: Int64) throws {
-    try call("test_fund", address, micros, "1000000000000000000")
+  /// Gives an address tokens, and with `gas` one unit of the chain's own currency.
+  public func fund(_ address: String, micros: Int64, gas: Bool = true) throws {
+    try call("test_fund", address, micros, gas ? "1000000000000000000" : "0")
   }
 
   /// The tokens of an address, in micro-units.

@@ -54,7 +54,7 @@ extension ContainerTests {
     @Test(
       "a lease is paused at its limit, paid on a chain and by hand, and both accounts are what the documents add up to")
     func paying() async throws {
-      let chain = try await LocalChain.forTest()
+      let chain = try await LocalChain.forTest(isPublic: false)
       try await Rental.with(
         price: 900,
         settings: shortCredit + "invoice: {name: Ärger & Co, tax_percent: 19}\npay:\n  other: cash\n"

@@ -7,10 +7,10 @@ import Testing
 extension LocalChain {
   static let payout = "0x9999999999999999999999999999999999990001"
 
-  static func forTest() async throws -> LocalChain {
+  static func forTest(isPublic: Bool = true) async throws -> LocalChain {
     let directory = try TemporaryDirectory()
     defer { withExtendedLifetime(directory) {} }
-    return try await LocalChain(log: directory.file("chain.log"))
+    return try await LocalChain(isPublic: isPublic, log: directory.file("chain.log"))
   }
 
   /// The lines under `pay` for a node that takes the token by hand and confirms it by itself.
