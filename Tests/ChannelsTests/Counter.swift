@@ -18,14 +18,14 @@ final class Counter {
   final class Side: WalletHost {
     let identity = Identity.generate()
     var core: WalletCore
-    var server: RPCChain
+    var server: FailoverChain
     var demand: WalletDemand
     var disk = WalletMemory()
 
     init(on chain: LocalChain, policy: WalletPolicy) throws {
       let asset = Asset(chainID: chain.id, token: try #require(EVMAddress(chain.token)))
       core = WalletCore(key: WalletKey(of: identity, network: network), asset: asset, policy: policy, memory: disk)
-      server = RPCChain(endpoint: try #require(RPCEndpoint(chain.url)), asset: asset, confirmations: 1)
+      server = FailoverChain(endpoint: try #require(RPCEndpoint(chain.url)), asset: asset, finality: Finality())
       demand = WalletDemand(node: identity.nodeID)
     }
 
@@ -60,10 +60,10 @@ final class Counter {
   let provider: Side
   private var skipped: Int64 = 0
 
-  init() async throws {
+  init(isPublic: Bool = false) async throws {
     let log = FileManager.default.temporaryDirectory.path + "/p2pnode-chain-\(UUID().uuidString)"
     defer { for path in [log, log + ".ready"] { unlink(path) } }
-    chain = try await LocalChain(log: log)
+    chain = try await LocalChain(isPublic: isPublic, log: log)
     var policy = WalletPolicy()
     policy.gasRateMicros = 4000 * dollar
     renter = try Side(on: chain, policy: policy)
@@ -82,9 +82,9 @@ final class Counter {
   }
 
   /// Runs enough rounds for a few transactions in a row.
-  func run(_ sides: Side...) {
+  func run(_ sides: Side..., rounds: Int = 5) {
     for side in sides {
-      for _ in 0..<5 {
+      for _ in 0..<rounds {
         var core = side.core
         core.runRound(on: side.server, host: side, now: now)
         side.core = core

@@ -76,20 +76,21 @@ struct LocalChainTests {
     #expect(try counter.balances == [0, 2 * dollar] && counter.renter.core.destination == nil)
   }
 
-  @Test("a wallet that has only its key finds its deposit through a narrow server, and outwaits a vanished provider")
+  @Test(
+    "a wallet that has only its key finds its deposit in the logs of a pruned server, and outwaits a vanished provider")
   func restore() async throws {
     let counter = try await Counter()
     try counter.want(2 * dollar)
     counter.run(counter.renter)
     try counter.chain.call("test_mine", 300)
-    try counter.chain.call("test_setFaults", ["max_log_range": 0])
+    try counter.chain.call("test_setFaults", ["max_log_range": 0, "kept_states": 20])
     try counter.want(0)
     try counter.renter.restart(with: WalletMemory())
     counter.run(counter.renter)
     try counter.skip(300_000)
     counter.run(counter.renter)
     #expect(counter.problems(of: counter.renter).contains { if case .searchFailing = $0 { true } else { false } })
-    try counter.chain.call("test_setFaults", ["max_log_range": 10])
+    try counter.chain.call("test_setFaults", ["max_log_range": 10, "kept_states": 20])
     counter.run(counter.renter, counter.renter)
     #expect(counter.renter.core.lockedMicros(counter.renter.demand) == 5 * dollar && !counter.renter.core.isSearching)
 
@@ -102,6 +103,52 @@ struct LocalChainTests {
     try counter.skip(hour + 5000)
     counter.run(counter.renter)
     #expect(try counter.balances == [100 * dollar, 0])
+  }
+
+  @Test("at five requests a second and without logs, a wallet deposits, and finds that again with only its key")
+  func publicServer() async throws {
+    let counter = try await Counter(isPublic: true)
+    try counter.want(2 * dollar)
+    counter.run(counter.renter, rounds: 1)
+    #expect(try counter.balances == [95 * dollar, 0])
+    try counter.want(0)
+    try counter.chain.call("test_mine", 1000)
+    try counter.renter.restart(with: WalletMemory())
+    counter.run(counter.renter, rounds: 2)
+    #expect(counter.renter.core.lockedMicros(counter.renter.demand) == 5 * dollar && !counter.renter.core.isSearching)
+  }
+
+  @Test("another server takes over from one that is down, and a transaction is final after the set time")
+  func fallback() async throws {
+    let counter = try await Counter()
+    let closed = try #require(RPCEndpoint("http://127.0.0.1:\(try LoopbackPort.findFree().port)"))
+    counter.renter.server = FailoverChain(
+      endpoint: closed, fallbacks: [try #require(RPCEndpoint(counter.chain.url))], asset: counter.renter.core.asset,
+      finality: Finality(milliseconds: 300_000))
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    #expect(counter.renter.core.snapshot?.tokenMicros == 0)
+    for _ in 0..<40 { try counter.skip(10_000) }
+    counter.run(counter.renter)
+    #expect(try counter.balances == [95 * dollar, 0] && counter.renter.kinds == [])
+    for _ in 0..<40 { try counter.skip(10_000) }
+    counter.run(counter.renter)
+    #expect(try counter.balances == [95 * dollar, 0] && counter.renter.kinds == [.deposit])
+  }
+
+  @Test("a provider counts the gas that the chain has charged it, including the data fee")
+  func gasCosts() async throws {
+    let counter = try await Counter()
+    try counter.want(20 * dollar)
+    counter.run(counter.renter)
+    try counter.pay(total: 7 * dollar)
+    counter.run(counter.provider)
+    let snapshot = try #require(counter.provider.core.snapshot)
+    let chargedMicros = Int64((1_000_000_000_000_000_000 - snapshot.gasBalance) * 4000 / 1_000_000_000_000)
+    let costs = counter.provider.core.report(isFresh: false).gasCosts.map(\.micros)
+    #expect(snapshot.dataFeePerByte > 0 && costs.count == 2)
+    #expect((0...1).contains(chargedMicros - costs.reduce(0, +)))
+    #expect(counter.renter.core.report(isFresh: false).gasCosts == [])
   }
 
   @Test("a stuck deposit is replaced, one that a reorganisation drops is made again, and neither is made twice")
@@ -170,13 +217,13 @@ struct LocalChainTests {
     #expect(counter.provider.core.publishedTerms == nil)
 
     try counter.chain.call("test_setFaults", ["down": true])
-    counter.run(counter.renter)
+    counter.run(counter.renter, rounds: 1)
     #expect(counter.problems(of: counter.renter) == [.outage(.unreachable("HTTP status 503"))])
 
     try counter.chain.call("test_setFaults", [String: Int]())
     let nothing = Asset(chainID: counter.chain.id, token: try #require(EVMAddress(Counter.payout)))
-    counter.renter.server = RPCChain(
-      endpoint: try #require(RPCEndpoint(counter.chain.url)), asset: nothing, confirmations: 1)
+    counter.renter.server = FailoverChain(
+      endpoint: try #require(RPCEndpoint(counter.chain.url)), asset: nothing, finality: Finality())
     counter.run(counter.renter)
     #expect(
       counter.problems(of: counter.renter) == [.outage(.unsuitable("\(nothing.token) is not a token with 6 decimals"))])

@@ -177,6 +177,33 @@ struct WalletTests {
     #expect(wallets.map { $0.publishedTerms != nil } == [true, true, false])
   }
 
+  @Test("a provider invites deposits only while it can read the chain")
+  func blindProvider() throws {
+    var core = try wallet { $0.payout = terms().payout }
+    let unread = WalletCore(key: key, asset: asset, policy: core.policy, memory: WalletMemory())
+    #expect(unread.publishedTerms == nil)
+    core.outage = Outage(.rateLimited, continuing: nil, now: now)
+    core.noteRound(now: now + 30_000)
+    #expect(core.publishedTerms != nil)
+    core.noteRound(now: now + 60_000)
+    #expect(core.publishedTerms == nil)
+  }
+
+  @Test("the gas of transactions that are no longer listed stays in the earnings")
+  func oldGas() {
+    var memory = WalletMemory()
+    for nonce in 0..<Int64(1200) {
+      var record = TransactionRecord(
+        hash: Word(nonce), nonce: nonce, subject: .init(kind: .claim, target: .zero), micros: 1,
+        time: now + nonce * 4 * hour,
+        fees: GasFees(maximum: 1, priority: 1), gasMicros: 10, funded: nil, claims: [:])
+      record.state = .confirmed
+      memory.add(record)
+    }
+    #expect(memory.transactions.count == 1000 && memory.earlierGasCosts?.count == 2)
+    #expect(memory.gasCosts.reduce(0) { $0 + $1.micros } == 12_000)
+  }
+
   @Test("a withdrawal that a backup remembers is not taken up again")
   func withdrawalInBackup() throws {
     var core = try wallet()

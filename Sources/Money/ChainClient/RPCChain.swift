@@ -2,43 +2,44 @@ import Channels
 import EVM
 import Market
 
-/// A chain behind a JSON-RPC server. One thread at a time may use it.
-public final class RPCChain: Chain {
+/// A chain as one JSON-RPC server shows it.
+final class RPCChain {
   private static let channelsPerCall = 50
   /// More gas than a block holds.
   private static let highestGas: Int64 = 1 << 32
+  /// How long the fees that change slowly are used again.
+  private static let feeLifetimeMilliseconds: Int64 = 60_000
 
   private let session: RPCSession
   private let asset: Asset
-  private let confirmations: Int64
+  private var finder: FinalBlockFinder
   /// Nil until the token and the contract have been checked.
   private var tokenDomain: TypedDataDomain?
+  private var isChainChecked = false
+  private var fees: (priority: Int64, perByte: Int64, time: Timestamp)?
 
-  /// - Parameter confirmations: how many blocks make a transaction final, counting its own.
-  public init(endpoint: RPCEndpoint, asset: Asset, confirmations: Int64) {
+  init(endpoint: RPCEndpoint, asset: Asset, finality: Finality) {
     session = RPCSession(endpoint)
     self.asset = asset
-    self.confirmations = confirmations
+    finder = FinalBlockFinder(finality)
   }
 
-  /// Reads the wallet and its channels at the latest confirmed block.
-  public func snapshot(_ query: ChainQuery) throws(ChainError) -> ChainSnapshot {
+  func snapshot(_ query: ChainQuery) throws(ChainError) -> ChainSnapshot {
     // Asked each time, because the same URL can lead to another server tomorrow.
-    let chainID: RPCQuantity = try session.request("eth_chainId")
-    guard chainID.clamped() == asset.chainID else { throw .wrongChain(chainID.clamped()) }
+    try checkChain()
     let head = try block(.latest)
-    let number = max(0, head.number.clamped() - confirmations + 1)
-    let at = RPCValue.quantity(number)
-    let confirmed = number == head.number.clamped() ? head : try block(at)
+    guard head.time >= query.oldestHead else { throw .lagging }
+    let final = try finalBlock(below: head)
+    let at = RPCValue.quantity(final.height)
     let domain = try checkContracts(at: at)
 
-    var snapshot = ChainSnapshot(block: number, time: confirmed.time, headTime: head.time, tokenDomain: domain)
+    var snapshot = ChainSnapshot(block: final.height, time: final.time, headTime: head.time, tokenDomain: domain)
     let wallet = RPCValue.bytes(query.wallet.bytes)
     snapshot.baseFee = head.baseFeePerGas.clamped(to: ChainSnapshot.highestFee)
-    snapshot.priorityFee = try quantity("eth_maxPriorityFeePerGas").clamped(to: ChainSnapshot.highestFee)
-    snapshot.nonce = try quantity("eth_getTransactionCount", wallet, at).clamped()
-    snapshot.minedNonce = try quantity("eth_getTransactionCount", wallet, .latest).clamped()
-    snapshot.gasBalance = try quantity("eth_getBalance", wallet, at).value
+    (snapshot.priorityFee, snapshot.dataFeePerByte) = try slowFees(at: at, time: head.time)
+    snapshot.nonce = try nonce(of: query.wallet, at: at)
+    snapshot.minedNonce = final.height == head.height ? snapshot.nonce : try nonce(of: query.wallet, at: .latest)
+    snapshot.gasBalance = try (session.request("eth_getBalance", wallet, at) as RPCQuantity).value
     let balanceCall = Token.readBalance(of: query.wallet, token: asset.token)
     snapshot.tokenMicros = try read(balanceCall, at: at) { ABIReader($0).amount(0) }
     snapshot.channels = try states(of: query.channels, at: at)
@@ -47,50 +48,97 @@ public final class RPCChain: Chain {
       snapshot.unsettledMicros[payout] = try read(call, at: at, Escrow.unsettledMicros(in:))
     }
     for (hash, nonce) in query.transactions where nonce < snapshot.nonce {
-      let receipt: Receipt? = try session.find("eth_getTransactionReceipt", [.bytes(hash.bytes)])
-      snapshot.outcomes[hash] = receipt.map { $0.status.value == 1 }
+      let receipt: Receipt? = try session.find("eth_getTransactionReceipt", .bytes(hash.bytes))
+      snapshot.outcomes[hash] = receipt?.outcome
     }
-    guard try block(at).hash == confirmed.hash else {
+    guard try block(at).hash == final.hash else {
       throw .unreachable("the chain was reorganised while it was read")
     }
     return snapshot
   }
 
-  /// Simulates a call.
-  public func estimateGas(_ call: WalletCall) throws(ChainError) -> Int64 {
+  func estimateGas(_ call: WalletCall) throws(ChainError) -> Int64 {
+    if !isChainChecked { try checkChain() }
     let fields: [String: RPCValue] = [
       "from": .bytes(call.sender.bytes), "to": .bytes(call.call.to.bytes), "data": .bytes(call.call.data),
       "value": .quantity(call.call.value),
     ]
-    return max(1, try quantity("eth_estimateGas", .object(fields)).clamped(to: Self.highestGas))
+    do {
+      let gas: RPCQuantity = try session.request("eth_estimateGas", .object(fields))
+      return max(1, gas.clamped(to: Self.highestGas))
+    } catch {
+      throw error.ofSimulation
+    }
   }
 
-  /// Broadcasts a transaction.
-  public func submit(_ transaction: EVMTransaction, making call: WalletCall) throws(ChainError) {
+  func submit(_ transaction: EVMTransaction) throws(ChainError) {
     let _: Word = try session.request("eth_sendRawTransaction", .bytes(transaction.bytes))
   }
 
-  /// Finds deposits by the token's transfers to the collector, since the contract's own events cannot be filtered by payer.
-  public func deposits(by wallet: EVMAddress, in blocks: ClosedRange<Int64>) throws(ChainError) -> DepositPage {
+  // MARK: Old blocks
+
+  func figure(_ figure: WalletFigure, of wallet: EVMAddress, at block: Int64) throws(ChainError) -> Int64 {
+    if !isChainChecked { try checkChain() }
+    switch figure {
+    case .nonce: return try nonce(of: wallet, at: .quantity(block))
+    case .balance:
+      // Before the token was deployed, the call returns nothing.
+      let call = Token.readBalance(of: wallet, token: asset.token)
+      return try read(call, at: .quantity(block)) { $0.isEmpty ? 0 : ABIReader($0).amount(0) }
+    }
+  }
+
+  /// A single block is read whole. In several, deposits are found by the token's transfers to the collector, since the
+  /// contract's own events cannot be filtered by payer.
+  func deposits(by wallet: EVMAddress, in blocks: ClosedRange<Int64>) throws(ChainError) -> DepositPage {
+    if !isChainChecked { try checkChain() }
+    let first = RPCValue.quantity(blocks.lowerBound)
+    guard blocks.count > 1 else {
+      let block: FullBlock = try session.request("eth_getBlockByNumber", first, .flag(true))
+      return page(of: block.transactions, startTime: block.timestamp.time)
+    }
     let topics = [Token.transferTopic, Word(wallet), Word(Escrow.collector)]
     let filter: [String: RPCValue] = [
       "address": .bytes(asset.token.bytes), "topics": .list(topics.map { .bytes($0.bytes) }),
-      "fromBlock": .quantity(blocks.lowerBound), "toBlock": .quantity(blocks.upperBound),
+      "fromBlock": first, "toBlock": .quantity(blocks.upperBound),
     ]
-    let logs: [Log] = try session.request("eth_getLogs", .object(filter))
-    var page = DepositPage(startTime: try block(.quantity(blocks.lowerBound)).time)
-    for log in logs {
-      let transaction: Transaction = try session.request("eth_getTransactionByHash", .bytes(log.transactionHash.bytes))
-      guard let channel = Escrow.channel(depositedBy: transaction.input.bytes, chainID: asset.chainID) else { continue }
-      page.channels.append(channel)
-      if transaction.from.bytes == wallet.bytes {
-        page.lowestNonce = min(page.lowestNonce ?? .max, transaction.nonce.clamped())
-      }
+    var transactions: [Transaction] = []
+    for log in try session.request("eth_getLogs", .object(filter)) as [Log] {
+      transactions.append(try session.request("eth_getTransactionByHash", .bytes(log.transactionHash.bytes)))
     }
-    return page
+    return page(of: transactions, startTime: try block(first).time)
+  }
+
+  private func page(of transactions: [Transaction], startTime: Timestamp) -> DepositPage {
+    let channels = transactions.compactMap { Escrow.channel(depositedBy: $0.input.bytes, chainID: asset.chainID) }
+    return DepositPage(channels: channels, startTime: startTime)
   }
 
   // MARK: Reading
+
+  private func checkChain() throws(ChainError) {
+    let chainID: RPCQuantity = try session.request("eth_chainId")
+    isChainChecked = chainID.clamped() == asset.chainID
+    guard isChainChecked else { throw .wrongChain(chainID.clamped()) }
+  }
+
+  private func finalBlock(below head: Block) throws(ChainError) -> Block {
+    while true {
+      let number = finder.candidate(below: head.height)
+      let candidate = number == head.height ? head : try block(.quantity(number))
+      if finder.accepts(number, below: head.height, ageMilliseconds: head.time - candidate.time) { return candidate }
+    }
+  }
+
+  /// The suggested priority fee, and a rollup's fee for each byte. A chain without the oracle returns nothing.
+  private func slowFees(at block: RPCValue, time: Timestamp) throws(ChainError) -> (priority: Int64, perByte: Int64) {
+    if let fees, abs(time - fees.time) < Self.feeLifetimeMilliseconds { return (fees.priority, fees.perByte) }
+    let suggestion: RPCQuantity = try session.request("eth_maxPriorityFeePerGas")
+    let priority = suggestion.clamped(to: ChainSnapshot.highestFee)
+    let perByte = try read(DataFeeOracle.readFee, at: block, DataFeeOracle.feePerByte(in:))
+    fees = (priority, perByte, time)
+    return (priority, perByte)
+  }
 
   /// Checks once that the contract and the token exist and are usable.
   private func checkContracts(at block: RPCValue) throws(ChainError) -> TypedDataDomain {
@@ -137,9 +185,9 @@ public final class RPCChain: Chain {
     return answer.bytes
   }
 
-  private func quantity(_ method: String, _ parameters: RPCValue...) throws(ChainError) -> RPCQuantity {
-    guard let quantity: RPCQuantity = try session.find(method, parameters) else { throw .lagging }
-    return quantity
+  private func nonce(of wallet: EVMAddress, at block: RPCValue) throws(ChainError) -> Int64 {
+    let count: RPCQuantity = try session.request("eth_getTransactionCount", .bytes(wallet.bytes), block)
+    return count.clamped()
   }
 
   private func block(_ number: RPCValue) throws(ChainError) -> Block {
@@ -153,11 +201,27 @@ private struct Block: Decodable {
   let timestamp: RPCQuantity
   let baseFeePerGas: RPCQuantity
 
-  var time: Timestamp { Timestamp(milliseconds: timestamp.clamped(to: Timestamp.maximum.milliseconds / 1000) * 1000) }
+  var height: Int64 { number.clamped() }
+  var time: Timestamp { timestamp.time }
+}
+
+private struct FullBlock: Decodable {
+  let timestamp: RPCQuantity
+  let transactions: [Transaction]
 }
 
 private struct Receipt: Decodable {
   let status: RPCQuantity
+  let gasUsed: RPCQuantity
+  let effectiveGasPrice: RPCQuantity?
+  /// What a rollup of the OP Stack has charged for the data.
+  let l1Fee: RPCQuantity?
+
+  var outcome: TransactionOutcome {
+    let execution = effectiveGasPrice.map { Wei(gasUsed.clamped()) * Wei($0.clamped()) }
+    let cost = execution.map { $0 + Wei(l1Fee?.clamped() ?? 0) }
+    return TransactionOutcome(hasSucceeded: status.value == 1, cost: cost)
+  }
 }
 
 private struct Log: Decodable {
@@ -165,7 +229,12 @@ private struct Log: Decodable {
 }
 
 private struct Transaction: Decodable {
-  let from: RPCBytes
-  let nonce: RPCQuantity
   let input: RPCBytes
+}
+
+extension RPCQuantity {
+  /// The number as seconds since 1970.
+  fileprivate var time: Timestamp {
+    Timestamp(milliseconds: clamped(to: Timestamp.maximum.milliseconds / 1000) * 1000)
+  }
 }

@@ -4,15 +4,25 @@ import EVM
 import Foundation
 import NodeCrypto
 
-/// JSON-RPC requests to one server, over a connection that stays open. Each one blocks its thread.
+/// JSON-RPC requests to one server, over a connection that stays open. Each one blocks its thread. Requests are paced, and
+/// repeated after a passing fault.
 package final class RPCSession {
   private static let timeoutSeconds = 10
   private static let maximumAnswerBytes = 8 << 20
   private static let longestReason = 200
+  private static let maximumAttempts = 4
+  private static let retryPause = Duration.milliseconds(250)
+  /// No attempt begins later than this, so that a server which hangs is asked once.
+  private static let retryTime = Duration.seconds(5)
+  /// The lowest limit that users of Base's public server report, in requests per second.
+  private static let publicLimit = 5
 
   private let session: OpaquePointer?
+  private let opened = ContinuousClock.now
+  private var pace: RequestPace
 
   package init(_ endpoint: RPCEndpoint) {
+    pace = RequestPace(limit: endpoint.isLoopback ? nil : Self.publicLimit)
     session = http_open(endpoint.url, Self.timeoutSeconds, Self.maximumAnswerBytes, endpoint.isLoopback)
   }
 
@@ -22,23 +32,52 @@ package final class RPCSession {
 
   /// The result of a method that must have one.
   func request<Result: Decodable>(_ method: String, _ parameters: RPCValue...) throws(ChainError) -> Result {
-    guard let result: Result = try find(method, parameters) else { throw .lagging }
-    return result
+    try retrying { () throws(ChainError) in
+      guard let result: Result = try ask(method, parameters) else { throw .lagging }
+      return result
+    }
   }
 
-  /// The result of a method; nil if the server does not know the block or transaction.
-  func find<Result: Decodable>(_ method: String, _ parameters: [RPCValue]) throws(ChainError) -> Result? {
+  /// The result of a method; nil if the server does not know the transaction.
+  func find<Result: Decodable>(_ method: String, _ parameters: RPCValue...) throws(ChainError) -> Result? {
+    try retrying { () throws(ChainError) in try ask(method, parameters) }
+  }
+
+  private var now: Duration { ContinuousClock.now - opened }
+
+  private func retrying<Result>(_ attempt: () throws(ChainError) -> Result) throws(ChainError) -> Result {
+    let deadline = now + Self.retryTime
+    var attempts = 0
+    while true {
+      Self.wait(pace.delay(now: now) + Self.retryPause * attempts)
+      attempts += 1
+      do {
+        let result = try attempt()
+        pace.noteAnswer(now: now)
+        return result
+      } catch {
+        if error == .rateLimited { pace.noteRefusal(now: now) } else { pace.noteAnswer(now: now) }
+        guard error.isTransient, attempts < Self.maximumAttempts, now < deadline else { throw error }
+      }
+    }
+  }
+
+  private static func wait(_ pause: Duration) {
+    if pause > .zero { Thread.sleep(forTimeInterval: pause / .seconds(1)) }
+  }
+
+  private func ask<Result: Decodable>(_ method: String, _ parameters: [RPCValue]) throws(ChainError) -> Result? {
     let request = RPCValue.object([
       "jsonrpc": .text("2.0"), "id": .text("1"), "method": .text(method), "params": .list(parameters),
     ])
     guard let json = try? JSONEncoder().encode(request) else { preconditionFailure("a request is valid JSON") }
     let (status, body) = try post(json)
     // Some servers send their reason with a status such as 400 or 413.
-    if let failure = try? JSONDecoder().decode(Failure.self, from: body) {
-      let reason = String(failure.error.message.prefix(Self.longestReason))
-      throw status == 429 || status >= 500 ? .unreachable(reason) : .refused(reason)
+    if let failure = try? JSONDecoder().decode(Failure.self, from: body).error {
+      throw ChainError(
+        httpStatus: status, code: failure.code, message: String(failure.message.prefix(Self.longestReason)))
     }
-    guard status == 200 else { throw .unreachable("HTTP status \(status)") }
+    guard status == 200 else { throw ChainError(httpStatus: status) }
     guard let success = try? JSONDecoder().decode(Success<Result>.self, from: body) else {
       throw .unreachable("the answer to \(method) is malformed")
     }
@@ -63,6 +102,7 @@ package final class RPCSession {
 
   private struct Failure: Decodable {
     struct Detail: Decodable {
+      let code: Int?
       let message: String
     }
 

@@ -113,6 +113,9 @@ extension AccountCore {
       .sum(\.coverMicros)
   }
 
+  /// What the running wallets have spent on getting paid.
+  public var gasCosts: [GasCost] { wallets.reports.sorted { $0.key < $1.key }.flatMap(\.value.gasCosts) }
+
   /// The money in channels that no running wallet looks after, because the chain in the settings has changed.
   ///
   /// - Complexity: O(accounts + channels that hold money).

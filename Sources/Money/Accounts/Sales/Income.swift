@@ -1,3 +1,4 @@
+import Channels
 import Market
 import NodeCrypto
 
@@ -13,6 +14,8 @@ public struct Income: Sendable {
       case share
       /// What a lender has recovered beyond its loan, or has lost of it.
       case interest
+      /// What the wallet has spent on collecting and returning deposits.
+      case gas
     }
 
     /// Where it comes from.
@@ -49,6 +52,7 @@ public struct Income: Sendable {
       case .pledge, .resale: continue
       }
     }
+    adjustments += accounts.gasCosts.map { Adjustment(kind: .gas, time: $0.time, micros: -$0.micros) }
   }
 
   /// What was earned in some times, in micro-units without tax.

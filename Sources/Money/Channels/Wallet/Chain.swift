@@ -12,7 +12,11 @@ public protocol Chain {
   /// Hands a transaction to the chain. It may never be mined.
   func submit(_ transaction: EVMTransaction, making call: WalletCall) throws(ChainError)
 
-  /// The deposits that a wallet has made in some blocks.
+  /// A figure of a wallet after an old block. Only servers that keep the chain's history can answer.
+  func figure(_ figure: WalletFigure, of wallet: EVMAddress, at block: Int64) throws(ChainError) -> Int64
+
+  /// The deposits of a wallet in some blocks, and perhaps those of others. For more than one block, the server has to
+  /// search its logs, which many refuse.
   func deposits(by wallet: EVMAddress, in blocks: ClosedRange<Int64>) throws(ChainError) -> DepositPage
 }
 
@@ -22,6 +26,8 @@ public enum ChainError: Error, Hashable, Sendable {
   case unreachable(String)
   /// The server's latest block is old, or older than one that was seen before.
   case lagging
+  /// The server limits the rate of requests, and waiting has not helped.
+  case rateLimited
   /// The server is on the chain with this id.
   case wrongChain(Int64)
   /// The contract or the token is not what the wallet needs.
@@ -40,6 +46,29 @@ public struct ChainQuery: Sendable {
   public let payouts: [EVMAddress]
   /// The transactions without a known outcome. Only those whose nonce has been used need to be looked up.
   public let transactions: [(hash: Word, nonce: Int64)]
+  /// A server whose latest block is older than this is not believed.
+  public let oldestHead: Timestamp
+}
+
+/// What changes when a wallet makes a deposit.
+public enum WalletFigure: Sendable {
+  /// The number of its transactions.
+  case nonce
+  /// Its tokens.
+  case balance
+}
+
+/// What has become of a transaction that was mined.
+public struct TransactionOutcome: Sendable {
+  let hasSucceeded: Bool
+  /// What it has cost, including a rollup's data fee; nil if the server does not say.
+  let cost: Wei?
+
+  /// The outcome in a receipt.
+  public init(hasSucceeded: Bool, cost: Wei?) {
+    self.hasSucceeded = hasSucceeded
+    self.cost = cost
+  }
 }
 
 /// A chain at one confirmed block.
@@ -59,6 +88,8 @@ public struct ChainSnapshot: Sendable {
   public var baseFee: Int64 = 0
   /// The priority fee that the server suggests, in wei.
   public var priorityFee: Int64 = 0
+  /// What a rollup charges for each byte of a transaction, in wei.
+  public var dataFeePerByte: Int64 = 0
   /// How many transactions of the wallet are confirmed.
   public var nonce: Int64 = 0
   /// How many are mined, confirmed or not.
@@ -71,8 +102,8 @@ public struct ChainSnapshot: Sendable {
   public var channels: [ChannelID: ChannelState] = [:]
   /// What has been claimed for each payout address and not sent to it.
   public var unsettledMicros: [EVMAddress: Int64] = [:]
-  /// Whether each transaction that was found has succeeded.
-  public var outcomes: [Word: Bool] = [:]
+  /// The transactions that were found.
+  public var outcomes: [Word: TransactionOutcome] = [:]
 
   /// A block in which the wallet has nothing.
   public init(block: Int64, time: Timestamp, headTime: Timestamp, tokenDomain: TypedDataDomain) {
@@ -86,12 +117,13 @@ public struct ChainSnapshot: Sendable {
 /// The deposits in a range of blocks.
 public struct DepositPage: Sendable {
   /// The channels that they went to.
-  public var channels: [Channel] = []
-  /// The lowest nonce among those that the wallet sent itself.
-  public var lowestNonce: Int64?
+  let channels: [Channel]
   /// The time of the range's first block.
-  public var startTime: Timestamp
+  let startTime: Timestamp
 
-  /// A range without deposits.
-  public init(startTime: Timestamp) { self.startTime = startTime }
+  /// The deposits that were found.
+  public init(channels: [Channel], startTime: Timestamp) {
+    self.channels = channels
+    self.startTime = startTime
+  }
 }

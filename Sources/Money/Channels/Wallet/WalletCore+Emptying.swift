@@ -4,7 +4,7 @@ import EVM
 extension WalletCore {
   /// The gas that stays while deposits are on their way back, in transactions. Fees may rise meanwhile.
   private static let waitingReserve: Wei = 100
-  /// The gas that stays in the end, in transactions. Rollups charge a fee for data that no estimate includes.
+  /// The gas that stays in the end, in transactions. The last transfer has to be paid from it.
   private static let finalReserve: Wei = 2
 
   /// The transfers that are due.
@@ -14,7 +14,8 @@ extension WalletCore {
     // Claims have deadlines, so they keep all the gas.
     guard !hasUnclaimedChannel, !isSearching else { return [] }
     let transactions = isWaitingForMoney(demand) ? Self.waitingReserve : Self.finalReserve
-    let reserve = transactions * Wei(Self.typicalGas) * Wei(marketFees(snapshot).maximum)
+    let execution = Wei(Self.typicalGas) * Wei(marketFees(snapshot).maximum)
+    let reserve = transactions * (execution + dataFee(callBytes: Self.typicalCallBytes, snapshot))
     return snapshot.gasBalance > 2 * reserve ? [.gasTransfer(destination, snapshot.gasBalance - reserve)] : []
   }
 

@@ -15,16 +15,15 @@ extension WalletCore {
   private static let voucherWaitMilliseconds: Int64 = 120_000
   /// A claim and its payout, twice over.
   private static let transactionsToTakeDeposits: Int64 = 4
+  /// How long the chain may be unreadable before the profile stops inviting deposits.
+  private static let blindMilliseconds: Int64 = 60_000
 
-  /// The terms for the node's profile; nil while the wallet could not redeem vouchers.
+  /// The terms for the node's profile; nil while the wallet could not see a deposit or redeem its vouchers. During the first
+  /// round after a restart, the profile stays as it was.
   public var publishedTerms: ChannelTerms? {
-    guard policy.payout != nil else { return nil }
-    switch outage?.error {
-    case .wrongChain, .unsuitable: return nil
-    case .unreachable, .lagging, .refused, nil:
-      // Before the chain has been read, the profile stays as it was before the restart.
-      return affordableTransactions ?? .max >= Self.transactionsToTakeDeposits ? terms : nil
-    }
+    let isBlind = observedAt == .zero || isCutOff(for: Self.blindMilliseconds, now: roundStart)
+    guard policy.payout != nil, !isBlind else { return nil }
+    return affordableTransactions ?? .max >= Self.transactionsToTakeDeposits ? terms : nil
   }
 
   /// Retires the channels whose renters want their money back or have left an advance unused, and all of them when the

@@ -13,7 +13,6 @@ public protocol WalletHost {
 /// One round of a wallet: read the chain, tell the ledger, and send at most one transaction. The node and the simulator
 /// both run it.
 extension WalletCore {
-  private static let searchStepsPerRound = 20
   private static let claimsPerBatch = 10
 
   /// Runs a round. It may be cut short at any point.
@@ -21,7 +20,8 @@ extension WalletCore {
     noteRound(now: now)
     follow(host.demand(after: report(isFresh: false)), now: now)
     do {
-      let snapshot = try chain.snapshot(query)
+      var snapshot = try chain.snapshot(query(now: now))
+      snapshot.priorityFee = max(snapshot.priorityFee, policy.leastPriorityFee)
       try observe(snapshot, now: now)
       let demand = host.demand(after: report(isFresh: true))
       reviewOutgoing(demand, now: now)
@@ -94,28 +94,6 @@ extension WalletCore {
     } catch {
       guard case .refused(let reason) = error else { throw error }
       noteSubmission(rejection: reason, now: now)
-    }
-  }
-
-  private mutating func search(_ chain: some Chain, now: Timestamp) {
-    for _ in 0..<Self.searchStepsPerRound {
-      guard let index = memory.searches.firstIndex(where: { $0.notBefore <= now }) else { return }
-      let range = memory.searches[index].nextRange
-      let page: DepositPage
-      do {
-        page = try chain.deposits(by: address, in: range)
-      } catch {
-        memory.searches[index].narrow()
-        if case .refused = error, range.count > 1 { continue }
-        searchOutage = Outage(error, continuing: searchOutage, now: now)
-        return
-      }
-      searchOutage = nil
-      for channel in page.channels where channel.payer == address && channel.terms.asset == asset {
-        guard !memory.channels.contains(where: { $0.channel == channel }) else { continue }
-        memory.channels.append(ChannelRecord(channel, isIncoming: false, now: now))
-      }
-      if memory.searches[index].advance(past: page) { memory.searches.remove(at: index) }
     }
   }
 }

@@ -26,15 +26,26 @@ public struct Obstacle: Hashable, Sendable {
 extension WalletCore {
   /// About what a deposit takes, or a claim with its payout.
   static let typicalGas: Int64 = 150_000
+  /// About the size of their calls.
+  static let typicalCallBytes = 600
+  /// What a signed transaction has besides its call.
+  private static let envelopeBytes = 120
   /// How long a transaction may wait before it is replaced by one with higher fees.
   private static let replacementMilliseconds: Int64 = 60_000
-  private static let keptTransactions = 1000
   private static let weiPerUnit: Wei = 1_000_000_000_000_000_000
   static let dayMilliseconds: Int64 = 86_400_000
 
   // MARK: Costs
 
-  private var typicalCost: Wei? { snapshot.map { Wei(Self.typicalGas) * Wei(max(1, $0.baseFee + $0.priorityFee)) } }
+  private var typicalCost: Wei? {
+    guard let snapshot else { return nil }
+    let execution = Wei(Self.typicalGas) * Wei(max(1, snapshot.baseFee + snapshot.priorityFee))
+    return execution + dataFee(callBytes: Self.typicalCallBytes, snapshot)
+  }
+
+  func dataFee(callBytes: Int, _ snapshot: ChainSnapshot) -> Wei {
+    Wei(callBytes + Self.envelopeBytes) * Wei(snapshot.dataFeePerByte)
+  }
 
   /// What a typical transaction costs at the present fees, in micro-units.
   public var typicalCostMicros: Int64 { micros(worth: typicalCost ?? 0) }
@@ -45,10 +56,10 @@ extension WalletCore {
     return min(Int64(clamping: snapshot.gasBalance / typicalCost), Asset.amounts.upperBound)
   }
 
-  private func micros(worth wei: Wei) -> Int64 {
+  func micros(worth wei: Wei) -> Int64 {
     let (product, overflows) = wei.multipliedReportingOverflow(by: Wei(policy.gasRateMicros))
     let micros = overflows ? Int64.max : Int64(clamping: product / Self.weiPerUnit)
-    return min(micros, Asset.amounts.upperBound / Int64(Self.keptTransactions))
+    return min(micros, Asset.amounts.upperBound / Int64(WalletMemory.keptTransactions))
   }
 
   /// Fees that stay sufficient if the base fee doubles. Only the actual base fee is charged.
@@ -71,8 +82,10 @@ extension WalletCore {
     // Missing a deadline would cost the whole claim, so an urgent one may spend half of it.
     let atStake = call.action.redemptions.filter(\.isUrgent).reduce(0) { $0 + $1.addedMicros }
     let budget = Wei(max(policy.maxGasMicros, atStake / 2)) * Self.weiPerUnit
-    let allowed = policy.gasRateMicros == 0 ? Wei.max : budget / Wei(policy.gasRateMicros) / Wei(gas)
-    let affordable = (snapshot.gasBalance - min(snapshot.gasBalance, call.call.value)) / Wei(gas)
+    let dataFee = dataFee(callBytes: call.call.data.count, snapshot)
+    let allowedCost = policy.gasRateMicros == 0 ? Wei.max : budget / Wei(policy.gasRateMicros)
+    let allowed = (allowedCost - min(allowedCost, dataFee)) / Wei(gas)
+    let affordable = (snapshot.gasBalance - min(snapshot.gasBalance, call.call.value + dataFee)) / Wei(gas)
     let needed = Wei(snapshot.baseFee + snapshot.priorityFee)
     guard affordable >= needed else { throw .noGas }
     guard allowed >= needed else { throw .tooExpensive }
@@ -136,10 +149,11 @@ extension WalletCore {
         transaction: transaction.hash, addedMicros: claim.addedMicros, totalMicros: claim.totalMicros, time: now)
     }
     let expectedFee = min(fees.maximum, snapshot.baseFee + fees.priority)
+    let expectedCost = Wei(estimatedGas) * Wei(expectedFee) + dataFee(callBytes: call.call.data.count, snapshot)
     let record = TransactionRecord(
       hash: transaction.hash, nonce: transaction.nonce, subject: action.subject, micros: action.micros, time: now,
-      fees: fees, gasMicros: micros(worth: Wei(estimatedGas) * Wei(expectedFee)), funded: funded, claims: claims)
-    memory.transactions = (memory.transactions + [record]).suffix(Self.keptTransactions)
+      fees: fees, gasMicros: micros(worth: expectedCost), funded: funded, claims: claims)
+    memory.add(record)
     return transaction
   }
 

@@ -14,8 +14,6 @@ public struct WalletCore: Sendable {
   private static let observationStepMilliseconds: Int64 = 600_000
   /// How long a server may take to learn of a confirmed transaction.
   static let lagMilliseconds: Int64 = 600_000
-  /// How many of the newest blocks are searched a second time, in case a server that lags has left something out.
-  private static let repeatedBlocks: Int64 = 1000
   private static let shortestPauseMilliseconds: Int64 = 100
   private static let searchPauseMilliseconds: Int64 = 1000
   /// The average time between rounds in the long run, and how far rounds may get ahead of that pace. Strangers can
@@ -43,6 +41,7 @@ public struct WalletCore: Sendable {
   var outage: Outage?
   /// The same for the search. A server can refuse that and serve everything else.
   var searchOutage: Outage?
+  var searchMethod = SearchMethod.states(Bisection())
   /// Why actions that are due have not been carried out.
   var obstacles: [WalletAction.Subject: Obstacle] = [:]
   /// When the pending transaction is sent again or replaced.
@@ -105,12 +104,12 @@ public struct WalletCore: Sendable {
     announcedMicros = announced
   }
 
-  var query: ChainQuery {
+  func query(now: Timestamp) -> ChainQuery {
     let payouts = memory.unsettled.union(policy.payout.map { [$0] } ?? [])
     let pending = memory.transactions.filter { $0.state == .pending }
     return ChainQuery(
       wallet: address, channels: memory.channels.map(\.channel.id), payouts: payouts.sorted(),
-      transactions: pending.map { ($0.hash, $0.nonce) })
+      transactions: pending.map { ($0.hash, $0.nonce) }, oldestHead: now - Self.staleMilliseconds)
   }
 
   /// Takes a block, unless it is too old to be believed.
@@ -122,29 +121,42 @@ public struct WalletCore: Sendable {
     // A wallet without a memory may have claimed something in its former life.
     if memory.observedAt == .zero, let payout = policy.payout { memory.unsettled.insert(payout) }
     let hasNewNonce = new.nonce != memory.nonce
+    let hasNewBalance = new.tokenMicros != memory.tokenMicros ?? 0
+    let mayHaveUnknownDeposit = hasUnexplainedBalance(new)
     snapshot = new
     observedAt = now
     let undone = memory.transactions.filter { $0.state == .confirmed && $0.nonce >= new.nonce }
-    resolveTransactions(new, now: now)
+    let knowsAllTransactions = resolveTransactions(new, now: now)
+    if mayHaveUnknownDeposit || !knowsAllTransactions { beginSearch(through: new.block, now: now) }
     updateChannels(new, undone: undone, now: now)
     if pendingTransactions.isEmpty {
       memory.unsettled = memory.unsettled.filter { new.unsettledMicros[$0] != 0 }
     }
     // Updating these in every round would make every round write to the disk.
-    if hasNewNonce || abs(now - memory.observedAt) >= Self.observationStepMilliseconds {
+    if hasNewNonce || hasNewBalance || abs(now - memory.observedAt) >= Self.observationStepMilliseconds {
       memory.observedAt = now
       memory.block = new.block
+      memory.tokenMicros = new.tokenMicros
     }
   }
 
-  private mutating func resolveTransactions(_ new: ChainSnapshot, now: Timestamp) {
+  /// Anybody can submit a deposit that the wallet has signed, and that leaves its nonce as it is. Before the start, the
+  /// wallet may have signed some that its memory lacks.
+  private func hasUnexplainedBalance(_ new: ChainSnapshot) -> Bool {
+    let remembered = memory.tokenMicros ?? 0
+    return snapshot == nil ? new.tokenMicros != remembered : new.tokenMicros < remembered && new.nonce == memory.nonce
+  }
+
+  /// - Returns: whether the wallet remembers all transactions that are new in the block.
+  private mutating func resolveTransactions(_ new: ChainSnapshot, now: Timestamp) -> Bool {
     for (index, record) in memory.transactions.enumerated() {
       if record.nonce >= new.nonce {
         // It was confirmed only if a reorganisation has undone it.
         memory.transactions[index].state = .pending
-      } else if record.state == .pending, let hasSucceeded = new.outcomes[record.hash] {
-        memory.transactions[index].state = hasSucceeded ? .confirmed : .failed
-        if !hasSucceeded { block(record.subject, by: .failed, now: now) }
+      } else if record.state == .pending, let outcome = new.outcomes[record.hash] {
+        memory.transactions[index].state = outcome.hasSucceeded ? .confirmed : .failed
+        if let cost = outcome.cost { memory.transactions[index].gasMicros = micros(worth: cost) }
+        if !outcome.hasSucceeded { block(record.subject, by: .failed, now: now) }
       }
     }
     let resolved = Set(memory.transactions.filter { $0.state != .pending }.map(\.nonce))
@@ -153,19 +165,13 @@ public struct WalletCore: Sendable {
       return resolved.contains(record.nonce) || now > record.time + Self.lagMilliseconds
     }
 
-    guard new.nonce != memory.nonce else { return }
+    guard new.nonce != memory.nonce else { return true }
     let isRemembered = new.nonce < memory.nonce || (memory.nonce..<new.nonce).allSatisfy(resolved.contains)
-    if !isRemembered {
-      let blocks = min(memory.block, new.block)...new.block
-      let newest = blocks.clamped(to: new.block - Self.repeatedBlocks...new.block)
-      memory.searches.append(DepositSearch(blocks: blocks, firstNonce: memory.nonce))
-      memory.searches.append(
-        DepositSearch(blocks: newest, firstNonce: memory.nonce, notBefore: now + Self.lagMilliseconds))
-    }
     memory.nonce = new.nonce
     resendAt = .zero
     rejection = nil
     activeAt = now
+    return isRemembered
   }
 
   /// - Parameter undone: the transactions that a reorganisation has taken back. They are sent again.
@@ -217,13 +223,11 @@ public struct WalletCore: Sendable {
     // A renter may give notice the moment after the chain was read. Three quarters of the notice are then left to claim.
     let validity = WalletPolicy.notices.lowerBound * 1000 / 4
     return WalletReport(
-      key: key, asset: asset, terms: terms, coverValidUntil: observedAt + validity, channels: isFresh ? channels : nil)
+      key: key, asset: asset, terms: terms, coverValidUntil: observedAt + validity, channels: isFresh ? channels : nil,
+      gasCosts: memory.gasCosts)
   }
 
   // MARK: Pacing
-
-  /// Whether deposits from before a restore may still be missing.
-  public var isSearching: Bool { memory.searches.contains { $0.notBefore == .zero } }
 
   /// The earliest time for the next round.
   public var earliestRound: Timestamp { pacedUntil - Self.burstMilliseconds }

@@ -14,6 +14,8 @@ public struct WalletReport: Sendable {
   public let coverValidUntil: Timestamp
   /// The channels as they were just read; nil if the chain could not be read.
   public let channels: [(channel: Channel, status: ChannelStatus)]?
+  /// What getting paid has cost.
+  public var gasCosts: [GasCost] = []
 
   /// The wallet's address.
   public var address: EVMAddress { EVMAddress(of: key) }

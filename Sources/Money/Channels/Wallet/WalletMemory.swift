@@ -17,6 +17,8 @@ public struct WalletMemory: Equatable, Codable, Sendable {
   var nonce: Int64 = 0
   /// A block in which the wallet had no later transaction.
   var block: Int64 = 0
+  /// Its tokens in that block; nil in the files of earlier releases.
+  var tokenMicros: Int64?
   /// When the chain was read, to within some minutes; zero if it never was.
   var observedAt = Timestamp.zero
   /// The time of the block that was read when a channel last changed.
@@ -25,6 +27,8 @@ public struct WalletMemory: Equatable, Codable, Sendable {
   var searches: [DepositSearch] = []
   /// The payout addresses for which the wallet may have claimed something that has not been sent.
   var unsettled: Set<EVMAddress> = []
+  /// What selling has cost in transactions that are no longer listed, in one sum for each month.
+  var earlierGasCosts: [GasCost]?
 
   /// The memory of a new wallet.
   public init() {}
@@ -103,56 +107,10 @@ public struct TransactionRecord: Equatable, Codable, Sendable {
   /// What has become of it.
   public internal(set) var state = State.pending
   let fees: GasFees
-  /// What it is expected to cost, in micro-units.
-  let gasMicros: Int64
+  /// What it has cost or is expected to, in micro-units.
+  var gasMicros: Int64
   /// The channel into which it deposits.
   let funded: ChannelID?
   /// What it claims of each channel.
   let claims: [ChannelID: ChannelClaim]
-}
-
-/// A search through old blocks for deposits that the wallet does not remember, from the newest block backwards.
-struct DepositSearch: Equatable, Codable, Sendable {
-  /// No node has made a deposit before December 2026.
-  private static let earliestDeposit = Timestamp(milliseconds: 1_796_083_200_000)
-  private static let widestSpan: Int64 = 1 << 20
-  /// After so many answers in a row, a wider range is tried. The server may have refused the last one for another reason.
-  private static let successesBeforeWidening = 8
-
-  /// The blocks that are left.
-  private(set) var blocks: ClosedRange<Int64>
-  /// The first transaction that the wallet does not remember. Nothing before it is missing.
-  let firstNonce: Int64
-  /// When the search begins; zero for at once.
-  let notBefore: Timestamp
-  private var span: Int64 = 1 << 13
-  private var successes = 0
-
-  init(blocks: ClosedRange<Int64>, firstNonce: Int64, notBefore: Timestamp = .zero) {
-    self.blocks = blocks
-    self.firstNonce = firstNonce
-    self.notBefore = notBefore
-  }
-
-  /// The blocks to ask for next.
-  var nextRange: ClosedRange<Int64> { max(blocks.lowerBound, blocks.upperBound - span + 1)...blocks.upperBound }
-
-  /// Takes the deposits of ``nextRange``.
-  ///
-  /// - Returns: whether the search is finished.
-  mutating func advance(past page: DepositPage) -> Bool {
-    let start = nextRange.lowerBound
-    let hasFoundFirst = page.lowestNonce.map { $0 <= firstNonce } ?? false
-    guard start > blocks.lowerBound, page.startTime >= Self.earliestDeposit, !hasFoundFirst else { return true }
-    blocks = blocks.lowerBound...start - 1
-    successes += 1
-    if successes.isMultiple(of: Self.successesBeforeWidening) { span = min(2 * span, Self.widestSpan) }
-    return false
-  }
-
-  /// Servers limit the range of a question, and no two of them say so in the same way.
-  mutating func narrow() {
-    span = max(1, Int64(nextRange.count) / 2)
-    successes = 0
-  }
 }

@@ -19,6 +19,8 @@ public struct WalletPolicy: Hashable, Sendable {
   public var maxLockedMicros: Int64 = 500_000_000
   /// What one unit of the chain's own currency is worth. With 0, gas counts as free.
   public var gasRateMicros: Int64 = 0
+  /// The priority fee below which the chain mines nothing, whatever a server suggests, in wei.
+  public var leastPriorityFee: Int64 = 0
   /// The most that one transaction may cost.
   public var maxGasMicros: Int64 = 500_000
   /// After so much gas in 24 hours, no more deposits are made.

@@ -19,16 +19,16 @@ public enum WalletProblem: Hashable, Sendable {
 
 extension WalletCore {
   /// How long a passing fault may last before it is a problem.
-  private static let patienceMilliseconds: Int64 = 300_000
+  static let patienceMilliseconds: Int64 = 300_000
   /// With gas for fewer transactions than this, the owner is warned.
   private static let comfortableTransactions: Int64 = 20
 
   /// Whether the chain has not been readable for a while, or will never be with these settings.
-  func isCutOff(now: Timestamp) -> Bool {
+  func isCutOff(for patience: Int64 = patienceMilliseconds, now: Timestamp) -> Bool {
     guard let outage else { return false }
     switch outage.error {
     case .wrongChain, .unsuitable: return true
-    case .unreachable, .lagging, .refused: return snapshot == nil || now >= outage.since + Self.patienceMilliseconds
+    case .unreachable, .lagging, .rateLimited, .refused: return snapshot == nil || now >= outage.since + patience
     }
   }
 
@@ -40,7 +40,8 @@ extension WalletCore {
       problems.append(.searchFailing(searchOutage.error))
     }
     let holdsTokens = (snapshot?.tokenMicros ?? 0) > 0
-    let needsGas = terms != nil || holdsTokens || memory.channels.contains { $0.state?.isEmpty == false }
+    let needsGas =
+      (policy.payout != nil && terms != nil) || holdsTokens || memory.channels.contains { $0.state?.isEmpty == false }
     if needsGas, let affordable = affordableTransactions, affordable < Self.comfortableTransactions {
       problems.append(.lowGas(transactions: affordable))
     }

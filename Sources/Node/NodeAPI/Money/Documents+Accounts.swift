@@ -268,6 +268,8 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
     case shares
     /// What this node has recovered beyond its loans, less what it has lost of them and the interest that it has paid.
     case interest
+    /// What the wallet has spent on collecting and returning deposits, at `wallet.gas_rate`.
+    case gas
 
     /// In the order of the cases.
     public static func < (left: Self, right: Self) -> Bool { allCases.prefix { $0 != right }.contains(left) }

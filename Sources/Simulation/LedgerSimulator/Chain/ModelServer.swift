@@ -64,7 +64,7 @@ final class ModelServer: Chain, WalletHost {
     for payout in query.payouts { snapshot.unsettledMicros[payout] = state.unsettled[payout, default: 0] }
     for (hash, nonce) in query.transactions where nonce < snapshot.nonce {
       let block = chain.blocks.last { $0.mined?.submission.transaction.hash == hash }
-      snapshot.outcomes[hash] = block?.mined?.hasSucceeded
+      snapshot.outcomes[hash] = block?.mined.map { TransactionOutcome(hasSucceeded: $0.hasSucceeded, cost: nil) }
     }
     return snapshot
   }
@@ -85,21 +85,36 @@ final class ModelServer: Chain, WalletHost {
     try request(oneIn: 30)
   }
 
+  /// Every other owner has a server with old states and without logs.
+  private var keepsOldStates: Bool { owner.market.index.isMultiple(of: 2) }
+
+  func figure(_ figure: WalletFigure, of wallet: EVMAddress, at block: Int64) throws(ChainError) -> Int64 {
+    try request()
+    guard keepsOldStates else { throw .refused("missing trie node") }
+    guard block <= head() else { throw .lagging }
+    let state = chain.state(at: block)
+    return (figure == .nonce ? state.nonces : state.tokens)[wallet, default: 0]
+  }
+
   func deposits(by wallet: EVMAddress, in blocks: ClosedRange<Int64>) throws(ChainError) -> DepositPage {
     try request()
-    guard blocks.count <= owner.logRange else { throw .refused("the range is too wide") }
-    // A server that lags leaves out what it does not have, without saying so.
     let head = head()
-    var page = DepositPage(startTime: ModelChain.time(of: blocks.lowerBound))
+    if blocks.count == 1 {
+      guard blocks.lowerBound <= head else { throw .lagging }
+    } else {
+      guard !keepsOldStates else { throw .rateLimited }
+      guard blocks.count <= owner.logRange else { throw .refused("the range is too wide") }
+    }
+    var channels: [Channel] = []
+    // A server that lags leaves out the logs that it does not have, without saying so.
     for block in chain.blocks where blocks.contains(block.number) && block.number <= head {
-      guard let (submission, hasSucceeded) = block.mined, hasSucceeded, submission.call.sender == wallet,
-        case .deposit(let channel, _) = submission.call.action
+      guard let (submission, hasSucceeded) = block.mined, hasSucceeded,
+        case .deposit(let channel, _) = submission.call.action, channel.payer == wallet
       else { continue }
       world.count(.depositFound)
-      page.channels.append(channel)
-      page.lowestNonce = min(page.lowestNonce ?? .max, submission.transaction.nonce)
+      channels.append(channel)
     }
-    return page
+    return DepositPage(channels: channels, startTime: ModelChain.time(of: blocks.lowerBound))
   }
 
   // MARK: The node

@@ -8,32 +8,34 @@ struct KnownChain: Equatable, Sendable {
   let name: String
   let id: Int64
   let usdc: EVMAddress
-  /// The server that the chain's makers run; nil if the owner has to name one.
-  let rpc: String?
-  /// About ten seconds of blocks.
-  let confirmations: Int64
+  /// The server that the chain's makers run, then PublicNode's; none if the owner has to name one.
+  let servers: [String]
   let gasSymbol: String
   /// A rough price of the chain's own currency in dollars. It only decides when a claim is worth its gas.
   let gasRate: Int64
   /// What a transaction's hash is appended to.
   let explorer: String
+  /// In wei.
+  var leastPriorityFee: Int64 = 0
 
   static let all = [
     KnownChain(
       name: "base", id: 8453, usdc: EVMAddress(constant: "0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02913"),
-      rpc: "https://mainnet.base.org", confirmations: 5, gasSymbol: "ETH", gasRate: 4000,
+      servers: ["https://mainnet.base.org", "https://base-rpc.publicnode.com"], gasSymbol: "ETH", gasRate: 4000,
       explorer: "https://basescan.org/tx/"),
     KnownChain(
       name: "base-sepolia", id: 84532, usdc: EVMAddress(constant: "0x036CbD53842c5426634e7929541eC2318f3dCF7e"),
-      rpc: "https://sepolia.base.org", confirmations: 5, gasSymbol: "ETH", gasRate: 0,
+      servers: ["https://sepolia.base.org", "https://base-sepolia-rpc.publicnode.com"], gasSymbol: "ETH", gasRate: 0,
       explorer: "https://sepolia.basescan.org/tx/"),
     KnownChain(
       name: "arbitrum", id: 42161, usdc: EVMAddress(constant: "0xaf88d065e77c8cC2239327C5EDb3A432268e5831"),
-      rpc: "https://arb1.arbitrum.io/rpc", confirmations: 40, gasSymbol: "ETH", gasRate: 4000,
+      servers: ["https://arb1.arbitrum.io/rpc", "https://arbitrum-one-rpc.publicnode.com"], gasSymbol: "ETH",
+      gasRate: 4000,
       explorer: "https://arbiscan.io/tx/"),
     KnownChain(
       name: "polygon", id: 137, usdc: EVMAddress(constant: "0x3c499c542cEF5E3811e1192ce70d8cC03d5c3359"),
-      rpc: nil, confirmations: 5, gasSymbol: "POL", gasRate: 1, explorer: "https://polygonscan.com/tx/"),
+      servers: [], gasSymbol: "POL", gasRate: 1, explorer: "https://polygonscan.com/tx/",
+      leastPriorityFee: 25_000_000_000),
   ]
 }
 

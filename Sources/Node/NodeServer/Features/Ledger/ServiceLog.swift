@@ -147,6 +147,7 @@ extension EarningsDocument.Source {
       case .passedOn: .passedOn
       case .share: .shares
       case .interest: .interest
+      case .gas: .gas
       }
   }
 }

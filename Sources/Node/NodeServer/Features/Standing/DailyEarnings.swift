@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import Market
 
 /// What the node has earned today. The page asks every few seconds, so all sales are added up only after a change.
@@ -8,6 +9,7 @@ struct DailyEarnings {
     let journalVersion: Int
     let policy: MoneyPolicy
     let conditions: [Conditions?]
+    let gasCosts: [GasCost]
   }
 
   private static let dayMilliseconds: Int64 = 86_400_000
@@ -18,7 +20,7 @@ struct DailyEarnings {
   mutating func micros(in accounts: AccountCore, since midnight: Timestamp) -> Int64 {
     let present = Inputs(
       midnight: midnight, journalVersion: accounts.journalVersion, policy: accounts.policy,
-      conditions: accounts.counterparties.map(accounts.conditions(of:)))
+      conditions: accounts.counterparties.map(accounts.conditions(of:)), gasCosts: accounts.gasCosts)
     if present != inputs { total = Income(of: accounts).netMicros(in: midnight..<midnight + Self.dayMilliseconds) }
     inputs = present
     return total

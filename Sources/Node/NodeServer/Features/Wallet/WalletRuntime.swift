@@ -54,7 +54,7 @@ actor WalletRuntime {
   private let published = Mutex<View?>(nil)
 
   private var settings: WalletSettings?
-  private var chain: RPCChain?
+  private var chain: FailoverChain?
   private var wallets: [Wallet] = []
   private var isRunning = false
   private var timerDeadline = Timestamp.maximum
@@ -127,7 +127,7 @@ actor WalletRuntime {
     }
     if new?.connection != settings?.connection {
       chain = new.map(\.connection).map {
-        RPCChain(endpoint: $0.endpoint, asset: $0.asset, confirmations: $0.confirmations)
+        FailoverChain(endpoint: $0.endpoint, fallbacks: $0.fallbacks, asset: $0.asset, finality: $0.finality)
       }
     }
     settings = new
@@ -190,7 +190,7 @@ actor WalletRuntime {
     }
   }
 
-  private func runRound(of wallet: inout Wallet, on chain: RPCChain) {
+  private func runRound(of wallet: inout Wallet, on chain: FailoverChain) {
     let host = Host(runtime: self, storage: wallet.storage)
     let before = wallet.core.memory.transactions
     wallet.core.runRound(on: chain, host: host, now: clock.now)

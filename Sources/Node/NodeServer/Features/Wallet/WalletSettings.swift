@@ -10,7 +10,8 @@ struct WalletSettings: Equatable, SettingsSection {
   struct Connection: Equatable, Sendable {
     let asset: Asset
     let endpoint: RPCEndpoint
-    let confirmations: Int64
+    let fallbacks: [RPCEndpoint]
+    let finality: Finality
 
     var known: KnownChain? { KnownChain(id: asset.chainID) }
     var name: String { KnownChain.name(of: asset.chainID) }
@@ -27,7 +28,7 @@ extension WalletSettings {
   init?(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
     guard let chainID = try layers.value(Self.chain, Self.chainID) else {
       // Otherwise a provider would believe that it is being paid.
-      for key in [Self.payout, Self.rpc, Self.token] where layers[key]?.texts.isEmpty == false {
+      for key in [Self.payout, Self.rpc, Self.fallbacks, Self.token] where layers[key]?.texts.isEmpty == false {
         throw layers.refusal(of: key, because: "it has no effect without \(Self.chain.name)")
       }
       return nil
@@ -48,10 +49,16 @@ extension WalletSettings {
         of: Self.token, because: "the market's currency is \(genesis.currency), so USDC cannot be used")
     }
     let token = try required(Self.token, or: known?.usdc) { EVMAddress($0) }
+    let publicServers = known?.servers.compactMap(RPCEndpoint.init) ?? []
+    let endpoint = try required(Self.rpc, or: publicServers.first, RPCEndpoint.init)
+    // An owner who names a server has chosen whom to trust.
+    let usesPublicServers = !layers.isSet(Self.rpc) && !layers.isSet(Self.fallbacks)
+    let fallbacks =
+      usesPublicServers ? Array(publicServers.dropFirst()) : try layers.values(Self.fallbacks, RPCEndpoint.init)
     connection = Connection(
-      asset: Asset(chainID: chainID, token: token),
-      endpoint: try required(Self.rpc, or: known?.rpc.flatMap(RPCEndpoint.init), RPCEndpoint.init),
-      confirmations: try layers.number(Self.confirmations) ?? known?.confirmations ?? Self.standardConfirmations)
+      asset: Asset(chainID: chainID, token: token), endpoint: endpoint, fallbacks: fallbacks,
+      finality: try Self.finality(layers))
+    policy.leastPriorityFee = known?.leastPriorityFee ?? 0
 
     policy.payout = try layers.value(Self.payout) { EVMAddress($0) }
     if let payout = policy.payout, let fault = AddressFault(sendingTo: payout, token: token) {
@@ -70,6 +77,13 @@ extension WalletSettings {
     policy.pollMilliseconds = try layers.duration(Self.poll, in: 1000...600_000)
   }
 
+  private static func finality(_ layers: ConfigurationLayers) throws(ConfigurationError) -> Finality {
+    let blocks = try layers.number(confirmations)
+    let countsBlocksOnly = blocks != nil && layers[confirmAfter]?.layer == .standard
+    let milliseconds = countsBlocksOnly ? 0 : try layers.duration(confirmAfter, in: 1000...300_000)
+    return Finality(blocks: blocks ?? 1, milliseconds: milliseconds)
+  }
+
   private static func chainID(_ text: String) -> Int64? {
     let id = KnownChain.all.first { $0.name == text }?.id ?? Int64(text)
     return id.flatMap { Asset.chainIDs.contains($0) ? $0 : nil }
@@ -77,7 +91,6 @@ extension WalletSettings {
 
   // MARK: Keys
 
-  private static let standardConfirmations: Int64 = 5
   private static let anAddress = "0x and 40 hexadecimal digits with a correct checksum"
 
   static let chain = ConfigurationKey.live(
@@ -88,11 +101,16 @@ extension WalletSettings {
     "The address that receives your earnings; set it to accept deposits from renters")
   private static let rpc = ConfigurationKey.live(
     "wallet.rpc", allowed: "an http or https URL", "The chain's JSON-RPC server; by default, its public server")
+  private static let fallbacks = ConfigurationKey.live(
+    "wallet.fallback_rpcs", kind: .list, allowed: "http or https URLs",
+    "The servers to use when wallet.rpc fails; if neither is set, PublicNode's")
+  private static let confirmAfter = ConfigurationKey.live(
+    "wallet.confirm_after", standard: "10s", allowed: "1s to 5m", "How long after its block a transaction is final")
   private static let token = ConfigurationKey.live(
     "wallet.token", allowed: anAddress, "The token's contract address; by default, USDC")
   private static let confirmations = ConfigurationKey.live(
     "wallet.confirmations", kind: .number(1...10_000), allowed: "1 to 10000",
-    "The number of blocks after which a transaction is final; by default, about ten seconds' worth")
+    "The number of blocks after which a transaction is final; it replaces the default of wallet.confirm_after")
   private static let notice = ConfigurationKey.live(
     "wallet.notice", standard: "1d", allowed: "1d to 7d", "How much notice renters must give before they withdraw")
   private static let idle = ConfigurationKey.live(
@@ -118,7 +136,8 @@ extension WalletSettings {
   }
 
   static let keys = [
-    chain, payout, rpc, token, confirmations, notice, idle, poll, minDeposit, maxPerProvider, maxLocked, maxGas,
+    chain, payout, rpc, fallbacks, token, confirmAfter, confirmations, notice, idle, poll, minDeposit, maxPerProvider,
+    maxLocked, maxGas,
     gasPerDay, gasRate,
   ]
 }

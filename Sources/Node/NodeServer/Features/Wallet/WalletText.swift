@@ -34,7 +34,7 @@ struct WalletText {
     case .searchFailing(let error):
       let message =
         "The wallet cannot search \(connection.name) for earlier deposits: \(reason(error)). Set wallet.rpc to a "
-        + "server that answers eth_getLogs for old blocks."
+        + "server that keeps old states or answers eth_getLogs."
       return Notice(.walletChain, subject: "search", message)
     case .lowGas(let transactions):
       let message =
@@ -58,6 +58,7 @@ struct WalletText {
     case .unreachable(let reason): "\(server) is not responding properly (\(reason))"
     case .refused(let reason): "\(server) rejected a request (\(reason))"
     case .lagging: "\(server) is behind the chain, or this machine's clock is ahead"
+    case .rateLimited: "\(server) refuses requests for their rate, however slowly they are sent"
     case .wrongChain(let id): "\(server) is on \(KnownChain.name(of: id))"
     case .unsuitable(let reason): reason
     }
