@@ -35,6 +35,7 @@ struct JobsCommand: ReportingCommand {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
     }
     var jobs = try selected(listing)
+    if jobs.contains(where: \.isUnfinished) { await warnIfNodeIsOff() }
     while follow, jobs.contains(where: \.isUnfinished) {
       if !json, Terminal.width != nil { Terminal.write("\u{1B}[H\u{1B}[J" + liveText(of: jobs), to: .output) }
       try await Task.sleep(for: Self.refreshPause)
@@ -43,6 +44,16 @@ struct JobsCommand: ReportingCommand {
     }
     try show(jobs, asJSON: json, text(of: jobs))
     if follow, sweep != nil, jobs.contains(where: { $0.state != .succeeded }) { throw ExitCode.failure }
+  }
+
+  private func warnIfNodeIsOff() async {
+    do {
+      _ = try await data.client.call(API.network)
+    } catch {
+      // The list needs no node, and each job's log tells of other trouble with it.
+      guard case .noNode = error else { return }
+      Terminal.write("warning: your node is not running, so these states and amounts may be out of date", to: .error)
+    }
   }
 
   private func selected(_ listing: JobsDocument) throws -> [JobDocument] {

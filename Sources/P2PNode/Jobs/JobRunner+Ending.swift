@@ -7,6 +7,9 @@ import Programs
 
 /// The end of a job's time on a machine: stopping the task, fetching what it has left, and saying what has happened.
 extension JobRunner {
+  /// How often in a row a machine may fail to answer while its task is being stopped.
+  private static let terminationAttempts = 3
+
   /// What became of the task in a lease that is over. It may have ended while this node was off.
   ///
   /// - Returns: nil if only this rank is finished, and the others still run.
@@ -79,13 +82,27 @@ extension JobRunner {
     }
   }
 
-  /// Sends SIGTERM, and follows the log until the task has ended or its grace period is over.
+  /// Sends SIGTERM, and follows the log until the task has ended or its grace period is over. One lost connection must not
+  /// cut a checkpoint short.
   private func terminate() async throws {
     guard machine.hasTask else { return }
     observed.isTerminating = true
     let deadline = SuspendingClock.now + .milliseconds(job.task.graceMs) + .seconds(5)
     var hasAnnounced = false
-    while SuspendingClock.now < deadline, let (phases, isAll) = try? await look() {
+    var failures = 0
+    while SuspendingClock.now < deadline {
+      let phases: [TaskPhase]
+      let isAll: Bool
+      do {
+        (phases, isAll) = try await look()
+        failures = 0
+      } catch {
+        try Task.checkCancellation()
+        failures += 1
+        guard failures < Self.terminationAttempts else { return try log("could not see the task exit: \(error)") }
+        try await Task.sleep(for: .seconds(1))
+        continue
+      }
       guard phases.contains(.running) || !isAll else { return }
       if !hasAnnounced, phases.contains(.running) {
         try log("sending SIGTERM; the task has \(DurationText.format(milliseconds: job.task.graceMs)) to exit")
@@ -150,8 +167,9 @@ extension JobRunner {
       }
     }
     if let keptUntilMs {
+      let verb = machine.members.count == 1 ? "is" : "are"
       try await log(
-        "\(hosts) is kept until \(time(keptUntilMs)) for a shell or your next launch. "
+        "\(hosts) \(verb) kept until \(time(keptUntilMs)) for a shell or your next launch. "
           + "To release it: p2pnode job \(job.id) stop")
     }
     machine.leftMs = now
