@@ -60,7 +60,7 @@ final class Counter {
   let provider: Side
   private var skipped: Int64 = 0
 
-  init(isPublic: Bool = false) async throws {
+  init(isPublic: Bool = false, renterHasGas: Bool = true) async throws {
     let log = FileManager.default.temporaryDirectory.path + "/p2pnode-chain-\(UUID().uuidString)"
     defer { for path in [log, log + ".ready"] { unlink(path) } }
     chain = try await LocalChain(isPublic: isPublic, log: log)
@@ -69,7 +69,7 @@ final class Counter {
     renter = try Side(on: chain, policy: policy)
     policy.payout = EVMAddress(Self.payout)
     provider = try Side(on: chain, policy: policy)
-    try chain.fund(renter.address, micros: 100 * dollar)
+    try chain.fund(renter.address, micros: 100 * dollar, gas: renterHasGas)
     try chain.fund(provider.address, micros: 0)
   }
 
@@ -97,7 +97,9 @@ final class Counter {
     renter.demand.rentals = []
     guard micros > 0 else { return }
     let terms = try #require(provider.core.terms)
-    renter.demand.add(Purchase(provider: provider.identity.nodeID, terms: terms, micros: micros, requiresCover: true))
+    renter.demand.add(
+      Purchase(
+        provider: provider.identity.nodeID, terms: terms, micros: micros, requiresCover: true, providerPaysGas: true))
   }
 
   /// Signs a total in the renter's newest channel, and gives it to both ledgers.
@@ -114,6 +116,13 @@ final class Counter {
       use.advanceMicros = advance
       side.demand.channels[record.channel.id] = use
     }
+  }
+
+  /// Gives the provider what a renter without gas asks of it.
+  func passRequests() {
+    let report = renter.core.report(isFresh: false)
+    provider.demand.requestedDeposits = report.authorizations
+    for channel in report.requestedRefunds { provider.demand.channels[channel.id]?.isRefundRequested = true }
   }
 
   func problems(of side: Side) -> [WalletProblem] { side.core.problems(side.demand, now: now) }

@@ -118,6 +118,57 @@ struct LocalChainTests {
     #expect(counter.renter.core.lockedMicros(counter.renter.demand) == 5 * dollar && !counter.renter.core.isSearching)
   }
 
+  @Test("a renter without gas has one deposit submitted, finds it with only its key, and gets the rest back")
+  func withoutGas() async throws {
+    let counter = try await Counter(renterHasGas: false)
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    try counter.renter.restart(with: counter.renter.disk)
+    counter.run(counter.renter)
+    #expect(counter.renter.core.authorizations.count == 1 && counter.problems(of: counter.renter) == [])
+    counter.passRequests()
+    counter.run(counter.provider)
+    try counter.provider.restart(with: WalletMemory())
+    counter.run(counter.provider, counter.renter)
+    let locked = counter.renter.core.lockedMicros(counter.renter.demand)
+    #expect((4_999_000..<5 * dollar).contains(locked) && counter.renter.core.authorizations == [])
+
+    // The owner replaces what was locked with a round sum.
+    try counter.chain.fund(counter.renter.address, micros: 5 * dollar, gas: false)
+    try counter.want(0)
+    try counter.renter.restart(with: WalletMemory())
+    counter.run(counter.renter)
+    #expect(counter.renter.core.lockedMicros(counter.renter.demand) == locked)
+    try counter.pay(total: dollar)
+    try counter.skip(hour)
+    counter.run(counter.renter)
+    counter.passRequests()
+    counter.run(counter.provider)
+    #expect(try counter.balances == [104 * dollar, dollar])
+  }
+
+  @Test("a sponsored deposit counts against the budget until it has earned its gas, and an unused one expires")
+  func sponsoring() async throws {
+    let counter = try await Counter(renterHasGas: false)
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    counter.passRequests()
+    try counter.want(0)
+    try counter.skip(301_000)
+    counter.run(counter.provider, counter.renter)
+    #expect(try counter.balances == [100 * dollar, 0] && counter.renter.core.authorizations == [])
+
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    counter.passRequests()
+    counter.run(counter.provider, counter.renter)
+    let gas = try #require(counter.provider.core.memory.gasCosts.first).micros
+    #expect(counter.provider.kinds == [.sponsoredDeposit] && counter.provider.core.unearnedGasMicros == 3 * gas)
+    try counter.pay(total: gas)
+    counter.run(counter.provider)
+    #expect(counter.provider.core.unearnedGasMicros == 2 * gas)
+  }
+
   @Test("another server takes over from one that is down, and a transaction is final after the set time")
   func fallback() async throws {
     let counter = try await Counter()

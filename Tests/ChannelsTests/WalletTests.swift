@@ -175,6 +175,8 @@ struct WalletTests {
     #expect(
       wallets.map { $0.problems(demand, now: now) } == [[], [.lowGas(transactions: 19)], [.lowGas(transactions: 3)]])
     #expect(wallets.map { $0.publishedTerms != nil } == [true, true, false])
+    #expect(wallets.map { $0.sponsoringMicros != nil } == [true, false, false])
+    #expect(try wallet().sponsoringMicros == nil, "a node that only rents pays nobody's gas")
   }
 
   @Test("a provider invites deposits only while it can read the chain")
@@ -202,6 +204,16 @@ struct WalletTests {
     }
     #expect(memory.transactions.count == 1000 && memory.earlierGasCosts?.count == 2)
     #expect(memory.gasCosts.reduce(0) { $0 + $1.micros } == 12_000)
+  }
+
+  @Test("a withdrawal waits for the money of a replaced key")
+  func withdrawalAfterRotation() throws {
+    var core = try wallet(tokens: 0, gas: 0)
+    core.withdraw(to: terms().payout, now: now)
+    var demand = WalletDemand(node: identity.nodeID)
+    #expect(core.isEmptied(demand))
+    demand.awaitsHandover = true
+    #expect(!core.isEmptied(demand))
   }
 
   @Test("a withdrawal that a backup remembers is not taken up again")

@@ -39,6 +39,9 @@ extension ContainerTests {
           #expect(try String(contentsOfFile: job.results + "/outputs/config", encoding: .utf8) == "rate=\(rate)\n")
           #expect(job.note.contains("sky_workdir/stale") && job.note.contains("/workspace/job-\(id)"), "\(job.note)")
         }
+        for (sweep, exit) in [("rates", Int32(0)), ("large", 1)] {
+          #expect(try await renter.command("jobs", "--sweep", sweep, "--follow").exit == .status(exit))
+        }
         try await eventually("the jobs add up to the bill", within: .seconds(180)) {
           let jobs = try await renter.client.call(API.jobs).jobs
           let leases = try await renter.client.leases()

@@ -11,16 +11,16 @@ extension ContainerTests {
     .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct DepositTests {
     @Test(
-      "an agent with one dollar pays a stranger exactly the bill, and the rest comes back to the identity file alone")
+      "an agent without gas pays a stranger exactly the bill, and the rest comes back to the identity file alone")
     func agent() async throws {
       let chain = try await LocalChain.forTest()
       try await Rental.with(price: 18, settings: chain.providerSettings, renterSettings: chain.settings()) { rental in
         let (provider, renter) = (rental.provider, rental.renter)
         try await chain.fund(provider, micros: 0)
-        let address = try await chain.fund(renter, micros: 20_000_000)
+        let address = try await chain.fund(renter, micros: 20_000_000, gas: false)
         try await eventually("the buyer is told what will be locked") {
           try await renter.command("quote", "1 h100-sxm-80g for 1m").output.contains(
-            "Your wallet will deposit 5.00 USD")
+            /Your wallet will deposit 5.00 USD with provider \w+, which pays the gas/)
         }
         let project = try Project(renter)
         let token = try await renter.command("token", "create", "--spend", "1/day", "--name", "agent").output
@@ -47,9 +47,10 @@ extension ContainerTests {
           try FileManager.default.removeItem(atPath: renter.file(name))
         }
         try renter.configure(chain.settings("poll: 1s", "idle: 1s"))
+        try chain.fund(address, micros: 0)
         try renter.launch()
         let found = try await renter.wallet("notice is given") { $0.channels.first?.returnsMs != nil }
-        #expect(found.lockedMicros == 5_000_000 - bill)
+        #expect(try found.lockedMicros + chain.tokens(of: address) == 20_000_000 - bill)
         #expect(try provider.id().hasPrefix(found.channels[0].node))
         try chain.call("test_increaseTime", 86_401)
         try await eventually("the rest is back") { try chain.tokens(of: address) == 20_000_000 - bill }

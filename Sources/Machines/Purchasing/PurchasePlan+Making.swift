@@ -51,10 +51,10 @@ extension PurchasePlan {
     }
     guard terms.lockedMicros > 0 else { return "Nothing more is locked: your deposit with the provider covers it." }
     let locked = "\(Decimal.format(micros: terms.lockedMicros)) \(currency)"
-    let gas = deposit.gasMicros > 0 ? ", for about \(Decimal.format(micros: deposit.gasMicros)) \(currency) in gas" : ""
+    let gas = deposit.gasClause(currency: currency)
     let notice = DurationText.format(milliseconds: deposit.noticeMs)
     return "Your wallet locks up to \(locked) with the provider\(gas). What is not billed comes back, with at most "
-      + "\(notice) of notice."
+      + "\(notice) of notice." + deposit.gasCaveat
   }
 
   private func absenceNote(isUnattended: Bool) -> String {

@@ -3,12 +3,12 @@ import EVM
 
 /// A chain behind several servers. The next one takes over when one fails. One thread at a time may use it.
 public final class FailoverChain: Chain {
-  /// How long another server stands in before the first one is tried again.
-  private static let standInTime = Duration.seconds(600)
+  /// How long a fallback server is used before the first server is tried again.
+  private static let fallbackTime = Duration.seconds(600)
 
   private let servers: [RPCChain]
-  /// The server that has last read the chain in the place of the first, and since when it does.
-  private var standIn: (index: Int, since: ContinuousClock.Instant)?
+  /// The fallback server that is in use, and since when.
+  private var fallback: (index: Int, since: ContinuousClock.Instant)?
 
   /// - Parameter fallbacks: the servers to use when the first fails, in order.
   public init(endpoint: RPCEndpoint, fallbacks: [RPCEndpoint] = [], asset: Asset, finality: Finality) {
@@ -17,9 +17,9 @@ public final class FailoverChain: Chain {
 
   /// Reads the wallet and its channels at the latest final block, all from one server.
   public func snapshot(_ query: ChainQuery) throws(ChainError) -> ChainSnapshot {
-    if let standIn, standIn.since + Self.standInTime <= .now { self.standIn = nil }
+    if let fallback, fallback.since + Self.fallbackTime <= .now { self.fallback = nil }
     let (snapshot, index) = try ask { (server) throws(ChainError) in try server.snapshot(query) }
-    if index != standIn?.index { standIn = index == 0 ? nil : (index, .now) }
+    if index != fallback?.index { fallback = index == 0 ? nil : (index, .now) }
     return snapshot
   }
 
@@ -47,7 +47,7 @@ public final class FailoverChain: Chain {
   private func ask<Answer>(isRefusalFinal: Bool = false, _ question: (RPCChain) throws(ChainError) -> Answer)
     throws(ChainError) -> (answer: Answer, index: Int)
   {
-    let preferred = standIn?.index ?? 0
+    let preferred = fallback?.index ?? 0
     var firstServersError = ChainError.lagging
     for index in [preferred] + servers.indices.filter({ $0 != preferred }) {
       do {

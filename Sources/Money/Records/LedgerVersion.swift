@@ -8,9 +8,11 @@ public enum LedgerVersion: UInt32, Comparable, CaseIterable, Sendable {
   case claims = 2
   /// The messages are the same, and the node's wallet collects only the part of an advance that it has earned.
   case returnedAdvances = 3
+  /// An account's messages can also ask a provider to pay a renter's gas.
+  case sponsorship = 4
 
   /// The version of this software.
-  public static let current = LedgerVersion.returnedAdvances
+  public static let current = LedgerVersion.sponsorship
 
   /// The version to use with a node that has announced this number.
   public init(announced number: UInt32) { self = LedgerVersion(rawValue: number) ?? .current }

@@ -8,6 +8,7 @@ public enum Feature: String, CaseIterable, Sendable {
 public enum Occurrence: CaseIterable, Sendable {
   case lease, cheatAdmitted, pause, lockout, resale, shareProceeds, repayment, foreclosure
   case killedInRound, replacement, reorganisation, pausedToken, depositFound, refund, withdrawalAfterNotice
+  case sponsoredDeposit
   case jobSucceeded, jobTookOver, jobCostChecked
 }
 

@@ -65,6 +65,41 @@ struct DepositTests {
 
   private var cover: Int64 { books.accounts(0).coverMicros(of: renter.nodeID) }
 
+  /// Has a renter without gas ask for a deposit, of a provider whose wallet has spent so much on others.
+  private mutating func requestDeposit(afterGas spent: Int64) -> DepositAuthorization {
+    let signed = DepositAuthorization(
+      5 * dollar, into: channel(), holding: 0, expiry: books.now + 5 * minute, token: TypedDataDomain(separator: .zero),
+      key: keys[1])
+    var sponsor = WalletReport(key: keys[0], asset: asset, terms: terms(), coverValidUntil: .maximum, channels: [])
+    sponsor.sponsoringMicros = dollar
+    sponsor.unearnedGasMicros = spent
+    var asker = WalletReport(key: keys[1], asset: asset, terms: nil, coverValidUntil: .maximum, channels: [])
+    asker.authorizations = [signed]
+    books.post(.wallet(sponsor), to: 0)
+    books.post(.asked(provider.nodeID, opens: false), to: 1)
+    books.post(.wallet(asker), to: 1)
+    books.settle()
+    return signed
+  }
+
+  @Test(
+    "a provider pays a renter's gas within its budget for strangers, and says so", arguments: [499, 500] as [Int64])
+  mutating func sponsoring(spent: Int64) {
+    let signed = requestDeposit(afterGas: spent * dollar)
+    let hasRoom = spent < 500
+    #expect(books.sides[0].core.walletDemand(now: books.now).requestedDeposits == (hasRoom ? [signed] : []))
+    #expect(books.accounts(1).paysGas(provider.nodeID) == hasRoom)
+    #expect(books.accounts(0).strangerBudget.spentMicros == spent * dollar)
+  }
+
+  @Test("an older provider is not asked to pay gas")
+  mutating func olderSponsor() {
+    books = Books(version: .returnedAdvances)
+    _ = requestDeposit(afterGas: 0)
+    #expect(books.sides[0].core.walletDemand(now: books.now).requestedDeposits == [])
+    #expect(!books.accounts(1).paysGas(provider.nodeID))
+  }
+
   @Test("a deposit is cover, each charge is paid from it at once, and a restart counts nothing twice")
   mutating func paying() {
     #expect(!books.accounts(0).creditStatus(of: renter.nodeID).sells)

@@ -28,10 +28,10 @@ extension LocalChain {
   ///
   /// - Returns: its address.
   @discardableResult
-  func fund(_ node: TestNode, micros: Int64) async throws -> String {
+  func fund(_ node: TestNode, micros: Int64, gas: Bool = true) async throws -> String {
     let address = try #require(try await node.client.call(API.wallet).address)
-    try fund(address, micros: micros)
-    try await node.wallet("it is funded") { $0.gasTransactions ?? 0 > 0 }
+    try fund(address, micros: micros, gas: gas)
+    try await node.wallet("it is funded") { gas ? $0.gasTransactions ?? 0 > 0 : $0.balanceMicros == micros }
     return address
   }
 }

@@ -23,6 +23,8 @@ struct CreditCore: Sendable {
   /// By present key. For look-up, or to be sorted.
   private var renters: [NodeID: Renter] = [:]
   private var spent: Int128 = 0
+  /// The part of that which the wallet has paid for renters' deposits.
+  private var unearnedGasMicros: Int64 = 0
   private var reviewedState = BudgetState.open
   /// When each closed lease stops counting.
   private var expiries = Schedule<TradeID>()
@@ -124,6 +126,14 @@ struct CreditCore: Sendable {
     reviewLeases(of: node, now: now, into: &effects)
     if budgetState != reviewedState { reviewAll(now: now, into: &effects) }
     updateAllowance(of: node)
+    publishLimits(into: &effects)
+  }
+
+  /// Counts the gas that renters' deposits have cost beyond what they have earned.
+  mutating func note(unearnedGasMicros micros: Int64, now: Timestamp, into effects: inout [AccountEffect]) {
+    guard micros != unearnedGasMicros else { return }
+    spent += Int128(micros - exchange(&unearnedGasMicros, with: micros))
+    if budgetState != reviewedState { reviewAll(now: now, into: &effects) }
     publishLimits(into: &effects)
   }
 

@@ -10,7 +10,9 @@ extension AccountCore {
 
   /// Takes what a wallet has read.
   mutating func take(_ report: WalletReport, now: Timestamp, into effects: inout [AccountEffect]) {
-    wallets.reports[report.address] = report
+    let earlier = wallets.reports.updateValue(report, forKey: report.address)
+    credit.note(unearnedGasMicros: wallets.reports.values.sum(\.unearnedGasMicros), now: now, into: &effects)
+    sendRequests(of: report, after: earlier, now: now, into: &effects)
     guard let channels = report.channels else { return }
     wallets.observed[report.address] = Set(channels.map(\.channel.id))
     wallets.expireAnnouncements(now: now)
@@ -69,12 +71,12 @@ extension AccountCore {
     return !announced.isEmpty
   }
 
-  /// Keeps the node connected to a provider until that has acknowledged its deposits.
+  /// Keeps the node connected to a provider until that has acknowledged its deposits, and done what it was asked to.
   mutating func noteAwaitedReceipts(in account: Account) {
     let isWaiting = account.journal.channels.active.contains {
       !$0.isIncoming && $0.isAwaited && $0.status?.isRetired == false
     }
-    if isWaiting {
+    if isWaiting || (wallets.hasRequests && sponsorship(for: account).hasRequests) {
       wallets.awaitedProviders.insert(account.node)
     } else {
       wallets.awaitedProviders.remove(account.node)

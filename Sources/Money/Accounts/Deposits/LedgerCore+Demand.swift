@@ -5,7 +5,8 @@ import NodeCrypto
 import Settlement
 
 extension LedgerCore {
-  /// The most channels of renters that are watched. Anybody can open a tiny one, and each makes reading the chain slower.
+  /// The most channels of renters that are watched, besides one for each renter with an unfinished lease. Anybody can open
+  /// a tiny one, and each makes reading the chain slower.
   private static let maximumIncomingChannels = 500
 
   /// What the node's wallets have to cover and watch. The providers' terms are left to the caller, who has the profiles.
@@ -17,6 +18,9 @@ extension LedgerCore {
 
     var demand = WalletDemand(node: own)
     demand.restoredAt = accounts.restoreTime ?? .zero
+    demand.requestedDeposits = accounts.requestedDeposits
+    demand.awaitsHandover = accounts.wallets.reports.values.contains(where: \.isHandingOver)
+    demand.budgetStart = now - MoneyPolicy.strangerMemoryMilliseconds
     for (node, account) in accounts.accounts.sorted(by: { $0.key < $1.key }) {
       if let rental = accounts.rental(in: account) { demand.rentals.append(rental) }
       guard !account.journal.channels.channels.isEmpty else { continue }
@@ -31,6 +35,7 @@ extension LedgerCore {
         if ledger.isIncoming {
           use.hasOpenLease =
             renters.contains(node) || accounts.awaitsVouchers(of: ledger.channel, in: account, now: now)
+          use.isRefundRequested = account.heardSponsorship?.sponsorship.refunds.contains(id) == true
           use.isRenterInDebt = account.journal.creditGiven > 0
           use.advanceMicros = received.byChannel[id] ?? 0
         } else {
@@ -41,7 +46,8 @@ extension LedgerCore {
         demand.channels[id] = use
       }
     }
-    for id in leastImportantChannels(in: demand) { demand.channels[id] = nil }
+    let limit = Self.maximumIncomingChannels + renters.count
+    for id in leastImportantChannels(in: demand, beyond: limit) { demand.channels[id] = nil }
     return demand
   }
 
@@ -62,15 +68,15 @@ extension LedgerCore {
   }
 
   /// The renters' channels beyond the limit: those that are not in use and hold the least.
-  private func leastImportantChannels(in demand: WalletDemand) -> [ChannelID] {
+  private func leastImportantChannels(in demand: WalletDemand, beyond limit: Int) -> [ChannelID] {
     let incoming = demand.channels.filter(\.value.isIncoming)
-    guard incoming.count > Self.maximumIncomingChannels else { return [] }
+    guard incoming.count > limit else { return [] }
     let ranked = incoming.map { id, use in
       let isInUse = use.hasOpenLease || accounts.wallets.announced[id] != nil
       let held = accounts.wallets.statuses[id].map { $0.state.balanceMicros - $0.state.claimedMicros } ?? 0
       return (isInUse ? 1 : 0, held, id)
     }
-    return ranked.sorted(by: >).dropFirst(Self.maximumIncomingChannels).map(\.2)
+    return ranked.sorted(by: >).dropFirst(limit).map(\.2)
   }
 }
 
@@ -83,6 +89,7 @@ extension AccountCore {
     let journal = account.journal
     let agreed = journal.agreed
     var rental = Rental(provider: account.node, keys: account.keys)
+    rental.providerPaysGas = paysGas(account.node)
     let debt = payableDebt(in: account)
     let paidAhead = max(0, agreed.net - paidAdvances(in: account).returningMicros)
     rental.owedMicros = debt > 0 ? min(debt, allowanceOfNewChannels(in: account)) : -paidAhead

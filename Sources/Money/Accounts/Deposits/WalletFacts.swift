@@ -21,6 +21,9 @@ struct WalletFacts: Sendable {
   /// The providers that have not acknowledged a deposit of this node.
   var awaitedProviders: Set<NodeID> = []
 
+  /// Whether a wallet waits for a provider to pay its gas.
+  var hasRequests: Bool { reports.values.contains { !$0.authorizations.isEmpty || !$0.requestedRefunds.isEmpty } }
+
   /// The wallet that holds this node's side of a channel; nil if none is running.
   func wallet(of channel: Channel, isIncoming: Bool) -> WalletReport? {
     let report = reports[isIncoming ? channel.terms.claimant : channel.payer]

@@ -16,6 +16,8 @@ public struct AccountMessage: Sendable {
   private(set) var entries: [Digest: AccountEntry] = [:]
   /// The hashes of the groups of all the sender's entries.
   var groups: Set<Digest> = []
+  /// It is not part of the record.
+  var sponsorship = Sponsorship()
   /// Of a received message: what is wrong with each entry that was left out.
   private(set) var unreadableEntries: [DocumentError] = []
 
@@ -44,6 +46,7 @@ extension AccountMessage: WireCoded {
     wire.conditions = conditions.sorted { $0.key < $1.key }.map(\.value.wire)
     for entry in sortedEntries { entry.append(to: &wire) }
     wire.groups = groups.sorted().map { .init($0.bytes) }
+    if sponsorship != Sponsorship() { wire.sponsorship = sponsorship.wire }
     return wire
   }
 
@@ -58,6 +61,7 @@ extension AccountMessage: WireCoded {
     for part in wire.payments { add(.payment(try SignedPayment(wire: part))) }
     for part in wire.entries { add(try AccountEntry(wire: part)) }
     for hash in wire.groups { groups.insert(try Field.identifier(hash, "groups")) }
+    sponsorship = try Sponsorship(wire: wire.sponsorship)
     guard groups.count <= 256, self.wire == wire else {
       throw .field("a list", value: "out of order or too long", allowed: "ascending, each element once")
     }

@@ -32,6 +32,7 @@ struct Account: Sendable {
   var arrears = Arrears()
   /// How much of the other node's deposits counted as cover when its credit was last reviewed, in micro-units.
   var coverMicros: Int64 = 0
+  var heardSponsorship: HeardSponsorship?
   /// The leases from the other node that run unattended, with what each costs if it runs to its end. A restart forgets
   /// them until their next reading.
   var unattendedLeases: [TradeID: (end: Timestamp, micros: Int64)] = [:]

@@ -88,6 +88,7 @@ public struct AccountCore: Sendable {
       guard presentKey(of: node) == node, !ownKeys.contains(node) else { return }
       use(node, now: now, into: &effects)
       receive(message, from: node, now: now, into: &effects)
+      hear(message.sponsorship, from: node, now: now, into: &effects)
       proceed(node, now: now, into: &effects)
     case .met(let node, let version):
       versions[node] = version
@@ -254,8 +255,10 @@ public struct AccountCore: Sendable {
     }
     if let version = versions[node] {
       noteComparison(of: &account, version: version, into: &effects)
-      let message = account.takeMessage(in: scope(with: node), backoff: policy.rules.backoff, now: now)
-      if let message { effects.append(.send(message, to: node)) }
+      if var message = account.takeMessage(in: scope(with: node), backoff: policy.rules.backoff, now: now) {
+        if version >= .sponsorship { message.sponsorship = sponsorship(for: account) }
+        effects.append(.send(message, to: node))
+      }
     }
     scheduleCall(to: &account, now: now)
   }

@@ -32,6 +32,20 @@ public enum Escrow {
     domain(channel.terms).digest(of: voucherType, [channel.id, Word(totalMicros)])
   }
 
+  static func authorizationNonce(of channel: Channel, serial: Int64) -> Word {
+    Word(hashing: channel.id.bytes + Word(serial).bytes)
+  }
+
+  /// The payer's signature of a deposit.
+  static func authorize(
+    _ micros: Int64, into channel: Channel, serial: Int64, validBefore: Timestamp, token: TypedDataDomain,
+    key: WalletKey
+  ) -> [UInt8] {
+    let nonce = authorizationNonce(of: channel, serial: serial)
+    let expiry = validBefore.milliseconds / 1000
+    return Token.authorize(micros, to: collector, expiry: expiry, nonce: nonce, domain: token, key: key)
+  }
+
   private static func domain(_ terms: ChannelTerms) -> TypedDataDomain {
     TypedDataDomain(name: "x402 Batch Settlement", version: "1", chainID: terms.asset.chainID, contract: address)
   }
@@ -55,9 +69,21 @@ public enum Escrow {
     _ micros: Int64, into channel: Channel, serial: Int64, validBefore: Timestamp, token: TypedDataDomain,
     key: WalletKey
   ) -> EVMCall {
+    let signature = authorize(micros, into: channel, serial: serial, validBefore: validBefore, token: token, key: key)
+    return deposit(micros, into: channel, serial: serial, validBefore: validBefore, signature: signature)
+  }
+
+  /// Submits a deposit that its payer has signed.
+  static func deposit(_ signed: DepositAuthorization) -> EVMCall {
+    deposit(
+      signed.micros, into: signed.channel, serial: signed.serial, validBefore: signed.expiry,
+      signature: signed.signature)
+  }
+
+  private static func deposit(
+    _ micros: Int64, into channel: Channel, serial: Int64, validBefore: Timestamp, signature: [UInt8]
+  ) -> EVMCall {
     let expiry = validBefore.milliseconds / 1000
-    let nonce = Word(hashing: channel.id.bytes + Word(serial).bytes)
-    let signature = Token.authorize(micros, to: collector, expiry: expiry, nonce: nonce, domain: token, key: key)
     let validAfter = ABIValue.number(0)
     let authorization = ABIValue.tuple([validAfter, .number(expiry), .number(serial), .bytes(signature)])
     let data = depositFunction(argument(channel), .number(micros), .address(collector), .bytes(authorization.encoded))

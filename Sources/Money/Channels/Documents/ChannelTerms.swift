@@ -1,4 +1,5 @@
 import EVM
+import NodeCrypto
 import Records
 import Wire
 
@@ -75,6 +76,13 @@ extension Field {
       throw .field(name, value: "\(bytes.count) bytes", allowed: "20 bytes that are not all zero")
     }
     return address
+  }
+
+  static func walletSignature(_ bytes: some Collection<UInt8>) throws(DocumentError) -> [UInt8] {
+    guard bytes.count == WalletKey.signatureByteCount else {
+      throw .field("signature", value: "\(bytes.count) bytes", allowed: "65 bytes")
+    }
+    return Array(bytes)
   }
 
   static func word(_ bytes: some Collection<UInt8>, _ name: String) throws(DocumentError) -> Word {

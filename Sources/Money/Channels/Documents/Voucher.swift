@@ -66,10 +66,7 @@ extension Voucher: WireCoded {
     provider = try Field.identifier(wire.provider, "provider")
     depositMicros = try Field.number(wire.depositMicros, "deposit_micros", Asset.amounts)
     totalMicros = try Field.number(wire.totalMicros, "total_micros", 0...depositMicros)
-    guard wire.signature.count == WalletKey.signatureByteCount else {
-      throw .field("signature", value: "\(wire.signature.count) bytes", allowed: "65 bytes")
-    }
-    signature = Array(wire.signature)
+    signature = try Field.walletSignature(wire.signature)
     time = try Field.time(wire.timeMs)
   }
 }

@@ -33,7 +33,7 @@ extension TransactionRecord {
   fileprivate var costOfSelling: GasCost? {
     guard state != .pending, gasMicros > 0 else { return nil }
     switch subject.kind {
-    case .claim, .payout, .refund: return GasCost(time: time, micros: gasMicros)
+    case .claim, .payout, .refund, .sponsoredDeposit: return GasCost(time: time, micros: gasMicros)
     case .deposit, .notice, .withdrawal, .transfer, .gasTransfer: return nil
     }
   }

@@ -4,6 +4,8 @@ import EVM
 public enum WalletAction: Hashable, Sendable {
   /// Opens or tops up a channel.
   case deposit(Channel, micros: Int64)
+  /// Submits the deposit of a renter that has no gas.
+  case sponsoredDeposit(DepositAuthorization)
   /// Gives notice of a withdrawal.
   case notice(Channel, micros: Int64)
   /// Takes money back after the notice.
@@ -21,7 +23,7 @@ public enum WalletAction: Hashable, Sendable {
 
   /// An action without its details. The raw values are on disk.
   public enum Kind: String, Codable, CaseIterable, Sendable {
-    case deposit, notice, withdrawal, claim, payout, refund, transfer, gasTransfer
+    case deposit, sponsoredDeposit, notice, withdrawal, claim, payout, refund, transfer, gasTransfer
   }
 
   /// What an action is about. If one fails, others with the same subject wait, and the rest go ahead.
@@ -37,6 +39,7 @@ public enum WalletAction: Hashable, Sendable {
     switch self {
     // A deposit that fails is tried again under a new salt, so it goes by the provider's wallet.
     case .deposit(let channel, _): Subject(kind: .deposit, target: Word(channel.terms.claimant))
+    case .sponsoredDeposit(let signed): Subject(kind: .sponsoredDeposit, target: signed.nonce)
     case .notice(let channel, _): Subject(kind: .notice, target: channel.id)
     case .withdrawal(let channel, _): Subject(kind: .withdrawal, target: channel.id)
     case .claim(let claims): Subject(kind: .claim, target: claims.first?.voucher.channel.id ?? .zero)
@@ -53,6 +56,7 @@ public enum WalletAction: Hashable, Sendable {
     case .deposit(_, let micros), .notice(_, let micros), .withdrawal(_, let micros), .payout(_, let micros),
       .refund(_, let micros), .transfer(_, let micros):
       micros
+    case .sponsoredDeposit(let signed): signed.micros
     case .claim(let claims): claims.reduce(0) { $0 + $1.addedMicros }
     case .gasTransfer: 0
     }

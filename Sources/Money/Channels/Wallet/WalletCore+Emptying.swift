@@ -28,7 +28,9 @@ extension WalletCore {
   private var hasUnclaimedChannel: Bool { memory.channels.contains { $0.isIncoming && $0.state?.isEmpty != true } }
 
   private func isWaitingForMoney(_ demand: WalletDemand) -> Bool {
-    let awaitsReturn = memory.channels.contains { !$0.isIncoming && $0.returnableMicros(demand) > 0 }
+    if successor == nil, demand.awaitsHandover { return true }
+    let awaitsReturn =
+      memory.channels.contains { !$0.isIncoming && $0.returnableMicros(demand) > 0 } || !authorizations.isEmpty
     return awaitsReturn || !memory.unsettled.isEmpty || memory.channels.contains { $0.state == nil }
   }
 }

@@ -32,7 +32,7 @@ extension WalletCore {
     for (index, record) in memory.channels.enumerated() where record.isIncoming && !record.isRetired {
       guard let use = demand.channels[record.channel.id], use.acknowledgedMicros > 0 else { continue }
       // A renter that owes something has to wait for its notice to run out.
-      let isAskedBack = record.state?.withdrawal != nil && !use.isRenterInDebt
+      let isAskedBack = (record.state?.withdrawal != nil || use.isRefundRequested) && !use.isRenterInDebt
       // The wait lets an advance pay for the renter's next lease.
       let idleSince = use.advanceMicros > 0 && !use.hasOpenLease ? record.idleSince ?? now : nil
       memory.channels[index].idleSince = idleSince

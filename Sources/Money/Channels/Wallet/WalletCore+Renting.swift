@@ -43,10 +43,18 @@ public struct DepositBounds: Hashable, Sendable {
   public let availableMicros: Int64
 }
 
+/// A deposit that has to be made now, in micro-units.
+struct DueDeposit {
+  let channel: Channel
+  let micros: Int64
+  /// The part of it without which the rental is not covered.
+  let shortfallMicros: Int64
+}
+
 /// The renter's side: how much to deposit, and when to take the rest back.
 extension WalletCore {
   /// A deposit, its notice and its withdrawal.
-  private static let transactionsPerChannel: Int64 = 3
+  static let transactionsPerChannel: Int64 = 3
 
   private var outgoing: [ChannelRecord] { memory.channels.filter { !$0.isIncoming } }
 
@@ -58,12 +66,13 @@ extension WalletCore {
     let cover = coverMicros(for: rental, demand)
     let shortfall = rental.requiredMicros - cover
     guard let wanted = wantedMicros(for: rental, shortfall: shortfall) else { return .covered }
-    if let refusal = refusal(ofDepositOn: rental.terms, now: now) { return .refused(refusal) }
+    if let signed = authorization(for: rental) { return .deposit(signed.micros) }
+    if let refusal = refusal(ofDepositFor: rental, now: now) { return .refused(refusal) }
 
     let limits: [(room: Int64, refusal: DepositRefusal)] = [
-      (snapshot?.tokenMicros ?? 0, .balance(shortfall)),
+      (spareMicros(for: rental), .balance(shortfall)),
       (roomWithProvider(of: rental, demand), .providerLimit(shortfall)),
-      (policy.maxLockedMicros - lockedMicros(demand), .totalLimit(shortfall)),
+      (roomInTotal(for: rental, demand), .totalLimit(shortfall)),
     ]
     let room = limits.map(\.room).min() ?? 0
     guard let exceeded = limits.first(where: { $0.room < shortfall }) else { return .deposit(min(wanted, room)) }
@@ -83,7 +92,7 @@ extension WalletCore {
     let second = wantedMicros(for: rental, shortfall: shortfall - first) ?? 0
     let wanted = max(wantedMicros(for: rental, shortfall: shortfall) ?? 0, first + second)
     let providerRoom = max(0, roomWithProvider(of: rental, demand))
-    let available = min(snapshot?.tokenMicros ?? 0, providerRoom, policy.maxLockedMicros - lockedMicros(demand))
+    let available = min(spareMicros(for: rental), providerRoom, roomInTotal(for: rental, demand))
     return DepositBounds(maximumMicros: min(wanted, providerRoom), availableMicros: max(0, available))
   }
 
@@ -111,13 +120,35 @@ extension WalletCore {
     policy.maxPerProviderMicros - channels(with: rental).reduce(0) { $0 + $1.unspentMicros(demand) }
   }
 
-  private func refusal(ofDepositOn terms: ChannelTerms?, now: Timestamp) -> DepositRefusal? {
-    guard let terms, terms.asset == asset else { return .otherAsset }
+  private func roomInTotal(for rental: Rental, _ demand: WalletDemand) -> Int64 {
+    policy.maxLockedMicros - lockedMicros(demand) - reservedMicros(besides: rental)
+  }
+
+  private func spareMicros(for rental: Rental) -> Int64 {
+    let spare = (snapshot?.tokenMicros ?? 0) - reservedMicros(besides: rental)
+    // What an odd deposit has left over is not worth a provider's gas.
+    return needsSponsor && spare <= Self.largestOddMicros ? 0 : spare
+  }
+
+  /// What the other providers may still take.
+  private func reservedMicros(besides rental: Rental) -> Int64 {
+    authorizations.filter { !$0.channel.salt.hasProvider(among: rental.keys) }.reduce(0) { $0 + $1.micros }
+  }
+
+  private func authorization(for rental: Rental) -> DepositAuthorization? {
+    channels(with: rental).compactMap(\.authorization).first
+  }
+
+  private func refusal(ofDepositFor rental: Rental, now: Timestamp) -> DepositRefusal? {
+    guard let terms = rental.terms, terms.asset == asset else { return .otherAsset }
     guard terms.noticeSeconds <= WalletPolicy.notices.upperBound else { return .longNotice }
     guard destination == nil else { return .withdrawing }
-    guard let affordable = affordableTransactions, !isCutOff(now: now) else { return .notConnected }
-    guard affordable >= Self.transactionsPerChannel else { return .gas }
-    let today = memory.transactions.filter { $0.state != .pending && $0.time > now - Self.dayMilliseconds }
+    guard snapshot != nil, !isCutOff(now: now) else { return .notConnected }
+    guard !needsSponsor else { return rental.providerPaysGas ? nil : .gas }
+    let today = memory.transactions.filter { record in
+      // Otherwise strangers could use up the budget.
+      record.subject.kind != .sponsoredDeposit && record.state != .pending && record.time > now - Self.dayMilliseconds
+    }
     guard today.reduce(0, { $0 + $1.gasMicros }) <= policy.gasPerDayMicros else { return .gasBudget }
     let obstacle = obstacles[WalletAction.Subject(kind: .deposit, target: Word(terms.claimant))]
     return obstacle.flatMap { now < $0.retryAt ? .blocked($0.cause) : nil }
@@ -127,10 +158,16 @@ extension WalletCore {
     outgoing.filter { $0.channel.salt.hasProvider(among: rental.keys) }
   }
 
-  /// The deposits that are due.
+  /// The deposits that the wallet has to submit.
   func deposits(_ demand: WalletDemand, now: Timestamp) -> [WalletAction] {
+    needsSponsor ? [] : dueDeposits(demand, now: now).map { .deposit($0.channel, micros: $0.micros) }
+  }
+
+  func dueDeposits(_ demand: WalletDemand, now: Timestamp) -> [DueDeposit] {
     demand.rentals.compactMap { rental in
-      guard let terms = rental.terms, let micros = depositMicros(for: rental, demand, now: now) else { return nil }
+      guard let terms = rental.terms, authorization(for: rental) == nil,
+        let micros = depositMicros(for: rental, demand, now: now)
+      else { return nil }
       // A channel from before a restore is used up but not topped up; `AccountCore` says why.
       let reusable = channels(with: rental).last { record in
         let channel = record.channel
@@ -138,7 +175,10 @@ extension WalletCore {
           && channel.salt.openedAt >= demand.restoredAt
       }
       let salt = ChannelSalt(renter: demand.node, provider: rental.provider, openedAt: now)
-      return .deposit(reusable?.channel ?? Channel(terms: terms, payer: address, salt: salt), micros: micros)
+      let channel = reusable?.channel ?? Channel(terms: terms, payer: address, salt: salt)
+      let shortfall = rental.requiredMicros - coverMicros(for: rental, demand)
+      // A deposit that falls short in any case may as well be a little smaller.
+      return DueDeposit(channel: channel, micros: micros, shortfallMicros: shortfall <= micros ? shortfall : 0)
     }
   }
 
@@ -160,7 +200,7 @@ extension WalletCore {
       let use = demand.channels[record.channel.id]
       let rental = demand.rentals.first { record.channel.salt.hasProvider(among: $0.keys) }
       let isAboutToBeUsed = destination == nil && rental?.hasHoursAhead == true
-      let isInUse = use?.hasOpenLease == true || isAboutToBeUsed
+      let isInUse = use?.hasOpenLease == true || isAboutToBeUsed || record.authorization != nil
       let idleSince = isInUse ? nil : record.idleSince ?? now
       memory.channels[index].idleSince = idleSince
       // After a restore, the leases that it covers may not be known yet.

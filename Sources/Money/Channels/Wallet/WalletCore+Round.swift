@@ -26,10 +26,15 @@ extension WalletCore {
       let demand = host.demand(after: report(isFresh: true))
       reviewOutgoing(demand, now: now)
       reviewIncoming(demand, now: now)
-      if isEmptied(demand) { memory.destination = nil }
+      reviewSponsored(demand)
+      authorizeDeposit(demand, snapshot, now: now)
+      requestedRefunds = refundRequests(demand, chainTime: snapshot.time)
+      let isEmptied = isEmptied(demand)
+      if isEmptied { memory.destination = nil }
+      isHandingOver = successor != nil && !isEmptied
       if maySend(snapshot, now: now) { try sendNext(demand, snapshot, on: chain, host: host, now: now) }
       outage = nil
-      search(chain, now: now)
+      finder.search(chain, for: &memory, now: now)
     } catch {
       outage = Outage(error, continuing: outage, now: now)
     }
@@ -44,8 +49,8 @@ extension WalletCore {
     let claims = redemptions(demand, chainTime: snapshot.time, now: now).map { WalletAction.claim([$0]) }
     let others = [
       deposits(demand, now: now), payouts(snapshot), refunds(demand, now: now),
-      withdrawals(demand, chainTime: snapshot.time),
-      transfers(demand, snapshot),
+      withdrawals(demand, chainTime: snapshot.time), transfers(demand, snapshot),
+      sponsoredDeposits(demand, chainTime: snapshot.time, now: now),
     ].flatMap { $0 }
     let due = Set((claims + others).map(\.subject))
     obstacles = obstacles.filter { due.contains($0.key) || now < $0.value.retryAt }

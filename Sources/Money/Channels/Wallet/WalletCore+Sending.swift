@@ -110,6 +110,7 @@ extension WalletCore {
         milliseconds: (snapshot.time.milliseconds / Self.dayMilliseconds + 2) * Self.dayMilliseconds)
       call = Escrow.deposit(
         micros, into: channel, serial: snapshot.nonce, validBefore: expiry, token: snapshot.tokenDomain, key: key)
+    case .sponsoredDeposit(let signed): call = Escrow.deposit(signed)
     case .notice(let channel, let micros): call = Escrow.initiateWithdrawal(micros, from: channel)
     case .withdrawal(let channel, _): call = Escrow.finalizeWithdrawal(from: channel)
     case .claim(let claims): call = Escrow.claim(claims)
@@ -141,6 +142,7 @@ extension WalletCore {
         memory.channels.append(ChannelRecord(channel, isIncoming: false, isOpenedHere: true, now: now))
       }
     }
+    if case .sponsoredDeposit(let signed) = action { funded = signed.channel.id }
     var claims: [ChannelID: ChannelClaim] = [:]
     for claim in action.redemptions {
       let channel = claim.voucher.channel

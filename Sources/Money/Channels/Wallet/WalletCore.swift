@@ -39,9 +39,9 @@ public struct WalletCore: Sendable {
 
   /// Why the last round has failed; nil if it has not.
   var outage: Outage?
-  /// The same for the search. A server can refuse that and serve everything else.
-  var searchOutage: Outage?
-  var searchMethod = SearchMethod.states(Bisection())
+  var finder: DepositFinder
+  var requestedRefunds: [Channel] = []
+  var isHandingOver: Bool
   /// Why actions that are due have not been carried out.
   var obstacles: [WalletAction.Subject: Obstacle] = [:]
   /// When the pending transaction is sent again or replaced.
@@ -65,7 +65,9 @@ public struct WalletCore: Sendable {
     self.successor = successor
     self.memory = memory
     address = EVMAddress(of: key)
+    finder = DepositFinder(wallet: address, asset: asset)
     observedAt = memory.observedAt
+    isHandingOver = successor != nil
   }
 
   /// Takes what the owner has decided. It applies from the next round on.
@@ -127,8 +129,9 @@ public struct WalletCore: Sendable {
     observedAt = now
     let undone = memory.transactions.filter { $0.state == .confirmed && $0.nonce >= new.nonce }
     let knowsAllTransactions = resolveTransactions(new, now: now)
-    if mayHaveUnknownDeposit || !knowsAllTransactions { beginSearch(through: new.block, now: now) }
+    if mayHaveUnknownDeposit || !knowsAllTransactions { memory.beginSearch(through: new.block, now: now) }
     updateChannels(new, undone: undone, now: now)
+    reviewAuthorizations(new)
     if pendingTransactions.isEmpty {
       memory.unsettled = memory.unsettled.filter { new.unsettledMicros[$0] != 0 }
     }
@@ -144,7 +147,8 @@ public struct WalletCore: Sendable {
   /// wallet may have signed some that its memory lacks.
   private func hasUnexplainedBalance(_ new: ChainSnapshot) -> Bool {
     let remembered = memory.tokenMicros ?? 0
-    return snapshot == nil ? new.tokenMicros != remembered : new.tokenMicros < remembered && new.nonce == memory.nonce
+    guard snapshot != nil else { return new.tokenMicros != remembered }
+    return new.tokenMicros < remembered && new.nonce == memory.nonce && authorizations.isEmpty
   }
 
   /// - Returns: whether the wallet remembers all transactions that are new in the block.
@@ -156,6 +160,7 @@ public struct WalletCore: Sendable {
       } else if record.state == .pending, let outcome = new.outcomes[record.hash] {
         memory.transactions[index].state = outcome.hasSucceeded ? .confirmed : .failed
         if let cost = outcome.cost { memory.transactions[index].gasMicros = micros(worth: cost) }
+        noteSponsored(memory.transactions[index])
         if !outcome.hasSucceeded { block(record.subject, by: .failed, now: now) }
       }
     }
@@ -224,10 +229,15 @@ public struct WalletCore: Sendable {
     let validity = WalletPolicy.notices.lowerBound * 1000 / 4
     return WalletReport(
       key: key, asset: asset, terms: terms, coverValidUntil: observedAt + validity, channels: isFresh ? channels : nil,
-      gasCosts: memory.gasCosts)
+      gasCosts: memory.gasCosts, authorizations: authorizations, requestedRefunds: requestedRefunds,
+      sponsoringMicros: sponsoringMicros, unearnedGasMicros: unearnedGasMicros,
+      hasImmovableTokens: snapshot?.tokenMicros ?? 0 > 0 && affordableTransactions == 0, isHandingOver: isHandingOver)
   }
 
   // MARK: Pacing
+
+  /// Whether deposits from before a restore may still be missing.
+  public var isSearching: Bool { memory.searches.contains { $0.notBefore == .zero } }
 
   /// The earliest time for the next round.
   public var earliestRound: Timestamp { pacedUntil - Self.burstMilliseconds }
@@ -244,7 +254,7 @@ public struct WalletCore: Sendable {
     func backoff(since start: Timestamp, from shortest: Int64) -> Int64 {
       min(max((now - start) / 3, shortest), policy.pollMilliseconds)
     }
-    let isExpecting = !pendingTransactions.isEmpty || !announcedMicros.isEmpty
+    let isExpecting = !pendingTransactions.isEmpty || !announcedMicros.isEmpty || !authorizations.isEmpty
     if let outage {
       return backoff(
         since: isExpecting ? max(outage.since, activeAt) : outage.since, from: Self.searchPauseMilliseconds)
@@ -254,7 +264,7 @@ public struct WalletCore: Sendable {
       return Self.shortestPauseMilliseconds
     }
     let usual = isExpecting ? backoff(since: activeAt, from: Self.shortestPauseMilliseconds) : policy.pollMilliseconds
-    return isSearching && searchOutage == nil ? min(usual, Self.searchPauseMilliseconds) : usual
+    return isSearching && finder.outage == nil ? min(usual, Self.searchPauseMilliseconds) : usual
   }
 }
 

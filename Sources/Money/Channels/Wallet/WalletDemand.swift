@@ -16,6 +16,18 @@ public struct WalletReport: Sendable {
   public let channels: [(channel: Channel, status: ChannelStatus)]?
   /// What getting paid has cost.
   public var gasCosts: [GasCost] = []
+  /// The deposits that providers are asked to submit.
+  public var authorizations: [DepositAuthorization] = []
+  /// The channels that providers are asked to refund.
+  public var requestedRefunds: [Channel] = []
+  /// What submitting a renter's deposit would take of the budget for strangers; nil if the wallet submits none.
+  public var sponsoringMicros: Int64?
+  /// What such deposits have taken of it.
+  public var unearnedGasMicros: Int64 = 0
+  /// Whether it holds tokens, and has no gas to send them anywhere.
+  public var hasImmovableTokens = false
+  /// Whether it belongs to a replaced key, and has more to send to its successor.
+  public var isHandingOver = false
 
   /// The wallet's address.
   public var address: EVMAddress { EVMAddress(of: key) }
@@ -31,6 +43,12 @@ public struct WalletDemand: Sendable {
   public var rentals: [Rental] = []
   /// The channels that have to be watched.
   public var channels: [ChannelID: ChannelUse] = [:]
+  /// The deposits of renters for which this node pays the gas, in the order in which they were asked for.
+  public var requestedDeposits: [DepositAuthorization] = []
+  /// What strangers have cost before this time no longer counts against their budget.
+  public var budgetStart = Timestamp.zero
+  /// Whether the wallet of a replaced key has more to send to the present one.
+  public var awaitsHandover = false
 
   /// A node that needs nothing.
   public init(node: NodeID) { self.node = node }
@@ -43,6 +61,7 @@ public struct WalletDemand: Sendable {
     }
     for index in rentals.indices where rentals[index].provider == purchase.provider {
       rentals[index].terms = purchase.terms
+      rentals[index].providerPaysGas = purchase.providerPaysGas
       if purchase.requiresCover {
         rentals[index].purchaseMicros += purchase.micros
       } else {
@@ -62,13 +81,17 @@ public struct Purchase: Hashable, Sendable {
   public let micros: Int64
   /// Whether the provider sells them only if all of that is covered.
   public let requiresCover: Bool
+  /// Whether the provider would submit the deposit.
+  public let providerPaysGas: Bool
 
   /// A purchase.
-  public init(provider: NodeID, terms: ChannelTerms, micros: Int64, requiresCover: Bool) {
+  public init(provider: NodeID, terms: ChannelTerms, micros: Int64, requiresCover: Bool, providerPaysGas: Bool = false)
+  {
     self.provider = provider
     self.terms = terms
     self.micros = min(micros, Asset.amounts.upperBound)
     self.requiresCover = requiresCover
+    self.providerPaysGas = providerPaysGas
   }
 }
 
@@ -94,6 +117,8 @@ public struct Rental: Sendable {
   public var purpose = Purpose.rent
   /// Whether the provider is connected.
   public var isConnected = false
+  /// Whether it would submit a deposit.
+  public var providerPaysGas = false
   /// The debt that a new deposit may pay; negative if the node has paid ahead.
   public var owedMicros: Int64 = 0
   /// What the provider has billed and this node has not signed. The provider counts it against the cover.
@@ -129,6 +154,8 @@ public struct ChannelUse: Sendable {
   public var isRetired = false
   /// Whether a lease between the two nodes is unfinished, or may be.
   public var hasOpenLease = false
+  /// Whether a renter without gas has asked for its money back.
+  public var isRefundRequested = false
   /// Whether the renter owes this node anything.
   public var isRenterInDebt = false
   /// The part of the voucher that is neither earned nor collected.

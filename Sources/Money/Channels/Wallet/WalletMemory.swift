@@ -29,6 +29,8 @@ public struct WalletMemory: Equatable, Codable, Sendable {
   var unsettled: Set<EVMAddress> = []
   /// What selling has cost in transactions that are no longer listed, in one sum for each month.
   var earlierGasCosts: [GasCost]?
+  /// What the wallet has paid for the deposits of renters without gas, the oldest first.
+  var sponsoredChannels: [SponsoredChannel]?
 
   /// The memory of a new wallet.
   public init() {}
@@ -54,6 +56,8 @@ public struct ChannelRecord: Equatable, Codable, Sendable {
   var claimedAt: Timestamp?
   /// When the wallet began to watch it.
   let watchedSince: Timestamp
+  /// The deposit that its provider has been asked to submit, until that is made or has expired.
+  var authorization: DepositAuthorization?
 
   init(_ channel: Channel, isIncoming: Bool, isOpenedHere: Bool = false, now: Timestamp) {
     self.channel = channel

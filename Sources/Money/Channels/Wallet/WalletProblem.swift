@@ -21,7 +21,7 @@ extension WalletCore {
   /// How long a passing fault may last before it is a problem.
   static let patienceMilliseconds: Int64 = 300_000
   /// With gas for fewer transactions than this, the owner is warned.
-  private static let comfortableTransactions: Int64 = 20
+  static let comfortableTransactions: Int64 = 20
 
   /// Whether the chain has not been readable for a while, or will never be with these settings.
   func isCutOff(for patience: Int64 = patienceMilliseconds, now: Timestamp) -> Bool {
@@ -32,21 +32,26 @@ extension WalletCore {
     }
   }
 
+  /// A renter can do without gas until it wants its money elsewhere.
+  private var needsGas: Bool {
+    let funded = memory.channels.filter { $0.state?.isEmpty == false }
+    if destination != nil { return snapshot?.tokenMicros ?? 0 > 0 || !funded.isEmpty }
+    return policy.payout != nil || funded.contains(where: \.isIncoming)
+  }
+
   /// What needs the owner's attention.
   public func problems(_ demand: WalletDemand, now: Timestamp) -> [WalletProblem] {
     if let outage, isCutOff(now: now) { return [.outage(outage.error)] }
     var problems: [WalletProblem] = []
-    if let searchOutage, now >= searchOutage.since + Self.patienceMilliseconds {
+    if let searchOutage = finder.outage, now >= searchOutage.since + Self.patienceMilliseconds {
       problems.append(.searchFailing(searchOutage.error))
     }
-    let holdsTokens = (snapshot?.tokenMicros ?? 0) > 0
-    let needsGas =
-      (policy.payout != nil && terms != nil) || holdsTokens || memory.channels.contains { $0.state?.isEmpty == false }
     if needsGas, let affordable = affordableTransactions, affordable < Self.comfortableTransactions {
       problems.append(.lowGas(transactions: affordable))
     }
     let lasting = obstacles.filter { now >= $0.value.since + Self.patienceMilliseconds }
-    for kind in WalletAction.Kind.allCases {
+    // A renter's deposit that fails is the renter's problem.
+    for kind in WalletAction.Kind.allCases where kind != .sponsoredDeposit {
       let first = lasting.filter { $0.key.kind == kind }.min { $0.key.target < $1.key.target }
       if let first { problems.append(.blocked(kind, first.value.cause)) }
     }

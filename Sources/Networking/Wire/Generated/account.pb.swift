@@ -27,32 +27,62 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
-public nonisolated struct WireAccount: Sendable {
+public nonisolated struct WireAccount: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// the receiver has to answer
-  public var asks: Bool = false
+  public var asks: Bool {
+    get {_storage._asks}
+    set {_uniqueStorage()._asks = newValue}
+  }
 
   /// the sender keeps this account, and the receiver is to keep it too
-  public var isOpen: Bool = false
+  public var isOpen: Bool {
+    get {_storage._isOpen}
+    set {_uniqueStorage()._isOpen = newValue}
+  }
 
   /// Conditions: of each of the two, by ascending authors
-  public var conditions: [WireAuthored] = []
+  public var conditions: [WireAuthored] {
+    get {_storage._conditions}
+    set {_uniqueStorage()._conditions = newValue}
+  }
 
   /// Payment: payer, payee, the payee's decline. By ascending keys
-  public var payments: [WireCosigned] = []
+  public var payments: [WireCosigned] {
+    get {_storage._payments}
+    set {_uniqueStorage()._payments = newValue}
+  }
 
   /// the hashes of all the sender's groups of entries, ascending
-  public var groups: [Data] = []
+  public var groups: [Data] {
+    get {_storage._groups}
+    set {_uniqueStorage()._groups = newValue}
+  }
 
   /// ledger version 1: all other entries, by ascending keys
-  public var entries: [WireAccountEntry] = []
+  public var entries: [WireAccountEntry] {
+    get {_storage._entries}
+    set {_uniqueStorage()._entries = newValue}
+  }
+
+  /// ledger version 4: never stored
+  public var sponsorship: WireSponsorship {
+    get {_storage._sponsorship ?? WireSponsorship()}
+    set {_uniqueStorage()._sponsorship = newValue}
+  }
+  /// Returns true if `sponsorship` has been explicitly set.
+  public var hasSponsorship: Bool {_storage._sponsorship != nil}
+  /// Clears the value of `sponsorship`. Subsequent reads from it will return its default value.
+  public mutating func clearSponsorship() {_uniqueStorage()._sponsorship = nil}
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 public nonisolated struct WireAccountEntry: Sendable {
@@ -459,54 +489,111 @@ fileprivate nonisolated let _protobuf_package = "p2pnode.v1"
 
 nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Account"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}asks\0\u{3}is_open\0\u{1}conditions\0\u{1}payments\0\u{1}groups\0\u{1}entries\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}asks\0\u{3}is_open\0\u{1}conditions\0\u{1}payments\0\u{1}groups\0\u{1}entries\0\u{1}sponsorship\0")
+
+  fileprivate class _StorageClass {
+    var _asks: Bool = false
+    var _isOpen: Bool = false
+    var _conditions: [WireAuthored] = []
+    var _payments: [WireCosigned] = []
+    var _groups: [Data] = []
+    var _entries: [WireAccountEntry] = []
+    var _sponsorship: WireSponsorship? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _asks = source._asks
+      _isOpen = source._isOpen
+      _conditions = source._conditions
+      _payments = source._payments
+      _groups = source._groups
+      _entries = source._entries
+      _sponsorship = source._sponsorship
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularBoolField(value: &self.asks) }()
-      case 2: try { try decoder.decodeSingularBoolField(value: &self.isOpen) }()
-      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.conditions) }()
-      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.payments) }()
-      case 5: try { try decoder.decodeRepeatedBytesField(value: &self.groups) }()
-      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.entries) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularBoolField(value: &_storage._asks) }()
+        case 2: try { try decoder.decodeSingularBoolField(value: &_storage._isOpen) }()
+        case 3: try { try decoder.decodeRepeatedMessageField(value: &_storage._conditions) }()
+        case 4: try { try decoder.decodeRepeatedMessageField(value: &_storage._payments) }()
+        case 5: try { try decoder.decodeRepeatedBytesField(value: &_storage._groups) }()
+        case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._entries) }()
+        case 7: try { try decoder.decodeSingularMessageField(value: &_storage._sponsorship) }()
+        default: break
+        }
       }
     }
   }
 
   public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if self.asks != false {
-      try visitor.visitSingularBoolField(value: self.asks, fieldNumber: 1)
-    }
-    if self.isOpen != false {
-      try visitor.visitSingularBoolField(value: self.isOpen, fieldNumber: 2)
-    }
-    if !self.conditions.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.conditions, fieldNumber: 3)
-    }
-    if !self.payments.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.payments, fieldNumber: 4)
-    }
-    if !self.groups.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.groups, fieldNumber: 5)
-    }
-    if !self.entries.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.entries, fieldNumber: 6)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._asks != false {
+        try visitor.visitSingularBoolField(value: _storage._asks, fieldNumber: 1)
+      }
+      if _storage._isOpen != false {
+        try visitor.visitSingularBoolField(value: _storage._isOpen, fieldNumber: 2)
+      }
+      if !_storage._conditions.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._conditions, fieldNumber: 3)
+      }
+      if !_storage._payments.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._payments, fieldNumber: 4)
+      }
+      if !_storage._groups.isEmpty {
+        try visitor.visitRepeatedBytesField(value: _storage._groups, fieldNumber: 5)
+      }
+      if !_storage._entries.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._entries, fieldNumber: 6)
+      }
+      try { if let v = _storage._sponsorship {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireAccount, rhs: WireAccount) -> Bool {
-    if lhs.asks != rhs.asks {return false}
-    if lhs.isOpen != rhs.isOpen {return false}
-    if lhs.conditions != rhs.conditions {return false}
-    if lhs.payments != rhs.payments {return false}
-    if lhs.groups != rhs.groups {return false}
-    if lhs.entries != rhs.entries {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._asks != rhs_storage._asks {return false}
+        if _storage._isOpen != rhs_storage._isOpen {return false}
+        if _storage._conditions != rhs_storage._conditions {return false}
+        if _storage._payments != rhs_storage._payments {return false}
+        if _storage._groups != rhs_storage._groups {return false}
+        if _storage._entries != rhs_storage._entries {return false}
+        if _storage._sponsorship != rhs_storage._sponsorship {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -133,6 +133,68 @@ public nonisolated struct WireDepositReceipt: Sendable {
   public init() {}
 }
 
+/// What two nodes say about paying the gas of a renter that has none. Each message replaces the last.
+public nonisolated struct WireSponsorship: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// the sender would submit the receiver's deposits
+  public var paysGas: Bool = false
+
+  /// the receiver is asked to submit this
+  public var deposit: WireDepositAuthorization {
+    get {_deposit ?? WireDepositAuthorization()}
+    set {_deposit = newValue}
+  }
+  /// Returns true if `deposit` has been explicitly set.
+  public var hasDeposit: Bool {self._deposit != nil}
+  /// Clears the value of `deposit`. Subsequent reads from it will return its default value.
+  public mutating func clearDeposit() {self._deposit = nil}
+
+  /// the ids of at most 16 channels that the receiver is asked to refund
+  public var refunds: [Data] = []
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+
+  fileprivate var _deposit: WireDepositAuthorization? = nil
+}
+
+/// A deposit that anybody can submit.
+public nonisolated struct WireDepositAuthorization: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var channel: WireChannel {
+    get {_channel ?? WireChannel()}
+    set {_channel = newValue}
+  }
+  /// Returns true if `channel` has been explicitly set.
+  public var hasChannel: Bool {self._channel != nil}
+  /// Clears the value of `channel`. Subsequent reads from it will return its default value.
+  public mutating func clearChannel() {self._channel = nil}
+
+  /// 1 to 2^53
+  public var micros: UInt64 = 0
+
+  /// the channel's balance before the deposit, at most 2^53
+  public var balanceMicros: UInt64 = 0
+
+  public var expiryMs: UInt64 = 0
+
+  /// 65 bytes: the payer's signature of EIP-3009
+  public var signature: Data = Data()
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+
+  fileprivate var _channel: WireChannel? = nil
+}
+
 /// What a node has last read of a channel. It is stored and never sent.
 public nonisolated struct WireChannelStatus: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -372,6 +434,104 @@ nonisolated extension WireDepositReceipt: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs.channel != rhs.channel {return false}
     if lhs.renter != rhs.renter {return false}
     if lhs.micros != rhs.micros {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireSponsorship: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".Sponsorship"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}pays_gas\0\u{1}deposit\0\u{1}refunds\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBoolField(value: &self.paysGas) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._deposit) }()
+      case 3: try { try decoder.decodeRepeatedBytesField(value: &self.refunds) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.paysGas != false {
+      try visitor.visitSingularBoolField(value: self.paysGas, fieldNumber: 1)
+    }
+    try { if let v = self._deposit {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    if !self.refunds.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.refunds, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireSponsorship, rhs: WireSponsorship) -> Bool {
+    if lhs.paysGas != rhs.paysGas {return false}
+    if lhs._deposit != rhs._deposit {return false}
+    if lhs.refunds != rhs.refunds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireDepositAuthorization: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".DepositAuthorization"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}channel\0\u{1}micros\0\u{3}balance_micros\0\u{3}expiry_ms\0\u{1}signature\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._channel) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.micros) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.balanceMicros) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.expiryMs) }()
+      case 5: try { try decoder.decodeSingularBytesField(value: &self.signature) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._channel {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if self.micros != 0 {
+      try visitor.visitSingularUInt64Field(value: self.micros, fieldNumber: 2)
+    }
+    if self.balanceMicros != 0 {
+      try visitor.visitSingularUInt64Field(value: self.balanceMicros, fieldNumber: 3)
+    }
+    if self.expiryMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.expiryMs, fieldNumber: 4)
+    }
+    if !self.signature.isEmpty {
+      try visitor.visitSingularBytesField(value: self.signature, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireDepositAuthorization, rhs: WireDepositAuthorization) -> Bool {
+    if lhs._channel != rhs._channel {return false}
+    if lhs.micros != rhs.micros {return false}
+    if lhs.balanceMicros != rhs.balanceMicros {return false}
+    if lhs.expiryMs != rhs.expiryMs {return false}
+    if lhs.signature != rhs.signature {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

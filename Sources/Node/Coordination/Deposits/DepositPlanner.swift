@@ -65,7 +65,9 @@ package struct DepositPlanner {
       let admission = admission(by: provider)
       let terms = market.profile(of: provider)?.profile.terms?.deposits
       guard let terms, terms.asset == wallet.asset, admission != .refused else { return nil }
-      return Purchase(provider: provider, terms: terms, micros: micros, requiresCover: admission == .coveredOnly)
+      return Purchase(
+        provider: provider, terms: terms, micros: micros, requiresCover: admission == .coveredOnly,
+        providerPaysGas: accounts.paysGas(provider))
     }
   }
 
@@ -86,7 +88,8 @@ package struct DepositPlanner {
       case .covered: break
       case .deposit(let micros):
         document.amountMicros = micros
-        document.gasMicros = wallet.typicalCostMicros
+        document.gasMicros = wallet.needsSponsor ? 0 : wallet.typicalCostMicros
+        document.providerPaysGas = wallet.needsSponsor
       case .refused(let refusal): document.problem = explain(refusal)
       }
       documents[rental.provider] = document

@@ -75,8 +75,19 @@ extension DepositDocument {
     if let problem { return "Provider \(provider) takes deposits, but your wallet cannot make one. \(problem)" }
     guard amountMicros > 0 else { return nil }
     let amount = "\(Decimal.format(micros: amountMicros)) \(currency)"
-    let gas = "\(Decimal.format(micros: gasMicros)) \(currency)"
-    return "Your wallet will deposit \(amount) with provider \(provider), for about \(gas) in gas. The unused part is "
-      + "returned automatically, with at most \(DurationText.format(milliseconds: noticeMs)) of notice."
+    return "Your wallet will deposit \(amount) with provider \(provider)\(gasClause(currency: currency)). "
+      + "The unused part is returned automatically, with at most \(DurationText.format(milliseconds: noticeMs)) of notice."
+      + gasCaveat
+  }
+
+  /// Who pays how much gas, to follow the name of the provider; empty if gas is free.
+  public func gasClause(currency: String) -> String {
+    if providerPaysGas == true { return ", which pays the gas" }
+    return gasMicros > 0 ? ", for about \(Decimal.format(micros: gasMicros)) \(currency) in gas" : ""
+  }
+
+  /// When a wallet without gas will need some, as a further sentence; empty if it has gas.
+  public var gasCaveat: String {
+    providerPaysGas == true ? " If the provider disappears, you need gas of your own to take it back." : ""
   }
 }

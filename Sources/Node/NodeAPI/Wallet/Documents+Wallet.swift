@@ -129,6 +129,8 @@ public struct TransactionDocument: Codable, Hashable, Sendable {
   public enum Kind: String, Codable, Sendable {
     /// Opens or tops up a channel.
     case deposit
+    /// Submits the deposit of a renter that has no gas.
+    case sponsoredDeposit = "sponsored_deposit"
     /// Gives notice that the unspent part of a deposit is withdrawn.
     case notice
     /// Takes that part back after the notice.
@@ -216,6 +218,8 @@ public struct DepositDocument: Codable, Hashable, Sendable {
   public var problem: String?
   /// Whether the provider's node says that it returns the unused part of an advance. Older releases keep it.
   public var returnsAdvances: Bool?
+  /// Whether the provider submits the deposit, because the wallet has no gas.
+  public var providerPaysGas: Bool?
 
   /// A purchase that needs no deposit.
   public init(noticeMs: Int64) { self.noticeMs = noticeMs }

@@ -12,7 +12,9 @@ extension DocumentText {
       let settings = ["  wallet:", "    chain: base", "    payout: ADDRESS  # providers only: where your earnings go"]
       return ([advice] + settings + problems).joined(separator: "\n")
     }
-    let funding = "Fund it with \(chain.tokenSymbol), and a little \(chain.gasSymbol) for gas, on \(chain.name) only."
+    let funding =
+      "Fund it with \(chain.tokenSymbol), on \(chain.name) only. You need a little \(chain.gasSymbol) for gas to sell, "
+      + "to send money elsewhere, and to take a deposit back from a provider that has disappeared."
     let summary = (summaryRows(wallet, chain, address: address) + [funding]).map(TerminalText.clean)
     let sections = [
       wallet.state == .withdrawing ? Array(summary.dropLast()) : code(wallet.code ?? []) + summary,
@@ -31,7 +33,11 @@ extension DocumentText {
     if let settings = wallet.settings, let payout = settings.payout {
       rows.append("payout    \(payout)" + (settings.takesDeposits ? "" : "; no new deposits are taken at the moment"))
     }
-    if let destination = wallet.withdrawalAddress { rows.append("Everything is being sent to \(destination).") }
+    if let destination = wallet.withdrawalAddress {
+      let lacksGas = wallet.gasTransactions == 0
+      let waiting = "Nothing can be sent to \(destination) until the wallet has some \(chain.gasSymbol) for gas."
+      rows.append(lacksGas ? waiting : "Everything is being sent to \(destination).")
+    }
     if wallet.state == .searching { rows.append("Searching the chain for earlier deposits.") }
     return rows + wallet.formerAddresses.map { "The wallet of a replaced key, \($0), is moving its money here." }
   }

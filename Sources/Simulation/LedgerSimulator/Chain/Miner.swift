@@ -18,11 +18,12 @@ final class Miner {
   init(world: World) { self.world = world }
 
   /// Moves an owner's savings back into its wallet, with new gas.
-  func refill(_ owner: Owner, adding micros: Int64 = 0) {
+  func refill(_ owner: Owner, adding micros: Int64 = 0, withGas: Bool = true) {
     guard let wallet = owner.addresses.first else { return }
     chain.change(now: world.time) { state in
       let saved = state.tokens.removeValue(forKey: owner.savings) ?? 0
       state.tokens[wallet, default: 0] += saved + micros
+      guard withGas else { return }
       for address in [wallet] + (owner.node?.wallets?.lowOnGas ?? []) { state.gas[address] = Self.startingGas }
     }
     world.after(12_000) { owner.node?.wallets?.wake() }
@@ -102,6 +103,10 @@ final class Miner {
     case .deposit(let channel, let micros):
       if !fundedChannels.contains(channel) { fundedChannels.append(channel) }
       log("deposit", micros, in: channel)
+    case .sponsoredDeposit(let signed):
+      world.count(.sponsoredDeposit)
+      if !fundedChannels.contains(signed.channel) { fundedChannels.append(signed.channel) }
+      log("sponsored deposit", signed.micros, in: signed.channel)
     case .withdrawal(let channel, let micros):
       world.count(.withdrawalAfterNotice)
       log("withdrawal", micros, in: channel)

@@ -9,6 +9,7 @@ struct ChainState {
   var nonces: [EVMAddress: Int64] = [:]
   var channels: [ChannelID: ChannelState] = [:]
   var unsettled: [EVMAddress: Int64] = [:]
+  var usedAuthorizations: Set<Word> = []
   var isPaused = false
 
   /// The state after an action; nil if it reverts.
@@ -22,6 +23,9 @@ struct ChainState {
     case .deposit(let channel, let micros):
       channels[channel.id, default: ChannelState()].balanceMicros += micros
       return micros > 0 && move(micros, from: channel.payer, to: Escrow.address)
+    case .sponsoredDeposit(let signed):
+      guard time < signed.expiry, usedAuthorizations.insert(signed.nonce).inserted else { return false }
+      return apply(.deposit(signed.channel, micros: signed.micros), from: sender, at: time)
     case .notice(let channel, let micros):
       guard sender == channel.payer, channels[channel.id]?.withdrawal == nil else { return false }
       channels[channel.id]?.withdrawal = ChannelState.Withdrawal(micros: micros, time: time)

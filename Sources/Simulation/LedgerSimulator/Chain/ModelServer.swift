@@ -109,7 +109,7 @@ final class ModelServer: Chain, WalletHost {
     // A server that lags leaves out the logs that it does not have, without saying so.
     for block in chain.blocks where blocks.contains(block.number) && block.number <= head {
       guard let (submission, hasSucceeded) = block.mined, hasSucceeded,
-        case .deposit(let channel, _) = submission.call.action, channel.payer == wallet
+        let channel = submission.call.action.fundedChannel, channel.payer == wallet
       else { continue }
       world.count(.depositFound)
       channels.append(channel)
@@ -127,5 +127,15 @@ final class ModelServer: Chain, WalletHost {
   func save(_ memory: WalletMemory) {
     step(oneIn: memory == owner.disk.wallets[wallet] ? 2000 : 200)
     if !isKilled { owner.disk.wallets[wallet] = memory }
+  }
+}
+
+extension WalletAction {
+  fileprivate var fundedChannel: Channel? {
+    switch self {
+    case .deposit(let channel, _): channel
+    case .sponsoredDeposit(let signed): signed.channel
+    default: nil
+    }
   }
 }

@@ -76,7 +76,8 @@ final class World {
     owners.append(owner)
     log("\(owner) joins as \(owner.key.short()) with \(gpus) GPUs: \(settings)")
     owner.start()
-    miner.refill(owner, adding: Miner.startingMicros)
+    // One customer starts with nothing but tokens.
+    miner.refill(owner, adding: Miner.startingMicros, withGas: owner !== customers.first)
     return owner
   }
 

@@ -49,3 +49,17 @@ struct DepositSearch: Equatable, Codable, Sendable {
     return span < count
   }
 }
+
+extension WalletMemory {
+  /// How many of the newest blocks are searched a second time, in case a server that lags has left some of their logs out.
+  /// Base makes as many in ``WalletCore/lagMilliseconds``.
+  private static let repeatedBlocks: Int64 = 3000
+
+  /// Begins to search the blocks since the last one that the wallet remembers.
+  mutating func beginSearch(through latest: Int64, now: Timestamp) {
+    let blocks = min(block, latest)...latest
+    let newest = blocks.clamped(to: latest - Self.repeatedBlocks...latest)
+    searches.append(DepositSearch(blocks: blocks))
+    searches.append(DepositSearch(blocks: newest, notBefore: now + WalletCore.lagMilliseconds))
+  }
+}

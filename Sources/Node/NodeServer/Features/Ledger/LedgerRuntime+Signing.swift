@@ -106,7 +106,8 @@ extension LedgerRuntime {
   /// Why the node's key cannot be replaced yet; nil when nothing would be lost.
   func obstacleToRotation() async -> String? {
     let unfinished = core.unfinishedBusiness(now: clock.now)
-    guard !unfinished.isEmpty else { return nil }
+    let lacksGas = core.accounts.hasImmovableTokens
+    guard !unfinished.isEmpty || lacksGas else { return nil }
     func list(_ names: [String]) -> String {
       names.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "")
     }
@@ -124,6 +125,7 @@ extension LedgerRuntime {
     if !unfinished.payments.isEmpty {
       steps.append("have these payments confirmed or declined: \(list(unfinished.payments.map(\.reference)))")
     }
+    if lacksGas { steps.append("send the wallet some gas, so that it can move its tokens to the new key") }
     return
       "only the current key can finish what is in progress. First \(steps.joined(separator: "; and ")). If the key is "
       + "compromised, --force replaces it and abandons them"

@@ -140,6 +140,7 @@ extension TransactionDocument {
     let kind: Kind =
       switch record.subject.kind {
       case .deposit: .deposit
+      case .sponsoredDeposit: .sponsoredDeposit
       case .notice: .notice
       case .withdrawal: .withdrawal
       case .claim: .claim

@@ -21,7 +21,7 @@ struct WalletText {
       "The wallet does not have the \(money(micros)) for the deposit. Send \(connection.tokenSymbol) on \(place)."
     case .providerLimit(let micros): "A deposit of \(money(micros)) would exceed wallet.max_per_provider."
     case .totalLimit(let micros): "A deposit of \(money(micros)) would exceed wallet.max_locked."
-    case .gas: "The wallet has too little gas for a deposit. \(gasAdvice)"
+    case .gas: "The wallet has too little gas for a deposit, and this provider does not pay it. \(gasAdvice)"
     case .gasBudget: "The wallet has spent wallet.gas_per_day in the last 24 hours."
     case .blocked(let cause): "The deposit cannot be made: \(reason(cause))"
     }
@@ -39,7 +39,7 @@ struct WalletText {
     case .lowGas(let transactions):
       let message =
         "The wallet has gas for about \(transactions) more transactions. Without gas, it cannot collect earnings or "
-        + "withdraw deposits. \(gasAdvice)"
+        + "withdraw anything. \(gasAdvice)"
       return Notice(.walletGas, subject: wallet.description, message)
     case .blocked(let kind, let cause):
       return Notice(.walletBlocked, subject: "\(kind)", "The wallet's \(name(kind)) is overdue: \(reason(cause))")
@@ -78,6 +78,7 @@ struct WalletText {
     switch kind {
     case .notice: "withdrawal notice"
     case .gasTransfer: "gas transfer"
+    case .sponsoredDeposit: "deposit for a renter"
     case .deposit, .withdrawal, .claim, .payout, .refund, .transfer: kind.rawValue
     }
   }

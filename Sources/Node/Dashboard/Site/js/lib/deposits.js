@@ -26,6 +26,10 @@ export function depositNotes(pieces, currency) {
     if (micros(deposit.amount_micros) === 0n) return `Your deposit with ${name} already covers this purchase.`;
     const amount = `${centsText(deposit.amount_micros)} ${currency}`;
     const gas = `${boundMicros(deposit.gas_micros)} ${currency}`;
+    if (deposit.provider_pays_gas) {
+      return `Your wallet first locks ${amount} with ${name}, which pays the gas. If that provider disappears, you `
+        + "need gas of your own to take the deposit back.";
+    }
     return `Your wallet first locks ${amount} with ${name}, for about ${gas} in gas. This can take up to 20 seconds. `
       + `Withdrawing the unspent part takes at most ${duration(deposit.notice_ms)}.`;
   });

@@ -13,6 +13,7 @@ const STATES = {
 
 const TRANSACTION_KINDS = {
   deposit: "Deposit",
+  sponsored_deposit: "Deposit for a renter",
   notice: "Withdrawal notice",
   withdrawal: "Deposit withdrawn",
   claim: "Collection",

@@ -10,8 +10,9 @@ import { section } from "./section.js";
 
 function fundingDetails({ address, link, code, chain }) {
   const appLink = linkWithProtocol(link, "ethereum:");
-  const instructions = `Send ${chain.token_symbol} for deposits and a little ${chain.gas_symbol} for gas to this `
-    + `address, on ${chain.name} only. To sell GPU time, you need only gas.`;
+  const instructions = `Send ${chain.token_symbol} for deposits to this address, on ${chain.name} only. You need a `
+    + `little ${chain.gas_symbol} for gas to sell, to send money elsewhere, and to take a deposit back from a provider `
+    + "that has disappeared.";
   return [
     code && qrCode(code),
     h("div", { class: "stack" },
