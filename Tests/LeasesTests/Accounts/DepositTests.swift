@@ -327,6 +327,19 @@ struct DepositTests {
     #expect(books.journal(1).agreed.net == 0)
   }
 
+  @Test("a restored renter still pays an unattended lease ahead")
+  mutating func advanceAfterRestore() {
+    books.restart(1, with: [], isRestored: true)
+    books.now = books.now + minute
+    let channel = funded()
+    let sale = makeSale()
+    books.sides[1].core.accounts.accounts[provider.nodeID]?.unattendedLeases[sale.trade] = (sale.terms.end, 4 * dollar)
+    books.now = start + 15 * minute
+    books.receive(.charge(Charge.lease(sale, agreed: 15)), from: provider, on: 1)
+    books.settle()
+    #expect(books.journal(1).channels.channels[channel.id]?.spentMicros == 4 * dollar)
+  }
+
   @Test("a restored renter pays nothing into a channel that its provider does not accept")
   mutating func refusedChannel() {
     let refused = channel(payout: EVMAddress(of: keys[1]))

@@ -127,7 +127,7 @@ extension AccountCore {
   /// What channels that were opened after a restore may still pay.
   ///
   /// A provider can return a restored node's leases and keep the payments for them. So new money pays only for recent
-  /// leases, and an older debt is left to the owner.
+  /// leases, including the advances for unattended ones, and an older debt is left to the owner.
   ///
   /// - Complexity: O(the account's entries) after a restore.
   func allowanceOfNewChannels(in account: Account) -> Int64 {
@@ -141,7 +141,8 @@ extension AccountCore {
     let postings = journal.claimPostings.values.map(\.statement).filter { posting in
       !journal.isIncoming(posting) && posting.time > restore.time - Self.restoreMarginMilliseconds
     }
-    return max(0, rent + creditedHours + postings.sum(\.micros) - channels.sum(\.spentMicros))
+    let recentMicros = rent + advanceMicros(in: account) + creditedHours + postings.sum(\.micros)
+    return max(0, recentMicros - channels.sum(\.spentMicros))
   }
 
   // MARK: What is taken from the other node
