@@ -216,6 +216,17 @@ struct WalletTests {
     #expect(!core.isEmptied(demand))
   }
 
+  @Test("a withdrawal does not wait for ever for a transaction that was dropped", arguments: [0, hour])
+  func droppedTransaction(age: Int64) throws {
+    var core = try wallet(tokens: 0, gas: 0)
+    core.withdraw(to: terms().payout, now: now)
+    core.memory.add(
+      TransactionRecord(
+        hash: .zero, nonce: 0, subject: .init(kind: .transfer, target: .zero), micros: 1, time: now - age,
+        fees: GasFees(maximum: 1, priority: 1), gasMicros: 0, funded: nil, claims: [:]))
+    #expect(core.isEmptied(WalletDemand(node: identity.nodeID)) == (age > 0))
+  }
+
   @Test("a withdrawal that a backup remembers is not taken up again")
   func withdrawalInBackup() throws {
     var core = try wallet()

@@ -21,7 +21,7 @@ extension WalletCore {
 
   /// Whether there is nothing left to send, and nothing more will come.
   public func isEmptied(_ demand: WalletDemand) -> Bool {
-    guard let snapshot, destination != nil, pendingTransactions.isEmpty, !isSearching else { return false }
+    guard let snapshot, destination != nil, !hasTransactionInFlight, !isSearching else { return false }
     return !hasUnclaimedChannel && !isWaitingForMoney(demand) && transfers(demand, snapshot).isEmpty
   }
 

@@ -66,8 +66,8 @@ extension WalletCore {
     let cover = coverMicros(for: rental, demand)
     let shortfall = rental.requiredMicros - cover
     guard let wanted = wantedMicros(for: rental, shortfall: shortfall) else { return .covered }
-    if let signed = authorization(for: rental) { return .deposit(signed.micros) }
     if let refusal = refusal(ofDepositFor: rental, now: now) { return .refused(refusal) }
+    if let signed = authorization(for: rental) { return .deposit(signed.micros) }
 
     let limits: [(room: Int64, refusal: DepositRefusal)] = [
       (spareMicros(for: rental), .balance(shortfall)),

@@ -201,6 +201,10 @@ public struct WalletCore: Sendable {
     memory.transactions.filter { $0.state == .pending && $0.nonce >= memory.nonce }
   }
 
+  /// Whether a transaction may be about to be mined. One that a reorganisation has dropped stays pending until another is
+  /// due, which may be never.
+  var hasTransactionInFlight: Bool { pendingTransactions.contains { observedAt <= $0.time + Self.lagMilliseconds } }
+
   // MARK: Telling the ledger
 
   /// The terms on which new deposits are accepted. Without a payout address, the proceeds of claims go to the wallet.

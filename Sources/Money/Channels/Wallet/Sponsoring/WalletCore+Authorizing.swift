@@ -18,7 +18,7 @@ extension WalletCore {
   /// Signs the first deposit that is due. The next one is planned without its tokens, in the next round.
   mutating func authorizeDeposit(_ demand: WalletDemand, _ snapshot: ChainSnapshot, now: Timestamp) {
     // A transaction from when there was gas may be a deposit too.
-    guard needsSponsor, pendingTransactions.isEmpty, let due = dueDeposits(demand, now: now).first else { return }
+    guard needsSponsor, !hasTransactionInFlight, let due = dueDeposits(demand, now: now).first else { return }
     if !memory.channels.contains(where: { $0.channel == due.channel }) {
       memory.channels.append(ChannelRecord(due.channel, isIncoming: false, isOpenedHere: true, now: now))
     }
