@@ -6,14 +6,19 @@ public final class FailoverChain: Chain {
   /// How long a fallback server is used before the first server is tried again.
   private static let fallbackTime = Duration.seconds(600)
 
+  private let endpoints: [RPCEndpoint]
   private let servers: [RPCChain]
   /// The fallback server that is in use, and since when.
   private var fallback: (index: Int, since: ContinuousClock.Instant)?
 
   /// - Parameter fallbacks: the servers to use when the first fails, in order.
   public init(endpoint: RPCEndpoint, fallbacks: [RPCEndpoint] = [], asset: Asset, finality: Finality) {
-    servers = ([endpoint] + fallbacks).map { RPCChain(endpoint: $0, asset: asset, finality: finality) }
+    endpoints = [endpoint] + fallbacks
+    servers = endpoints.map { RPCChain(endpoint: $0, asset: asset, finality: finality) }
   }
+
+  /// The fallback server that is in use; nil while the first server is.
+  public var activeFallback: RPCEndpoint? { fallback.map { endpoints[$0.index] } }
 
   /// Reads the wallet and its channels at the latest final block, all from one server.
   public func snapshot(_ query: ChainQuery) throws(ChainError) -> ChainSnapshot {

@@ -53,13 +53,19 @@ extension LaunchPlan {
     return (name ?? "the provider's default") + installed
   }
 
+  private var attendanceReason: String {
+    guard document.terms?.unattendedKeepMs != nil else { return " (this provider does not support it)" }
+    let isOneStep = job.task.unattendedMs.map { $0 <= job.task.stepMs } ?? false
+    guard isOneStep, isPaidByWallet, document.terms?.earlyEnd == .timeUsed else { return "" }
+    return " (your wallet prepays only if --for is longer than a step of \(span(job.task.stepMs)))"
+  }
+
   /// What happens while the renter's node is off, and at the end.
   private var absenceRows: [Row] {
     let plan = document
     let stop: Row = ("stops", "with SIGTERM, \(span(plan.graceMs)) before its time or budget runs out")
     guard plan.unattendedMs > 0, let keepMs = plan.terms?.unattendedKeepMs else {
-      let reason = plan.terms?.unattendedKeepMs == nil ? " (this provider does not support it)" : ""
-      return [("needs", "your node running, because it cannot run unattended\(reason)"), stop]
+      return [("needs", "your node running, because it cannot run unattended\(attendanceReason)"), stop]
     }
     let trial = plan.trialMs > 0 ? ", once the task has run for \(span(plan.trialMs))" : ""
     let isShort = plan.unattendedMs < job.task.workMs

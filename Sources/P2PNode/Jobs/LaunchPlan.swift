@@ -199,6 +199,9 @@ extension LaunchPlan.Document {
       expectedMicros: step.expectedMicros)
     lockedMicros = terms.lockedMicros
     warnings = step.warnings
+    if let deposit = step.quote.deposit, deposit.providerPaysGas == true {
+      warnings.append("The provider pays the gas for your deposit." + deposit.gasCaveat)
+    }
     if terms.totalMicros <= step.coverMicros, step.coverMicros < step.expectedMicros, step.quote.delivery == .worker {
       let cover = "\(Market.Decimal.format(micros: step.coverMicros)) \(job.currency)"
       warnings.append("Your credit and funds cover \(cover). The job pauses after that, unless you pay before then.")

@@ -1,3 +1,4 @@
+import Foundation
 import NodeAPI
 import NodeClient
 import NodeConsole
@@ -48,7 +49,7 @@ struct RentalDialog {
       }
       failures += 1
       guard !isConfirmed || failures < Self.mostUnaskedPlans else { throw JobError("nothing was rented: \(reason)") }
-      Terminal.write("Nothing was rented: \(reason). Looking again.", to: .error)
+      Terminal.write("Nothing was rented: \(reason.trimmingCharacters(in: ["."])). Looking again.", to: .error)
       found = try await plans(patience: .zero)
     }
   }

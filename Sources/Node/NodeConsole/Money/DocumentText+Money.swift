@@ -51,7 +51,7 @@ extension DocumentText {
       account.doubt.map { "\(node): \($0). To accept the balance as it is: accept \(node)" },
       claimed > 0 ? "\(node) says it has paid \(money(claimed)). To review the payment: accounts \(node)" : nil,
       account.sells || account.agreed.soldMicros + account.claimed.soldMicros == 0
-        ? nil : "\(node) has used up its credit or is not allowed to rent, so your node no longer sells to it.",
+        ? nil : "\(node) has no credit left or is not allowed to rent. To buy more, it has to pay first or be allowed.",
       account.buys ? nil : "You have used up your credit with \(node). To pay: pay \(node)",
     ].compactMap { $0 }
   }

@@ -80,7 +80,12 @@ nonisolated extension WalletRuntime {
       totals[provider] = [totals[provider] ?? 0, piece.totalMicros].sum { $0 }
     }
     await fetchProfiles(of: Array(totals.keys))
-    return await deposits(for: plan { [totals] in $0.purchases(costing: totals) } ?? [])
+    let purchases = await plan { [totals] in $0.purchases(costing: totals) } ?? []
+    let documents = await deposits(for: purchases)
+    guard documents.values.contains(where: { $0.problem != nil }) else { return documents }
+    // The owner may have just sent what was missing.
+    await refresh()
+    return await deposits(for: purchases)
   }
 
   private func deposits(for purchases: [Purchase]) async -> [NodeID: DepositDocument] {

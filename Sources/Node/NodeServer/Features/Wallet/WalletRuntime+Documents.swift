@@ -76,7 +76,8 @@ nonisolated extension WalletRuntime: NoticeSource {
     return document
   }
 
-  private func refresh() async {
+  /// Has the chain read, unless it just was, and waits a moment for that.
+  func refresh() async {
     let asked = clock.now
     guard let rounds = view?.wallet.roundStart, rounds < asked - 1000 else { return }
     wake()

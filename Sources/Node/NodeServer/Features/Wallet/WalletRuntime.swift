@@ -193,7 +193,11 @@ actor WalletRuntime {
   private func runRound(of wallet: inout Wallet, on chain: FailoverChain) {
     let host = Host(runtime: self, storage: wallet.storage)
     let before = wallet.core.memory.transactions
+    let formerFallback = chain.activeFallback
     wallet.core.runRound(on: chain, host: host, now: clock.now)
+    if let fallback = chain.activeFallback, fallback != formerFallback {
+      logger.warning("the wallet's RPC server has failed; using a fallback server", metadata: ["host": "\(fallback)"])
+    }
     log(wallet.core.memory.transactions.filter { !before.contains($0) })
     let now = clock.now
     let demand = host.demand(after: wallet.core.report(isFresh: false))
