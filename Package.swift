@@ -455,7 +455,7 @@ for target in package.targets where target.name == "Benchmarks" {
     target.exclude = ["Node", "Streams"]
     target.dependencies.removeAll { dependency in
       guard case .byNameItem(let name, _) = dependency else { return true }
-      return ["Store", "Transport", "NodeClient", "NodeProcesses"].contains(name)
+      return ["Accounts", "NodeClient", "NodeProcesses", "Programs", "Store", "Transport"].contains(name)
     }
   } else {
     target.swiftSettings = (target.swiftSettings ?? []) + [.define("NODE_BENCHMARKS")]
