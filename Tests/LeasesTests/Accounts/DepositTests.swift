@@ -330,6 +330,8 @@ struct DepositTests {
   @Test("a restored renter still pays an unattended lease ahead")
   mutating func advanceAfterRestore() {
     books.restart(1, with: [], isRestored: true)
+    books.post(.asked(provider.nodeID, opens: true), to: 1)
+    books.settle()
     books.now = books.now + minute
     let channel = funded()
     let sale = makeSale()
