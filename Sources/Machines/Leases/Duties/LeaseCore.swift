@@ -287,7 +287,7 @@ extension LeaseCore {
   /// The other party of a lease; nil unless this node has the given part in it.
   public func counterparty(of trade: TradeID, as party: Party) -> NodeID? {
     guard let position = held.index(forKey: trade), held.values[position].own == party else { return nil }
-    return held.values[position].sale.node(party.other)
+    return held.values[position].counterparty
   }
 
   /// Whether this node has so many leases with the other party of a lease that it looks at each one less often.
