@@ -50,6 +50,15 @@ public enum WalletAction: Hashable, Sendable {
     }
   }
 
+  /// The channel that it deposits into.
+  public var fundedChannel: Channel? {
+    switch self {
+    case .deposit(let channel, _): channel
+    case .sponsoredDeposit(let signed): signed.channel
+    default: nil
+    }
+  }
+
   /// The tokens that it moves.
   var micros: Int64 {
     switch self {

@@ -14,8 +14,7 @@ extension WalletCore {
     // Claims have deadlines, so they keep all the gas.
     guard !hasUnclaimedChannel, !isSearching else { return [] }
     let transactions = isWaitingForMoney(demand) ? Self.waitingReserve : Self.finalReserve
-    let execution = Wei(Self.typicalGas) * Wei(marketFees(snapshot).maximum)
-    let reserve = transactions * (execution + dataFee(callBytes: Self.typicalCallBytes, snapshot))
+    let reserve = transactions * typicalCost(feePerGas: marketFees(snapshot).maximum, snapshot)
     return snapshot.gasBalance > 2 * reserve ? [.gasTransfer(destination, snapshot.gasBalance - reserve)] : []
   }
 

@@ -38,9 +38,11 @@ extension WalletCore {
   // MARK: Costs
 
   private var typicalCost: Wei? {
-    guard let snapshot else { return nil }
-    let execution = Wei(Self.typicalGas) * Wei(max(1, snapshot.baseFee + snapshot.priorityFee))
-    return execution + dataFee(callBytes: Self.typicalCallBytes, snapshot)
+    snapshot.map { typicalCost(feePerGas: max(1, $0.baseFee + $0.priorityFee), $0) }
+  }
+
+  func typicalCost(feePerGas: Int64, _ snapshot: ChainSnapshot) -> Wei {
+    Wei(Self.typicalGas) * Wei(feePerGas) + dataFee(callBytes: Self.typicalCallBytes, snapshot)
   }
 
   func dataFee(callBytes: Int, _ snapshot: ChainSnapshot) -> Wei {
@@ -135,14 +137,7 @@ extension WalletCore {
     if pendingTransactions.isEmpty { activeAt = now }
     guard !memory.transactions.contains(where: { $0.hash == transaction.hash }) else { return transaction }
 
-    var funded: ChannelID?
-    if case .deposit(let channel, _) = action {
-      funded = channel.id
-      if !memory.channels.contains(where: { $0.channel == channel }) {
-        memory.channels.append(ChannelRecord(channel, isIncoming: false, isOpenedHere: true, now: now))
-      }
-    }
-    if case .sponsoredDeposit(let signed) = action { funded = signed.channel.id }
+    if case .deposit(let channel, _) = action { memory.watchOutgoing(channel, isOpenedHere: true, now: now) }
     var claims: [ChannelID: ChannelClaim] = [:]
     for claim in action.redemptions {
       let channel = claim.voucher.channel
@@ -154,7 +149,7 @@ extension WalletCore {
     let expectedCost = Wei(estimatedGas) * Wei(expectedFee) + dataFee(callBytes: call.call.data.count, snapshot)
     let record = TransactionRecord(
       hash: transaction.hash, nonce: transaction.nonce, subject: action.subject, micros: action.micros, time: now,
-      fees: fees, gasMicros: micros(worth: expectedCost), funded: funded, claims: claims)
+      fees: fees, gasMicros: micros(worth: expectedCost), funded: action.fundedChannel?.id, claims: claims)
     memory.add(record)
     return transaction
   }

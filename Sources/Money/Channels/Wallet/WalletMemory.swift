@@ -34,6 +34,16 @@ public struct WalletMemory: Equatable, Codable, Sendable {
 
   /// The memory of a new wallet.
   public init() {}
+
+  /// Adds one of the wallet's own channels, unless it is known.
+  ///
+  /// - Returns: its index in ``channels``.
+  @discardableResult
+  mutating func watchOutgoing(_ channel: Channel, isOpenedHere: Bool, now: Timestamp) -> Int {
+    if let known = channels.firstIndex(where: { $0.channel == channel }) { return known }
+    channels.append(ChannelRecord(channel, isIncoming: false, isOpenedHere: isOpenedHere, now: now))
+    return channels.count - 1
+  }
 }
 
 /// A channel that a wallet watches.

@@ -129,13 +129,3 @@ final class ModelServer: Chain, WalletHost {
     if !isKilled { owner.disk.wallets[wallet] = memory }
   }
 }
-
-extension WalletAction {
-  fileprivate var fundedChannel: Channel? {
-    switch self {
-    case .deposit(let channel, _): channel
-    case .sponsoredDeposit(let signed): signed.channel
-    default: nil
-    }
-  }
-}

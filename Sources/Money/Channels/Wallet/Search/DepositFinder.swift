@@ -90,8 +90,7 @@ struct DepositFinder: Sendable {
   ) {
     outage = nil
     for channel in page.channels where channel.payer == wallet && channel.terms.asset == asset {
-      guard !memory.channels.contains(where: { $0.channel == channel }) else { continue }
-      memory.channels.append(ChannelRecord(channel, isIncoming: false, now: now))
+      memory.watchOutgoing(channel, isOpenedHere: false, now: now)
     }
     if memory.searches[index].advance(past: block, at: page.startTime) { finishSearch(index, of: &memory) }
   }

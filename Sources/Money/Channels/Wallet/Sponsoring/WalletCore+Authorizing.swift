@@ -19,10 +19,7 @@ extension WalletCore {
   mutating func authorizeDeposit(_ demand: WalletDemand, _ snapshot: ChainSnapshot, now: Timestamp) {
     // A transaction from when there was gas may be a deposit too.
     guard needsSponsor, !hasTransactionInFlight, let due = dueDeposits(demand, now: now).first else { return }
-    if !memory.channels.contains(where: { $0.channel == due.channel }) {
-      memory.channels.append(ChannelRecord(due.channel, isIncoming: false, isOpenedHere: true, now: now))
-    }
-    guard let index = memory.channels.firstIndex(where: { $0.channel == due.channel }) else { return }
+    let index = memory.watchOutgoing(due.channel, isOpenedHere: true, now: now)
     let balance = memory.channels[index].state?.balanceMicros ?? 0
     let odd = Self.oddMicros(for: due.channel, holding: balance)
     let micros = due.micros - odd >= max(1, due.shortfallMicros) ? due.micros - odd : due.micros
