@@ -40,6 +40,8 @@ public enum SigningDomain: CaseIterable, Sendable {
   case voucher
   /// The receipt for a deposit into a channel, signed by the provider.
   case deposit
+  /// The description of a Lightning invoice, signed by its payee.
+  case lightningInvoice
   /// A claim on proceeds, signed by its grantor.
   case claim
   /// What a party tells the provider to do about a claim, signed by that party.
@@ -80,6 +82,7 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .waiver: "p2pnode/waiver/v1"
     case .voucher: "p2pnode/voucher/v1"
     case .deposit: "p2pnode/deposit/v1"
+    case .lightningInvoice: "p2pnode/lightning-invoice/v1"
     case .claim: "p2pnode/claim/v1"
     case .claimInstruction: "p2pnode/claim-instruction/v1"
     case .claimStatus: "p2pnode/claim-status/v1"

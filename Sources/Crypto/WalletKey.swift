@@ -10,8 +10,7 @@ public final class WalletKey: Sendable {
   /// The length of a signature: r, s and the recovery id.
   public static let signatureByteCount = 65
 
-  /// The library only reads a context after it has been created, so all threads can share one.
-  nonisolated(unsafe) private static let context: OpaquePointer = node_secp256k1_context()
+  private static var context: OpaquePointer { Secp256k1.context }
 
   /// The 20 bytes of the key's address on EVM chains.
   public let addressBytes: [UInt8]

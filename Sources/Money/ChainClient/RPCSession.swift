@@ -90,7 +90,7 @@ package final class RPCSession {
     var status = 0
     var answer: UnsafePointer<CChar>?
     var count = 0
-    if let reason = http_post(session, String(decoding: json, as: UTF8.self), &status, &answer, &count) {
+    if let reason = http_request(session, String(decoding: json, as: UTF8.self), &status, &answer, &count) {
       throw .unreachable(String(cString: reason))
     }
     return (status, answer.map { Data(bytes: $0, count: count) } ?? Data())

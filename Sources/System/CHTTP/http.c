@@ -78,9 +78,13 @@ http_session *http_open(const char *url, long timeout_seconds, size_t maximum_by
   return session;
 }
 
-const char *http_post(http_session *session, const char *json, long *status, const char **answer, size_t *count) {
+const char *http_request(http_session *session, const char *json, long *status, const char **answer, size_t *count) {
   session->count = 0;
-  curl.set(session->handle, CURLOPT_POSTFIELDS, json);
+  if (json == NULL) {
+    curl.set(session->handle, CURLOPT_HTTPGET, 1L);
+  } else {
+    curl.set(session->handle, CURLOPT_POSTFIELDS, json);
+  }
   CURLcode result = curl.perform(session->handle);
   if (result == CURLE_WRITE_ERROR) return "the answer is too long";
   if (result != CURLE_OK) return curl.describe(result);

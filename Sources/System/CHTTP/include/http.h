@@ -13,9 +13,9 @@ typedef struct http_session http_session;
 /* Returns NULL if libcurl cannot be loaded. With `direct`, the environment's proxy settings are ignored. */
 http_session *http_open(const char *url, long timeout_seconds, size_t maximum_bytes, bool direct);
 
-/* Posts JSON. Returns NULL, or else why there is no answer; the text never contains the URL. The answer is valid until
- * the session's next request. */
-const char *http_post(http_session *session, const char *json, long *status, const char **answer, size_t *count);
+/* Posts JSON, or with NULL gets the URL. Returns NULL, or else why there is no answer; the text never contains the URL.
+ * The answer is valid until the session's next request. */
+const char *http_request(http_session *session, const char *json, long *status, const char **answer, size_t *count);
 
 void http_close(http_session *session);
 
