@@ -20,7 +20,7 @@ func group(_ folder: String, _ targets: [Target]) -> [Target] {
 /// The program, and the three modules that the exchange is built on.
 let topLevel: [Target] = [
   // Named NodeCrypto because a module named Crypto would clash with swift-crypto's.
-  .target(name: "NodeCrypto", dependencies: ["CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto"),
+  .target(name: "NodeCrypto", dependencies: ["CAES", "CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto"),
   .target(name: "OrderBook", dependencies: ["CMemory", "Market", "NodeCrypto"]),
   .target(name: "Gossip", dependencies: ["DequeModule", "Market", "NodeCrypto", "Wire"]),
   .executableTarget(
@@ -28,7 +28,7 @@ let topLevel: [Target] = [
     dependencies: [
       "ArgumentParser", "CLibedit", "Files", "Gossip", "Hardware", "Jobs", "Logging", "Market", "NodeAPI", "NodeClient",
       "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "Settlement", "Store",
-      "Worker", "WorkerProtocol", "Workspaces", "Yams",
+      "WalletConnect", "Worker", "WorkerProtocol", "Workspaces", "Yams",
     ]),
 ]
 
@@ -50,6 +50,7 @@ let systemLibraries = group(
     .systemLibrary(name: "COpenCL"),
     .target(name: "CVersion", cSettings: commit),
     .target(name: "CHTTP"),
+    .target(name: "CAES", linkerSettings: [.linkedLibrary(":libcrypto.a")]),
     .target(name: "Files", dependencies: []),
     .target(name: "Programs", dependencies: ["CLinux"]),
   ])
@@ -93,13 +94,22 @@ let money = group(
     .target(name: "Invoicing", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
     .target(name: "EVM", dependencies: ["NodeCrypto"]),
     .target(name: "Channels", dependencies: ["EVM", "Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+    .target(name: "Lightning", dependencies: ["Market", "NodeCrypto", "Records", "Wire"]),
     .target(
       name: "Accounts",
       dependencies: [
-        "Channels", "EVM", "Gossip", "Invoicing", "Leases", "Market", "MarketData", "NodeCore", "NodeCrypto",
+        "Channels", "EVM", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "MarketData", "NodeCore",
+        "NodeCrypto",
         "Profiles", "Records", "Settlement", "Wire",
       ]),
     .target(name: "ChainClient", dependencies: ["CHTTP", "Channels", "EVM", "Market", "NodeCrypto"]),
+    .target(name: "WalletConnect", dependencies: ["Lightning", "Market", "NodeCrypto", "Records"]),
+    .target(
+      name: "LightningClient",
+      dependencies: [
+        "CHTTP", "Lightning", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOSSL", "NIOWebSocket", "NodeCrypto",
+        "WalletConnect",
+      ]),
   ])
 
 /// Leases, and the worker that runs them.
@@ -130,7 +140,8 @@ let node = group(
     .target(
       name: "Coordination",
       dependencies: [
-        "Accounts", "Channels", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook",
+        "Accounts", "Channels", "Gossip", "Leases", "Lightning", "Market", "NodeAPI", "NodeCore", "NodeCrypto",
+        "OrderBook",
         "Profiles", "Settlement", "WorkerProtocol",
       ]),
     .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
@@ -149,11 +160,12 @@ let node = group(
       name: "NodeServer",
       dependencies: [
         "Accounts", "CQREncode", "ChainClient", "Channels", "Configuration", "Coordination", "Dashboard", "EVM",
-        "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Leases", "Logging",
+        "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Leases", "Lightning",
+        "LightningClient", "Logging",
         "Market", "MarketData", "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto",
         "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records",
         "Relaying", "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying", "Transport", "UnixSignals",
-        "WorkerProtocol", "Yams",
+        "WalletConnect", "WorkerProtocol", "Yams",
       ]),
   ])
 
@@ -169,7 +181,8 @@ let simulation = group(
     .target(
       name: "LedgerSimulator",
       dependencies: [
-        "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Leases", "Market", "MarketData",
+        "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Leases", "Lightning", "Market",
+        "MarketData",
         "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records", "Settlement",
         "Simulator", "Standing", "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
@@ -232,14 +245,16 @@ let tests: [Target] = [
   .target(
     name: "FuzzTargets",
     dependencies: [
-      "Accounts", "Gossip", "Invoicing", "Leases", "Market", "NIOCore", "NodeAPI", "NodeConsole", "NodeCore",
-      "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "Transport", "Wire",
+      "Accounts", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "NIOCore", "NodeAPI", "NodeConsole",
+      "NodeCore",
+      "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "Transport", "WalletConnect", "Wire",
     ],
     path: "Tests/FuzzTargets"),
   .testTarget(
     name: "FuzzTests",
     dependencies: [
-      "Accounts", "Channels", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Market", "NodeAPI", "NodeCrypto",
+      "Accounts", "Channels", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "NodeAPI",
+      "NodeCrypto",
       "Profiles", "Records", "Relaying", "Settlement", "Wire",
     ]),
   .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestLength", "Wire"]),
@@ -254,9 +269,13 @@ let tests: [Target] = [
     name: "ChannelsTests", dependencies: ["ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses"],
     exclude: ["x402_opinion.py"]),
   .testTarget(
+    name: "LightningTests",
+    dependencies: ["Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "WalletConnect"]),
+  .testTarget(
     name: "LeasesTests",
     dependencies: [
-      "Accounts", "Channels", "EVM", "Gossip", "Invoicing", "Leases", "LedgerSimulator", "Market", "NodeCore",
+      "Accounts", "Channels", "EVM", "Gossip", "Invoicing", "Leases", "LedgerSimulator", "Lightning", "Market",
+      "NodeCore",
       "NodeCrypto", "Profiles", "Records", "Settlement", "TestLength", "Wire",
     ]),
   .testTarget(
@@ -350,6 +369,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-metrics", exact: "2.13.0"),
     .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
+    .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
     .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0"),
     .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
     .package(url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1"),
@@ -375,6 +395,7 @@ let libraries: [String: [String]] = [
   "swift-metrics": ["CoreMetrics", "Metrics"],
   "swift-nio": ["NIOCore", "NIOEmbedded", "NIOHTTP1", "NIOPosix", "NIOWebSocket"],
   "swift-nio-extras": ["NIOHTTPTypes"],
+  "swift-nio-ssl": ["NIOSSL"],
   "swift-protobuf": ["SwiftProtobuf"],
   "swift-service-lifecycle": ["ServiceLifecycle", "UnixSignals"],
   "swift-subprocess": ["Subprocess"],
@@ -398,7 +419,6 @@ let indirectDependencies: [(owner: String, name: String, version: Version, produ
   ("apple", "swift-distributed-tracing", "1.7.3", "Tracing"),
   ("apple", "swift-http-structured-headers", "1.7.0", "RawStructuredFieldValues"),
   ("apple", "swift-nio-http2", "1.46.0", "NIOHTTP2"),
-  ("apple", "swift-nio-ssl", "2.37.6", "NIOSSL"),
   ("apple", "swift-nio-transport-services", "1.28.0", "NIOTransportServices"),
   ("apple", "swift-numerics", "1.1.1", "RealModule"),
   ("apple", "swift-service-context", "1.5.1", "ServiceContextModule"),
@@ -422,7 +442,7 @@ let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
   "Simulator", "LedgerSimulator", "Standing", "Supplying", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
-  "Profiles", "WorkerCore",
+  "Profiles", "WorkerCore", "Lightning",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

@@ -1,3 +1,4 @@
+import Lightning
 import NodeCrypto
 
 /// Checks a bitcoin address, on the main network or a test network.
@@ -13,40 +14,13 @@ public enum BitcoinAddress {
 
   // MARK: SegWit: bech32 (BIP 173) and bech32m (BIP 350)
 
-  private static let networkPrefixes: Set<Substring> = ["bc", "tb", "bcrt"]
-  private static let bech32Alphabet = Array("qpzry9x8gf2tvdw0s3jn54khce6mua7l".utf8)
-  private static let bech32Generator: [UInt32] = [0x3b6a_57b2, 0x2650_8e6d, 0x1ea1_19fa, 0x3d42_33dd, 0x2a14_62b3]
-  private static let bech32Residue: UInt32 = 1
-  private static let bech32mResidue: UInt32 = 0x2bc8_30a3
-  private static let bech32ChecksumLength = 6
+  private static let networkPrefixes: Set<String> = ["bc", "tb", "bcrt"]
 
   private static func isSegWit(_ text: String) -> Bool {
-    let lowercase = text.lowercased()
-    guard text == lowercase || text == text.uppercased() else { return false }
-    guard let separator = lowercase.lastIndex(of: "1") else { return false }
-    let prefix = lowercase[..<separator]
-    guard networkPrefixes.contains(prefix) else { return false }
-    guard let values = digits(of: lowercase[separator...].dropFirst(), in: bech32Alphabet) else { return false }
-    guard values.count > bech32ChecksumLength else { return false }
-
-    let version = values[0]
-    let expandedPrefix: [UInt8] = prefix.utf8.map { $0 >> 5 } + [0] + prefix.utf8.map { $0 & 31 }
-    let expectedResidue = version == 0 ? bech32Residue : bech32mResidue
-    guard version <= 16, residue(of: expandedPrefix + values) == expectedResidue else { return false }
-    return isWitnessProgram(values.dropFirst().dropLast(bech32ChecksumLength), version: version)
-  }
-
-  /// The remainder of the checksum's polynomial over 5-bit values.
-  private static func residue(of values: [UInt8]) -> UInt32 {
-    var residue: UInt32 = 1
-    for value in values {
-      let overflow = residue >> 25
-      residue = ((residue & 0x1ff_ffff) << 5) ^ UInt32(value)
-      for (bit, term) in bech32Generator.enumerated() where (overflow >> bit) & 1 == 1 {
-        residue ^= term
-      }
-    }
-    return residue
+    guard let address = Bech32(text), networkPrefixes.contains(address.prefix), let version = address.values.first
+    else { return false }
+    guard version <= 16, address.variant == (version == 0 ? .bech32 : .bech32m) else { return false }
+    return isWitnessProgram(address.values.dropFirst(), version: version)
   }
 
   /// Whether 5-bit values encode a program of a length that the version allows, padded with at most four zero bits.

@@ -78,6 +78,16 @@ public nonisolated struct WireAccount: @unchecked Sendable {
   /// Clears the value of `sponsorship`. Subsequent reads from it will return its default value.
   public mutating func clearSponsorship() {_uniqueStorage()._sponsorship = nil}
 
+  /// ledger version 5: never stored
+  public var lightning: WireLightning {
+    get {_storage._lightning ?? WireLightning()}
+    set {_uniqueStorage()._lightning = newValue}
+  }
+  /// Returns true if `lightning` has been explicitly set.
+  public var hasLightning: Bool {_storage._lightning != nil}
+  /// Clears the value of `lightning`. Subsequent reads from it will return its default value.
+  public mutating func clearLightning() {_uniqueStorage()._lightning = nil}
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -489,7 +499,7 @@ fileprivate nonisolated let _protobuf_package = "p2pnode.v1"
 
 nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Account"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}asks\0\u{3}is_open\0\u{1}conditions\0\u{1}payments\0\u{1}groups\0\u{1}entries\0\u{1}sponsorship\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}asks\0\u{3}is_open\0\u{1}conditions\0\u{1}payments\0\u{1}groups\0\u{1}entries\0\u{1}sponsorship\0\u{1}lightning\0")
 
   fileprivate class _StorageClass {
     var _asks: Bool = false
@@ -499,6 +509,7 @@ nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._Message
     var _groups: [Data] = []
     var _entries: [WireAccountEntry] = []
     var _sponsorship: WireSponsorship? = nil
+    var _lightning: WireLightning? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -516,6 +527,7 @@ nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._Message
       _groups = source._groups
       _entries = source._entries
       _sponsorship = source._sponsorship
+      _lightning = source._lightning
     }
   }
 
@@ -541,6 +553,7 @@ nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._Message
         case 5: try { try decoder.decodeRepeatedBytesField(value: &_storage._groups) }()
         case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._entries) }()
         case 7: try { try decoder.decodeSingularMessageField(value: &_storage._sponsorship) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._lightning) }()
         default: break
         }
       }
@@ -574,6 +587,9 @@ nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._Message
       try { if let v = _storage._sponsorship {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
       } }()
+      try { if let v = _storage._lightning {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -590,6 +606,7 @@ nonisolated extension WireAccount: SwiftProtobuf.Message, SwiftProtobuf._Message
         if _storage._groups != rhs_storage._groups {return false}
         if _storage._entries != rhs_storage._entries {return false}
         if _storage._sponsorship != rhs_storage._sponsorship {return false}
+        if _storage._lightning != rhs_storage._lightning {return false}
         return true
       }
       if !storagesAreEqual {return false}

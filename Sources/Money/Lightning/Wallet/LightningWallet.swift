@@ -1,0 +1,75 @@
+/// What the owner has decided about Lightning.
+public struct LightningPolicy: Hashable, Sendable {
+  /// How much rented time is paid in advance, in milliseconds. It is topped up when half of it is used.
+  public var aheadMilliseconds: Int64 = 600_000
+  /// The most that is paid for leases in 24 hours, and the most that is refunded.
+  public var maxPerDaySatoshis: Int64 = 100_000
+  /// How far a provider's rate may be below this node's, in hundredths of a percent.
+  public var toleranceBasisPoints: Int64 = 300
+
+  /// The usual limits.
+  public init() {}
+}
+
+/// What a node knows of its owner's Lightning wallet.
+public struct LightningWallet: Hashable, Sendable {
+  /// The owner's limits.
+  public var policy: LightningPolicy
+  /// Nil while the wallet is not answering.
+  public var abilities: WalletAbilities?
+  /// The rate from the node's own source; nil while there is no recent one.
+  public var rate: BitcoinRate?
+  /// What it can spend; nil if it does not say.
+  public var balanceSatoshis: Int64?
+
+  /// A wallet that has not answered yet.
+  public init(policy: LightningPolicy) { self.policy = policy }
+
+  /// What it can do for any node; nil while it cannot be used.
+  public var terms: LightningTerms? {
+    guard let abilities, let rate else { return nil }
+    var terms = LightningTerms(network: abilities.network, rate: rate)
+    terms.canReceive = abilities.canReceive
+    terms.canPay = abilities.canPay
+    return terms
+  }
+
+  /// Why paying at a payee's rate would cost too much; nil if it would not.
+  public func objection(to theirs: BitcoinRate) -> LightningProblem? {
+    guard let rate else { return .noRate }
+    let lowest = Int128(rate.micros) * Int128(10_000 - policy.toleranceBasisPoints) / 10_000
+    return Int128(theirs.micros) < lowest ? .rate(theirs: theirs, own: rate) : nil
+  }
+}
+
+/// Why a node is not paying another by Lightning.
+public enum LightningProblem: Error, Hashable, Sendable {
+  /// The own wallet is not answering.
+  case notAnswering
+  /// The node has no recent rate of its own.
+  case noRate
+  /// The own connection is only for receiving.
+  case cannotPay
+  /// The node was restored, and has not read the wallet's history or the account yet.
+  case reconciling
+  /// The other node is not issuing invoices.
+  case notTaken
+  /// The other node's wallet is on this network.
+  case otherNetwork(BitcoinNetwork)
+  /// The other node values bitcoin too low.
+  case rate(theirs: BitcoinRate, own: BitcoinRate)
+  /// The wallet does not have this amount.
+  case balance(satoshis: Int64)
+  /// This amount would exceed the daily limit.
+  case dailyLimit(satoshis: Int64)
+  /// The provider sells only what is covered in full, which is more than the node pays ahead.
+  case wholePriceFirst
+  /// The provider would set the prepayment against time that this node has not signed for.
+  case unconfirmedTime
+  /// The wallet has reported this error.
+  case failed(String)
+  /// The outcome of a payment is overdue.
+  case undecided(PaymentHash)
+  /// The other node has not confirmed a payment that the wallet has made.
+  case unconfirmed(PaymentHash)
+}
