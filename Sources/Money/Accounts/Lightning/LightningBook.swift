@@ -1,0 +1,60 @@
+import Lightning
+import Market
+import NodeCrypto
+
+/// The payments of one account that were made by Lightning invoice.
+public struct LightningBook: Sendable {
+  /// A payment, and its direction.
+  public struct Entry: Sendable {
+    /// The payment.
+    public let signed: SignedPayment
+    /// Whether this node is the payee.
+    public let isIncoming: Bool
+  }
+
+  /// For look-up, or to be sorted.
+  public private(set) var entries: [PaymentHash: Entry] = [:]
+  /// This node's payments that the other has not confirmed. Its wallet has made them, so even a declined one is paid.
+  private(set) var unconfirmed: [PaymentHash: SignedPayment] = [:]
+  private var received: Int128 = 0
+  private var paid: Int128 = 0
+
+  /// What both have signed as received, in micro-units.
+  public var receivedMicros: Int64 { Int64(jsonClamping: received) }
+  /// What both have signed as paid, in micro-units.
+  public var paidMicros: Int64 { Int64(jsonClamping: paid) }
+  var netReceivedMicros: Int64 { Int64(jsonClamping: received - paid) }
+
+  /// The part of ``unconfirmed`` that the balances leave out.
+  var declinedMicros: Int64 { unconfirmed.values.filter { $0.state == .declined }.sum(\.payment.micros) }
+
+  func isAgreed(_ hash: PaymentHash) -> Bool { entries[hash]?.signed.state == .agreed }
+
+  /// What this node has paid from a moment on.
+  ///
+  /// - Complexity: O(entries).
+  func payments(since time: Timestamp) -> [Payment] {
+    entries.values.filter { !$0.isIncoming && $0.signed.payment.time >= time }.map(\.signed.payment)
+  }
+
+  /// What this node has paid for leases from a moment on, less the refunds that it has confirmed, in micro-units.
+  ///
+  /// - Complexity: O(entries).
+  func netPaidMicros(since time: Timestamp) -> Int64 {
+    entries.values.filter { $0.signed.payment.time >= time }.sum { entry in
+      let payment = entry.signed.payment
+      guard entry.isIncoming else { return payment.kind == .payment ? payment.micros : 0 }
+      return payment.kind == .refund && entry.signed.state == .agreed ? -payment.micros : 0
+    }
+  }
+
+  mutating func post(_ signed: SignedPayment, isIncoming: Bool) {
+    guard let hash = signed.payment.paymentHash, !isAgreed(hash) else { return }
+    // The other node knows the hashes of its own invoices, and must not displace what this one has paid.
+    guard unconfirmed[hash] == nil || !isIncoming else { return }
+    entries[hash] = Entry(signed: signed, isIncoming: isIncoming)
+    unconfirmed[hash] = isIncoming || signed.state == .agreed ? nil : signed
+    guard signed.state == .agreed else { return }
+    if isIncoming { received += Int128(signed.payment.micros) } else { paid += Int128(signed.payment.micros) }
+  }
+}
