@@ -146,7 +146,7 @@ actor LightRenter {
         let answers = try? await link.answers(.load, of: trade)
         handle(.lease(.looked(trade, answers: answers == true)))
       }
-    case .write, .lease, .sold, .publish, .wakeWallet, .limits: break
+    case .write, .lease, .sold, .publish, .wakeWallet, .callWallet, .limits: break
     }
   }
 }

@@ -10,9 +10,11 @@ public enum LedgerVersion: UInt32, Comparable, CaseIterable, Sendable {
   case returnedAdvances = 3
   /// An account's messages can also ask a provider to pay a renter's gas.
   case sponsorship = 4
+  /// An account's messages can also ask for Lightning invoices, and carry them.
+  case lightning = 5
 
   /// The version of this software.
-  public static let current = LedgerVersion.sponsorship
+  public static let current = LedgerVersion.lightning
 
   /// The version to use with a node that has announced this number.
   public init(announced number: UInt32) { self = LedgerVersion(rawValue: number) ?? .current }

@@ -121,7 +121,8 @@ public struct Backoff: Hashable, Sendable {
   /// From five seconds to five minutes.
   public init() {}
 
-  func milliseconds(afterAttempts count: Int) -> Int64 {
+  /// The wait after so many attempts, in milliseconds.
+  public func milliseconds(afterAttempts count: Int) -> Int64 {
     min(firstMilliseconds << Int64(min(count, 16)), longestMilliseconds)
   }
 }

@@ -19,6 +19,8 @@ public struct ProfileTerms: Hashable, Sendable {
     case connectsLeases
   }
 
+  /// The bit after those of ``PaymentKind``. Released nodes skip it, whereas they would refuse a new field.
+  private static let lightningBit: UInt32 = 1 << 5
   /// The allowed credit in micro-units: what every JSON reader takes exactly.
   public static let credits: ClosedRange<Int64> = 0...(1 << 53)
   /// The longest time for which files are promised to be kept, in milliseconds. A node forgets a lease after a week.
@@ -34,6 +36,8 @@ public struct ProfileTerms: Hashable, Sendable {
   public var paymentKinds: Set<PaymentKind>
   /// The deposits that it takes as cover; nil if it takes none.
   public var deposits: ChannelTerms?
+  /// Whether it issues Lightning invoices to renters that ask for them.
+  public var takesLightning = false
   /// How it resells its renters' hours; nil if it does not.
   public var resale: ResaleTerms?
   /// How its leases differ from containers on one machine.
@@ -54,6 +58,7 @@ public struct ProfileTerms: Hashable, Sendable {
     creditMicros = try Field.number(wire.creditMicros, "credit_micros", Self.credits)
     earlyEnd = UInt8(exactly: wire.earlyEnd).flatMap(EarlyEndTerm.init)
     paymentKinds = Set(bits: wire.paymentKinds)
+    takesLightning = wire.paymentKinds & Self.lightningBit != 0
     traits = Set(bits: wire.traits)
     if wire.unattendedKeepMs > 0 {
       unattendedKeepMilliseconds = min(Int64(clamping: wire.unattendedKeepMs), Self.longestKeepMilliseconds)
@@ -67,7 +72,7 @@ public struct ProfileTerms: Hashable, Sendable {
     wire.requiresCover = requiresCover
     wire.creditMicros = UInt64(clamping: creditMicros)
     wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
-    wire.paymentKinds = paymentKinds.bits
+    wire.paymentKinds = paymentKinds.bits | (takesLightning ? Self.lightningBit : 0)
     wire.traits = traits.bits
     wire.unattendedKeepMs = UInt64(clamping: unattendedKeepMilliseconds ?? 0)
     if let deposits { wire.deposits = deposits.wire }

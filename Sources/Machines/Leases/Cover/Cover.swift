@@ -55,4 +55,6 @@ public struct Booking: Hashable, Sendable {
   public let earlyMicros: Int64
   /// The value of the time for which the lease kept GPUs off the market without being billed.
   public let heldMicros: Int64
+  /// Whether it lapses unless it is covered in full.
+  public let awaitsCover: Bool
 }

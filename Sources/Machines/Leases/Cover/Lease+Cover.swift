@@ -93,7 +93,8 @@ extension Lease {
       sale: sale, phase: isClosed ? .closed : now < dueTime(rules) ? .future : .due, stopTime: stopTime,
       meteredUntil: meteredUntil, wantsEarlyEntry: notes.entered == nil && now < sale.terms.start && !record.hasEnd,
       earlyMicros: notes.entered.map { sale.micros(from: $0, to: earlyEnd) } ?? 0,
-      heldMicros: sale.micros(gpuSeconds: waitedGPUSeconds(now: now) + unbilledGPUSeconds(rules, now: now)))
+      heldMicros: sale.micros(gpuSeconds: waitedGPUSeconds(now: now) + unbilledGPUSeconds(rules, now: now)),
+      awaitsCover: notes.uncovered != nil)
   }
 
   /// An uncovered booking keeps others from buying its hours. That counts as if its GPUs were held for as long.

@@ -11,6 +11,8 @@ struct Commitments: Sendable {
     var billedMicros: Int64 = 0
     var readingTime = Timestamp.zero
     var isCovered = false
+    /// Whether it has ever been about to lapse for lack of cover.
+    var hasAwaitedCover = false
     /// The value of the hours that would be lost if the lease had to be ended now.
     var exitMicros: Int64
     /// What the lease was last told.
@@ -86,7 +88,16 @@ struct Commitments: Sendable {
 
   /// Sets money aside for as many leases as `funds` cover, the earliest first. A covered lease stays covered unless the
   /// funds have shrunk.
-  mutating func reserve(from funds: Int128, now: Timestamp) {
+  ///
+  /// - Parameter horizon: for a renter that pays a few minutes ahead. Setting those aside for one lease would pause the
+  ///   others, so only bookings that start after this time, and would lapse, get money of their own.
+  mutating func reserve(from funds: Int128, poolingUntil horizon: Timestamp?, now: Timestamp) {
+    func isPooled(_ item: Item) -> Bool { horizon.map { item.booking.sale.terms.start <= $0 } ?? false }
+    if horizon != nil, reserved > 0 {
+      for (trade, item) in items where item.isActive && item.isCovered {
+        if isPooled(item) || !item.hasAwaitedCover { setCovered(trade, false) }
+      }
+    }
     if reserved > max(0, funds) {
       for trade in items.filter({ $0.value.isActive && $0.value.isCovered }).keys { setCovered(trade, false) }
     }
@@ -103,7 +114,7 @@ struct Commitments: Sendable {
     }
     for item in ordered {
       let needed = item.remaining - item.cost(until: now, now: now)
-      if needed <= spare {
+      if needed <= spare, horizon == nil || (item.hasAwaitedCover && !isPooled(item)) {
         spare -= needed
         setCovered(item.booking.sale.trade, true)
       } else if item.booking.phase == .future {

@@ -46,6 +46,12 @@ struct CreditCore: Sendable {
     return renter.status(policy, budget: budgetLeft + renter.share)
   }
 
+  /// Whether a renter can buy more than it has covered, once it has paid ahead by Lightning.
+  func sellsAsPaid(to node: NodeID) -> Bool {
+    let renter = renters[node] ?? Renter(keys: [node])
+    return renter.mayPayAsItGoes(policy, budget: budgetLeft + renter.share)
+  }
+
   /// What is left of a renter's credit and advance payments, which is negative beyond its limit, and its deposits.
   func spareFunds(of node: NodeID) -> (creditMicros: Int64, depositMicros: Int64) {
     let renter = renters[node] ?? Renter(keys: [node])
@@ -70,6 +76,7 @@ struct CreditCore: Sendable {
       renters[node]?.commitments.items[sale.trade]
       ?? Commitments.Item(booking: booking, exitMicros: sale.micros(from: .zero, to: .zero + exit))
     item.booking = booking
+    if booking.awaitsCover { item.hasAwaitedCover = true }
     renters[node, default: Renter(keys: [node])].commitments.set(sale.trade, to: item)
     owners[sale.trade] = node
     if !item.isActive { expiries.set(sale.trade, to: booking.stopTime + MoneyPolicy.strangerMemoryMilliseconds) }

@@ -1,3 +1,4 @@
+import Lightning
 import NodeCrypto
 
 /// What the credit rules need to know of an account, in micro-units.
@@ -10,6 +11,10 @@ struct Funds: Sendable {
   var deposit: Int128 = 0
   /// Whether it has ever used a payment channel.
   var hasChannel = false
+  /// Whether it has paid ahead by Lightning.
+  var hasPrepaid = false
+  /// Whether it tops its funds up for all of its leases together.
+  var topsUp = false
   /// What it has paid, less refunds.
   var paid: Int128 = 0
   /// The part of that which went to leases.
@@ -31,6 +36,16 @@ struct Funds: Sendable {
     debt = Int128(journal.creditGiven)
     paid = Int128(max(0, agreed.received - agreed.paid))
     paidForLeases = min(paid, Int128(agreed.sold))
+  }
+
+  /// Counts a refund as soon as it may have left the wallet, or a renter could keep its cover by not signing for it.
+  mutating func countLightning(in account: Account) {
+    let refunded = Int128(account.unconfirmedLightningMicros)
+    debt += refunded
+    paid = max(0, paid - refunded)
+    paidForLeases = min(paid, paidForLeases)
+    hasPrepaid = debt < 0 && Int128(account.journal.lightning.netReceivedMicros) > refunded
+    topsUp = hasPrepaid || account.lightning.heard?.terms?.canPay == true
   }
 
   /// Leaves out the money that this node only passes on. A renter could get it back under another key, so it earns no credit.

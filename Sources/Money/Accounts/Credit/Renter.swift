@@ -47,8 +47,14 @@ struct Renter: Sendable {
     return (policy.isKnown(funds.keys) ? limit : min(limit, affordable)) - funds.debt - unearnedEarlyEntry
   }
 
+  /// Whether a prepayment lets it buy more than that covers. The hours that it could leave unpaid come out of the budget.
+  func mayPayAsItGoes(_ policy: MoneyPolicy, budget: Int128) -> Bool {
+    policy.admits(funds.keys) && (policy.isKnown(funds.keys) || budget > unpaidHours(withExits: false))
+  }
+
   private func admission(_ policy: MoneyPolicy, budget: Int128) -> SalesTerms.Admission {
     guard policy.admits(funds.keys) else { return .refused }
+    if funds.hasPrepaid, mayPayAsItGoes(policy, budget: budget) { return .onCredit }
     let fullCredit = policy.isKnown(funds.keys) ? policy.knownMicros : policy.strangerMicros
     return fullCredit > 0 && limit(policy, budget: budget) >= fullCredit ? .onCredit : .coveredOnly
   }
@@ -88,7 +94,9 @@ struct Renter: Sendable {
     let wasRequiredInFull = isRequiredInFull
     isRequiredInFull = admission(policy, budget: budget) == .coveredOnly
     var limit = limit(policy, budget: budget)
-    commitments.reserve(from: limit - owed, now: now)
+    let isPooled = funds.topsUp && !isRequiredInFull && limit - owed < commitments.reserved + commitments.unreserved
+    let pooledUntil = isPooled ? now + policy.rules.immediateMilliseconds : nil
+    commitments.reserve(from: limit - owed, poolingUntil: pooledUntil, now: now)
     if !isKnown {
       // What ending its uncovered leases would lose comes out of the budget before any more credit does.
       let promised = min(limit, owed + commitments.reserved)

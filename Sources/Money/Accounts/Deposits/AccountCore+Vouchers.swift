@@ -67,7 +67,7 @@ extension AccountCore {
     account.add(.voucher(voucher.signed(by: identity, network: network)), isOwn: true)
   }
 
-  /// What this node owes by both nodes' signatures, less the payments by hand that are on their way.
+  /// What this node owes by both nodes' signatures, less the payments that are on their way.
   func payableDebt(in account: Account) -> Int64 { payableDebt(in: account, advanceMicros: 0) }
 
   private func payableDebt(in account: Account, advanceMicros: Int64) -> Int64 {
@@ -78,7 +78,8 @@ extension AccountCore {
     let held = Advances.received(in: journal).inChannelsMicros
     // Readings that the other node has yet to sign have used up part of what it has paid ahead.
     let used = min(journal.claimed.sold, max(0, agreed.received - agreed.sold - agreed.receivable))
-    let owed = advanceMicros - agreed.net - journal.claimed.paid - held - used
+    let onItsWay = journal.claimed.paid + account.reservedMicros
+    let owed = advanceMicros - agreed.net - onItsWay - held - used
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
     // Claimed hours are charged ahead, so the wallet may have collected for some that were later lost and credited.
     let collected = journal.channels.receivedMicros - held
@@ -86,7 +87,7 @@ extension AccountCore {
     let overcollected = max(0, collected - billed)
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
-    let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - journal.claimed.paid
+    let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - onItsWay
     return max(0, min(owed - needed, incurred + overcollected + advanceMicros))
   }
 
@@ -125,13 +126,18 @@ extension AccountCore {
   }
 
   /// What channels that were opened after a restore may still pay.
+  func allowanceOfNewChannels(in account: Account) -> Int64 {
+    unpaidSinceRestoreMicros(in: account).map { max(0, $0 + advanceMicros(in: account)) } ?? .max
+  }
+
+  /// What the wallets may still pay after a restore; negative if they have paid ahead, and nil without a limit.
   ///
   /// A provider can return a restored node's leases and keep the payments for them. So new money pays only for recent
   /// leases, including the advances for unattended ones, and an older debt is left to the owner.
   ///
   /// - Complexity: O(the account's entries) after a restore.
-  func allowanceOfNewChannels(in account: Account) -> Int64 {
-    guard let restore, account.recovery.stage != .accepted else { return .max }
+  func unpaidSinceRestoreMicros(in account: Account) -> Int64? {
+    guard let restore, account.recovery.stage != .accepted else { return nil }
     let journal = account.journal
     let recent = journal.charges.values.filter { $0.sale.terms.end > restore.time - Self.restoreMarginMilliseconds }
     let rent = recent.filter { !journal.isSold($0) }.sum(\.agreedMicros)
@@ -141,8 +147,8 @@ extension AccountCore {
     let postings = journal.claimPostings.values.map(\.statement).filter { posting in
       !journal.isIncoming(posting) && posting.time > restore.time - Self.restoreMarginMilliseconds
     }
-    let recentMicros = rent + advanceMicros(in: account) + creditedHours + postings.sum(\.micros)
-    return max(0, recentMicros - channels.sum(\.spentMicros))
+    let recentMicros = rent + creditedHours + postings.sum(\.micros)
+    return recentMicros - channels.sum(\.spentMicros) - journal.lightning.netPaidMicros(since: restore.time)
   }
 
   // MARK: What is taken from the other node

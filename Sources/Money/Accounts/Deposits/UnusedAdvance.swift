@@ -58,7 +58,9 @@ extension LedgerCore {
     let journal = account.journal
     let isProvider = own == .provider
     let advances = isProvider ? Advances.received(in: journal) : accounts.paidAdvances(in: account)
-    guard advances.outsideChannelsMicros > 0 else { return nil }
+    let outside = advances.outsideChannelsMicros
+    let micros = outside - accounts.selfReturningMicros(ofAdvance: outside, in: account, as: own)
+    guard micros > 0 else { return nil }
     let leases = journal.charges.values.filter { $0.isLease && journal.isSold($0) == isProvider }
     guard let last = leases.max(by: { ($0.stopTime, $0.sale.trade) < ($1.stopTime, $1.sale.trade) }) else { return nil }
     let isForNextLease = journal.payments.values.contains { signed in
@@ -68,7 +70,7 @@ extension LedgerCore {
     }
     guard !isForNextLease else { return nil }
     return UnusedAdvance(
-      node: account.node, own: own, micros: advances.outsideChannelsMicros, outcome: .owed(after: last.sale.trade),
+      node: account.node, own: own, micros: micros, outcome: .owed(after: last.sale.trade),
       time: last.stopTime)
   }
 }

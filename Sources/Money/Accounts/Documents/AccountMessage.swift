@@ -1,4 +1,5 @@
 import Channels
+import Lightning
 import NodeCrypto
 import Records
 import Settlement
@@ -16,8 +17,9 @@ public struct AccountMessage: Sendable {
   private(set) var entries: [Digest: AccountEntry] = [:]
   /// The hashes of the groups of all the sender's entries.
   var groups: Set<Digest> = []
-  /// It is not part of the record.
+  /// This and the next are not part of the record.
   var sponsorship = Sponsorship()
+  var lightning = LightningMessage()
   /// Of a received message: what is wrong with each entry that was left out.
   private(set) var unreadableEntries: [DocumentError] = []
 
@@ -47,6 +49,7 @@ extension AccountMessage: WireCoded {
     for entry in sortedEntries { entry.append(to: &wire) }
     wire.groups = groups.sorted().map { .init($0.bytes) }
     if sponsorship != Sponsorship() { wire.sponsorship = sponsorship.wire }
+    if lightning != LightningMessage() { wire.lightning = lightning.wire }
     return wire
   }
 
@@ -62,6 +65,7 @@ extension AccountMessage: WireCoded {
     for part in wire.entries { add(try AccountEntry(wire: part)) }
     for hash in wire.groups { groups.insert(try Field.identifier(hash, "groups")) }
     sponsorship = try Sponsorship(wire: wire.sponsorship)
+    lightning = try LightningMessage(wire: wire.lightning)
     guard groups.count <= 256, self.wire == wire else {
       throw .field("a list", value: "out of order or too long", allowed: "ascending, each element once")
     }

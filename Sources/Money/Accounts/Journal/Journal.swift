@@ -46,6 +46,10 @@ public struct Journal: Sendable {
   private(set) var version = 0
   /// The payment channels in both directions.
   public internal(set) var channels = ChannelBook()
+  /// The payments by Lightning invoice.
+  public private(set) var lightning = LightningBook()
+  /// This node's leases with the other node that are not over.
+  private(set) var openPurchases: Set<TradeID> = []
   /// How the other node has behaved.
   public private(set) var conduct = Conduct()
 
@@ -62,6 +66,7 @@ public struct Journal: Sendable {
   private(set) var creditPauses = CreditPauses()
 
   private var agreedTotals = RunningTotals()
+  private var refundTotals = RunningTotals()
   private var claimedTotals = RunningTotals()
   private var bookedTotal: Int128 = 0
   private var soldAheadTotal: Int128 = 0
@@ -80,7 +85,9 @@ public struct Journal: Sendable {
   /// What both have signed.
   public var agreed: Balance { agreedTotals.balance(addingReceived: channels.received, paid: channels.paid) }
   /// The payments by hand that this node has confirmed, in micro-units.
-  var receivedByHand: Int64 { agreedTotals.balance().received }
+  var receivedByHand: Int64 { agreedTotals.balance().received - lightning.receivedMicros }
+  /// The refunds among the agreed payments.
+  var refunds: Balance { refundTotals.balance() }
   /// What only one has signed, without the claims that are settled or waived.
   public var claimed: Balance { claimedTotals.balance() }
   /// What this node's open leases with the other node will still cost it.
@@ -182,10 +189,11 @@ public struct Journal: Sendable {
     guard signed.state != .claimed || presentKeys.contains(payment.answerer) else { return }
     if let earlier = payments[key] {
       guard earlier < signed else { return }
-      apply(posting(of: earlier), sign: -1)
+      apply(earlier, sign: -1)
     }
     payments[key] = signed
-    apply(posting(of: signed), sign: 1)
+    lightning.post(signed, isIncoming: isIncoming(payment))
+    apply(signed, sign: 1)
     let isCorrection = payment.kind == .correction && signed.state == .agreed
     guard isCorrection || corrections[key] != nil else { return }
     corrections[key] = isCorrection ? payment : nil
@@ -220,8 +228,13 @@ public struct Journal: Sendable {
     return Posting(column: .corrected, isAgreed: isAgreed, micros: micros)
   }
 
-  private mutating func apply(_ posting: Posting?, sign: Int64) {
-    guard let posting else { return }
+  private mutating func apply(_ signed: SignedPayment, sign: Int64) {
+    guard let posting = posting(of: signed) else { return }
+    apply(posting, sign: sign)
+    if posting.isAgreed, signed.payment.kind == .refund { refundTotals.add(sign * posting.micros, to: posting.column) }
+  }
+
+  private mutating func apply(_ posting: Posting, sign: Int64) {
     if posting.isAgreed {
       agreedTotals.add(sign * posting.micros, to: posting.column)
     } else {
@@ -241,6 +254,7 @@ public struct Journal: Sendable {
       let remaining =
         Int128(sign) * Int128(max(0, charge.sale.terms.total.micros - charge.billedMicros - (withheld ?? 0)))
       if isSold { soldAheadTotal += remaining } else { bookedTotal += remaining }
+      if !isSold, sign > 0 { openPurchases.insert(charge.sale.trade) } else { openPurchases.remove(charge.sale.trade) }
       if charge.record.isPaused, charge.record.reading?.pause?.reason == .credit {
         if isSold { creditPauses.sold += Int(sign) } else { creditPauses.bought += Int(sign) }
       }

@@ -30,9 +30,11 @@ public struct UnfinishedBusiness: Sendable {
   /// Whether this node was restored and still waits for claims that its profile lists. A new key has no such profile, so
   /// it could promise the same hours or earnings again.
   public let lacksClaims: Bool
+  /// Whether a Lightning payment may be under way.
+  public let isPaying: Bool
 
   /// Whether the key can be replaced without losing anything.
-  public var isEmpty: Bool { leases.isEmpty && payments.isEmpty && claims.isEmpty && !lacksClaims }
+  public var isEmpty: Bool { leases.isEmpty && payments.isEmpty && claims.isEmpty && !lacksClaims && !isPaying }
 }
 
 extension LedgerCore {
@@ -75,6 +77,6 @@ extension LedgerCore {
     }
     return UnfinishedBusiness(
       leases: open + unconfirmed.sorted(), payments: payments, claims: claims.map(\.id),
-      lacksClaims: !accounts.hasAllClaims(now: now))
+      lacksClaims: !accounts.hasAllClaims(now: now), isPaying: !accounts.pendingInvoices.isEmpty)
   }
 }

@@ -1,5 +1,6 @@
 import Gossip
 import Leases
+import Lightning
 import Market
 import NodeCrypto
 import Records
@@ -63,7 +64,12 @@ public struct LedgerCore: Sendable {
     accounts.restore = stored.restore
     accounts.wallets.statuses = stored.channels
     accounts.registry.notes = stored.claimNotes
+    accounts.lightning.history.readAfter = stored.historyReadAfter
     accounts.load(stored.accounts, now: now)
+    for open in stored.openInvoices.sorted(by: { $0.deadline < $1.deadline }) {
+      accounts.ensureAccount(with: open.node)
+      accounts.accounts[open.node]?.lightning.load(open)
+    }
     let inFeeds = Set(trades.map(\.sale.trade))
     let recovered = stored.accounts.flatMap(\.sortedEntries).compactMap(\.charge)
     startingTrades = trades + recovered.filter { !inFeeds.contains($0.sale.trade) }.map { ($0.sale, $0.receipt) }
@@ -133,6 +139,8 @@ public struct LedgerCore: Sendable {
       post(.wallet(report), now: now, into: &effects)
     case .walletsClosed:
       accounts.wallets.reports = [:]
+    case .lightning(let event):
+      post(.lightning(event), now: now, into: &effects)
     case .restored:
       let backupTime = min(accounts.latestKnownTime, accounts.restore?.backupTime ?? now)
       let restore = Restore(time: now, backupTime: backupTime)
@@ -156,6 +164,7 @@ public struct LedgerCore: Sendable {
   /// The nodes with which this one has to be connected, the most important first.
   public var wantedPeers: [NodeID] {
     let parties = Set(leases.counterparties).union(ungreeted.keys).union(accounts.wallets.awaitedProviders)
+      .union(accounts.lightning.awaited)
     return parties.sorted() + leases.uninformed + accounts.callees + accounts.claimCreditors
   }
 
@@ -249,6 +258,7 @@ public struct LedgerCore: Sendable {
       case .refuse(let node, let error): effects.append(.refuse(node, error))
       case .limits(let limits): effects.append(.limits(limits))
       case .wakeWallet: effects.append(.wakeWallet)
+      case .callWallet(let call): effects.append(.callWallet(call))
       case .claimChanged(let id): claims.append(id)
       case .recovered(let charge): recovered.append(charge)
       case .termStated(let term, let node): events.append(.termStated(term, by: node))

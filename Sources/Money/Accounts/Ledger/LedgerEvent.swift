@@ -1,6 +1,7 @@
 import Channels
 import Gossip
 import Leases
+import Lightning
 import Market
 import NodeCore
 import NodeCrypto
@@ -48,6 +49,8 @@ public enum LedgerEvent: Sendable {
   case wallet(WalletReport)
   /// The wallets have stopped, because the chain in the settings has changed.
   case walletsClosed
+  /// Something has happened to the Lightning wallet, or to what it has to pay.
+  case lightning(LightningEvent)
   /// The store has turned out to be a backup, a copy or empty.
   case restored
   /// ``LedgerCore/nextWake`` has come.
@@ -74,6 +77,8 @@ public enum LedgerEffect: Sendable {
   case publish(BrokenLease)
   /// A renter has announced a deposit, or a claim has made a payment due. Have the wallet run a round.
   case wakeWallet
+  /// Ask the Lightning wallet, and report its answer or its silence by ``LightningEvent/answered(_:_:)``.
+  case callWallet(LightningCall)
   /// Trade within these limits.
   case limits(CreditLimits)
 }

@@ -1,6 +1,7 @@
 import Channels
 import Gossip
 import Leases
+import Lightning
 import Market
 import NodeCrypto
 import Profiles
@@ -27,6 +28,10 @@ public struct StoredRow: Hashable, Sendable {
     case channel
     /// A provider's notes about a claim, by the claim.
     case claimNotes
+    /// An `OpenInvoice`, by its payment hash.
+    case openInvoice
+    /// A note of the restore after which the Lightning wallet's history has been read.
+    case lightningHistory
   }
 
   /// What it holds.
@@ -63,6 +68,14 @@ public struct StoredRow: Hashable, Sendable {
 
   init(_ status: ChannelStatus) { self.init(.channel, key: status.id.bytes, bytes: status.encoded()) }
 
+  init(_ open: OpenInvoice) { self.init(.openInvoice, key: open.hash.bytes, bytes: open.encoded()) }
+
+  init(historyReadAfter restore: Restore) {
+    var note = WireLedgerNote()
+    note.timeMs = restore.time.wire
+    self.init(.lightningHistory, key: [0], bytes: note.encoded())
+  }
+
   init(_ bid: OrderID, purpose: BidExtension) {
     var note = WireLedgerNote()
     note.timeMs = purpose.expiry.wire
@@ -88,6 +101,8 @@ struct StoredLedger {
   private(set) var extensions: [OrderID: BidExtension] = [:]
   private(set) var channels: [ChannelID: ChannelStatus] = [:]
   private(set) var claimNotes: [ClaimID: ClaimNotes] = [:]
+  private(set) var openInvoices: [OpenInvoice] = []
+  private(set) var historyReadAfter: Timestamp?
   private var indexedProfiles: [TradeID: [(index: UInt8, signed: SignedProfile)]] = [:]
   /// Why rows could not be read.
   private(set) var faults: [DocumentError] = []
@@ -133,6 +148,10 @@ struct StoredLedger {
       channels[status.id] = status
     case .claimNotes:
       claimNotes[try Field.identifier(row.key, "claim")] = try ClaimNotes(decoding: bytes)
+    case .openInvoice:
+      openInvoices.append(try OpenInvoice(decoding: bytes))
+    case .lightningHistory:
+      historyReadAfter = try Field.time(WireLedgerNote(canonical: bytes).timeMs)
     case .extendingBid:
       let note = try WireLedgerNote(canonical: bytes)
       let lease: TradeID? = note.lease.isEmpty ? nil : try Field.identifier(note.lease, "lease")

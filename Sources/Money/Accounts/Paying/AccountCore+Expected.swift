@@ -51,7 +51,7 @@ extension AccountCore {
   public func possibleDuplicate(of payment: Payment) -> Payment? {
     let confirmed = journal(of: payment.payer).payments.values.filter { $0.state == .agreed }.map(\.payment)
     let similar = confirmed.filter { other in
-      isMoneyToThisNode(other) && other.hasAboutTheSameWorth(as: payment)
+      isMoneyToThisNode(other) && other.paymentHash == nil && other.hasAboutTheSameWorth(as: payment)
         && abs(other.time - payment.time) <= Self.paymentAgeMilliseconds
     }
     return similar.max { ($0.time, $0.key) < ($1.time, $1.key) }
@@ -75,6 +75,7 @@ extension AccountCore {
     for (payer, account) in accounts {
       let time = times.time(of: payer, account.journal) ?? now
       for (key, stored) in account.journal.payments where isMoneyToThisNode(stored.payment) {
+        guard stored.payment.paymentHash == nil else { continue }
         // A confirmation uses up its transfer as soon as it is signed, before the journal counts it.
         guard let signed = account.record[key]?.payment, signed.state == .agreed else { continue }
         credits.append(

@@ -80,7 +80,8 @@ extension AccountCore {
     let node = presentKey(of: payee)
     let journal = journal(of: node)
     let payout = payoutsByHand.first { $0.node == node }
-    let owed = payout?.micros ?? -journal.agreed.net - journal.claimed.paid
+    let onItsWay = journal.claimed.paid + (accounts[node]?.reservedMicros ?? 0)
+    let owed = payout?.micros ?? -journal.agreed.net - onItsWay
     return claims.openClaims(with: node).compactMap { payableMicros(for: $0, now: now) }.reduce(owed, max)
   }
 

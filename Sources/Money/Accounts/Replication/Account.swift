@@ -1,3 +1,4 @@
+import Lightning
 import Market
 import NodeCrypto
 import Records
@@ -33,6 +34,7 @@ struct Account: Sendable {
   /// How much of the other node's deposits counted as cover when its credit was last reviewed, in micro-units.
   var coverMicros: Int64 = 0
   var heardSponsorship: HeardSponsorship?
+  var lightning = LightningLink()
   /// The leases from the other node that run unattended, with what each costs if it runs to its end. A restart forgets
   /// them until their next reading.
   var unattendedLeases: [TradeID: (end: Timestamp, micros: Int64)] = [:]
@@ -43,6 +45,7 @@ struct Account: Sendable {
 
   private(set) var replica = Replica(AccountRecord())
   private var unwritten: [Digest: AccountEntry] = [:]
+  private var unwrittenRows: [StoredRow] = []
   private var writing: [(revision: Int, entries: [AccountEntry])] = []
   private var hasUnwrittenConditions = false
 
@@ -67,7 +70,9 @@ struct Account: Sendable {
     let hasOwnClaim = record.waitingPayments.values.contains { journal.ownKeys.contains($0.author) }
     let hasDeposit =
       record.receiptCount > 0 || record.channels.values.contains { $0.salt.hasRenter(among: journal.ownKeys) }
-    return record.chargeCount == 0 && !record.hasAgreedPayment && !hasOwnClaim && !isWanted && !hasDeposit && !hasClaims
+    let wishesToPay = isWanted || !lightning.payer.isEmpty
+    return record.chargeCount == 0 && !record.hasAgreedPayment && !hasOwnClaim && !wishesToPay && !hasDeposit
+      && !hasClaims
   }
 
   // MARK: Changes
@@ -117,6 +122,13 @@ struct Account: Sendable {
     hasUnwrittenConditions = hasUnwrittenConditions || isNew
   }
 
+  /// Writes a row that is private to this node along with the account.
+  mutating func store(_ row: StoredRow) {
+    open()
+    unwrittenRows.append(row)
+    replica.setNeedsWrite()
+  }
+
   // MARK: The disk
 
   /// The rows to write now; nil when there are none.
@@ -133,6 +145,7 @@ struct Account: Sendable {
       message.conditions = record.conditions
       rows.append(StoredRow(.account, key: conditionsKey(own: own), bytes: message.encoded()))
     }
+    rows += exchange(&unwrittenRows, with: [])
     unwritten = [:]
     hasUnwrittenConditions = false
     writing.append((revision, entries))
@@ -152,7 +165,8 @@ struct Account: Sendable {
   /// The deletion of all of the account's rows.
   func deletion(own: NodeID) -> [StoredRow] {
     let keys = record.entries.map(\.key.bytes) + [conditionsKey(own: own)]
-    return keys.map { StoredRow(.account, key: $0, bytes: nil) }
+    let invoice = lightning.payee.issued.map { [StoredRow(.openInvoice, key: $0.hash.bytes, bytes: nil)] } ?? []
+    return keys.map { StoredRow(.account, key: $0, bytes: nil) } + invoice
   }
 
   private func conditionsKey(own: NodeID) -> [UInt8] {

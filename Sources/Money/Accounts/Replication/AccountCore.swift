@@ -1,4 +1,5 @@
 import Leases
+import Lightning
 import Market
 import NodeCrypto
 import Records
@@ -32,6 +33,7 @@ public struct AccountCore: Sendable {
   var registry = Registry()
   var credit = CreditCore()
   var wallets = WalletFacts()
+  var lightning = LightningFacts()
   var restore: Restore?
   /// Whether the own feed lacks its beginning, and with it the oldest trades.
   var isFeedPartial = false
@@ -89,6 +91,7 @@ public struct AccountCore: Sendable {
       use(node, now: now, into: &effects)
       receive(message, from: node, now: now, into: &effects)
       hear(message.sponsorship, from: node, now: now, into: &effects)
+      hear(message.lightning, from: node, now: now, into: &effects)
       proceed(node, now: now, into: &effects)
     case .met(let node, let version):
       versions[node] = version
@@ -99,7 +102,10 @@ public struct AccountCore: Sendable {
       handOver(from: old, to: presentKey(of: new), now: now, into: &effects)
     case .wallet(let report):
       take(report, now: now, into: &effects)
+    case .lightning(let event):
+      handle(event, now: now, into: &effects)
     case .timer:
+      readHistory(now: now, into: &effects)
       credit.expire(now: now, into: &effects)
       // The accounts that have waited longest get the free calls.
       for (_, node) in accounts.values.map({ ($0.nextCall, $0.node) }).sorted(by: <) {
@@ -122,7 +128,10 @@ public struct AccountCore: Sendable {
     if hasDeposit || (!changedClaims.isEmpty && accounts[node].map(payableDebt) ?? 0 > 0) {
       effects.append(.wakeWallet)
     }
-    if !entries.isEmpty { reviewCredit(of: node, now: now, into: &effects) }
+    // A refund that is about to be paid no longer covers anything.
+    if !entries.isEmpty || accounts[node]?.lightning.payer.isEmpty == false {
+      reviewCredit(of: node, now: now, into: &effects)
+    }
     proceed(node, now: now, into: &effects)
     // A payment may be what a claim has waited for.
     if accounts[node]?.hasClaims == true {
@@ -167,6 +176,7 @@ public struct AccountCore: Sendable {
     successors[old] = new
     calls[old] = nil
     wallets.awaitedProviders.remove(old)
+    lightning.awaited.remove(old)
     ensureAccount(with: new)
     accounts[new]?.keys.insert(old)
     credit.rename(old, to: new)
@@ -177,6 +187,7 @@ public struct AccountCore: Sendable {
       if former.hasClaims { accounts[new]?.hasClaims = true }
       if accounts[new]?.number == 0 { accounts[new]?.number = former.number }
       if accounts[new]?.recovery.stage == nil { accounts[new]?.recovery.stage = former.recovery.stage }
+      accounts[new]?.lightning.takeOver(from: former.lightning)
       for entry in former.record.entries {
         accounts[new]?.absorb(entry)
         if let charge = entry.charge { noteCharge(charge.sale.trade, of: new) }
@@ -231,6 +242,7 @@ public struct AccountCore: Sendable {
     funds.debt -= Int128(pending.incoming)
     funds.discount(passedOnMicros: resalePurchaseMicros(of: node), in: journal)
     countAdvancesAsDeposits(in: &funds, of: journal, now: now)
+    funds.countLightning(in: account)
     credit.note(funds, of: node)
   }
 
@@ -247,6 +259,7 @@ public struct AccountCore: Sendable {
     guard var account = accounts.removeValue(forKey: node) else { return }
     defer { accounts[node] = account }
     readdressPayments(in: &account)
+    reviewLightning(in: &account, now: now, into: &effects)
     signChannelEntries(in: &account, now: now)
     noteAwaitedReceipts(in: account)
     if restating { stateConditions(in: &account, now: now) }
@@ -257,6 +270,7 @@ public struct AccountCore: Sendable {
       noteComparison(of: &account, version: version, into: &effects)
       if var message = account.takeMessage(in: scope(with: node), backoff: policy.rules.backoff, now: now) {
         if version >= .sponsorship { message.sponsorship = sponsorship(for: account) }
+        if version >= .lightning { message.lightning = lightningMessage(for: account) }
         effects.append(.send(message, to: node))
       }
     }

@@ -1,5 +1,6 @@
 import Channels
 import Leases
+import Lightning
 import NodeCore
 import NodeCrypto
 import Records
@@ -24,6 +25,7 @@ enum AccountEvent: Sendable {
   case handedOver(from: NodeID, to: NodeID)
   /// A wallet has started, or has read the chain.
   case wallet(WalletReport)
+  case lightning(LightningEvent)
   /// Time has passed; due every few seconds.
   case timer
 }
@@ -46,6 +48,8 @@ enum AccountEffect: Sendable {
   case cover(TradeID)
   /// A renter has announced a deposit, or a claim has made a payment due.
   case wakeWallet
+  /// Ask the Lightning wallet.
+  case callWallet(LightningCall)
   /// The documents of a claim, or something that it depends on, have changed.
   case claimChanged(ClaimID)
   /// With whom the node may trade has changed.
