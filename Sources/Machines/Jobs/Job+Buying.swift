@@ -37,7 +37,7 @@ extension Job {
   /// advances.
   package func runsUnattended(on piece: QuoteDocument.Piece) -> Bool {
     guard let unattendedMs = task.unattendedMs else { return false }
-    let canOverpay = piece.isPaidByWallet && piece.terms?.earlyEnd == .timeUsed
+    let canOverpay = piece.isPaidByDeposit && piece.terms?.earlyEnd == .timeUsed
     return !canOverpay || (unattendedMs > task.stepMs && !piece.keepsAdvance)
   }
 

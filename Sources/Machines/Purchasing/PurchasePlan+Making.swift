@@ -11,7 +11,9 @@ extension PurchasePlan {
     _ quote: QuoteDocument.Piece, choice: Int, for request: PurchaseRequest, isUnattended: Bool, currency: String
   ) {
     let creditMicros = quote.account?.credit == nil ? quote.terms?.creditMicros : quote.account?.spareCoverMicros
-    let walletMicros = quote.isPaidByWallet ? quote.deposit?.availableMicros : nil
+    // Lightning covers only what it has paid ahead, which is what counts while the node is off.
+    let aheadMicros = quote.isPaidByLightning ? quote.deposit?.maximumMicros : nil
+    let walletMicros = quote.isPaidByDeposit ? quote.deposit?.availableMicros : aheadMicros
     self.init(
       terms: PurchaseTerms(quote, choice: choice), quote: quote,
       hourlyMicros: quote.priceMicros * quote.gpus * request.machineCount,
@@ -24,8 +26,15 @@ extension PurchasePlan {
     }
     notes = [lockNote(currency), terms.earlyEnd.text, absenceNote(isUnattended: isUnattended)]
     warnings = [quote].deliveryWarnings + coverWarnings(currency) + Self.loginWarnings(for: request)
-    obstacle = obstacle(for: request, isCovered: lackingMicros == 0)
-    if lackingMicros > 0, quote.account?.credit != nil, admission != .refused { missingMicros = lackingMicros }
+    let isCovered = lackingMicros == 0 || quote.isPaidByLightning
+    obstacle = obstacle(for: request, isCovered: isCovered)
+    if !isCovered, quote.account?.credit != nil, admission != .refused { missingMicros = lackingMicros }
+  }
+
+  /// How much the renter can pay with its credit and its wallets while its node is running, in micro-units.
+  package var payableMicros: Int64 {
+    guard quote.isPaidByLightning, let deposit = quote.deposit else { return coverMicros }
+    return coverMicros - (deposit.maximumMicros ?? 0) + (deposit.availableMicros ?? 0)
   }
 
   private var providerName: String { IdentifierPrefix.short(terms.provider) }
@@ -46,9 +55,10 @@ extension PurchasePlan {
   }
 
   private func lockNote(_ currency: String) -> String {
-    guard let deposit = quote.deposit else {
+    guard let deposit = quote.deposit, deposit.lightning == nil || deposit.problem == nil else {
       return "Nothing is locked. To pay the provider: p2pnode pay \(providerName)"
     }
+    if let note = deposit.prepaymentNote(provider: providerName, currency: currency) { return note }
     guard terms.lockedMicros > 0 else { return "Nothing more is locked: your deposit with the provider covers it." }
     let locked = "\(Decimal.format(micros: terms.lockedMicros)) \(currency)"
     let gas = deposit.gasClause(currency: currency)
@@ -70,14 +80,17 @@ extension PurchasePlan {
     let keeper = quote.keepsAdvance ? "this provider's outdated node keeps" : "a dishonest provider can keep"
     let advance = " Your wallet prepays what your credit does not cover, and \(keeper) that."
     return "Once it is ready, the lease runs \(span) even while your computer sleeps, and you pay for that time."
-      + (quote.isPaidByWallet ? advance : "")
+      + (quote.isPaidByDeposit ? advance : "")
   }
 
   private func coverWarnings(_ currency: String) -> [String] {
     guard quote.isPaidByWallet else { return [quote].creditWarnings }
-    guard coverMicros < terms.totalMicros else { return [] }
-    let cover = "\(Decimal.format(micros: coverMicros)) \(currency)"
-    return ["Your wallet and your credit cover only \(cover). The provider will pause the lease when that is used up."]
+    guard payableMicros < terms.totalMicros else { return [] }
+    let cover = "\(Decimal.format(micros: payableMicros)) \(currency)"
+    let funds = quote.isPaidByLightning ? "wallet's balance, lightning.max_per_day" : "wallet"
+    return [
+      "Your \(funds) and your credit cover only \(cover). The provider will pause the lease when that is used up."
+    ]
   }
 
   private static func loginWarnings(for request: PurchaseRequest) -> [String] {

@@ -29,6 +29,7 @@ package struct ProviderListing: Sendable {
   package var hasOffered = false
   /// The deposits that the wallet takes.
   package var deposits: ChannelTerms?
+  package var takesLightning = false
   private var last: Change?
 
   package init(declared: ProfileSettings) { self.declared = declared }
@@ -42,6 +43,7 @@ package struct ProviderListing: Sendable {
     let machines = policy.hasWorker ? machines(of: machine) : declared.classes.map(declared.machine(of:))
     var terms = Self.terms(policy, strangers: strangers)
     terms.deposits = deposits
+    terms.takesLightning = takesLightning
     terms.resale = policy.hasWorker ? policy.resale : nil
     terms.unattendedKeepMilliseconds = policy.hasWorker ? policy.keepFilesMilliseconds : nil
     var change = Change(machines: machines, terms: terms, isProvider: hasOffered || machines?.isEmpty == false)

@@ -2,20 +2,20 @@ import Channels
 import Market
 import NodeCrypto
 
-/// The hours that bids would buy if their providers had a deposit.
+/// The hours that bids would buy if their providers had been paid.
 package struct PlannedPurchases: Sendable {
   /// Those of the bids in the book.
-  private var resting: [Purchase] = []
+  private var resting: [PlannedPurchase] = []
   package var patience = ProviderPatience()
   /// Those of the bids that wait to be placed, by a ticket.
-  private var waiting: [Int: [Purchase]] = [:]
+  private var waiting: [Int: [PlannedPurchase]] = [:]
   private var nextTicket = 0
 
   package init() {}
 
-  package var all: [Purchase] { resting + waiting.sorted { $0.key < $1.key }.flatMap(\.value) }
+  package var all: [PlannedPurchase] { resting + waiting.sorted { $0.key < $1.key }.flatMap(\.value) }
 
-  package mutating func add(_ purchases: [Purchase]) -> Int {
+  package mutating func add(_ purchases: [PlannedPurchase]) -> Int {
     nextTicket += 1
     waiting[nextTicket] = purchases
     return nextTicket
@@ -23,8 +23,8 @@ package struct PlannedPurchases: Sendable {
 
   package mutating func remove(ticket: Int) { waiting[ticket] = nil }
 
-  /// - Returns: whether the wallet has something new to cover.
-  package mutating func replaceResting(with planned: [Purchase], now: Timestamp) -> Bool {
+  /// - Returns: whether the wallets have something new to cover.
+  package mutating func replaceResting(with planned: [PlannedPurchase], now: Timestamp) -> Bool {
     for purchase in planned { patience.noteWaiting(for: purchase.provider, now: now) }
     return exchange(&resting, with: planned) != planned && !planned.isEmpty
   }

@@ -25,7 +25,9 @@ extension [QuoteDocument.Piece] {
     guard credit.admission != .covered else {
       let chain = first?.deposit == nil ? first?.terms?.depositChain : nil
       let alternative = chain.map { ["It also takes deposits from a wallet on \($0); see `wallet`."] } ?? []
-      return ["Provider \(provider) requires payment in advance. To pay: \(payment)"] + alternative
+      let takesLightning = first?.deposit == nil && first?.terms?.takesLightning == true
+      let lightning = takesLightning ? ["It also takes automatic Lightning payments; see `wallet connect`."] : []
+      return ["Provider \(provider) requires payment in advance. To pay: \(payment)"] + alternative + lightning
     }
     guard let hold = compactMap(\.coverWithinMs).first else {
       let amount = "\(Decimal.format(micros: cover)) \(account.currency)"
@@ -39,11 +41,17 @@ extension [QuoteDocument.Piece] {
 }
 
 extension QuoteDocument.Piece {
-  /// Whether the wallet would cover it with a deposit.
+  /// Whether a wallet would pay for it, by either method.
   public var isPaidByWallet: Bool { deposit != nil && deposit?.problem == nil }
 
+  /// Whether it would be paid a few minutes ahead by Lightning.
+  public var isPaidByLightning: Bool { isPaidByWallet && deposit?.lightning != nil }
+
+  /// Whether the wallet would cover it with a deposit, and pay an unattended lease in advance.
+  public var isPaidByDeposit: Bool { isPaidByWallet && !isPaidByLightning }
+
   /// Whether the provider would keep all that the wallet pays ahead for an unattended lease, used or not.
-  public var keepsAdvance: Bool { isPaidByWallet && deposit?.returnsAdvances != true }
+  public var keepsAdvance: Bool { isPaidByDeposit && deposit?.returnsAdvances != true }
 }
 
 extension AccountDocument {
@@ -72,12 +80,30 @@ extension EarlyEndDocument {
 extension DepositDocument {
   /// What a buyer is told before the wallet makes the deposit; nil if nothing is deposited.
   func warning(provider: String, currency: String) -> String? {
-    if let problem { return "Provider \(provider) takes deposits, but your wallet cannot make one. \(problem)" }
+    if let problem {
+      let failure = lightning == nil ? "takes deposits, but your wallet cannot make one" : "cannot be paid by Lightning"
+      return "Provider \(provider) \(failure). \(problem)"
+    }
+    if let note = prepaymentNote(provider: provider, currency: currency) { return note }
     guard amountMicros > 0 else { return nil }
     let amount = "\(Decimal.format(micros: amountMicros)) \(currency)"
     return "Your wallet will deposit \(amount) with provider \(provider)\(gasClause(currency: currency)). "
       + "The unused part is returned automatically, with at most \(DurationText.format(milliseconds: noticeMs)) of notice."
       + gasCaveat
+  }
+
+  /// How much a Lightning prepayment puts at risk, and whether the rest comes back; nil for a deposit.
+  public func prepaymentNote(provider: String, currency: String) -> String? {
+    guard let lightning else { return nil }
+    let span = lightning.aheadMs.map { "up to \(DurationText.format(milliseconds: $0)) ahead" }
+    let rate = lightning.rateMicros.map { ", at \(Decimal.format(micros: $0)) \(currency) per bitcoin" } ?? ""
+    let trusted = "\(Decimal.format(micros: maximumMicros ?? 0)) \(currency)"
+    let rest =
+      returnsAdvances == true
+      ? "The provider's node returns what is not used, while yours is running."
+      : "What is not used cannot come back automatically, and stays in your account with the provider."
+    return "Your Lightning wallet pays provider \(provider) \(span ?? "for the whole booking now")\(rate). There is no "
+      + "escrow, so up to \(trusted) rests on trust. \(rest)"
   }
 
   /// Who pays how much gas, to follow the name of the provider; empty if gas is free.

@@ -32,6 +32,10 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var depositMicros: Int64?
   /// The part of the paid and received money that vouchers have moved; nil without a channel.
   public var voucherMicros: Int64?
+  /// The part of the agreed paid and received money that Lightning invoices have moved; nil without any.
+  public var lightningMicros: Int64?
+  /// The part of the claimed received money that the node is about to confirm by itself; nil without any.
+  public var arrivingMicros: Int64?
   /// Why the balance may be incomplete after a restore, for people; nil when it is complete.
   public var doubt: String?
   /// How many invoices and credit notes the two nodes have issued to each other.

@@ -50,6 +50,8 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var payments: [String]
   /// The chain on which it takes deposits; nil if it takes none.
   public var depositChain: String?
+  /// Whether it takes automatic Lightning payments; nil if it does not.
+  public var takesLightning: Bool?
   /// What it keeps of the proceeds when it resells a renter's hours, in hundredths of a percent; nil if it does not.
   public var resaleFeeBasisPoints: Int64?
   /// Whether it records pledges; nil if it does not resell.

@@ -16,7 +16,7 @@ public struct WalletDocument: Codable, Hashable, Sendable {
     case unknown
   }
 
-  /// What the wallet is doing. When it is off, all optional fields are nil.
+  /// What the USDC wallet is doing. When it is off, all optional fields but `lightning` are nil.
   public var state: State
   /// The chain that it is on.
   public var chain: ChainDocument?
@@ -44,6 +44,8 @@ public struct WalletDocument: Codable, Hashable, Sendable {
   public var transactions: [TransactionDocument] = []
   /// The owner's settings.
   public var settings: WalletSettingsDocument?
+  /// The Lightning wallet; nil if none is connected.
+  public var lightning: LightningDocument?
   /// What needs the owner's attention, a sentence or two each.
   public var problems: [String] = []
 
@@ -202,7 +204,7 @@ public struct WalletSettingsDocument: Codable, Hashable, Sendable {
   public init() {}
 }
 
-/// What the wallet would lock with a provider for a purchase: `deposit` in a piece of a quote.
+/// What the wallet would lock with a provider for a purchase, or pay it in advance: `deposit` in a piece of a quote.
 public struct DepositDocument: Codable, Hashable, Sendable {
   /// What would be added to the channel; 0 if it already holds enough, or if there is a problem.
   public var amountMicros: Int64 = 0
@@ -220,6 +222,8 @@ public struct DepositDocument: Codable, Hashable, Sendable {
   public var returnsAdvances: Bool?
   /// Whether the provider submits the deposit, because the wallet has no gas.
   public var providerPaysGas: Bool?
+  /// Set if the money is a Lightning prepayment instead of a deposit. The maximum is then what rests on trust.
+  public var lightning: LightningPrepaymentDocument?
 
   /// A purchase that needs no deposit.
   public init(noticeMs: Int64) { self.noticeMs = noticeMs }

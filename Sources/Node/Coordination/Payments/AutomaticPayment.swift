@@ -1,0 +1,87 @@
+import Accounts
+import Channels
+import Market
+import NodeAPI
+import NodeCore
+import NodeCrypto
+
+/// A way to pay providers without the owner, as a value that purchases are planned with.
+package protocol AutomaticPayment: Sendable {
+  /// How it would pay each provider that takes it.
+  func fundings(for wanted: WantedTime, in situation: PaymentSituation) -> [NodeID: Funding]
+}
+
+/// What would be bought from each provider.
+package typealias WantedTime = [NodeID: [UnbilledTime]]
+
+/// What the node knows when it plans a payment.
+package struct PaymentSituation {
+  let market: NodeCore
+  let accounts: AccountCore
+  let time: Timestamp
+
+  package init(market: NodeCore, accounts: AccountCore, now: Timestamp) {
+    self.market = market
+    self.accounts = accounts
+    time = now
+  }
+
+  func admission(by provider: NodeID) -> SalesTerms.Admission {
+    accounts.conditions(of: provider)?.terms?.admission ?? (market.requiresCover(provider) ? .coveredOnly : .onCredit)
+  }
+}
+
+/// How one provider would be paid for a purchase.
+package struct Funding: Sendable {
+  package let purchase: PlannedPurchase
+  /// The amounts, or why the method cannot pay.
+  package let document: DepositDocument
+  /// Whether money has to reach the provider before the bid does.
+  let precedesBid: Bool
+}
+
+/// Time that the node is about to buy, with the method that pays for it.
+package enum PlannedPurchase: Hashable, Sendable {
+  case deposit(Purchase)
+  case lightning(provider: NodeID, [UnbilledTime])
+
+  package var provider: NodeID {
+    switch self {
+    case .deposit(let purchase): purchase.provider
+    case .lightning(let provider, _): provider
+    }
+  }
+}
+
+extension UnbilledTime {
+  /// The time that a quote would buy.
+  package init(_ piece: QuoteDocument.Piece) {
+    self.init(
+      from: Timestamp(milliseconds: piece.startMs), to: Timestamp(milliseconds: piece.endMs), micros: piece.totalMicros)
+  }
+}
+
+extension [PlannedPurchase] {
+  /// Those that need a deposit.
+  package var deposits: [Purchase] { compactMap { if case .deposit(let purchase) = $0 { purchase } else { nil } } }
+
+  /// Those that are paid by Lightning.
+  package var prepayments: WantedTime {
+    var wanted: WantedTime = [:]
+    for case .lightning(let provider, let time) in self { wanted[provider, default: []] += time }
+    return wanted
+  }
+}
+
+extension LedgerCore {
+  /// The purchases whose providers have not acknowledged enough money yet.
+  package func uncovered(_ wanted: [PlannedPurchase], now: Timestamp) -> [PlannedPurchase] {
+    let short = providersLackingDeposits(for: wanted.deposits, now: now)
+    return wanted.filter { purchase in
+      switch purchase {
+      case .deposit: short.contains(purchase.provider)
+      case .lightning(let provider, let time): !accounts.hasPrepaid(time, at: provider, now: now)
+      }
+    }
+  }
+}

@@ -1,0 +1,104 @@
+/// The owner's Lightning wallet: `lightning` in the answer of `GET /v1/wallet`.
+public struct LightningDocument: Codable, Hashable, Sendable {
+  /// `connecting` while the wallet is not answering, and `searching` while its history is read after a restore.
+  public var state: WalletDocument.State
+  /// The host of the relay through which the wallet is reached.
+  public var relay: String?
+  /// `mainnet`, `testnet`, `signet` or `regtest`; nil while the wallet is not answering.
+  public var network: String?
+  /// Whether the connection may pay for leases, and return unused prepayments.
+  public var canPay = false
+  /// Whether it may issue invoices.
+  public var canReceive = false
+  /// What the wallet can spend; nil if it does not say.
+  public var balanceSatoshis: Int64?
+  /// What that is worth at the node's rate.
+  public var balanceMicros: Int64?
+  /// What providers hold of this node's payments without having earned it.
+  public var prepaidMicros: Int64 = 0
+  /// What one bitcoin is worth in the market's currency; nil without a recent rate.
+  public var rateMicros: Int64?
+  /// Where the rate is from.
+  public var rateSource: String?
+  /// What the node has paid for leases in the last 24 hours.
+  public var spentSatoshis: Int64 = 0
+  /// `lightning.max_per_day`: the most that it pays in that time.
+  public var maxPerDaySatoshis: Int64 = 0
+  /// `lightning.ahead`: how much rented time it pays in advance.
+  public var aheadMs: Int64 = 0
+  /// The latest payments, the newest first.
+  public var payments: [LightningPaymentDocument] = []
+
+  /// A wallet about which nothing else is known.
+  public init(state: WalletDocument.State) { self.state = state }
+}
+
+/// A Lightning payment between two nodes.
+public struct LightningPaymentDocument: Codable, Hashable, Sendable {
+  /// What the money is for.
+  public enum Kind: String, OpenEnum {
+    case payment, refund, unknown
+  }
+
+  /// Its payment hash.
+  public var hash: String
+  /// The other node.
+  public var node: String
+  /// What it is for.
+  public var kind: Kind
+  /// Whether this node is the payee.
+  public var isIncoming: Bool
+  /// `pending` until both nodes have signed it, and `failed` if the payee has declined it.
+  public var state = TransactionDocument.State.pending
+  /// When its invoice was made.
+  public var timeMs: Int64 = 0
+  /// What it is worth in the market's currency.
+  public var amountMicros: Int64 = 0
+  /// Its amount, without routing fees.
+  public var satoshis: Int64 = 0
+
+  /// A pending payment without an amount.
+  public init(hash: String, node: String, kind: Kind, isIncoming: Bool) {
+    self.hash = hash
+    self.node = node
+    self.kind = kind
+    self.isIncoming = isIncoming
+  }
+}
+
+/// How a purchase would be paid by Lightning: `lightning` in a quote's `deposit`.
+public struct LightningPrepaymentDocument: Codable, Hashable, Sendable {
+  /// How much time is paid in advance; nil for a booking, which is paid in full.
+  public var aheadMs: Int64?
+  /// What the provider credits for one bitcoin.
+  public var rateMicros: Int64?
+
+  /// A prepayment.
+  public init(aheadMs: Int64?, rateMicros: Int64?) {
+    self.aheadMs = aheadMs
+    self.rateMicros = rateMicros
+  }
+}
+
+/// The body of `PUT /v1/wallet/lightning`.
+public struct LightningSetupRequest: Codable, Hashable, Sendable {
+  /// A Nostr Wallet Connect string.
+  public var connection: String
+  /// The setting `lightning.rate`; nil leaves it as it is.
+  public var rate: String?
+
+  /// A request to connect a wallet.
+  public init(connection: String, rate: String?) {
+    self.connection = connection
+    self.rate = rate
+  }
+}
+
+extension API {
+  /// Tries a connection to a Lightning wallet, and saves it in encrypted form.
+  public static let connectLightning = APIRoute<LightningSetupRequest, WalletDocument>(
+    .put, "wallet/lightning", repetition: .restartable)
+  /// Forgets that connection.
+  public static let disconnectLightning = APIRoute<NoBody, WalletDocument>(
+    .post, "wallet/lightning/disconnect", repetition: .restartable)
+}
