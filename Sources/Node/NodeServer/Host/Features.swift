@@ -6,7 +6,8 @@ struct Features {
   /// Settings and metrics are needed before any feature exists. `config` shows the settings in this order.
   static let types: [any NodeFeature.Type] = [
     NoticeRuntime.self, SupplyDriver.self, LeaseRuntime.self, LedgerRuntime.self, WalletRuntime.self,
-    StandingRuntime.self, RelayRuntime.self, TokenBook.self, Portfolio.self, MarketFeature.self, OrderFeature.self,
+    LightningRuntime.self, AutomaticPayments.self, StandingRuntime.self, RelayRuntime.self, TokenBook.self,
+    Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
     JoiningFeature.self,
   ]
@@ -25,15 +26,18 @@ struct Features {
     let relays = try await RelayRuntime(context, ledger: ledger)
     let leases = await LeaseRuntime(context, ledger: ledger, relays: relays, tokens: tokens)
     let wallet = try await WalletRuntime(context, ledger: ledger)
+    let lightning = await LightningRuntime(context, ledger: ledger)
+    let payments = await AutomaticPayments(deposits: wallet, lightning: lightning)
     let portfolio = Portfolio(leases: leases)
     let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex)
-    let orders = OrderFeature(standing: standing, wallet: wallet, tokens: tokens)
-    await notices.follow([LeaseNotices(leases: leases), wallet, ClaimNotices(portfolio: portfolio)])
+    let orders = OrderFeature(standing: standing, payments: payments, tokens: tokens)
+    await notices.follow([LeaseNotices(leases: leases), wallet, lightning, ClaimNotices(portfolio: portfolio)])
     all = [
-      leases, ledger, wallet, relays, standing.supply, standing, notices, tokens, portfolio, market, orders,
-      try await PurchaseFeature(orders: orders, wallet: wallet),
+      leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
+      market, orders,
+      try await PurchaseFeature(orders: orders, payments: payments),
       EvidenceFeature(portfolio: portfolio),
-      KeyFeature(node: context.node, ledger: ledger, wallet: wallet),
+      KeyFeature(node: context.node, ledger: ledger, wallet: wallet, lightning: lightning),
       JobFeature(directory: context.directory, bills: await JobBills(leases: leases)),
       WorkspaceFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),

@@ -9,6 +9,7 @@ struct KeyFeature: NodeFeature {
   let node: NodeRuntime
   let ledger: LedgerRuntime
   let wallet: WalletRuntime
+  let lightning: LightningRuntime
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.key) { _ in await node.read { core, _ in Self.key(of: core) } }
@@ -34,6 +35,7 @@ struct KeyFeature: NodeFeature {
       let signed = Signed(handover, signer: successor, bytes: handover.encoded(), signature: signature)
       do {
         try wallet.bequeath(to: successor)
+        try await lightning.bequeath(to: successor)
       } catch {
         throw Problem.notNow("Could not move the wallet to the new key", "\(error)")
       }

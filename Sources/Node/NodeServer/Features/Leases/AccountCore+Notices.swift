@@ -24,13 +24,13 @@ extension AccountCore {
   /// A notice for each payment that another node says it has made, and that the owner has not answered.
   ///
   /// - Parameter latest: payments with a later date are left out; nil leaves out none.
-  func waitingPaymentNotices(datedUntil latest: Timestamp?) -> [Notice] {
+  func waitingPaymentNotices(datedUntil latest: Timestamp?, now: Timestamp) -> [Notice] {
     counterparties.flatMap { payer -> [Notice] in
       let journal = journal(of: payer)
       guard journal.claimed.received > 0 else { return [] }
       let waiting = journal.payments.values.filter { $0.state == .claimed }.map(\.payment).filter { payment in
         journal.isIncoming(payment) && payment.kind != .correction && !ownKeys.contains(payment.author)
-          && payment.time <= latest ?? .maximum
+          && payment.time <= latest ?? .maximum && !isArriving(payment, now: now)
       }
       return waiting.sorted { $0.id < $1.id }.map { payment in
         let message =

@@ -62,7 +62,7 @@ final class LeaseNotices: NoticeSource {
     if let streak = sold.failureStreakNotice(now: now) { findings.problems.append(streak) }
     findings.problems += sold.compactMap(\.pauseNotice)
     findings.problems += accounts.debtNotices(after: sold, now: now)
-    findings.problems += accounts.waitingPaymentNotices(datedUntil: latestPayment)
+    findings.problems += accounts.waitingPaymentNotices(datedUntil: latestPayment, now: now)
     findings.problems += accounts.refusedEntries.sorted { $0.key < $1.key }.map { $1.notice(about: $0) }
     return findings
   }

@@ -104,7 +104,7 @@ final class LeaseRuntime {
     case .termsChanged: publishListing()
     case .sold(let sale): reportSupply(.sold(sale.trade, sale.terms))
     case .lease(let effect): perform(effect)
-    case .counterparties, .traded, .needsSetup, .needsWallet, .changed: break
+    case .counterparties, .traded, .needsSetup, .needsWallet, .callWallet, .changed: break
     }
   }
 
@@ -138,6 +138,7 @@ final class LeaseRuntime {
   /// Updates the machines and terms in this node's profile, if they have changed.
   private func publishListing() {
     listing.deposits = ledger.depositTerms
+    listing.takesLightning = ledger.core.accounts.issuesInvoices
     guard let strangers = ledger.strangerAllowance,
       let change = listing.takeChange(machine: machine, policy: ledger.settings.policy, strangers: strangers)
     else { return }

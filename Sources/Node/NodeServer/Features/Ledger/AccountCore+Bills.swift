@@ -100,7 +100,7 @@ extension AccountCore {
   private func methodsUsed(toPay payee: NodeID) -> [PaymentMethod] {
     let journal = journal(of: payee)
     let payments = journal.payments.values.filter { $0.state != .declined }.map(\.payment)
-    let outgoing = payments.filter { !journal.isIncoming($0) && $0.kind != .correction }
+    let outgoing = payments.filter { !journal.isIncoming($0) && $0.kind != .correction && $0.paymentHash == nil }
     return outgoing.sorted { $0.time < $1.time }.compactMap(\.method)
   }
 

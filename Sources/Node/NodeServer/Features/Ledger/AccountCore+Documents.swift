@@ -38,6 +38,11 @@ extension AccountCore {
       document.depositMicros = depositMicros(with: node) + coverMicros(of: node)
       document.voucherMicros = journal.channels.voucherMicros
     }
+    if !journal.lightning.entries.isEmpty {
+      document.lightningMicros = journal.lightning.receivedMicros + journal.lightning.paidMicros
+      let arriving = arrivingMicros(from: node)
+      document.arrivingMicros = arriving > 0 ? arriving : nil
+    }
     document.invoiceCount = journal.invoices.count
     document.doubt = doubt(about: node)?.text(about: node)
     guard let stated = conditions(of: node) else { return document }
@@ -65,7 +70,10 @@ extension AccountCore {
     }
     let lines =
       leaseLines
-      + journal.payments.values.map { line($0, now: now) }
+      + journal.payments.values.filter { $0.state != .agreed || $0.payment.paymentHash == nil }.map {
+        line($0, now: now)
+      }
+      + Self.lines(of: journal.lightning)
       + journal.channels.channels.values.flatMap(Self.lines(of:)) + Self.postingLines(in: journal)
     return AccountHistoryDocument(
       account: document(of: node),
@@ -113,6 +121,29 @@ extension AccountCore {
     }
   }
 
+  /// A line for each month's confirmed Lightning payments in one direction, since there are hundreds a day.
+  private static func lines(of book: LightningBook) -> [AccountLineDocument] {
+    struct Group: Hashable {
+      let month: Month
+      let kind: Payment.Kind
+      let isIncoming: Bool
+    }
+    let agreed = book.entries.values.filter { $0.signed.state == .agreed }
+    let groups = Dictionary(grouping: agreed) { entry in
+      Group(month: Month(of: entry.signed.payment.time), kind: entry.signed.payment.kind, isIncoming: entry.isIncoming)
+    }
+    return groups.compactMap { group, entries in
+      let payments = entries.map(\.signed.payment).sorted { ($0.time, $0.reference) < ($1.time, $1.reference) }
+      guard let first = payments.first, let last = payments.last else { return nil }
+      let micros = payments.sum(\.micros)
+      let invoices = payments.count == 1 ? "1 invoice" : "\(payments.count) invoices"
+      return AccountLineDocument(
+        id: first.id.hex, kind: "\(group.kind)", state: .agreed, timeMs: last.time.milliseconds,
+        amountMicros: group.isIncoming ? -micros : micros,
+        text: "\(payments.sum(\.sent)) sat by Lightning in \(group.month), \(invoices)")
+    }
+  }
+
   func line(_ signed: SignedPayment, now: Timestamp) -> AccountLineDocument {
     let payment = signed.payment
     var line = AccountLineDocument(
@@ -121,6 +152,10 @@ extension AccountCore {
       amountMicros: ownKeys.contains(payment.payer) ? payment.micros : -payment.micros, text: payment.text)
     line.reference = payment.reference
     guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return line }
+    guard payment.paymentHash == nil else {
+      line.warnings = ["Your node confirms this by itself once your Lightning wallet reports the payment."]
+      return line
+    }
     // The author chooses what it signs, so the owner has to see where that is not what it has asked for.
     if let method = payment.method, !policy.accepts(method) {
       let isRateOfPayer = policy.methods.contains { $0.destination == method.destination && $0.rate == nil }

@@ -125,6 +125,7 @@ extension LedgerRuntime {
     if !unfinished.payments.isEmpty {
       steps.append("have these payments confirmed or declined: \(list(unfinished.payments.map(\.reference)))")
     }
+    if unfinished.isPaying { steps.append("wait for the outcome of the Lightning payment that `wallet` shows") }
     if lacksGas { steps.append("send the wallet some gas, so that it can move its tokens to the new key") }
     return
       "only the current key can finish what is in progress. First \(steps.joined(separator: "; and ")). If the key is "

@@ -142,8 +142,11 @@ final class LedgerRuntime {
   func publishDepositTerms(_ terms: ChannelTerms?) {
     guard terms != depositTerms else { return }
     depositTerms = terms
-    announce(.termsChanged)
+    publishTerms()
   }
+
+  /// Has the node's profile brought up to date with what the wallets take.
+  func publishTerms() { announce(.termsChanged) }
 
   /// Connects with providers that a buyer asks about.
   ///
@@ -220,6 +223,7 @@ final class LedgerRuntime {
     case .lease(let effect): announce(.lease(effect))
     case .publish(let proof): node.post(.leaseBroken(proof))
     case .wakeWallet: announce(.needsWallet)
+    case .callWallet(let call): announce(.callWallet(call))
     case .needsSetup(let trade): announce(.needsSetup(trade))
     case .sold(let sale):
       changeRenterCount { $0.noteSale(to: sale.terms.buyer) }

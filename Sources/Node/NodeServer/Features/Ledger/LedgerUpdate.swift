@@ -1,5 +1,6 @@
 import Accounts
 import Leases
+import Lightning
 import NodeCrypto
 
 /// What the ledger tells its observers.
@@ -17,6 +18,7 @@ enum LedgerUpdate {
   case lease(LeaseEffect)
   case needsSetup(TradeID)
   case needsWallet
+  case callWallet(LightningCall)
   case changed(LedgerChanges)
 }
 

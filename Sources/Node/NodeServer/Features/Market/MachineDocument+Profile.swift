@@ -37,6 +37,7 @@ extension ProviderTermsDocument {
     self.init(
       requiresCover: terms.requiresCover, creditMicros: terms.creditMicros, earlyEnd: earlyEnd, payments: payments)
     depositChain = terms.deposits.map { KnownChain.name(of: $0.asset.chainID) }
+    takesLightning = terms.takesLightning ? true : nil
     resaleFeeBasisPoints = terms.resale?.feeBasisPoints
     takesPledges = terms.resale?.takesPledges
     pauseRestarts = terms.traits.contains(.pauseRestarts) ? true : nil

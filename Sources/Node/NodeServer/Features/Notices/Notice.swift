@@ -26,6 +26,7 @@ struct Notice: Equatable, Sendable {
     case walletGas = "wallet_gas"
     case walletChain = "wallet_chain"
     case walletBlocked = "wallet_blocked"
+    case lightning
     case claimWarning = "claim_warning"
     case payoutDue = "payout_due"
 
@@ -45,6 +46,7 @@ struct Notice: Equatable, Sendable {
       case .machineDown: "The machine can sell again, and its offers are going back on sale."
       case .gpuWithheld: "GPU \(subject) is available for rent again."
       case .walletChain where subject.isEmpty: "The wallet can read the chain again."
+      case .lightning where subject.isEmpty: "Your Lightning wallet is answering again."
       default: nil
       }
     }

@@ -1,3 +1,4 @@
+import Coordination
 import HTTPTypes
 import Hummingbird
 import Market
@@ -16,21 +17,21 @@ struct OrderFeature: NodeFeature {
   let leases: LeaseRuntime
   private let node: NodeRuntime
   private let standing: StandingRuntime
-  private let wallet: WalletRuntime
+  private let payments: AutomaticPayments
   private let tokens: TokenBook
   private let keyedOrders: KeyedOrders
   private let demands: DemandResolver
   private let quotes: QuoteRoutes
 
-  init(standing: StandingRuntime, wallet: WalletRuntime, tokens: TokenBook) {
+  init(standing: StandingRuntime, payments: AutomaticPayments, tokens: TokenBook) {
     self.standing = standing
-    self.wallet = wallet
+    self.payments = payments
     self.tokens = tokens
     leases = standing.leases
     node = leases.node
     keyedOrders = KeyedOrders(runtime: node)
     demands = DemandResolver(node: node)
-    quotes = QuoteRoutes(wallet: wallet)
+    quotes = QuoteRoutes(payments: payments)
   }
 
   func addRoutes(to routes: inout Routes) {
@@ -130,22 +131,23 @@ struct OrderFeature: NodeFeature {
     }
   }
 
-  /// Makes the deposits that a bid needs.
+  /// Makes the deposits and prepayments that a bid needs.
   ///
   /// - Returns: the warnings for the order, and whether time has passed.
   private func prepay(for command: OrderCommand) async throws(Problem) -> (warnings: [String], hasWaited: Bool) {
-    guard case .place(.bid(let bid), let isApart, _) = command, wallet.view != nil else {
+    guard case .place(.bid(let bid), let isApart, _) = command, payments.isOn else {
       return ([], false)
     }
     if let refusal = await node.refusal(ofTrying: command) {
       throw Problem(refusal)
     }
-    switch await wallet.prepay(for: bid, isApart: isApart) {
+    switch await payments.prepay(for: bid, isApart: isApart) {
     case .notNeeded: return ([], false)
     case .made: return ([], true)
-    case .refused(let reason): return (["The best offer needs a deposit. \(reason)"], false)
-    case .pending(let provider):
-      let waiting = "The deposit with \(provider.short()) is not confirmed yet"
+    case .refused(let reason): return (["The best offer needs payment in advance. \(reason)"], false)
+    case .pending(let purchase):
+      let money = if case .deposit = purchase { "deposit with" } else { "Lightning payment to" }
+      let waiting = "The \(money) \(purchase.provider.short()) is not confirmed yet"
       guard bid.timeInForce.isImmediate else { return (["\(waiting). The bid can buy from it afterwards."], true) }
       throw Problem(
         status: .serviceUnavailable, kind: Self.pendingDeposit, title: waiting,

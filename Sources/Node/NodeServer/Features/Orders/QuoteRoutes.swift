@@ -7,10 +7,10 @@ import NodeCrypto
 
 /// What could be bought now, and how much is offered at which price.
 struct QuoteRoutes: Sendable {
-  let wallet: WalletRuntime
+  let payments: AutomaticPayments
 
-  private var ledger: LedgerRuntime { wallet.ledger }
-  private var node: NodeRuntime { wallet.node }
+  private var ledger: LedgerRuntime { payments.ledger }
+  private var node: NodeRuntime { payments.node }
   private var demands: DemandResolver { DemandResolver(node: node) }
 
   func addRoutes(to routes: inout Routes) {
@@ -44,7 +44,7 @@ struct QuoteRoutes: Sendable {
     let accounts = await ledger.read { core in Dictionary(providers.map { ($0, core.document(of: $0)) }) { $1 } }
     let soonest = await ledger.read { node.clock.now + $0.policy.rules.immediateMilliseconds }
     func complete(_ pieces: inout [QuoteDocument.Piece]) async {
-      let deposits = await wallet.deposits(for: pieces)
+      let deposits = await payments.deposits(for: pieces)
       for index in pieces.indices {
         guard let provider = NodeID(hex: pieces[index].provider) else { continue }
         pieces[index].delivery = outlooks[provider]

@@ -1,33 +1,76 @@
 import Accounts
-import Channels
 import Coordination
 import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
-import OrderBook
-import Profiles
+import Synchronization
 
-/// Making deposits ahead of the purchases that need them.
-nonisolated extension WalletRuntime {
-  /// What has become of the deposits for a bid.
+/// Pays ahead of the purchases that need it, with whichever wallet can.
+final class AutomaticPayments: NodeFeature {
+  /// What has become of the payments for a bid.
   enum Prepayment: Equatable, Sendable {
-    /// Nothing had to be deposited, or nothing could be.
+    /// Nothing had to be paid, or nothing could be.
     case notNeeded
-    /// The providers have acknowledged the deposits.
+    /// The providers have acknowledged the money.
     case made
     /// A provider has not yet.
-    case pending(NodeID)
-    /// The wallet cannot make the deposit for the best offer.
+    case pending(PlannedPurchase)
+    /// No wallet can pay for the best offer.
     case refused(String)
   }
 
-  /// How long a bid waits for its deposits. Clients give up on a request after 30 s.
+  /// How long a bid waits for its payments. Clients give up on a request after 30 s.
   private static let patience = Duration.seconds(20)
   /// How many bids in the book are priced at a time, the newest first.
   private static let maximumRestingBids = 32
+  private static let restingBidsPause = Duration.seconds(5)
 
-  /// Makes the deposits without which a bid's providers would not sell, and waits until they count.
+  let ledger: LedgerRuntime
+  private let deposits: WalletRuntime
+  private let lightning: LightningRuntime
+  private let purchases = Mutex(PlannedPurchases())
+
+  init(deposits: WalletRuntime, lightning: LightningRuntime) async {
+    ledger = deposits.ledger
+    self.deposits = deposits
+    self.lightning = lightning
+    await ledger.observe { update in
+      if case .traded(let sales) = update { self.noteSales(by: sales.map(\.terms.provider)) }
+    }
+  }
+
+  var node: NodeRuntime { ledger.node }
+  private var now: Timestamp { ledger.clock.now }
+  /// A deposit comes first, because the provider cannot take it without a signed reading.
+  private var wallets: [any AutomaticWallet] { [deposits, lightning] }
+  var isOn: Bool { wallets.contains(where: \.isOn) }
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.wallet) { _ in await self.document() }
+    WalletRoutes(wallet: deposits, payments: self).addRoutes(to: &routes)
+    LightningRoutes(lightning: lightning, payments: self).addRoutes(to: &routes)
+  }
+
+  func run() async throws { await Periodic.run(every: Self.restingBidsPause) { await self.coverRestingBids() } }
+
+  /// The wallets after a fresh look at their funds, if that is quick to get.
+  func document() async -> WalletDocument {
+    await refresh()
+    var document = WalletDocument(state: .off)
+    for wallet in wallets { await wallet.describe(in: &document) }
+    return document
+  }
+
+  private func refresh() async {
+    await withDiscardingTaskGroup { group in
+      for wallet in wallets { group.addTask { await wallet.refresh() } }
+    }
+  }
+
+  // MARK: Paying ahead
+
+  /// Makes the payments without which a bid's providers would not sell, and waits until they count.
   ///
   /// Call this before placing the bid, which would otherwise skip these providers and buy a more expensive offer.
   func prepay(for bid: Bid, isApart: Bool) async -> Prepayment {
@@ -40,74 +83,86 @@ nonisolated extension WalletRuntime {
     await ledger.outlooks(of: providers)
     await ledger.ask(providers, opens: false)
     choice = await choose(for: bid, isApart: isApart)
+    if choice.purchases.isEmpty, let refusal = choice.refusal { return .refused(refusal) }
 
-    let ticket = purchases.withLock { [planned = choice.purchases] in $0.add(planned) }
-    defer { purchases.withLock { $0.remove(ticket: ticket) } }
-    wake()
+    let ticket = changePurchases { $0.add(choice.purchases) }
+    defer { changePurchases { $0.remove(ticket: ticket) } }
     var state = Prepayment.made
     await ledger.changes.waitUntil(atMost: Self.patience) {
-      state = await progress(of: choice.purchases)
+      state = await progress(of: choice)
       if case .pending = state { return false }
       return true
     }
     return state
   }
 
-  private func progress(of planned: [Purchase]) async -> Prepayment {
-    guard let waiting = await uncovered(planned).first else { return .made }
-    if let problem = await deposits(for: [waiting])[waiting.provider]?.problem { return .refused(problem) }
-    purchases.withLock { $0.patience.noteWaiting(for: waiting.provider, now: clock.now) }
-    return .pending(waiting.provider)
+  private func progress(of choice: PaymentPlanner.Choice) async -> Prepayment {
+    guard let waiting = await uncovered(choice.purchases).first else { return .made }
+    let provider = waiting.provider
+    if let problem = await documents(for: choice.time.filter { $0.key == provider })[provider]?.problem {
+      return .refused(problem)
+    }
+    purchases.withLock { $0.patience.noteWaiting(for: provider, now: now) }
+    return .pending(waiting)
   }
 
-  /// Plans deposits for the bids in the book, since offers can appear long after a bid.
-  func coverRestingBids() async {
-    guard view != nil else { return }
+  /// Plans payments for the bids in the book, since offers can appear long after a bid.
+  private func coverRestingBids() async {
+    guard isOn else { return }
     let bids = await node.read { core, now in Array(core.restingBids(now: now).suffix(Self.maximumRestingBids)) }
-    var planned: [Purchase] = []
+    var planned: [PlannedPurchase] = []
     for (bid, isApart) in bids { planned += await choose(for: bid, isApart: isApart).purchases }
-    guard purchases.withLock({ [planned] in $0.replaceResting(with: planned, now: clock.now) }) else { return }
+    guard changePurchases({ $0.replaceResting(with: planned, now: now) }) else { return }
     await ledger.ask(Set(planned.map(\.provider)), opens: false)
-    wake()
   }
 
-  /// What the wallet would lock with each provider for the pieces of a quote.
+  private func noteSales(by providers: [NodeID]) {
+    let others = providers.filter { $0 != node.own }
+    if isOn, !others.isEmpty { changePurchases { $0.noteSales(by: others) } }
+  }
+
+  private func changePurchases<Value>(_ change: (inout PlannedPurchases) -> Value) -> Value {
+    purchases.withLock { purchases in
+      let before = purchases.all
+      let value = change(&purchases)
+      // Under the lock, so that the wallets get the changes in order.
+      if purchases.all != before { for wallet in wallets { wallet.cover(purchases.all) } }
+      return value
+    }
+  }
+
+  // MARK: Planning
+
+  /// What the wallets would lock with each provider, or pay it in advance, for the pieces of a quote.
   func deposits(for pieces: [QuoteDocument.Piece]) async -> [NodeID: DepositDocument] {
-    guard view != nil else { return [:] }
-    var totals: [NodeID: Int64] = [:]
+    guard isOn else { return [:] }
+    var wanted: WantedTime = [:]
     for piece in pieces {
       guard let provider = NodeID(hex: piece.provider) else { continue }
-      totals[provider] = [totals[provider] ?? 0, piece.totalMicros].sum { $0 }
+      wanted[provider, default: []].append(UnbilledTime(piece))
     }
-    await fetchProfiles(of: Array(totals.keys))
-    let purchases = await plan { [totals] in $0.purchases(costing: totals) } ?? []
-    let documents = await deposits(for: purchases)
-    guard documents.values.contains(where: { $0.problem != nil }) else { return documents }
+    await fetchProfiles(of: Array(wanted.keys))
+    let found = await documents(for: wanted)
+    guard found.values.contains(where: { $0.problem != nil }) else { return found }
     // The owner may have just sent what was missing.
     await refresh()
-    return await deposits(for: purchases)
+    return await documents(for: wanted)
   }
 
-  private func deposits(for purchases: [Purchase]) async -> [NodeID: DepositDocument] {
-    guard let view, !purchases.isEmpty else { return [:] }
-    let words = text(view)
-    return await plan { $0.documents(for: purchases, explain: words.sentence) } ?? [:]
+  private func documents(for wanted: WantedTime) async -> [NodeID: DepositDocument] {
+    await plan { $0.fundings(for: wanted).mapValues(\.document) }
   }
 
-  // MARK: Choosing providers
-
-  private func choose(for bid: Bid, isApart: Bool) async -> (purchases: [Purchase], refusal: String?) {
-    let skipped = purchases.withLock { $0.patience.skipped(now: clock.now) }
+  private func choose(for bid: Bid, isApart: Bool) async -> PaymentPlanner.Choice {
+    let skipped = purchases.withLock { $0.patience.skipped(now: now) }
     var fetched: Set<NodeID> = []
-    while let view, let choice = await plan({ $0.choose(for: bid, isApart: isApart, skipping: skipped) }) {
+    while true {
+      let choice = await plan { $0.choose(for: bid, isApart: isApart, skipping: skipped) }
       let unknown = choice.providersWithoutProfile.subtracting(fetched)
-      guard !unknown.isEmpty, fetched.count <= DepositPlanner.maximumSkipped else {
-        return (choice.purchases, choice.refusal.map { text(view).sentence($0) })
-      }
+      guard !unknown.isEmpty, fetched.count <= PaymentPlanner.maximumSkipped else { return choice }
       await fetchProfiles(of: Array(unknown))
       fetched.formUnion(unknown)
     }
-    return ([], nil)
   }
 
   private func fetchProfiles(of providers: [NodeID]) async {
@@ -115,17 +170,19 @@ nonisolated extension WalletRuntime {
     await node.waitForProfiles(of: providers)
   }
 
-  /// Nil without a wallet.
-  private func plan<Answer: Sendable>(_ question: @escaping @Sendable (DepositPlanner) -> Answer) async -> Answer? {
-    guard let wallet = view?.wallet else { return nil }
-    let (accounts, demand) = await LedgerActor.run { (ledger.core.accounts, ledger.core.walletDemand(now: clock.now)) }
-    return await node.read { core, now in
-      question(DepositPlanner(market: core, accounts: accounts, wallet: wallet, demand: demand, now: now))
+  private func plan<Answer: Sendable>(_ question: @escaping @Sendable (PaymentPlanner) -> Answer) async -> Answer {
+    var methods: [any AutomaticPayment] = []
+    for wallet in wallets {
+      if let planner = await wallet.planner() { methods.append(planner) }
+    }
+    let accounts = await ledger.snapshot
+    return await node.read { [methods] core, now in
+      question(PaymentPlanner(methods, in: PaymentSituation(market: core, accounts: accounts, now: now)))
     }
   }
 
-  private func uncovered(_ wanted: [Purchase]) async -> [Purchase] {
+  private func uncovered(_ wanted: [PlannedPurchase]) async -> [PlannedPurchase] {
     guard !wanted.isEmpty else { return [] }
-    return await LedgerActor.run { ledger.core.uncovered(wanted, now: clock.now) }
+    return await LedgerActor.run { ledger.core.uncovered(wanted, now: now) }
   }
 }

@@ -4,26 +4,26 @@ import Hummingbird
 import Market
 import NodeAPI
 
-/// Showing and emptying the wallet.
+/// Setting up and emptying the USDC wallet.
 struct WalletRoutes: Sendable {
   let wallet: WalletRuntime
+  let payments: AutomaticPayments
 
   func addRoutes(to routes: inout Routes) {
-    routes.add(API.wallet) { _ in await wallet.document() }
     routes.add(API.setUpWallet) { request in
       let wanted = try await request.body()
       try await wallet.ledger.configuration.edits.run { try await setUp(wanted) }
-      return await wallet.document()
+      return await payments.document()
     }
     routes.add(API.withdraw) { request in
       let text = try await request.body().address
       try await setDestination(Self.destination(text, from: view()))
-      return await wallet.document()
+      return await payments.document()
     }
     routes.add(API.cancelWithdrawal) { _ in
       _ = try view()
       try await setDestination(nil)
-      return await wallet.document()
+      return await payments.document()
     }
   }
 
@@ -76,5 +76,4 @@ struct WalletRoutes: Sendable {
       throw .notNow("Could not write the wallet file", "\(error)")
     }
   }
-
 }

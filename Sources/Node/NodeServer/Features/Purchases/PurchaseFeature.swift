@@ -11,9 +11,9 @@ struct PurchaseFeature: NodeFeature {
   private let planner: PurchasePlanner
   private let setups: PlannedSetups
 
-  init(orders: OrderFeature, wallet: WalletRuntime) async throws {
+  init(orders: OrderFeature, payments: AutomaticPayments) async throws {
     self.orders = orders
-    planner = PurchasePlanner(quotes: QuoteRoutes(wallet: wallet), leases: orders.leases)
+    planner = PurchasePlanner(quotes: QuoteRoutes(payments: payments), leases: orders.leases)
     setups = try await PlannedSetups(leases: orders.leases)
   }
 

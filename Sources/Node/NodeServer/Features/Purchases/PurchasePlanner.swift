@@ -58,7 +58,7 @@ struct PurchasePlanner: Sendable {
     if request.machineCount > 1 {
       let each = Billing.micros(hourly: piece.priceMicros * piece.gpus, for: piece.endMs - piece.startMs)
       all.totalMicros = Int64(clamping: Int128(each) * Int128(request.machineCount))
-      all.deposit = await quotes.wallet.deposits(for: [all]).first?.value
+      all.deposit = await quotes.payments.deposits(for: [all]).first?.value
     }
     return PurchasePlan(all, choice: choice, for: request, isUnattended: isUnattended, currency: genesis.currency)
   }

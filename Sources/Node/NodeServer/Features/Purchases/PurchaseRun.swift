@@ -61,7 +61,8 @@ struct PurchaseRun: Sendable {
       return try await follow(placed.id)
     } catch let problem as Problem where problem.kind == OrderFeature.pendingDeposit {
       let provider = IdentifierPrefix.short(plan.terms.provider)
-      return .concluded(PurchaseOutcome(.waiting, reason: "the deposit with \(provider) is not confirmed yet"))
+      let money = plan.quote.isPaidByLightning ? "Lightning payment to" : "deposit with"
+      return .concluded(PurchaseOutcome(.waiting, reason: "the \(money) \(provider) is not confirmed yet"))
     } catch let problem as Problem where problem.status == .unprocessableContent {
       return .concluded(PurchaseOutcome(.failed, reason: problem.detail))
     }

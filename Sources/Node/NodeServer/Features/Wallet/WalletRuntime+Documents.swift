@@ -39,13 +39,10 @@ nonisolated extension WalletRuntime: NoticeSource {
     return notices + [Notice(.walletChain, subject: "unattended", message)]
   }
 
-  /// The wallet after a fresh look at the chain, if that is quick to get.
-  func document() async -> WalletDocument {
-    await refresh()
+  func describe(in document: inout WalletDocument) async {
     let (problems, strangerMicros) = await ledger.read { (self.notices($0).map(\.message), $0.policy.strangerMicros) }
-    var document = WalletDocument(state: .off)
-    document.problems = problems
-    guard let view else { return document }
+    document.problems += problems
+    guard let view else { return }
     let wallet = view.wallet
     let connection = view.settings.connection
     let all = [wallet] + view.former
@@ -73,7 +70,6 @@ nonisolated extension WalletRuntime: NoticeSource {
     let transactions = all.flatMap(\.latestTransactions).sorted { $0.time > $1.time }.prefix(Self.shownTransactions)
     document.transactions = transactions.map { TransactionDocument($0, chainID: connection.asset.chainID) }
     document.settings = WalletSettingsDocument(wallet, strangerMicros: strangerMicros)
-    return document
   }
 
   /// Has the chain read, unless it just was, and waits a moment for that.

@@ -40,13 +40,12 @@ actor WalletRuntime {
 
   /// How often the wallet of a replaced key is looked at once it is empty. Somebody may still send money to it.
   private static let emptiedPauseMilliseconds: Int64 = 3_600_000
-  private static let restingBidsPause = Duration.seconds(5)
 
   let ledger: LedgerRuntime
   let clock: NodeClock
   let logger: Logger
   /// What the node is about to buy.
-  let purchases = Mutex(PlannedPurchases())
+  private let purchases = Mutex<[Purchase]>([])
   /// The key of the node's present wallet, then those of replaced identities.
   private let keys: [WalletKey]
   private let files: WalletFiles
@@ -77,7 +76,21 @@ actor WalletRuntime {
   /// The wallets as they were after the last round; nil without a chain.
   nonisolated var view: View? { published.withLock { $0 } }
 
+  nonisolated var isOn: Bool { view != nil }
+
+  nonisolated func planner() async -> (any AutomaticPayment)? {
+    guard let view else { return nil }
+    let demand = await LedgerActor.run { ledger.core.walletDemand(now: clock.now) }
+    return DepositPlanner(wallet: view.wallet, demand: demand) { [words = text(view)] in words.sentence($0) }
+  }
+
   // MARK: Input, without waiting for a round
+
+  nonisolated func cover(_ planned: [PlannedPurchase]) {
+    let deposits = planned.deposits
+    let before = purchases.withLock { exchange(&$0, with: deposits) }
+    if !deposits.allSatisfy(before.contains) { wake() }
+  }
 
   private nonisolated func post(_ body: @escaping @Sendable (isolated WalletRuntime) -> Void) {
     executor.queue.async { self.assumeIsolated(body) }
@@ -91,10 +104,7 @@ actor WalletRuntime {
         wallet.runDueRounds()
       }
     case .traded(let sales):
-      let providers = sales.map(\.terms.provider).filter { $0 != node.own }
-      guard view != nil, !providers.isEmpty else { return }
-      purchases.withLock { $0.noteSales(by: providers) }
-      wake()
+      if isOn, sales.contains(where: { $0.terms.provider != node.own }) { wake() }
     case .needsWallet: wake()
     default: break
     }
@@ -243,7 +253,7 @@ actor WalletRuntime {
         return ledger.core.walletDemand(now: ledger.clock.now)
       }
       var demand = WriterActor.sync { needed.completed(by: ledger.node.core) }
-      for purchase in runtime.purchases.withLock({ $0.all }) { demand.add(purchase) }
+      for purchase in runtime.purchases.withLock({ $0 }) { demand.add(purchase) }
       return demand
     }
 
@@ -253,8 +263,6 @@ actor WalletRuntime {
 
 nonisolated extension WalletRuntime: NodeFeature {
   static let settingsSections: [any SettingsSection.Type] = [WalletSettings.self]
-
-  func addRoutes(to routes: inout Routes) { WalletRoutes(wallet: self).addRoutes(to: &routes) }
 
   func apply(_ settings: NodeSettings) async {
     post { wallet in
@@ -267,7 +275,7 @@ nonisolated extension WalletRuntime: NodeFeature {
   }
 
   func run() async throws {
-    await Periodic.run(every: Self.restingBidsPause) { await self.coverRestingBids() }
+    try? await gracefulShutdown()
     post { $0.isRunning = false }
   }
 }

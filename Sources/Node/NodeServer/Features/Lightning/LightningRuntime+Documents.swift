@@ -1,0 +1,109 @@
+import Accounts
+import Lightning
+import LightningClient
+import Market
+import NodeAPI
+import NodeCrypto
+import WalletConnect
+
+/// The Lightning wallet as the API and the notices show it.
+extension LightningRuntime: NoticeSource {
+  private static let shownPayments = 50
+
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) -> Findings? {
+    // A wallet that restarts, or a relay that drops a connection, is not worth a notice.
+    let isBriefSilence = watch.map { now < $0.answeredAt + AccountCore.lightningPatienceMilliseconds } ?? false
+    return Findings(problems: notices(now: now).filter { !isBriefSilence || !$0.key.subject.isEmpty })
+  }
+
+  private func notices(now: Timestamp) -> [Notice] {
+    let accounts = ledger.core.accounts
+    let unpaid = accounts.lightningProblems(now: now).map { node, problem in
+      let message = "Lightning payments to \(node.short()) are held up. \(text.sentence(problem))"
+      return Notice(.lightning, subject: node.hex, message, counterparty: node)
+    }
+    return (settings == nil ? [] : walletNotices(accounts)) + unpaid
+  }
+
+  private func walletNotices(_ accounts: AccountCore) -> [Notice] {
+    guard let watch else {
+      let message = "This node's key cannot decrypt lightning.connection. Run `p2pnode wallet connect` again."
+      return [Notice(.lightning, subject: "connection", message)]
+    }
+    if let failure = watch.failure {
+      let advice = "Check that it is running. If you have revoked the connection, run `p2pnode wallet connect`."
+      return [Notice(.lightning, "Your Lightning wallet is not answering: \(failure). \(advice)")]
+    }
+    var notices: [Notice] = []
+    if let wallet = accounts.lightningWallet, let network = wallet.abilities?.network, wallet.rate == nil {
+      let failure = watch.rateSource.map { "\($0) gives none (\(watch.rateFailure ?? "no answer"))" }
+      let message = "Lightning needs a bitcoin rate, and \(failure ?? "\(network) has no default"). Set lightning.rate."
+      notices.append(Notice(.lightning, subject: "rate", message))
+    }
+    if let failure = accounts.lightningHistoryFailure {
+      let message =
+        "After its restore, the node pays nothing by Lightning until it has read your wallet's history, which fails: "
+        + "\(failure). The connection needs the permission list_transactions."
+      notices.append(Notice(.lightning, subject: "history", message))
+    }
+    if let failure = accounts.invoicingFailure {
+      notices.append(Notice(.lightning, subject: "invoice", "Your Lightning wallet has made no invoice: \(failure)."))
+    }
+    return notices
+  }
+
+  func describe(in document: inout WalletDocument) async {
+    let relay = await watch?.client.relay
+    let now = ledger.clock.now
+    document.problems += notices(now: now).map(\.message)
+    let accounts = ledger.core.accounts
+    guard let policy = settings?.policy else { return }
+    let wallet = accounts.lightningWallet ?? LightningWallet(policy: policy)
+    let state: WalletDocument.State = accounts.isReadingLightningHistory ? .searching : .ready
+    var lightning = LightningDocument(state: wallet.abilities == nil || watch?.failure != nil ? .connecting : state)
+    lightning.relay = relay?.host
+    lightning.network = wallet.abilities.map { "\($0.network)" }
+    lightning.canPay = wallet.abilities?.canPay == true
+    lightning.canReceive = wallet.abilities?.canReceive == true
+    lightning.balanceSatoshis = wallet.balanceSatoshis
+    lightning.balanceMicros = wallet.balanceSatoshis.flatMap { wallet.rate?.worth(ofSatoshis: $0) }
+    lightning.prepaidMicros = accounts.lightningPrepaidMicros
+    lightning.rateMicros = wallet.rate?.micros
+    lightning.rateSource = watch?.rateSource?.description
+    lightning.spentSatoshis = accounts.spentSatoshis(now: now)
+    lightning.maxPerDaySatoshis = policy.maxPerDaySatoshis
+    lightning.aheadMs = policy.aheadMilliseconds
+    let entered = accounts.counterparties.flatMap { node in
+      accounts.journal(of: node).lightning.entries.values.map { LightningPaymentDocument($0, with: node) }
+    }
+    let payments = accounts.pendingInvoices.map(LightningPaymentDocument.init) + entered
+    lightning.payments = Array(
+      payments.sorted { ($0.timeMs, $0.hash) > ($1.timeMs, $1.hash) }.prefix(Self.shownPayments))
+    document.lightning = lightning
+  }
+}
+
+extension LightningPaymentDocument {
+  fileprivate init(_ open: OpenInvoice) {
+    let kind: Kind = open.memo.purpose == .refund ? .refund : .payment
+    self.init(hash: open.hash.hex, node: open.node.hex, kind: kind, isIncoming: false)
+    timeMs = open.invoice.creationTime.milliseconds
+    amountMicros = open.memo.micros
+    satoshis = open.memo.satoshis
+  }
+
+  fileprivate init(_ entry: LightningBook.Entry, with node: NodeID) {
+    let payment = entry.signed.payment
+    let kind: Kind = payment.kind == .refund ? .refund : .payment
+    self.init(hash: payment.reference, node: node.hex, kind: kind, isIncoming: entry.isIncoming)
+    timeMs = payment.time.milliseconds
+    amountMicros = payment.micros
+    satoshis = payment.sent
+    state =
+      switch entry.signed.state {
+      case .claimed: .pending
+      case .declined: .failed
+      case .agreed: .confirmed
+      }
+  }
+}
