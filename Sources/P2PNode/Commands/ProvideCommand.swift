@@ -80,13 +80,17 @@ struct ProvideCommand: ReportingCommand {
     settings.merge(StrangerCredit.settings(credit, besides: stated)) { $1 }
     settings[ConfigurationKey.worker.name] = worker.socket
     try node.check(settings)
+    var connection = payment.lightning ? try ConnectionPrompt.read() : nil
 
     try await worker.prepareMachine(dialog)
     if !payment.isGiven, PaymentSetting.methods(in: stated).isEmpty {
-      settings.merge(try await question.settings(besides: stated)) { $1 }
+      let (chosen, pasted) = try await question.settings(besides: stated)
+      settings.merge(chosen) { $1 }
+      connection = pasted
     }
     try await confirmRestart(of: node, needed: worker.hasNewOptions || node.needsRestart(for: settings), dialog)
     try await services.start(with: settings, passphrase: passphrase.source)
+    if let connection { try await connectLightning(connection, to: node, dialog) }
     if PaymentSetting.methods(in: try node.statedSettings()).isEmpty {
       dialog.say(
         "You have no payment method yet. Renters will use your GPUs on credit, and cannot pay until you add one.")
@@ -95,6 +99,18 @@ struct ProvideCommand: ReportingCommand {
     let sale = MachineSale(node: node, dialog: dialog)
     try await sale.start(prices: typedPrices, region: region, smallest: minGpus)
     try await ProviderSummary(node: node, services: services).show()
+  }
+
+  private func connectLightning(_ connection: String, to node: ProviderNode, _ dialog: SetupDialog) async throws {
+    let request = LightningSetupRequest(connection: connection, rate: nil)
+    let wallet = try await node.client.call(API.connectLightning, body: request)
+    guard wallet.lightning?.canReceive != false || wallet.lightning?.state == .connecting else {
+      throw JobError("that Lightning connection cannot make invoices. Run this again with --lightning and one that can")
+    }
+    if wallet.lightning?.canPay == false {
+      dialog.say("The Lightning connection can only receive, so renters' unused prepayments stay in their accounts.")
+    }
+    for problem in wallet.problems { dialog.say(TerminalText.clean(problem)) }
   }
 
   private func confirmRestart(of node: ProviderNode, needed: Bool, _ dialog: SetupDialog) async throws {

@@ -10,6 +10,7 @@ extension CommandInterpreter {
     case .pay(let node, let request): try await pay(node, request, text)
     case .sign(let id): try await sign(id, text)
     case .withdraw(let address): try await withdraw(to: address, text)
+    case .connectLightning(let rate): try await connectLightning(rate: rate, text)
     }
   }
 
@@ -36,6 +37,13 @@ extension CommandInterpreter {
       return .declined("Nothing was signed.")
     }
     return show(try await client.call(API.signLease, lease.id, body: SignRequest(claimedMicros: claimed)), text)
+  }
+
+  private func connectLightning(rate: String?, _ text: DocumentText) async throws -> CommandResult {
+    // Nobody should paste a secret only to learn that the node is not running.
+    _ = try await client.call(API.status)
+    let request = LightningSetupRequest(connection: try ConnectionPrompt.read(), rate: rate)
+    return show(try await client.call(API.connectLightning, body: request), text.wallet)
   }
 
   private func withdraw(to address: String, _ text: DocumentText) async throws -> CommandResult {

@@ -197,13 +197,20 @@ extension LaunchPlan.Document {
       machine: step.quote.machine, terms: step.quote.terms,
       image: job.task.resources[terms.choice].image ?? step.quote.machine?.images.first,
       expectedMicros: step.expectedMicros)
-    lockedMicros = terms.lockedMicros
+    lockedMicros = step.depositMicros
     warnings = step.warnings
+    let provider = IdentifierPrefix.short(terms.provider)
+    if step.quote.isPaidByLightning,
+      let note = step.quote.deposit?.prepaymentNote(provider: provider, currency: job.currency)
+    {
+      warnings.append(note)
+    }
     if let deposit = step.quote.deposit, deposit.providerPaysGas == true {
       warnings.append("The provider pays the gas for your deposit." + deposit.gasCaveat)
     }
-    if terms.totalMicros <= step.coverMicros, step.coverMicros < step.expectedMicros, step.quote.delivery == .worker {
-      let cover = "\(Market.Decimal.format(micros: step.coverMicros)) \(job.currency)"
+    let payableMicros = step.payableMicros
+    if terms.totalMicros <= payableMicros, payableMicros < step.expectedMicros, step.quote.delivery == .worker {
+      let cover = "\(Market.Decimal.format(micros: payableMicros)) \(job.currency)"
       warnings.append("Your credit and funds cover \(cover). The job pauses after that, unless you pay before then.")
     }
     guard job.runsUnattended(on: step.quote), step.quote.terms?.unattendedKeepMs != nil else { return }
@@ -238,5 +245,10 @@ extension LaunchPlan.Document {
 }
 
 extension PurchasePlans {
-  fileprivate var lockedMicros: Int64? { plans.first?.terms.lockedMicros }
+  fileprivate var lockedMicros: Int64? { plans.first?.depositMicros }
+}
+
+extension PurchasePlan {
+  /// What is locked in a channel. A Lightning prepayment has a warning of its own.
+  fileprivate var depositMicros: Int64 { quote.deposit?.lightning == nil ? terms.lockedMicros : 0 }
 }

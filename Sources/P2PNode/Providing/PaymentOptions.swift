@@ -8,6 +8,9 @@ struct PaymentOptions: ParsableArguments {
   var usdc: String?
   @Option(help: ArgumentHelp("The chain for --usdc (default: \(standardChain)).", valueName: "name"))
   var chain: String?
+  @Flag(
+    help: "Collect bitcoin automatically over Lightning. Asks for your wallet's connection, or reads standard input.")
+  var lightning = false
   @Option(help: "Take bank transfers to this account.") var iban: String?
   @Option(help: ArgumentHelp("Take bank transfers to an account without an IBAN.", valueName: "details"))
   var account: String?
@@ -23,7 +26,7 @@ struct PaymentOptions: ParsableArguments {
   @Option(help: ArgumentHelp("What one bitcoin is worth in the market's currency.", valueName: "amount"))
   var bitcoinRate: String?
 
-  var isGiven: Bool { [usdc, iban, account, bankRate, bitcoin, bitcoinRate].contains { $0 != nil } }
+  var isGiven: Bool { lightning || [usdc, iban, account, bankRate, bitcoin, bitcoinRate].contains { $0 != nil } }
 
   func validate() throws {
     let hasAccount = iban != nil || account != nil
@@ -41,7 +44,8 @@ struct PaymentOptions: ParsableArguments {
     settings[PaymentSetting.payout] = usdc
     if usdc != nil { settings[PaymentSetting.chain] = chain ?? stated[PaymentSetting.chain] ?? Self.standardChain }
     settings[PaymentSetting.bitcoin] = bitcoin
-    settings[PaymentSetting.bitcoinRate] = bitcoinRate
+    if lightning { settings[PaymentSetting.lightningRate] = bitcoinRate }
+    if !lightning || bitcoin != nil { settings[PaymentSetting.bitcoinRate] = bitcoinRate }
     return settings
   }
 
@@ -90,11 +94,13 @@ enum PaymentSetting {
   static let transferRate = "pay.transfer.rate"
   static let bitcoin = "pay.bitcoin.address"
   static let bitcoinRate = "pay.bitcoin.rate"
+  static let lightning = "lightning.connection"
+  static let lightningRate = "lightning.rate"
   static let other = "pay.other"
 
   /// Each setting that gives renters a way to pay, with the name of that method.
   static let methods: KeyValuePairs = [
-    payout: "USDC", iban: "bank transfer", transferAccount: "bank transfer", bitcoin: "bitcoin",
+    payout: "USDC", lightning: "Lightning", iban: "bank transfer", transferAccount: "bank transfer", bitcoin: "bitcoin",
     "pay.bitcoin.lightning": "Lightning", "pay.token.address": "token transfer", other: "your own arrangement",
   ]
 

@@ -6,13 +6,15 @@ struct PaymentQuestion {
     case usdc = "1"
     case bank = "2"
     case bitcoin = "3"
-    case later = "4"
+    case lightning = "4"
+    case later = "5"
 
     var label: String {
       switch self {
       case .usdc: "USDC, collected automatically while a lease runs"
       case .bank: "Bank transfer, which you confirm by hand"
       case .bitcoin: "Bitcoin, which you confirm by hand"
+      case .lightning: "Bitcoin over Lightning, collected automatically by a wallet that you have"
       case .later: "Decide later"
       }
     }
@@ -56,8 +58,10 @@ struct PaymentQuestion {
   }
 
   /// The settings for the answer, which the node is known to accept.
-  func settings(besides stated: ProviderNode.Settings) async throws -> ProviderNode.Settings {
-    guard !dialog.acceptsDefaults else { return [:] }
+  ///
+  /// - Returns: also the connection string of a Lightning wallet, which the running node has to try and encrypt.
+  func settings(besides stated: ProviderNode.Settings) async throws -> (ProviderNode.Settings, connection: String?) {
+    guard !dialog.acceptsDefaults else { return ([:], nil) }
     let menu = Choice.allCases.map { "  \($0.rawValue)  \($0.label)" }
     while true {
       dialog.say((["How do you want to be paid?"] + menu).joined(separator: "\n"))
@@ -71,8 +75,9 @@ struct PaymentQuestion {
       do {
         let settings = try options.settings(besides: stated, in: currency)
         try node.check(settings)
+        let connection = options.lightning ? try ConnectionPrompt.read() : nil
         dialog.say("")
-        return settings
+        return (settings, connection)
       } catch {
         dialog.say("\(error)\n")
       }
@@ -92,6 +97,7 @@ struct PaymentQuestion {
       options.holder = try await dialog.ask("Account holder") { $0 }
     case .bitcoin:
       options.bitcoin = try await dialog.ask("Bitcoin address") { $0 }
+    case .lightning: options.lightning = true
     case .later: break
     }
     return options

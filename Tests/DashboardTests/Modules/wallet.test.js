@@ -1,6 +1,8 @@
 import {
   addressProblem, balanceFacts, gasText, providerSettings, renterLimits, returnText, transactionAmountText,
 } from "/js/lib/wallet.js";
+import { depositSummary } from "/js/lib/deposits.js";
+import { lightningFacts } from "/js/lib/lightning.js";
 import { claimList, transactionLink } from "/js/wallet/transactions.js";
 import { equal, holds, test } from "./harness.js";
 
@@ -70,4 +72,18 @@ test("each setting is shown with its name in config.yaml", () => {
     "wallet.min_deposit: 1.00 USD", "wallet.max_per_provider: 2.00 USD", "wallet.max_locked: 3.00 USD",
     "wallet.max_gas: 0.04 USD", "wallet.gas_per_day: 0.50 USD", "wallet.idle: 1 h",
   ]);
+});
+
+test("a Lightning wallet shows what it can do, and no balance that it has not reported", () => {
+  const wallet = {
+    state: "ready", can_receive: true, prepaid_micros: 0, ahead_ms: 600_000, spent_satoshis: 5, max_per_day_satoshis: 9,
+  };
+  const rows = Object.fromEntries(lightningFacts(wallet, "USD"));
+  equal([rows.Available, rows.Status], [undefined, "Receives, and cannot pay or refund"]);
+});
+
+test("a Lightning prepayment is described as trust, not as a deposit", () => {
+  const deposit = { amount_micros: 300_000, maximum_micros: 330_000, lightning: { ahead_ms: 600_000 } };
+  const text = depositSummary([{ provider: "ab".repeat(32), deposit }], "USD");
+  equal([text.includes("0.33 USD rests on trust"), text.includes("Locks")], [true, false]);
 });

@@ -11,9 +11,10 @@ public struct AccountNotices: Sendable {
   public mutating func news(_ account: AccountDocument, _ text: DocumentText) -> [String] {
     let before = known.updateValue(account, forKey: account.node)
     let told = before.map(text.tasks) ?? []
-    // Vouchers come with every reading, so they are not news.
+    // Automatic payments come every few minutes, so they are not news.
     func moved(_ account: AccountDocument) -> Int64 {
-      account.agreed.paidMicros + account.agreed.receivedMicros - (account.voucherMicros ?? 0)
+      let automatic = (account.voucherMicros ?? 0) + (account.lightningMicros ?? 0)
+      return account.agreed.paidMicros + account.agreed.receivedMicros - automatic
     }
     let amount = moved(account) - (before.map(moved) ?? 0)
     return text.tasks(account).filter { !told.contains($0) }

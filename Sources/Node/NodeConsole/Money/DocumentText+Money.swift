@@ -46,7 +46,7 @@ extension DocumentText {
   /// What an account waits for.
   public func tasks(_ account: AccountDocument) -> [String] {
     let node = Self.short(account.node)
-    let claimed = account.claimed.receivedMicros
+    let claimed = account.claimed.receivedMicros - (account.arrivingMicros ?? 0)
     return [
       account.doubt.map { "\(node): \($0). To accept the balance as it is: accept \(node)" },
       claimed > 0 ? "\(node) says it has paid \(money(claimed)). To review the payment: accounts \(node)" : nil,

@@ -11,6 +11,8 @@ public enum MoneyCommand: Hashable, Sendable {
   case sign(lease: String)
   /// `wallet withdraw ADDRESS`.
   case withdraw(to: String)
+  /// `wallet connect [rate RATE]`.
+  case connectLightning(rate: String?)
 
   /// The words that begin the parts of a payment.
   static let parts = ["by", "rate", "from", "to", "reference", "refund", "note"]

@@ -29,6 +29,7 @@ extension DocumentText {
     if terms.pauseRestarts == true { parts.append("a pause or restart keeps only /workspace") }
     if terms.connectsLeases == true { parts.append("offers multi-machine leases") }
     if let chain = terms.depositChain { parts.append("takes deposits on \(chain)") }
+    if terms.takesLightning == true { parts.append("takes Lightning as you go") }
     if let fee = terms.resaleFeeBasisPoints {
       parts.append("allows resale for a fee of \(Decimal.percent(basisPoints: fee))")
     }

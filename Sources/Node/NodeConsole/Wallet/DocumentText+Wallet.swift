@@ -2,25 +2,31 @@ import NodeAPI
 
 /// The wallet as text.
 extension DocumentText {
-  private static let shownTransactions = 10
+  static let shownTransactions = 10
 
   /// What `wallet` shows.
   public func wallet(_ wallet: WalletDocument) -> String {
     let problems = wallet.problems.map { style(TerminalText.clean($0), .yellow) }
-    guard let chain = wallet.chain, let address = wallet.address else {
+    guard wallet.chain != nil || wallet.lightning != nil else {
       let advice = "No wallet is set up. To pay and be paid in USDC, add this to config.yaml:"
       let settings = ["  wallet:", "    chain: base", "    payout: ADDRESS  # providers only: where your earnings go"]
-      return ([advice] + settings + problems).joined(separator: "\n")
+      let lightning = "To use bitcoin over Lightning, run: p2pnode wallet connect"
+      return ([advice] + settings + [lightning] + problems).joined(separator: "\n")
     }
+    let sections = depositSections(wallet) + (wallet.lightning.map(lightningSections) ?? []) + [problems]
+    return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
+  }
+
+  private func depositSections(_ wallet: WalletDocument) -> [[String]] {
+    guard let chain = wallet.chain, let address = wallet.address else { return [] }
     let funding =
       "Fund it with \(chain.tokenSymbol), on \(chain.name) only. You need a little \(chain.gasSymbol) for gas to sell, "
       + "to send money elsewhere, and to take a deposit back from a provider that has disappeared."
     let summary = (summaryRows(wallet, chain, address: address) + [funding]).map(TerminalText.clean)
-    let sections = [
+    return [
       wallet.state == .withdrawing ? Array(summary.dropLast()) : code(wallet.code ?? []) + summary,
-      problems, channelTable(wallet.channels), wallet.transactions.prefix(Self.shownTransactions).map(transaction),
+      channelTable(wallet.channels), wallet.transactions.prefix(Self.shownTransactions).map(transaction),
     ]
-    return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
   }
 
   private func summaryRows(_ wallet: WalletDocument, _ chain: ChainDocument, address: String) -> [String] {

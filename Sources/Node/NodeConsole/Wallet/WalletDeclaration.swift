@@ -2,13 +2,17 @@ import NodeAPI
 
 struct WalletDeclaration: CommandDeclaration {
   let name = "wallet"
-  let usage = "wallet [withdraw ADDRESS | withdraw cancel]"
-  let summary = "Show your wallet, or withdraw its funds."
+  let usage = "wallet [connect [rate RATE] | disconnect | withdraw ADDRESS|cancel]"
+  let summary = "Show your wallets, connect one, or withdraw funds."
   let details = """
-    Shows the wallet's address, balance and deposits. The wallet pays providers
-    from prepaid deposits, and collects payments from your renters. To turn it on,
-    set wallet.chain in config.yaml.
+    Shows the wallets that pay your providers and collect from your renters
+    automatically: their balances, deposits and latest payments. To turn on the
+    USDC wallet, set wallet.chain in config.yaml.
 
+      connect           connect your Lightning wallet; asks for its Nostr Wallet
+                        Connect string, or reads that from standard input
+      connect rate RATE the same, and set lightning.rate
+      disconnect        forget the Lightning connection
       withdraw ADDRESS  send all tokens and gas to ADDRESS, including deposits as
                         they are returned; leases you have bought stay covered
       withdraw cancel   stop withdrawing
@@ -18,12 +22,16 @@ struct WalletDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     guard !reader.isAtEnd else { return .call(API.wallet) { $0.wallet($1) } }
+    if reader.accept("disconnect") { return .call(API.disconnectLightning) { $0.wallet($1) } }
+    if reader.accept("connect") {
+      return .money(.connectLightning(rate: reader.accept("rate") ? try reader.next("a rate") : nil))
+    }
     _ = try reader.expect("withdraw")
     if reader.accept("cancel") { return .call(API.cancelWithdrawal) { $0.wallet($1) } }
     return .money(.withdraw(to: try reader.next("an address")))
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["withdraw"] : arguments.count == 1 ? ["cancel"] : []
+    arguments.isEmpty ? ["connect", "disconnect", "withdraw"] : arguments == ["withdraw"] ? ["cancel"] : []
   }
 }

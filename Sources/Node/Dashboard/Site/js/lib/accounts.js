@@ -15,10 +15,13 @@ export function balanceText({ agreed, currency }) {
 export const conductText = ({ leases_kept: kept, leases_broken: broken, leases_accused: accused }) =>
   `${kept} completed, ${broken} broken${accused ? `, ${accused} disputed` : ""}`;
 
+/** Whether the owner has a payment to confirm. The node confirms Lightning payments by itself. */
+export const awaitsConfirmation = ({ claimed, arriving_micros: arriving = 0 }) => claimed.received_micros > arriving;
+
 /** What an account waits for; "" for nothing. */
-export const taskText = ({ agreed, claimed, sells, buys, doubt }) => [
+export const taskText = ({ agreed, claimed, sells, buys, doubt, arriving_micros }) => [
   doubt && `Caution: ${doubt}`,
-  claimed.received_micros > 0 && "Confirm its payment under History",
+  awaitsConfirmation({ claimed, arriving_micros }) && "Confirm its payment under History",
   !sells && (agreed.sold_micros > 0 || claimed.sold_micros > 0) && "It has reached its credit limit",
   !buys && "You have reached your credit limit",
 ].filter(Boolean).join(". ");

@@ -1,5 +1,6 @@
 // Deposits in words: what a purchase would lock with its providers, and what an account has in channels.
 
+import { prepaymentNote } from "./lightning.js";
 import { boundMicros, centsText, micros, roundMicros } from "./money.js";
 import { plural, shortID } from "./text.js";
 import { duration } from "./time.js";
@@ -15,7 +16,10 @@ function depositsOf(pieces) {
 export function depositProblems(pieces) {
   return depositsOf(pieces)
     .filter(({ deposit }) => deposit.problem)
-    .map(({ provider, deposit }) => `Your wallet cannot make the deposit for ${shortID(provider)}: ${deposit.problem}`);
+    .map(({ provider, deposit }) => {
+      const failure = deposit.lightning ? "Your Lightning wallet cannot pay" : "Your wallet cannot make the deposit for";
+      return `${failure} ${shortID(provider)}: ${deposit.problem}`;
+    });
 }
 
 /** For each provider that the wallet can pay, what it locks, what that costs, and when the remainder returns. */
@@ -23,6 +27,7 @@ export function depositNotes(pieces, currency) {
   const payable = depositsOf(pieces).filter(({ deposit }) => !deposit.problem);
   return payable.map(({ provider, deposit }) => {
     const name = shortID(provider);
+    if (deposit.lightning) return prepaymentNote(deposit, name, currency);
     if (micros(deposit.amount_micros) === 0n) return `Your deposit with ${name} already covers this purchase.`;
     const amount = `${centsText(deposit.amount_micros)} ${currency}`;
     const gas = `${boundMicros(deposit.gas_micros)} ${currency}`;
@@ -37,28 +42,30 @@ export function depositNotes(pieces, currency) {
 
 /** The total that a purchase locks and its gas, followed by any problems; "" if there is neither. */
 export function depositSummary(pieces, currency) {
-  const problems = depositProblems(pieces);
-  const needed = depositsOf(pieces).filter(({ deposit }) => micros(deposit.amount_micros) > 0n);
-  if (needed.length === 0) return problems.join(" ");
+  const prepayments = depositNotes(pieces.filter(({ deposit }) => deposit?.lightning), currency);
+  const notes = [...prepayments, ...depositProblems(pieces)];
+  const needed = depositsOf(pieces).filter(({ deposit }) => !deposit.lightning && micros(deposit.amount_micros) > 0n);
+  if (needed.length === 0) return notes.join(" ");
   const sum = (field) => needed.reduce((total, { deposit }) => total + micros(deposit[field]), 0n);
   const amount = `${centsText(sum("amount_micros"))} ${currency}`;
   const gas = `${boundMicros(sum("gas_micros"))} ${currency}`;
   const locking = `Locks ${amount} with ${plural(needed.length, "provider")}, for about ${gas} in gas.`;
-  return [locking, ...problems].join(" ");
+  return [locking, ...notes].join(" ");
 }
 
 /** The words that add a deposit to a provider's credit limit, with a leading space; "" if no deposit covers a piece. */
 export function depositCoverText({ account, deposit }) {
   const isToppedUp = deposit && micros(deposit.amount_micros) > 0n;
-  if (isToppedUp) return " beyond your deposit";
+  if (isToppedUp) return deposit.lightning ? " beyond your prepayment" : " beyond your deposit";
   const unspent = micros(account.deposit_micros ?? 0);
   return unspent > 0n ? ` beyond your deposit of ${roundMicros(unspent)} ${account.currency}` : "";
 }
 
-/** An account's unspent deposit and what vouchers have paid; "" without either. */
-export function accountDepositText({ deposit_micros: unspent = 0, voucher_micros: paid = 0 }) {
+/** An account's unspent deposit and what has been paid automatically; "" without either. */
+export function accountDepositText({ deposit_micros: unspent = 0, voucher_micros: paid = 0, lightning_micros: moved = 0 }) {
   return [
     micros(unspent) > 0n && `${roundMicros(unspent)} unspent`,
     micros(paid) > 0n && `${roundMicros(paid)} paid by vouchers`,
+    micros(moved) > 0n && `${roundMicros(moved)} moved by Lightning`,
   ].filter(Boolean).join(", ");
 }

@@ -49,6 +49,7 @@ export function providerTermsText(terms, currency) {
     EARLY_ENDS[terms.early_end],
     terms.payments.length > 0 && `accepts ${terms.payments.join(", ")}`,
     terms.deposit_chain && `takes deposits on ${terms.deposit_chain}`,
+    terms.takes_lightning && "takes Lightning as you go",
     terms.unattended_keep_ms && `keeps the files of an unattended lease for ${duration(terms.unattended_keep_ms)}`,
     terms.pause_restarts && "a pause or restart keeps only /workspace",
     terms.connects_leases && "sells groups of machines",

@@ -1,7 +1,7 @@
 // What a provider's overview says: which GPUs are not on sale, and what needs the owner's attention.
 
+import { awaitsConfirmation } from "./accounts.js";
 import { isOver } from "./leases.js";
-import { micros } from "./money.js";
 import { nodeTroubles } from "./reasons.js";
 import { plural, shortID } from "./text.js";
 
@@ -40,7 +40,7 @@ export function isUnlisted(week, offers) {
  * @returns {boolean} Whether renters have a way to pay this node.
  */
 export function canBePaid({ bank, transfer, bitcoin, token, other }, wallet) {
-  return Boolean(bank || transfer || bitcoin || token || other || wallet.settings?.takes_deposits);
+  return Boolean(bank || transfer || bitcoin || token || other || wallet.settings?.takes_deposits || wallet.lightning);
 }
 
 /**
@@ -84,7 +84,7 @@ export function tasksOf({ status, standing, leases, accounts, isPayable }) {
     ...summarized(leasesWhere((lease) => lease.problem), "lease", "with a problem reported by the renter", "leases"),
     ...summarized(leasesWhere((lease) => lease.state === "paused"), "lease", "paused", "leases"),
     ...summarized(leasesWhere((lease) => lease.by_hand), "lease", "to hand over manually", "leases"),
-    ...summarized(accountsWhere(({ claimed }) => micros(claimed.received_micros) > 0n), "renter",
+    ...summarized(accountsWhere(awaitsConfirmation), "renter",
       "waiting for you to confirm a payment", "money"),
   ].filter(Boolean);
 }

@@ -95,12 +95,13 @@ function editPaymentMethods() {
 }
 
 /**
- * @param {{paymentMethods: object, depositChain?: string}} settings
+ * @param {{paymentMethods: object, depositChain?: string, takesLightning?: boolean}} settings
  * @returns {HTMLElement}
  */
-function summaryOf({ paymentMethods: { bank, transfer, bitcoin, token, other }, depositChain }) {
+function summaryOf({ paymentMethods: { bank, transfer, bitcoin, token, other }, depositChain, takesLightning }) {
   const rows = [
     depositChain && ["Wallet", `Deposits on ${depositChain}, collected automatically`],
+    takesLightning && ["Lightning wallet", "Bitcoin, collected automatically"],
     bank && ["Bank transfer", `${bank.iban}, ${bank.holder}`],
     transfer && ["Bank account", `${transfer.account}, ${transfer.holder}`],
     bitcoin?.address && ["Bitcoin", bitcoin.address],
@@ -117,7 +118,8 @@ export function paymentMethodsPanel() {
   onView("overview", ["provider"], () => {
     if (!state.provider) return;
     const { paymentMethods, wallet } = state.provider;
-    summary.show({ paymentMethods, depositChain: wallet.settings?.takes_deposits ? wallet.chain.name : undefined });
+    const depositChain = wallet.settings?.takes_deposits ? wallet.chain.name : undefined;
+    summary.show({ paymentMethods, depositChain, takesLightning: wallet.lightning?.can_receive });
   });
   return panel("How you get paid", { tools: [button("Edit", "Edit payment methods", editPaymentMethods)] }, summary);
 }

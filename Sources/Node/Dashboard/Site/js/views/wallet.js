@@ -7,6 +7,7 @@ import { button, emptyLine, onView, panel } from "../panels/ui.js";
 import { facts } from "../ticket/dialog.js";
 import { channelsPanel } from "../wallet/channels.js";
 import { fundingPanel } from "../wallet/funding.js";
+import { lightningPanel } from "../wallet/lightning.js";
 import { section } from "../wallet/section.js";
 import { settingsPanel } from "../wallet/settings.js";
 import { offPanel, setUpWallet } from "../wallet/setup.js";
@@ -46,6 +47,7 @@ export function walletView() {
     (texts) => texts.map((text) => h("p", { class: "problem", text })));
   const off = offPanel();
   const panels = walletPanels();
+  const lightning = lightningPanel();
   onView("wallet", ["wallet", "network"], () => {
     const { wallet } = state;
     const isOff = wallet?.state === "off";
@@ -54,9 +56,12 @@ export function walletView() {
     problems.show(wallet?.problems ?? []);
     setAttribute(off, "hidden", !isOff);
     setAttribute(panels, "hidden", !isOn);
+    setAttribute(lightning, "hidden", wallet === null);
     if (isOn) panels.update(wallet);
+    if (wallet) lightning.update(wallet);
   });
   setAttribute(off, "hidden", true);
   setAttribute(panels, "hidden", true);
-  return h("div", { class: "stack" }, loading, problems, off, panels);
+  setAttribute(lightning, "hidden", true);
+  return h("div", { class: "stack" }, loading, problems, off, panels, lightning);
 }

@@ -32,7 +32,7 @@ export function setUpWallet() {
 
 /** @returns {HTMLElement} */
 export function offPanel() {
-  return panel("The wallet is off", {}, h("div", { class: "wallet-body stack" },
+  return panel("The USDC wallet is off", {}, h("div", { class: "wallet-body stack" },
     h("p", { text: "With the wallet, your node pays providers and collects from renters automatically, in USDC." }),
     h("div", {}, button("Set up the wallet", null, setUpWallet))));
 }
