@@ -15,7 +15,9 @@ struct LedgerSimulationTests {
       "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "worker forgetNode",
     ],
     "reaches the cores only by ending leases": ["POST jobs/{id}/stop", "POST workspaces/{name}/stop"],
-    "applies settings, which the moves change directly": ["POST settings/reload", "PUT wallet"],
+    "applies settings, which the moves change directly": [
+      "POST settings/reload", "PUT wallet", "PUT wallet/lightning", "POST wallet/lightning/disconnect",
+    ],
     "says where money goes outside the node": ["PUT payment-methods"],
     "deletes files and containers that the worker's core does not run": ["worker discard", "worker clear"],
   ]
@@ -69,6 +71,18 @@ struct LedgerSimulationTests {
       coverage.add(run.coverage)
     }
     let wanted: [Occurrence] = [.jobSucceeded, .jobTookOver, .jobCostChecked]
+    #expect(wanted.filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
+  }
+
+  @Test("Lightning pays each debt once, through kills, restores, late payments and a faulty relay")
+  func lightning() {
+    var coverage = Coverage()
+    for seed: UInt64 in 1...6 {
+      let run = LedgerSimulation(seed: seed, scenario: .lightning)
+      #expect(run.violations == [], "simulate ledger --scenario lightning --trace \(seed)")
+      coverage.add(run.coverage)
+    }
+    let wanted: [Occurrence] = [.lightningPayment, .lightningRefund, .lateSettlement, .killedWhilePaying]
     #expect(wanted.filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
   }
 

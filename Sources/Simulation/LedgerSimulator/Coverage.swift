@@ -9,6 +9,7 @@ public enum Occurrence: CaseIterable, Sendable {
   case lease, cheatAdmitted, pause, lockout, resale, shareProceeds, repayment, foreclosure
   case killedInRound, replacement, reorganisation, pausedToken, depositFound, refund, withdrawalAfterNotice
   case sponsoredDeposit
+  case lightningPayment, lightningRefund, lateSettlement, killedWhilePaying
   case jobSucceeded, jobTookOver, jobCostChecked
 }
 

@@ -13,6 +13,8 @@ public struct LedgerSimulation: Sendable {
     case claims
     /// Renters also launch sweeps of jobs.
     case jobs
+    /// Everybody has a Lightning wallet, and some also have one for USDC.
+    case lightning
   }
 
   /// The first violation of each rule that the run has broken.

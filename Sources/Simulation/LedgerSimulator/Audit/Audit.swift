@@ -32,6 +32,7 @@ struct Audit {
     for row in world.honestOwners.flatMap(\.disk.rows) { papers.read(row) { _ in } }
     DeliveryAudit(world: world).check(papers)
     PaymentAudit(world: world).check(papers)
+    world.lightning.map(LightningAudit.init)?.check(papers)
     RevenueAudit(world: world, papers: papers).check()
   }
 }

@@ -24,10 +24,14 @@ struct BudgetAudit {
         let recoveries = degraded.count { deal.soldAt < $0.until && $0.until < deal.terms.end }
         return deal.micros(gpuSeconds: 70 * Int64(1 + recoveries) * Int64(deal.terms.gpus))
       }
-      let credit = provider.settings.policy.strangerMicros
+      // A stranger's credit grows by what it has paid, and the budget also sets that against the hours that it has held.
+      let sent = provider.papers.micros(.payment, from: stranger, to: provider)
+      let strangerMicros = provider.settings.policy.strangerMicros
+      let earnedCredit = strangerMicros > 0 ? sent : 0
+      let credit = strangerMicros + earnedCredit
       world.require(
         used <= credit + paid + lag, .credit, "\(stranger) has used \(money(used)) with a credit of \(money(credit))")
-      total += max(0, deals.sum(loss) - paid)
+      total += max(0, deals.sum(loss) - paid - earnedCredit - sent)
       deals.forEach(checkBill)
     }
     let budget = provider.settings.policy.strangersMicros

@@ -20,6 +20,7 @@ public enum Rule: String, CaseIterable, Sendable {
   case total = "3: no lease costs more than its total"
   case advance = "3: a provider collects only what it has earned"
   case advanceReturned = "3: what a wallet has paid too much comes back by itself"
+  case prepaymentReturned = "3: an unused Lightning prepayment comes back by itself"
   case withdrawal = "3: a withdrawal brings back all that was not spent"
 
   case balance = "4: every balance equals its recomputation"
@@ -29,6 +30,8 @@ public enum Rule: String, CaseIterable, Sendable {
   case readable = "4: what a node has stored can be read"
   case purpose = "4: a payment settles what it was made for"
   case paidStaysPaid = "4: a renter does not withdraw what it has paid"
+  case lightningCredited = "4: every Lightning payment is credited once, and nothing else is"
+  case paidOnce = "4: Lightning pays no debt that is paid, and no more ahead than planned"
   case repeatedRequest = "4: a repeated request has no second effect"
   case proceeds = "4: a claim gets its part of what buyers have paid"
   case refundedRevenue = "4: what was refunded is not reported as revenue"
@@ -48,6 +51,7 @@ public enum Rule: String, CaseIterable, Sendable {
 
   case plannedCost = "6: no purchase costs more than its confirmed plan"
   case plannedLock = "6: no purchase locks more than its confirmed plan"
+  case dailyLimit = "6: no node pays more by Lightning than its daily limit"
   case jobBudget = "6: no job spends more than its budget"
   case jobLimit = "6: no more jobs of a sweep run than it allows"
   case jobCost = "4: jobs report what their leases have cost"

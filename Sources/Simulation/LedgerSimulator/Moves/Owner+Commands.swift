@@ -31,8 +31,8 @@ extension Owner {
     for provider in world.providers where market.ask({ $0.board.profile(of: provider.key) == nil }) {
       market.post(.fetchProfile(provider.key))
     }
-    guard let wallets = node.wallets else { return place() }
-    node.after(1000) { wallets.prepay(for: bid, then: place) }
+    guard let payments = node.payments else { return place() }
+    node.after(1000) { payments.prepay(for: bid, then: place) }
   }
 
   /// The lease as its node knows it; nil if it is over.
@@ -89,7 +89,7 @@ extension Owner {
 
   func confirmPayments() {
     for payment in node?.accounts.waitingPayments ?? [] where world.owner(of: payment.author)?.cheat == nil {
-      perform(.answer(payment, wasReceived: true))
+      if payment.paymentHash == nil { perform(.answer(payment, wasReceived: true)) }
     }
   }
 

@@ -1,3 +1,4 @@
+import Accounts
 import Coordination
 import Leases
 import Market
@@ -37,7 +38,7 @@ struct Wish {
       offer: match.offer.hex, provider: owner.hex, providerRecord: RecordDocument(),
       gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: gpus, startMs: hours.start.milliseconds,
       endMs: hours.end.milliseconds, priceMicros: match.price.micros, totalMicros: total.micros)
-    quote.deposit = node.wallets?.deposit(with: owner, for: total.micros)
+    quote.deposit = node.payments?.deposit(with: owner, for: UnbilledTime(quote))
     return PurchasePlan(quote, choice: 0, for: request, isUnattended: false, currency: genesis.currency)
   }
 }

@@ -2,6 +2,7 @@ import Accounts
 import Coordination
 import Gossip
 import Leases
+import Lightning
 import Market
 import NodeCore
 import NodeCrypto
@@ -17,6 +18,7 @@ final class RunningNode {
   private(set) var limits = CreditLimits()
   private(set) lazy var leases = LeaseDriver(self)
   private(set) lazy var wallets = WalletDriver(self)
+  private(set) lazy var payments = PaymentDriver(self)
   private(set) lazy var supply = owner.role == .provider ? SupplyDriver(self) : nil
   private lazy var timer = Alarm(on: self) { [unowned self] in post(.timer) }
   private lazy var ticker = Alarm(on: self) { [unowned self] in tick() }
@@ -58,6 +60,7 @@ final class RunningNode {
     post(.start)
     for provider in ledger.providersWithoutProfile { postProfile(of: provider) }
     leases.connectWorker()
+    owner.lightning?.report()
     noteChange()
   }
 
@@ -115,7 +118,7 @@ final class RunningNode {
       world.noteSettled(trade.sale)
       after(0) { [self] in
         for event in trade.events { post(event) }
-        if trade.sale.terms.buyer == owner.key { wallets?.bought(from: trade.sale.terms.provider) }
+        if trade.sale.terms.buyer == owner.key { payments?.bought(from: trade.sale.terms.provider) }
       }
     }
   }
@@ -150,6 +153,13 @@ final class RunningNode {
       market.post(.creditLimits(new))
       leases.publishListing()
     case .wakeWallet: wallets?.wake()
+    case .callWallet(let call):
+      owner.lightning?.ask(call.request) { [self] answer in
+        guard owner.node === self else { return }
+        post(.lightning(.answered(call, answer)))
+        // The ledger repeats its questions on ticks.
+        tickSoon()
+      }
     case .sold(let sale): market.post(.supply(.sold(sale.trade, sale.terms)))
     case .publish(let proof): market.post(.leaseBroken(proof))
     }
@@ -167,9 +177,13 @@ final class RunningNode {
 
   /// A real node ticks every five seconds, which matters only after something has happened.
   func noteChange() {
+    tickSoon()
+    supply?.wake()
+  }
+
+  private func tickSoon() {
     tickPause = 5000
     ticker.set(after: tickPause)
-    supply?.wake()
   }
 
   private func tick() {
@@ -180,12 +194,12 @@ final class RunningNode {
     if supply == nil, accounts.isFeedRecovering { post(.feedRecovering(market.ask { $0.state == .recovering })) }
     post(market.ask { .outages(of: ledger.claimedLeases, in: $0) })
     post(.tick(connected: market.ask { Set($0.peers.map(\.node)) }))
-    wallets?.coverRestingBids()
+    payments?.coverRestingBids()
     if market.ask({ $0.peer(world.witness.nodeID) == nil }) {
       market.post(.join(through: VirtualNetwork.address(of: world.witness.index)))
     }
     if ledger.accounts.claims.live.contains(where: \.isOpen) { supply?.wake() }
-    tickPause = min(6 * tickPause, .slot / 2)
+    tickPause = min(6 * tickPause, owner.lightning == nil ? .slot / 2 : .minute)
     ticker.set(after: tickPause)
   }
 }

@@ -3,15 +3,13 @@ import Channels
 import Coordination
 import EVM
 import Market
-import NodeAPI
 import NodeCrypto
 
-/// Runs the rounds of a node's wallets, and has deposits made ahead of its bids.
+/// Runs the rounds of a node's USDC wallets.
 final class WalletDriver {
   private unowned let node: RunningNode
   /// The wallet of the present key comes first.
   private var cores: [WalletCore]
-  private var purchases = PlannedPurchases()
   private lazy var alarm = Alarm(on: node) { [unowned self] in runRounds() }
 
   /// Nil for a node without a wallet.
@@ -43,7 +41,7 @@ final class WalletDriver {
 
   var demand: WalletDemand {
     var demand = node.market.ask { node.ledger.walletDemand(now: world.time).completed(by: $0) }
-    for purchase in purchases.all { demand.add(purchase) }
+    for purchase in node.payments?.planned.deposits ?? [] { demand.add(purchase) }
     return demand
   }
 
@@ -78,47 +76,7 @@ final class WalletDriver {
     wake(after: cores.map { $0.pause(now: world.time) }.min() ?? 0)
   }
 
-  // MARK: Bids
-
-  func prepay(for bid: Bid, then place: @escaping () -> Void) {
-    let planned = choose(for: bid, isApart: false)
-    guard !node.ledger.uncovered(planned, now: world.time).isEmpty else { return place() }
-    for purchase in planned { node.ask(purchase.provider) }
-    let ticket = purchases.add(planned)
-    wake(after: 1000)
-    node.after(20_000) { [self] in
-      purchases.remove(ticket: ticket)
-      place()
-    }
-  }
-
-  func coverRestingBids() {
-    let bids = node.market.ask { $0.restingBids(now: world.time) }
-    let planned = bids.flatMap { choose(for: $0.bid, isApart: $0.isApart) }
-    guard purchases.replaceResting(with: planned, now: world.time) else { return }
-    for purchase in planned { node.ask(purchase.provider) }
-    wake()
-  }
-
-  func bought(from provider: NodeID) {
-    purchases.noteSales(by: [provider])
-    wake()
-  }
-
-  /// What the wallet would lock for a purchase; nil if it cannot pay the provider.
-  func deposit(with provider: NodeID, for micros: Int64) -> DepositDocument? {
-    let planner = planner
-    return planner.documents(for: planner.purchases(costing: [provider: micros])) { "\($0)" }[provider]
-  }
-
-  private var planner: DepositPlanner {
-    let demand = node.ledger.walletDemand(now: world.time)
-    return node.market.ask {
-      DepositPlanner(market: $0, accounts: node.accounts, wallet: cores[0], demand: demand, now: world.time)
-    }
-  }
-
-  private func choose(for bid: Bid, isApart: Bool) -> [Purchase] {
-    planner.choose(for: bid, isApart: isApart, skipping: purchases.patience.skipped(now: world.time)).purchases
+  var planner: DepositPlanner {
+    DepositPlanner(wallet: cores[0], demand: node.ledger.walletDemand(now: world.time)) { "\($0)" }
   }
 }

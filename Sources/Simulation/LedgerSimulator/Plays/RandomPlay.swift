@@ -11,9 +11,11 @@ struct RandomPlay {
 
   func play() {
     let features = drawFeatures()
+    if scenario == .lightning { world.lightning = ModelLightning(world) }
     addParties(usingWallets: features.contains(.wallet))
     let jobMoves = scenario == .jobs ? JobMoves(world: world).all : []
-    let moves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true } + jobMoves
+    let lightningMoves = scenario == .lightning ? LightningMoves(world: world).all : []
+    let moves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true } + jobMoves + lightningMoves
     let weighted = moves.flatMap { repeatElement($0, count: $0.weight) }
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
@@ -39,6 +41,7 @@ struct RandomPlay {
     case .credit: features = features.subtracting([.wallet]).union([.stranger, .payment])
     case .deposits: features.formUnion([.wallet, .stranger, .unattended])
     case .claims: features.formUnion([.resale, .pledge, .share])
+    case .lightning: features.formUnion([.crash, .restore, .stranger])
     case .jobs, nil: break
     }
     return features
@@ -48,10 +51,11 @@ struct RandomPlay {
     var wallet = WalletPolicy()
     wallet.gasRateMicros = (world.happens(oneIn: 2) ? 4000 : 40_000) * .dollar
     wallet.pollMilliseconds = .slot
-    let paysFirst = usingWallets && (scenario == .deposits || world.happens(oneIn: 2))
+    let usesLightning = scenario == .lightning
+    let paysFirst = (usingWallets || usesLightning) && (scenario == .deposits || world.happens(oneIn: 2))
     for _ in 0..<3 {
       var settings = Settings()
-      if paysFirst || (usingWallets && !world.happens(oneIn: 3)) { settings.wallet = wallet }
+      if (paysFirst && !usesLightning) || (usingWallets && !world.happens(oneIn: 3)) { settings.wallet = wallet }
       world.add(.customer, settings)
     }
     if world.happens(oneIn: 2) { world.financier = world.customers.last }

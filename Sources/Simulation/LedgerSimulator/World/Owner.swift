@@ -22,6 +22,8 @@ final class Owner: CustomStringConvertible {
   var diskFullUntil = Timestamp.zero
   var backup: (disk: Disk, feeds: VirtualStore)?
   private(set) var machine: Machine?
+  /// The Lightning wallet that it has connected.
+  var lightning: ModelWallet?
   /// Nil while the node is down.
   private(set) var node: RunningNode?
   /// The present key, then those of replaced identities.

@@ -25,6 +25,8 @@ final class World {
   var sweeps: [Sweep] = []
   var coverage = Coverage()
   private(set) lazy var miner = Miner(world: self)
+  /// Nil in a run without Lightning.
+  var lightning: ModelLightning?
   private(set) var owners: [Owner] = []
   private(set) var deals: [Deal] = []
   private(set) var violations: [Violation] = []
@@ -75,6 +77,7 @@ final class World {
     let owner = Owner(role, settings, gpus: gpus, in: self)
     owners.append(owner)
     log("\(owner) joins as \(owner.key.short()) with \(gpus) GPUs: \(settings)")
+    owner.lightning = lightning?.wallet(for: owner)
     owner.start()
     // One customer starts with nothing but tokens.
     miner.refill(owner, adding: Miner.startingMicros, withGas: owner !== customers.first)
