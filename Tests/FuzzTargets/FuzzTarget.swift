@@ -20,6 +20,10 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
   case bulletin
   /// Messages and requests about relays, and what a relay does with them.
   case relay
+  /// A Lightning invoice, its memo, or another node's message about it.
+  case lightning
+  /// A wallet's connection string, and what its relay and the wallet send.
+  case walletConnect = "wallet-connect"
   /// A genesis file.
   case genesis
   /// The JSON body of a request to the node's API, up to the order that is signed.
@@ -49,6 +53,8 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     case .invoice: try InvoiceCheck.run(input)
     case .bulletin: try BulletinCheck.run(input)
     case .relay: try RelayCheck.run(input)
+    case .lightning: try LightningCheck.run(input)
+    case .walletConnect: try WalletConnectCheck.run(input)
     case .genesis: try GenesisCheck.run(input)
     case .apiBody: try APIBodyCheck.run(input)
     case .console: try ConsoleCheck.run(input)

@@ -30,6 +30,8 @@ struct GoldenInputs {
     case .invoice: try Self.invoices()
     case .bulletin: Self.bulletins()
     case .relay: Self.relayMessages()
+    case .lightning: try Self.lightningInputs()
+    case .walletConnect: Self.walletInputs.mapValues { Array($0.utf8) }
     case .genesis: ["vectors": Array(FuzzMarket.genesisFile.utf8)]
     case .apiBody: Self.bodies.mapValues { Array($0.utf8) }
     case .console: Self.lines.mapValues { Array($0.utf8) }

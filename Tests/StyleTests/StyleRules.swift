@@ -16,6 +16,7 @@ enum StyleRules {
     "MarketData": [],
     "Settlement": [],
     "Invoicing": [],
+    "Lightning": [],
     "Records": [],
     "Relaying": [],
     "Leases": [],

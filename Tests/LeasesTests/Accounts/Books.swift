@@ -1,4 +1,5 @@
 import Leases
+import Lightning
 import Market
 import NodeCrypto
 import Records
@@ -15,6 +16,8 @@ struct Books {
     var writing: [(rows: [StoredRow], token: WriteToken?)] = []
     /// A later message takes the place of one that has not arrived.
     var sending: [UInt8]?
+    /// What the Lightning wallet has not answered yet.
+    var calls: [LightningCall] = []
 
     /// The payments on disk.
     var payments: [SignedPayment] {
@@ -72,6 +75,7 @@ struct Books {
           Issue.record("sent, and not on disk")
         }
         sides[side].sending = bytes
+      case .callWallet(let call): sides[side].calls.append(call)
       case .refuse: refusals += 1
       default: break
       }

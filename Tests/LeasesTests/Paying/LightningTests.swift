@@ -1,0 +1,234 @@
+import Leases
+import LedgerSimulator
+import Lightning
+import Market
+import NodeCrypto
+import Records
+import Settlement
+import Testing
+
+@testable import Accounts
+
+/// Two ledgers whose wallets answer at once. The simulation has the faults of wallets and relays; these tests have
+/// nodes that cheat.
+private struct Till {
+  var books: Books
+  var wallets = [Self.wallet(), Self.wallet()]
+  private(set) var invoices: [LightningInvoice] = []
+  private(set) var paid: [(invoice: LightningInvoice, side: Int)] = []
+
+  static func wallet(rate: Int64 = 100_000, network: BitcoinNetwork = .regtest) -> LightningWallet {
+    var wallet = LightningWallet(policy: LightningPolicy())
+    wallet.abilities = WalletAbilities(network: network, canReceive: true, canPay: true)
+    wallet.rate = BitcoinRate(micros: rate * 1_000_000)
+    return wallet
+  }
+
+  init(version: LedgerVersion = .current) {
+    var policy = MoneyPolicy()
+    policy.strangerMicros = 0
+    books = Books(version: version, policy: policy)
+  }
+
+  /// Six hours at 6 USD, of which ten minutes cost 1,000 satoshis.
+  var hours: [UnbilledTime] { [UnbilledTime(from: books.now, to: books.now + 360 * minute, micros: 36_000_000)] }
+  var plan: LightningPlan { books.accounts(1).lightningPlan(for: hours, from: provider.nodeID, now: books.now) }
+  var satoshis: [Int64] { paid.map { ($0.invoice.millisatoshis ?? 0) / ($0.side == 1 ? 1000 : -1000) } }
+
+  mutating func connect() {
+    for side in 0...1 { books.post(.lightning(.wallet(wallets[side])), to: side) }
+    books.post(.asked(provider.nodeID, opens: false), to: 1)
+    settle()
+  }
+
+  mutating func buy() {
+    connect()
+    books.post(.lightning(.planned([provider.nodeID: hours])), to: 1)
+    settle()
+  }
+
+  mutating func settle(until isDone: (Till) -> Bool = { _ in false }) {
+    books.settle()
+    while !isDone(self), let side = (0...1).first(where: { !books.sides[$0].calls.isEmpty }) {
+      let call = books.sides[side].calls.removeFirst()
+      books.post(.lightning(.answered(call, answer(call.request, for: side))), to: side)
+      if !isDone(self) { books.settle() }
+    }
+  }
+
+  mutating func wait() {
+    for _ in 0..<3 {
+      books.heal()
+      settle()
+    }
+  }
+
+  mutating func issue(_ memo: InvoiceMemo) -> LightningInvoice {
+    invoices.append(LightningInvoice(memo, hash: Blake2b.hash([UInt8(invoices.count)]), now: books.now))
+    return invoices[invoices.count - 1]
+  }
+
+  mutating func answer(_ request: WalletRequest, for side: Int) -> WalletAnswer {
+    func transfer(_ payment: (invoice: LightningInvoice, side: Int)) -> WalletTransfer {
+      WalletTransfer(
+        hash: payment.invoice.hash, isIncoming: payment.side != side, state: .settled,
+        time: payment.invoice.creationTime, millisatoshis: payment.invoice.millisatoshis ?? 0,
+        description: payment.invoice.description)
+    }
+    switch request {
+    case .makeInvoice(let memo): return .invoice(issue(memo))
+    case .pay(let invoice, _):
+      paid.append((invoice, side))
+      return .paid
+    case .lookUp(let hash): return paid.first { $0.invoice.hash == hash }.map { .transfer(transfer($0)) } ?? .notFound
+    case .history(_, let offset): return .transfers(paid.filter { $0.side == side }.dropFirst(offset).map(transfer))
+    case .describe, .balance: return .failed("unexpected")
+    }
+  }
+}
+
+@Suite("Paying by Lightning")
+struct LightningTests {
+  @Test("ten minutes in advance admit a stranger, and come back at their own rate if it buys nothing")
+  func prepayment() {
+    var till = Till()
+    till.connect()
+    #expect(till.plan.trustedMicros == 1_000_000 && till.plan.isRefundable)
+    #expect(till.books.accounts(0).creditStatus(of: renter.nodeID).admission == .coveredOnly)
+    till.buy()
+    #expect(till.satoshis == [1000] && till.books.balances == [-1_000_000, 1_000_000])
+    #expect(till.books.accounts(0).creditStatus(of: renter.nodeID).admission == .onCredit)
+
+    till.wallets = [Till.wallet(rate: 50_000), Till.wallet(rate: 50_000)]
+    till.connect()
+    till.books.post(.lightning(.planned([:])), to: 1)
+    till.wait()
+    #expect(till.satoshis == [1000, -1000] && till.books.balances == [0, 0])
+    #expect(till.books.sides.allSatisfy { StoredLedger(Array($0.disk.values)).openInvoices.isEmpty })
+  }
+
+  @Test("an advance that was paid by hand is not returned in bitcoin")
+  func manualAdvance() throws {
+    var till = Till()
+    till.buy()
+    let payment = till.books.payment(50_000_000)
+    try till.books.note(payment)
+    try till.books.answer(payment)
+    till.books.post(.lightning(.planned([:])), to: 1)
+    till.wait()
+    till.wait()
+    #expect(till.satoshis == [1000, -1000] && till.books.balances == [-50_000_000, 50_000_000])
+  }
+
+  @Test("a refund that the renter does not sign for covers nothing")
+  func unsignedRefund() {
+    var till = Till()
+    till.buy()
+    till.books.post(.lightning(.planned([:])), to: 1)
+    till.books.heal()
+    till.settle { $0.satoshis.count == 2 }
+    #expect(till.satoshis == [1000, -1000])
+    #expect(!till.books.accounts(0).creditStatus(of: renter.nodeID).sells)
+  }
+
+  @Test("nothing is paid at a bad rate, on another network, or beyond the daily limit")
+  func checks() throws {
+    let cheap = Till.wallet(rate: 96_000)
+    var limited = Till.wallet()
+    limited.policy.maxPerDaySatoshis = 999
+    let cases: [([LightningWallet], LightningProblem)] = [
+      ([cheap, Till.wallet()], .rate(theirs: try #require(cheap.rate), own: try #require(limited.rate))),
+      ([Till.wallet(network: .mainnet), Till.wallet()], .otherNetwork(.mainnet)),
+      ([Till.wallet(), limited], .dailyLimit(satoshis: 1000)),
+    ]
+    for (wallets, problem) in cases {
+      var till = Till()
+      till.wallets = wallets
+      till.buy()
+      #expect(till.plan.problem == problem && till.paid.isEmpty)
+    }
+  }
+
+  @Test("an invoice for more than was asked, or at another rate than was stated, is not paid")
+  func dishonestInvoice() throws {
+    for (satoshis, rate) in [(1001, 100_000), (2000, 50_000)] as [(Int64, Int64)] {
+      var till = Till()
+      till.connect()
+      till.books.post(.lightning(.planned([provider.nodeID: till.hours])), to: 1)
+      var message = AccountMessage()
+      message.lightning.terms = till.wallets[0].terms
+      message.lightning.invoice = till.issue(
+        InvoiceMemo(
+          .payment, satoshis: satoshis, rate: try #require(BitcoinRate(micros: rate * 1_000_000)), payer: renter.nodeID,
+          payee: provider, network: networkID, now: till.books.now))
+      till.books.post(.received(.account(message.encoded()), from: provider.nodeID), to: 1)
+      till.settle()
+      #expect(till.satoshis == [1000] && till.paid[0].invoice != message.lightning.invoice)
+    }
+  }
+
+  @Test("a claim is confirmed only for an invoice that the payee made, and for what that says")
+  func dishonestClaim() throws {
+    var till = Till()
+    till.connect()
+    let rate = try #require(till.wallets[0].rate)
+    let genuine = InvoiceMemo(
+      .payment, satoshis: 10, rate: rate, payer: renter.nodeID, payee: provider, network: networkID, now: till.books.now
+    )
+    let forged = try #require(InvoiceMemo(genuine.text.replacing("100000.00", with: "900000.00")))
+    let cases = [(forged, forged, true), (genuine, forged, true), (genuine, genuine, false), (genuine, genuine, true)]
+    for (inWallet, claimed, isPaid) in cases {
+      #expect(till.books.balances == [0, 0])
+      let invoice = till.issue(inWallet)
+      if isPaid { _ = till.answer(.pay(invoice, deadline: .maximum), for: 1) }
+      try till.books.note(
+        Payment(
+          invoice.hash, claimed, payer: renter.nodeID, payee: provider.nodeID, time: till.books.now, currency: "USD"))
+      till.settle()
+    }
+    #expect(till.books.balances == [-10_000, 10_000])
+  }
+
+  @Test("a provider that hides a payment from a restored renter, and then declines it, is not paid again")
+  func hiddenPayment() throws {
+    var till = Till()
+    till.buy()
+    till.books.restart(0, with: [])
+    till.books.restart(1, with: [], isRestored: true)
+    till.books.post(.lightning(.wallet(till.wallets[1])), to: 1)
+    till.settle()
+    let payment = try #require(till.books.accounts(0).waitingPayments.first)
+    try till.books.answer(payment, wasReceived: false)
+    till.buy()
+    till.wait()
+    #expect(till.satoshis == [1000])
+    #expect(till.plan.problem == .unconfirmed(till.invoices[0].hash))
+  }
+
+  @Test("a debt that Lightning may be paying is left alone by the other methods")
+  func oneMethod() {
+    var till = Till()
+    till.books.receive(.charge(.lease(makeSale(minutes: 15), agreed: 15)), from: provider, on: 1)
+    till.books.heal()
+    till.books.heal()
+    func others() -> [Int64] {
+      let accounts = till.books.accounts(1)
+      let forDeposits = till.books.sides[1].core.walletDemand(now: till.books.now).rentals.map(\.owedMicros)
+      return forDeposits + [accounts.suggestedPaymentMicros(to: provider.nodeID, now: till.books.now)]
+    }
+    #expect(others() == [1_000_000, 1_000_000])
+    for side in 0...1 { till.books.post(.lightning(.wallet(till.wallets[side])), to: side) }
+    till.books.post(.asked(provider.nodeID, opens: false), to: 1)
+    till.settle { !$0.books.sides[1].calls.isEmpty }
+    #expect(till.paid.isEmpty && others() == [0, 0])
+    till.books.restart(1)
+    #expect(others() == [0, 0])
+  }
+
+  @Test("a released node is told nothing about Lightning")
+  func releasedNode() {
+    var till = Till(version: .claims)
+    till.buy()
+    #expect(!till.books.accounts(1).takesLightning(provider.nodeID) && till.invoices.isEmpty)
+  }
+}
