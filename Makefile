@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-release \
-  test-docker test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+  test-docker test-lightning test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 # One debug build serves every task. The targets that decide are optimized in it (see Package.swift).
 export P2PNODE_OPTIMIZE = 1
@@ -20,6 +20,7 @@ help:
 	@echo 'make test-package  Build both, and try them in Debian 12 and 13. Needs root.'
 	@echo 'make test-release  Try the package in a virtual machine. Needs root.'
 	@echo 'make test-docker   Rent through compose.yaml, as from a laptop. Needs root.'
+	@echo 'make test-lightning  Rent with real Electrum wallets on regtest. Needs root.'
 	@echo
 	@echo 'make simulate      Run simulated networks of real nodes.'
 	@echo 'make explore       Check every reachable state of small markets.'
@@ -92,6 +93,13 @@ test-docker:
 	@scripts/setup --testnet
 	@scripts/setup --test-docker
 	@folder=$$(scripts/build product p2pnode) && scripts/test-docker "$$folder"
+
+# The namespace has no route out, whatever the wallets' defaults are.
+test-lightning: build-tests
+	@Testnet/Lightning/install .build-lightning
+	@scripts/prepare-containers .build/debug/p2pnode
+	@P2PNODE_ELECTRUM=$$PWD/.build-lightning unshare --net \
+	  sh -c 'ip link set lo up && scripts/test --filter LightningRentalTests'
 
 test-races: build-tests
 	@folder=$$(scripts/build races) && scripts/test-races "$$folder/p2pnode" $(ARGS)

@@ -26,7 +26,8 @@ extension ContainerTests {
         let token = try await renter.command("token", "create", "--spend", "1/day", "--name", "agent").output
         let agent = TestPython.root + "/Tests/ProcessTests/Client/paying_agent.py"
         let result = try await project.run(
-          [TestPython.path, agent, NodeBinary.path, renter.directory], environment: ["P2PNODE_TOKEN": token])
+          [TestPython.path, agent, NodeBinary.path, renter.directory, "5000000", "0", "wait"],
+          environment: ["P2PNODE_TOKEN": token])
         guard result.exit == .status(0) else { throw UnexpectedResult(command: [agent], result: result) }
 
         let bill: Int64 = try await eventually("the payout address has the bill", within: .seconds(120)) {

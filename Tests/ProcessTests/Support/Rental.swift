@@ -16,14 +16,14 @@ struct Rental {
   /// - Parameter cluster: where the leases run; nil for podman on this machine.
   static func with(
     in cluster: TestCluster? = nil, isProviderHidden: Bool = false, price: Int = 2, settings: String = "",
-    renterSettings: String = "",
-    idle: [String] = [],
+    renterSettings: String = "", environment: [String: String] = [:], idle: [String] = [],
     _ body: (Rental) async throws -> Void
   ) async throws {
     try await TestMarket.with { market in
       let (provider, renter) = (try market.node("provider"), try market.node("renter"))
       try provider.configure(settings)
       try renter.configure(renterSettings)
+      for node in [provider, renter] { node.setEnvironment(environment) }
       let worker =
         if let cluster {
           try await cluster.worker(in: provider.directory, options: idle)

@@ -19,6 +19,7 @@ final class TestNode: Sendable {
 
   private let logPrefix: String
   private let process = Mutex<ChildProcess?>(nil)
+  private let variables = Mutex<[String: String]>([:])
 
   /// A node in a data directory.
   ///
@@ -57,11 +58,15 @@ final class TestNode: Sendable {
     let words = wrapper([NodeBinary.path] + arguments + peers.flatMap { ["--peer", $0] } + format + options)
     let started = try ChildProcess(
       executable: words[0], arguments: Array(words.dropFirst()),
-      environment: NodeBinary.environment.merging(environment) { $1 }, input: .pipe, output: logPrefix + ".out",
+      environment: NodeBinary.environment.merging(environment) { $1 }.merging(variables.withLock { $0 }) { $1 },
+      input: .pipe, output: logPrefix + ".out",
       error: logPrefix + ".err")
     process.withLock { $0 = started }
     return started
   }
+
+  /// Adds variables to the environment of its later starts.
+  func setEnvironment(_ added: [String: String]) { variables.withLock { $0 = added } }
 
   /// Starts the node and waits until it runs.
   ///
