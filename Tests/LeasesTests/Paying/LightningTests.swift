@@ -32,7 +32,7 @@ private struct Till {
 
   /// Six hours at 6 USD, of which ten minutes cost 1,000 satoshis.
   var hours: [UnbilledTime] { [UnbilledTime(from: books.now, to: books.now + 360 * minute, micros: 36_000_000)] }
-  var plan: LightningPlan { books.accounts(1).lightningPlan(for: hours, from: provider.nodeID, now: books.now) }
+  var plan: LightningPlan { LightningPlan(for: hours, from: provider.nodeID, in: books.accounts(1), now: books.now) }
   var satoshis: [Int64] { paid.map { ($0.invoice.millisatoshis ?? 0) / ($0.side == 1 ? 1000 : -1000) } }
 
   mutating func connect() {
@@ -104,6 +104,7 @@ struct LightningTests {
     till.books.post(.lightning(.planned([:])), to: 1)
     till.wait()
     #expect(till.satoshis == [1000, -1000] && till.books.balances == [0, 0])
+    #expect(till.books.accounts(0).lightningStatus.spentSatoshis(now: till.books.now) == 1000)
     #expect(till.books.sides.allSatisfy { StoredLedger(Array($0.disk.values)).openInvoices.isEmpty })
   }
 
@@ -129,6 +130,15 @@ struct LightningTests {
     till.settle { $0.satoshis.count == 2 }
     #expect(till.satoshis == [1000, -1000])
     #expect(!till.books.accounts(0).creditStatus(of: renter.nodeID).sells)
+
+    // The refund is entered, and the renter changes its key instead of answering.
+    till.books.isConnected = false
+    till.books.settle()
+    let successor = Identity.generate().nodeID
+    till.books.post(.handedOver(from: renter.nodeID, to: successor), to: 0)
+    till.books.settle()
+    #expect(till.books.accounts(0).journal(of: successor).agreed.net == -1_000_000)
+    #expect(!till.books.accounts(0).creditStatus(of: successor).sells)
   }
 
   @Test("nothing is paid at a bad rate, on another network, or beyond the daily limit")
@@ -147,6 +157,18 @@ struct LightningTests {
       till.buy()
       #expect(till.plan.problem == problem && till.paid.isEmpty)
     }
+  }
+
+  @Test("a debt beyond the daily limit is paid up to the limit, and the rest is reported")
+  func restOfLimit() {
+    var till = Till()
+    till.wallets[1].policy.maxPerDaySatoshis = 400
+    till.books.receive(.charge(.lease(makeSale(minutes: 15), agreed: 15)), from: provider, on: 1)
+    till.wait()
+    till.connect()
+    till.wait()
+    let problem = till.books.accounts(1).lightningStatus.problem(with: provider.nodeID, now: till.books.now)
+    #expect(till.satoshis == [400] && problem == .dailyLimit(satoshis: 600))
   }
 
   @Test("an invoice for more than was asked, or at another rate than was stated, is not paid")
@@ -229,6 +251,6 @@ struct LightningTests {
   func releasedNode() {
     var till = Till(version: .claims)
     till.buy()
-    #expect(!till.books.accounts(1).takesLightning(provider.nodeID) && till.invoices.isEmpty)
+    #expect(!till.books.accounts(1).lightningStatus.isTaken(by: provider.nodeID) && till.invoices.isEmpty)
   }
 }

@@ -39,13 +39,13 @@ struct Funds: Sendable {
   }
 
   /// Counts a refund as soon as it may have left the wallet, or a renter could keep its cover by not signing for it.
-  mutating func countLightning(in account: Account) {
+  mutating func countLightning(in account: Account, hasWallet: Bool) {
     let refunded = Int128(account.unconfirmedLightningMicros)
     debt += refunded
     paid = max(0, paid - refunded)
     paidForLeases = min(paid, paidForLeases)
     hasPrepaid = debt < 0 && Int128(account.journal.lightning.netReceivedMicros) > refunded
-    topsUp = hasPrepaid || account.lightning.heard?.terms?.canPay == true
+    topsUp = hasPrepaid || (hasWallet && account.lightning.heard?.terms?.canPay == true)
   }
 
   /// Leaves out the money that this node only passes on. A renter could get it back under another key, so it earns no credit.

@@ -94,10 +94,7 @@ extension AccountCore {
     let paidAhead = max(0, agreed.net - paidAdvances(in: account).returningMicros)
     rental.owedMicros = debt > 0 ? min(debt, allowanceOfNewChannels(in: account)) : -paidAhead
     rental.claimedMicros = journal.claimed.bought
-    // Leases that Lightning is paying for were confirmed without a deposit.
-    let isPaidByLightning =
-      paidAhead > 0 && journal.lightning.netReceivedMicros < 0 && depositMicros(with: account.node) == 0
-    rental.bookedMicros = isPaidByLightning && lightning.wallet?.terms != nil ? 0 : journal.bookedMicros
+    rental.bookedMicros = lightningStatus.isPaying(account.node) ? 0 : journal.bookedMicros
     if account.hasClaims {
       rental.terms = account.record.conditions[account.node]?.statement.deposits
       rental.purpose =

@@ -59,7 +59,7 @@ extension LedgerCore {
     let isProvider = own == .provider
     let advances = isProvider ? Advances.received(in: journal) : accounts.paidAdvances(in: account)
     let outside = advances.outsideChannelsMicros
-    let micros = outside - accounts.selfReturningMicros(ofAdvance: outside, in: account, as: own)
+    let micros = outside - accounts.lightningStatus.selfReturningMicros(ofAdvance: outside, in: account)
     guard micros > 0 else { return nil }
     let leases = journal.charges.values.filter { $0.isLease && journal.isSold($0) == isProvider }
     guard let last = leases.max(by: { ($0.stopTime, $0.sale.trade) < ($1.stopTime, $1.sale.trade) }) else { return nil }

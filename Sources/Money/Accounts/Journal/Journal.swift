@@ -185,6 +185,8 @@ public struct Journal: Sendable {
   private mutating func post(_ signed: SignedPayment) {
     let payment = signed.payment
     let key = payment.key
+    // A node must not escape a refund that it has received by replacing its key.
+    lightning.post(signed, isIncoming: isIncoming(payment))
     // A replaced key will never answer. The author's node notes the payment again for the new key.
     guard signed.state != .claimed || presentKeys.contains(payment.answerer) else { return }
     if let earlier = payments[key] {
@@ -192,7 +194,6 @@ public struct Journal: Sendable {
       apply(earlier, sign: -1)
     }
     payments[key] = signed
-    lightning.post(signed, isIncoming: isIncoming(payment))
     apply(signed, sign: 1)
     let isCorrection = payment.kind == .correction && signed.state == .agreed
     guard isCorrection || corrections[key] != nil else { return }

@@ -77,6 +77,6 @@ extension LedgerCore {
     }
     return UnfinishedBusiness(
       leases: open + unconfirmed.sorted(), payments: payments, claims: claims.map(\.id),
-      lacksClaims: !accounts.hasAllClaims(now: now), isPaying: !accounts.pendingInvoices.isEmpty)
+      lacksClaims: !accounts.hasAllClaims(now: now), isPaying: !accounts.lightningStatus.pendingInvoices.isEmpty)
   }
 }

@@ -68,7 +68,8 @@ extension AccountCore {
     if account.lightning.takeTurn(isWaiting: isWaiting && account.replica.isShared, backoff: backoff, now: now) {
       account.compareAgain()
     }
-    let isUnfinished = isWaiting || !account.journal.lightning.unconfirmed.isEmpty || awaitsRefund(in: &account)
+    let awaitsRefund = link.refund?.isOwedByThisNode == false && link.heard?.terms?.canPay == true
+    let isUnfinished = isWaiting || !account.journal.lightning.unconfirmed.isEmpty || awaitsRefund
     if isUnfinished, link.isWorthDialling(now: now) {
       lightning.awaited.insert(account.node)
     } else {
@@ -80,6 +81,10 @@ extension AccountCore {
     let journal = account.journal
     let hasLeases = journal.bookedMicros > 0 || journal.soldAheadMicros > 0 || lightning.planned[account.node] != nil
     if hasLeases || account.lightning.busyAt == nil { account.lightning.busyAt = now }
+    let net = journal.lightning.netReceivedMicros
+    let mayRefund = !hasLeases && net != 0 && doubt(about: account) == nil
+    let advances = !mayRefund ? nil : net > 0 ? Advances.received(in: journal) : paidAdvances(in: account)
+    account.lightning.updateRefund(ofAdvance: advances?.outsideChannelsMicros ?? 0, in: journal, isReceived: net > 0)
   }
 
   private func carryOut(
@@ -138,11 +143,12 @@ extension AccountCore {
     let hasWallet = lightning.wallet?.abilities != nil
     account.lightning.payer.followUp(book, settled: settled, hasWallet: hasWallet, now: now, into: &steps)
     account.lightning.obstacle = nil
-    guard account.lightning.payer.isIdle, book.unconfirmed.isEmpty, let due = duePayment(in: &account, now: now) else {
+    let mayBegin = account.lightning.payer.isIdle && book.unconfirmed.isEmpty
+    guard mayBegin, let due = LightningDues(core: self, account: account, now: now).payment else {
       return account.lightning.payer.withdrawRequest()
     }
     do throws(LightningProblem) {
-      let affordable = try affordablePart(of: due, in: account, now: now)
+      let affordable = try LightningLimits(core: self, account: account, now: now).affordablePart(of: due)
       let stated = statedInvoice(in: account, as: .paying, now: now)
       let payable = stated.flatMap { isPayable($0, for: due) ? $0 : nil }
       account.lightning.payer.pursue(affordable, stated: heard?.invoice?.hash, payable: payable, now: now, into: &steps)
@@ -172,13 +178,13 @@ extension AccountCore {
     let message = account.lightning.recentMessage(now: now)
     let isStranger = account.isStranger && !policy.isKnown(account.keys)
     let canReceive = lightning.wallet?.abilities?.canReceive == true
-    let claims = incomingClaims(in: account).compactMap(\.paymentHash).sorted()
+    let claims = account.lightningClaims.filter { $0.payee == own }.compactMap(\.paymentHash).sorted()
     account.lightning.payee.followUp(
       account.journal.lightning, claims: claims, pending: message?.pending,
       mayCall: { canReceive && (!isStranger || lightning.strangers.take(now: now)) }, now: now, into: &steps)
 
     guard canReceive, let request = message?.request, account.lightning.payee.needsInvoice(for: request, now: now),
-      let rate = invoiceRate(for: request, in: &account, now: now), !isStranger || lightning.strangers.take(now: now)
+      let rate = invoiceRate(for: request, in: account, now: now), !isStranger || lightning.strangers.take(now: now)
     else { return }
     let memo = InvoiceMemo(
       request.purpose, satoshis: rate.satoshis(for: request.micros, as: request.purpose), rate: rate,
@@ -187,16 +193,12 @@ extension AccountCore {
   }
 
   /// The rate at which this node would credit a payment; nil if it does not want it.
-  private func invoiceRate(for request: InvoiceRequest, in account: inout Account, now: Timestamp) -> BitcoinRate? {
+  private func invoiceRate(for request: InvoiceRequest, in account: Account, now: Timestamp) -> BitcoinRate? {
     guard request.purpose == .refund else { return lightningMessage(for: account).terms?.rate }
-    guard isIdle(account, now: now), let refund = refund(in: &account, isReceived: false) else { return nil }
-    return request.micros <= refund.micros ? refund.rate : nil
-  }
-
-  func incomingClaims(in account: Account) -> [Payment] {
-    account.record.waitingPayments.values.filter { payment in
-      payment.payee == own && payment.paymentHash.map(account.journal.lightning.isAgreed) == false
+    guard let refund = account.lightning.refund, !refund.isOwedByThisNode, request.micros <= refund.micros else {
+      return nil
     }
+    return LightningDues(core: self, account: account, now: now).isIdle ? refund.rate : nil
   }
 
   private func confirm(_ transfer: WalletTransfer, in account: inout Account) {
@@ -230,7 +232,7 @@ extension AccountCore {
     effects.append(.callWallet(LightningCall(request, about: nil, now: now)))
   }
 
-  /// Enters the payments in a page of the history. Those that the other node has confirmed count once all the same.
+  /// Enters the payments in a page of the history. Those that the other node has confirmed still count once.
   ///
   /// - Returns: the accounts that have to be reviewed.
   private mutating func takeHistory(_ answer: WalletAnswer, now: Timestamp, into effects: inout [AccountEffect])

@@ -52,6 +52,7 @@ public struct LightningBook: Sendable {
     guard let hash = signed.payment.paymentHash, !isAgreed(hash) else { return }
     // The other node knows the hashes of its own invoices, and must not displace what this one has paid.
     guard unconfirmed[hash] == nil || !isIncoming else { return }
+    if let known = entries[hash], known.signed.payment.key == signed.payment.key, signed < known.signed { return }
     entries[hash] = Entry(signed: signed, isIncoming: isIncoming)
     unconfirmed[hash] = isIncoming || signed.state == .agreed ? nil : signed
     guard signed.state == .agreed else { return }

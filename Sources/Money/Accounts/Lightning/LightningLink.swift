@@ -27,8 +27,10 @@ struct LightningLink: Sendable {
   var obstacle: LightningProblem?
   /// When the account last had an open lease, a planned purchase or a payment under way.
   var busyAt: Timestamp?
-  /// The refund for an advance, as of a version of the journal.
-  var refundCache: (version: Int, advanceMicros: Int64, refund: LightningRefund?)?
+  /// The unused prepayment, while the account has no open lease.
+  private(set) var refund: LightningRefund?
+  /// What that was derived from.
+  private var refundBasis: (journalVersion: Int, advanceMicros: Int64)?
   /// The other node's last message; nil if it has sent none since the start.
   private(set) var heard: LightningMessage?
   private var heardAt = Timestamp.zero
@@ -55,6 +57,13 @@ struct LightningLink: Sendable {
   mutating func takeOver(from former: LightningLink) {
     payer.takeOver(from: former.payer)
     if payee.issued == nil, let issued = former.payee.issued { payee.load(issued) }
+  }
+
+  /// Derives the refund again if its basis has changed, since that takes a pass over the account's payments.
+  mutating func updateRefund(ofAdvance micros: Int64, in journal: Journal, isReceived: Bool) {
+    guard refundBasis?.journalVersion != journal.version || refundBasis?.advanceMicros != micros else { return }
+    refundBasis = (journal.version, micros)
+    refund = micros > 0 ? LightningRefund(ofAdvance: micros, in: journal, isReceived: isReceived) : nil
   }
 
   mutating func hear(_ message: LightningMessage, now: Timestamp) {

@@ -31,6 +31,11 @@ struct LightningPayer: Sendable {
   private static let shortestLifeMilliseconds: Int64 = 20_000
   private static let repeatPauseMilliseconds: Int64 = 10_000
   private static let maximumAbandoned = 8
+  /// After so many invoices in a row have failed, the payer rests between them.
+  private static let eagerAttempts = 3
+  private static let restMilliseconds: Int64 = 600_000
+  /// A renter's wallet may never be able to receive, and nothing waits for a refund.
+  private static let refundRestMilliseconds: Int64 = 6 * 3_600_000
 
   /// What the other node is asked for.
   private(set) var request: InvoiceRequest?
@@ -40,11 +45,16 @@ struct LightningPayer: Sendable {
   private var attempts: [Attempt] = []
   private var hasRequested = false
   private var hasAdopted = false
+  private var failureCount = 0
+  private var restsUntil = Timestamp.zero
 
   /// The invoice whose payment may be under way.
   var pending: OpenInvoice? { attempts.first(where: \.isUndecided)?.open }
   var isEmpty: Bool { attempts.isEmpty }
   var isIdle: Bool { attempts.allSatisfy { $0.open.stage == .abandoned } }
+
+  /// Why no new invoice is asked for yet; nil if one may be.
+  func reasonToRest(now: Timestamp) -> String? { now < restsUntil ? failure ?? "the payment was not made" : nil }
 
   /// What is paid or may be, and is not in the account yet.
   func reserved(besides book: LightningBook) -> [InvoiceMemo] {
@@ -143,6 +153,7 @@ struct LightningPayer: Sendable {
   private mutating func notePaid(_ index: Int, into steps: inout [LightningStep]) {
     attempts[index].open.stage = .paid
     failure = nil
+    failureCount = 0
     steps.append(.enter(attempts[index].open))
   }
 
@@ -153,6 +164,9 @@ struct LightningPayer: Sendable {
     failure = attempts[index].error ?? failure
     guard time <= open.deadline + Self.skewMilliseconds else {
       attempts[index].open.stage = .abandoned
+      failureCount += 1
+      let rest = open.memo.purpose == .refund ? Self.refundRestMilliseconds : Self.restMilliseconds
+      if failureCount >= Self.eagerAttempts { restsUntil = now + rest }
       return steps.append(.store(attempts[index].open))
     }
     // Paying the same invoice again is always safe.

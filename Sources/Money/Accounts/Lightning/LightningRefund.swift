@@ -7,6 +7,7 @@ struct LightningRefund: Hashable, Sendable {
   let micros: Int64
   /// The highest rate at which that part was paid. At the present rate, a prepayment would be a free bet on bitcoin.
   let rate: BitcoinRate
+  let isOwedByThisNode: Bool
 
   /// Nil for less than a satoshi.
   ///
@@ -37,5 +38,6 @@ struct LightningRefund: Hashable, Sendable {
     }
     self.micros = micros
     self.rate = rate
+    isOwedByThisNode = isReceived
   }
 }

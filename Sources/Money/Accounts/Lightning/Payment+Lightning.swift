@@ -10,11 +10,15 @@ extension PaymentMethod {
   public var isLightningInvoice: Bool { kind == .lightning && address == Self.invoiceAddress }
 }
 
+extension Payment.Kind {
+  init(_ purpose: InvoicePurpose) { self = purpose == .refund ? .refund : .payment }
+}
+
 extension Payment {
   /// The entry for a paid invoice. Its reference is the payment hash, so it counts once however often it is made.
   init(_ hash: PaymentHash, _ memo: InvoiceMemo, payer: NodeID, payee: NodeID, time: Timestamp, currency: String) {
     self.init(
-      memo.purpose == .refund ? .refund : .payment, payer: payer, payee: payee, reference: hash.hex, time: time,
+      Kind(memo.purpose), payer: payer, payee: payee, reference: hash.hex, time: time,
       micros: memo.micros, currency: currency)
     let rate = currency == "BTC" ? nil : Rate(micros: memo.rate.micros, source: "the invoice")
     method = PaymentMethod(.lightning, address: PaymentMethod.invoiceAddress, currency: "BTC", rate: rate)

@@ -242,7 +242,7 @@ public struct AccountCore: Sendable {
     funds.debt -= Int128(pending.incoming)
     funds.discount(passedOnMicros: resalePurchaseMicros(of: node), in: journal)
     countAdvancesAsDeposits(in: &funds, of: journal, now: now)
-    funds.countLightning(in: account)
+    funds.countLightning(in: account, hasWallet: lightning.wallet != nil)
     credit.note(funds, of: node)
   }
 

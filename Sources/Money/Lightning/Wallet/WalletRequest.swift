@@ -28,7 +28,7 @@ public enum WalletAnswer: Hashable, Sendable {
   case transfers([WalletTransfer])
   /// The wallet does not know the payment.
   case notFound
-  /// Any other error, or no answer. A payment may have been made all the same.
+  /// Any other error, or no answer. A payment may still have been made.
   case failed(String)
 }
 

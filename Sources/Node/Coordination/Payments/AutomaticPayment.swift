@@ -80,7 +80,7 @@ extension LedgerCore {
     return wanted.filter { purchase in
       switch purchase {
       case .deposit: short.contains(purchase.provider)
-      case .lightning(let provider, let time): !accounts.hasPrepaid(time, at: provider, now: now)
+      case .lightning(let provider, let time): !accounts.lightningStatus.hasPrepaid(time, at: provider, now: now)
       }
     }
   }

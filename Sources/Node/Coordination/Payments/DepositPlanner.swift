@@ -24,7 +24,9 @@ package struct DepositPlanner: AutomaticPayment {
   package func fundings(for wanted: WantedTime, in situation: PaymentSituation) -> [NodeID: Funding] {
     let purchases = wanted.sorted { $0.key < $1.key }.compactMap { provider, time -> Purchase? in
       let terms = situation.market.profile(of: provider)?.profile.terms?.deposits
-      guard let terms, terms.asset == wallet.asset else { return nil }
+      guard let terms, terms.asset == wallet.asset, !situation.accounts.lightningStatus.isPaying(provider) else {
+        return nil
+      }
       return Purchase(
         provider: provider, terms: terms, micros: time.sum(\.micros),
         requiresCover: situation.admission(by: provider) == .coveredOnly,

@@ -17,8 +17,8 @@ package struct LightningPlanner: AutomaticPayment {
     var fundings: [NodeID: Funding] = [:]
     for (provider, time) in wanted {
       let isAdvertised = situation.market.profile(of: provider)?.profile.terms?.takesLightning == true
-      guard isAdvertised || situation.accounts.takesLightning(provider) else { continue }
-      let plan = situation.accounts.lightningPlan(for: time, from: provider, now: situation.time)
+      guard isAdvertised || situation.accounts.lightningStatus.isTaken(by: provider) else { continue }
+      let plan = LightningPlan(for: time, from: provider, in: situation.accounts, now: situation.time)
       var document = DepositDocument(noticeMs: 0)
       document.lightning = LightningPrepaymentDocument(
         aheadMs: plan.isBooking ? nil : plan.aheadMilliseconds, rateMicros: plan.rate?.micros)

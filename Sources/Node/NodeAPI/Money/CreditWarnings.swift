@@ -102,8 +102,9 @@ extension DepositDocument {
       returnsAdvances == true
       ? "The provider's node returns what is not used, while yours is running."
       : "What is not used cannot come back automatically, and stays in your account with the provider."
+    let cancelling = lightning.aheadMs == nil ? " Cancelling a booking before it starts costs its whole price." : ""
     return "Your Lightning wallet pays provider \(provider) \(span ?? "for the whole booking now")\(rate). There is no "
-      + "escrow, so up to \(trusted) rests on trust. \(rest)"
+      + "escrow, so up to \(trusted) rests on trust. \(rest)\(cancelling)"
   }
 
   /// Who pays how much gas, to follow the name of the provider; empty if gas is free.

@@ -233,6 +233,8 @@ public struct ReadingDocument: Codable, Hashable, Sendable {
   public var objection: String?
   /// Why a pause is announced or has begun: `credit` or `unsigned`.
   public var pauseReason: String?
+  /// Why this node's Lightning wallet does not prevent or end a pause for credit, for people.
+  public var paymentProblem: String?
   /// When the pause begins at the earliest; of a paused lease, when it is ended.
   public var deadlineMs: Int64?
   /// Who has measured the figures below; nil when nobody has.

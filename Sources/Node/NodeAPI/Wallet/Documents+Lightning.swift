@@ -20,7 +20,7 @@ public struct LightningDocument: Codable, Hashable, Sendable {
   public var rateMicros: Int64?
   /// Where the rate is from.
   public var rateSource: String?
-  /// What the node has paid for leases in the last 24 hours.
+  /// What the node has paid for leases in the last 24 hours, or what it has refunded if that is more.
   public var spentSatoshis: Int64 = 0
   /// `lightning.max_per_day`: the most that it pays in that time.
   public var maxPerDaySatoshis: Int64 = 0

@@ -219,6 +219,7 @@ extension DocumentText {
     guard lease.reading?.pauseReason == "credit" else {
       return "\(what): \(objection ?? "the renter has not signed for its usage")"
     }
+    if let problem = lease.reading?.paymentProblem { return "\(what) unless it is paid. \(problem)" }
     return lease.role == .provider
       ? "\(what) unless its renter pays" : "\(what) unless you pay: pay \(Self.short(lease.counterparty))"
   }

@@ -17,7 +17,10 @@ extension DocumentText {
   /// A provider's terms in one line.
   public func terms(_ terms: ProviderTermsDocument) -> String {
     var parts = [terms.creditMicros > 0 ? "\(money(terms.creditMicros)) credit" : "no credit"]
-    if terms.requiresCover { parts.append("the whole lease must be covered in advance") }
+    if terms.requiresCover {
+      let exception = terms.takesLightning == true ? ", except with Lightning" : ""
+      parts.append("the whole lease must be covered in advance\(exception)")
+    }
     switch terms.earlyEnd {
     case .wholeWindow: parts.append("ending early costs the whole lease")
     case .timeUsed: parts.append("ending early costs the time used")

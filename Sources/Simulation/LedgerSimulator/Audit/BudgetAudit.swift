@@ -29,8 +29,11 @@ struct BudgetAudit {
       let strangerMicros = provider.settings.policy.strangerMicros
       let earnedCredit = strangerMicros > 0 ? sent : 0
       let credit = strangerMicros + earnedCredit
+      // Early entry stops counting against the credit once the stranger has paid as much.
+      let earlyEntry = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.start)) }
+      let allowed = credit + paid + lag + min(earlyEntry, sent)
       world.require(
-        used <= credit + paid + lag, .credit, "\(stranger) has used \(money(used)) with a credit of \(money(credit))")
+        used <= allowed, .credit, "\(stranger) has used \(money(used)) with a credit of \(money(credit))")
       total += max(0, deals.sum(loss) - paid - earnedCredit - sent)
       deals.forEach(checkBill)
     }

@@ -124,7 +124,7 @@ final class LeaseDriver {
 
   func publishListing() {
     listing.deposits = node.wallets?.publishedTerms
-    listing.takesLightning = node.accounts.issuesInvoices
+    listing.takesLightning = node.accounts.lightningStatus.issuesInvoices
     guard
       let change = listing.takeChange(
         machine: machine, policy: node.owner.settings.policy, strangers: node.limits.otherBuyers)

@@ -30,7 +30,7 @@ extension AccountCore {
       guard journal.claimed.received > 0 else { return [] }
       let waiting = journal.payments.values.filter { $0.state == .claimed }.map(\.payment).filter { payment in
         journal.isIncoming(payment) && payment.kind != .correction && !ownKeys.contains(payment.author)
-          && payment.time <= latest ?? .maximum && !isArriving(payment, now: now)
+          && payment.time <= latest ?? .maximum && !lightningStatus.isArriving(payment, now: now)
       }
       return waiting.sorted { $0.id < $1.id }.map { payment in
         let message =

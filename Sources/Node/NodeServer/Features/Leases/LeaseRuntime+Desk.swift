@@ -159,13 +159,7 @@ extension LeaseRuntime: LeaseDesk {
       document.isGivenBack = true
     }
     document.reading = ReadingDocument(lease, claimedMicros: ledger.core.claim(for: lease), isOver: state.isOver)
-    if let pause = lease.record.reading?.pause, pause.reason == .credit, !pause.hasBegun,
-      ledger.core.accounts.expectsTopUp(with: lease.sale.node(lease.own.other), before: pause.deadline, now: now)
-    {
-      // Funds that last for a few minutes are always within the notice period.
-      document.reading?.pauseReason = nil
-      document.reading?.deadlineMs = nil
-    }
+    document.reading?.explainPause(of: lease, by: ledger.core.accounts.lightningStatus, now: now)
     document.coverDeadlineMs = state.isOver ? nil : lease.coverDeadline?.milliseconds
     if case .ended = state, now < lease.fetchEnd, next == nil || lease.record.hasEnd {
       document.fetchEndMs = lease.fetchEnd.milliseconds

@@ -138,7 +138,7 @@ final class LeaseRuntime {
   /// Updates the machines and terms in this node's profile, if they have changed.
   private func publishListing() {
     listing.deposits = ledger.depositTerms
-    listing.takesLightning = ledger.core.accounts.issuesInvoices
+    listing.takesLightning = ledger.core.accounts.lightningStatus.issuesInvoices
     guard let strangers = ledger.strangerAllowance,
       let change = listing.takeChange(machine: machine, policy: ledger.settings.policy, strangers: strangers)
     else { return }

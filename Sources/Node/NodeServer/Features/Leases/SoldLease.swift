@@ -91,7 +91,7 @@ struct SoldLease: Sendable {
       }
     let message =
       "Lease \(trade.short()) is paused because its renter \(terms.buyer.short()) \(reason). Unless that changes, it "
-      + "ends at \(pause.deadline.utcMinute)."
+      + "ends at \(min(pause.deadline, terms.end).utcMinute)."
     return notice(.leasePaused, message)
   }
 

@@ -40,7 +40,7 @@ extension AccountCore {
     }
     if !journal.lightning.entries.isEmpty {
       document.lightningMicros = journal.lightning.receivedMicros + journal.lightning.paidMicros
-      let arriving = arrivingMicros(from: node)
+      let arriving = lightningStatus.arrivingMicros(from: node)
       document.arrivingMicros = arriving > 0 ? arriving : nil
     }
     document.invoiceCount = journal.invoices.count

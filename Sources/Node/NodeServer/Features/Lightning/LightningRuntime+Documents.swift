@@ -12,20 +12,20 @@ extension LightningRuntime: NoticeSource {
 
   func findings(unknownTo board: NoticeBoard, now: Timestamp) -> Findings? {
     // A wallet that restarts, or a relay that drops a connection, is not worth a notice.
-    let isBriefSilence = watch.map { now < $0.answeredAt + AccountCore.lightningPatienceMilliseconds } ?? false
+    let isBriefSilence = watch.map { now < $0.answeredAt + LightningStatus.patienceMilliseconds } ?? false
     return Findings(problems: notices(now: now).filter { !isBriefSilence || !$0.key.subject.isEmpty })
   }
 
   private func notices(now: Timestamp) -> [Notice] {
-    let accounts = ledger.core.accounts
-    let unpaid = accounts.lightningProblems(now: now).map { node, problem in
+    let status = ledger.core.accounts.lightningStatus
+    let unpaid = status.problems(now: now).map { node, problem in
       let message = "Lightning payments to \(node.short()) are held up. \(text.sentence(problem))"
       return Notice(.lightning, subject: node.hex, message, counterparty: node)
     }
-    return (settings == nil ? [] : walletNotices(accounts)) + unpaid
+    return (settings == nil ? [] : walletNotices(status, now: now)) + unpaid
   }
 
-  private func walletNotices(_ accounts: AccountCore) -> [Notice] {
+  private func walletNotices(_ status: LightningStatus, now: Timestamp) -> [Notice] {
     guard let watch else {
       let message = "This node's key cannot decrypt lightning.connection. Run `p2pnode wallet connect` again."
       return [Notice(.lightning, subject: "connection", message)]
@@ -35,18 +35,18 @@ extension LightningRuntime: NoticeSource {
       return [Notice(.lightning, "Your Lightning wallet is not answering: \(failure). \(advice)")]
     }
     var notices: [Notice] = []
-    if let wallet = accounts.lightningWallet, let network = wallet.abilities?.network, wallet.rate == nil {
+    if let wallet = status.wallet, let network = wallet.abilities?.network, wallet.rate == nil {
       let failure = watch.rateSource.map { "\($0) gives none (\(watch.rateFailure ?? "no answer"))" }
       let message = "Lightning needs a bitcoin rate, and \(failure ?? "\(network) has no default"). Set lightning.rate."
       notices.append(Notice(.lightning, subject: "rate", message))
     }
-    if let failure = accounts.lightningHistoryFailure {
+    if let failure = status.historyFailure {
       let message =
         "After its restore, the node pays nothing by Lightning until it has read your wallet's history, which fails: "
         + "\(failure). The connection needs the permission list_transactions."
       notices.append(Notice(.lightning, subject: "history", message))
     }
-    if let failure = accounts.invoicingFailure {
+    if let failure = status.invoicingFailure(now: now) {
       notices.append(Notice(.lightning, subject: "invoice", "Your Lightning wallet has made no invoice: \(failure)."))
     }
     return notices
@@ -57,9 +57,10 @@ extension LightningRuntime: NoticeSource {
     let now = ledger.clock.now
     document.problems += notices(now: now).map(\.message)
     let accounts = ledger.core.accounts
+    let status = accounts.lightningStatus
     guard let policy = settings?.policy else { return }
-    let wallet = accounts.lightningWallet ?? LightningWallet(policy: policy)
-    let state: WalletDocument.State = accounts.isReadingLightningHistory ? .searching : .ready
+    let wallet = status.wallet ?? LightningWallet(policy: policy)
+    let state: WalletDocument.State = status.isReadingHistory ? .searching : .ready
     var lightning = LightningDocument(state: wallet.abilities == nil || watch?.failure != nil ? .connecting : state)
     lightning.relay = relay?.host
     lightning.network = wallet.abilities.map { "\($0.network)" }
@@ -67,16 +68,16 @@ extension LightningRuntime: NoticeSource {
     lightning.canReceive = wallet.abilities?.canReceive == true
     lightning.balanceSatoshis = wallet.balanceSatoshis
     lightning.balanceMicros = wallet.balanceSatoshis.flatMap { wallet.rate?.worth(ofSatoshis: $0) }
-    lightning.prepaidMicros = accounts.lightningPrepaidMicros
+    lightning.prepaidMicros = status.prepaidMicros
     lightning.rateMicros = wallet.rate?.micros
     lightning.rateSource = watch?.rateSource?.description
-    lightning.spentSatoshis = accounts.spentSatoshis(now: now)
+    lightning.spentSatoshis = status.spentSatoshis(now: now)
     lightning.maxPerDaySatoshis = policy.maxPerDaySatoshis
     lightning.aheadMs = policy.aheadMilliseconds
     let entered = accounts.counterparties.flatMap { node in
       accounts.journal(of: node).lightning.entries.values.map { LightningPaymentDocument($0, with: node) }
     }
-    let payments = accounts.pendingInvoices.map(LightningPaymentDocument.init) + entered
+    let payments = status.pendingInvoices.map(LightningPaymentDocument.init) + entered
     lightning.payments = Array(
       payments.sorted { ($0.timeMs, $0.hash) > ($1.timeMs, $1.hash) }.prefix(Self.shownPayments))
     document.lightning = lightning

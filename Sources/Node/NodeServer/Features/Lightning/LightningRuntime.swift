@@ -98,7 +98,7 @@ final class LightningRuntime {
   /// Tells the ledger what is known of the wallet, if that has changed.
   private func publish() {
     let wallet = settings.map { watch?.wallet($0.policy) ?? LightningWallet(policy: $0.policy) }
-    guard isRunning, wallet != ledger.core.accounts.lightningWallet else { return }
+    guard isRunning, wallet != ledger.core.accounts.lightningStatus.wallet else { return }
     ledger.handle(.lightning(.wallet(wallet)))
     ledger.publishTerms()
   }

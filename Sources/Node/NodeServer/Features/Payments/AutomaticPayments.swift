@@ -143,9 +143,13 @@ final class AutomaticPayments: NodeFeature {
     }
     await fetchProfiles(of: Array(wanted.keys))
     let found = await documents(for: wanted)
-    guard found.values.contains(where: { $0.problem != nil }) else { return found }
+    let prepaid = Set(found.filter { $0.value.lightning != nil }.keys)
+    let hasProblem = found.values.contains { $0.problem != nil }
+    guard hasProblem || !prepaid.isEmpty else { return found }
+    // A profile states neither the provider's rate nor whether its wallet can refund.
+    await ledger.ask(prepaid, opens: false)
     // The owner may have just sent what was missing.
-    await refresh()
+    if hasProblem { await refresh() }
     return await documents(for: wanted)
   }
 

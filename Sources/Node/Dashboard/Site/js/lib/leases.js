@@ -101,6 +101,7 @@ function pauseNote({ state, role, reading, cover_deadline_ms: lapse }, now) {
   if (lapse) return `Will be cancelled at ${moment(lapse, now)} unless ${role === "renter" ? "you pay under Money" : "the renter pays"}`;
   if (!reading?.deadline_ms) return "";
   const remedy = reading.pause_reason !== "credit" ? "the renter's node signs the meter readings"
+    : reading.payment_problem ? `it is paid. ${reading.payment_problem}`
     : role === "renter" ? "you pay under Money" : "the renter pays";
   return `${state === "paused" ? "Ends at" : "May be paused from"} ${moment(reading.deadline_ms, now)} unless ${remedy}`;
 }

@@ -45,5 +45,7 @@ export function lightningFacts(wallet, currency) {
 export function prepaymentNote({ lightning, maximum_micros: trusted, returns_advances: isReturned }, provider, currency) {
   const span = lightning.ahead_ms ? `up to ${duration(lightning.ahead_ms)} ahead` : "for the whole booking now";
   const rest = isReturned ? "What is not used comes back." : "What is not used stays in your account with it.";
-  return `Your Lightning wallet pays ${provider} ${span}. Up to ${formatMicros(trusted)} ${currency} rests on trust. ${rest}`;
+  const cancelling = lightning.ahead_ms ? "" : " Cancelling a booking before it starts costs its whole price.";
+  const risk = `Up to ${formatMicros(trusted)} ${currency} rests on trust.`;
+  return `Your Lightning wallet pays ${provider} ${span}. ${risk} ${rest}${cancelling}`;
 }

@@ -45,7 +45,7 @@ export function providerTermsText(terms, currency) {
   if (!terms) return "unknown";
   return [
     micros(terms.credit_micros) > 0n ? `${formatMicros(terms.credit_micros)} ${currency} credit` : "no credit",
-    terms.requires_cover && "the whole lease must be covered by credit or paid in advance",
+    terms.requires_cover && `the whole lease must be covered by credit or paid in advance${terms.takes_lightning ? ", except with Lightning" : ""}`,
     EARLY_ENDS[terms.early_end],
     terms.payments.length > 0 && `accepts ${terms.payments.join(", ")}`,
     terms.deposit_chain && `takes deposits on ${terms.deposit_chain}`,

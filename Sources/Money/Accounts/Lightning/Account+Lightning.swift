@@ -1,0 +1,41 @@
+import Lightning
+import Market
+
+/// What an account's Lightning payments add up to, counting those that are not in its journal yet.
+extension Account {
+  private static let dayMilliseconds: Int64 = 86_400_000
+
+  private var reserved: [InvoiceMemo] { lightning.payer.reserved(besides: journal.lightning) }
+
+  /// What this node has paid or may have, and the balances do not show, in micro-units.
+  var reservedMicros: Int64 { reserved.sum(\.micros) + journal.lightning.declinedMicros }
+
+  /// What has left the wallet or may have, without the other node's signature, in micro-units.
+  var unconfirmedLightningMicros: Int64 {
+    reserved.sum(\.micros) + journal.lightning.unconfirmed.values.sum(\.payment.micros)
+  }
+
+  /// The other node's payments that wait for this one's wallet to report them.
+  var lightningClaims: [Payment] {
+    record.waitingPayments.values.filter { payment in
+      journal.isIncoming(payment) && payment.paymentHash.map(journal.lightning.isAgreed) == false
+    }
+  }
+
+  func spentSatoshis(on purpose: InvoicePurpose, inDayBefore now: Timestamp) -> Int64 {
+    let paid = journal.lightning.payments(since: now - Self.dayMilliseconds)
+    return paid.filter { $0.kind == Payment.Kind(purpose) }.sum(\.sent)
+      + reserved.filter { $0.purpose == purpose }.sum(\.satoshis)
+  }
+
+  /// What is wrong with a payment that has begun; nil if nothing is.
+  func paymentProblem(now: Timestamp) -> LightningProblem? {
+    let overdue = now - LightningStatus.patienceMilliseconds
+    let unconfirmed = journal.lightning.unconfirmed.filter { _, signed in
+      signed.state == .declined || signed.payment.time < overdue
+    }
+    if let hash = unconfirmed.keys.min() { return .unconfirmed(hash) }
+    guard let pending = lightning.payer.pending else { return nil }
+    return pending.deadline < overdue ? .undecided(pending.hash) : lightning.payer.failure.map(LightningProblem.failed)
+  }
+}

@@ -1,0 +1,133 @@
+import Leases
+import Lightning
+import Market
+import NodeCrypto
+
+/// What a node can tell of its Lightning payments at one moment.
+public struct LightningStatus {
+  /// How long a payment or its confirmation may take before the owner is told.
+  public static let patienceMilliseconds: Int64 = 300_000
+
+  private let core: AccountCore
+
+  fileprivate init(_ core: AccountCore) { self.core = core }
+
+  // MARK: The wallet
+
+  /// What is known of the wallet; nil without one.
+  public var wallet: LightningWallet? { core.lightning.wallet }
+
+  /// Whether the node can be paid by Lightning now.
+  public var issuesInvoices: Bool { wallet?.terms?.canReceive == true }
+
+  /// Whether the node still has to read the wallet's history after a restore.
+  public var isReadingHistory: Bool {
+    wallet?.abilities?.canPay == true && !core.lightning.history.isRead(after: core.restore)
+  }
+
+  /// Why the wallet has not returned its history.
+  public var historyFailure: String? { core.lightning.history.failure }
+
+  /// Why the wallet has made no invoice for a node that is waiting for one.
+  public func invoicingFailure(now: Timestamp) -> String? {
+    let waiting = core.accounts.values.map(\.lightning).filter { $0.recentMessage(now: now)?.request != nil }
+    return waiting.compactMap(\.payee.failure).min()
+  }
+
+  /// How much of the daily limit is used. Payments and refunds each have that limit, so this is the larger of the two.
+  public func spentSatoshis(now: Timestamp) -> Int64 {
+    let paid = core.accounts.values.sum { $0.spentSatoshis(on: .payment, inDayBefore: now) }
+    let refunded = core.accounts.values.sum { $0.spentSatoshis(on: .refund, inDayBefore: now) }
+    return max(paid, refunded)
+  }
+
+  /// What providers hold of this node's payments without having earned it, in micro-units.
+  public var prepaidMicros: Int64 { core.accounts.values.sum(prepaidMicros(in:)) }
+
+  /// The invoices that this node is paying, by ascending payees.
+  public var pendingInvoices: [OpenInvoice] {
+    core.accounts.values.compactMap(\.lightning.payer.pending).sorted { $0.node < $1.node }
+  }
+
+  /// Why payments that are due are not being made, by ascending payees.
+  public func problems(now: Timestamp) -> [(node: NodeID, problem: LightningProblem)] {
+    let problems = core.accounts.keys.compactMap { node in
+      problem(with: node, now: now).map { (node: node, problem: $0) }
+    }
+    return problems.sorted { $0.node < $1.node }
+  }
+
+  // MARK: One account
+
+  /// Why a payment that is due to a node is not being made; nil if none is held up.
+  public func problem(with node: NodeID, now: Timestamp) -> LightningProblem? {
+    // The payments that a restored node has entered again are confirmed once the account is compared.
+    guard let account = account(node), core.doubt(about: account) != .notCompared else { return nil }
+    let obstacle = account.lightning.obstacle
+    // The command that makes a purchase reports why it cannot be paid.
+    let isExpected = obstacle == .reconciling || core.lightning.planned[account.node] != nil
+    return account.paymentProblem(now: now) ?? (isExpected ? nil : obstacle)
+  }
+
+  /// Whether a node has said that it issues invoices.
+  public func isTaken(by node: NodeID) -> Bool { account(node)?.lightning.heard?.terms?.canReceive == true }
+
+  /// Whether Lightning is paying for the leases from a provider, so that they get no deposit as well.
+  public func isPaying(_ provider: NodeID) -> Bool {
+    guard let account = account(provider), wallet?.terms != nil, account.journal.bookedMicros > 0 else { return false }
+    return prepaidMicros(in: account) > 0 && core.depositMicros(with: provider) == 0
+  }
+
+  /// Whether a provider has confirmed all that has to be paid before the node buys some time from it.
+  public func hasPrepaid(_ planned: [UnbilledTime], at provider: NodeID, now: Timestamp) -> Bool {
+    guard let account = account(provider), account.lightning.heard != nil else { return false }
+    let dues = LightningDues(core: core, account: account, now: now)
+    return account.unconfirmedLightningMicros == 0 && dues.micros(adding: planned) == 0
+  }
+
+  /// Whether a payment is expected in time to prevent a pause that the provider has announced.
+  public func expectsTopUp(with node: NodeID, before pause: Timestamp, now: Timestamp) -> Bool {
+    guard let account = account(node), wallet?.terms != nil, pause > now + core.policy.rules.readingMilliseconds else {
+      return false
+    }
+    let isInOrder = account.lightning.obstacle == nil && account.paymentProblem(now: now) == nil
+    let paysThisWay = account.journal.lightning.netReceivedMicros != 0 || account.reservedMicros > 0
+    return paysThisWay && account.lightning.heard?.terms != nil && isInOrder
+  }
+
+  /// What a node has claimed to have paid, and this node's wallet is being asked about, in micro-units.
+  public func arrivingMicros(from node: NodeID) -> Int64 {
+    issuesInvoices ? account(node)?.lightningClaims.sum(\.micros) ?? 0 : 0
+  }
+
+  /// Whether a waiting payment is one that this node will probably confirm by itself in a moment.
+  public func isArriving(_ payment: Payment, now: Timestamp) -> Bool {
+    payment.paymentHash != nil && abs(now - payment.time) < Self.patienceMilliseconds
+  }
+
+  /// The part of an unused advance that the owners need not act on: what comes back by itself, or less than a satoshi.
+  func selfReturningMicros(ofAdvance micros: Int64, in account: Account) -> Int64 {
+    guard let wallet, !account.journal.lightning.entries.isEmpty else { return 0 }
+    guard let refund = account.lightning.refund else {
+      let isRounding = wallet.rate?.satoshis(for: micros, as: .refund) ?? 0 <= 1
+      return isRounding ? micros : 0
+    }
+    // Neither node has heard from the other right after a start.
+    let theirTerms = account.lightning.heard?.terms
+    let payer = refund.isOwedByThisNode ? wallet.terms : theirTerms
+    let payee = refund.isOwedByThisNode ? theirTerms : wallet.terms
+    return payer?.canPay != false && payee?.canReceive != false ? refund.micros : 0
+  }
+
+  private func account(_ node: NodeID) -> Account? { core.accounts[core.presentKey(of: node)] }
+
+  private func prepaidMicros(in account: Account) -> Int64 {
+    let paid = -account.journal.lightning.netReceivedMicros
+    return paid > 0 ? min(paid, core.paidAdvances(in: account).outsideChannelsMicros) : 0
+  }
+}
+
+extension AccountCore {
+  /// What it can tell of its Lightning payments.
+  public var lightningStatus: LightningStatus { LightningStatus(self) }
+}
