@@ -32,7 +32,9 @@ class Relay:
 
     async def _forward(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         relay_reader, relay_writer = await asyncio.open_connection("127.0.0.1", self._port)
-        await asyncio.gather(_copy(reader, relay_writer), _copy(relay_reader, writer))
+        # Connections are still open when the program ends, and asyncio would print a traceback for each.
+        with contextlib.suppress(asyncio.CancelledError):
+            await asyncio.gather(_copy(reader, relay_writer), _copy(relay_reader, writer))
 
 
 async def _copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:

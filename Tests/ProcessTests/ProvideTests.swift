@@ -79,5 +79,32 @@ extension ContainerTests {
         }
       }
     }
+
+    @Test(
+      "provide connects the Lightning wallet whose string it reads",
+      .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
+    func lightning() async throws {
+      let wallets = try await TestLightning()
+      try await TestMarket.with { market in
+        let provider = try market.node("provider")
+        try provider.configure("listen: 127.0.0.1:0\n")
+        try await ProviderMachine.with(node: provider.directory) { machine in
+          var environment = machine.environment
+          environment["P2PNODE_PASSPHRASE"] = TestNode.passphrase
+          environment["SSL_CERT_FILE"] = wallets.greeting.authority
+          func provide(_ words: String...) async throws -> FinishedCommand {
+            try await FinishedCommand.run(
+              NodeBinary.path, ["provide", "--data", provider.directory, "--yes"] + words, environment: environment,
+              input: wallets.greeting.provider + "\n", within: .seconds(300))
+          }
+
+          let run = try await provide("--price", "2", "--lightning", "--bitcoin-rate", "100000")
+          #expect(run.output.contains("Your GPUs are on sale.") && run.output.contains("Lightning"), "\(run)")
+          let wallet = try await provider.client.call(API.wallet).lightning
+          #expect(wallet?.canReceive == true && wallet?.rateMicros == 100_000_000_000)
+          #expect(try await provide("--undo").isSuccess)
+        }
+      }
+    }
   }
 }

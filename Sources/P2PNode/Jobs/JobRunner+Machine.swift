@@ -175,7 +175,8 @@ extension JobRunner {
     if isPaused || lease.stages != nil { machine.wasSuspended = true }
     observed.fatalPauseMs = lease.terms?.pauseRestarts == true && !isPaused ? lease.reading?.deadlineMs : nil
     guard let reason = lease.reading?.pauseReason, reason == "credit" || isPaused else { return }
-    let remedy = reason == "credit" ? "pay \(IdentifierPrefix.short(lease.counterparty))" : "lease \(lease.name)"
+    let needsPayment = reason == "credit" && lease.reading?.paymentProblem == nil
+    let remedy = needsPayment ? "pay \(IdentifierPrefix.short(lease.counterparty))" : "lease \(lease.name)"
     try tell("\(isPaused ? "paused" : "your credit is running out"); see: p2pnode \(remedy)", isPaused ? .paused : nil)
   }
 }

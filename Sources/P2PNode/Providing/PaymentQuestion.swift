@@ -6,8 +6,8 @@ struct PaymentQuestion {
     case usdc = "1"
     case bank = "2"
     case bitcoin = "3"
-    case lightning = "4"
-    case later = "5"
+    case later = "4"
+    case lightning = "5"
 
     var label: String {
       switch self {
