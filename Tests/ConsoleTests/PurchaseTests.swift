@@ -1,3 +1,4 @@
+import Jobs
 import NodeAPI
 import Purchasing
 import Testing
@@ -23,6 +24,17 @@ struct PurchaseTests {
       machines: [MachineRequest(gpuClasses: [piece.gpuClass], gpus: 1)], durationMs: 4 * hour)
     request.environment = environment
     return PurchasePlan(piece, choice: 0, for: request, isUnattended: true, currency: "USD")
+  }
+
+  @Test("a replica keeps away from the others, then stays near, and otherwise takes the best plan")
+  func replicaPlacement() {
+    let plans = ["silent", "taken", "far", "cheap", "nearest"].map { name in plan { $0.provider = name } }
+    let roundTrips: [String: Int64] = ["taken": 5, "far": 120, "cheap": 40, "nearest": 5]
+    var role = ReplicaRole(service: "chat", version: 1, port: 80)
+    func ranking() -> [String] { role.ranking(plans, roundTrips: roundTrips, taken: ["taken"]).map(\.terms.provider) }
+    #expect(ranking() == ["cheap", "nearest", "far", "taken"])
+    role.maximumRoundTripMs = 30
+    #expect(ranking() == ["nearest", "taken"])
   }
 
   @Test("a lease runs unattended for as long as it is covered")

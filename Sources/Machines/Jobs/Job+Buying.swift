@@ -10,6 +10,8 @@ extension Job {
   package static let trialMs: Int64 = 60_000
   /// How long before the end of a step the next one is bought at the earliest, not counting the grace period.
   private static let leadMs: Int64 = 240_000
+  /// How long a purchase normally takes at most.
+  private static let purchaseMs: Int64 = 30_000
   /// The time that is left between SIGKILL and the end of a lease, for clocks that differ.
   private static let marginMs: Int64 = 2000
   /// The earliest warning about the budget, before the task is stopped.
@@ -94,8 +96,19 @@ extension Job {
   /// Whether the present machine needs its next step now.
   package func isNextStepDue(now: Int64) -> Bool {
     guard let machine = machines.last else { return false }
-    let leadMs = min(Self.leadMs + task.graceMs, machine.stepMs / 2)
-    return (machine.endMs - leadMs..<machine.endMs).contains(now)
+    return (machine.endMs - leadMs(on: machine)..<machine.endMs).contains(now)
+  }
+
+  /// Whether that step would have been bought by now if it were for sale.
+  package func isNextStepOverdue(now: Int64) -> Bool {
+    guard let machine = machines.last else { return false }
+    let leadMs = leadMs(on: machine)
+    return now >= machine.endMs - leadMs + min(Self.purchaseMs, leadMs / 2)
+  }
+
+  /// A replica buys early, so that there is time to start another one if it cannot continue.
+  private func leadMs(on machine: Machine) -> Int64 {
+    min(replica == nil ? Self.leadMs + task.graceMs : .max, machine.stepMs / 2)
   }
 
   /// The planned time that the present machine lacks, in whole steps.
@@ -116,6 +129,7 @@ extension Job {
     request.workMs = workLeftMs
     request.startsNow = true
     request.near = task.near
+    request.region = replica?.region
     request.avoidedProviders = avoided.sorted()
     // The job authorizes that itself, after its trial period.
     request.unattended = false

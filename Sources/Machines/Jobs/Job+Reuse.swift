@@ -31,7 +31,7 @@ extension Job {
   ///
   /// - Parameter isAwaited: whether a queued job could use it.
   package func keepingEndMs(after state: State, isAwaited: Bool = false, now: Int64, slotMs: Int64) -> Int64? {
-    guard let machine = machines.last, now < machine.endMs else { return nil }
+    guard replica == nil, let machine = machines.last, now < machine.endMs else { return nil }
     let remainingMs = machine.endMs - now
     let keptMs: Int64
     if state == .stopped {

@@ -39,6 +39,8 @@ package struct Job: Codable, Hashable, Sendable {
   package var isResumed: Bool?
   /// Until when the renter has asked it to run unattended, after the launch.
   package var unattendedUntilMs: Int64?
+  /// What it is to a service; nil for a job of its own.
+  package var replica: ReplicaRole?
 
   package var state = State.buying
   /// The last thing that happened, for people.
@@ -62,6 +64,9 @@ package struct Job: Codable, Hashable, Sendable {
 
   /// What its leases have cost. A machine that it still has counts with all the time that is bought.
   package var spentMicros: Int64 { machines.map(\.costMicros).reduce(0, +) }
+
+  /// The provider of its last machine.
+  package var provider: String? { machines.last?.leases.first?.counterparty }
 
   /// For how long the task has run on the machines that it has left.
   var workDoneMs: Int64 { machines.filter(\.hasRun).map(\.usedMs).reduce(0, +) }

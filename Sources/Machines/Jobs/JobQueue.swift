@@ -44,6 +44,12 @@ package struct JobQueue: Sendable {
   /// Whether a queued job could take over a job's machine.
   package func awaitsMachine(of job: Job) -> Bool { queued.contains { $0.resources(onMachineOf: job) != nil } }
 
+  /// The provider of each other replica of a job's version of its service.
+  package func providers(besides job: Job) -> [String] {
+    let others = active.filter { $0.id != job.id && $0.replica == job.replica && $0.token == job.token }
+    return others.compactMap(\.provider)
+  }
+
   /// Whether a purchase could take the hours with which a running job is about to continue.
   package func wouldDisplaceJob(_ terms: PurchaseTerms, now: Int64) -> Bool {
     active.compactMap(\.machines.last).contains { machine in

@@ -1,0 +1,37 @@
+import NodeAPI
+
+/// What a job has to know as a replica of a service. Such a job keeps to one machine, since its service replaces it.
+package struct ReplicaRole: Codable, Hashable, Sendable {
+  /// Round trips that differ by less count as equally short, and leave the choice to price and reliability.
+  private static let nearnessMs: Int64 = 50
+
+  package let service: String
+  package let version: Int
+  /// Where the server listens on the machine.
+  package let port: Int
+  /// The region that the offer must state.
+  package var region: String?
+  package var maximumRoundTripMs: Int64?
+
+  package init(service: String, version: Int, port: Int) {
+    self.service = service
+    self.version = version
+    self.port = port
+  }
+
+  /// The plans to try, in order: away from the other replicas, then near, then as they were ranked.
+  ///
+  /// - Parameters:
+  ///   - roundTrips: in milliseconds, by provider. Those that have not answered are left out.
+  ///   - taken: the provider of each other replica.
+  package func ranking(_ plans: [PurchasePlan], roundTrips: [String: Int64], taken: [String]) -> [PurchasePlan] {
+    let shortestMs = roundTrips.values.min() ?? 0
+    let ranked = plans.enumerated().compactMap { rank, plan -> (key: (Int, Int64, Int), plan: PurchasePlan)? in
+      let provider = plan.terms.provider
+      guard let roundTripMs = roundTrips[provider], roundTripMs <= maximumRoundTripMs ?? .max else { return nil }
+      let neighbours = taken.count { $0 == provider }
+      return ((neighbours, (roundTripMs - shortestMs) / Self.nearnessMs, rank), plan)
+    }
+    return ranked.sorted { $0.key < $1.key }.map(\.plan)
+  }
+}
