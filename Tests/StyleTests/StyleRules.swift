@@ -27,6 +27,7 @@ enum StyleRules {
     "WorkerCore": [],
     "Jobs": [],
     "Purchasing": [],
+    "Serving": [],
     "Standing": [],
     "Supplying": [],
     // For JSON, text encodings and the rules of time zones.

@@ -1,0 +1,43 @@
+/// How many replicas a service should have.
+package struct ScalingPolicy: Codable, Hashable, Sendable {
+  package static let replicaCounts = 1...64
+
+  package var minimum = 1
+  package var maximum = 1
+  /// The requests per second that one replica should get; nil if the count is fixed.
+  package var targetRate: Double?
+  /// How long the load has to stay high before replicas are added.
+  package var upscaleDelayMs: Int64 = 300_000
+  /// How long it has to stay low before they are removed.
+  package var downscaleDelayMs: Int64 = 1_200_000
+
+  package init() {}
+}
+
+/// Follows the load with a number of replicas, and ignores short peaks and lulls.
+struct Autoscaler: Codable, Hashable, Sendable {
+  private(set) var count = 0
+  /// Since when the load has called for more replicas, or for fewer.
+  private var overloadedSinceMs: Int64?
+  private var idleSinceMs: Int64?
+
+  /// - Parameters:
+  ///   - rate: the requests per second.
+  ///   - affordable: how many replicas the budget pays for around the clock. It does not lower the minimum.
+  mutating func follow(rate: Double, affordable: Int, _ policy: ScalingPolicy, now: Int64) {
+    let allowed = policy.minimum...max(policy.minimum, min(policy.maximum, affordable))
+    func bounded(_ count: Int) -> Int { min(max(count, allowed.lowerBound), allowed.upperBound) }
+    let demand = policy.targetRate.map { min((rate / $0).rounded(.up), Double(policy.maximum)) } ?? 0
+    let needed = bounded(Int(demand))
+
+    count = bounded(count)
+    overloadedSinceMs = needed > count ? overloadedSinceMs ?? now : nil
+    idleSinceMs = needed < count ? idleSinceMs ?? now : nil
+    let isOverloaded = overloadedSinceMs.map { now - $0 >= policy.upscaleDelayMs } ?? false
+    let isIdle = idleSinceMs.map { now - $0 >= policy.downscaleDelayMs } ?? false
+    guard isOverloaded || isIdle else { return }
+    count = needed
+    overloadedSinceMs = nil
+    idleSinceMs = nil
+  }
+}

@@ -1,0 +1,221 @@
+import Purchasing
+
+/// Decides which replicas a service has. Its runner stores the result, and then starts and stops jobs to match it.
+package struct Fleet: Codable, Hashable, Sendable {
+  /// What is known at one moment.
+  package struct Situation: Sendable {
+    /// By job.
+    package var observations: [String: Replica.Observation] = [:]
+    /// The requests per second.
+    package var rate = 0.0
+    /// What the budget allows now.
+    package var leftMicros: Int64
+    package let timeMs: Int64
+
+    package init(leftMicros: Int64, timeMs: Int64) {
+      self.leftMicros = leftMicros
+      self.timeMs = timeMs
+    }
+
+    subscript(replica: Replica) -> Replica.Observation { observations[replica.job] ?? Replica.Observation() }
+  }
+
+  /// A version that has never become ready, and is not tried again.
+  package struct Rejection: Codable, Hashable, Sendable {
+    package let version: Int
+    /// The job whose log says why.
+    package let job: String
+  }
+
+  /// After so long without an answer, a replica is replaced.
+  private static let replacementMs: Int64 = 20_000
+  /// It is stopped later than its job gives up a silent machine, because the job also reports the provider.
+  private static let abandonmentMs: Int64 = 90_000
+  private static let longestDrainMs: Int64 = 600_000
+  private static let stableMs: Int64 = 600_000
+  /// So many machines may fail before a version has ever been ready.
+  private static let mostFalseStarts = 3
+  private static let firstPauseMs: Int64 = 10_000
+  private static let longestPauseMs: Int64 = 3_600_000
+  /// A failed purchase costs nothing, so it is repeated sooner.
+  private static let marketPauseMs: Int64 = 60_000
+
+  /// The oldest first.
+  package private(set) var replicas: [Replica] = []
+  package private(set) var rejections: [Rejection] = []
+  /// The latest version that has been ready.
+  package private(set) var provenVersion: Int?
+  private var autoscaler = Autoscaler()
+  /// The version of which replicas are being started, and how many of those have failed in a row.
+  private var triedVersion = 0
+  private var failureCount = 0
+  private var nextLaunchMs: Int64 = 0
+
+  package init() {}
+
+  package var wantedCount: Int { autoscaler.count }
+
+  /// Whether a replica has been waiting for a machine for longer than a purchase takes.
+  package func lacksMachine(now: Int64) -> Bool {
+    replicas.contains { $0.phase == .waiting && now - $0.sinceMs >= Self.marketPauseMs }
+  }
+
+  /// The version that the replicas should run; nil if none works.
+  package func target(of service: Service) -> Service.Version? {
+    service.versions.last { version in
+      let isLatest = version.number == service.versions.last?.number
+      return (isLatest || version.number == provenVersion) && !rejections.contains { $0.version == version.number }
+    }
+  }
+
+  /// - Parameter newJob: the id for a replica, if one is added.
+  package mutating func step(_ service: Service, in situation: Situation, newJob: String) {
+    let now = situation.timeMs
+    advanceAll(of: service, in: situation)
+    guard let target = target(of: service) else { return retireAll(now: now) }
+    if target.number != triedVersion {
+      triedVersion = target.number
+      forgetFailures()
+    }
+
+    let hourlyMicros = replicas.map { situation[$0].hourlyMicros }.filter { $0 > 0 }.max() ?? target.hourlyMicros
+    let affordable = service.budget.affordableCount(hourlyMicros: hourlyMicros)
+    autoscaler.follow(rate: situation.rate, affordable: affordable, target.scaling, now: now)
+    retireSurplus(besides: target.number, in: situation)
+
+    let isAffordable = situation.leftMicros >= Billing.micros(hourly: hourlyMicros, for: target.task.stepMs)
+    guard isAffordable, now >= nextLaunchMs, needsReplica(of: target.number, in: situation) else { return }
+    replicas.append(Replica(job: newJob, version: target.number, now: now))
+  }
+
+  /// Takes a step for a service that is being stopped. Its replicas finish their requests first.
+  package mutating func windDown(_ service: Service, in situation: Situation) {
+    retireAll(now: situation.timeMs)
+    advanceAll(of: service, in: situation)
+  }
+
+  /// Notes that this side was cut off until now, which is no reason to give up a replica.
+  package mutating func excuseSilence(now: Int64) {
+    for index in replicas.indices where replicas[index].phase == .unresponsive { replicas[index].sinceMs = now }
+  }
+
+  // MARK: Phases
+
+  private mutating func advanceAll(of service: Service, in situation: Situation) {
+    for index in replicas.indices { advance(index, of: service, in: situation) }
+    replicas.removeAll { situation[$0].ending != nil }
+  }
+
+  private mutating func advance(_ index: Int, of service: Service, in situation: Situation) {
+    let now = situation.timeMs
+    let replica = replicas[index]
+    let seen = situation[replica]
+    if let ending = seen.ending {
+      if !replica.isRetired { noteFailure(of: replica, ending, now: now) }
+      return
+    }
+    switch replica.phase {
+    case .waiting:
+      if seen.hasMachine { replicas[index].enter(.starting, now: now) }
+    case .starting where seen.passesProbe:
+      replicas[index].enter(.ready, now: now)
+      if replica.version == triedVersion { provenVersion = replica.version }
+    case .starting:
+      let initialDelayMs = service.version(replica.version)?.probe.initialDelayMs ?? 0
+      guard let startedMs = seen.startedMs, now - startedMs > initialDelayMs else { return }
+      noteFailure(of: replica, .task, now: now)
+      retire(index, now: now)
+    case .ready where !seen.passesProbe:
+      replicas[index].enter(.unresponsive, now: now)
+    case .ready:
+      if now >= seen.drainMs { retire(index, now: now) }
+      guard !replica.isStable, now - (replica.readyMs ?? now) >= Self.stableMs else { return }
+      replicas[index].isStable = true
+      if replica.version == triedVersion { forgetFailures() }
+    case .unresponsive where seen.passesProbe:
+      replicas[index].enter(.ready, now: now)
+    case .unresponsive where seen.isPaused:
+      // Moving on would leave a debt with one provider after another.
+      replicas[index].sinceMs = now
+    case .unresponsive:
+      guard now - replica.sinceMs >= Self.abandonmentMs else { return }
+      noteFailure(of: replica, .machine, now: now)
+      retire(index, now: now)
+    case .draining:
+      let isDone = seen.openRequests == 0 || now - replica.sinceMs >= Self.longestDrainMs
+      if isDone { replicas[index].enter(.stopping, now: now) }
+    case .stopping:
+      break
+    }
+  }
+
+  private mutating func retireAll(now: Int64) {
+    for index in replicas.indices where !replicas[index].isRetired { retire(index, now: now) }
+  }
+
+  private mutating func retire(_ index: Int, now: Int64) {
+    replicas[index].enter(replicas[index].readyMs == nil ? .stopping : .draining, now: now)
+  }
+
+  // MARK: Failures
+
+  /// Each start costs money, so the pause before the next one doubles, and a version that has never worked is given up.
+  private mutating func noteFailure(of replica: Replica, _ ending: Replica.Ending, now: Int64) {
+    guard replica.version == triedVersion, !replica.isStable else { return }
+    guard ending != .market else {
+      nextLaunchMs = max(nextLaunchMs, now + Self.marketPauseMs)
+      return
+    }
+    let pauseMs = Self.firstPauseMs << min(failureCount, 20)
+    nextLaunchMs = now + (failureCount == 0 ? 0 : min(pauseMs, Self.longestPauseMs))
+    failureCount += 1
+    let isHopeless = ending == .task || failureCount >= Self.mostFalseStarts
+    guard isHopeless, provenVersion != replica.version else { return }
+    if !rejections.contains(where: { $0.version == replica.version }) {
+      rejections.append(Rejection(version: replica.version, job: replica.job))
+    }
+  }
+
+  private mutating func forgetFailures() {
+    failureCount = 0
+    nextLaunchMs = 0
+  }
+
+  // MARK: The number of replicas
+
+  /// The indices of the replicas that serve or will, and need no replacement.
+  private func dependable(in situation: Situation) -> [Int] {
+    replicas.indices.filter { index in
+      let replica = replicas[index]
+      let isLost = replica.phase == .unresponsive && situation.timeMs - replica.sinceMs >= Self.replacementMs
+      let isExpiring = situation[replica].isExpiring && !situation[replica].isPaused
+      return !replica.isRetired && !isLost && !isExpiring
+    }
+  }
+
+  private func needsReplica(of version: Int, in situation: Situation) -> Bool {
+    // One purchase at a time, so that each knows the providers of the others.
+    guard !replicas.contains(where: { $0.phase == .waiting }) else { return false }
+    let dependable = dependable(in: situation)
+    let currentCount = dependable.count { replicas[$0].version == version }
+    // An update has one replica more than is wanted.
+    return currentCount < wantedCount && dependable.count <= wantedCount
+  }
+
+  private mutating func retireSurplus(besides version: Int, in situation: Situation) {
+    let now = situation.timeMs
+    for index in replicas.indices where replicas[index].version != version && replicas[index].readyMs == nil {
+      if !replicas[index].isRetired { retire(index, now: now) }
+    }
+
+    let current = dependable(in: situation).filter { replicas[$0].version == version }
+    let bestFirst = current.filter { replicas[$0].phase == .ready } + current.filter { replicas[$0].phase != .ready }
+    for index in bestFirst.dropFirst(wantedCount) { retire(index, now: now) }
+
+    // Those that are outdated or expiring serve until others have taken their places.
+    let ready = replicas.indices.filter { replicas[$0].phase == .ready }
+    let expiring = ready.filter { situation[replicas[$0]].isExpiring }
+    let outdated = ready.filter { replicas[$0].version != version && !expiring.contains($0) }
+    for index in (expiring + outdated).prefix(max(0, ready.count - wantedCount)) { retire(index, now: now) }
+  }
+}

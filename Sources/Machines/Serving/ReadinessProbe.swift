@@ -1,0 +1,24 @@
+/// The request by which a replica shows that it can serve.
+package struct ReadinessProbe: Codable, Hashable, Sendable {
+  /// A header of the probe. A dictionary's keys would be rewritten when it is stored.
+  package struct Header: Codable, Hashable, Sendable {
+    package let name: String
+    package let value: String
+
+    package init(name: String, value: String) {
+      self.name = name
+      self.value = value
+    }
+  }
+
+  package var path = "/"
+  /// The JSON to post; nil for a GET request.
+  package var body: String?
+  package var headers: [Header] = []
+  /// How long the server may take to pass for the first time, from the start of its task.
+  package var initialDelayMs: Int64 = 1_200_000
+  /// With a probe each second, this takes a frozen replica out of rotation within five.
+  package var timeoutMs: Int64 = 3000
+
+  package init() {}
+}

@@ -1,0 +1,87 @@
+import Jobs
+
+/// One job that runs a service's server.
+package struct Replica: Codable, Hashable, Sendable {
+  package enum Phase: String, Codable, Sendable {
+    /// It has no machine yet.
+    case waiting
+    case starting
+    case ready
+    /// It was ready, and its probe fails.
+    case unresponsive
+    /// It finishes its requests, and gets no new ones.
+    case draining
+    case stopping
+  }
+
+  /// What its job and the proxy say about it.
+  package struct Observation: Sendable {
+    package var hasMachine = false
+    /// When its task started.
+    package var startedMs: Int64?
+    /// Whether its lease is paused, which only a payment would help.
+    package var isPaused = false
+    /// Whether its next step should have been bought by now.
+    package var isExpiring = false
+    /// When it has to stop taking requests, unless more time is bought.
+    package var drainMs = Int64.max
+    package var hourlyMicros: Int64 = 0
+    package var ending: Ending?
+    package var passesProbe = false
+    package var openRequests = 0
+
+    package init() {}
+  }
+
+  /// Why a job is over.
+  package enum Ending: Sendable {
+    /// The server exited, or never became ready.
+    case task
+    /// The machine failed, or ran out of time.
+    case machine
+    /// Nothing could be bought.
+    case market
+  }
+
+  package let job: String
+  package let version: Int
+  package private(set) var phase = Phase.waiting
+  /// When that phase began.
+  package internal(set) var sinceMs: Int64
+  /// When it first passed its probe.
+  package private(set) var readyMs: Int64?
+  /// Whether it has served for long enough that its end would not count as a failed start.
+  var isStable = false
+
+  init(job: String, version: Int, now: Int64) {
+    self.job = job
+    self.version = version
+    sinceMs = now
+  }
+
+  package var isRetired: Bool { phase == .draining || phase == .stopping }
+
+  mutating func enter(_ next: Phase, now: Int64) {
+    phase = next
+    sinceMs = now
+    if next == .ready { readyMs = readyMs ?? now }
+  }
+}
+
+extension Replica.Observation {
+  private static let longestDrainLeadMs: Int64 = 60_000
+
+  /// What a job says about its replica.
+  package init(_ job: Job, now: Int64) {
+    self.init()
+    let machine = job.machines.last.flatMap { $0.leases.isEmpty ? nil : $0 }
+    if job.state.isOver { ending = machine == nil ? .market : job.status == nil ? .machine : .task }
+    guard let machine else { return }
+    hasMachine = true
+    startedMs = machine.startedMs
+    isPaused = job.state == .paused
+    isExpiring = job.isNextStepOverdue(now: now)
+    drainMs = job.signalMs(forEndAt: machine.endMs) - min(Self.longestDrainLeadMs, machine.stepMs / 10)
+    hourlyMicros = machine.hourlyMicros
+  }
+}

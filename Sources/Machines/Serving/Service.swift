@@ -1,0 +1,70 @@
+import Jobs
+
+/// A service as its owner has asked for it.
+package struct Service: Codable, Hashable, Sendable {
+  /// What one `serve` command has asked for.
+  package struct Version: Codable, Hashable, Sendable {
+    package let number: Int
+    package let task: JobTask
+    package let role: ReplicaRole
+    package let probe: ReadinessProbe
+    package var scaling: ScalingPolicy
+    /// A hash of its variables and the state of its files; nil if it has sources whose changes cannot be seen.
+    package var inputsHash: String?
+    /// What a replica was expected to cost an hour.
+    package var hourlyMicros: Int64 = 0
+
+    package init(task: JobTask, role: ReplicaRole, probe: ReadinessProbe, scaling: ScalingPolicy) {
+      number = role.version
+      self.task = task
+      self.role = role
+      self.probe = probe
+      self.scaling = scaling
+    }
+
+    /// Whether the replicas of another version would do for this one.
+    package func runsTheSame(as other: Version) -> Bool {
+      let hasSameRole =
+        role.port == other.role.port && role.region == other.role.region
+        && role.maximumRoundTripMs == other.role.maximumRoundTripMs
+      return inputsHash != nil && inputsHash == other.inputsHash && task == other.task && probe == other.probe
+        && hasSameRole
+    }
+  }
+
+  package let name: String
+  package let host: String
+  package let port: Int
+  package let budget: ServiceBudget
+  package let currency: String
+  /// The name of the API token under which the replicas buy. The node holds that token to the budget.
+  package var token = ""
+  /// The hash of the key that clients have to send; nil if they need none.
+  package var keyHash: String?
+  /// The oldest first.
+  package var versions: [Version] = []
+
+  package init(name: String, host: String, port: Int, budget: ServiceBudget, currency: String) {
+    self.name = name
+    self.host = host
+    self.port = port
+    self.budget = budget
+    self.currency = currency
+  }
+
+  package var url: String { "http://\(host.contains(":") ? "[\(host)]" : host):\(port)" }
+
+  package func version(_ number: Int) -> Version? { versions.first { $0.number == number } }
+
+  /// The job for a new replica.
+  package func job(_ id: String, of version: Version, results: String, now: Int64) -> Job {
+    var job = Job(id: id, task: version.task, createdMs: now, results: results)
+    job.replica = version.role
+    job.token = token
+    job.currency = currency
+    job.budgetMicros = budget.yearlyMicros
+    job.isQueued = true
+    job.wantsNewMachine = true
+    return job
+  }
+}

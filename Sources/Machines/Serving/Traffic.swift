@@ -1,0 +1,26 @@
+/// What a service's proxy has seen since it started.
+package struct Traffic: Codable, Hashable, Sendable {
+  /// What it knows of one replica.
+  package struct Share: Codable, Hashable, Sendable {
+    package let job: String
+    package var passesProbe = false
+    package var openRequests = 0
+    package var requests = 0
+    /// A moving average of the time until its answers begin; nil before the first.
+    package var latencyMs: Int64?
+
+    package init(job: String) { self.job = job }
+  }
+
+  package var replicas: [Share] = []
+  /// The requests that were accepted.
+  package var requests = 0
+  /// Those that got no answer, a broken one or a status of 500 or more.
+  package var errors = 0
+  /// How often one was repeated at another replica.
+  package var retries = 0
+
+  package init() {}
+
+  package func share(of job: String) -> Share { replicas.first { $0.job == job } ?? Share(job: job) }
+}
