@@ -27,8 +27,8 @@ let topLevel: [Target] = [
     name: "P2PNode",
     dependencies: [
       "ArgumentParser", "CLibedit", "Files", "Gossip", "Hardware", "Jobs", "Logging", "Market", "NodeAPI", "NodeClient",
-      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "Settlement", "Store",
-      "WalletConnect", "Worker", "WorkerProtocol", "Workspaces", "Yams",
+      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "ServiceProxy", "Serving",
+      "Settlement", "Store", "WalletConnect", "Worker", "WorkerProtocol", "Workspaces", "Yams",
     ]),
 ]
 
@@ -121,6 +121,8 @@ let machines = group(
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
     .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "WorkerProtocol"]),
     .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "WorkerProtocol"]),
+    .target(name: "Serving", dependencies: ["Jobs", "Purchasing"]),
+    .target(name: "ServiceProxy", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
     .target(name: "Workspaces", dependencies: ["Files", "Programs"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(
@@ -149,8 +151,8 @@ let node = group(
     .target(
       name: "NodeFiles",
       dependencies: [
-        "CVersion", "Files", "Gossip", "Jobs", "Market", "NodeAPI", "NodeCrypto", "Programs", "Store", "WorkerProtocol",
-        "Workspaces", "Yams",
+        "CVersion", "Files", "Gossip", "Jobs", "Market", "NodeAPI", "NodeCrypto", "Programs", "Serving", "Store",
+        "WorkerProtocol", "Workspaces", "Yams",
       ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),
@@ -298,6 +300,8 @@ let tests: [Target] = [
     dependencies: [
       "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "Standing", "WorkerProtocol",
     ]),
+  .testTarget(
+    name: "ServingTests", dependencies: ["Jobs", "Market", "NIOCore", "NIOPosix", "ServiceProxy", "Serving"]),
   .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
   .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
   .testTarget(
@@ -442,7 +446,7 @@ let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
   "Simulator", "LedgerSimulator", "Standing", "Supplying", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
-  "Profiles", "WorkerCore", "Lightning",
+  "Profiles", "WorkerCore", "Lightning", "Serving",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

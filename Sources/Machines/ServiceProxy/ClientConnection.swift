@@ -1,0 +1,173 @@
+import NIOCore
+import NIOHTTP1
+
+/// Reads one client's requests within the limits, and writes the answers.
+final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
+  typealias InboundIn = HTTPServerRequestPart
+
+  private enum State {
+    case idle
+    case reading(HTTPRequestHead)
+    case answering(Exchange)
+    /// What else arrives is dropped.
+    case closing
+  }
+
+  private static let keyHeaders = ["authorization", "x-api-key"]
+  /// How long a refused client may go on sending. Closing any earlier could destroy the refusal on its way.
+  private static let linger = TimeAmount.seconds(2)
+
+  let channel: any Channel
+  let codec: HTTPCodec
+  private let pool: ReplicaPool
+  private let isKey: ServiceProxy.KeyCheck?
+  private var state = State.idle
+  private var body = ByteBuffer()
+  private var keepsAlive = false
+  private var deadline: Scheduled<Void>?
+
+  init(_ channel: any Channel, pool: ReplicaPool, isKey: ServiceProxy.KeyCheck?, codec: HTTPCodec) {
+    self.channel = channel
+    self.pool = pool
+    self.isKey = isKey
+    self.codec = codec
+  }
+
+  // MARK: The connection
+
+  func channelActive(context: ChannelHandlerContext) {
+    pool.connectionCount += 1
+    channel.closeFuture.assumeIsolated().whenComplete { [self] _ in
+      pool.connectionCount -= 1
+      if case .answering(let exchange) = state { exchange.cancel() }
+      endRequest(.closing)
+    }
+    guard pool.connectionCount <= pool.limits.connections else { return refuse(.overloaded) }
+    setDeadline(in: pool.limits.clientTime)
+  }
+
+  func handlerRemoved(context: ChannelHandlerContext) { setDeadline(in: nil) }
+
+  func channelWritabilityChanged(context: ChannelHandlerContext) {
+    guard case .answering(let exchange) = state else { return }
+    exchange.setReading(channel.isWritable)
+    setDeadline(in: channel.isWritable ? nil : pool.limits.clientTime)
+  }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    switch state {
+    case .idle where error is HTTPParserError, .reading where error is HTTPParserError: refuse(.badRequest)
+    default: channel.close(promise: nil)
+    }
+  }
+
+  private func setDeadline(in time: TimeAmount?) {
+    deadline?.cancel()
+    deadline = time.map { time in
+      pool.loop.assumeIsolated().scheduleTask(in: time) { [self] in
+        if case .reading = state { refuse(.timedOut) } else { channel.close(promise: nil) }
+      }
+    }
+  }
+
+  // MARK: Requests
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    switch (state, Self.unwrapInboundIn(data)) {
+    case (.idle, .head(let head)): begin(head)
+    case (.reading, .body(let part)): append(part)
+    case (.reading(let head), .end):
+      let exchange = Exchange(ForwardedRequest(head, body: body), version: head.version, client: self, pool: pool)
+      state = .answering(exchange)
+      setDeadline(in: nil)
+      exchange.dispatch()
+    // A client that pipelines repeats its requests when the connection closes.
+    default: keepsAlive = false
+    }
+  }
+
+  private func begin(_ received: HTTPRequestHead) {
+    var head = received
+    if let isKey {
+      let values: [String] = Self.keyHeaders.flatMap { head.headers[$0] }
+      let keys = values.compactMap { $0.split(separator: " ").last }
+      guard keys.contains(where: { isKey(String($0)) }) else { return refuse(.invalidKey) }
+      for name in Self.keyHeaders { head.headers.remove(name: name) }
+    }
+    guard head.method != .CONNECT else { return refuse(.badRequest) }
+    let length = head.headers.first(name: "content-length").map { Int($0) ?? .max } ?? 0
+    guard length <= pool.limits.requestBytes else { return refuse(.tooLarge) }
+    // The decoder reads nothing after a request for an upgrade.
+    keepsAlive = head.version == .http1_1 && head.isKeepAlive && !head.headers.contains(name: "upgrade")
+    state = .reading(head)
+    guard head.headers[canonicalForm: "expect"].contains(where: { $0.lowercased() == "100-continue" }) else { return }
+    write(.head(HTTPResponseHead(version: .http1_1, status: .continue)))
+    channel.flush()
+  }
+
+  private func append(_ part: ByteBuffer) {
+    guard body.readableBytes + part.readableBytes <= pool.limits.requestBytes else { return refuse(.tooLarge) }
+    guard pool.requestBytes + part.readableBytes <= pool.limits.totalRequestBytes else { return refuse(.overloaded) }
+    pool.requestBytes += body.writeImmutableBuffer(part)
+  }
+
+  private func endRequest(_ next: State) {
+    pool.requestBytes -= body.readableBytes
+    body = ByteBuffer()
+    state = next
+    setDeadline(in: nil)
+  }
+
+  // MARK: Answers
+
+  func write(_ part: HTTPServerResponsePart, promise: EventLoopPromise<Void>? = nil) {
+    channel.pipeline.syncOperations.write(NIOAny(part), promise: promise)
+  }
+
+  func beginAnswer(_ received: HTTPResponseHead) {
+    var head = received
+    head.version = .http1_1
+    if !keepsAlive { head.headers.add(name: "connection", value: "close") }
+    write(.head(head))
+  }
+
+  func endAnswer() {
+    endRequest(keepsAlive ? .idle : .closing)
+    setDeadline(in: pool.limits.clientTime)
+    guard keepsAlive else { return close(after: .end(nil)) }
+    write(.end(nil))
+    channel.flush()
+  }
+
+  /// Closes the connection without the end of the answer, so that the client cannot take it for complete.
+  ///
+  /// - Parameter isFramed: whether the client expects a length or a last chunk. If not, only a reset is an error.
+  func breakAnswer(lastWords: String, isFramed: Bool) {
+    endRequest(.closing)
+    setDeadline(in: Self.linger)
+    if !isFramed { _ = (channel as? any SocketOptionProvider)?.setSoLinger(.init(l_onoff: 1, l_linger: 0)) }
+    close(after: .body(.byteBuffer(ByteBuffer(string: lastWords))))
+  }
+
+  func refuse(_ refusal: Refusal) {
+    let text = ByteBuffer(string: refusal.json)
+    var head = HTTPResponseHead(version: .http1_1, status: refusal.status)
+    head.headers = ["content-type": "application/json", "content-length": "\(text.readableBytes)"]
+    if refusal.status == .serviceUnavailable { head.headers.add(name: "retry-after", value: "5") }
+    if refusal == .invalidKey { head.headers.add(name: "www-authenticate", value: "Bearer") }
+    keepsAlive = false
+    endRequest(.closing)
+    beginAnswer(head)
+    write(.body(.byteBuffer(text)))
+    write(.end(nil))
+    channel.flush()
+    setDeadline(in: Self.linger)
+  }
+
+  private func close(after part: HTTPServerResponsePart) {
+    let written = pool.loop.makePromise(of: Void.self)
+    written.futureResult.whenComplete { [channel] _ in channel.close(promise: nil) }
+    write(part, promise: written)
+    channel.flush()
+  }
+}

@@ -1,0 +1,183 @@
+import NIOCore
+import NIOHTTP1
+
+/// One request on its way to a replica, and the answer on its way back.
+final class Exchange {
+  /// The request at one replica.
+  private struct Attempt {
+    let upstream: Upstream
+    let reader: AnswerReader
+    let start: NIODeadline
+    /// Nil until it is connected, and so until the replica may have got the request.
+    var connection: (channel: any Channel, codec: HTTPCodec)?
+  }
+
+  private static let maximumAttempts = 3
+
+  private let request: ForwardedRequest
+  private let version: HTTPVersion
+  private let client: ClientConnection
+  private let pool: ReplicaPool
+  private var attempt: Attempt?
+  private var attemptCount = 0
+  private var waitingDeadline: Scheduled<Void>?
+  /// The replica's head, once the client has got it.
+  private var answer: HTTPResponseHead?
+
+  init(_ request: ForwardedRequest, version: HTTPVersion, client: ClientConnection, pool: ReplicaPool) {
+    self.request = request
+    self.version = version
+    self.client = client
+    self.pool = pool
+    pool.totals.requests += 1
+  }
+
+  // MARK: Sending
+
+  /// Sends the request to the least busy replica, or waits until there is one.
+  func dispatch() {
+    guard let upstream = pool.leastBusy() else { return wait() }
+    waitingDeadline.take()?.cancel()
+    let reader = AnswerReader(for: self)
+    attempt = Attempt(upstream: upstream, reader: reader, start: pool.loop.now)
+    attemptCount += 1
+    upstream.begin(self)
+    upstream.connect(reader) { [self] connection in
+      guard attempt?.reader === reader else {
+        connection?.channel.close(promise: nil)
+        return
+      }
+      guard let connection else { return replicaFailed() }
+      attempt?.connection = connection
+      request.write(to: connection.channel)
+    }
+  }
+
+  private func wait() {
+    guard pool.enqueue(self) else { return fail(.overloaded) }
+    guard waitingDeadline == nil else { return }
+    waitingDeadline = pool.loop.assumeIsolated().scheduleTask(in: pool.limits.waitingTime) { self.fail(.noReplica) }
+  }
+
+  /// Lets go of the replica, which tells its server to stop working on the request.
+  func cancel() {
+    if let deadline = waitingDeadline.take() {
+      deadline.cancel()
+      pool.dequeue(self)
+    }
+    guard let attempt = attempt.take() else { return }
+    attempt.reader.exchange = nil
+    attempt.upstream.end(self)
+    attempt.connection?.channel.close(promise: nil)
+  }
+
+  /// Reads from the replica only as fast as the client takes the answer.
+  func setReading(_ isReading: Bool) { _ = attempt?.connection?.channel.setOption(.autoRead, value: isReading) }
+
+  // MARK: The answer
+
+  private var hasBody: Bool { request.head.method != .HEAD && answer?.status.mayHaveResponseBody == true }
+  private var hasLength: Bool { answer?.headers.contains(name: "content-length") == true }
+  private var isChunkedForClient: Bool { hasBody && !hasLength && version == .http1_1 }
+
+  func receive(_ part: HTTPClientResponsePart) {
+    guard let attempt else { return }
+    attempt.upstream.noteActivity()
+    switch part {
+    case .head(let head): begin(head, in: attempt)
+    case .body(let bytes): client.write(.body(.byteBuffer(bytes)))
+    case .end: end(attempt)
+    }
+  }
+
+  func flush() { client.channel.flush() }
+
+  private func begin(_ head: HTTPResponseHead, in attempt: Attempt) {
+    let isSwitching = head.status == .switchingProtocols
+    guard !isSwitching || request.asksForWebSocket else { return replicaFailed() }
+    answer = head
+    attempt.upstream.note(latency: pool.loop.now - attempt.start)
+    if head.status.code >= 500 { pool.totals.errors += 1 }
+    guard !isSwitching else { return client.write(.head(head)) }
+
+    var forwarded = head
+    forwarded.headers.removeHopByHop()
+    if let length = head.headers.first(name: "content-length") {
+      forwarded.headers.replaceOrAdd(name: "content-length", value: length)
+    }
+    if isChunkedForClient { forwarded.headers.add(name: "transfer-encoding", value: "chunked") }
+    client.beginAnswer(forwarded)
+  }
+
+  private func end(_ attempt: Attempt) {
+    attempt.reader.exchange = nil
+    guard answer?.status != .switchingProtocols else { return openTunnel(attempt) }
+    let isChunked = answer?.headers[canonicalForm: "transfer-encoding"].last?.lowercased() == "chunked"
+    guard hasBody, !hasLength, !isChunked else { return complete() }
+    // Such an answer ends with its connection, which is also how a crash looks.
+    flush()
+    attempt.upstream.probe { [self] result in
+      guard self.attempt != nil else { return }
+      if result == .silent { replicaFailed() } else { complete() }
+    }
+  }
+
+  private func complete() {
+    cancel()
+    client.endAnswer()
+  }
+
+  private func openTunnel(_ attempt: Attempt) {
+    guard let (channel, codec) = attempt.connection else { return }
+    client.write(.end(nil))
+    flush()
+    let replicaEnd = Tunnel.End(channel: channel, codec: codec, handler: attempt.reader)
+    let clientEnd = Tunnel.End(channel: client.channel, codec: client.codec, handler: client)
+    Tunnel.join(client: clientEnd, replica: replicaEnd, onReplicaData: attempt.upstream.noteActivity)
+  }
+
+  // MARK: Failures
+
+  /// Repeats the request elsewhere if that is safe, and otherwise lets the client know.
+  func replicaFailed() {
+    guard let failed = attempt else { return }
+    cancel()
+    guard let answer else {
+      failed.upstream.suspect()
+      let isSafe = failed.connection == nil || request.isRepeatable
+      guard isSafe, attemptCount < Self.maximumAttempts else { return fail(.replicaFailed) }
+      pool.totals.retries += 1
+      return dispatch()
+    }
+    if answer.status.code < 500 { pool.totals.errors += 1 }
+    guard answer.status != .switchingProtocols else { return client.channel.close(promise: nil) }
+    let isEventStream = answer.headers.first(name: "content-type")?.hasPrefix("text/event-stream") == true
+    let takesEvent = isEventStream && !hasLength && !answer.headers.contains(name: "content-encoding")
+    let event = takesEvent ? "\n\ndata: \(Refusal.replicaFailed.json)\n\n" : ""
+    client.breakAnswer(lastWords: event, isFramed: hasLength || isChunkedForClient)
+  }
+
+  private func fail(_ refusal: Refusal) {
+    cancel()
+    pool.totals.errors += 1
+    client.refuse(refusal)
+  }
+}
+
+/// Hands a replica's answer to its exchange.
+private final class AnswerReader: ChannelInboundHandler, RemovableChannelHandler {
+  typealias InboundIn = HTTPClientResponsePart
+
+  /// Nil once the answer is complete, or no longer wanted.
+  var exchange: Exchange?
+
+  init(for exchange: Exchange) { self.exchange = exchange }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) { exchange?.receive(Self.unwrapInboundIn(data)) }
+
+  func channelReadComplete(context: ChannelHandlerContext) { exchange?.flush() }
+
+  func channelInactive(context: ChannelHandlerContext) { exchange?.replicaFailed() }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { exchange?.replicaFailed() }
+}

@@ -1,0 +1,57 @@
+import NIOCore
+import NIOHTTP1
+
+/// A whole request as a replica gets it.
+struct ForwardedRequest {
+  /// The requests of the usual inference servers that change nothing, although they are posted.
+  private static let statelessPaths: Set<Substring> = [
+    "/v1/chat/completions", "/v1/completions", "/v1/embeddings", "/v1/messages", "/v1/rerank", "/completion",
+    "/generate", "/generate_stream", "/tokenize",
+  ]
+  private static let idempotentMethods: [HTTPMethod] = [.GET, .HEAD, .OPTIONS, .PUT, .DELETE]
+
+  private(set) var head: HTTPRequestHead
+  let body: ByteBuffer
+  let asksForWebSocket: Bool
+
+  init(_ received: HTTPRequestHead, body: ByteBuffer) {
+    asksForWebSocket = received.headers[canonicalForm: "upgrade"].contains { $0.lowercased() == "websocket" }
+    self.body = body
+    head = received
+    head.version = .http1_1
+    head.headers.removeHopByHop()
+    head.headers.remove(name: "expect")
+    head.headers.remove(name: "content-length")
+    if body.readableBytes > 0 || [.POST, .PUT, .PATCH].contains(head.method) {
+      head.headers.add(name: "content-length", value: "\(body.readableBytes)")
+    }
+    if !head.headers.contains(name: "host") { head.headers.add(name: "host", value: "localhost") }
+    head.headers.add(name: "connection", value: asksForWebSocket ? "Upgrade" : "close")
+    if asksForWebSocket { head.headers.add(name: "upgrade", value: "websocket") }
+  }
+
+  /// Whether it does no harm if two replicas carry it out.
+  var isRepeatable: Bool {
+    let path = head.uri.prefix { $0 != "?" }
+    return Self.idempotentMethods.contains(head.method) || Self.statelessPaths.contains(path)
+  }
+
+  func write(to channel: any Channel) {
+    let pipeline = channel.pipeline.syncOperations
+    pipeline.write(NIOAny(HTTPClientRequestPart.head(head)), promise: nil)
+    if body.readableBytes > 0 { pipeline.write(NIOAny(HTTPClientRequestPart.body(.byteBuffer(body))), promise: nil) }
+    pipeline.writeAndFlush(NIOAny(HTTPClientRequestPart.end(nil)), promise: nil)
+  }
+}
+
+extension HTTPHeaders {
+  /// Removes the headers that are about one connection (RFC 9110, section 7.6.1).
+  mutating func removeHopByHop() {
+    let named = self[canonicalForm: "connection"].map(String.init)
+    let usual = [
+      "connection", "keep-alive", "proxy-authorization", "proxy-connection", "te", "trailer", "transfer-encoding",
+      "upgrade",
+    ]
+    for name in named + usual { remove(name: name) }
+  }
+}

@@ -1,0 +1,106 @@
+import NIOCore
+import NIOHTTP1
+import NIOPosix
+import Serving
+
+/// One replica behind the proxy: its health, and the requests that it is serving.
+final class Upstream {
+  var route: ServiceProxy.Route
+  private(set) var lastChosen = NIODeadline.distantPast
+  private let pool: ReplicaPool
+  private var exchanges: [ObjectIdentifier: Exchange] = [:]
+  private var counts: Traffic.Share
+  private var lastHeard = NIODeadline.distantPast
+  private var hasPassed = false
+  private var isRemoved = false
+
+  init(_ route: ServiceProxy.Route, pool: ReplicaPool) {
+    self.route = route
+    self.pool = pool
+    counts = Traffic.Share(job: route.name)
+    keepProbing()
+  }
+
+  var openCount: Int { exchanges.count }
+  var isInRotation: Bool { counts.passesProbe && !route.isDraining }
+
+  var share: Traffic.Share {
+    var share = counts
+    share.openRequests = openCount
+    return share
+  }
+
+  // MARK: Requests
+
+  func begin(_ exchange: Exchange) {
+    exchanges[ObjectIdentifier(exchange)] = exchange
+    lastChosen = pool.loop.now
+    counts.requests += 1
+  }
+
+  func end(_ exchange: Exchange) { exchanges[ObjectIdentifier(exchange)] = nil }
+
+  func noteActivity() { lastHeard = pool.loop.now }
+
+  func note(latency: TimeAmount) {
+    let milliseconds = latency.nanoseconds / 1_000_000
+    counts.latencyMs = counts.latencyMs.map { (7 * $0 + milliseconds) / 8 } ?? milliseconds
+  }
+
+  /// Keeps requests away until the next probe has passed.
+  func suspect() { counts.passesProbe = false }
+
+  func remove() {
+    isRemoved = true
+    suspect()
+    abortExchanges()
+  }
+
+  private func abortExchanges() { for exchange in exchanges.values { exchange.replicaFailed() } }
+
+  // MARK: Connections
+
+  /// Opens a connection for one request, whose answer goes to a handler.
+  func connect(
+    _ handler: any RemovableChannelHandler, then use: @escaping ((channel: any Channel, codec: HTTPCodec)?) -> Void
+  ) {
+    let connecting = ClientBootstrap(group: pool.loop).connect(unixDomainSocketPath: route.socket)
+    connecting.assumeIsolated().whenComplete { result in
+      guard case .success(let channel) = result else { return use(nil) }
+      let encoder = HTTPRequestEncoder()
+      let decoder = ByteToMessageHandler(HTTPResponseDecoder(leftOverBytesStrategy: .forwardBytes))
+      do {
+        try channel.pipeline.syncOperations.addHandlers([encoder, decoder, handler])
+        use((channel, HTTPCodec(encoder: encoder, decoder: decoder)))
+      } catch {
+        channel.close(promise: nil)
+        use(nil)
+      }
+    }
+  }
+
+  // MARK: Probing
+
+  /// Asks whether the server answers now.
+  func probe(then report: @escaping (ProbeRequest.Result) -> Void) {
+    // A probe with a body makes the server work, which is too much to ask every second.
+    let isBrief = hasPassed && route.probe.body != nil
+    ProbeRequest(route.probe, isBrief: isBrief, report: report).send(to: self, on: pool.loop)
+  }
+
+  private func keepProbing() {
+    guard !isRemoved else { return }
+    probe { [self] result in
+      guard !isRemoved else { return }
+      counts.passesProbe = result == .passed
+      if result != .silent { noteActivity() }
+      if result == .passed {
+        hasPassed = true
+        pool.resumeWaiting()
+      }
+      // A server that is only too busy for the probe still sends its answers.
+      if pool.loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs) { abortExchanges() }
+      pool.loop.assumeIsolated().scheduleTask(in: pool.limits.probePause) { self.keepProbing() }
+    }
+  }
+}
