@@ -163,6 +163,14 @@ def jobs(stage) -> None:
     page.get_by_role("dialog").get_by_role("button", name="Stop job").click()
     expect(panel(page, "Jobs").locator(".pill")).to_have_text("stopped")
     expect(page.get_by_role("button", name="Stop job 3fa2")).to_have_count(0)
+
+    expect(panel(page, "Services")).to_be_hidden()
+    replica = {"state": "ready", "latency_ms": 42, "hourly_micros": 710_000}
+    service = {
+        "name": "chat", "state": "degraded", "url": "http://127.0.0.1:8000", "wanted_replicas": 2, "requests": 9,
+        "replicas": [replica], "errors": 1, "spent_micros": 3_000_000, "currency": "USD", "warnings": ["<b>late</b>"]}
+    page.route("**/v1/services", lambda route: route.fulfill(json={"services": [service]}))
+    expect(panel(page, "Services").locator("tbody")).to_contain_text(re.compile("1 of 2.*42 ms.*0.71.*<b>late</b>"))
     page.unroute_all(behavior="wait")
     visitor.close()
 

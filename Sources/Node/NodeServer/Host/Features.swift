@@ -9,7 +9,7 @@ struct Features {
     LightningRuntime.self, AutomaticPayments.self, StandingRuntime.self, RelayRuntime.self, TokenBook.self,
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
-    JoiningFeature.self,
+    ServiceFeature.self, JoiningFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
@@ -31,7 +31,9 @@ struct Features {
     let portfolio = Portfolio(leases: leases)
     let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex)
     let orders = OrderFeature(standing: standing, payments: payments, tokens: tokens)
-    await notices.follow([LeaseNotices(leases: leases), wallet, lightning, ClaimNotices(portfolio: portfolio)])
+    let services = ServiceFeature(directory: context.directory)
+    let claimNotices = await ClaimNotices(portfolio: portfolio)
+    await notices.follow([LeaseNotices(leases: leases), wallet, lightning, claimNotices, services])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
       market, orders,
@@ -40,6 +42,7 @@ struct Features {
       KeyFeature(node: context.node, ledger: ledger, wallet: wallet, lightning: lightning),
       JobFeature(directory: context.directory, bills: await JobBills(leases: leases)),
       WorkspaceFeature(directory: context.directory, logger: context.logger),
+      services,
       JoiningFeature(node: context.node, directory: context.directory),
     ]
   }

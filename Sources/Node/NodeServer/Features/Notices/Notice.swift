@@ -29,6 +29,7 @@ struct Notice: Equatable, Sendable {
     case lightning
     case claimWarning = "claim_warning"
     case payoutDue = "payout_due"
+    case service
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
     var isTrouble: Bool { ![.sale, .leaseFailed, .claim, .advance, .test].contains(self) }

@@ -12,7 +12,7 @@ import { Book } from "../lib/book.js";
  * | `book` | `book` | the open orders of the selected class |
  * | `offers` | `offers` | the open offers of all classes; up to date only while the machines are shown |
  * | `templates`, `sshCommand` | `renting` | the templates, and the command that opens a shell in a lease |
- * | `jobs` | `jobs` | the jobs that this node has launched |
+ * | `jobs` | `jobs`, `services` | the jobs and the services that this node has launched |
  * | `workspaces` | `workspaces` | the renter's saved files; up to date only while the leases are shown |
  * | `provider` | `provider` | `earnings`, `paymentMethods` and `wallet`; null until the overview is opened |
  * | `candles`, `series` | `candles` | trades and index of the selected class, by interval |
@@ -43,6 +43,7 @@ export const state = {
   templates: [],
   sshCommand: "",
   jobs: [],
+  services: [],
   workspaces: [],
   provider: null,
   interval: 300_000,

@@ -54,7 +54,8 @@ const fetches = {
     Object.assign(state, { templates, sshCommand });
   },
   jobs: async () => {
-    state.jobs = (await get("jobs")).jobs;
+    const [{ jobs }, { services }] = await Promise.all([get("jobs"), get("services")]);
+    Object.assign(state, { jobs, services });
   },
   workspaces: async () => {
     state.workspaces = await get("workspaces");

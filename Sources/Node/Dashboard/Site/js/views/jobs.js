@@ -10,6 +10,7 @@ import { count } from "../lib/text.js";
 import { moment } from "../lib/time.js";
 import { finder } from "../panels/finder.js";
 import { showLog } from "../panels/log.js";
+import { servicesPanel } from "../panels/services.js";
 import { button, emptyLine, emptyState, list, onView, panel } from "../panels/ui.js";
 import { ask } from "../ticket/dialog.js";
 
@@ -81,5 +82,5 @@ export function jobsView() {
     setAttribute(search, "hidden", state.jobs.length === 0);
     setText(element.heading, find.found.length > 0 ? `Jobs (${count(find.found.length)})` : "Jobs");
   });
-  return h("div", { class: "stack page" }, element);
+  return h("div", { class: "stack page" }, servicesPanel(), element);
 }

@@ -1,0 +1,63 @@
+import Market
+import NIOCore
+import NIOPosix
+import NodeAPI
+import NodeFiles
+import NodeMetrics
+
+/// Shows the services that were started from this node's directory. Each runs in a process of its own.
+struct ServiceFeature: NodeFeature, NoticeSource {
+  static let metrics = [
+    MetricDefinition(
+      "p2pnode_service_errors", .gauge, "Requests of running services that have failed since their processes started"),
+    MetricDefinition(
+      "p2pnode_service_hourly_micros", .gauge,
+      "What the replicas of all services cost an hour, in millionths of the market's currency"),
+    MetricDefinition(
+      "p2pnode_service_latency_seconds", .gauge, "Average time until an answer begins, at the slowest ready replica"),
+    MetricDefinition(
+      "p2pnode_service_replicas", .gauge, labels: [.init("state", ["ready", "wanted"])], "Replicas of all services"),
+    MetricDefinition(
+      "p2pnode_service_requests", .gauge, "Requests that running services have accepted since their processes started"),
+  ]
+
+  let directory: DataDirectory
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.services) { _ in try await document() }
+  }
+
+  private func document() async throws -> ServicesDocument {
+    try await NIOThreadPool.singleton.runIfActive { ServicesDocument(in: directory) }
+  }
+
+  func samples() async -> [MetricSample] {
+    // This fails only while the node is stopping.
+    let services = ((try? await document())?.services ?? []).filter { $0.state != .stopped && $0.state != .failed }
+    let ready = services.flatMap(\.readyReplicas)
+    let latencyMs = ready.compactMap(\.latencyMs).max() ?? 0
+    return [
+      MetricSample("p2pnode_service_errors", services.map(\.errors).reduce(0, +)),
+      MetricSample("p2pnode_service_hourly_micros", services.map(\.hourlyMicros).reduce(0, +)),
+      MetricSample("p2pnode_service_latency_seconds", nanoseconds: latencyMs * 1_000_000),
+      MetricSample("p2pnode_service_replicas", ["ready"], ready.count),
+      MetricSample("p2pnode_service_replicas", ["wanted"], services.map(\.wantedReplicas).reduce(0, +)),
+      MetricSample("p2pnode_service_requests", services.map(\.requests).reduce(0, +)),
+    ]
+  }
+
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
+    try? await NIOThreadPool.singleton.runIfActive {
+      Findings(problems: ServiceFolder.all(in: directory).compactMap(Self.notice))
+    }
+  }
+
+  private static func notice(about folder: ServiceFolder) -> Notice? {
+    let problems: [String]
+    do { problems = try folder.state().problems } catch { problems = ["\(error)"] }
+    guard !problems.isEmpty else { return nil }
+    var notice = Notice(.service, subject: folder.name, "Service \(folder.name): \(problems.joined(separator: " "))")
+    notice.revision = notice.message
+    return notice
+  }
+}
