@@ -31,12 +31,10 @@ struct LaunchCommand: ReportingCommand {
   @Argument(parsing: .postTerminator, help: "The command to run.") var command: [String] = []
 
   func perform() async throws {
-    // One word is a line for the shell, as with ssh.
-    let line = command.count > 1 ? command.map(\.shellWord).joined(separator: " ") : command.first
     let yaml = try task.map { try WholeFile.read($0, limit: TaskFile.maximumBytes) }
     if Terminal.isInteractive, !json { try await BackgroundNode(directory: data.directory).ensureRunning() }
     let plan = try await LaunchPlan(
-      yaml: yaml, command: line, options, data.tokenClient(), for: .user(isDryRun: dryRun))
+      yaml: yaml, command: command.shellLine, options, data.tokenClient(), for: .user(isDryRun: dryRun))
     guard !dryRun else { return try show(plan.document, asJSON: json, plan.text) }
     Terminal.write(plan.text, to: .error)
     if !yes {
@@ -56,6 +54,11 @@ struct LaunchCommand: ReportingCommand {
     try show(JobDocument(job), asJSON: json, detach ? job.id : "")
     if !detach, job.state != .succeeded { throw ExitCode(job.status ?? 1) }
   }
+}
+
+extension [String] {
+  /// A command's words as a line for the shell; nil without any. One word is such a line already, as with ssh.
+  var shellLine: String? { count > 1 ? map(\.shellWord).joined(separator: " ") : first }
 }
 
 /// `p2pnode job ID`.

@@ -30,12 +30,8 @@ struct TokenCommand: AsyncParsableCommand {
     @Flag(help: "Print one JSON document.") var json = false
 
     func perform() async throws {
-      let parts = spend.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-      let period = parts.dropFirst().first.map { ["hour": "1h", "day": "1d", "week": "7d", "month": "30d"][$0] ?? $0 }
-      var request = TokenRequest(spendMicros: try LaunchOptions.amount(parts[0], "--spend"))
-      (request.periodMs, request.lifeMs) = try (
-        LaunchOptions.span(period, "the period of --spend"), LaunchOptions.span(expires, "--expires")
-      )
+      var request = try TokenRequest(limit: spend, option: "--spend")
+      request.lifeMs = try LaunchOptions.span(expires, "--expires")
       (request.name, request.gpuClasses) = (name, classes?.lowercased().components(separatedBy: ","))
       let token = try await data.tokenClient().call(API.createToken, body: request)
       try show(token, asJSON: json, token.secret ?? "")
@@ -94,5 +90,15 @@ extension DataOption {
         "P2PNODE_TOKEN must start with \(TokenSecret.prefix). Set it to the secret that `p2pnode token create` prints")
     }
     return client
+  }
+}
+
+extension TokenRequest {
+  /// A token with a spending limit as it is typed: `20` or `20/day`.
+  init(limit: String, option: String) throws {
+    let parts = limit.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+    let period = parts.dropFirst().first.map { ["hour": "1h", "day": "1d", "week": "7d", "month": "30d"][$0] ?? $0 }
+    self.init(spendMicros: try LaunchOptions.amount(parts[0], option))
+    periodMs = try LaunchOptions.span(period, "the period of \(option)")
   }
 }

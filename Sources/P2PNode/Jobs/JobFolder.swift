@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Jobs
+import NodeCrypto
 import NodeFiles
 import Programs
 import WorkerProtocol
@@ -33,6 +34,8 @@ extension JobFolder {
   /// The folder for the outputs of all jobs that are launched in one directory.
   static let results = "p2pnode-results"
 
+  static func newID() -> String { Hex.encode(Sodium.randomBytes(count: 4)) }
+
   /// The job whose id begins with some digits.
   init(named digits: String, in directory: DataDirectory) throws {
     let found = Self.all(in: directory, beginningWith: digits)
@@ -44,6 +47,10 @@ extension JobFolder {
 
   private var secretsFile: StateFile<Secrets> { StateFile(file("private/secrets"), version: 1, onDamage: .refuse()) }
   private var wishesFile: StateFile<Wishes> { StateFile(file("wishes.json"), version: 1, onDamage: .refuse()) }
+
+  /// The socket that leads to a replica's server. It is relative to the node's directory, because the path of a socket is
+  /// limited to 107 bytes.
+  var serverSocket: String { "jobs/\(id)/server.sock" }
 
   func secrets() throws(FileError) -> Secrets {
     guard let secrets = try secretsFile.load() else { throw .unreadable(path: secretsFile.path, errno: ENOENT) }
@@ -134,7 +141,7 @@ extension JobFolder {
     while true {
       try await Task.sleep(for: supervisionPause)
       // The node has logged these problems at its start, and `p2pnode jobs` shows them.
-      _ = resumeAll(in: directory)
+      _ = resumeAll(in: directory) + ServiceFolder.resumeAll(in: directory)
     }
   }
 
@@ -143,5 +150,13 @@ extension JobFolder {
     defer { try? log.close() }
     try log.seekToEnd()
     try log.write(contentsOf: Data(bytes))
+  }
+}
+
+extension JobFolder.Secrets {
+  /// Takes the variables for the task's buckets from this process.
+  init(token: String?, variables: [String: String], for task: JobTask) {
+    let storageVariables = task.buckets == nil ? nil : Rclone.variables(in: ProcessInfo.processInfo.environment)
+    self.init(token: token, variables: variables.map { [$0, $1] }, storageVariables: storageVariables)
   }
 }

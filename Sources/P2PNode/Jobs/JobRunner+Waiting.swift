@@ -14,6 +14,7 @@ extension JobRunner {
     guard !job.hasTooManyFalseStarts else {
       throw JobError("the task failed to start on \(Job.mostFalseStarts) machines; see the log for details")
     }
+    if job.replica != nil, !job.machines.isEmpty { return try tell(job.note, .failed) }
     observed = Observations()
     try await prepareFiles()
 
@@ -55,7 +56,11 @@ extension JobRunner {
   /// - Returns: whether it has bought a machine.
   private func searchMarket() async throws -> Bool {
     let found = try await client.call(API.planPurchase, body: job.machineRequest)
-    let candidates = job.candidates(among: found.plans, in: openJobs.queue, now: try await now())
+    var candidates = job.candidates(among: found.plans, in: openJobs.queue, now: try await now())
+    if let role = job.replica, !candidates.isEmpty {
+      let roundTrips = try await client.roundTrips(toProvidersOf: candidates)
+      candidates = role.ranking(candidates, roundTrips: roundTrips, taken: openJobs.queue.providers(besides: job))
+    }
     if try await buyMachine(among: candidates) { return true }
     if job.affordablePlans(among: found.plans).isEmpty, let leastMicros = found.plans.map(\.expectedMicros).min() {
       try tellIfNew(

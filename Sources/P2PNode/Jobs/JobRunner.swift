@@ -58,6 +58,7 @@ actor JobRunner {
       defer { close(descriptor) }
       try SSHHosts(folder.directory).writeForPrograms(
         to: folder.file("ssh_config"), socketFolder: "/proc/\(getpid())/fd/\(descriptor)")
+      if try folder.job().replica != nil { try folder.directory.makeCurrent() }
       try await JobRunner(folder).run()
     }
   }

@@ -7,6 +7,8 @@ import WorkerProtocol
 /// What a job does on its machine over `ssh`. The task runs there by itself and needs no connection.
 struct JobShell: Sendable {
   private static let answerTime = Duration.seconds(60)
+  /// A replica's machine is given up sooner, since it costs money and another one is serving in its place.
+  private static let replicaLookTime = Duration.seconds(15)
 
   let folder: JobFolder
   let job: Job
@@ -39,17 +41,18 @@ struct JobShell: Sendable {
 
   /// The machine's report, and the log from an offset on. While there is nothing new, the answer takes a few seconds.
   func look(logFrom offset: Int, signalInSeconds: Int64) async throws -> (TaskReport, ArraySlice<UInt8>) {
-    try await report(from: scripts.look(logFrom: offset, signalInSeconds: signalInSeconds))
+    let script = scripts.look(logFrom: offset, signalInSeconds: signalInSeconds)
+    return try await report(from: script, within: job.replica == nil ? Self.answerTime : Self.replicaLookTime)
   }
 
   /// Starts the task.
   func start(signalInSeconds: Int64) async throws -> TaskStart {
-    let (report, _) = try await report(from: scripts.start(signalInSeconds: signalInSeconds))
+    let (report, _) = try await report(from: scripts.start(signalInSeconds: signalInSeconds), within: Self.answerTime)
     return TaskStart(container: report.container, process: report.process)
   }
 
-  private func report(from script: String) async throws -> (TaskReport, ArraySlice<UInt8>) {
-    let output = try await run(script)
+  private func report(from script: String, within limit: Duration) async throws -> (TaskReport, ArraySlice<UInt8>) {
+    let output = try await ssh([host, script], within: limit)
     let line = output.prefix { $0 != UInt8(ascii: "\n") }
     guard let report = TaskReport(line: line) else { throw JobError("the machine sent an unexpected response") }
     return (report, output.dropFirst(line.count + 1))
@@ -88,10 +91,13 @@ struct JobShell: Sendable {
   /// Holds the connection that all commands and copies share, with the forwarded ports, for as long as it lasts.
   func connect() async throws {
     let ports = try TunnelPorts()
-    let forwards = (rank == 0 ? resources.forwards : []).map { ports.sshArgument(local: $0.local, remote: $0.remote) }
+    var forwards = resources.forwards.map { ports.sshArgument(local: $0.local, remote: $0.remote) }
+    if let role = job.replica {
+      forwards = ["-oStreamLocalBindUnlink=yes", "-L\(folder.serverSocket):127.0.0.1:\(role.port)"]
+    }
     // A socket that a killed ssh has left would keep the next one from sharing its connection.
     unlink(folder.file(host))
-    _ = try await ssh(["-M", "-N", "-oExitOnForwardFailure=yes"] + forwards + [host], within: nil)
+    _ = try await ssh(["-M", "-N", "-oExitOnForwardFailure=yes"] + (rank == 0 ? forwards : []) + [host], within: nil)
   }
 
   /// Runs a script on the machine, and returns its output.

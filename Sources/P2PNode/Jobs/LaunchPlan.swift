@@ -3,7 +3,6 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
-import NodeCrypto
 import NodeFiles
 import Programs
 import Purchasing
@@ -58,6 +57,8 @@ struct LaunchPlan {
     case user(isDryRun: Bool)
     /// An agent. It may reach only what is below the present directory, and no variable of this process.
     case agent
+    /// The user, for the replicas of a service.
+    case service(isDryRun: Bool)
   }
 
   private(set) var document: Document
@@ -76,12 +77,9 @@ struct LaunchPlan {
   init(yaml: [UInt8]?, command: String?, _ options: LaunchOptions, _ client: NodeClient, for requester: Requester)
     async throws
   {
-    for name in ["ssh", "rsync", "git", "setpriv"] where Program.find(name) == nil {
-      throw JobError("\(name) is not installed; get it with: apt install openssh-client rsync git util-linux")
-    }
     let directory = DataDirectory(path: client.dataDirectory)
     let draft = try await TaskDraft(yaml: yaml, command: command, options, client, for: requester)
-    let id = Hex.encode(Sodium.randomBytes(count: 4))
+    let id = JobFolder.newID()
     job = Job(
       id: id, task: draft.task, createdMs: CommandInterpreter.systemClock().milliseconds,
       results: "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)/\(id)")
@@ -175,9 +173,7 @@ struct LaunchPlan {
   /// Writes the job down, and starts its runner.
   func launch() throws -> JobFolder {
     let folder = JobFolder(job.id, in: DataDirectory(path: client.dataDirectory))
-    let storageVariables = job.task.buckets == nil ? nil : Rclone.variables(in: ProcessInfo.processInfo.environment)
-    let secrets = JobFolder.Secrets(
-      token: client.token, variables: variables.map { [$0, $1] }, storageVariables: storageVariables)
+    let secrets = JobFolder.Secrets(token: client.token, variables: variables, for: job.task)
     if let resumedResults {
       try job.createResultsFolder()
       try Program.run("cp", ["-a", "--reflink=auto", resumedResults + "/.", job.results], within: .seconds(86_400))

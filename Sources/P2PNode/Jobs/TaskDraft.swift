@@ -2,6 +2,8 @@ import Foundation
 import Jobs
 import NodeAPI
 import NodeClient
+import NodeCrypto
+import Programs
 
 /// A task from its file and the options of `launch`, checked as far as that is possible without a machine.
 struct TaskDraft {
@@ -9,14 +11,21 @@ struct TaskDraft {
   let variables: [String: String]
   private(set) var warnings: [String] = []
   /// What is sent from this computer, without the buckets.
-  private(set) var fileCount = 0
+  var fileCount: Int { paths.count }
   private(set) var bytes: Int64 = 0
   private(set) var leftOut: [String] = []
+  /// The paths of the files that are sent.
+  private var paths: [String] = []
+  /// What the file says about a service, if the task is for one.
+  private(set) var service = ServiceSection()
 
   init(
     yaml: [UInt8]?, command: String?, _ options: LaunchOptions, _ client: NodeClient,
     for requester: LaunchPlan.Requester
   ) async throws {
+    for name in ["ssh", "rsync", "git", "setpriv"] where Program.find(name) == nil {
+      throw JobError("\(name) is not installed; get it with: apt install openssh-client rsync git util-linux")
+    }
     var file = TaskFile(classes: try await client.call(API.network).gpuClasses)
     try file.read(yaml ?? Array("workdir: .".utf8))
     file.task.run = command ?? file.task.run
@@ -31,7 +40,7 @@ struct TaskDraft {
         throw JobError("an agent's task cannot have buckets, volumes or a repository, since they use your credentials")
       }
       try checkSources(below: FileManager.default.currentDirectoryPath)
-    case .user(let isDryRun):
+    case .user(let isDryRun), .service(let isDryRun):
       let environment = ProcessInfo.processInfo.environment
       file.resolveSources(with: try options.variables(of: file, environment: environment))
       (task, variables) = try options.task(from: file, environment: environment)
@@ -43,9 +52,21 @@ struct TaskDraft {
     }
     if yaml != nil { warnings += task.provideAsSkyPilot(among: file.classes) }
     if !options.unchecked { try checkNeeds() }
-    try checkPorts()
+    if case .service = requester { service = try file.readService() } else { try checkPorts() }
     try measure(without: client.dataDirectory)
     warnings = Self.warnings(about: file, isFromUser: yaml != nil, options) + warnings
+  }
+
+  /// A hash that changes with the variables and the files; nil if the task has buckets.
+  var inputsHash: String? {
+    guard task.buckets == nil else { return nil }
+    let files = paths.sorted().map { path in
+      var status = stat()
+      lstat(path, &status)
+      return "\(path) \(status.st_size) \(status.st_mode) \(status.st_mtim.tv_sec) \(status.st_mtim.tv_nsec)"
+    }
+    let entries = variables.map { "\($0)=\($1)" }.sorted() + files
+    return (Blake2b.hash(Array(entries.joined(separator: "\0").utf8)) as Digest).hex
   }
 
   private static func warnings(about file: TaskFile, isFromUser: Bool, _ options: LaunchOptions) -> [String] {
@@ -72,7 +93,7 @@ struct TaskDraft {
     var privateKeys = variables.filter { LocalFiles.hasPrivateKey($0.value) }.keys.sorted().map { "$" + $0 }
     for mount in task.mounts {
       let files = try LocalFiles(mount.source, without: secret)
-      fileCount += files.names?.count ?? 1
+      paths += files.names?.map { "\(mount.source)/\($0)" } ?? [mount.source]
       bytes += files.bytes
       leftOut += try files.leftOut()
       if mount.target == JobTask.workdir { workdir = files.names }

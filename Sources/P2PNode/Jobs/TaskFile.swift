@@ -19,7 +19,7 @@ struct TaskFile {
   ]
   /// What only SkyPilot's own servers act on.
   private static let needless = [
-    "config", "experimental", "service", "pool", "event_callback", "inputs", "api_server_access", "file_mounts_mapping",
+    "config", "experimental", "pool", "event_callback", "inputs", "api_server_access", "file_mounts_mapping",
     "volume_mounts", "_metadata",
   ]
 
@@ -28,6 +28,8 @@ struct TaskFile {
   /// `envs` and `secrets`; nil where the file leaves the value to whoever launches it.
   var variables: [String: String?] = [:]
   var repository: Repository?
+  /// The `service` section, which only `serve` reads.
+  var serviceNode: Node?
   var storages: [Storage] = []
   /// The sources that wait for the values of their variables.
   var variableSources: [Source] = []
@@ -58,6 +60,9 @@ struct TaskFile {
       // SkyPilot's own `outputs` estimates the size of the result.
       case "outputs" where value.mapping != nil: ignored.insert(key)
       case "outputs": task.outputs = try list(value).map { try text($0, key) }
+      case "service":
+        serviceNode = value
+        ignored.insert(key)
       case "near": task.near = try text(value, key)
       case "num_nodes":
         guard let count = value.int, JobTask.machineCounts.contains(count) else {

@@ -6,14 +6,25 @@ import NodeFiles
 import Programs
 import Workspaces
 
-/// A job's copies of its local files, so that it runs what was launched however long it waits.
-extension JobFolder {
+/// A folder with copies of a task's local files, so that it runs what was launched however much later it starts.
+protocol SnapshotFolder {
+  var directory: DataDirectory { get }
+  /// Other folders that may have copies of the same files.
+  var siblings: [Self] { get }
+  func file(_ name: String) -> String
+}
+
+extension JobFolder: SnapshotFolder {
+  var siblings: [JobFolder] { Self.all(in: directory).filter { $0.id != id } }
+}
+
+extension SnapshotFolder {
   /// rsync's exit status when a file has vanished during the copy, as temporary ones do.
-  static let vanishedStatus: Int32 = 24
-  private static let longestCopy = Duration.seconds(86_400)
+  static var vanishedStatus: Int32 { 24 }
+  private static var longestCopy: Duration { .seconds(86_400) }
   /// How many other jobs are searched for a file that need not be stored again. rsync allows 20.
-  private static let mostEarlierSnapshots = 10
-  private static let longestUploadList = 1 << 30
+  private static var mostEarlierSnapshots: Int { 10 }
+  private static var longestUploadList: Int { 1 << 30 }
 
   /// Where the copy of a mount's source is.
   func snapshot(of mount: JobTask.Mount) -> String {
@@ -27,7 +38,7 @@ extension JobFolder {
 
   /// Copies the sources, unless that has been done. A file that another job has too becomes a hard link to its copy.
   func captureFiles(of task: JobTask) throws {
-    guard !has("uploads") else { return }
+    guard LocalFiles.status(file("uploads")) == nil else { return }
     var targets: [String] = []
     for mount in task.mounts {
       let files = try LocalFiles(mount.source, without: directory.path)
@@ -37,6 +48,15 @@ extension JobFolder {
     try WholeFile.replace(file("uploads"), with: targets.joined(separator: "\0"))
   }
 
+  /// Takes another folder's copies as hard links, instead of copying the sources.
+  func shareFiles(of other: some SnapshotFolder) throws {
+    try Folder.create(file("private"))
+    if LocalFiles.status(other.file("private/files")) != nil {
+      try Program.run("cp", ["-alf", other.file("private/files"), file("private")], within: Self.longestCopy)
+    }
+    try WholeFile.replace(file("uploads"), with: WholeFile.read(other.file("uploads"), limit: Self.longestUploadList))
+  }
+
   /// The files of its folders, each in the form of a mount's target. A job of an earlier version has none.
   func uploads() throws -> Set<String> {
     let list = try WholeFile.readIfPresent(file("uploads"), limit: Self.longestUploadList) ?? []
@@ -44,11 +64,11 @@ extension JobFolder {
   }
 
   private func capture(_ files: LocalFiles, of mount: JobTask.Mount) throws {
-    func target(in job: JobFolder) -> String {
+    func target(in job: Self) -> String {
       files.names == nil ? job.snapshotFolder(of: mount) : job.snapshot(of: mount)
     }
     var arguments = ["--links", "--perms", "--times", "--modify-window=-1", "--sparse"]
-    let others = Self.all(in: directory).filter { $0.id != id && LocalFiles.status(target(in: $0)) != nil }
+    let others = siblings.filter { LocalFiles.status(target(in: $0)) != nil }
     let latest = others.map { (job: $0, capturedAt: $0.capturedAt) }.sorted { $0.capturedAt > $1.capturedAt }
     arguments += latest.prefix(Self.mostEarlierSnapshots).map { "--link-dest=" + target(in: $0.job) }
     if let names = files.names {
