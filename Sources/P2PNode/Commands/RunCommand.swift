@@ -48,6 +48,9 @@ struct RunCommand: AsyncParsableCommand {
       for problem in JobFolder.resumeAll(in: directory) {
         log.write(.warning, "a job cannot continue", ["why": "\(problem)"])
       }
+      for problem in ServiceFolder.resumeAll(in: directory) {
+        log.write(.warning, "a service cannot continue", ["why": "\(problem)"])
+      }
       let jobSupervision = Task { try await JobFolder.restartKilledRunners(in: directory) }
       defer { jobSupervision.cancel() }
       try await NodeHost(options: options, log: log, instruments: instruments).run()
