@@ -14,7 +14,7 @@ extension ContainerTests {
     )
     func survives() async throws {
       try await Rental.with { rental in
-        try await rental.withSecondProvider {
+        try await rental.withSecondProvider { _ in
           let (renter, project, port) = (rental.renter, try Project(rental.renter), try LoopbackPort.findFree().port)
           func expectServer() async throws {
             let client = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:\(port)/').read())"
@@ -56,7 +56,7 @@ extension ContainerTests {
     @Test("an agent with one dollar gets its result though its provider fails, and is refused the second time")
     func agent() async throws {
       try await Rental.with { rental in
-        try await rental.withSecondProvider {
+        try await rental.withSecondProvider { _ in
           let project = try Project(rental.renter)
           let token = try await rental.renter.command("token", "create", "--spend", "1/day", "--name", "agent").output
           let result = try await project.run(

@@ -98,7 +98,7 @@ extension ContainerTests {
 
         let stopped = try await renter.command("workspace", "thesis", "stop")
         #expect(stopped.exit == .status(0) && stopped.output.contains("stopped"), "\(stopped)")
-        try await rental.withSecondProvider {
+        try await rental.withSecondProvider { _ in
           for offer in try await rental.provider.client.call(API.orders) where offer.state == .open {
             _ = try await rental.provider.client.call(API.cancelOrder, offer.id)
           }

@@ -35,6 +35,7 @@ struct P2PNode: AsyncParsableCommand {
       title: "Running a task",
       entries: [
         .command(JobsCommand.self), .command(JobCommand.self),
+        .command(ServeCommand.self), .command(ServicesCommand.self), .command(ServiceCommand.self),
         .command(TokenCommand.self), .command(MCPCommand.self),
       ]),
     HelpSection(

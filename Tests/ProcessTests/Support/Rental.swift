@@ -54,7 +54,7 @@ struct Rental {
   }
 
   /// Adds a provider that asks a little more.
-  func withSecondProvider(_ body: () async throws -> Void) async throws {
+  func withSecondProvider(_ body: (TestNode) async throws -> Void) async throws {
     let node = try market.node("second")
     let worker = try WorkerProcess(
       executable: NodeBinary.path, directory: node.directory, image: await WorkerProcess.makeImage(),
@@ -65,7 +65,7 @@ struct Rental {
         peers: [try await provider.address(), try await renter.address()], options: ["--worker", worker.socket])
       let _: OrderDocument = try await node.document("offer", "2 h100-sxm-80g at \(price).10 for 2h")
       try await agreement(of: [provider, renter, node])
-      try await body()
+      try await body(node)
     } catch { Issue.record(error, "\(worker.logTail)") }
     #expect(await worker.stop() == nil)
   }

@@ -1,0 +1,149 @@
+import ArgumentParser
+import Files
+import Foundation
+import NodeAPI
+import NodeFiles
+import Serving
+
+/// `p2pnode serve`: from a task to an address that answers.
+struct ServeCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "serve", abstract: "Run an HTTP server on rented GPUs, behind one stable address.",
+    usage: "p2pnode serve [<options>] [TASK.yaml] [-- COMMAND …]",
+    discussion: """
+      TASK.yaml is a SkyPilot task, optionally with a service section. Run the command again to update the service. \
+      Ctrl-C only stops waiting; to end the service, run p2pnode service NAME stop.
+
+      Example: p2pnode serve task.yaml --replicas 2 --at-most 50/day
+      """)
+
+  private static let shownLogBytes = 4000
+
+  @OptionGroup var data: DataOption
+  @OptionGroup var options: ServeOptions
+  @Flag(name: .shortAndLong, help: "Do not ask before buying.") var yes = false
+  @Flag(help: "Only show what it would buy.") var dryRun = false
+  @Flag(name: .shortAndLong, help: "Do not wait for the replicas.") var detach = false
+  @Argument(help: "The task's YAML file.") var task: String?
+  @Argument(parsing: .postTerminator, help: "The command that starts the server.") var command: [String] = []
+
+  func perform() async throws {
+    let yaml = try task.map { try WholeFile.read($0, limit: TaskFile.maximumBytes) }
+    if Terminal.isInteractive { try await BackgroundNode(directory: data.directory).ensureRunning() }
+    var plan = try await ServicePlan(
+      yaml: yaml, command: command.shellLine, options, data.tokenClient(), isDryRun: dryRun)
+    Terminal.write(plan.text, to: dryRun ? .output : .error)
+    guard !dryRun else { return }
+    if !yes {
+      guard Terminal.isInteractive, await TerminalQuestion.ask("Start it?") else {
+        throw JobError("nothing was bought; use --yes to start without being asked")
+      }
+    }
+
+    let folder = plan.folder
+    var logOffset = plan.isUpdate ? Int(LocalFiles.status(folder.file("log"))?.bytes ?? 0) : 0
+    try await plan.start()
+    if let key = plan.newKey { try Terminal.put("The key is shown only once: \(key.text)", to: .output) }
+    Terminal.write(
+      "The service keeps running if you close this terminal. To stop it: p2pnode service \(folder.name) stop",
+      to: .error)
+    while !detach {
+      let isServed = try isServed(plan.version, by: folder)
+      let news = try JobFolder.read(folder.file("log"), from: logOffset)
+      logOffset += news.count
+      try FileHandle.standardError.write(contentsOf: news)
+      if isServed { break }
+      try await Task.sleep(for: .milliseconds(500))
+    }
+    try Terminal.put(ServiceDocument(folder).summary, to: .output)
+  }
+
+  /// Whether all replicas run a version, or as many as there are machines for.
+  ///
+  /// - Throws: if they never will.
+  private func isServed(_ wanted: Service.Version, by folder: ServiceFolder) throws -> Bool {
+    let version = wanted.number
+    let state = try folder.state()
+    if let rejection = state.fleet.rejections.first(where: { $0.version == version }) {
+      let log = try JobFolder(rejection.job, in: folder.directory).logTail(bytes: Self.shownLogBytes)
+      Terminal.write(log, to: .error)
+      let outcome = state.fleet.provenVersion.map { "version \($0) keeps serving" } ?? "the service has stopped"
+      throw JobError("the server did not become ready, so \(outcome). Its log is above.")
+    }
+    guard !folder.isToStop else { throw JobError("the service has stopped" + (state.failure.map { ": \($0)" } ?? "")) }
+    guard try folder.service().versions.last?.number == version else {
+      throw JobError("a later update has replaced it")
+    }
+    let serving = state.fleet.replicas.filter { $0.phase == .ready }
+    let isStarting = state.fleet.replicas.contains { $0.phase == .starting }
+    let lacksMachine = state.fleet.lacksMachine(now: CommandInterpreter.systemClock().milliseconds) && !isStarting
+    let isComplete = (wanted.scaling.minimum...wanted.scaling.maximum).contains(serving.count)
+    return !serving.isEmpty && serving.allSatisfy { $0.version == version } && (isComplete || lacksMachine)
+  }
+}
+
+/// `p2pnode services`.
+struct ServicesCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(commandName: "services", abstract: "List your services.")
+
+  @OptionGroup var data: DataOption
+  @Flag(help: "Print one JSON document.") var json = false
+
+  func perform() async throws {
+    let notResumed = ServiceFolder.resumeAll(in: data.directory)
+    let listing = ServicesDocument(in: data.directory)
+    for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
+      Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
+    }
+    let services = listing.services
+    let none = "No services yet. To start one, see: p2pnode serve --help"
+    try show(services, asJSON: json, services.isEmpty ? none : ServiceDocument.table(services))
+  }
+}
+
+/// `p2pnode service NAME`.
+struct ServiceCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "service", abstract: "Show a service's replicas or its log, or stop it.",
+    discussion: """
+      stop lets the open requests finish, and then ends the replicas' leases.
+
+      run is used internally: serve starts it to manage the service.
+
+      Example: p2pnode service chat logs
+      """)
+
+  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, stop, run }
+
+  private static let shownLogBytes = 65_536
+  private static let stopPatience = Duration.seconds(90)
+
+  @OptionGroup var data: DataOption
+  @Argument(help: "The service's name.") var name: String
+  @Argument(help: "What to do.") var action = Action.show
+  @Flag(help: "Print the service as one JSON document.") var json = false
+
+  func perform() async throws {
+    guard let folder = ServiceFolder(name, in: data.directory), folder.exists else {
+      throw JobError("the service", is: name, allowed: "one that `p2pnode services` lists")
+    }
+    switch action {
+    case .run: return try await ServiceRunner.run(folder)
+    case .logs:
+      let log = try JobFolder.read(folder.file("log"), from: -Self.shownLogBytes, count: Self.shownLogBytes)
+      return try FileHandle.standardOutput.write(contentsOf: log)
+    case .show: try folder.resume()
+    case .stop: try await stop(folder)
+    }
+    let status = try ServiceDocument(folder)
+    try show(status, asJSON: json, status.text)
+  }
+
+  private func stop(_ folder: ServiceFolder) async throws {
+    guard !folder.isDone else { return try folder.dismissFailure() }
+    try folder.requestStop()
+    try folder.resume()
+    let deadline = ContinuousClock.now + Self.stopPatience
+    while !folder.isDone, ContinuousClock.now < deadline { try await Task.sleep(for: .milliseconds(200)) }
+  }
+}

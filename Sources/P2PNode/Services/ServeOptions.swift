@@ -1,0 +1,176 @@
+import ArgumentParser
+import Foundation
+import Jobs
+import Market
+import NodeAPI
+import NodeClient
+import Serving
+
+/// What can be said of a service beside its task's file, and wins over that.
+struct ServeOptions: ParsableArguments {
+  /// A replica is drained before it is stopped, so its server has little left to do.
+  private static let graceMs: Int64 = 10_000
+  private static let patienceMs: Int64 = 30_000
+
+  @Option(help: "The service's name (default: the task's, or default).") var name: String?
+  @Option(help: ArgumentHelp("Serve this Hugging Face model with vLLM, instead of a task.", valueName: "name"))
+  var model: String?
+  @Option(help: ArgumentHelp("The number of replicas, or a range such as 2-5 (default: 1).", valueName: "count"))
+  var replicas: String?
+  @Option(help: ArgumentHelp("With a range: the requests per second for each replica.", valueName: "rate"))
+  var qps: Double?
+  @Option(help: ArgumentHelp("The budget, such as 50/day. A new service needs one.", valueName: "amount/period"))
+  var atMost: String?
+  @Option(help: ArgumentHelp("The service's address (default: 127.0.0.1:8000).", valueName: "[ip:]port"))
+  var listen: String?
+  @Option(help: "The port on which your server listens on each machine.") var port: UInt16?
+  @Option(help: ArgumentHelp("The path that shows whether your server is ready (default: /).", valueName: "path"))
+  var probe: String?
+  @Option(help: "Use only machines in this region, such as EU or FR.") var region: String?
+  @Option(help: ArgumentHelp("Use only providers that are at most this far away.", valueName: "milliseconds"))
+  var maxRoundTrip: UInt16?
+  @Option(help: "GPUs per replica, optionally with a model, such as 2 or H100:8 (default: 1).") var gpus: String?
+  @Option(name: .customLong("class"), help: "Acceptable GPU classes or models, separated by commas (default: any).")
+  var classes: String?
+  @Option(help: "The container image (default: the provider's).") var image: String?
+  @Option(help: ArgumentHelp("How much time to buy at once (default: 30m).", valueName: "span")) var step: String?
+  @Option(
+    name: [.long, .customLong("secret")],
+    help: ArgumentHelp(
+      "Set an environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]"))
+  var env: [String] = []
+  @Option(help: ArgumentHelp("A file with NAME=VALUE lines. --env takes precedence.", valueName: "file"))
+  var envFile: String?
+  @Flag(help: "Start a task even if it seems to need what no machine here has.") var unchecked = false
+
+  /// The task of the replicas' jobs.
+  func draft(yaml: [UInt8]?, command: String?, _ client: NodeClient, isDryRun: Bool) async throws -> TaskDraft {
+    var options = try launchOptions()
+    var file = yaml
+    var run = command
+    if let model {
+      guard yaml == nil, command == nil, image == nil else {
+        throw JobError("--model has its own task and image, so it takes no task file, command or --image")
+      }
+      let template = LeaseTemplate.vllm
+      options.template = template
+      options.gpus = gpus ?? "1"
+      options.env.append("MODEL=\(model)")
+      file = Array("service: {readiness_probe: /health, ports: \(template.port ?? 0)}".utf8)
+      run = template.command.map { $0 + " --tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE" }
+    }
+    return try await TaskDraft(yaml: file, command: run, options, client, for: .service(isDryRun: isDryRun))
+  }
+
+  private func launchOptions() throws -> LaunchOptions {
+    var options = try LaunchOptions.parse(["--unattended", "0"])
+    options.gpus = gpus
+    options.classes = classes
+    options.image = image
+    options.step = step
+    options.env = env
+    options.envFile = envFile
+    options.unchecked = unchecked
+    return options
+  }
+
+  func budget() throws -> ServiceBudget? {
+    guard let atMost else { return nil }
+    let limit = try TokenRequest(limit: atMost, option: "--at-most")
+    guard let periodMs = limit.periodMs else {
+      throw JobError("--at-most", is: atMost, allowed: "an amount per hour, day, week or month, such as 50/day")
+    }
+    return ServiceBudget(micros: limit.spendMicros, periodMs: periodMs)
+  }
+
+  func address() throws -> ServiceAddress? { try listen.map(ServiceAddress.init) }
+
+  /// The next version of a service, as the task and these options describe it.
+  func nextVersion(of service: Service, from draft: TaskDraft) throws -> Service.Version {
+    let latest = service.versions.last
+    var task = draft.task
+    guard !task.run.isEmpty else { throw JobError("the task has no `run` command that starts a server") }
+    var role = ReplicaRole(service: service.name, version: (latest?.number ?? 0) + 1, port: try serverPort(of: draft))
+    role.region = try region.map(Region.named)
+    role.maximumRoundTripMs = maxRoundTrip.map(Int64.init)
+
+    task.name = "service \(service.name)"
+    task.terminalColumns = nil
+    task.patienceMs = Self.patienceMs
+    task.statedGraceMs = min(Self.graceMs, task.longestGraceMs)
+    for index in task.resources.indices { task.resources[index].ports = [] }
+    let policy = try scaling(over: draft.service.scaling ?? latest?.scaling ?? ScalingPolicy())
+    var version = Service.Version(task: task, role: role, probe: try readinessProbe(of: draft), scaling: policy)
+    version.inputsHash = draft.inputsHash
+    return version
+  }
+
+  private func serverPort(of draft: TaskDraft) throws -> Int {
+    let opened = Set(draft.task.resources.flatMap(\.ports))
+    let found = port.map(Int.init) ?? draft.service.port ?? (opened.count == 1 ? opened.first : nil)
+    guard let found, found > 0 else {
+      throw JobError("which port does your server listen on? Add --port, or one port under `resources` in the task")
+    }
+    return found
+  }
+
+  private func readinessProbe(of draft: TaskDraft) throws -> ReadinessProbe {
+    var stated = draft.service.probe
+    stated.path = (probe ?? stated.path).filled(with: draft.variables)
+    stated.body = stated.body?.filled(with: draft.variables)
+    stated.headers = stated.headers.map { .init(name: $0.name, value: $0.value.filled(with: draft.variables)) }
+    guard stated.path.wholeMatch(of: /\/[!-~]*/) != nil else {
+      throw JobError("the probe's path", is: stated.path, allowed: "a path without spaces, such as /health")
+    }
+    for header in stated.headers {
+      let isValid = header.name.wholeMatch(of: /[A-Za-z0-9_-]+/) != nil && !header.value.contains(where: \.isNewline)
+      guard isValid else { throw JobError("the probe's header \(header.name.excerpt) is not valid") }
+    }
+    return stated
+  }
+
+  private func scaling(over stated: ScalingPolicy) throws -> ScalingPolicy {
+    var policy = stated
+    if let replicas {
+      let counts = replicas.components(separatedBy: "-").map { Int($0) ?? 0 }
+      guard counts.count <= 2, counts.allSatisfy(ScalingPolicy.replicaCounts.contains) else {
+        let allowed = "1 to \(ScalingPolicy.replicaCounts.upperBound), or a range such as 2-5"
+        throw JobError("--replicas", is: replicas, allowed: allowed)
+      }
+      policy.minimum = counts[0]
+      policy.maximum = counts[counts.count - 1]
+    }
+    policy.targetRate = qps ?? policy.targetRate
+    guard policy.minimum <= policy.maximum else { throw JobError("the minimum number of replicas exceeds the maximum") }
+    if let rate = policy.targetRate, !(0.0001...1e6).contains(rate) {
+      throw JobError("the requests per second", is: "\(rate)", allowed: "0.0001 to 1000000")
+    }
+    guard qps == nil || policy.minimum < policy.maximum else {
+      throw JobError("--qps needs a range of replicas, such as --replicas 2-5")
+    }
+    guard policy.minimum == policy.maximum || policy.targetRate != nil else {
+      throw JobError("a range of replicas needs the load for each: add --qps, or target_qps_per_replica in the task")
+    }
+    return policy
+  }
+}
+
+/// Where a service listens.
+struct ServiceAddress: Equatable {
+  var host = "127.0.0.1"
+  var port = 8000
+
+  var isLoopback: Bool { host.hasPrefix("127.") || host == "::1" }
+}
+
+extension ServiceAddress {
+  fileprivate init(_ text: String) throws {
+    self.init()
+    let match = text.wholeMatch(of: /(?:([0-9.]+):|\[([0-9a-fA-F:.]+)\]:)?([0-9]+)/)
+    guard let match, let number = UInt16(match.3), number > 0 else {
+      throw JobError("--listen", is: text, allowed: "a port, or an address such as 0.0.0.0:8000 or [::]:8000")
+    }
+    host = (match.1 ?? match.2).map(String.init) ?? host
+    port = Int(number)
+  }
+}

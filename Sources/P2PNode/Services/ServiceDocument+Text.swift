@@ -1,0 +1,49 @@
+import Market
+import NodeAPI
+import NodeConsole
+
+/// A service for a person.
+extension ServiceDocument {
+  private func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
+
+  /// Its address and how it is doing, in one line.
+  var summary: String {
+    guard ![.stopping, .stopped, .failed].contains(state) else { return "\(url)   \(state.rawValue)" }
+    let roundTrips = readyReplicas.compactMap(\.roundTripMs).sorted().map(String.init)
+    let first = roundTrips.dropLast().joined(separator: ", ")
+    let distance = roundTrips.last.map { ", \(first.isEmpty ? "" : first + " and ")\($0) ms away" } ?? ""
+    return
+      "\(url)   \(readyReplicas.count) of \(wantedReplicas) replicas ready\(distance), \(money(hourlyMicros)) an hour"
+  }
+
+  var text: String {
+    var table = TextTable([
+      "REPLICA", "VERSION", "STATE", "PROVIDER", .init("AWAY", .decimal), .init("LATENCY", .decimal),
+      .init("OPEN", .decimal), .init("SERVED", .decimal),
+    ])
+    for replica in replicas {
+      let times = [replica.roundTripMs, replica.latencyMs].map { $0.map { "\($0) ms" } ?? "" }
+      let provider = replica.provider.map { IdentifierPrefix.short($0) } ?? ""
+      let names = [replica.job, "\(replica.version)", replica.state.rawValue, provider]
+      table.append((names + times + ["\(replica.openRequests)", "\(replica.requests)"]).map { .init($0) })
+    }
+    let rows = replicas.isEmpty ? [] : [table.render(colours: Terminal.showsColours(.output), width: Terminal.width)]
+    let limit = "\(money(budgetMicros)) in \(DurationText.format(milliseconds: budgetPeriodMs))"
+    let totals = "\(requests) requests, \(errors) errors; \(money(spentMicros)) spent in all, at most \(limit)"
+    return ([summary] + rows + [totals] + warnings.map(TerminalText.clean)).joined(separator: "\n")
+  }
+
+  static func table(_ services: [ServiceDocument]) -> String {
+    var table = TextTable([
+      "SERVICE", "STATE", "ADDRESS", "READY", .init("AN HOUR", .decimal), .init("SPENT", .decimal),
+    ])
+    for service in services {
+      let amounts = [service.hourlyMicros, service.spentMicros].map { Decimal.format(micros: $0) }
+      let ready = "\(service.readyReplicas.count) of \(service.wantedReplicas)"
+      table.append(([service.name, service.state.rawValue, service.url, ready] + amounts).map { .init($0) })
+    }
+    let warnings = services.flatMap { service in service.warnings.map { "\(service.name): \(TerminalText.clean($0))" } }
+    let rows = table.render(colours: Terminal.showsColours(.output), width: Terminal.width)
+    return ([rows] + warnings).joined(separator: "\n")
+  }
+}

@@ -1,0 +1,177 @@
+import Files
+import Foundation
+import Jobs
+import Market
+import NodeAPI
+import NodeClient
+import NodeFiles
+import Programs
+import Purchasing
+import ServiceProxy
+import Serving
+import WorkerProtocol
+
+/// A new service, or the next version of one that runs, before anything is bought.
+struct ServicePlan {
+  let folder: ServiceFolder
+  /// The key that was made for it. It is shown once.
+  private(set) var newKey: ServiceKey?
+  private(set) var version: Service.Version
+  private(set) var service: Service
+  let draft: TaskDraft
+  private let client: NodeClient
+  /// Whether the replicas that run are kept, so that at most their number changes.
+  private(set) var keepsReplicas = false
+  /// The machines that replicas would get now, at most one from each provider, with round trips in milliseconds.
+  private(set) var machines: [(plan: PurchasePlan, roundTripMs: Int64)] = []
+
+  init(yaml: [UInt8]?, command: String?, _ options: ServeOptions, _ client: NodeClient, isDryRun: Bool) async throws {
+    guard client.token == nil else { throw JobError("an API token cannot start a service; unset P2PNODE_TOKEN") }
+    self.client = client
+    draft = try await options.draft(yaml: yaml, command: command, client, isDryRun: isDryRun)
+    let taskName = draft.task.name.lowercased().replacing(/[^a-z0-9]+/, with: "-")
+    let name = options.name ?? (taskName.isEmpty ? "default" : taskName)
+    guard let folder = ServiceFolder(name, in: DataDirectory(path: client.dataDirectory)) else {
+      throw JobError(
+        "the service's name", is: name, allowed: "up to 23 lowercase letters, digits and hyphens; use --name")
+    }
+    self.folder = folder
+
+    if folder.exists, !folder.isDone {
+      service = try Self.running(in: folder, options)
+    } else {
+      let address = try options.address() ?? ServiceAddress()
+      service = try await Self.newService(name, at: address, options, client)
+      // Stopping is the way to change the budget, and must neither lock out the clients nor open the service.
+      let formerHash = folder.exists ? try folder.service().keyHash : nil
+      let keptHash = try ServiceKey.stated()?.hash ?? formerHash
+      newKey = keptHash == nil && !address.isLoopback ? .random() : nil
+      service.keyHash = keptHash ?? newKey?.hash
+    }
+    version = try options.nextVersion(of: service, from: draft)
+    if let latest = service.versions.last, version.runsTheSame(as: latest),
+      try folder.state().fleet.target(of: service) == latest
+    {
+      let scaling = version.scaling
+      version = latest
+      version.scaling = scaling
+      keepsReplicas = true
+    } else {
+      try await findMachines()
+    }
+  }
+
+  var isUpdate: Bool { !service.versions.isEmpty }
+  /// What the least number of replicas is expected to cost an hour.
+  var hourlyMicros: Int64 { version.hourlyMicros * Int64(version.scaling.minimum) }
+
+  func money(_ micros: Int64) -> String { "\(Market.Decimal.format(micros: micros)) \(service.currency)" }
+
+  private static func newService(
+    _ name: String, at address: ServiceAddress, _ options: ServeOptions, _ client: NodeClient
+  ) async throws -> Service {
+    guard let budget = try options.budget() else {
+      throw JobError("a service needs a budget, such as --at-most 50/day")
+    }
+    let currency = try await client.call(API.network).currency
+    let service = Service(name: name, host: address.host, port: address.port, budget: budget, currency: currency)
+    do { try await ServiceProxy(host: address.host, port: address.port, isKey: nil).close() } catch {
+      throw JobError(
+        "cannot listen on \(service.url): \(ServiceProxy.reason(error)). Choose another address with --listen")
+    }
+    return service
+  }
+
+  private static func running(in folder: ServiceFolder, _ options: ServeOptions) throws -> Service {
+    let service = try folder.service()
+    guard !folder.isToStop else { throw JobError("service \(service.name) is still stopping; try again in a moment") }
+    let keepsAddress = try options.address().map { $0 == ServiceAddress(host: service.host, port: service.port) }
+    let keepsBudget = try options.budget().map { $0 == service.budget }
+    let keepsKey = try ServiceKey.stated().map { $0.hash == service.keyHash }
+    guard ![keepsAddress, keepsBudget, keepsKey].contains(false) else {
+      throw JobError(
+        "service \(service.name) is running, and an update keeps its address, budget and key. Choose another --name, "
+          + "or first run: p2pnode service \(service.name) stop")
+    }
+    return service
+  }
+
+  private mutating func findMachines() async throws {
+    var request = service.job("", of: version, results: "", now: 0).machineRequest
+    request.environment = RegistryLogin(environment: draft.variables)?.environment
+    let found = try await client.call(API.planPurchase, body: request)
+    guard !found.plans.isEmpty else { throw try await shortage(for: request) }
+    let roundTrips = try await client.roundTrips(toProvidersOf: found.plans)
+    var providers: Set<String> = []
+    let ranked = version.role.ranking(found.plans, roundTrips: roundTrips, taken: [])
+    let best = ranked.filter { providers.insert($0.terms.provider).inserted }.prefix(version.scaling.minimum)
+    guard !best.isEmpty else {
+      let nearest = roundTrips.values.min().map { "the nearest provider of such machines is \($0) ms away" }
+      throw JobError(nearest ?? "no provider of such machines answers a ping")
+    }
+    machines = best.map { ($0, roundTrips[$0.terms.provider] ?? 0) }
+    version.hourlyMicros = best.map(\.hourlyMicros).reduce(0, +) / Int64(best.count)
+    let firstStepsMicros = Billing.micros(hourly: hourlyMicros, for: best[0].terms.durationMs)
+    guard firstStepsMicros <= service.budget.micros else {
+      throw JobError("the replicas' first steps cost \(money(firstStepsMicros)), which exceeds the budget")
+    }
+  }
+
+  private func shortage(for request: PurchaseRequest) async throws -> JobError {
+    var later = request
+    later.startsNow = nil
+    let found = try await client.call(API.planPurchase, body: later)
+    guard !found.plans.isEmpty else { return JobError(found.failure) }
+    return JobError("no suitable machine is free now" + (isUpdate ? ", and an update needs one more" : ""))
+  }
+
+  // MARK: Starting
+
+  /// Writes the version down, and starts the service's runner.
+  mutating func start() async throws {
+    let token = isUpdate ? try tokenOfRunningService() : try await beginService()
+    guard !keepsReplicas else {
+      service.versions[service.versions.count - 1] = version
+      try folder.record.save(service)
+      return try folder.resume()
+    }
+    let target = folder.version(version.number)
+    try Program.remove(target.file(""))
+    try Folder.create(target.file("private"))
+    try target.captureFiles(of: version.task)
+    try target.secrets.save(JobFolder.Secrets(token: token, variables: draft.variables, for: version.task))
+
+    // The runner may be starting a replica of the version that was the latest until now.
+    let fleet = try folder.state().fleet
+    let used = fleet.replicas.map(\.version) + [fleet.provenVersion, service.versions.last?.number].compactMap { $0 }
+    service.versions = service.versions.filter { used.contains($0.number) } + [version]
+    try folder.record.save(service)
+    for unused in folder.versionFolders where service.version(unused.number) == nil {
+      try Program.remove(unused.file(""))
+    }
+    try folder.resume()
+  }
+
+  /// - Returns: the secret of its token.
+  private mutating func beginService() async throws -> String? {
+    var request = TokenRequest(spendMicros: service.budget.micros)
+    request.periodMs = service.budget.periodMs
+    request.name = "\(service.name)-\(JobFolder.newID())"
+    let token = try await client.call(API.createToken, body: request)
+    service.token = token.name
+    // The outputs of an earlier service of this name stay.
+    for name in ["service.json", "state.json", "stop"] { try WholeFile.remove(folder.file(name)) }
+    try Folder.create(folder.file(""))
+    try WholeFile.replace(folder.file("log"), with: "")
+    return token.secret
+  }
+
+  /// Without its token, a replica would buy with the owner's rights and no limit.
+  private func tokenOfRunningService() throws -> String {
+    let secrets = try service.versions.last.flatMap { try folder.version($0.number).secrets.load() }
+    guard try folder.service() == service, let token = secrets?.token else {
+      throw JobError("service \(service.name) has changed meanwhile; run the command again")
+    }
+    return token
+  }
+}

@@ -1,0 +1,97 @@
+import Foundation
+import NodeAPI
+import NodeClient
+import NodeProcesses
+import Testing
+
+extension ContainerTests {
+  @Suite(
+    "Services", .serialized, .timeLimit(.minutes(15)),
+    .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
+  struct ServiceTests {
+    private static let task = """
+      name: Chat
+      workdir: .
+      resources: {accelerators: H100, ports: 8080}
+      service: {readiness_probe: /version, replicas: 2}
+      run: python -m http.server -b 127.0.0.1 8080
+      """
+
+    @Test("a service keeps its address through a restart, a good update, a bad one and a lost provider")
+    func lifetime() async throws {
+      try await Rental.with { rental in
+        try await rental.withSecondProvider { other in
+          let renter = rental.renter
+          let project = try Project(renter)
+          let port = try LoopbackPort.findFree().port
+          defer { killRunner(of: renter) }
+          func serve(version: String, _ words: String...) async throws -> FinishedCommand {
+            try version.write(toFile: project.path + "/version", atomically: true, encoding: .utf8)
+            return try await project.run([NodeBinary.path, "serve", "--yes", "service.yaml"] + words)
+          }
+          func answers() async throws -> Set<Substring> {
+            let client = """
+              from urllib.request import urlopen
+              for _ in range(4): print(urlopen('http://127.0.0.1:\(port)/version').read().decode())
+              """
+            return Set(try await TestPython.run(client, on: "").split(separator: "\n"))
+          }
+          func status() async throws -> ServiceDocument {
+            try #require(try await renter.client.call(API.services).services.first)
+          }
+          try Self.task.write(toFile: project.path + "/service.yaml", atomically: true, encoding: .utf8)
+
+          let dryRun = ["serve", "--dry-run", "--model", "a/b", "--at-most", "200/day", "--listen", "\(port)"]
+          let model = try await project.run([NodeBinary.path] + dryRun)
+          #expect(model.output.contains("vllm-openai") && model.output.contains("0 files"), "\(model)")
+          #expect(try await serve(version: "one").error.contains("needs a budget"))
+          let first = try await serve(version: "one", "--at-most", "200/day", "--listen", "\(port)")
+          try #require(first.output.contains("2 of 2 replicas ready") && first.output.contains("4.10 USD"), "\(first)")
+          #expect(try await answers() == ["one"])
+
+          let jobs = try await status().replicas.map(\.job)
+          let again = try await project.run([NodeBinary.path, "serve", "--yes", "service.yaml"])
+          #expect(again.isSuccess && again.error.contains("has not changed"), "\(again)")
+          #expect(try await status().replicas.map(\.job) == jobs)
+
+          killRunner(of: renter)
+          project.killRunners()
+          try await renter.kill()
+          try await renter.start(peers: [try await rental.provider.address(), try await other.address()])
+          try await eventually("the service is back") { try await answers() == ["one"] }
+
+          let second = try await serve(version: "two")
+          #expect(second.isSuccess, "\(second)")
+          #expect(try await answers() == ["two"])
+          #expect(Set(try await status().readyReplicas.map(\.provider)).count == 2)
+
+          let third = try await serve(version: "three", "--", "echo no model; exit 3")
+          #expect(third.error.contains("no model") && third.error.contains("version 2 keeps serving"), "\(third)")
+          try await eventually("the failed update is trouble") {
+            try await renter.command("status").output.contains("Version 3 did not become ready")
+          }
+
+          try await rental.provider.kill()
+          #expect(try await answers() == ["two"])
+          let survivor = try other.id()
+          try await eventually("the lost replica is replaced", within: .seconds(240)) {
+            try await status().readyReplicas.map(\.provider) == [survivor, survivor]
+          }
+          #expect(try await answers() == ["two"])
+
+          _ = try await renter.command("service", "chat", "stop")
+          try await eventually("it has stopped", within: .seconds(120)) { try await status().state == .stopped }
+          try await eventually("its machines are given back") { try await renter.client.leases().allSatisfy(\.isOver) }
+        }
+      }
+    }
+
+    private func killRunner(of renter: TestNode) {
+      let lock = (try? String(contentsOfFile: renter.file("services/chat/lock"), encoding: .utf8)) ?? ""
+      guard let process = Int32(lock.dropLast()),
+        (try? String(contentsOfFile: "/proc/\(process)/cmdline", encoding: .utf8))?.contains(renter.directory) == true
+      else { return }
+      kill(process, SIGKILL)
+    }
+  }
+}
