@@ -51,7 +51,7 @@ extension ContainerTests {
 
           let jobs = try await status().replicas.map(\.job)
           let again = try await project.run([NodeBinary.path, "serve", "--yes", "service.yaml"])
-          #expect(again.isSuccess && again.error.contains("has not changed"), "\(again)")
+          #expect(again.exit == .status(0) && again.error.contains("has not changed"), "\(again)")
           #expect(try await status().replicas.map(\.job) == jobs)
 
           killRunner(of: renter)
@@ -61,10 +61,13 @@ extension ContainerTests {
           try await eventually("the service is back") { try await answers() == ["one"] }
 
           let second = try await serve(version: "two")
-          #expect(second.isSuccess, "\(second)")
+          #expect(second.exit == .status(0), "\(second)")
           #expect(try await answers() == ["two"])
           #expect(Set(try await status().readyReplicas.map(\.provider)).count == 2)
 
+          try await eventually("an old replica's GPU is on sale again") {
+            try await serve(version: "three", "--dry-run").isSuccess
+          }
           let third = try await serve(version: "three", "--", "echo no model; exit 3")
           #expect(third.error.contains("no model") && third.error.contains("version 2 keeps serving"), "\(third)")
           try await eventually("the failed update is trouble") {

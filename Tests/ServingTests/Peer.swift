@@ -68,10 +68,8 @@ final class Peer: Sendable {
 
 /// A proxy with servers that answer its probes, and leave every other request to the test.
 final class Stage: Sendable {
-  enum Health { case ready, loading, frozen }
-
   private let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
-  private let health = Mutex<[String: Health]>([:])
+  private let loading = Mutex<String?>(nil)
   private let servers = Mutex<[any Channel]>([])
   private let requests = AsyncStream.makeStream(of: (replica: String, peer: Peer).self)
   let proxy: ServiceProxy
@@ -107,27 +105,27 @@ final class Stage: Sendable {
   }
 
   private func answersProbe(_ text: String, from peer: Peer, at name: String) -> Bool {
+    guard !text.hasPrefix("GET /never ") else { return true }
     guard text.hasPrefix("GET /ready ") else {
       requests.continuation.yield((name, peer))
       return false
     }
-    switch health.withLock({ $0[name] }) ?? .ready {
-    case .ready: peer.close(after: "HTTP/1.1 204 No Content\r\n\r\n")
-    case .loading: peer.close(after: "HTTP/1.1 503 Loading\r\ncontent-length: 0\r\n\r\n")
-    case .frozen: break
-    }
+    let status = loading.withLock { $0 } == name ? "503 Loading" : "200 OK"
+    peer.close(after: "HTTP/1.1 \(status)\r\ncontent-length: 0\r\n\r\n")
     return true
   }
 
-  func set(_ name: String, to next: Health) { health.withLock { $0[name] = next } }
+  func setLoading(_ name: String?) { loading.withLock { $0 = name } }
 
-  /// - Parameter timeoutMs: by default so long that a busy machine fails no probe.
-  func route(to names: [String], draining: String? = nil, timeoutMs: Int64 = 600_000) async throws {
-    var probe = ReadinessProbe()
-    probe.path = "/ready"
-    probe.timeoutMs = timeoutMs
-    try await proxy.route(
-      to: names.map { .init(name: $0, socket: "\(folder)/\($0)", probe: probe, isDraining: $0 == draining) })
+  /// Only the probes of the frozen replica time out, so that a busy machine fails no other.
+  func route(to names: [String], draining: String? = nil, frozen: String? = nil) async throws {
+    let routes = names.map { name in
+      var probe = ReadinessProbe()
+      probe.path = name == frozen ? "/never" : "/ready"
+      probe.timeoutMs = name == frozen ? 50 : 600_000
+      return ServiceProxy.Route(name: name, socket: "\(folder)/\(name)", probe: probe, isDraining: name == draining)
+    }
+    try await proxy.route(to: routes)
   }
 
   func wait(until holds: (Traffic) -> Bool) async throws {

@@ -50,7 +50,7 @@ struct ProxyTests {
       try await stage.route(to: ["a", "b"], draining: "b")
       let early = try await stage.request("GET /1")
       let first = try await stage.next()
-      stage.set("a", to: .loading)
+      stage.setLoading("a")
       try await stage.wait { !$0.share(of: "a").passesProbe }
       let late = try await stage.request("GET /2")
       try await stage.wait { $0.requests == 2 }
@@ -58,7 +58,7 @@ struct ProxyTests {
 
       first.peer.send(Self.done)
       await early.read(until: "done")
-      stage.set("a", to: .ready)
+      stage.setLoading(nil)
       try await stage.next().peer.send(Self.done)
       await late.read(until: "done")
     }
@@ -70,8 +70,7 @@ struct ProxyTests {
       try await stage.route(to: ["a", "b"], draining: "b")
       let client = try await stage.request("POST /v1/chat/completions", body: "prompt")
       #expect(try await stage.next().replica == "a")
-      try await stage.route(to: ["a", "b"], draining: "b", timeoutMs: 50)
-      stage.set("a", to: .frozen)
+      try await stage.route(to: ["a", "b"], draining: "b", frozen: "a")
       try await stage.wait { $0.retries == 1 }
       try await stage.route(to: ["b"])
       let second = try await stage.next()
@@ -113,10 +112,7 @@ struct ProxyTests {
       let server = try await stage.next().peer
       server.send("HTTP/1.0 200 OK\r\n\r\nhalf")
       await client.read(until: "half\r\n")
-      if !survives {
-        try await stage.route(to: ["a"], timeoutMs: 50)
-        stage.set("a", to: .frozen)
-      }
+      if !survives { try await stage.route(to: ["a"], frozen: "a") }
       server.close()
       #expect(await client.read() == (survives ? Self.lastChunk : ""))
     }
