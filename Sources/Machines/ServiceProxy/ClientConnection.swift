@@ -14,7 +14,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   }
 
   private static let keyHeaders = ["authorization", "x-api-key"]
-  /// How long a refused client may go on sending. Closing any earlier could destroy the refusal on its way.
+  /// How long a refused client may keep sending. Closing earlier could reset the connection before it reads the refusal.
   private static let linger = TimeAmount.seconds(2)
 
   let channel: any Channel

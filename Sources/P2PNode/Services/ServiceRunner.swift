@@ -49,7 +49,7 @@ struct ServiceRunner {
     state.fleet.excuseSilence(now: CommandInterpreter.systemClock().milliseconds)
     while !folder.isDone {
       do { try await step() } catch {
-        // The replicas that serve must go on doing so, whatever has failed here.
+        // The proxy must keep serving, whatever has failed here.
         state.fleet.excuseSilence(now: CommandInterpreter.systemClock().milliseconds)
         try? report(error)
       }
@@ -104,7 +104,7 @@ struct ServiceRunner {
     do { proxy = try await ServiceProxy(host: service.host, port: service.port, isKey: isKey) } catch {
       let problem = "it cannot listen on \(service.url): \(ServiceProxy.reason(error))"
       guard SuspendingClock.now > listeningDeadline else { throw JobError(problem) }
-      // Replicas that nobody can reach would go on costing money.
+      // Replicas that nobody can reach would keep costing money.
       state.failure = problem
       try folder.stateFile.save(state)
       try folder.requestStop()
