@@ -8,7 +8,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   private enum State {
     case idle
     case reading(HTTPRequestHead)
-    case answering(Exchange)
+    case answering(OpenRequest)
     /// What else arrives is dropped.
     case closing
   }
@@ -39,7 +39,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     pool.connectionCount += 1
     channel.closeFuture.assumeIsolated().whenComplete { [self] _ in
       pool.connectionCount -= 1
-      if case .answering(let exchange) = state { exchange.cancel() }
+      if case .answering(let request) = state { request.cancel() }
       endRequest(.closing)
     }
     guard pool.connectionCount <= pool.limits.connections else { return refuse(.overloaded) }
@@ -49,8 +49,8 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   func handlerRemoved(context: ChannelHandlerContext) { setDeadline(in: nil) }
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
-    guard case .answering(let exchange) = state else { return }
-    exchange.setReading(channel.isWritable)
+    guard case .answering(let request) = state else { return }
+    request.setReading(channel.isWritable)
     setDeadline(in: channel.isWritable ? nil : pool.limits.clientTime)
   }
 
@@ -77,10 +77,10 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     case (.idle, .head(let head)): begin(head)
     case (.reading, .body(let part)): append(part)
     case (.reading(let head), .end):
-      let exchange = Exchange(ForwardedRequest(head, body: body), version: head.version, client: self, pool: pool)
-      state = .answering(exchange)
+      let request = OpenRequest(ForwardedRequest(head, body: body), version: head.version, client: self, pool: pool)
+      state = .answering(request)
       setDeadline(in: nil)
-      exchange.dispatch()
+      request.dispatch()
     // A client that pipelines repeats its requests when the connection closes.
     default: keepsAlive = false
     }

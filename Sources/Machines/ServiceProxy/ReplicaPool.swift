@@ -10,7 +10,7 @@ final class ReplicaPool {
   var requestBytes = 0
   var totals = Traffic()
   private var upstreams: [Upstream] = []
-  private var waiting: [Exchange] = []
+  private var waiting: [OpenRequest] = []
 
   init(loop: any EventLoop, limits: ProxyLimits) {
     self.loop = loop
@@ -39,18 +39,18 @@ final class ReplicaPool {
   }
 
   /// - Returns: false if too many requests are waiting.
-  func enqueue(_ exchange: Exchange) -> Bool {
+  func enqueue(_ request: OpenRequest) -> Bool {
     guard waiting.count < limits.waitingRequests else { return false }
-    waiting.append(exchange)
+    waiting.append(request)
     return true
   }
 
-  func dequeue(_ exchange: Exchange) { waiting.removeAll { $0 === exchange } }
+  func dequeue(_ request: OpenRequest) { waiting.removeAll { $0 === request } }
 
   /// Lets the waiting requests try again, in their order.
   func resumeWaiting() {
     let resumed = waiting
     waiting = []
-    for exchange in resumed { exchange.dispatch() }
+    for request in resumed { request.dispatch() }
   }
 }

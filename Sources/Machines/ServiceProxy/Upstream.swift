@@ -8,7 +8,7 @@ final class Upstream {
   var route: ServiceProxy.Route
   private(set) var lastChosen = NIODeadline.distantPast
   private let pool: ReplicaPool
-  private var exchanges: [ObjectIdentifier: Exchange] = [:]
+  private var requests: [ObjectIdentifier: OpenRequest] = [:]
   private var counts: Traffic.Share
   private var lastHeard = NIODeadline.distantPast
   private var hasPassed = false
@@ -21,7 +21,7 @@ final class Upstream {
     keepProbing()
   }
 
-  var openCount: Int { exchanges.count }
+  var openCount: Int { requests.count }
   var isInRotation: Bool { counts.passesProbe && !route.isDraining }
 
   var share: Traffic.Share {
@@ -32,13 +32,13 @@ final class Upstream {
 
   // MARK: Requests
 
-  func begin(_ exchange: Exchange) {
-    exchanges[ObjectIdentifier(exchange)] = exchange
+  func begin(_ request: OpenRequest) {
+    requests[ObjectIdentifier(request)] = request
     lastChosen = pool.loop.now
     counts.requests += 1
   }
 
-  func end(_ exchange: Exchange) { exchanges[ObjectIdentifier(exchange)] = nil }
+  func end(_ request: OpenRequest) { requests[ObjectIdentifier(request)] = nil }
 
   func noteActivity() { lastHeard = pool.loop.now }
 
@@ -53,10 +53,10 @@ final class Upstream {
   func remove() {
     isRemoved = true
     suspect()
-    abortExchanges()
+    abortRequests()
   }
 
-  private func abortExchanges() { for exchange in exchanges.values { exchange.replicaFailed() } }
+  private func abortRequests() { for request in requests.values { request.replicaFailed() } }
 
   // MARK: Connections
 
@@ -99,7 +99,7 @@ final class Upstream {
         pool.resumeWaiting()
       }
       // A server that is only too busy for the probe still sends its answers.
-      if pool.loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs) { abortExchanges() }
+      if pool.loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs) { abortRequests() }
       pool.loop.assumeIsolated().scheduleTask(in: pool.limits.probePause) { self.keepProbing() }
     }
   }

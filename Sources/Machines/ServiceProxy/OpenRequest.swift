@@ -2,7 +2,7 @@ import NIOCore
 import NIOHTTP1
 
 /// One request on its way to a replica, and the answer on its way back.
-final class Exchange {
+final class OpenRequest {
   /// The request at one replica.
   private struct Attempt {
     let upstream: Upstream
@@ -66,7 +66,7 @@ final class Exchange {
       pool.dequeue(self)
     }
     guard let attempt = attempt.take() else { return }
-    attempt.reader.exchange = nil
+    attempt.reader.request = nil
     attempt.upstream.end(self)
     attempt.connection?.channel.close(promise: nil)
   }
@@ -110,7 +110,7 @@ final class Exchange {
   }
 
   private func end(_ attempt: Attempt) {
-    attempt.reader.exchange = nil
+    attempt.reader.request = nil
     guard answer?.status != .switchingProtocols else { return openTunnel(attempt) }
     let isChunked = answer?.headers[canonicalForm: "transfer-encoding"].last?.lowercased() == "chunked"
     guard hasBody, !hasLength, !isChunked else { return complete() }
@@ -164,20 +164,20 @@ final class Exchange {
   }
 }
 
-/// Hands a replica's answer to its exchange.
+/// Hands a replica's answer to its request.
 private final class AnswerReader: ChannelInboundHandler, RemovableChannelHandler {
   typealias InboundIn = HTTPClientResponsePart
 
   /// Nil once the answer is complete, or no longer wanted.
-  var exchange: Exchange?
+  var request: OpenRequest?
 
-  init(for exchange: Exchange) { self.exchange = exchange }
+  init(for request: OpenRequest) { self.request = request }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) { exchange?.receive(Self.unwrapInboundIn(data)) }
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) { request?.receive(Self.unwrapInboundIn(data)) }
 
-  func channelReadComplete(context: ChannelHandlerContext) { exchange?.flush() }
+  func channelReadComplete(context: ChannelHandlerContext) { request?.flush() }
 
-  func channelInactive(context: ChannelHandlerContext) { exchange?.replicaFailed() }
+  func channelInactive(context: ChannelHandlerContext) { request?.replicaFailed() }
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { exchange?.replicaFailed() }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { request?.replicaFailed() }
 }
