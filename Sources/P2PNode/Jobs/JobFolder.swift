@@ -145,12 +145,7 @@ extension JobFolder {
     }
   }
 
-  func append(toLog bytes: some Sequence<UInt8>) throws {
-    let log = try FileHandle(forWritingTo: URL(fileURLWithPath: file("log")))
-    defer { try? log.close() }
-    try log.seekToEnd()
-    try log.write(contentsOf: Data(bytes))
-  }
+  func append(toLog bytes: some Sequence<UInt8>) throws { try FileHandle.append(bytes, toFile: file("log")) }
 }
 
 extension JobFolder.Secrets {

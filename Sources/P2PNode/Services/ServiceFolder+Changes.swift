@@ -26,10 +26,7 @@ extension ServiceFolder {
 
   func log(_ line: String) throws {
     let time = Date().formatted(.iso8601)
-    let log = try FileHandle(forWritingTo: URL(fileURLWithPath: file("log")))
-    defer { try? log.close() }
-    try log.seekToEnd()
-    try log.write(contentsOf: Data("\(time) \(TerminalText.clean(line))\n".utf8))
+    try FileHandle.append("\(time) \(TerminalText.clean(line))\n".utf8, toFile: file("log"))
   }
 
   func resume() throws { if !isDone { try runner.start() } }
