@@ -11,7 +11,7 @@ final class Peer: Sendable {
   private let channel: any Channel
   private let arrivals: AsyncStream<String>
 
-  /// - Parameter intercept: may answer the first bytes itself, and then returns true.
+  /// - Parameter intercept: may answer what has arrived itself, and then returns true.
   init(_ channel: any Channel, intercept: @escaping @Sendable (Peer, String) -> Bool = { _, _ in false }) throws {
     let (arrivals, continuation) = AsyncStream.makeStream(of: String.self)
     self.channel = channel
@@ -50,7 +50,7 @@ final class Peer: Sendable {
     typealias InboundIn = ByteBuffer
 
     private let continuation: AsyncStream<String>.Continuation
-    private var intercept: ((String) -> Bool)?
+    private let intercept: (String) -> Bool
 
     init(_ continuation: AsyncStream<String>.Continuation, intercept: @escaping (String) -> Bool) {
       self.continuation = continuation
@@ -59,7 +59,7 @@ final class Peer: Sendable {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
       let text = String(buffer: Self.unwrapInboundIn(data))
-      if intercept.take()?(text) != true { continuation.yield(text) }
+      if !intercept(text) { continuation.yield(text) }
     }
 
     func channelInactive(context: ChannelHandlerContext) { continuation.finish() }
@@ -75,8 +75,6 @@ final class Stage: Sendable {
   let proxy: ServiceProxy
 
   private init(limits: ProxyLimits, key: String?) async throws {
-    var limits = limits
-    limits.probePause = .milliseconds(20)
     var isKey: ServiceProxy.KeyCheck?
     if let key { isKey = { $0 == key } }
     proxy = try await ServiceProxy(host: "127.0.0.1", port: 0, limits: limits, isKey: isKey)
@@ -84,8 +82,11 @@ final class Stage: Sendable {
   }
 
   static func with(
-    _ replicas: [String], limits: ProxyLimits = ProxyLimits(), key: String? = nil, _ body: (Stage) async throws -> Void
+    _ replicas: [String], limits: ProxyLimits = ProxyLimits(), key: String? = nil,
+    probePause: TimeAmount = .milliseconds(20), _ body: (Stage) async throws -> Void
   ) async throws {
+    var limits = limits
+    limits.probePause = probePause
     let stage = try await Stage(limits: limits, key: key)
     for name in replicas { try await stage.startServer(name) }
     try await stage.route(to: replicas)
@@ -107,11 +108,11 @@ final class Stage: Sendable {
   private func answersProbe(_ text: String, from peer: Peer, at name: String) -> Bool {
     guard !text.hasPrefix("GET /never ") else { return true }
     guard text.hasPrefix("GET /ready ") else {
-      requests.continuation.yield((name, peer))
+      if text.contains(" HTTP/1.1\r\n") { requests.continuation.yield((name, peer)) }
       return false
     }
     let status = loading.withLock { $0 } == name ? "503 Loading" : "200 OK"
-    peer.close(after: "HTTP/1.1 \(status)\r\ncontent-length: 0\r\n\r\n")
+    peer.send("HTTP/1.1 \(status)\r\ncontent-length: 0\r\n\r\n")
     return true
   }
 

@@ -26,6 +26,26 @@ struct ProxyTests {
     }
   }
 
+  @Test("requests that can be repeated share a connection, and get a new one if the server closes it")
+  func sharedConnection() async throws {
+    try await Stage.with(["a"], probePause: .hours(1)) { stage in
+      let first = try await stage.request("GET /1")
+      let shared = try await stage.next().peer
+      shared.send(Self.done)
+      await first.read(until: "done")
+
+      _ = try await stage.request("POST /orders")
+      #expect(try await stage.next().peer !== shared)
+
+      let second = try await stage.request("POST /v1/completions")
+      #expect(try await stage.next().peer === shared)
+      shared.close()
+      try await stage.next().peer.send(Self.done)
+      await second.read(until: "done")
+      #expect(try await stage.proxy.traffic().retries == 0)
+    }
+  }
+
   @Test("a request goes to the least busy replica, and a client that leaves frees its place")
   func balancing() async throws {
     try await Stage.with(["a", "b"]) { stage in

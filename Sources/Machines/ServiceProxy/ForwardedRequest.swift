@@ -13,9 +13,13 @@ struct ForwardedRequest {
   private(set) var head: HTTPRequestHead
   let body: ByteBuffer
   let asksForWebSocket: Bool
+  /// Whether it does no harm if it is carried out twice.
+  let isRepeatable: Bool
 
   init(_ received: HTTPRequestHead, body: ByteBuffer) {
     asksForWebSocket = received.headers[canonicalForm: "upgrade"].contains { $0.lowercased() == "websocket" }
+    let path = received.uri.prefix { $0 != "?" }
+    isRepeatable = Self.idempotentMethods.contains(received.method) || Self.statelessPaths.contains(path)
     self.body = body
     head = received
     head.version = .http1_1
@@ -26,15 +30,15 @@ struct ForwardedRequest {
       head.headers.add(name: "content-length", value: "\(body.readableBytes)")
     }
     if !head.headers.contains(name: "host") { head.headers.add(name: "host", value: "localhost") }
-    head.headers.add(name: "connection", value: asksForWebSocket ? "Upgrade" : "close")
-    if asksForWebSocket { head.headers.add(name: "upgrade", value: "websocket") }
+    if asksForWebSocket {
+      head.headers.add(contentsOf: [("connection", "Upgrade"), ("upgrade", "websocket")])
+    } else if !isRepeatable {
+      head.headers.add(name: "connection", value: "close")
+    }
   }
 
-  /// Whether it does no harm if two replicas carry it out.
-  var isRepeatable: Bool {
-    let path = head.uri.prefix { $0 != "?" }
-    return Self.idempotentMethods.contains(head.method) || Self.statelessPaths.contains(path)
-  }
+  /// Whether it may use a connection that others use before and after it. The server may have closed that one already.
+  var sharesConnection: Bool { isRepeatable && !asksForWebSocket }
 
   func write(to channel: any Channel) {
     let pipeline = channel.pipeline.syncOperations

@@ -2,16 +2,7 @@ import NIOCore
 import NIOHTTP1
 
 /// One request on its way to a replica, and the answer on its way back.
-final class OpenRequest {
-  /// The request at one replica.
-  private struct Attempt {
-    let upstream: Upstream
-    let reader: AnswerReader
-    let start: NIODeadline
-    /// Nil until it is connected, and so until the replica may have got the request.
-    var connection: (channel: any Channel, codec: HTTPCodec)?
-  }
-
+final class OpenRequest: AnswerReader {
   private static let maximumAttempts = 3
 
   private let request: ForwardedRequest
@@ -38,19 +29,11 @@ final class OpenRequest {
   func dispatch() {
     guard let upstream = pool.leastBusy() else { return wait() }
     waitingDeadline.take()?.cancel()
-    let reader = AnswerReader(for: self)
-    attempt = Attempt(upstream: upstream, reader: reader, start: pool.loop.now)
+    let attempt = Attempt(request, at: upstream, for: self)
+    self.attempt = attempt
     attemptCount += 1
     upstream.begin(self)
-    upstream.connect(reader) { [self] connection in
-      guard attempt?.reader === reader else {
-        connection?.channel.close(promise: nil)
-        return
-      }
-      guard let connection else { return replicaFailed() }
-      attempt?.connection = connection
-      request.write(to: connection.channel)
-    }
+    attempt.start()
   }
 
   private func wait() {
@@ -66,13 +49,12 @@ final class OpenRequest {
       pool.dequeue(self)
     }
     guard let attempt = attempt.take() else { return }
-    attempt.reader.request = nil
     attempt.upstream.end(self)
-    attempt.connection?.channel.close(promise: nil)
+    attempt.cancel()
   }
 
   /// Reads from the replica only as fast as the client takes the answer.
-  func setReading(_ isReading: Bool) { _ = attempt?.connection?.channel.setOption(.autoRead, value: isReading) }
+  func setReading(_ isReading: Bool) { attempt?.connection?.setReading(isReading) }
 
   // MARK: The answer
 
@@ -96,7 +78,7 @@ final class OpenRequest {
     let isSwitching = head.status == .switchingProtocols
     guard !isSwitching || request.asksForWebSocket else { return replicaFailed() }
     answer = head
-    attempt.upstream.note(latency: pool.loop.now - attempt.start)
+    attempt.upstream.note(latency: pool.loop.now - attempt.startTime)
     if head.status.code >= 500 { pool.totals.errors += 1 }
     guard !isSwitching else { return client.write(.head(head)) }
 
@@ -110,7 +92,6 @@ final class OpenRequest {
   }
 
   private func end(_ attempt: Attempt) {
-    attempt.reader.request = nil
     guard answer?.status != .switchingProtocols else { return openTunnel(attempt) }
     let isChunked = answer?.headers[canonicalForm: "transfer-encoding"].last?.lowercased() == "chunked"
     guard hasBody, !hasLength, !isChunked else { return complete() }
@@ -128,10 +109,10 @@ final class OpenRequest {
   }
 
   private func openTunnel(_ attempt: Attempt) {
-    guard let (channel, codec) = attempt.connection else { return }
+    guard let connection = attempt.connection else { return }
     client.write(.end(nil))
     flush()
-    let replicaEnd = Tunnel.End(channel: channel, codec: codec, handler: attempt.reader)
+    let replicaEnd = Tunnel.End(channel: connection.channel, codec: connection.codec, handler: connection)
     let clientEnd = Tunnel.End(channel: client.channel, codec: client.codec, handler: client)
     Tunnel.join(client: clientEnd, replica: replicaEnd, onReplicaData: attempt.upstream.noteActivity)
   }
@@ -144,7 +125,7 @@ final class OpenRequest {
     cancel()
     guard let answer else {
       failed.upstream.suspect()
-      let isSafe = failed.connection == nil || request.isRepeatable
+      let isSafe = !failed.wasSent || request.isRepeatable
       guard isSafe, attemptCount < Self.maximumAttempts else { return fail(.replicaFailed) }
       pool.totals.retries += 1
       return dispatch()
@@ -162,22 +143,4 @@ final class OpenRequest {
     pool.totals.errors += 1
     client.refuse(refusal)
   }
-}
-
-/// Hands a replica's answer to its request.
-private final class AnswerReader: ChannelInboundHandler, RemovableChannelHandler {
-  typealias InboundIn = HTTPClientResponsePart
-
-  /// Nil once the answer is complete, or no longer wanted.
-  var request: OpenRequest?
-
-  init(for request: OpenRequest) { self.request = request }
-
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) { request?.receive(Self.unwrapInboundIn(data)) }
-
-  func channelReadComplete(context: ChannelHandlerContext) { request?.flush() }
-
-  func channelInactive(context: ChannelHandlerContext) { request?.replicaFailed() }
-
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { request?.replicaFailed() }
 }

@@ -3,9 +3,7 @@ import NIOHTTP1
 import Serving
 
 /// One readiness probe, from its connection to its result.
-final class ProbeRequest: ChannelInboundHandler, RemovableChannelHandler {
-  typealias InboundIn = HTTPClientResponsePart
-
+final class ProbeRequest: AnswerReader {
   enum Result {
     case passed
     /// The server has answered with another status.
@@ -18,7 +16,7 @@ final class ProbeRequest: ChannelInboundHandler, RemovableChannelHandler {
   private let isBrief: Bool
   /// Nil once the result is known.
   private var report: ((Result) -> Void)?
-  private var channel: (any Channel)?
+  private var attempt: Attempt?
   private var timeout: Scheduled<Void>?
   private var result = Result.silent
 
@@ -28,13 +26,11 @@ final class ProbeRequest: ChannelInboundHandler, RemovableChannelHandler {
     self.report = report
   }
 
-  func send(to upstream: Upstream, on loop: any EventLoop) {
-    timeout = loop.assumeIsolated().scheduleTask(in: .milliseconds(probe.timeoutMs)) { self.finish() }
-    upstream.connect(self) { [self] connection in
-      channel = connection?.channel
-      guard let channel, report != nil else { return finish() }
-      request.write(to: channel)
-    }
+  func send(to upstream: Upstream) {
+    timeout = upstream.loop.assumeIsolated().scheduleTask(in: .milliseconds(probe.timeoutMs)) { self.finish() }
+    let attempt = Attempt(request, at: upstream, for: self)
+    self.attempt = attempt
+    attempt.start()
   }
 
   private var request: ForwardedRequest {
@@ -46,8 +42,8 @@ final class ProbeRequest: ChannelInboundHandler, RemovableChannelHandler {
     return ForwardedRequest(head, body: ByteBuffer(string: body))
   }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    switch Self.unwrapInboundIn(data) {
+  func receive(_ part: HTTPClientResponsePart) {
+    switch part {
     case .head(let head):
       let code = head.status.code
       let isGood = isBrief ? code < 500 || head.status == .notImplemented : (200..<300).contains(code)
@@ -58,14 +54,14 @@ final class ProbeRequest: ChannelInboundHandler, RemovableChannelHandler {
     }
   }
 
-  func channelInactive(context: ChannelHandlerContext) { finish() }
+  func flush() {}
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { finish() }
+  func replicaFailed() { finish() }
 
   private func finish() {
     let report = report.take()
     timeout.take()?.cancel()
-    channel.take()?.close(promise: nil)
+    attempt.take()?.cancel()
     report?(result)
   }
 }

@@ -1,6 +1,4 @@
 import NIOCore
-import NIOHTTP1
-import NIOPosix
 import Serving
 
 /// One replica behind the proxy: its health, and the requests that it is serving.
@@ -9,6 +7,7 @@ final class Upstream {
   private(set) var lastChosen = NIODeadline.distantPast
   private let pool: ReplicaPool
   private var requests: [ObjectIdentifier: OpenRequest] = [:]
+  private var idleConnections = IdleConnections()
   private var counts: Traffic.Share
   private var lastHeard = NIODeadline.distantPast
   private var hasPassed = false
@@ -21,6 +20,7 @@ final class Upstream {
     keepProbing()
   }
 
+  var loop: any EventLoop { pool.loop }
   var openCount: Int { requests.count }
   var isInRotation: Bool { counts.passesProbe && !route.isDraining }
 
@@ -34,13 +34,13 @@ final class Upstream {
 
   func begin(_ request: OpenRequest) {
     requests[ObjectIdentifier(request)] = request
-    lastChosen = pool.loop.now
+    lastChosen = loop.now
     counts.requests += 1
   }
 
   func end(_ request: OpenRequest) { requests[ObjectIdentifier(request)] = nil }
 
-  func noteActivity() { lastHeard = pool.loop.now }
+  func noteActivity() { lastHeard = loop.now }
 
   func note(latency: TimeAmount) {
     let milliseconds = latency.nanoseconds / 1_000_000
@@ -54,29 +54,19 @@ final class Upstream {
     isRemoved = true
     suspect()
     abortRequests()
+    idleConnections.closeAll()
   }
 
   private func abortRequests() { for request in requests.values { request.replicaFailed() } }
 
   // MARK: Connections
 
-  /// Opens a connection for one request, whose answer goes to a handler.
-  func connect(
-    _ handler: any RemovableChannelHandler, then use: @escaping ((channel: any Channel, codec: HTTPCodec)?) -> Void
-  ) {
-    let connecting = ClientBootstrap(group: pool.loop).connect(unixDomainSocketPath: route.socket)
-    connecting.assumeIsolated().whenComplete { result in
-      guard case .success(let channel) = result else { return use(nil) }
-      let encoder = HTTPRequestEncoder()
-      let decoder = ByteToMessageHandler(HTTPResponseDecoder(leftOverBytesStrategy: .forwardBytes))
-      do {
-        try channel.pipeline.syncOperations.addHandlers([encoder, decoder, handler])
-        use((channel, HTTPCodec(encoder: encoder, decoder: decoder)))
-      } catch {
-        channel.close(promise: nil)
-        use(nil)
-      }
-    }
+  func takeIdleConnection() -> ReplicaConnection? { idleConnections.take() }
+
+  func keep(_ connection: ReplicaConnection) {
+    guard !isRemoved else { return connection.close() }
+    connection.setReading(true)
+    idleConnections.add(connection, now: loop.now)
   }
 
   // MARK: Probing
@@ -85,11 +75,12 @@ final class Upstream {
   func probe(then report: @escaping (ProbeRequest.Result) -> Void) {
     // A probe with a body makes the server work, which is too much to ask every second.
     let isBrief = hasPassed && route.probe.body != nil
-    ProbeRequest(route.probe, isBrief: isBrief, report: report).send(to: self, on: pool.loop)
+    ProbeRequest(route.probe, isBrief: isBrief, report: report).send(to: self)
   }
 
   private func keepProbing() {
     guard !isRemoved else { return }
+    idleConnections.closeUnused(now: loop.now)
     probe { [self] result in
       guard !isRemoved else { return }
       counts.passesProbe = result == .passed
@@ -99,8 +90,8 @@ final class Upstream {
         pool.resumeWaiting()
       }
       // A server that is only too busy for the probe still sends its answers.
-      if pool.loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs) { abortRequests() }
-      pool.loop.assumeIsolated().scheduleTask(in: pool.limits.probePause) { self.keepProbing() }
+      if loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs) { abortRequests() }
+      loop.assumeIsolated().scheduleTask(in: pool.limits.probePause) { self.keepProbing() }
     }
   }
 }
