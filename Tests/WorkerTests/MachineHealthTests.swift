@@ -152,4 +152,19 @@ struct MachineHealthTests {
     #expect(machine(.owner(OwnerWishes(drainReason: "fans"))) == [.wipe("aaaaaaaa")])
     #expect(machine.status?.condition == .drained(reason: "fans"))
   }
+
+  @Test(
+    "a drain ends a lease that has asked for notice a minute later, also if the owner resumes",
+    arguments: [true, false])
+  func drainNotice(resumes: Bool) throws {
+    var lease = Self.lease()
+    lease.setup.environment = [DrainNotice.variable: "1"]
+    var machine = try TestMachine.running(lease)
+    let drained = OwnerWishes(drainReason: "fans")
+    #expect(machine(.owner(drained)) == [.announceDrain("aaaaaaaa")])
+    #expect(machine.status?.condition == .drained(reason: "fans"))
+    #expect(machine(.owner(resumes ? OwnerWishes() : drained), after: DrainNotice.milliseconds - 1).isEmpty)
+    #expect(machine(.timer).isEmpty)
+    #expect(machine(.timer, after: 1) == [.wipe("aaaaaaaa")])
+  }
 }

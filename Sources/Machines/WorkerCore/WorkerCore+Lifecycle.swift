@@ -118,6 +118,26 @@ extension WorkerCore {
     }
   }
 
+  /// Ends a lease on a machine that is drained, after a notice if it runs and has asked for one.
+  mutating func drain(_ entry: Entry, as outcome: LeaseOutcome, now: Int64, into effects: inout [WorkerEffect]) {
+    let lease = entry.held.lease
+    let wantsNotice = lease.setup.environment?[DrainNotice.variable] != nil
+    guard wantsNotice, entry.phase == .running, lease.isPaused != true else {
+      return end(entry.held.id, as: outcome, now: now, into: &effects)
+    }
+    guard entry.drain == nil else { return }
+    leases[entry.held.id]?.drain = (now + DrainNotice.milliseconds, outcome)
+    effects.append(.announceDrain(entry.held.id))
+  }
+
+  /// A notice holds even if the owner has resumed since, because the renter has moved on.
+  mutating func stopDrained(now: Int64, into effects: inout [WorkerEffect]) {
+    for entry in sortedLeases(where: { $0.drain != nil && !$0.isOver }) {
+      guard let drain = entry.drain, now >= drain.endMs else { continue }
+      end(entry.held.id, as: drain.outcome, now: now, into: &effects)
+    }
+  }
+
   package mutating func end(_ id: String, as outcome: LeaseOutcome, now: Int64, into effects: inout [WorkerEffect]) {
     leases[id]?.phase = .wiping(outcome)
     guard var held = leases[id]?.held, let span = held.lease.fetchMs else { return effects.append(.wipe(id)) }

@@ -37,6 +37,8 @@ package struct WorkerCore: Sendable {
     var failedStarts = 0
     /// Since when one of its GPUs is missing; nil while all are there.
     var incompleteSince: Int64?
+    /// When and how it ends, once it has had its ``DrainNotice``.
+    var drain: (endMs: Int64, outcome: LeaseOutcome)?
   }
 
   /// How long a container waits before it starts again, in milliseconds. The wait doubles each time.
@@ -91,6 +93,7 @@ package struct WorkerCore: Sendable {
     case .timer:
       stopOverdue(now: now, into: &effects)
       stopIncomplete(now: now, into: &effects)
+      stopDrained(now: now, into: &effects)
       startWaiting(now: now, into: &effects)
     }
     startDueCheck(now: now, into: &effects)
@@ -127,7 +130,7 @@ package struct WorkerCore: Sendable {
   private mutating func follow(_ wishes: OwnerWishes, now: Int64, into effects: inout [WorkerEffect]) {
     machine.wishes = wishes
     guard let refusal = drainRefusal else { return }
-    for entry in sortedLeases where !entry.isOver { end(entry.held.id, as: refusal, now: now, into: &effects) }
+    for entry in sortedLeases where !entry.isOver { drain(entry, as: refusal, now: now, into: &effects) }
   }
 
   private var drainRefusal: LeaseOutcome? {

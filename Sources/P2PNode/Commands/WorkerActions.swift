@@ -77,7 +77,8 @@ extension WorkerCommand {
     case .check: try await check(hasOwnOptions: hasOwnOptions)
     case .status: try show(try control().summary())
     case .drain(let reason):
-      try confirm("The machine is drained; --resume puts it back into service.") { try $0.setDrainReason(reason) }
+      let outcome = "The machine is drained, and its leases end within a minute; --resume puts it back into service."
+      try confirm(outcome) { try $0.setDrainReason(reason) }
     case .resume: try confirm("The machine is in service.") { try $0.setDrainReason(nil) }
     case .maintenance(let start, let duration):
       let nowMs = CommandInterpreter.systemClock().milliseconds

@@ -128,6 +128,10 @@ public final class WorkerHost: Sendable {
         if let failure { self.log("lease \(held.id.prefix(8)) failed to start: \(failure)") }
         self.handle(failure.map { .startFailed(held, $0) } ?? .started(held))
       }
+    case .announceDrain(let lease):
+      do { try LeaseFolder(of: lease, in: settings.storage).put("", as: DrainNotice.file) } catch {
+        log("lease \(lease.prefix(8)) cannot be told of the drain: \(error)")
+      }
     case .close(let lease): wipe(lease, keepsWorkspace: true)
     case .wipe(let lease): wipe(lease, keepsWorkspace: false)
     case .check(let scope):

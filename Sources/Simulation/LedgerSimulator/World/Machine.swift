@@ -141,7 +141,7 @@ final class Machine {
       removeContainer(id)
     case .close(let id): removeContainer(id)
     case .check(let scope): after(500) { self.check(scope) }
-    case .answerOwner: break
+    case .announceDrain, .answerOwner: break
     }
   }
 
