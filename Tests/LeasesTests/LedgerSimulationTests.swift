@@ -12,7 +12,8 @@ struct LedgerSimulationTests {
       "POST notify/test", "POST leases/{id}/tunnel", "worker status",
     ],
     "decides only who may connect or give commands": [
-      "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "worker forgetNode",
+      "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "PUT tokens/{name}/budget",
+      "worker forgetNode",
     ],
     "reaches the cores only by ending leases": ["POST jobs/{id}/stop", "POST workspaces/{name}/stop"],
     "applies settings, which the moves change directly": [

@@ -17,6 +17,20 @@ public struct TokenRequest: Codable, Hashable, Sendable {
   }
 }
 
+/// A new budget for an API token: the body of `PUT /v1/tokens/{name}/budget`.
+public struct TokenBudgetRequest: Codable, Hashable, Sendable {
+  /// How much its bids may buy, including those that it has placed already.
+  public var spendMicros: Int64
+  /// In any span of this length; nil for its whole life.
+  public var periodMs: Int64?
+
+  /// A budget.
+  public init(spendMicros: Int64, periodMs: Int64?) {
+    self.spendMicros = spendMicros
+    self.periodMs = periodMs
+  }
+}
+
 /// An API token with a budget: the element of `GET /v1/tokens`.
 public struct TokenDocument: Codable, Hashable, Sendable {
   /// Its name, which its orders carry.
@@ -47,6 +61,9 @@ extension API {
   public static let tokens = APIRoute<NoBody, [TokenDocument]>(.get, "tokens", access: .token)
   /// Creates a token, and reveals its secret once.
   public static let createToken = APIRoute<TokenRequest, TokenDocument>(.post, "tokens", repetition: .atMostOnce)
+  /// Changes a token's budget.
+  public static let setTokenBudget = APIRoute<TokenBudgetRequest, TokenDocument>(
+    .put, "tokens/:name/budget", repetition: .restartable)
   /// Revokes a token.
   public static let revokeToken = APIRoute<NoBody, TokenDocument>(
     .post, "tokens/:name/revoke", repetition: .restartable)

@@ -62,12 +62,8 @@ final class TokenBook: TokenAuthority {
     guard name.wholeMatch(of: /[a-z0-9-]{1,32}/) != nil else {
       throw .badRequest("name is \"\(name.excerpt)\"; allowed: 1 to 32 lowercase letters, digits and hyphens")
     }
-    for (field, value) in [
-      ("spend_micros", request.spendMicros), ("period_ms", request.periodMs ?? 1), ("life_ms", request.lifeMs ?? 1),
-    ]
-    where !(1...100_000_000_000_000).contains(value) {
-      throw .badRequest("\(field) is \(value); allowed: 1 to 10^14")
-    }
+    try Self.checkBudget(micros: request.spendMicros, periodMs: request.periodMs)
+    try Self.checkRange(of: "life_ms", request.lifeMs)
     for id in request.gpuClasses ?? [] where runtime.genesis.gpuClass(named: id) == nil {
       throw .badRequest("GPU class is \"\(id.excerpt)\"; allowed: a class that `classes` lists")
     }
@@ -86,15 +82,41 @@ final class TokenBook: TokenAuthority {
     return rules
   }
 
-  func revoke(_ name: String) async throws(Problem) -> TokenDocument {
-    guard var known = await documents().first(where: { $0.name == name }) else {
-      throw .notFound("there is no token \"\(name.excerpt)\"")
+  private static func checkBudget(micros: Int64, periodMs: Int64?) throws(Problem) {
+    try checkRange(of: "spend_micros", micros)
+    try checkRange(of: "period_ms", periodMs)
+  }
+
+  private static func checkRange(of field: String, _ value: Int64?) throws(Problem) {
+    guard let value, !(1...100_000_000_000_000).contains(value) else { return }
+    throw .badRequest("\(field) is \(value); allowed: 1 to 10^14")
+  }
+
+  func setBudget(of name: String, to budget: TokenBudgetRequest) async throws(Problem) -> TokenDocument {
+    try Self.checkBudget(micros: budget.spendMicros, periodMs: budget.periodMs)
+    try change { store in
+      guard var token = store.tokens[name] else { return }
+      token.rules.spendMicros = budget.spendMicros
+      token.rules.periodMs = budget.periodMs
+      try store.save(token)
     }
+    return try await document(of: name)
+  }
+
+  func revoke(_ name: String) async throws(Problem) -> TokenDocument {
+    var known = try await document(of: name)
     known.expiryMs = min(now, known.expiryMs ?? now)
     // Without the hash no clock that is set back brings it to life.
     try change { store in
       let revoked = TokenStore.Token(rules: known, hash: "", bids: store.tokens[name]?.bids ?? [])
       try store.save(revoked)
+    }
+    return known
+  }
+
+  private func document(of name: String) async throws(Problem) -> TokenDocument {
+    guard let known = await documents().first(where: { $0.name == name }) else {
+      throw .notFound("there is no token \"\(name.excerpt)\"")
     }
     return known
   }
@@ -232,6 +254,7 @@ extension TokenBook: NodeFeature {
   func addRoutes(to routes: inout Routes) {
     routes.add(API.tokens) { _ in await self.documents().filter { Caller.token == nil || Caller.token == $0.name } }
     routes.add(API.createToken) { try await self.create($0.body()) }
+    routes.add(API.setTokenBudget) { try await self.setBudget(of: $0.parameter("name"), to: $0.body()) }
     routes.add(API.revokeToken) { try await self.revoke($0.parameter("name")) }
   }
 }

@@ -3,7 +3,7 @@ import NodeAPI
 
 /// The API tokens and their bids, in memory and on disk. A change takes effect only once it is on disk.
 ///
-/// `tokens.json` has the tokens and is written when one is created or revoked. Their bids go to the ``TokenBidLog``.
+/// `tokens.json` has the tokens and is written when one is created, changed or revoked. Their bids go to the ``TokenBidLog``.
 struct TokenStore: Sendable {
   /// A token as `tokens.json` has it.
   struct Token: Codable, Sendable {
