@@ -222,7 +222,7 @@ let tools: [Target] = [
       "Store",
       "Transport", "Wire", "WorkerProtocol", "Workspaces",
     ],
-    path: "Benchmarks"),
+    path: "Benchmarks", exclude: ["Serving/token_streams.py"]),
 ]
 
 let tests: [Target] = [
@@ -301,7 +301,7 @@ let tests: [Target] = [
       "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "Standing", "WorkerProtocol",
     ]),
   .testTarget(
-    name: "ServingTests", dependencies: ["Jobs", "Market", "NIOCore", "NIOPosix", "ServiceProxy", "Serving"]),
+    name: "ServingTests", dependencies: ["Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "ServiceProxy", "Serving"]),
   .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
   .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
   .testTarget(
@@ -476,7 +476,7 @@ if part == "fuzz" {
 for target in package.targets where target.name == "Benchmarks" {
   if part == "core" {
     // Without the node's rows, which need the network libraries.
-    target.exclude = ["Node", "Streams"]
+    target.exclude = ["Node", "Serving", "Streams"]
     target.dependencies.removeAll { dependency in
       guard case .byNameItem(let name, _) = dependency else { return true }
       return ["Accounts", "NodeClient", "NodeProcesses", "Programs", "Store", "Transport"].contains(name)

@@ -26,8 +26,8 @@ struct Options: Sendable {
   static let help = """
     usage: make bench ARGS="OPTIONS"
 
-      --only NAME,...   measure these sections (book, replay, verify, node, streams) or workloads (book/rectangle) and
-                        nothing else; without it: book, node, streams
+      --only NAME,...   measure these sections (book, replay, verify, node, streams, serve) or workloads (book/rectangle)
+                        and nothing else; without it: book, node, streams, serve
       --replay          the same as --only replay: the real offers and a week of the real demand
       --runs N          run each workload N times, in turn with the others; 1 to 100, 5 without it
       --quick           small workloads, to see that everything works: its numbers say nothing
@@ -91,7 +91,7 @@ struct Selection: Hashable, Sendable {
   static let known: [(section: String, workloads: [String])] = [
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
     ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
-    ("streams", []),
+    ("streams", []), ("serve", []),
   ]
 
   /// The names that can be selected, for an error.
@@ -102,7 +102,7 @@ struct Selection: Hashable, Sendable {
   private let names: [String]
 
   /// What is measured when nothing is selected.
-  init() { names = ["book", "node", "streams"] }
+  init() { names = ["book", "node", "streams", "serve"] }
 
   /// The names in `list`, which commas separate.
   init(_ list: String) throws(OptionsError) {

@@ -202,4 +202,9 @@ final class Subject {
     process?.send(SIGKILL)
     _ = await process?.waitForExit(atMost: .seconds(10))
   }
+
+  /// Replaces its settings for the next start.
+  func configure(_ settings: String) throws {
+    try (settings + "\n").write(toFile: directory + "/config.yaml", atomically: true, encoding: .utf8)
+  }
 }

@@ -20,4 +20,11 @@ enum Memory {
     let words = try String(contentsOfFile: "/proc/\(process)/statm", encoding: .utf8).split(separator: " ")
     return (words.count > 1 ? Int(words[1]) ?? 0 : 0) * sysconf(Int32(_SC_PAGESIZE))
   }
+
+  /// The most bytes of a process that have been resident at once.
+  static func peakResidentBytes(of process: String) throws -> Int {
+    let status = try String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
+    let kibibytes = status.firstMatch(of: /VmHWM:\s*([0-9]+)/).flatMap { Int($0.1) }
+    return (kibibytes ?? 0) * 1024
+  }
 }

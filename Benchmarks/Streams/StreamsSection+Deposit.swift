@@ -17,7 +17,7 @@ extension StreamsSection {
     let friends = try (1...options.runs).map { try laboratory.subject("friend\($0)") }
     let credit =
       "credit: {stranger: 0, nodes: [\(friends.map { "'\($0.identity.nodeID.hex)'" }.joined(separator: ", "))]}"
-    try configure(provider, "worker: \(worker.socket)\n\(credit)\n" + chain.settings("payout: '\(Self.payout)'"))
+    try provider.configure("worker: \(worker.socket)\n\(credit)\n" + chain.settings("payout: '\(Self.payout)'"))
     try await provider.stop()
     let address = try await provider.start()
     try await fund(provider, on: chain)
@@ -25,7 +25,7 @@ extension StreamsSection {
     var withDeposit = Series()
     var onCredit = Series()
     for (stranger, friend) in zip(strangers, friends) {
-      try configure(stranger, chain.settings())
+      try stranger.configure(chain.settings())
       try await stranger.start(peers: [address])
       try await fund(stranger, on: chain)
       withDeposit.append(try await timeFirstPurchase(by: stranger, from: provider, worker))

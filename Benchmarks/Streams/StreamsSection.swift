@@ -14,26 +14,13 @@ struct StreamsSection: Section {
   }
 
   nonisolated func measure(progress: Progress) async throws -> [Row] {
-    if let obstacle = WorkerProcess.obstacle {
-      progress("\(name): left out, since no containers can run: \(obstacle)")
-      return []
-    }
-    let image = try await WorkerProcess.makeImage()
-    let laboratory = try Laboratory(binary: options.nodeProgram, seed: options.seed) { progress("\(name): \($0)") }
     // With the only GPU a lease has all cores.
-    let worker = try WorkerProcess(
-      executable: options.nodeProgram, directory: laboratory.path(""), image: image, gpus: WorkerProcess.standIns(1))
-    let rows: Result<[Row], any Error>
-    do { rows = .success(try await measure(worker, in: laboratory)) } catch { rows = .failure(error) }
-    if let problem = await worker.stop() { progress(problem) }
-    await laboratory.close()
-    return try rows.get()
+    try await measureWithWorker(gpus: 1, options, progress: progress) { try await measure($0, in: $1) }
   }
 
   private func measure(_ worker: WorkerProcess, in laboratory: Laboratory) async throws -> [Row] {
-    try await worker.start()
     let (provider, renter) = (try laboratory.subject("provider"), try laboratory.subject("renter"))
-    try configure(provider, "worker: \(worker.socket)")
+    try provider.configure("worker: \(worker.socket)")
     try await renter.start(peers: [try await provider.start()])
     var (nodes, direct, launches) = (Times(), Times(), Series())
     for run in 1...options.runs {
@@ -74,11 +61,11 @@ struct StreamsSection: Section {
     _ provider: Subject, _ renter: Subject, _ worker: WorkerProcess, in laboratory: Laboratory
   ) async throws -> Times {
     let relay = try laboratory.subject("relay")
-    try configure(relay, "relay: {mbit_per_second: 1000000, gb_per_month: 1000000}")
+    try relay.configure("relay: {mbit_per_second: 1000000, gb_per_month: 1000000}")
     let address = try await relay.start()
     let hidden = "advertise: 127.0.0.2"
-    try configure(provider, "worker: \(worker.socket)\n\(hidden)")
-    try configure(renter, hidden)
+    try provider.configure("worker: \(worker.socket)\n\(hidden)")
+    try renter.configure(hidden)
     for node in [provider, renter] { try await node.stop() }
     for node in [provider, renter] { try await node.start(peers: [address]) }
     var times = Times()
@@ -95,10 +82,6 @@ struct StreamsSection: Section {
       try await waitForEnd(of: lease, provider, worker)
     }
     return times
-  }
-
-  func configure(_ node: Subject, _ settings: String) throws {
-    try (settings + "\n").write(toFile: node.directory + "/config.yaml", atomically: true, encoding: .utf8)
   }
 
   /// The milliseconds from `launch` to the first line of its task.

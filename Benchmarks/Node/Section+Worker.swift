@@ -1,0 +1,28 @@
+import NodeProcesses
+
+extension Section {
+  /// Measures with a running worker that has stand-in GPUs. There are no rows where no containers can run.
+  nonisolated func measureWithWorker(
+    gpus: Int, _ options: Options, progress: Progress, _ body: (WorkerProcess, Laboratory) async throws -> [Row]
+  ) async throws -> [Row] {
+    let name = name
+    if let obstacle = WorkerProcess.obstacle {
+      progress("\(name): left out, since no containers can run: \(obstacle)")
+      return []
+    }
+    let image = try await WorkerProcess.makeImage()
+    let laboratory = try Laboratory(binary: options.nodeProgram, seed: options.seed) { progress("\(name): \($0)") }
+    let worker = try WorkerProcess(
+      executable: options.nodeProgram, directory: laboratory.path(""), image: image, gpus: WorkerProcess.standIns(gpus))
+    let rows: Result<[Row], any Error>
+    do {
+      try await worker.start()
+      rows = .success(try await body(worker, laboratory))
+    } catch {
+      rows = .failure(error)
+    }
+    if let problem = await worker.stop() { progress(problem) }
+    await laboratory.close()
+    return try rows.get()
+  }
+}
