@@ -20,6 +20,8 @@ struct TunnelPortsTests {
     #expect(ports.warning(aboutServing: 18809) == nil)
     #expect(ports.sshArgument(local: 18810, remote: 80) == "-L127.0.0.1:18810:127.0.0.1:80")
     #expect(ports.warning(aboutServing: 18810)?.contains("18800 to 18809") == true)
+    #expect(ports.warning(aboutListeningAt: ServiceAddress(host: "0.0.0.0", port: 18809)) == nil)
+    #expect(ports.warning(aboutListeningAt: ServiceAddress(host: "127.0.0.1", port: 18809)) != nil)
   }
 
   @Test("anything but a range of ports is refused", arguments: ["8888", "9-8", "0-9", "1-65536", "1-2-3", "all"])

@@ -54,6 +54,12 @@ extension ContainerTests {
           #expect(again.exit == .status(0) && again.error.contains("has not changed"), "\(again)")
           #expect(try await status().replicas.map(\.job) == jobs)
 
+          #expect(try await serve(version: "one", "--at-most", "300/day").error.contains("chat budget 300/day"))
+          _ = try await renter.command("service", "chat", "budget", "300/day")
+          let token = try #require(try await renter.client.call(API.tokens).first)
+          #expect(token.spendMicros == 300_000_000 && token.leftMicros < token.spendMicros)
+          #expect(try await status().budgetMicros == token.spendMicros)
+
           killRunner(of: renter)
           project.killRunners()
           try await renter.kill()

@@ -35,6 +35,16 @@ struct FleetTests {
     #expect(service.fleet.replicas.map(\.phase) == [.unresponsive, .ready] && service.launchCount == 3)
   }
 
+  @Test("a replica whose job is stopped, or whose machine is drained, finishes its requests and is replaced")
+  func dismissal() {
+    var service = running()
+    let dismissed = service.ready[0].job
+    service.machines[dismissed]?.isDismissed = true
+    service.machines[dismissed]?.openRequests = 1
+    service.run(minutes: 3)
+    #expect(service.fleet.replicas.map(\.phase) == [.draining, .ready, .ready])
+  }
+
   @Test("an update replaces one replica at a time, and never has fewer ready")
   func update() {
     var service = running()
@@ -105,7 +115,8 @@ struct FleetTests {
       switch Int.random(in: 0..<24, using: &random) {
       case 0, 1: service.machines[victim]?.frozenMs = time
       case 2, 3, 4: service.machines[victim]?.canExtend = false
-      case 5: service.update(to: [.works, .exits, .hangs].randomElement(using: &random) ?? .works)
+      case 5: service.machines[victim]?.isDismissed = true
+      case 6: service.update(to: [.works, .exits, .hangs].randomElement(using: &random) ?? .works)
       default: break
       }
       let fewest = service.run(minutes: 60)

@@ -11,6 +11,7 @@ struct SimulatedService {
     var endMs: Int64
     var canExtend = true
     var isPaused = false
+    var isDismissed = false
     var frozenMs: Int64?
     var openRequests = 0
   }
@@ -106,6 +107,7 @@ struct SimulatedService {
     seen.isExpiring = machine.endMs - time < Self.stepMs / 2 - Self.minute
     seen.drainMs = machine.endMs - Self.minute
     seen.isPaused = machine.isPaused
+    seen.isDismissed = machine.isDismissed
     seen.openRequests = machine.openRequests
     seen.passesProbe = isLoaded && servers[machine.version] == .works && machine.frozenMs == nil && !machine.isPaused
     let isGivenUp = machine.frozenMs.map { time - $0 > Self.minute } ?? false

@@ -6,7 +6,17 @@ extension Job.Machine {
   private var allLeases: [LeaseDocument] { members.flatMap(\.leases) }
 
   /// What the job is charged for it. Jobs that have had the same lease one after the other split its bill.
-  var costMicros: Int64 {
+  var costMicros: Int64 { (formerLeasesMicros ?? 0) + listedLeasesMicros }
+
+  /// Replaces a lease that is over with its cost. The first one stays, since it has the machine's name and terms.
+  package mutating func forget(_ lease: LeaseDocument) {
+    update(lease)
+    guard let index = leases.dropFirst().firstIndex(where: { $0.id == lease.id }) else { return }
+    let forgotten = leases.remove(at: index)
+    formerLeasesMicros = (formerLeasesMicros ?? 0) + cost(of: forgotten)
+  }
+
+  private var listedLeasesMicros: Int64 {
     let isStatedByLedger = allLeases.allSatisfy { $0.costMicros != nil }
     guard isStatedByLedger, inheritance == nil || inheritance?.paidMicros != nil else { return estimatedMicros }
     let inheritedCount = inheritance?.leaseCount ?? 0

@@ -40,6 +40,12 @@ extension Job {
     package var plannedMs: Int64?
     /// Whether the provider's profile stated a disk that is large enough. The ready check holds it to that.
     package var hasStatedDisk: Bool?
+    /// When the job learned that the provider is draining it.
+    package var drainNoticeMs: Int64?
+    /// What the renter's wallet could still pay for it at the last purchase; nil if no wallet pays.
+    package var walletMicros: Int64?
+    /// What the leases have cost that it no longer lists.
+    var formerLeasesMicros: Int64?
     /// When it was left.
     package var leftMs: Int64?
     /// What was wrong with it. The time after it was left is not owed then.
@@ -145,7 +151,8 @@ extension Job {
       let keepsContainer = inherited.image == machine.resources.image && machine.restarts == nil
       return keepsContainer ? inherited.mark : attempt(on: machine)
     }
-    return machine.resources.image == nil && task.machineCount == 1 ? nil : attempt(on: machine)
+    let needsSetup = machine.resources.image != nil || task.machineCount > 1 || replica != nil
+    return needsSetup ? attempt(on: machine) : nil
   }
 
   /// The name of the last machine's group. Each purchase is a group of its own, since a group fails as a whole.

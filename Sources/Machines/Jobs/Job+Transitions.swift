@@ -20,6 +20,7 @@ extension Job {
   /// The machine that the job has if it buys a plan's step.
   package func newMachine(for step: PurchasePlan) -> Machine {
     var machine = Machine(resources: task.resources[step.terms.choice], stepMs: step.terms.durationMs)
+    machine.walletMicros = step.walletMicros
     machine.hasStatedDisk = step.quote.machine?.diskMib != nil
     if runsUnattended(on: step.quote) { machine.plannedMs = plannedMs(on: step) }
     return machine

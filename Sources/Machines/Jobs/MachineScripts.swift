@@ -1,4 +1,5 @@
 import Market
+import WorkerProtocol
 
 /// The commands by which a job's runner prepares, starts, follows and stops a task over ssh.
 package struct MachineScripts: Sendable {
@@ -61,6 +62,7 @@ package struct MachineScripts: Sendable {
       "writable=$(yes_if test -w \(workspace))" \\
       "marked=$(yes_if test "$\(TaskPlaces.markVariable)" = \((mark ?? "").shellWord))" \\
       "notice=$(yes_if test -f /run/p2pnode/lease/notice)" \\
+      "draining=$(yes_if test -f /run/p2pnode/lease/\(DrainNotice.file))" \\
       "rsync=$(PATH=\(TaskPlaces.tools):$PATH; yes_if command -v rsync)" \\
       "files=$(yes_if ls -d \(workspace)/.job-\(jobID)*)"
     if [ -f "$log" ]; then
@@ -70,6 +72,11 @@ package struct MachineScripts: Sendable {
     fi
     true
     """
+  }
+
+  /// Frees the disk space of the log's first bytes, where the image and the file system allow that. Offsets stay valid.
+  package func discardLog(before offset: Int) -> String {
+    "PATH=$PATH:/usr/bin:/bin; fallocate --punch-hole --length \(offset) \(control)/log 2> /dev/null || true"
   }
 
   /// The machine's clock may differ from the renter's, so the deadline is sent as a span.

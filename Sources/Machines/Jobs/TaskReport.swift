@@ -63,6 +63,9 @@ package struct TaskReport: Equatable, Sendable {
   /// Whether the lease's disk has no room left.
   package var isDiskFull: Bool { number("free").map { $0 < Self.fullDiskKiB } ?? false }
 
+  /// Whether the provider has given notice that it is about to end the lease.
+  package var isDraining: Bool { has("draining") }
+
   /// The process that supervises the task, while it runs.
   package var process: Int32? { number("alive").map(Int32.init(clamping:)) }
 

@@ -37,6 +37,9 @@ extension PurchasePlan {
     return coverMicros - (deposit.maximumMicros ?? 0) + (deposit.availableMicros ?? 0)
   }
 
+  /// What the renter's wallet has available for this provider; nil if no wallet would pay.
+  package var walletMicros: Int64? { quote.isPaidByWallet ? quote.deposit?.availableMicros : nil }
+
   private var providerName: String { IdentifierPrefix.short(terms.provider) }
 
   private var admission: AdmissionDocument {

@@ -27,11 +27,12 @@ package struct Fleet: Codable, Hashable, Sendable {
     package let job: String
   }
 
+  /// How long a replica may take to finish its requests.
+  package static let longestDrainMs: Int64 = 600_000
   /// After so long without an answer, a replica is replaced.
   private static let replacementMs: Int64 = 20_000
   /// It is stopped later than its job gives up a silent machine, because the job also reports the provider.
   private static let abandonmentMs: Int64 = 90_000
-  private static let longestDrainMs: Int64 = 600_000
   private static let stableMs: Int64 = 600_000
   /// So many machines may fail before a version has ever been ready.
   private static let mostFalseStarts = 3
@@ -114,6 +115,7 @@ package struct Fleet: Codable, Hashable, Sendable {
       if !replica.isRetired { noteFailure(of: replica, ending, now: now) }
       return
     }
+    if seen.isDismissed, !replica.isRetired { return retire(index, now: now) }
     switch replica.phase {
     case .waiting:
       if seen.hasMachine { replicas[index].enter(.starting, now: now) }

@@ -23,6 +23,8 @@ package struct Replica: Codable, Hashable, Sendable {
     package var isPaused = false
     /// Whether its next step should have been bought by now.
     package var isExpiring = false
+    /// Whether the owner has stopped its job, or the provider is draining its machine.
+    package var isDismissed = false
     /// When it has to stop taking requests, unless more time is bought.
     package var drainMs = Int64.max
     package var hourlyMicros: Int64 = 0
@@ -72,8 +74,9 @@ extension Replica.Observation {
   private static let longestDrainLeadMs: Int64 = 60_000
 
   /// What a job says about its replica.
-  package init(_ job: Job, now: Int64) {
+  package init(_ job: Job, isToStop: Bool, now: Int64) {
     self.init()
+    isDismissed = isToStop || job.machines.last?.drainNoticeMs != nil
     let machine = job.machines.last.flatMap { $0.leases.isEmpty ? nil : $0 }
     if job.state.isOver { ending = machine == nil ? .market : job.status == nil ? .machine : .task }
     guard let machine else { return }

@@ -35,7 +35,7 @@ package struct Service: Codable, Hashable, Sendable {
   package let name: String
   package let host: String
   package let port: Int
-  package let budget: ServiceBudget
+  package var budget: ServiceBudget
   package let currency: String
   /// The name of the API token under which the replicas buy. The node holds that token to the budget.
   package var token = ""

@@ -2,7 +2,8 @@ import Purchasing
 
 /// The most that a service may spend in any span of one length.
 package struct ServiceBudget: Codable, Hashable, Sendable {
-  private static let noticeMs: Int64 = 2 * 3_600_000
+  /// How long before the money runs out the owner is warned.
+  static let noticeMs: Int64 = 2 * 3_600_000
   private static let yearMs: Int64 = 365 * 86_400_000
 
   package let micros: Int64

@@ -51,13 +51,22 @@ struct RunCommand: AsyncParsableCommand {
       for problem in ServiceFolder.resumeAll(in: directory) {
         log.write(.warning, "a service cannot continue", ["why": "\(problem)"])
       }
-      let jobSupervision = Task { try await JobFolder.restartKilledRunners(in: directory) }
-      defer { jobSupervision.cancel() }
+      let supervision = Task { try await Self.restartKilledRunners(in: directory) }
+      defer { supervision.cancel() }
       try await NodeHost(options: options, log: log, instruments: instruments).run()
       log.flush()
     } catch {
       report(error, to: log)
       throw ExitCode.failure
+    }
+  }
+
+  /// Without this, a job or a service whose runner was killed would wait until the user looks at it.
+  private static func restartKilledRunners(in directory: DataDirectory) async throws {
+    while true {
+      try await Task.sleep(for: .seconds(60))
+      // The node has logged these problems at its start, and `jobs` and `services` show them.
+      _ = JobFolder.resumeAll(in: directory) + ServiceFolder.resumeAll(in: directory)
     }
   }
 

@@ -29,7 +29,6 @@ extension JobFolder {
 
   /// How long a runner may take to stop a job, beyond the task's grace period.
   private static let stopSeconds = 45
-  private static let supervisionPause = Duration.seconds(60)
 
   /// The folder for the outputs of all jobs that are launched in one directory.
   static let results = "p2pnode-results"
@@ -134,15 +133,6 @@ extension JobFolder {
       }
     }
     return problems
-  }
-
-  /// Runs beside the node. Without a runner, a job's machine and the queue behind it would wait until the user looks.
-  static func restartKilledRunners(in directory: DataDirectory) async throws {
-    while true {
-      try await Task.sleep(for: supervisionPause)
-      // The node has logged these problems at its start, and `p2pnode jobs` shows them.
-      _ = resumeAll(in: directory) + ServiceFolder.resumeAll(in: directory)
-    }
   }
 
   func append(toLog bytes: some Sequence<UInt8>) throws { try FileHandle.append(bytes, toFile: file("log")) }

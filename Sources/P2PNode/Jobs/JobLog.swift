@@ -26,7 +26,10 @@ struct JobLog {
 
   /// - Returns: whether there was more.
   private mutating func showMore() throws -> Bool {
-    let bytes = try JobFolder.read(folder.file("log"), from: offset)
+    let path = folder.file("log")
+    // A replica's log is shortened from time to time.
+    offset = min(offset, Int(LocalFiles.status(path)?.bytes ?? 0))
+    let bytes = try JobFolder.read(path, from: offset)
     guard !bytes.isEmpty else { return false }
     offset += bytes.count
     try write((hasBar ? "\r\u{1B}[K" : "") + filter.text(of: bytes))

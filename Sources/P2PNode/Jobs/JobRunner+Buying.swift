@@ -108,6 +108,7 @@ extension JobRunner {
 
   private func buy(_ plan: PurchasePlan, slotMs: Int64) async throws -> Bool {
     guard let order = job.order(for: plan, on: machine, slotMs: slotMs) else { return false }
+    machine.walletMicros = plan.walletMicros
     return try await buy(order)
   }
 

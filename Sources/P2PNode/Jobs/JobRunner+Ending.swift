@@ -19,7 +19,7 @@ extension JobRunner {
     let (deadlineMs, isUnseen) = lease.waitForFiles(
       lastAnswerMs: observed.lastAnswerMs, patienceMs: job.task.patienceMs, now: try await now())
 
-    while !folder.isToStop {
+    while !isDueToStop() {
       do {
         let (phases, isAll) = try await look()
         guard isAll else { continue }
@@ -40,7 +40,7 @@ extension JobRunner {
         try await Task.sleep(for: .seconds(1))
       }
     }
-    guard !folder.isToStop else { return .stopped }
+    guard !isDueToStop() else { return .stopped }
     guard isUnseen else { return unfinished }
     return .failed("the provider no longer keeps the task's files, so its result is unknown. \(resumeAdvice)")
   }

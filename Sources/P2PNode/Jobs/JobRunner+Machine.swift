@@ -30,6 +30,7 @@ extension JobRunner {
       group.addTask { try await self.keepFetching() }
       group.addTask { try await self.keepExtending() }
       group.addTask { try await self.watchForStrayFiles() }
+      if job.replica != nil { group.addTask { try await self.keepHouse() } }
       defer { group.cancelAll() }
       return try await group.next() ?? .stopped
     }
@@ -77,7 +78,10 @@ extension JobRunner {
   /// Without the shared connection each command makes its own, and reports why that fails.
   private func keepConnected(to rank: Int) async throws {
     while true {
-      try? await shells[rank].connect()
+      let shell = shells[rank]
+      observed.connectedHosts[rank] = shell.host
+      try? await shell.connect()
+      observed.connectedHosts[rank] = nil
       try await Task.sleep(for: .milliseconds(500))
     }
   }
@@ -100,14 +104,15 @@ extension JobRunner {
     while true {
       try await Task.sleep(for: .seconds(1))
       try followWishes()
-      if job.state != .paused, observed.trouble == nil || !machine.hasRun { try await extend() }
+      let isLeaving = machine.drainNoticeMs != nil || folder.isToStop
+      if job.state != .paused, !isLeaving, observed.trouble == nil || !machine.hasRun { try await extend() }
     }
   }
 
   // MARK: The leases
 
   private func watchLeases() async throws -> MachineOutcome {
-    while !folder.isToStop {
+    while !isDueToStop() {
       let status = try await client.call(API.status)
       for rank in machine.members.indices {
         if let outcome = try await watchLease(of: rank, status) { return outcome }

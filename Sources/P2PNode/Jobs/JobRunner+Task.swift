@@ -21,7 +21,8 @@ extension JobRunner {
     return machine.members.enumerated().map { rank, member in
       // The node follows a lease into its extensions.
       let lease = member.lease(at: now - Self.leaseMemoryMs)?.id.prefix(16) ?? ""
-      return JobShell(folder: folder, job: job, machine: machine, rank: rank, host: LeaseDocument.hostPrefix + lease)
+      let host = observed.connectedHosts[rank] ?? LeaseDocument.hostPrefix + lease
+      return JobShell(folder: folder, job: job, machine: machine, rank: rank, host: host)
     }
   }
 
@@ -63,8 +64,8 @@ extension JobRunner {
     case .running:
       observed.trouble = nil
       if job.state != .running { try await noteRunning() }
-      // The look itself waits only while the log is silent.
-      try await Task.sleep(for: .milliseconds(isCertain ? 250 : 0))
+      // The look itself waits only while the log is silent, which a server's never is.
+      if isCertain { try await Task.sleep(for: job.replica == nil ? .milliseconds(250) : .seconds(2)) }
     case .restart:
       return try await restart(because: "the provider has restarted a machine")
     case .interrupted where isCertain:
@@ -112,6 +113,7 @@ extension JobRunner {
     let phase = report.phase(start: shell.machine.members[rank].start)
     guard offset == machine.members[rank].logBytes else { return (rank, phase, false) }
     if phase != .running, report.isDiskFull { machine.isDiskFull = true }
+    if report.isDraining { try noteDrainNotice() }
 
     let isFull = log.count >= MachineScripts.logBytes
     let (text, byteCount) =

@@ -29,6 +29,9 @@ actor JobRunner {
     var warnedBudgetMicros: Int64?
     var downloadInterval: Int64?
     var hasReportedStrayFiles = false
+    var stopRequestedMs: Int64?
+    /// By rank, the name under which the shared connection was opened. Commands find that connection by this name.
+    var connectedHosts: [Int: String] = [:]
   }
 
   let folder: JobFolder

@@ -34,6 +34,7 @@ struct JobShell: Sendable {
       variables.merge(login.environment) { $1 }
     }
     variables[TaskPlaces.markVariable] = mark
+    if job.replica != nil { variables[DrainNotice.variable] = "1" }
     setup.environment = variables
     setup.group = job.groupName
     return setup

@@ -37,4 +37,11 @@ struct TunnelPorts {
     return "Port \(local) will be reachable only inside this container. To reach it from outside, use "
       + "--serve LOCAL:REMOTE with a local port from \(published.lowerBound) to \(published.upperBound)."
   }
+
+  /// The same for a service's address.
+  func warning(aboutListeningAt address: ServiceAddress) -> String? {
+    guard let published, address.isLoopback || !published.contains(address.port) else { return nil }
+    return "The service will be reachable only inside this container. To reach it from outside, use "
+      + "--listen 0.0.0.0:PORT with a port from \(published.lowerBound) to \(published.upperBound)."
+  }
 }

@@ -74,14 +74,7 @@ struct ServeOptions: ParsableArguments {
     return options
   }
 
-  func budget() throws -> ServiceBudget? {
-    guard let atMost else { return nil }
-    let limit = try TokenRequest(limit: atMost, option: "--at-most")
-    guard let periodMs = limit.periodMs else {
-      throw JobError("--at-most", is: atMost, allowed: "an amount per hour, day, week or month, such as 50/day")
-    }
-    return ServiceBudget(micros: limit.spendMicros, periodMs: periodMs)
-  }
+  func budget() throws -> ServiceBudget? { try atMost.map { try ServiceBudget($0, option: "--at-most") } }
 
   func address() throws -> ServiceAddress? { try listen.map(ServiceAddress.init) }
 
@@ -152,6 +145,17 @@ struct ServeOptions: ParsableArguments {
       throw JobError("a range of replicas needs the load for each: add --qps, or target_qps_per_replica in the task")
     }
     return policy
+  }
+}
+
+extension ServiceBudget {
+  /// A budget as it is typed, such as `50/day`.
+  init(_ text: String, option: String) throws {
+    let limit = try TokenRequest(limit: text, option: option)
+    guard let periodMs = limit.periodMs else {
+      throw JobError(option, is: text, allowed: "an amount per hour, day, week or month, such as 50/day")
+    }
+    self.init(micros: limit.spendMicros, periodMs: periodMs)
   }
 }
 

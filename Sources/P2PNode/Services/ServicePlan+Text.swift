@@ -38,6 +38,7 @@ extension ServicePlan {
 
   private var warnings: [String] {
     var warnings = ["The providers can read your files and all requests, and can falsify answers."]
+    if let addressWarning { warnings.append(addressWarning) }
     if isUpdate {
       warnings.append("The old replicas' leases end early. Providers that do not bill by use charge them in full.")
     } else if machines.count < version.scaling.minimum {

@@ -22,6 +22,7 @@ struct ServicePlan {
   private let client: NodeClient
   /// Whether the replicas that run are kept, so that at most their number changes.
   private(set) var keepsReplicas = false
+  private(set) var addressWarning: String?
   /// The machines that replicas would get now, at most one from each provider, with round trips in milliseconds.
   private(set) var machines: [(plan: PurchasePlan, roundTripMs: Int64)] = []
 
@@ -42,7 +43,8 @@ struct ServicePlan {
     } else {
       let address = try options.address() ?? ServiceAddress()
       service = try await Self.newService(name, at: address, options, client)
-      // Stopping is the way to change the budget, and must neither lock out the clients nor open the service.
+      addressWarning = try TunnelPorts().warning(aboutListeningAt: address)
+      // Stopping is the way to change the address, and must neither lock out the clients nor open the service.
       let formerHash = folder.exists ? try folder.service().keyHash : nil
       let keptHash = try ServiceKey.stated()?.hash ?? formerHash
       newKey = keptHash == nil && !address.isLoopback ? .random() : nil
@@ -86,12 +88,16 @@ struct ServicePlan {
     let service = try folder.service()
     guard !folder.isToStop else { throw JobError("service \(service.name) is still stopping; try again in a moment") }
     let keepsAddress = try options.address().map { $0 == ServiceAddress(host: service.host, port: service.port) }
-    let keepsBudget = try options.budget().map { $0 == service.budget }
     let keepsKey = try ServiceKey.stated().map { $0.hash == service.keyHash }
-    guard ![keepsAddress, keepsBudget, keepsKey].contains(false) else {
+    guard keepsAddress != false, keepsKey != false else {
       throw JobError(
-        "service \(service.name) is running, and an update keeps its address, budget and key. Choose another --name, "
+        "service \(service.name) is running, and an update keeps its address and key. Choose another --name, "
           + "or first run: p2pnode service \(service.name) stop")
+    }
+    guard try options.budget() ?? service.budget == service.budget else {
+      throw JobError(
+        "service \(service.name) is running with another budget. Leave out --at-most, or first run: "
+          + "p2pnode service \(service.name) budget \(options.atMost ?? "")")
     }
     return service
   }

@@ -14,7 +14,7 @@ import Serving
 /// continues.
 struct ServiceRunner {
   private static let pause = Duration.milliseconds(500)
-  /// How often the counters are stored, and over how many of those spans the load is measured.
+  /// How often the counters are stored and the funds are read, and over how many of those spans the load is measured.
   private static let sampleMs: Int64 = 5000
   private static let sampleCount = 12
 
@@ -25,6 +25,7 @@ struct ServiceRunner {
   private var service: Service
   private var state: ServiceFolder.State
   private var proxy: ServiceProxy?
+  private var lastFunds: (timeMs: Int64, funds: ServiceFunds)?
   private var samples: [(timeMs: Int64, requests: Int)] = []
   /// The last note that was logged of each job.
   private var lastNotes: [String: String] = [:]
@@ -51,17 +52,18 @@ struct ServiceRunner {
       do { try await step() } catch {
         // The proxy must keep serving, whatever has failed here.
         state.fleet.excuseSilence(now: CommandInterpreter.systemClock().milliseconds)
-        try? report(error)
+        try? await report(error)
       }
       try await Task.sleep(for: Self.pause)
     }
   }
 
-  private mutating func report(_ error: any Error) throws {
-    guard state.warnings != ["\(error)"] else { return }
+  private mutating func report(_ error: any Error) async throws {
+    let former = state
     state.warnings = ["\(error)"]
-    try folder.log("\(error)")
-    try folder.stateFile.save(state)
+    state.traffic = try await proxy?.traffic() ?? Traffic()
+    if state != former { try folder.stateFile.save(state) }
+    if state.warnings != former.warnings { try folder.log("\(error)") }
   }
 
   private mutating func step() async throws {
@@ -69,19 +71,19 @@ struct ServiceRunner {
     let jobs = try state.fleet.replicas.map(job)
     if !folder.isToStop { try await listen() }
     try await proxy?.route(to: routes)
-    let token = try await owner.call(API.tokens).first { $0.name == service.token }
+    let funds = try await funds(for: jobs)
     let traffic = try await proxy?.traffic() ?? Traffic()
 
     var next = state
-    let situation = situation(of: jobs, traffic, leftMicros: token?.leftMicros ?? 0)
-    if token == nil || token?.expiryMs != nil, !folder.isToStop { next.failure = "its token has been revoked" }
+    let situation = situation(of: jobs, traffic, leftMicros: funds.leftMicros)
+    if funds.isRevoked, !folder.isToStop { next.failure = "its token has been revoked" }
     if folder.isToStop || next.failure != nil {
       next.fleet.windDown(service, in: situation)
     } else {
       next.fleet.step(service, in: situation, newJob: JobFolder.newID())
       if next.fleet.target(of: service) == nil { next.failure = "its server did not become ready" }
     }
-    let warnings = ServiceWarnings(service, next.fleet, jobs: jobs, in: situation)
+    let warnings = ServiceWarnings(service, next.fleet, jobs: jobs, credit: funds.credit, in: situation)
     next.warnings = folder.isToStop ? [] : warnings.all
     if sample(traffic, now: situation.timeMs) || next.fleet != state.fleet { next.traffic = traffic }
     try await measureRoundTrips(to: jobs, in: &next)
@@ -92,7 +94,15 @@ struct ServiceRunner {
     if state.failure != nil, !folder.isToStop { try folder.requestStop() }
     try stopRetiredJobs()
     try log(changesSince: former, jobs: jobs)
-    if folder.isToStop, state.fleet.replicas.isEmpty { try await finish(revoking: token) }
+    if folder.isToStop, state.fleet.replicas.isEmpty { try await finish(funds) }
+  }
+
+  private mutating func funds(for jobs: [Job]) async throws -> ServiceFunds {
+    let now = CommandInterpreter.systemClock().milliseconds
+    if let lastFunds, abs(now - lastFunds.timeMs) < Self.sampleMs { return lastFunds.funds }
+    let funds = try await ServiceFunds(of: service, jobs: jobs, asking: owner)
+    lastFunds = (now, funds)
+    return funds
   }
 
   // MARK: The proxy
@@ -135,7 +145,8 @@ struct ServiceRunner {
       situation.rate = Double(traffic.requests - first.requests) * 1000 / Double(now - first.timeMs)
     }
     for job in jobs {
-      var observation = Replica.Observation(job, now: now)
+      let isToStop = JobFolder(job.id, in: folder.directory).isToStop
+      var observation = Replica.Observation(job, isToStop: isToStop, now: now)
       observation.passesProbe = traffic.share(of: job.id).passesProbe
       observation.openRequests = traffic.share(of: job.id).openRequests
       situation.observations[job.id] = observation
@@ -178,8 +189,8 @@ struct ServiceRunner {
     next.roundTrips.merge(measured) { $1 }
   }
 
-  private func finish(revoking token: TokenDocument?) async throws {
-    if let token, token.expiryMs == nil { _ = try await owner.call(API.revokeToken, token.name) }
+  private func finish(_ funds: ServiceFunds) async throws {
+    if !funds.isRevoked { _ = try await owner.call(API.revokeToken, service.token) }
     try await proxy?.close()
     try folder.log(state.failure.map { "the service has failed: \($0)" } ?? "the service has stopped")
     try folder.markDone()

@@ -9,19 +9,21 @@ struct ServiceWarnings {
   private let service: Service
   private let fleet: Fleet
   private let jobs: [Job]
+  private let credit: CreditOutlook
   private let leftMicros: Int64
   private let now: Int64
 
-  init(_ service: Service, _ fleet: Fleet, jobs: [Job], in situation: Fleet.Situation) {
+  init(_ service: Service, _ fleet: Fleet, jobs: [Job], credit: CreditOutlook, in situation: Fleet.Situation) {
     self.service = service
     self.fleet = fleet
     self.jobs = jobs
+    self.credit = credit
     leftMicros = situation.leftMicros
     now = situation.timeMs
   }
 
   var all: [String] {
-    [outageWarning, shortageWarning, budgetWarning, rejectionWarning].compactMap { $0 } + pauseWarnings
+    [outageWarning, shortageWarning, budgetWarning, rejectionWarning].compactMap { $0 } + creditWarnings + pauseWarnings
   }
 
   /// A replica that has only missed a probe is not worth a warning.
@@ -38,16 +40,25 @@ struct ServiceWarnings {
     guard let target = fleet.target(of: service) else { return nil }
     let hourlyMicros = jobs.compactMap(\.machines.last?.hourlyMicros).reduce(0, +)
     let lacksReplicas = fleet.replicas.count { !$0.isRetired } < fleet.wantedCount
+    let remedy = "To raise it: p2pnode service \(service.name) budget AMOUNT/PERIOD"
     if lacksReplicas, leftMicros < Billing.micros(hourly: target.hourlyMicros, for: target.task.stepMs) {
-      return "The budget is used up. Replicas start again as earlier purchases leave its period."
+      return "The budget is used up. Replicas start again as earlier purchases leave its period. \(remedy)"
     }
     guard service.budget.runsOutSoon(leftMicros: leftMicros, hourlyMicros: hourlyMicros) else { return nil }
-    return "At the present cost, the budget runs out within two hours, and the replicas stop."
+    return "At the present cost, the budget runs out within two hours, and the replicas stop. \(remedy)"
   }
 
   private var rejectionWarning: String? {
     guard let rejection = fleet.rejections.last, rejection.version == service.versions.last?.number else { return nil }
     return "Version \(rejection.version) did not become ready. See why with: p2pnode job \(rejection.job) logs"
+  }
+
+  private var creditWarnings: [String] {
+    credit.providersRunningOut(for: jobs.filter { $0.state != .paused }).map { provider in
+      let name = IdentifierPrefix.short(provider)
+      return "Your credit with \(name) runs out in about two hours or less, and its replicas then pause. "
+        + "Fund a wallet, or run: p2pnode pay \(name)"
+    }
   }
 
   private var pauseWarnings: [String] {

@@ -74,7 +74,7 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   public var openRequests = 0
   /// All requests that it has got.
   public var requests = 0
-  /// What its machine costs an hour.
+  /// What its machine costs an hour; 0 once it is draining or stopping.
   public var hourlyMicros: Int64 = 0
   /// The last thing that happened to its job, in words.
   public var note = ""

@@ -1,0 +1,91 @@
+import ArgumentParser
+import Foundation
+import NodeAPI
+import NodeFiles
+import Serving
+
+/// `p2pnode services`.
+struct ServicesCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(commandName: "services", abstract: "List your services.")
+
+  @OptionGroup var data: DataOption
+  @Flag(help: "Print one JSON document.") var json = false
+
+  func perform() async throws {
+    let notResumed = ServiceFolder.resumeAll(in: data.directory)
+    let listing = ServicesDocument(in: data.directory)
+    for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
+      Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
+    }
+    let services = listing.services
+    let none = "No services yet. To start one, see: p2pnode serve --help"
+    try show(services, asJSON: json, services.isEmpty ? none : ServiceDocument.table(services))
+  }
+}
+
+/// `p2pnode service NAME`.
+struct ServiceCommand: ReportingCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "service", abstract: "Show a service's replicas or its log, change its budget, or stop it.",
+    discussion: """
+      budget takes an amount per period, such as 80/day. Earlier purchases count against it.
+
+      stop lets the open requests finish, and then ends the replicas' leases.
+
+      run is used internally: serve starts it to manage the service.
+
+      Example: p2pnode service chat logs
+      """)
+
+  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, budget, stop, run }
+
+  private static let shownLogBytes = 65_536
+  private static let stopPatience = Duration.seconds(90)
+
+  @OptionGroup var data: DataOption
+  @Argument(help: "The service's name.") var name: String
+  @Argument(help: "What to do.") var action = Action.show
+  @Argument(help: "The new budget.") var value: String?
+  @Flag(help: "Print the service as one JSON document.") var json = false
+
+  func validate() throws {
+    guard (action == .budget) != (value != nil) else { return }
+    throw ValidationError(value == nil ? "budget needs an amount, such as 80/day" : "only budget takes a value")
+  }
+
+  func perform() async throws {
+    guard let folder = ServiceFolder(name, in: data.directory), folder.exists else {
+      throw JobError("the service", is: name, allowed: "one that `p2pnode services` lists")
+    }
+    switch action {
+    case .run: return try await ServiceRunner.run(folder)
+    case .logs:
+      let log = try JobFolder.read(folder.file("log"), from: -Self.shownLogBytes, count: Self.shownLogBytes)
+      return try FileHandle.standardOutput.write(contentsOf: log)
+    case .show: try folder.resume()
+    case .budget: try await changeBudget(of: folder)
+    case .stop: try await stop(folder)
+    }
+    let status = try ServiceDocument(folder)
+    try show(status, asJSON: json, status.text)
+  }
+
+  private func changeBudget(of folder: ServiceFolder) async throws {
+    let client = try data.tokenClient()
+    guard !folder.isToStop else { throw JobError("service \(name) is not running") }
+    let budget = try ServiceBudget(value ?? "", option: "the budget")
+    let request = TokenBudgetRequest(spendMicros: budget.micros, periodMs: budget.periodMs)
+    _ = try await client.call(API.setTokenBudget, folder.service().token, body: request)
+    var service = try folder.service()
+    service.budget = budget
+    try folder.record.save(service)
+  }
+
+  private func stop(_ folder: ServiceFolder) async throws {
+    guard !folder.isDone else { return try folder.dismissFailure() }
+    try folder.requestStop()
+    try folder.resume()
+    let deadline = ContinuousClock.now + Self.stopPatience
+    while !folder.isDone, ContinuousClock.now < deadline { try await Task.sleep(for: .milliseconds(200)) }
+  }
+}
