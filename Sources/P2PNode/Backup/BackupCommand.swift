@@ -11,8 +11,8 @@ struct BackupCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup", abstract: "Save a copy of your node, even while it runs.",
     discussion: """
-      The archive contains your encrypted key and your ssh key, so keep it private. To restore it, stop the node and \
-      unpack the archive into an empty directory:
+      The archive contains your encrypted key and your ssh key, so keep it private. It leaves out your workspaces. \
+      To restore it, stop the node and unpack the archive into an empty directory:
         mkdir DIR && tar -xf FILE -C DIR
       """)
 

@@ -159,7 +159,8 @@ struct CommandInterpreter: Sendable {
     let leases = (try? await client.leases()) ?? []
     let orders = (try? await client.call(API.orders)) ?? []
     let workspaces = (try? await client.call(API.workspaces)) ?? []
-    let dependent = DocumentText.leftBehind(orders: [], leases: leases, workspaces: workspaces)
+    let services = (try? await client.call(API.services).services) ?? []
+    let dependent = DocumentText.leftBehind(orders: [], leases: leases, workspaces: workspaces, services: services)
     // The question already mentions what depends on the node.
     let left = DocumentText.leftBehind(orders: orders, leases: []) + (question == nil ? dependent : [])
     if let question, !dependent.isEmpty, await !question(dependent.joined(separator: "\n") + " Stop the node anyway?") {

@@ -83,9 +83,10 @@ extension DocumentText {
   }
 
   /// What a node that has stopped leaves on offer, sold and rented, a line each.
-  public static func leftBehind(orders: [OrderDocument], leases: [LeaseDocument], workspaces: [WorkspaceDocument] = [])
-    -> [String]
-  {
+  public static func leftBehind(
+    orders: [OrderDocument], leases: [LeaseDocument], workspaces: [WorkspaceDocument] = [],
+    services: [ServiceDocument] = []
+  ) -> [String] {
     func open(_ side: OrderDocument.Side) -> Int { orders.count { $0.side == side && $0.state == .open } }
     let running = leases.filter { !$0.isOver }
     return [
@@ -103,6 +104,10 @@ extension DocumentText {
       (
         workspaces.count { $0.state != .stopped }, "workspace",
         "on a machine, and will not be saved while your node is off. Start it again before the provider deletes the files."
+      ),
+      (
+        services.count { !$0.replicas.isEmpty }, "service",
+        "running, and cannot answer requests while your node is off."
       ),
     ].filter { $0.0 > 0 }.map { "\(counted($0, $1)) \($0 == 1 ? "is" : "are") \($2)" }
   }
