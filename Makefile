@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-release \
-  test-docker test-lightning test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+  test-docker test-lightning test-soak test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 # One debug build serves every task. The targets that decide are optimized in it (see Package.swift).
 export P2PNODE_OPTIMIZE = 1
@@ -21,6 +21,7 @@ help:
 	@echo 'make test-release  Try the package in a virtual machine. Needs root.'
 	@echo 'make test-docker   Rent through compose.yaml, as from a laptop. Needs root.'
 	@echo 'make test-lightning  Rent with real Electrum wallets on regtest. Needs root.'
+	@echo 'make test-soak     Serve a real model for half an hour while providers fail. Needs root.'
 	@echo
 	@echo 'make simulate      Run simulated networks of real nodes.'
 	@echo 'make explore       Check every reachable state of small markets.'
@@ -100,6 +101,13 @@ test-lightning: build-tests
 	@scripts/prepare-containers .build/debug/p2pnode
 	@P2PNODE_ELECTRUM=$$PWD/.build-lightning unshare --net \
 	  sh -c 'ip link set lo up && scripts/test --filter LightningRentalTests'
+
+# ARGS is the number of minutes.
+test-soak:
+	@scripts/setup --testnet
+	@Tests/Soak/install .build-soak
+	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
+	  .build-soak/python/bin/python3 Tests/Soak/soak.py "$$folder/p2pnode" .build-soak/task $(ARGS)
 
 test-races: build-tests
 	@folder=$$(scripts/build races) && scripts/test-races "$$folder/p2pnode" $(ARGS)
