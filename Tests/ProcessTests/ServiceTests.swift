@@ -52,7 +52,8 @@ extension ContainerTests {
           let jobs = try await status().replicas.map(\.job)
           let again = try await project.run([NodeBinary.path, "serve", "--yes", "service.yaml"])
           #expect(again.exit == .status(0) && again.error.contains("has not changed"), "\(again)")
-          #expect(try await status().replicas.map(\.job) == jobs)
+          #expect(try await renter.command("jobs", "stop").error.contains("replicas of services keep running"))
+          #expect(try await status().readyReplicas.map(\.job) == jobs)
 
           #expect(try await serve(version: "one", "--at-most", "300/day").error.contains("chat budget 300/day"))
           _ = try await renter.command("service", "chat", "budget", "300/day")

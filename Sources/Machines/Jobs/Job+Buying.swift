@@ -103,7 +103,7 @@ extension Job {
   package func isNextStepOverdue(now: Int64) -> Bool {
     guard let machine = machines.last else { return false }
     let leadMs = leadMs(on: machine)
-    return now >= machine.endMs - leadMs + min(Self.purchaseMs, leadMs / 2)
+    return now >= machine.endMs - leadMs + min(Self.purchaseMs, leadMs / 6)
   }
 
   /// A replica buys early, so that there is time to start another one if it cannot continue.

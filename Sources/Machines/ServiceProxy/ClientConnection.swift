@@ -87,6 +87,8 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   }
 
   private func begin(_ received: HTTPRequestHead) {
+    // The answers to a client that keeps asking without reading would pile up in memory.
+    guard channel.isWritable else { return channel.close(promise: nil) }
     var head = received
     if let isKey {
       let values: [String] = Self.keyHeaders.flatMap { head.headers[$0] }

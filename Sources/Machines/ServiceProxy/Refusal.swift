@@ -34,7 +34,7 @@ enum Refusal: String {
     case .timedOut: "The request took too long to arrive."
     case .overloaded: "The service has too many requests. Try again shortly."
     case .noReplica: "No replica is ready. Try again shortly."
-    case .replicaFailed: "The replica failed before it had finished its answer."
+    case .replicaFailed: "The connection to the replica was lost before the answer was complete."
     }
   }
 }

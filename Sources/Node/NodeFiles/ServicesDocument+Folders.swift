@@ -65,7 +65,8 @@ extension ReplicaDocument {
     guard let job = try JobFolder(replica.job, in: directory).record.load() else { return }
     provider = job.provider
     roundTripMs = job.provider.flatMap { known.roundTrips[$0] }
-    hourlyMicros = replica.isRetired ? 0 : job.machines.last?.hourlyMicros ?? 0
+    if state == .unresponsive, job.state == .paused { state = .paused }
+    hourlyMicros = replica.isRetired || state == .paused ? 0 : job.machines.last?.hourlyMicros ?? 0
     note = job.note
   }
 }

@@ -67,7 +67,12 @@ struct JobsCommand: ReportingCommand {
     let client = try data.tokenClient()
     let token = client.token == nil ? nil : try await client.call(API.tokens).first?.name
     let unfinished = try selected(JobsDocument(in: data.directory)).filter(\.isUnfinished)
-    let jobs = unfinished.filter { token == nil || $0.token == token }
+    let own = unfinished.filter { token == nil || $0.token == token }
+    // Their service would be down until it had bought others.
+    let jobs = own.filter { !JobFolder($0.id, in: data.directory).isServing }
+    if jobs.count < own.count {
+      Terminal.write("The replicas of services keep running. To end them: p2pnode service NAME stop", to: .error)
+    }
     if !jobs.isEmpty, !yes, Terminal.isInteractive {
       guard await TerminalQuestion.ask("Stop these jobs (\(Self.counts(of: jobs)))?") else {
         throw JobError("nothing was stopped")

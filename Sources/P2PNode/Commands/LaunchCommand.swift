@@ -100,7 +100,9 @@ struct JobCommand: ReportingCommand {
       var log = JobLog(folder)
       return try await log.show(follows: follow)
     case .show: try folder.resume()
-    case .stop: try await folder.stop()
+    case .stop:
+      if folder.isServing { Terminal.write("It finishes its open requests, and its service replaces it.", to: .error) }
+      try await folder.stop()
     case .budget: try await changeBudget(of: folder)
     case .unattended: try await leaveUnattended(folder)
     }

@@ -63,7 +63,11 @@ struct ServiceCommand: ReportingCommand {
       let log = try JobFolder.read(folder.file("log"), from: -Self.shownLogBytes, count: Self.shownLogBytes)
       return try FileHandle.standardOutput.write(contentsOf: log)
     case .show: try folder.resume()
-    case .budget: try await changeBudget(of: folder)
+    case .budget:
+      try await changeBudget(of: folder)
+      // The service's warnings still refer to the former budget for a few seconds.
+      let status = try ServiceDocument(folder)
+      return try show(status, asJSON: json, "The budget is now \(status.budgetText).")
     case .stop: try await stop(folder)
     }
     let status = try ServiceDocument(folder)

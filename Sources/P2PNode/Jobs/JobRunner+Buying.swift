@@ -89,6 +89,7 @@ extension JobRunner {
       try tell("could not buy more time: \(error)")
     }
     try await warnAboutBudget(now: now, slotMs: slotMs)
+    try await warnAboutLastStep(now: now)
   }
 
   /// - Returns: whether it has bought some of the time.

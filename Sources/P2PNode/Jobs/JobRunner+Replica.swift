@@ -22,20 +22,20 @@ extension JobRunner {
     observed.stopRequestedMs = requestedMs
     // The provider is about to end the lease. Ending it first could make the renter owe the rest.
     if let noticeMs = machine.drainNoticeMs, now < noticeMs + 2 * DrainNotice.milliseconds { return false }
-    return now - requestedMs >= Fleet.longestDrainMs || !mayHaveRequests
-  }
-
-  private var mayHaveRequests: Bool {
-    guard let role = job.replica, let service = ServiceFolder(role.service, in: folder.directory),
-      let replica = try? service.state().fleet.replicas.first(where: { $0.job == job.id })
-    else { return false }
-    return replica.phase != .stopping && service.runner.isRunning
+    return now - requestedMs >= Fleet.longestDrainMs || !folder.isServing
   }
 
   func noteDrainNotice() throws {
     guard job.replica != nil, machine.drainNoticeMs == nil else { return }
     machine.drainNoticeMs = CommandInterpreter.systemClock().milliseconds
     try tell("the provider is draining its machine")
+  }
+
+  /// Says why the service is about to replace it.
+  func warnAboutLastStep(now: Int64) async throws {
+    guard job.replica != nil, job.isNextStepOverdue(now: now), observed.warnedEndMs != machine.endMs else { return }
+    observed.warnedEndMs = machine.endMs
+    try await tell("its lease ends at \(time(machine.endMs)), and the next step is not for sale or not affordable")
   }
 
   /// Keeps the logs and the job's file from growing without limit.

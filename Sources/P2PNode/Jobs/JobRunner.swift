@@ -29,6 +29,8 @@ actor JobRunner {
     var warnedBudgetMicros: Int64?
     var downloadInterval: Int64?
     var hasReportedStrayFiles = false
+    /// The end of a replica's time about which the user has been warned.
+    var warnedEndMs: Int64?
     var stopRequestedMs: Int64?
     /// By rank, the name under which the shared connection was opened. Commands find that connection by this name.
     var connectedHosts: [Int: String] = [:]

@@ -15,7 +15,7 @@ struct TaskFile {
   static let maximumBytes = 256 << 10
   private static let fields = [
     "name", "resources", "workdir", "file_mounts", "volumes", "envs", "secrets", "setup", "run", "num_nodes", "outputs",
-    "near",
+    "near", "service",
   ]
   /// What only SkyPilot's own servers act on.
   private static let needless = [

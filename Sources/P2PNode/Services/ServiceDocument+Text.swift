@@ -6,6 +6,8 @@ import NodeConsole
 extension ServiceDocument {
   private func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
 
+  var budgetText: String { "\(money(budgetMicros)) in \(DurationText.format(milliseconds: budgetPeriodMs))" }
+
   /// Its address and how it is doing, in one line.
   var summary: String {
     guard ![.stopping, .stopped, .failed].contains(state) else { return "\(url)   \(state.rawValue)" }
@@ -28,8 +30,7 @@ extension ServiceDocument {
       table.append((names + times + ["\(replica.openRequests)", "\(replica.requests)"]).map { .init($0) })
     }
     let rows = replicas.isEmpty ? [] : [table.render(colours: Terminal.showsColours(.output), width: Terminal.width)]
-    let limit = "\(money(budgetMicros)) in \(DurationText.format(milliseconds: budgetPeriodMs))"
-    let totals = "\(requests) requests, \(errors) errors; \(money(spentMicros)) spent in all, at most \(limit)"
+    let totals = "\(requests) requests, \(errors) errors; \(money(spentMicros)) spent in all, at most \(budgetText)"
     return ([summary] + rows + [totals] + warnings.map(TerminalText.clean)).joined(separator: "\n")
   }
 

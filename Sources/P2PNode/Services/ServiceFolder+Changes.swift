@@ -60,6 +60,16 @@ extension ServiceFolder {
   }
 }
 
+extension JobFolder {
+  /// Whether it is a replica that a running service still needs. A service whose files are damaged needs none.
+  var isServing: Bool {
+    guard let role = try? job().replica, let service = ServiceFolder(role.service, in: directory),
+      (try? service.service()) != nil, let fleet = try? service.state().fleet
+    else { return false }
+    return fleet.replicas.contains { $0.job == id && $0.phase != .stopping } && service.runner.isRunning
+  }
+}
+
 extension DataDirectory {
   /// Makes it this process's working directory.
   func makeCurrent() throws(FileError) {

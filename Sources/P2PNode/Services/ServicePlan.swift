@@ -94,7 +94,7 @@ struct ServicePlan {
         "service \(service.name) is running, and an update keeps its address and key. Choose another --name, "
           + "or first run: p2pnode service \(service.name) stop")
     }
-    guard try options.budget() ?? service.budget == service.budget else {
+    if let budget = try options.budget(), budget != service.budget {
       throw JobError(
         "service \(service.name) is running with another budget. Leave out --at-most, or first run: "
           + "p2pnode service \(service.name) budget \(options.atMost ?? "")")

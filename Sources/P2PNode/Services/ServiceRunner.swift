@@ -93,7 +93,7 @@ struct ServiceRunner {
     state = next
     if state.failure != nil, !folder.isToStop { try folder.requestStop() }
     try stopRetiredJobs()
-    try log(changesSince: former, jobs: jobs)
+    try log(changesSince: former, jobs: jobs, rate: situation.rate)
     if folder.isToStop, state.fleet.replicas.isEmpty { try await finish(funds) }
   }
 
@@ -198,7 +198,12 @@ struct ServiceRunner {
 
   // MARK: The log
 
-  private mutating func log(changesSince former: ServiceFolder.State, jobs: [Job]) throws {
+  private mutating func log(changesSince former: ServiceFolder.State, jobs: [Job], rate: Double) throws {
+    let formerCount = former.fleet.wantedCount
+    if formerCount > 0, state.fleet.wantedCount != formerCount {
+      let load = String(format: "%.1f", rate)
+      try folder.log("scaling from \(formerCount) to \(state.fleet.wantedCount), at \(load) requests a second")
+    }
     for job in jobs where !job.note.isEmpty && lastNotes[job.id] != job.note {
       try folder.log("replica \(job.id): \(job.note)")
     }

@@ -28,7 +28,8 @@ struct ServiceWarnings {
 
   /// A replica that has only missed a probe is not worth a warning.
   private var outageWarning: String? {
-    let mayServe = fleet.replicas.contains { $0.phase == .ready || $0.phase == .unresponsive }
+    let paused = jobs.filter { $0.state == .paused }.map(\.id)
+    let mayServe = fleet.replicas.contains { [.ready, .unresponsive].contains($0.phase) && !paused.contains($0.job) }
     return fleet.provenVersion == nil || mayServe ? nil : "No replica is ready."
   }
 
@@ -38,7 +39,8 @@ struct ServiceWarnings {
 
   private var budgetWarning: String? {
     guard let target = fleet.target(of: service) else { return nil }
-    let hourlyMicros = jobs.compactMap(\.machines.last?.hourlyMicros).reduce(0, +)
+    // A replica and its replacement overlap only briefly.
+    let hourlyMicros = jobs.compactMap(\.machines.last?.hourlyMicros).suffix(fleet.wantedCount).reduce(0, +)
     let lacksReplicas = fleet.replicas.count { !$0.isRetired } < fleet.wantedCount
     let remedy = "To raise it: p2pnode service \(service.name) budget AMOUNT/PERIOD"
     if lacksReplicas, leftMicros < Billing.micros(hourly: target.hourlyMicros, for: target.task.stepMs) {

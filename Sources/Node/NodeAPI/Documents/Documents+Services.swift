@@ -55,7 +55,7 @@ public struct ServiceDocument: Codable, Hashable, Sendable {
 public struct ReplicaDocument: Codable, Hashable, Sendable {
   /// Where it is in its life.
   public enum State: String, OpenEnum {
-    case waiting, starting, ready, unresponsive, draining, stopping, unknown
+    case waiting, starting, ready, unresponsive, paused, draining, stopping, unknown
   }
 
   /// The id of its job.
@@ -74,7 +74,7 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   public var openRequests = 0
   /// All requests that it has got.
   public var requests = 0
-  /// What its machine costs an hour; 0 once it is draining or stopping.
+  /// What its machine costs an hour; 0 while it is paused, draining or stopping.
   public var hourlyMicros: Int64 = 0
   /// The last thing that happened to its job, in words.
   public var note = ""
