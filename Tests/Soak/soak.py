@@ -23,6 +23,8 @@ ADDRESS = "127.0.0.1:8000"
 REPLICAS = 3
 CLIENTS = 3
 FROZEN_SECONDS = 150
+# Otherwise the hidden provider could choose another provider as its relay, and be frozen with it.
+NO_RELAY = "relay: {enabled: false}"
 # The model's name tells a client which replica has answered. Batches this small need no BLAS library.
 TASK = f"""
 name: chat
@@ -110,8 +112,8 @@ class Soak:
         self.task = task
         self.seconds = minutes * 60
         self.relay = Node(market, "relay", ["relay: {mbit_per_second: 1000, gb_per_month: 100}"])
-        self.frozen = Provider(market, "frozen", [])
-        self.drained = Provider(market, "drained", [])
+        self.frozen = Provider(market, "frozen", [NO_RELAY])
+        self.drained = Provider(market, "drained", [NO_RELAY])
         self.hidden = Provider(market, "hidden", [HIDDEN])
         self.providers = [self.frozen, self.drained, self.hidden]
         self.renter = Node(market, "renter", [HIDDEN])
