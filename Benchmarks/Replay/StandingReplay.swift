@@ -90,6 +90,8 @@ struct StandingReplay {
             time: time - 1, owner: week.offers[index].owner, sequence: id.word0 >> 32, index: 0)
           let order = Order(id: id, priority: priority, body: .offer(offer))
           if sellers.updateValue(index, forKey: id) == nil { book.insert(order) } else { _ = book.amend(order) }
+          guard case .place(_, _, let cutouts) = change else { return }
+          for cutout in cutouts { book.take(id, gpus: Int32(cutout.gpus), slots: cutout.slots) }
         }
       }
       while let bid = bids.first, bid.order.priority.time < time + ReplayWeek.slotMilliseconds {
