@@ -82,8 +82,10 @@ class Market:
 
     def start(self, name, *words):
         with (self.folder / f"{name}.log").open("w") as log:
-            self.processes.append(subprocess.Popen([self.program, *words], stdout=log, stderr=log))
-        return self.processes[-1]
+            # Ctrl-C must not reach it, because stopping the service needs the nodes.
+            process = subprocess.Popen([self.program, *words], stdout=log, stderr=log, start_new_session=True)
+        self.processes.append(process)
+        return process
 
     def close(self):
         for process in self.processes:
