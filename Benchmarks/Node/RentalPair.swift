@@ -28,7 +28,7 @@ final class RentalPair {
     worker = try await StandInWorker(path: socket, gpus: Int(CheapOrders.offer.gpus))
     provider = try laboratory.subject("provider\(name)")
     renter = try laboratory.subject("renter\(name)")
-    try Data("worker: \(socket)\n".utf8).write(to: URL(fileURLWithPath: provider.directory + "/config.yaml"))
+    try provider.configure("worker: \(socket)")
     try await renter.start(peers: [try await provider.start()])
   }
 

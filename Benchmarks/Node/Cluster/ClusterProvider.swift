@@ -33,7 +33,7 @@ struct ClusterProvider {
     defer { worker.send(SIGKILL) }
     let node = try laboratory.subject("provider")
     let settings = "worker: \(laboratory.path("worker.sock"))\nrenters: \(max(renters, Self.leastRenters))\n"
-    try Data(settings.utf8).write(to: URL(fileURLWithPath: node.directory + "/config.yaml"))
+    try node.configure(settings)
     let address = try await node.start()
     let value = try await body(ClusterProvider(node: node, address: address, worker: worker))
     try await cluster.stop()
