@@ -3,6 +3,8 @@ import NodeAPI
 import NodeCrypto
 import Testing
 
+private let release = ReleasedFixtures.of7efc3c9
+
 extension NodeProcessTests {
   @Suite("Exports of the release 7efc3c9", .serialized)
   struct ReleasedExportTests {
@@ -32,10 +34,10 @@ extension NodeProcessTests {
 
     @Test(
       "an export gets the release's verdict, and is invalid once a figure is raised",
-      arguments: try ReleasedFixtures.names(in: "exports"))
+      arguments: try ReleasedFixtures.of7efc3c9.names(in: "exports"))
     func verdict(_ name: String) async throws {
-      let text = try ReleasedFixtures.text("exports/\(name)")
-      let released = try #require(try ReleasedFixtures.answers("verify")[name])
+      let text = try release.text("exports/\(name)")
+      let released = try #require(try release.answers("verify")[name])
       let result = try await verify(text)
       #expect(result.isSuccess, "\(result)")
       #expect(try JSONValue(parsing: result.output).changes(since: released, at: name) == [])
@@ -47,12 +49,12 @@ extension NodeProcessTests {
 
     @Test("evidence is invalid if its issuer signs a sentence that the documents do not support")
     func misleadingIssuer() async throws {
-      let key = try Data(contentsOf: URL(fileURLWithPath: ReleasedFixtures.path("nodes/provider/identity.key")))
+      let key = try Data(contentsOf: URL(fileURLWithPath: release.path("nodes/provider/identity.key")))
       let passphrase = SecretBytes(copying: Array(TestNode.passphrase.utf8))
       let issuer = try IdentityFile.decode(Array(key), passphrase: passphrase)
 
       var evidence: EvidenceDocument = try NodeJSON.decode(
-        from: ReleasedFixtures.text("exports/evidence-period.json").utf8)
+        from: release.text("exports/evidence-period.json").utf8)
       let network = try #require(NetworkID(hex: evidence.network))
       evidence.summary?.claims[0].terms = "nobody gets any of the earnings"
       evidence.signature = nil

@@ -9,6 +9,8 @@ import Testing
 
 @testable import NodeServer
 
+private let release = ReleasedFixtures.of7efc3c9
+
 /// A node without peers or a worker shows little of these files, so `ReleasedDirectoryTests` could miss their loss.
 @Suite("State files of the release 7efc3c9")
 final class ReleasedStateFileTests: Sendable {
@@ -16,7 +18,7 @@ final class ReleasedStateFileTests: Sendable {
   private let nodes = NSTemporaryDirectory() + UUID().uuidString
   private let logger = Logger(label: "test")
 
-  init() throws { try FileManager.default.copyItem(atPath: ReleasedFixtures.path("nodes"), toPath: nodes) }
+  init() throws { try FileManager.default.copyItem(atPath: release.path("nodes"), toPath: nodes) }
 
   deinit { try? FileManager.default.removeItem(atPath: nodes) }
 
@@ -26,7 +28,7 @@ final class ReleasedStateFileTests: Sendable {
     let file = StateFile<Document>("\(nodes)/\(name)", version: 1, onDamage: .refuse())
     try file.save(try #require(try file.load()))
     let saved = try JSONValue(parsing: String(contentsOfFile: file.path, encoding: .utf8))
-    let released = try JSONValue(parsing: ReleasedFixtures.text("nodes/\(name)"))
+    let released = try JSONValue(parsing: release.text("nodes/\(name)"))
     #expect(saved.changes(since: released, at: name) == [])
   }
 

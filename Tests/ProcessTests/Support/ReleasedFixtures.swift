@@ -1,19 +1,27 @@
 import Foundation
 
-/// What the release 7efc3c9 wrote and answered. The folder's README describes it.
-enum ReleasedFixtures {
-  static func path(_ name: String) -> String { "\(TestPython.root)/Tests/Fixtures/7efc3c9/\(name)" }
+/// What a release wrote and answered. The README in its folder describes it.
+struct ReleasedFixtures: Sendable {
+  static let of7efc3c9 = ReleasedFixtures(commit: "7efc3c9", restartTime: 1_798_447_500_000)
+  static let ofE08d389 = ReleasedFixtures(commit: "e08d389", restartTime: 1_798_601_700_000)
 
-  static func names(in folder: String) throws -> [String] {
+  let commit: String
+  /// Shortly after its nodes were stopped, when no order, lease or token had expired. In milliseconds since the Unix
+  /// epoch.
+  let restartTime: Int64
+
+  func path(_ name: String) -> String { "\(TestPython.root)/Tests/Fixtures/\(commit)/\(name)" }
+
+  func names(in folder: String) throws -> [String] {
     try FileManager.default.contentsOfDirectory(atPath: path(folder)).sorted()
   }
 
-  static func text(_ name: String) throws -> String {
+  func text(_ name: String) throws -> String {
     String(decoding: try Data(contentsOf: URL(fileURLWithPath: path(name))), as: UTF8.self)
   }
 
   /// The release's answers in `answers/NAME.json`, by what it was asked.
-  static func answers(_ name: String) throws -> [String: JSONValue] {
+  func answers(_ name: String) throws -> [String: JSONValue] {
     try JSONDecoder().decode([String: JSONValue].self, from: Data(text("answers/\(name).json").utf8))
   }
 }

@@ -1,0 +1,72 @@
+import Foundation
+import NodeAPI
+import NodeClient
+import Testing
+
+/// Today's node on a copy of a directory that a release wrote.
+struct ReleasedNode {
+  /// Runs a command without a network, so that a node cannot dial the peers, chain or wallet that its directory names.
+  private static let offline = ["/usr/bin/unshare", "--user", "--map-root-user", "--net"]
+
+  private struct ChangedAnswers: Error {
+    let changes: [String]
+  }
+
+  let node: TestNode
+  private let release: ReleasedFixtures
+  private let market: TestMarket
+
+  static func canRun() async throws -> Bool {
+    try await FinishedCommand.run("/usr/bin/env", offline + ["true"]).isSuccess
+  }
+
+  /// Copies the directory `nodes/NAME`.
+  init(_ name: String, of release: ReleasedFixtures, in market: TestMarket) async throws {
+    let node = market.uncreatedNode(name)
+    // Git does not keep permissions, and a node refuses files that others can read.
+    let copy = ["-c", #"umask 077 && cp -r "$0" "$1""#, release.path("nodes/\(name)"), node.directory]
+    try #require(try await FinishedCommand.run("/bin/sh", copy).isSuccess)
+    self.node = node
+    self.release = release
+    self.market = market
+  }
+
+  /// Starts the node with its clock at the release's ``ReleasedFixtures/restartTime``, or that many days later.
+  func launch(daysLater: Int64 = 0) throws {
+    let clock = try clockVariables(at: release.restartTime + daysLater * 86_400_000)
+    try node.launch(listen: "0.0.0.0:0", through: { Self.offline + ["env"] + clock + $0 })
+  }
+
+  /// Waits until the node gives the answers in `answers/NAME.json`.
+  func expectSameAnswers() async throws {
+    let answers = try release.answers(node.name)
+    try await eventually("\(node.name) answers as the release did") { () throws -> Bool in
+      let changes = try answers.flatMap { route, released in
+        try JSONValue(parsing: RawRequest.get(route, from: node).body).changes(since: released, at: route)
+      }
+      guard changes.isEmpty else { throw ChangedAnswers(changes: changes) }
+      return true
+    }
+  }
+
+  func expectSameInvoices() async throws {
+    for invoice in try await node.client.call(API.salesInvoices) {
+      for format in ["html", "xml"] {
+        let printed = try await node.command("invoices", format, invoice.number).output
+        #expect(try printed == release.text("printed/\(invoice.number).\(format)"))
+      }
+    }
+  }
+
+  /// Variables that set a process's clock to `time`, in milliseconds since the Unix epoch.
+  private func clockVariables(at time: Int64) throws -> [String] {
+    let directory = market.directory
+    let offset = time - Int64(Date().timeIntervalSince1970 * 1000)
+    // The offset is the first field of `p2pfaults_control`. Zeros turn the others off.
+    let control = withUnsafeBytes(of: offset) { Array($0) } + [UInt8](repeating: 0, count: 256)
+    try directory.write(control, to: "control")
+    let bundle = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
+    let library = URL(fileURLWithPath: bundle).deletingLastPathComponent().appendingPathComponent("libfaults.so")
+    return ["LD_PRELOAD=\(library.path)", "P2PFAULTS_ROOT=\(directory.path)", "P2PFAULTS_STATE=\(directory.path)"]
+  }
+}
