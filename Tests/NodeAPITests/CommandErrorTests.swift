@@ -13,10 +13,11 @@ struct CommandErrorTests {
     "usage: bid GPUS CLASS[,CLASS] at PRICE for DURATION [within DURATION | by TIME] [from TIME] […]"
   static let offerParts =
     "for, from, until, in, pieces, all-or-none, lease, interconnect, vram, driver, watts, co2, gtc, ioc, fok, "
-    + "post-only, expires"
+    + "post-only, expires, partial-market"
   static let bidParts =
     "for, from, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, driver, watts, co2, "
-    + "cores, ram, disk, bandwidth, cuda, measured, providers, not-providers, trades, failures, gtc, ioc, fok, post-only, expires"
+    + "cores, ram, disk, bandwidth, cuda, measured, providers, not-providers, trades, failures, gtc, ioc, fok, "
+    + "post-only, expires, partial-market"
 
   static let cases: [(String, String)] = [
     ("ofer 8", "\"ofer\" is not a command; did you mean offer? Run `help` to list the commands."),

@@ -56,8 +56,8 @@ struct OrderCompletionTests {
     "flags, demands, amend, quote and depth are completed",
     arguments: [
       ("am", ["amend"]), ("q", ["quote", "quit"]), ("dep", ["depth"]), ("bid 4 a", ["any"]), ("offer 4 a", []),
-      ("bid 4 any ", ["at"]), ("bid 4 h100-sxm-80g at 2 p", ["pieces", "providers", "post-only"]),
-      ("bid 4 h100-sxm-80g at 2 ioc p", ["pieces", "providers"]),
+      ("bid 4 any ", ["at"]), ("bid 4 h100-sxm-80g at 2 p", ["pieces", "providers", "post-only", "partial-market"]),
+      ("bid 4 h100-sxm-80g at 2 ioc p", ["pieces", "providers", "partial-market"]),
       ("bid 4 h100-sxm-80g at 2 providers 3f2a not", []), ("bid 4 h100-sxm-80g at 2 not", ["not-providers"]),
       ("bid 4 h100-sxm-80g at 2 fok s", ["split"]), ("bid 4 h100-sxm-80g at 2 s", ["split"]),
       ("bid 4 h100-sxm-80g at 2 split a", ["apart", "all-or-none"]), ("bid 4 h100-sxm-80g at 2 ap", []),

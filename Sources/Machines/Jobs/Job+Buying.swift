@@ -129,6 +129,7 @@ extension Job {
     request.workMs = workLeftMs
     request.startsNow = true
     request.near = task.near
+    request.partialMarket = task.partialMarket
     request.region = replica?.region
     request.avoidedProviders = avoided.sorted()
     // The job authorizes that itself, after its trial period.

@@ -108,6 +108,8 @@ package struct JobTask: Codable, Hashable, Sendable {
   package var statedGraceMs: Int64?
   /// The version of Python that it gets; nil for the image's own.
   package var python: String?
+  /// True if its machines may be bought while the node is catching up with the market; nil otherwise.
+  package var partialMarket: Bool?
   /// The width of the terminal from which it was launched; nil without one.
   package var terminalColumns: Int?
 

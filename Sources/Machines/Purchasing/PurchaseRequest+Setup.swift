@@ -57,6 +57,7 @@ extension PurchaseRequest {
     request.region = nil
     request.priceMicros = nil
     request.environment = nil
+    request.partialMarket = nil
     return request
   }
 }

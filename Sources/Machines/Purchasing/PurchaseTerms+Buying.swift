@@ -28,6 +28,7 @@ extension PurchaseTerms {
     bid.durationMs = durationMs
     bid.timeInForce = "fok"
     bid.requirements = RequirementsDocument(provider: provider, region: request.region)
+    bid.partialMarket = request.partialMarket
     bid.machines = count == 1 ? nil : count
     bid.extends = request.extends ?? OrderRequest.newMachine
     // A group that is free only later must not be looked for from now on, slot by slot.

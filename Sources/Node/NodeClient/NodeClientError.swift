@@ -55,6 +55,9 @@ extension NodeClientError: CustomStringConvertible {
 }
 
 extension NodeClientError {
+  /// The node's progress, if it refused the request because it is catching up. Nothing was bought then.
+  public var catchUp: CatchUpDocument? { if case .problem(let problem) = self { problem.catchUp } else { nil } }
+
   /// The error as a problem document: the node's own, or one that says why the node was not reached.
   public var problem: ProblemDocument {
     let (kind, title, status): (String, String, Int) =
@@ -66,6 +69,8 @@ extension NodeClientError {
       case .timeout, .cancelled: ("urn:p2pnode:timeout", "The request timed out", 504)
       case .unexpectedAnswer: ("urn:p2pnode:bad-answer", "Unexpected response", 502)
       }
-    return ProblemDocument(type: kind, title: title, status: status, detail: description)
+    var document = ProblemDocument(type: kind, title: title, status: status, detail: description)
+    document.catchUp = catchUp
+    return document
   }
 }

@@ -6,21 +6,37 @@ import NodeConsole
 extension CommandInterpreter {
   func perform(_ command: TradingCommand) async throws -> CommandResult {
     switch command {
-    case .place(let request): try await place(startingSoonest(request), documentText())
+    case .place(let request): try await placeSoonest(request)
     case .offerHardware(let offer): try await place(complete(offer), documentText())
     case .amend(let id, let draft): try await amend(id, draft)
     case .cancel(let id): try await cancel(id, documentText())
     }
   }
 
+  private func placeSoonest(_ request: OrderRequest) async throws -> CommandResult {
+    guard let narrowed = await startingSoonest(request) else {
+      let doubt = "the soonest hours are not known yet, so the bid gets the cheapest; add `within` to limit its start"
+      return try await place(request, documentText(), knownDoubts: [doubt])
+    }
+    return try await place(narrowed, documentText())
+  }
+
   /// A bid that names no time, with a window that ends right after the soonest hours within its price. The market fills
   /// a bid with the cheapest hours of its window, which may be tomorrow's.
-  private func startingSoonest(_ request: OrderRequest) async -> OrderRequest {
+  ///
+  /// - Returns: nil if the node cannot tell those hours, because it is catching up.
+  private func startingSoonest(_ request: OrderRequest) async -> OrderRequest? {
     let namesTime = request.startMs != nil || request.endMs != nil || request.withinMs != nil
     guard request.side == .bid, !namesTime, request.postOnly != true, request.apart != true else { return request }
     let question = QuoteRequest(for: request, priceMicros: request.priceMicros)
-    // If the bid is invalid or the node is down, placing it says so.
-    guard let quote = try? await client.call(API.quote, body: question), let slotMs = try? await network().slotMs,
+    let quote: QuoteDocument
+    do {
+      quote = try await client.call(API.quote, body: question)
+    } catch {
+      // If the bid is invalid or the node is down, placing it says so.
+      return error.catchUp == nil ? request : nil
+    }
+    guard let slotMs = try? await network().slotMs,
       quote.soonest.gpus == request.gpus, let soonestMs = quote.soonest.startMs,
       soonestMs < quote.cheapest.startMs ?? soonestMs
     else { return request }
@@ -37,11 +53,11 @@ extension CommandInterpreter {
   }
 
   /// Places an order. Of a bid, waits for the trades that it has under way, if somebody is there to read the outcome.
-  func place(_ request: OrderRequest, _ text: DocumentText) async throws -> CommandResult {
-    var doubts: [String] = []
+  func place(_ request: OrderRequest, _ text: DocumentText, knownDoubts: [String] = []) async throws -> CommandResult {
+    var doubts = knownDoubts
     // Only the check knows about a bid's credit and whether its provider can be reached.
     if question != nil || request.side == .bid {
-      doubts = try await self.doubts(from: APIRequest(API.checkOrder, body: request))
+      doubts += try await self.doubts(from: APIRequest(API.checkOrder, body: request))
     }
     guard await isWanted(despite: doubts, "Place it?") else { return .declined("The order was not placed.") }
     var order = try await client.place(request)

@@ -143,6 +143,9 @@ extension JobRunner {
       outcome = try await outcomeOfPurchase()
     } catch NodeClientError.problem(let problem) where problem.status < 500 {
       refusal = problem
+    } catch NodeClientError.problem(let problem) where problem.catchUp != nil {
+      // Nothing was bought. The job plans again, and can be stopped meanwhile.
+      outcome.reason = "the node is catching up with the market"
     }
 
     let leases = outcome.leases

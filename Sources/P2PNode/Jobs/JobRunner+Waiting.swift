@@ -28,7 +28,11 @@ extension JobRunner {
       } else if try await takeOverMachine() {
         return
       } else if SuspendingClock.now >= nextSearch {
-        if try await searchMarket() { return }
+        do {
+          if try await searchMarket() { return }
+        } catch let error as NodeClientError where error.catchUp != nil {
+          try tellIfNew("waiting for the node to catch up with the market, which costs nothing")
+        }
         nextSearch = .now + Self.marketPause
       }
       if SuspendingClock.now > deadline {

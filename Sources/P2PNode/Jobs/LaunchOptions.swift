@@ -35,6 +35,7 @@ struct LaunchOptions: ParsableArguments {
   var grace: String?
   @Option(help: ArgumentHelp("Start with the outputs of an earlier job.", valueName: "job")) var resume: String?
   @Flag(help: "Rent a new machine instead of reusing one that an earlier job has paid for.") var newMachine = false
+  @Flag(help: .partialMarket) var partialMarket = false
   @Flag(help: "Let the machine access the task's buckets directly, with credentials that you pass with --env.")
   var directBuckets = false
   @Option(
@@ -119,6 +120,7 @@ struct LaunchOptions: ParsableArguments {
       throw JobError("--python", is: python, allowed: "a version such as 3.12")
     }
     task.python = python
+    task.partialMarket = partialMarket ? true : nil
     // A shorter step could not be extended in time.
     task.workMs = try Self.span(work, "--for", atLeast: 30) ?? task.workMs
     task.stepMs = try Self.span(step, "--step", atLeast: 30) ?? task.stepMs

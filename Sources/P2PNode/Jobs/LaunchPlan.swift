@@ -120,7 +120,7 @@ struct LaunchPlan {
     } else {
       var request = job.machineRequest
       request.environment = RegistryLogin(environment: variables)?.environment
-      var found = try await client.call(API.planPurchase, body: request)
+      var found = try await Self.firstPlans(for: request, client, requester)
       let isFree = found.plans.contains { $0.expectedMicros <= limit }
       if !isFree {
         request.startsNow = nil
@@ -149,6 +149,14 @@ struct LaunchPlan {
     document.files = draft.fileCount
     document.leftOut = draft.leftOut
     document.warnings = draft.warnings + document.warnings
+  }
+
+  /// A user waits while the node catches up. An agent gets the refusal, since its call has a time limit.
+  private static func firstPlans(for request: PurchaseRequest, _ client: NodeClient, _ requester: Requester)
+    async throws -> PurchasePlans
+  {
+    if case .agent = requester { return try await client.call(API.planPurchase, body: request) }
+    return try await CatchUpWait.retrying { try await client.call(API.planPurchase, body: request) }
   }
 
   /// The outputs are copied at launch, so later ones would silently be missing.

@@ -24,10 +24,14 @@ struct MachineSale {
       return dialog.say("Your standing offers stay as they are. \(advice)")
     }
 
-    let suggestions = try await node.client.call(API.suggestedPrices).prices
+    func currentOffer(of gpus: ClassWeekDocument) -> StandingOfferDocument? {
+      standing.offers.first { $0.gpus == gpus.gpuClass || $0.gpus == "all" }
+    }
+    let lacksPrice = standing.classes.contains { prices.micros(for: $0.gpuClass) == nil && currentOffer(of: $0) == nil }
+    let suggestions = try await suggestedPrices(areNeeded: lacksPrice)
     var offers: [StandingOfferDocument] = []
     for gpus in standing.classes {
-      let current = standing.offers.first { $0.gpus == gpus.gpuClass || $0.gpus == "all" }
+      let current = currentOffer(of: gpus)
       let suggestion = suggestions.first { $0.gpuClass == gpus.gpuClass }
       let micros = try await price(of: gpus, typed: prices, current: current, suggestion: suggestion)
       // The offer names its class, so that a better GPU is not sold at this price when it is added later.
@@ -47,6 +51,20 @@ struct MachineSale {
     var request = StandingRequest()
     request.offers = offers
     _ = try await node.client.call(API.changeStanding, body: request)
+  }
+
+  /// Empty if the node does not catch up with the market in time.
+  ///
+  /// - Parameter areNeeded: whether they are worth waiting for, because a class has no other price.
+  private func suggestedPrices(areNeeded: Bool) async throws -> [SuggestedPriceDocument] {
+    func ask() async throws -> [SuggestedPriceDocument] { try await node.client.call(API.suggestedPrices).prices }
+    do {
+      return try await areNeeded ? CatchUpWait.retrying(ask) : ask()
+    } catch let error as NodeClientError {
+      guard let progress = error.catchUp else { throw error }
+      dialog.say("Your node is \(progress.summary), so it cannot suggest a price yet.")
+      return []
+    }
   }
 
   private func price(

@@ -18,7 +18,9 @@ struct RentalDialog {
   func plans(patience: Duration) async throws -> PurchasePlans {
     let deadline = ContinuousClock.now + patience
     while true {
-      let found = try await client.call(API.planPurchase, body: request)
+      let found = try await CatchUpWait.retrying(dialingTime: deadline - .now) {
+        try await client.call(API.planPurchase, body: request)
+      }
       if !found.plans.isEmpty { return found }
       guard ContinuousClock.now < deadline, found.skipped.isEmpty else { throw JobError(found.failure) }
       try await Task.sleep(for: .milliseconds(500))
@@ -35,8 +37,10 @@ struct RentalDialog {
     while true {
       Terminal.write(text(of: found), to: .error)
       let plan = isConfirmed ? found.plans[0] : try await choose(among: found.plans)
-      let outcome = try await client.buy(PurchaseOrder(request: request, terms: plan.terms)) { reason in
-        Terminal.write(TerminalText.clean("Waiting, because \(reason)."), to: .error)
+      let outcome = try await CatchUpWait.retrying {
+        try await client.buy(PurchaseOrder(request: request, terms: plan.terms)) { reason in
+          Terminal.write(TerminalText.clean("Waiting, because \(reason)."), to: .error)
+        }
       }
       let reason = TerminalText.clean(outcome.reason ?? "the plan is out of date")
       if let lease = outcome.leases.first {

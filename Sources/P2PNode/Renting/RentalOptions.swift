@@ -31,6 +31,7 @@ struct RentalOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Rent only from this provider.", valueName: "id")) var provider: String?
   @Flag(help: "Pause the lease while your node is off, so that you pay only for time that it has checked.")
   var attended = false
+  @Flag(help: .partialMarket) var partialMarket = false
 
   /// - Parameter former: the request for the workspace's last rental, which fills in what the options leave out.
   func request(classes: [NetworkDocument.GPUClassDocument], resuming former: PurchaseRequest?) throws -> PurchaseRequest
@@ -48,6 +49,7 @@ struct RentalOptions: ParsableArguments {
     request.command = template == nil && image == nil ? former?.command : template?.command
     request.environment = variables.isEmpty ? nil : variables
     request.workspace = workspace
+    request.partialMarket = partialMarket ? true : nil
     return request
   }
 

@@ -42,6 +42,7 @@ struct ServeOptions: ParsableArguments {
   @Option(help: ArgumentHelp("A file with NAME=VALUE lines. --env takes precedence.", valueName: "file"))
   var envFile: String?
   @Flag(help: "Start a task even if it seems to need what no machine here has.") var unchecked = false
+  @Flag(help: .partialMarket) var partialMarket = false
 
   /// The task of the replicas' jobs.
   func draft(yaml: [UInt8]?, command: String?, _ client: NodeClient, isDryRun: Bool) async throws -> TaskDraft {
@@ -71,6 +72,7 @@ struct ServeOptions: ParsableArguments {
     options.env = env
     options.envFile = envFile
     options.unchecked = unchecked
+    options.partialMarket = partialMarket
     return options
   }
 

@@ -105,7 +105,7 @@ struct ServicePlan {
   private mutating func findMachines() async throws {
     var request = service.job("", of: version, results: "", now: 0).machineRequest
     request.environment = RegistryLogin(environment: draft.variables)?.environment
-    let found = try await client.call(API.planPurchase, body: request)
+    let found = try await CatchUpWait.retrying { [client] in try await client.call(API.planPurchase, body: request) }
     guard !found.plans.isEmpty else { throw try await shortage(for: request) }
     let roundTrips = try await client.roundTrips(toProvidersOf: found.plans)
     var providers: Set<String> = []

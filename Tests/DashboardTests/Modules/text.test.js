@@ -2,7 +2,7 @@ import { batches, matches } from "/js/lib/receipts.js";
 import { EventParser } from "/js/lib/sse.js";
 import { bytes, gpuHours, plural, words } from "/js/lib/text.js";
 import { duration, inputValue, parseInput, span, utc, zone } from "/js/lib/time.js";
-import { ruledOut, tradeReason, whySentence } from "/js/lib/reasons.js";
+import { catchUpSentence, ruledOut, tradeReason, whySentence } from "/js/lib/reasons.js";
 import { pauseBefore } from "/js/core/stream.js";
 import { agreement, digestText, lag } from "/js/views/network.js";
 import { load } from "/js/views/node.js";
@@ -128,6 +128,12 @@ test("why names the most frequent condition", () => {
   equal(ruledOut(why).map(({ text }) => text.split(":")[0]), ["are for another GPU class", "asks more than your limit"]);
   equal(whySentence({ ...why, counter_orders: 0 }), "There are no offers in the order book.");
   equal(whySentence({ ...why, undecided: 1 }), "1 trade is still pending.");
+});
+
+test("a node that is catching up says how far it is", () => {
+  holds(catchUpSentence({ stage: "fetching_feeds", fetched_feeds: 3, total_feeds: 20 }).includes("3 of 20 feeds"));
+  holds(catchUpSentence({ stage: "waiting_for_peers", isolated: true }).startsWith("No peers"));
+  holds(!catchUpSentence({ stage: "fetching_prices" }).includes("Offers may be missing"));
 });
 
 test("an order that waits for a silent node says for whom", () => {

@@ -27,6 +27,8 @@ public struct QuoteRequest: Codable, Hashable, Sendable {
   public var apart: Bool?
   /// What is demanded of the machine and its provider.
   public var requirements: RequirementsDocument?
+  /// `true` accepts a quote from the offers that have arrived while the node is catching up.
+  public var partialMarket: Bool?
 
   /// A bid with only what every quote needs.
   public init(gpuClasses: [String], gpus: Int64) {

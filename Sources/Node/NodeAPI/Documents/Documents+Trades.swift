@@ -167,7 +167,7 @@ public struct PeerDocument: Codable, Hashable, Sendable {
   public var agent: String
   /// The digest of the peer's book, as the peer last reported it; nil before its first report.
   public var bookDigest: String?
-  /// Whether both books are equal; nil while one node has entries that the other has not.
+  /// Whether both books are equal; nil while one node may lack entries that the other has.
   public var agrees: Bool?
   /// Entries in the feeds that the peer holds, as it last reported.
   public var entries: Int64?
@@ -224,6 +224,10 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   /// where its feed ends, `other-writer` when another node writes with its key, `clock` when its clock is wrong,
   /// `dated-ahead` when it was ahead at the last entry; nil while it writes. `trouble` has it in words.
   public var waitsFor: String?
+  /// How far the node has caught up with the market; nil once it has.
+  public var catchUp: CatchUpDocument?
+  /// The use of the allowance for new keys; nil from an older node.
+  public var newKeys: NewKeysDocument?
   /// `host:port` on which peers reach the node; nil when it does not listen.
   public var listen: String?
   /// The node's clock.
@@ -314,6 +318,8 @@ public struct ProblemDocument: Codable, Hashable, Sendable {
   public var status: Int
   /// What was wrong, with what value, and what is allowed.
   public var detail: String
+  /// The node's progress, if it refused the request because it is catching up; nil otherwise.
+  public var catchUp: CatchUpDocument?
 
   /// A problem.
   public init(type: String, title: String, status: Int, detail: String) {

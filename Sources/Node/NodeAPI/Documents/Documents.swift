@@ -173,6 +173,8 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   /// For a bid with `fok` and one provider: how many leases of `gpus` GPUs it buys for the same hours, all or none. With
   /// ``extends`` it extends all leases of that lease's group.
   public var machines: Int64?
+  /// `true` lets the order trade while the node is catching up, although a better price may be missing from its book.
+  public var partialMarket: Bool?
   /// The most ``machines``. All their trades have to fit one entry of the feed.
   public static let maximumMachines: Int64 = 32
   /// The value of ``extends`` that asks for a new machine.

@@ -35,6 +35,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var group: String?
   /// The name of the workspace to restore on the machine and to save from it.
   public var workspace: String?
+  /// `true` chooses among the offers that have arrived while the node is catching up, instead of waiting for all.
+  public var partialMarket: Bool?
 
   /// A request for a new machine.
   public init(machines: [MachineRequest], durationMs: Int64) {

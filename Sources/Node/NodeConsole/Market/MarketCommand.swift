@@ -34,6 +34,7 @@ struct QuoteDeclaration: CommandDeclaration {
     \(OrderHelp.bidTimes)
     \(OrderHelp.pieces)
     \(OrderHelp.demands)
+    \(OrderHelp.partialMarket)
 
     \(OrderHelp.words)
     \(OrderHelp.anyClass)

@@ -61,6 +61,7 @@ extension CommandParser {
     request.allOrNone = clauses.has(.allOrNone) ? true : nil
     request.split = clauses.split
     request.apart = clauses.has(.apart) ? true : nil
+    request.partialMarket = clauses.has(.partialMarket) ? true : nil
     switch side {
     case .offer: request.attributes = clauses.attributes
     case .bid: request.requirements = clauses.requirements
@@ -179,5 +180,6 @@ extension QuoteRequest {
     split = bid.split
     apart = bid.apart
     requirements = bid.requirements
+    partialMarket = bid.partialMarket
   }
 }

@@ -27,6 +27,7 @@ enum OrderClause: Hashable {
   /// What a bid requires of a provider's profile. The driver is an attribute, since an offer can state it too.
   case figure(MachineDemand.Figure)
   case probed, providers, notProviders, trades, failures, gtc, ioc, fok, postOnly, expires, without
+  case partialMarket
 
   /// All parts with the words that begin them, in the order in which errors and completion list them.
   private static let words: [(clause: OrderClause, word: String)] =
@@ -38,7 +39,7 @@ enum OrderClause: Hashable {
     + [
       (.probed, "measured"), (.providers, "providers"), (.notProviders, "not-providers"), (.trades, "trades"),
       (.failures, "failures"), (.gtc, "gtc"), (.ioc, "ioc"), (.fok, "fok"), (.postOnly, "post-only"),
-      (.expires, "expires"), (.without, "without"),
+      (.expires, "expires"), (.partialMarket, "partial-market"), (.without, "without"),
     ]
 
   private static let figureWords: [(clause: OrderClause, word: String)] =
@@ -71,6 +72,7 @@ enum OrderClause: Hashable {
     case .within, .by, .split, .apart, .coLocated, .figure, .probed, .providers, .notProviders, .trades, .failures:
       form != .offer
     case .gtc, .postOnly, .expires: form != .quote
+    case .partialMarket: form != .amend
     case .ioc, .fok: form == .offer || form == .bid
     case .at, .for, .from, .pieces, .allOrNone, .attribute: true
     }
@@ -110,7 +112,7 @@ enum OrderClause: Hashable {
     case .expires: ["in", "at"]
     case .without: AmendDraft.removable.map(\.word)
     case .gpus, .class, .at, .for, .from, .until, .within, .by, .split, .apart, .coLocated, .allOrNone, .attribute,
-      .probed, .providers, .notProviders, .gtc, .ioc, .fok, .postOnly:
+      .probed, .providers, .notProviders, .gtc, .ioc, .fok, .postOnly, .partialMarket:
       []
     }
   }
@@ -118,7 +120,7 @@ enum OrderClause: Hashable {
   /// Whether the part is complete with its first word.
   var isFlag: Bool {
     switch self {
-    case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly: true
+    case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly, .partialMarket: true
     default: false
     }
   }

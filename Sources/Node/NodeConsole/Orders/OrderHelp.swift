@@ -74,7 +74,10 @@ enum OrderHelp {
       ioc                    trade what is available now, and cancel the rest
       fok                    trade everything now in one trade, or nothing
       post-only              wait in the book; refused if it would trade at once
+    \(partialMarket)
     """
+
+  static let partialMarket = line("partial-market", "do not wait until the node has the whole market")
 
   /// What `without` takes out, in lines of at most 79 characters.
   static let removals: String = {

@@ -3,7 +3,10 @@ import NodeAPI
 
 extension DocumentText {
   /// The market at a glance: the classes that have orders.
-  public func summary(_ classes: [BookSummaryDocument]) -> String {
+  public func summary(_ classes: [BookSummaryDocument]) -> String { summary(classes, isPartial: false) }
+
+  /// - Parameter isPartial: whether the node is catching up, so that it cannot tell which nodes are silent.
+  func summary(_ classes: [BookSummaryDocument], isPartial: Bool) -> String {
     let stale = classes.map { ($0.staleOffers ?? 0) + ($0.staleBids ?? 0) }
     let busy = zip(classes, stale).filter { $0.offers > 0 || $0.bids > 0 || $1 > 0 }.map(\.0)
     guard !busy.isEmpty else {
@@ -21,8 +24,9 @@ extension DocumentText {
       ])
     }
     let count = stale.reduce(0, +)
+    let owners = isPartial ? "nodes whose latest entries are missing" : "silent nodes"
     let leftOut =
-      count == 0 ? "" : " \(counted(count, "order")) from silent nodes \(count == 1 ? "is" : "are") hidden."
+      count == 0 ? "" : " \(counted(count, "order")) from \(owners) \(count == 1 ? "is" : "are") hidden."
     return render(table, notes: ["Prices in \(currency) per GPU-hour.\(leftOut)"])
   }
 

@@ -10,6 +10,7 @@ extension DocumentText {
     table.append("market", "\(status.networkName) (\(Self.short(status.network)))")
     let uptime = DurationText.brief(milliseconds: status.uptimeMs)
     table.append("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
+    if let catchUp = status.catchUp { table.append("", catchUp.summary, .yellow) }
     // An older node sends only the joined text.
     for trouble in status.troubles ?? status.trouble.map({ [$0] }) ?? [] {
       let isReminder = status.reminders?.contains(trouble) == true
@@ -29,6 +30,7 @@ extension DocumentText {
     table.append(
       "feeds",
       "\(counted(status.feeds, "feed")), \(entries(status.entries))\(pruned), own at \(status.ownSequence)\(frozen)")
+    if let newKeys = status.newKeys { table.append("new keys", usage(of: newKeys), newKeys.full ? .yellow : .plain) }
     let undecided = status.undecided == 0 ? "" : ", \(status.undecided) undecided"
     table.append("trades", "\(status.trades) settled, \(status.ownTrades) of them yours\(undecided)")
     return render(table)

@@ -22,18 +22,18 @@ struct Features {
     let notices = try NoticeRuntime(context)
     let ledger = try await LedgerRuntime(context)
     tokens = try TokenBook(context, ledger: ledger)
-    let market = MarketFeature(node: context.node, ledger: ledger)
+    let market = MarketFeature(node: context.node, ledger: ledger, gate: await CatchUpGate(node: context.node))
     let relays = try await RelayRuntime(context, ledger: ledger)
     let leases = await LeaseRuntime(context, ledger: ledger, relays: relays, tokens: tokens)
     let wallet = try await WalletRuntime(context, ledger: ledger)
     let lightning = await LightningRuntime(context, ledger: ledger)
     let payments = await AutomaticPayments(deposits: wallet, lightning: lightning)
     let portfolio = Portfolio(leases: leases)
-    let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex)
-    let orders = OrderFeature(standing: standing, payments: payments, tokens: tokens)
+    let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex, gate: market.gate)
+    let orders = OrderFeature(standing: standing, payments: payments, tokens: tokens, gate: market.gate)
     let services = ServiceFeature(directory: context.directory)
     let claimNotices = await ClaimNotices(portfolio: portfolio)
-    await notices.follow([LeaseNotices(leases: leases), wallet, lightning, claimNotices, services])
+    await notices.follow([LeaseNotices(leases: leases), wallet, lightning, claimNotices, services, market])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
       market, orders,

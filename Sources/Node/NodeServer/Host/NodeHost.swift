@@ -188,6 +188,7 @@ package struct NodeHost {
       seed: Sodium.randomNumber(), keepsHistory: settings.keepsHistory,
       store: store)
     configuration.gossip = settings.gossip
+    configuration.newKeyAllowanceBytes = settings.newKeyAllowanceBytes
     return configuration
   }
 

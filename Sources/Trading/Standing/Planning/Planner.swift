@@ -149,6 +149,8 @@ private struct Planner {
   private mutating func plan(_ share: Share, _ spans: [Span], _ open: [(id: OrderID, offer: Offer)]) -> [OfferChange] {
     var changes: [OfferChange] = []
     var allowed = Situation.mostChangesPerHour - supply.changeCount(of: share.id, at: time)
+    // What is on sale at its minimum price stays, but the index may turn out to be higher for anything new.
+    if situation.awaitsIndex(share) { allowed = 0 }
     for (id, old) in open {
       guard let new = grown(old, id, share, spans, mayReplace: allowed > 0 && supply.acceptsOffers) else {
         changes.append(.cancel(id))

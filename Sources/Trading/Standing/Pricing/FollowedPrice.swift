@@ -34,8 +34,15 @@ package struct FollowedPrice: Codable, Equatable, Sendable {
 }
 
 extension Situation {
-  /// Lets the prices follow the index. Where it is undefined they stay.
+  /// Whether a share's first price has to wait until the node has caught up and can tell the index.
+  func awaitsIndex(_ share: Share) -> Bool {
+    guard case .index = share.offer.basis else { return false }
+    return !hasRecentPrices && followed[share.priceName] == nil
+  }
+
+  /// Lets the prices follow the index. Where it is undefined they stay, as all do while the node is catching up.
   package mutating func follow(at time: Timestamp, index: (GPUClassIndex) -> Price?) {
+    guard hasRecentPrices else { return }
     for share in shares {
       guard case .index(let factor) = share.offer.basis else { continue }
       if followed[share.priceName] == nil {

@@ -25,6 +25,8 @@ package struct Situation: Sendable {
   package var attributes = Attributes()
   /// The prices that follow the index, by ``Share/priceName``.
   package var followed: [String: FollowedPrice] = [:]
+  /// False while the node is catching up, when the index would come from only some of the trades.
+  package var hasRecentPrices = true
   /// The end of the power event; in the past without one.
   package var shedUntil = Timestamp.zero
 

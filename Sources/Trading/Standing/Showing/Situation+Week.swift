@@ -107,6 +107,9 @@ extension Situation {
     let (runs, period) = (runs(at: time), periods(in: time..<time + 1)[0])
     return offers.enumerated().compactMap { index, offer in
       let own = runs.filter { $0.share.offer == offer }
+      if own.contains(where: { awaitsIndex($0.share) }) {
+        return "Standing offer \(index + 1) gets its price from the index once the node has caught up with the market."
+      }
       let isSelling = own.flatMap(\.runs).contains {
         $0.slots.count >= offer.shortestSlots && genesis.start(of: $0.slots.end) > time
       }

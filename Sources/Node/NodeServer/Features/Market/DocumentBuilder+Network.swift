@@ -28,11 +28,13 @@ extension DocumentBuilder {
   }
 
   func peers(bookDigest: Digest) -> [PeerDocument] {
-    core.peers.map { peer in
+    let mayLackEntries = !core.hasWholeBook || !core.hasRecentPrices || core.newKeyUsage.isFull
+    return core.peers.map { peer in
       var document = PeerDocument(
         node: peer.node.hex, address: peer.address.description,
         direction: peer.direction == .inbound ? "inbound" : "outbound", agent: peer.agent,
-        bookDigest: peer.summary?.bookDigest.hex, agrees: peer.summary.flatMap { agrees($0, bookDigest) },
+        bookDigest: peer.summary?.bookDigest.hex,
+        agrees: peer.summary.flatMap { agrees($0, bookDigest, mayLackEntries: mayLackEntries) },
         entries: peer.summary.map { Int64(clamping: $0.entries) }, roundTripMs: peer.roundTripMilliseconds,
         connectedMs: now - peer.connectedAt)
       document.relay = peer.relay?.hex
@@ -42,9 +44,13 @@ extension DocumentBuilder {
   }
 
   /// Whether a peer has the same book; nil when the books differ because one side has seen entries that the other has
-  /// not yet.
-  private func agrees(_ summary: Summary, _ digest: Digest) -> Bool? {
+  /// not yet, as a peer that is catching up has.
+  ///
+  /// - Parameter mayLackEntries: whether this node is catching up or turns new keys away. Equal numbers of entries may
+  ///   then be different entries.
+  private func agrees(_ summary: Summary, _ digest: Digest, mayLackEntries: Bool) -> Bool? {
     if summary.bookDigest == digest { return true }
+    if mayLackEntries { return nil }
     let hasSameEntries =
       summary.entries == UInt64(core.feeds.entryCount) && summary.bookTime == core.feeds.latestTime
     return hasSameEntries ? false : nil

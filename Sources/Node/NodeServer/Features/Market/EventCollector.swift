@@ -1,3 +1,4 @@
+import Gossip
 import Market
 import NodeAPI
 import NodeCore
@@ -107,7 +108,9 @@ final class EventCollector: EventSource {
 
   /// The owners of open orders that have fallen silent since the last call, and those that are back.
   private func owners(now: Timestamp) -> [TopicEvent] {
-    let fallen = core.silentOwners(now: now).filter { silent[$0] == nil }
+    // A feed that has not arrived in full only looks silent.
+    let isFetching = if case .fetchingFeeds? = core.catchUp { true } else { false }
+    let fallen = isFetching ? [] : core.silentOwners(now: now).filter { silent[$0] == nil }
     let back = silent.keys.filter { !core.isSilent($0, now: now) }.sorted()
     guard !fallen.isEmpty || !back.isEmpty else { return [] }
     let open = core.book.openOrders(of: Set(fallen + back), expiringAfter: now)

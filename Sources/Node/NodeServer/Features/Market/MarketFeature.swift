@@ -4,6 +4,7 @@ import NodeAPI
 struct MarketFeature: NodeFeature {
   let node: NodeRuntime
   let ledger: LedgerRuntime
+  let gate: CatchUpGate
   let spotIndex = SpotIndexSource()
 
   func addRoutes(to routes: inout Routes) {
@@ -17,6 +18,8 @@ struct MarketFeature: NodeFeature {
 
   func addStatus(to status: inout StatusDocument) async {
     status.unknownClasses = await node.document { $0.unknownClasses() }
+    status.catchUp = await gate.progress
+    status.newKeys = await node.newKeys
   }
 
   func makeEventSource() async -> (any EventSource)? { await EventCollector(node: node) }

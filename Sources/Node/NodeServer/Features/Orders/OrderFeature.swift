@@ -11,10 +11,14 @@ struct OrderFeature: NodeFeature {
   private static let standingWarning =
     "a standing offer keeps these hours on sale and will undo this change; use `standing` to change it"
 
+  private static let catchUpWarning =
+    "the node is catching up with the market, and matches this order once it has caught up"
+
   /// The kind of the problem with which a bid is refused while its deposit is on its way.
   static let pendingDeposit = "deposit"
 
   let leases: LeaseRuntime
+  let gate: CatchUpGate
   private let node: NodeRuntime
   private let standing: StandingRuntime
   private let payments: AutomaticPayments
@@ -23,7 +27,8 @@ struct OrderFeature: NodeFeature {
   private let demands: DemandResolver
   private let quotes: QuoteRoutes
 
-  init(standing: StandingRuntime, payments: AutomaticPayments, tokens: TokenBook) {
+  init(standing: StandingRuntime, payments: AutomaticPayments, tokens: TokenBook, gate: CatchUpGate) {
+    self.gate = gate
     self.standing = standing
     self.payments = payments
     self.tokens = tokens
@@ -31,7 +36,7 @@ struct OrderFeature: NodeFeature {
     node = leases.node
     keyedOrders = KeyedOrders(runtime: node)
     demands = DemandResolver(node: node)
-    quotes = QuoteRoutes(payments: payments)
+    quotes = QuoteRoutes(payments: payments, gate: gate)
   }
 
   func addRoutes(to routes: inout Routes) {
@@ -138,6 +143,8 @@ struct OrderFeature: NodeFeature {
     guard case .place(.bid(let bid), let isApart, _) = command, payments.isOn else {
       return ([], false)
     }
+    // The best offer may be missing. The wallets cover the resting bid once the book is whole.
+    guard await !waitsForCatchUp(command) else { return ([], false) }
     if let refusal = await node.refusal(ofTrying: command) {
       throw Problem(refusal)
     }
@@ -187,7 +194,15 @@ struct OrderFeature: NodeFeature {
   /// with itself.
   private func doubts(about command: OrderCommand) async -> DocumentBuilder.Doubts {
     guard case .place(let body, _, _) = command else { return DocumentBuilder.Doubts() }
-    return await node.document { $0.doubts(about: body) }
+    var doubts = await node.document { $0.doubts(about: body) }
+    if await waitsForCatchUp(command) { doubts.warnings.append(Self.catchUpWarning) }
+    return doubts
+  }
+
+  /// Whether the core would hold back the order's matching until the book is whole.
+  private func waitsForCatchUp(_ command: OrderCommand) async -> Bool {
+    guard case .place(_, _, let placement) = command, !placement.allowsPartialMarket else { return false }
+    return await node.read { core, _ in !core.hasWholeBook }
   }
 
   /// `POST /v1/check`: refuses what would be refused, and places nothing.
@@ -222,6 +237,7 @@ struct OrderFeature: NodeFeature {
   /// The command that places what a request asks for.
   private func placing(_ request: OrderRequest) async throws(Problem) -> OrderCommand {
     if request.side == .offer { await leases.waitWhileMachineIsUndecided() }
+    if request.dependsOnPresentBook { try await gate.waitForWholeBook(unless: request.acceptsPartialMarket) }
     let resolver = await demands.resolver(for: request.requirements)
     do {
       let placement = try await placement(for: request)
@@ -241,6 +257,7 @@ struct OrderFeature: NodeFeature {
     guard let before else { throw Problem(CommandRefusal.noSuchOrder(id)) }
     let resolver = await demands.resolver(for: request.requirements)
     let demand = try MachineDemand(request.requirements)
+    if !demand.isEmpty { try await gate.wait(for: .wholeBook) }
     let changed = try resolver.resolve(request, of: before.body)
     // A change to its providers would cost a reduced bid its priority.
     let isOnlyReduced = demand.isEmpty && changed.isReduction(of: before.body)

@@ -7,6 +7,7 @@ import NodeCrypto
 extension OrderFeature {
   func placement(for request: OrderRequest) async throws(OrderError) -> OrderPlacement {
     var placement = OrderPlacement()
+    placement.allowsPartialMarket = request.acceptsPartialMarket
     if let count = request.machines {
       guard (1...OrderRequest.maximumMachines).contains(count) else {
         throw .field("machines", value: "\(count)", allowed: "1 to \(OrderRequest.maximumMachines)")
@@ -17,6 +18,23 @@ extension OrderFeature {
       placement.preferredOffers = await leases.offers(ofGroupWith: extended)
     }
     return placement
+  }
+}
+
+extension OrderRequest {
+  /// Whether the order is decided by the book as it is now: it trades at once or never, or it is limited to the
+  /// providers whose machines qualify now. Any other order can rest until the node has caught up.
+  var dependsOnPresentBook: Bool {
+    let isImmediate = timeInForce == "ioc" || timeInForce == "fok"
+    // Invalid figures are refused later, with their reason.
+    let demand = try? MachineDemand(requirements)
+    return isImmediate || demand?.isEmpty == false
+  }
+
+  /// Whether the order may trade before the book is whole. The rest of the market has nothing for an extension.
+  var acceptsPartialMarket: Bool {
+    let isExtension = extends != nil && extends != Self.newMachine && requirements?.providers?.count == 1
+    return partialMarket == true || isExtension
   }
 }
 

@@ -8,13 +8,18 @@ import NodeCrypto
 /// What could be bought now, and how much is offered at which price.
 struct QuoteRoutes: Sendable {
   let payments: AutomaticPayments
+  let gate: CatchUpGate
 
   private var ledger: LedgerRuntime { payments.ledger }
   private var node: NodeRuntime { payments.node }
   private var demands: DemandResolver { DemandResolver(node: node) }
 
   func addRoutes(to routes: inout Routes) {
-    routes.add(API.quote) { try await quote($0.body()) }
+    routes.add(API.quote) { call in
+      let request = try await call.body()
+      try await gate.waitForWholeBook(unless: request.partialMarket)
+      return try await quote(request)
+    }
     routes.add(API.depth) { request in
       let rows = try depthRows(request)
       return await node.document { $0.depth(rows) }

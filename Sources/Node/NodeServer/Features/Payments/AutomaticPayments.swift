@@ -108,7 +108,8 @@ final class AutomaticPayments: NodeFeature {
 
   /// Plans payments for the bids in the book, since offers can appear long after a bid.
   private func coverRestingBids() async {
-    guard isOn else { return }
+    // Money that is locked for the best offer of a partial book may never be used.
+    guard isOn, await node.read({ core, _ in core.hasWholeBook }) else { return }
     let bids = await node.read { core, now in Array(core.restingBids(now: now).suffix(Self.maximumRestingBids)) }
     var planned: [PlannedPurchase] = []
     for (bid, isApart) in bids { planned += await choose(for: bid, isApart: isApart).purchases }

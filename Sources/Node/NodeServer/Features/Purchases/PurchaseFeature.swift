@@ -13,7 +13,7 @@ struct PurchaseFeature: NodeFeature {
 
   init(orders: OrderFeature, payments: AutomaticPayments) async throws {
     self.orders = orders
-    planner = PurchasePlanner(quotes: QuoteRoutes(payments: payments), leases: orders.leases)
+    planner = PurchasePlanner(quotes: QuoteRoutes(payments: payments, gate: orders.gate), leases: orders.leases)
     setups = try await PlannedSetups(leases: orders.leases)
   }
 

@@ -23,17 +23,35 @@ struct PurchasePlanner: Sendable {
   /// - Parameter request: it has passed its check.
   func plans(for asked: PurchaseRequest) async throws -> PurchasePlans {
     let workspace = try await unusedWorkspace(of: asked)
-    let warnings = workspace?.problem.map { ["The workspace may lack its latest changes: \($0)"] } ?? []
+    let isExtension = asked.extends != nil
+    if !isExtension { try await quotes.gate.waitForWholeBook(unless: asked.partialMarket) }
+    let gaps = await gapsInBook()
+    var warnings = workspace?.problem.map { ["The workspace may lack its latest changes: \($0)"] } ?? []
+    if !isExtension { warnings += gaps }
     var request = asked
     for (index, machine) in (asked.machines ?? []).enumerated() {
       request.machines?[index].dataBytes = (machine.dataBytes ?? 0) + (workspace?.bytes ?? 0)
     }
-    var answer = request.extends == nil ? await newMachinePlans(for: request) : try await extensionPlans(for: request)
+    var answer = isExtension ? try await extensionPlans(for: request) : await newMachinePlans(for: request)
     answer.skipped = answer.plans.filter { $0.obstacle != nil }
     answer.plans = Array(answer.plans.filter { $0.obstacle == nil }.prefix(Self.finalists))
     answer.reason = answer.plans.isEmpty ? answer.skipped.first?.obstacle ?? answer.reason : nil
     for index in answer.plans.indices { answer.plans[index].warnings += warnings }
+    if let reason = answer.reason, answer.skipped.isEmpty {
+      // A reason has no full stop at its end.
+      answer.reason = ([reason] + gaps.map { String($0.dropLast()) }).joined(separator: ". ")
+    }
     return answer
+  }
+
+  /// Why offers may be missing from the book, a sentence each.
+  private func gapsInBook() async -> [String] {
+    var gaps: [String] = []
+    if let progress = await quotes.gate.progress, progress.isBookPartial {
+      gaps.append("The node is \(progress.summary), so offers may be missing.")
+    }
+    if await node.newKeys.full { gaps.append(NewKeysDocument.fullWarning) }
+    return gaps
   }
 
   /// - Throws: if the workspace is on a machine already.

@@ -11,7 +11,7 @@ extension StandingRuntime: NodeFeature {
     routes.add(API.shedReports) { _ in try await self.reports() }
     routes.add(API.shed) { request in try await self.shed(request.body()) }
     routes.add(API.endShed) { _ in try await self.endShed() }
-    routes.add(API.suggestedPrices) { _ in await self.suggestedPrices() }
+    routes.add(API.suggestedPrices) { _ in try await self.suggestedPrices() }
   }
 
   func apply(_ settings: NodeSettings) async { await go(by: settings.section(), settings.section(OfferPolicy.self)) }

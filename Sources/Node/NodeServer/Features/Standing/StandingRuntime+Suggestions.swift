@@ -10,7 +10,8 @@ extension StandingRuntime {
   /// Only the cheapest offers of a class count, so that a large book does not hold up the writer.
   private static let mostAsks = 1000
 
-  func suggestedPrices() async -> SuggestedPricesDocument {
+  func suggestedPrices() async throws -> SuggestedPricesDocument {
+    try await gate.wait(for: .recentPrices)
     let now = node.clock.now
     let index = await index(of: genesis.gpuClassIndices, since: now)
     let ignored = await node.read { core, now in core.ownersNotTaken(now: now).union(core.ownKeys) }

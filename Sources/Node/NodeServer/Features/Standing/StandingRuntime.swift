@@ -22,6 +22,7 @@ actor StandingRuntime {
   let calendar = LocalCalendar()
   let clock: NodeClock
   private let spotIndex: SpotIndexSource
+  let gate: CatchUpGate
   let supply: SupplyDriver
 
   var settings: StandingSettings
@@ -34,11 +35,14 @@ actor StandingRuntime {
   private(set) var trouble: String?
   private var saved: (journal: StandingJournal, time: Timestamp)
   private var indexFollowedAt = Timestamp.zero
+  /// Whether the node had caught up at the last step.
+  private var hasRecentPrices = false
   /// Changes of offers run one after the other: two at once would offer the same hours.
   let turns = TaskQueue()
   var dailyEarnings = DailyEarnings()
 
-  init(_ context: NodeContext, leases: LeaseRuntime, spotIndex: SpotIndexSource) async throws {
+  init(_ context: NodeContext, leases: LeaseRuntime, spotIndex: SpotIndexSource, gate: CatchUpGate) async throws {
+    self.gate = gate
     self.leases = leases
     self.spotIndex = spotIndex
     source = context.configuration
@@ -102,6 +106,7 @@ actor StandingRuntime {
     situation.overheadWatts = settings.overheadWatts
     situation.idleEarnings = idleEarnings(settings, polled: earnings)
     situation.followed = journal.followed
+    situation.hasRecentPrices = hasRecentPrices
 
     var inputs = SupplyInputs(pricing: situation, policy: policy)
     let sellable = machine.sellable
@@ -158,6 +163,10 @@ actor StandingRuntime {
     let eventUpdate = Result { try followEvent(now: now) }
     let isInformed = curve.source == settings.curve && earnings.source == settings.earningsSource
     if isInformed || journal.meter.event != nil { allowIdleWork(now: now) }
+    let hadRecentPrices = hasRecentPrices
+    hasRecentPrices = await node.read { core, _ in CatchUpGate.Requirement.recentPrices.isMet(by: core) }
+    let hasJustCaughtUp = hasRecentPrices && !hadRecentPrices
+    if hasJustCaughtUp { indexFollowedAt = .zero }
     let isIndexDue = abs(now - indexFollowedAt) >= SupplyCore.planningMilliseconds
     if !settings.offers.isEmpty, isUrgent || isIndexDue || machine.sellable.gpus != gpusBefore,
       await node.read({ core, _ in core.state == .running })
@@ -168,7 +177,7 @@ actor StandingRuntime {
 
     var inputs = inputs
     inputs.arePricesKnown = isInformed
-    inputs.isUrgent = isUrgent
+    inputs.isUrgent = isUrgent || hasJustCaughtUp
     inputs.claims = await LedgerActor.run { [leases] in
       leases.isRestored ? ClaimSupply(leases.ledger.core, now: leases.clock.now) : nil
     }

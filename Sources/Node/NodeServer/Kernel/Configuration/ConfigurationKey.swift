@@ -98,6 +98,9 @@ extension ConfigurationKey {
   static let renters = ConfigurationKey(
     name: "renters", kind: .number(32...1000), standard: "32", allowed: "32 to 1000",
     summary: "How many renters this node serves at once", hasFlag: false)
+  static let newKeyAllowance = ConfigurationKey(
+    name: "new_key_allowance", kind: .text, standard: "256mib", allowed: "a size from 1mib to 1tib, such as 1g",
+    summary: "How much this node stores for all keys together that are new to the market", hasFlag: false)
   package static let logLevel = ConfigurationKey(
     name: "log_level", kind: .choice(Logger.Level.allCases.map(\.rawValue)), standard: "notice",
     allowed: Logger.Level.allCases.map(\.rawValue).joined(separator: ", "),
@@ -108,7 +111,8 @@ extension ConfigurationKey {
     summary: "The log format; auto means human on a terminal and JSON lines elsewhere")
 
   private static let kernel = [
-    listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, renters, logLevel, logFormat,
+    listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, renters, newKeyAllowance, logLevel,
+    logFormat,
   ]
 
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the

@@ -23,6 +23,7 @@ package struct NodeSettings: Sendable {
   /// The worker's socket; nil without a worker.
   var worker: String?
   var renters = GossipParameters.standard.direct.maximumInbound
+  var newKeyAllowanceBytes = 256 << 20
   package var logLevel = Logger.Level.notice
   /// Nil chooses the format that suits standard error.
   package var logFormat: LogFormat?
@@ -39,6 +40,7 @@ package struct NodeSettings: Sendable {
     httpNames = try layers.values(.httpNames) { HostPort($0) }
     worker = try layers.value(.worker) { Self.isSocketPath($0) ? $0 : nil }
     renters = try layers.number(.renters).map { Int($0) } ?? renters
+    newKeyAllowanceBytes = try layers.value(.newKeyAllowance, Self.allowanceBytes) ?? newKeyAllowanceBytes
     logLevel = try layers.value(.logLevel) { Logger.Level(rawValue: $0) } ?? .notice
     logFormat = try layers.value(.logFormat) { ["auto", "human", "json"].contains($0) ? $0 : nil }
       .flatMap(LogFormat.init(rawValue:))
@@ -67,6 +69,13 @@ extension NodeSettings {
     transport.maximumConnectionsFromLoopback += furtherRenters
     transport.maximumStreams += furtherRenters * transport.maximumStreamsPerNode
     return transport
+  }
+
+  /// The bytes of a size up to 1 TiB, rounded up to whole MiB.
+  private static func allowanceBytes(_ text: String) -> Int? {
+    let mostMebibytes: Int64 = 1 << 20
+    guard let mebibytes = MemoryText.parse(text), mebibytes <= mostMebibytes else { return nil }
+    return Int(mebibytes) << 20
   }
 
   /// Whether a Unix socket can have the path: an absolute one that fits in its address.

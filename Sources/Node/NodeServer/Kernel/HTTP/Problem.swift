@@ -15,6 +15,8 @@ struct Problem: Error {
   var headers: HTTPFields = [:]
   /// Whether the request may still take effect, so that its idempotency key has to stay taken.
   var mayTakeEffect = false
+  /// The progress of a node that refuses the request until it has caught up.
+  var catchUp: CatchUpDocument?
 }
 
 extension Problem {
@@ -109,7 +111,8 @@ extension Problem {
   }
 
   func response(to request: Request) throws -> Response {
-    let document = ProblemDocument(type: "urn:p2pnode:\(kind)", title: title, status: status.code, detail: detail)
+    var document = ProblemDocument(type: "urn:p2pnode:\(kind)", title: title, status: status.code, detail: detail)
+    document.catchUp = catchUp
     var response = try Response.json(document, status: status)
     response.headers[.contentType] = "application/problem+json"
     response.headers.append(contentsOf: headers)

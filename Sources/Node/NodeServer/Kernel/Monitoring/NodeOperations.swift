@@ -82,6 +82,10 @@ final class NodeOperations: Service {
     if core.peerCount == 0, !core.hasNobodyToAsk, !isBootstrap {
       obstacles.append("no peers are connected, and this node is not a bootstrap node")
     }
+    // A bootstrap node without peers has to be ready, or nobody would be sent to it.
+    if core.peerCount > 0, let catchUp = core.catchUp.map(CatchUpDocument.init(of:)), catchUp.isBookPartial {
+      obstacles.append("the node is \(catchUp.summary)")
+    }
     return obstacles
   }
 

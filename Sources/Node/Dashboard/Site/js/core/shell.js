@@ -6,7 +6,7 @@ import { news } from "./news.js";
 import { go, groups, isServed, link, views } from "./router.js";
 import { now, state } from "./state.js";
 import { clockWithSeconds, duration, utcClock, zone } from "../lib/time.js";
-import { nodeTroubles } from "../lib/reasons.js";
+import { catchUpSentence, nodeTroubles } from "../lib/reasons.js";
 import { shortID } from "../lib/text.js";
 import { ask } from "../ticket/dialog.js";
 import { ticket } from "../ticket/ticket.js";
@@ -97,9 +97,11 @@ export function notice() {
     const kind = state.phase === "ended" && !state.wasLive ? "stranger"
       : state.phase === "ended" || state.phase === "lost" ? state.phase
       : messages[state.status?.state] ? state.status.state
-      : state.status && nodeTroubles(state.status).length > 0 ? "trouble" : "";
+      : state.status && nodeTroubles(state.status).length > 0 ? "trouble"
+      : state.status?.catch_up ? "catching" : "";
     document.body.dataset.phase = state.phase;
-    const text = kind === "trouble" ? nodeTroubles(state.status).join() : kind;
+    const followsStatus = kind === "trouble" || kind === "catching";
+    const text = followsStatus ? JSON.stringify([nodeTroubles(state.status), state.status.catch_up]) : kind;
     if (text !== shown) {
       shown = text;
       setAttribute(element, "hidden", kind === "");
@@ -129,7 +131,10 @@ const messages = {
   frozen: () => [h("b", { text: "This node can no longer trade. " }),
     "There is a proof of fraud against its key, so its feed is frozen. See Node > Peers."],
   rotated: () => [h("b", { text: "This node's key has been replaced. " }), "Run the node with the new key to trade."],
-  trouble: () => [h("b", { text: "The node reports a problem: " }), nodeTroubles(state.status).join("; ")],
+  trouble: () => [h("b", { text: "The node reports a problem: " }), nodeTroubles(state.status).join("; "),
+    ...(state.status.catch_up ? [h("div", {}, messages.catching())] : [])],
+  catching: () => [h("b", { text: "The node is catching up with the market. " }),
+    catchUpSentence(state.status.catch_up)],
 };
 
 const KEYS = [

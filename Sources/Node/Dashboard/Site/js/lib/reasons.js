@@ -17,6 +17,15 @@ export const nodeTroubles = (status) => [
   ...(status.unreached ?? []).map((peer) => `${peer.address} is unreachable: ${peer.why}`),
 ];
 
+/** How far the node has caught up with the market and what that means, from `catch_up` in its status. */
+export function catchUpSentence({ stage, isolated, fetched_feeds: fetched, total_feeds: total }) {
+  if (stage === "fetching_prices") return "It is fetching recent prices, so the index and the charts are incomplete.";
+  const progress = isolated ? "No peers are connected"
+    : stage === "fetching_feeds" ? `It has fetched ${fetched} of ${plural(total, "feed")}`
+    : "It is waiting for peers";
+  return `${progress}. Offers may be missing, so quotes and purchases have to wait.`;
+}
+
 /** What each state of an order means. */
 export const orderStates = {
   open: "open", reserved: "reserved by pending trades", filled: "filled",

@@ -39,7 +39,9 @@ export function classesPanel() {
       setText(ask, price(summary.best_offer_micros));
       setAttribute(row, "data-quiet", isQuiet(summary));
       const stale = (summary.stale_offers ?? 0) + (summary.stale_bids ?? 0);
-      const silent = stale > 0 ? `; ${plural(stale, "order")} from offline nodes not counted` : "";
+      const isFetching = state.status?.catch_up?.stage === "fetching_feeds";
+      const owners = isFetching ? "nodes that are still being fetched" : "offline nodes";
+      const silent = stale > 0 ? `; ${plural(stale, "order")} from ${owners} not counted` : "";
       const traded = value?.receipts ? `; ${plural(value.receipts, "receipt")} from ${plural(value.identities, "node")}` : "";
       setAttribute(row, "title",
         `${plural(summary.gpus_offered, "GPU")} offered, ${plural(summary.gpus_wanted, "GPU")} wanted${silent}${traded}`);

@@ -13,12 +13,16 @@ export const load = ({ length, bound }) => (bound ? Math.min(1, length / bound) 
 /** The rows of a status: `[term, value, title]`. */
 function factsOf(status) {
   const pruned = status.pruned_entries ? `, ${count(status.pruned_entries)} of them pruned` : "";
+  const newKeys = status.new_keys;
   return {
     feed: [
       ["This node's feed", `entry ${count(status.own_sequence)}`],
       ["Known feeds", count(status.feeds)],
       ["Entries", `${count(status.entries)}${pruned}`],
       ["Frozen feeds", count(status.frozen_feeds)],
+      ["New keys", newKeys
+        ? `${count(newKeys.keys)}, using ${bytes(newKeys.used_bytes)} of ${bytes(newKeys.allowance_bytes)}`
+        : "not reported"],
       ["Book digest", status.book_digest.slice(0, 24).replace(/(.{4})(?=.)/g, "$1 "), status.book_digest],
       ["Book time", clockWithSeconds(status.book_time_ms), utc(status.book_time_ms)],
       ["Open orders in the book", count(status.orders)],

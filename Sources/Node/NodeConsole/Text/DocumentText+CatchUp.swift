@@ -1,0 +1,43 @@
+import NodeAPI
+
+/// The book of a node that may have only part of the market.
+extension DocumentText {
+  /// The market at a glance, followed by the reasons why orders may be missing.
+  public func summary(_ classes: [BookSummaryDocument], of status: StatusDocument) -> String {
+    let hasOrders = classes.contains { $0.offers + $0.bids + ($0.staleOffers ?? 0) + ($0.staleBids ?? 0) > 0 }
+    let isPartial = status.catchUp?.isBookPartial == true
+    var lines = gaps(inBookOf: status)
+    if let count = status.unknownClasses { lines.append(style(Self.updateAdvice(unknownClasses: count), .yellow)) }
+    let isKnownToBeEmpty = !isPartial && status.unknownClasses == nil
+    if hasOrders || isKnownToBeEmpty { lines.insert(summary(classes, isPartial: isPartial), at: 0) }
+    return lines.joined(separator: "\n")
+  }
+
+  /// The orders of one class, followed by the reasons why some may be missing.
+  public func book(_ book: BookDocument, of status: StatusDocument) -> String {
+    let orders = book.offers + book.bids
+    let isPartial = status.catchUp?.isBookPartial == true
+    var lines = gaps(inBookOf: status)
+    if !orders.isEmpty || !isPartial { lines.insert(self.book(book), at: 0) }
+    if isPartial, orders.contains(where: \.stale) {
+      lines.append("An order may be marked stale only because its owner's latest entries have not arrived.")
+    }
+    return lines.joined(separator: "\n")
+  }
+
+  /// Such as `3 keys, using 2 of 256 MiB`.
+  func usage(of newKeys: NewKeysDocument) -> String {
+    let used = MemoryText.mebibytes(bytes: newKeys.usedBytes)
+    let allowance = MemoryText.mebibytes(bytes: newKeys.allowanceBytes)
+    return "\(counted(newKeys.keys, "key")), using \(used) of \(allowance) MiB"
+  }
+
+  private func gaps(inBookOf status: StatusDocument) -> [String] {
+    var gaps: [String] = []
+    if let catchUp = status.catchUp, catchUp.isBookPartial {
+      gaps.append("The node is \(catchUp.summary), so orders may be missing.")
+    }
+    if status.newKeys?.full == true { gaps.append(NewKeysDocument.fullWarning) }
+    return gaps.map { style($0, .yellow) }
+  }
+}
