@@ -117,13 +117,7 @@ struct Attack: Sendable {
 
   /// More valid profiles of made-up nodes than may wait for their feeds, and names of bulletins that do not exist.
   static func profiles(on network: NetworkID) -> Attack {
-    var profile = Profile()
-    profile.time = .machine
-    profile.machines = (0..<4).map { number in
-      var machine = MachineProfile(gpuClass: "class-\(number)")
-      machine.images = Array(repeating: String(repeating: "i", count: 128), count: 4)
-      return machine
-    }
+    let profile = Profile.large(at: .machine)
     let rounds = (0..<200).map { _ in
       let bulletins = (0..<24).map { _ in profile.signed(by: .generate(), network: network).bulletin }
       return [
