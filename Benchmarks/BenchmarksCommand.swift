@@ -23,7 +23,8 @@ enum BenchmarksCommand {
   @MainActor
   static func report(_ options: Options, progress: Progress) async throws -> Report {
     #if !NODE_BENCHMARKS
-      if ["node", "streams", "serve"].contains(where: options.selection.includes(section:)) { throw MissingSection() }
+      let missing = ["node", "market", "streams", "serve"]
+      if missing.contains(where: options.selection.includes(section:)) { throw MissingSection() }
     #endif
     var rows: [Row] = []
     for section in sections(options) where options.selection.includes(section: section.name) {
@@ -38,7 +39,10 @@ enum BenchmarksCommand {
       BookSection(options: options), ReplaySection(options: options), VerifySection(options: options),
     ]
     #if NODE_BENCHMARKS
-      sections += [NodeSection(options: options), StreamsSection(options: options), ServeSection(options: options)]
+      sections += [
+        NodeSection(options: options), MarketSection(options: options), StreamsSection(options: options),
+        ServeSection(options: options),
+      ]
     #endif
     return sections
   }

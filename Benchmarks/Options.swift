@@ -12,6 +12,8 @@ struct Options: Sendable {
   var seed: UInt64 = 1
   /// How large the workloads are.
   var scale = Scale.full
+  /// How large the reference market is.
+  var market = MarketScale.full
   /// The directory with `network.json` and `data`.
   var testnetDirectory = "Testnet"
   /// The node's program; nil for the one beside this program.
@@ -20,17 +22,23 @@ struct Options: Sendable {
   var baselineBinary: String?
 
   /// The options as the report's last line names them.
-  var footer: String { "seed \(seed), \(runs) runs" + (scale == .full ? "" : ", small workloads: no measurement") }
+  var footer: String {
+    let sizes = market == .full ? "" : ", not the reference market's sizes"
+    return "seed \(seed), \(runs) runs" + (scale == .full ? sizes : ", small workloads: no measurement")
+  }
 
   /// What `--help` prints.
   static let help = """
     usage: make bench ARGS="OPTIONS"
 
-      --only NAME,...   measure these sections (book, replay, verify, node, streams, serve) or workloads (book/rectangle)
-                        and nothing else; without it: book, node, streams, serve
+      --only NAME,...   measure these sections (book, replay, verify, node, market, streams, serve) or workloads
+                        (book/rectangle) and nothing else; without it: book, node, market/reference, streams, serve
       --replay          the same as --only replay: the real offers and a week of the real demand
       --runs N          run each workload N times, in turn with the others; 1 to 100, 5 without it
       --quick           small workloads, to see that everything works: its numbers say nothing
+      --market N=V,...  other sizes for the market; without it providers=2000,leases=5000,members=15000,trades=50000,
+                        growth=10 (times the history),flood=20000 (keys),released=50 (providers in market/released),
+                        and in seconds idle=30,steady=5,limit=300
       --seed N          the seed of all streams; 1 without it
       --testnet DIR     where network.json and data are, for the replay; Testnet without it
       --node FILE       the node's program; without it p2pnode, in the directory of this program
@@ -49,11 +57,13 @@ struct Options: Sendable {
   /// Reads the arguments after the program's name.
   init(arguments: [String]) throws(OptionsError) {
     var rest = arguments[...]
+    var marketSizes: [String] = []
     while let option = rest.popFirst() {
       switch option {
       case "--json": wantsJSON = true
       case "--help", "-h": wantsHelp = true
       case "--quick": scale = .quick
+      case "--market": marketSizes.append(try Self.value(of: option, from: &rest, allowed: "NAME=N,..."))
       case "--replay": selection = try Selection("replay")
       case "--only": selection = try Selection(Self.value(of: option, from: &rest, allowed: Selection.allowed))
       case "--runs": runs = Int(try Self.number(of: option, from: &rest, in: 1...100))
@@ -64,6 +74,8 @@ struct Options: Sendable {
       default: throw OptionsError(option: option, value: nil, allowed: "the options that --help lists")
       }
     }
+    if scale == .quick { market = .quick }
+    try market.apply(marketSizes.joined(separator: ","))
   }
 
   private static func value(
@@ -91,7 +103,7 @@ struct Selection: Hashable, Sendable {
   static let known: [(section: String, workloads: [String])] = [
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
     ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
-    ("streams", []), ("serve", []),
+    ("market", ["reference", "released"]), ("streams", []), ("serve", []),
   ]
 
   /// The names that can be selected, for an error.
@@ -102,7 +114,7 @@ struct Selection: Hashable, Sendable {
   private let names: [String]
 
   /// What is measured when nothing is selected.
-  init() { names = ["book", "node", "streams", "serve"] }
+  init() { names = ["book", "node", "market/reference", "streams", "serve"] }
 
   /// The names in `list`, which commas separate.
   init(_ list: String) throws(OptionsError) {

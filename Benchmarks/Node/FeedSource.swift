@@ -5,22 +5,32 @@ import Logging
 import Market
 import NIOCore
 import NIOPosix
+import NodeCore
 import NodeCrypto
 import Synchronization
 import Transport
+import Wire
 
 /// A peer in this process that has feeds and gives them to whoever asks: the node's gossip core on real connections, its
 /// entries in memory, so that giving takes next to nothing of the cores on which taking is measured.
 final class FeedSource: TransportDelegate, @unchecked Sendable {
   /// When the first entries were asked for; nil before.
   let firstRequest = Mutex<ContinuousClock.Instant?>(nil)
+  /// When each pong arrived.
+  let pongs = Mutex<[ContinuousClock.Instant]>([])
 
   private let queue = DispatchQueue(label: "benchmarks.source")
   private let identity = Identity.generate()
-  private let entries: [NodeID: [SignedEntry]]
+  private let codec: OperationCodec
+  /// The only address that the gossip core knows of the node, and so the only one that it can pass on.
+  private let knownAddress: PeerAddress
+  private let takesEntries: Bool
 
   /// Everything below is used on the queue only.
   private var gossip: GossipCore
+  private var entries: [NodeID: [SignedEntry]]
+  /// Where the node really listens; nil while it is not to be dialled.
+  private var target: PeerAddress?
   private var effects: [GossipEffect] = []
   private var connections: [UInt64: Connection] = [:]
   /// Answers that are under way, by connection.
@@ -35,17 +45,33 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
 
   /// What one message carries at most besides its envelope, as a node fills it.
   private static let messageBytes = 60_000
+  /// The first byte of a pong: field 9 of a message, with a length.
+  private static let pongTag: UInt8 = 9 << 3 | 2
 
   /// A peer that dials `address` and has `feeds`.
-  init(_ feeds: SignedFeeds, genesis: Genesis, dialling address: String, seed: UInt64) throws {
+  convenience init(_ feeds: SignedFeeds, genesis: Genesis, dialling address: String, seed: UInt64) throws {
     guard let bootstrap = PeerAddress(address) else {
       throw NodeBenchmarkError.wrong(what: "\(address) is no address of a node")
     }
-    entries = Dictionary(uniqueKeysWithValues: feeds.feeds.map { ($0[0].author, $0) })
+    try self.init(feeds.feeds, genesis: genesis, knownAddress: bootstrap, takesEntries: false, seed: seed)
+    target = bootstrap
+  }
+
+  /// A peer that has `feeds`, and dials nobody before ``connect(to:)``.
+  ///
+  /// - Parameters:
+  ///   - knownAddress: what it tells others about the node's address.
+  ///   - takesEntries: whether it keeps the entries that the node has, without verifying them. A peer that stays for
+  ///     long has to, or it would give the node up for leaving its fetches unanswered.
+  init(_ feeds: [[SignedEntry]], genesis: Genesis, knownAddress: PeerAddress, takesEntries: Bool, seed: UInt64) throws {
+    self.knownAddress = knownAddress
+    self.takesEntries = takesEntries
+    codec = OperationCodec(genesis: genesis)
+    entries = Dictionary(uniqueKeysWithValues: feeds.map { ($0[0].author, $0) })
     gossip = GossipCore(
       own: identity.nodeID, network: genesis.networkID, limits: genesis.limits, agent: "benchmark", listenPort: 0,
-      advertisedHost: nil, bootstrap: [bootstrap], seed: seed, now: .present)
-    for entry in feeds.feeds.joined() where gossip.restore(entry) != .next {
+      advertisedHost: nil, bootstrap: [knownAddress], seed: seed, now: .present)
+    for entry in feeds.joined() where gossip.restore(entry, role: role(of: entry)) != .next {
       throw NodeBenchmarkError.wrong(what: "entry \(entry.sequence) of a feed of our own does not follow")
     }
     transport = Transport(
@@ -75,6 +101,48 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     await transport?.shutdown()
   }
 
+  /// The feeds that it holds.
+  var feeds: [[SignedEntry]] { queue.sync { Array(entries.values) } }
+
+  /// Dials the node at a new address, or with nil stops dialling it.
+  func connect(to address: PeerAddress?) {
+    queue.async {
+      self.target = address
+      self.handle { $0.join(through: self.knownAddress, now: .present, into: &$1) }
+    }
+  }
+
+  /// Appends entries to their feeds, and pushes them.
+  func publish(_ new: [SignedEntry]) {
+    queue.async {
+      for entry in new where self.gossip.restore(entry, role: self.role(of: entry)) == .next {
+        self.entries[entry.author, default: []].append(entry)
+      }
+    }
+    push(new)
+  }
+
+  /// Sends entries in one message, without keeping them.
+  func push(_ entries: [SignedEntry]) {
+    var push = WirePush()
+    push.entries = entries.map(\.wire)
+    let message = GossipCore.encode(.push(push))
+    queue.async {
+      for connection in self.connections.values { connection.send(message, priority: .answer) }
+    }
+  }
+
+  /// Sends a ping besides those of the gossip core.
+  func ping() {
+    queue.async {
+      for connection in self.connections.keys { self.perform(.sendSummary(connection: connection, kind: .ping, id: 0)) }
+    }
+  }
+
+  private func role(of entry: SignedEntry) -> EntryRole {
+    OperationCodec.role(of: (try? codec.operations(of: entry)) ?? [], in: entry)
+  }
+
   private func handle(_ event: (inout GossipCore, inout [GossipEffect]) -> Void) {
     event(&gossip, &effects)
     while !effects.isEmpty {
@@ -99,7 +167,12 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
       answer(connection)
     case .dial(let address): dial(address)
     case .disconnect(let connection, let cause): connections[connection]?.close(cause.description)
-    case .verify, .verifyProof, .deliver, .jump, .collect, .freeze, .greeted, .heard: break
+    case .verify(let entry):
+      guard takesEntries else { break }
+      gossip.verified(entry, role: role(of: entry), refusal: nil, now: .present, into: &effects)
+    case .deliver(let entry): entries[entry.author, default: []].append(entry)
+    case .jump(let entry): entries[entry.author] = [entry]
+    case .verifyProof, .collect, .freeze, .greeted, .heard: break
     case .verifyBulletin, .keepBulletin, .dropBulletin: break
     }
   }
@@ -118,9 +191,10 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     var room = Self.messageBytes
     while let range = answer.ranges.first {
       let feed = entries[range.author] ?? []
-      var next = range.from
-      while next <= range.through, next <= feed.count {
-        let entry = feed[Int(next) - 1]
+      let first = feed.first?.sequence ?? 1
+      var next = max(range.from, first)
+      while next <= range.through, next - first < feed.count {
+        let entry = feed[Int(next - first)]
         let size = entry.bytes.count + 80
         guard size <= room || message.isEmpty else {
           answer.ranges[answer.ranges.startIndex] = FeedRange(author: range.author, from: next, through: range.through)
@@ -137,9 +211,12 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
 
   private func dial(_ address: PeerAddress) {
     guard let transport else { return }
+    guard address == knownAddress, let target else {
+      return gossip.dialFailed(address, isOwn: false, now: .present, into: &effects)
+    }
     Task {
       do throws(TransportError) {
-        let node = try await transport.dial(host: address.host, port: Int(address.port)).remoteNode
+        let node = try await transport.dial(host: target.host, port: Int(target.port)).remoteNode
         queue.async { self.handle { core, _ in core.dialed(address, node: node, now: .present) } }
       } catch {
         queue.async { self.handle { $0.dialFailed(address, isOwn: false, now: .present, into: &$1) } }
@@ -153,16 +230,16 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     queue.async {
       let id = connection.id.rawValue
       self.connections[id] = connection
-      let address = PeerAddress(host: connection.remote.host, port: UInt16(clamping: connection.remote.port))
       let direction: Direction = connection.direction == .inbound ? .inbound : .outbound
       self.handle {
         $0.connected(
-          id, node: connection.remoteNode, address: address, direction: direction, now: .present, into: &$1)
+          id, node: connection.remoteNode, address: self.knownAddress, direction: direction, now: .present, into: &$1)
       }
     }
   }
 
   func received(_ message: ByteBuffer, from connection: Connection) {
+    if message.readableBytesView.first == Self.pongTag { pongs.withLock { $0.append(.now) } }
     queue.async {
       self.handle {
         $0.received(PeerMessage(Array(buffer: message)), on: connection.id.rawValue, now: .present, into: &$1)

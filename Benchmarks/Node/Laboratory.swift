@@ -7,10 +7,11 @@ import NodeProcesses
 
 /// A market of its own in a temporary directory, and the nodes on it.
 final class Laboratory {
-  /// How soon a lease can begin in the market.
+  /// How soon a lease can begin in the market, and how often its providers tick.
   struct Timing {
     var slotSeconds = 60
     var proposalMilliseconds = 10_000
+    var tickMilliseconds = 60_000
   }
 
   let genesis: Genesis
@@ -54,8 +55,8 @@ final class Laboratory {
          "board_power_watts": 1000}
       ],
       "limits": {
-        "skew_ms": 2000, "tick_ms": 60000, "proposal_ms": \(timing.proposalMilliseconds), "retry_ms": 1000,
-        "operations_per_entry": 256,
+        "skew_ms": 2000, "tick_ms": \(timing.tickMilliseconds), "proposal_ms": \(timing.proposalMilliseconds),
+        "retry_ms": 1000, "operations_per_entry": 256,
         "entry_bytes": 32000, "entries_per_second": 100000, "entry_burst": 1000000, "open_orders_per_author": 50000,
         "gpus_per_order": 64, "lot_gpus": 1, "price_micros": 1000000000, "price_tick_micros": 1,
         "horizon_ms": 2592000000, "newcomer_trades": 0

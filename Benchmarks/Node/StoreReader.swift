@@ -20,10 +20,21 @@ struct StoreReader {
   }
 
   /// Whether the store has this entry.
-  func holds(_ entry: SignedEntry) throws -> Bool {
+  func holds(_ entry: SignedEntry) throws -> Bool { try holds(entry.author, at: entry.sequence) }
+
+  /// Whether the store has an entry of `author` at `sequence`.
+  func holds(_ author: NodeID, at sequence: UInt64) throws -> Bool {
     try database.read { database in
       let statement = try database.cachedStatement(sql: "SELECT 1 FROM entry WHERE author = ? AND sequence = ?")
-      return try Int.fetchOne(statement, arguments: [Data(entry.author.bytes), Int64(entry.sequence)]) != nil
+      return try Int.fetchOne(statement, arguments: [Data(author.bytes), Int64(sequence)]) != nil
+    }
+  }
+
+  /// The bytes of the pages that are in use. Free pages do not count, because new entries fill them.
+  func usedBytes() throws -> Int {
+    try database.read { database in
+      func pragma(_ name: String) throws -> Int { try Int.fetchOne(database, sql: "PRAGMA \(name)") ?? 0 }
+      return try (pragma("page_count") - pragma("freelist_count")) * pragma("page_size")
     }
   }
 

@@ -22,9 +22,15 @@ enum Memory {
   }
 
   /// The most bytes of a process that have been resident at once.
-  static func peakResidentBytes(of process: String) throws -> Int {
+  static func peakResidentBytes(of process: String) throws -> Int { try bytes("VmHWM", of: process) }
+
+  /// The resident bytes of a process that no file backs. They leave out its code, which a debug build has more of.
+  static func anonymousBytes(of process: String) throws -> Int { try bytes("RssAnon", of: process) }
+
+  private static func bytes(_ field: String, of process: String) throws -> Int {
     let status = try String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
-    let kibibytes = status.firstMatch(of: /VmHWM:\s*([0-9]+)/).flatMap { Int($0.1) }
+    let line = status.split(separator: "\n").first { $0.hasPrefix(field + ":") }
+    let kibibytes = line.flatMap { Int(String($0.filter(\.isNumber))) }
     return (kibibytes ?? 0) * 1024
   }
 }

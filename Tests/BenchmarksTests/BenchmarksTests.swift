@@ -173,7 +173,7 @@ private func report(_ arguments: String...) async throws -> Report {
 
   @Test("the help names every option")
   func help() throws {
-    for option in ["--only", "--replay", "--runs", "--quick", "--seed", "--testnet", "--json", "--help"] {
+    for option in ["--only", "--replay", "--runs", "--quick", "--market", "--seed", "--testnet", "--json", "--help"] {
       #expect(Options.help.contains("  \(option)"))
     }
     #expect(try Options(arguments: ["--help"]).wantsHelp)

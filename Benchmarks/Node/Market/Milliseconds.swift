@@ -1,0 +1,7 @@
+/// Lengths of time in milliseconds.
+enum Milliseconds {
+  static let second: Int64 = 1000
+  static let minute = 60 * second
+  static let hour = 60 * minute
+  static let day = 24 * hour
+}

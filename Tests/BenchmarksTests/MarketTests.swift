@@ -1,0 +1,53 @@
+import Testing
+
+@testable import Benchmarks
+
+@Suite("The reference market") struct ReferenceMarketTests {
+  private static let tiny = "providers=4,leases=12,members=20,trades=70,growth=2,flood=20,released=1"
+
+  private func rows(of workload: String) async throws -> [Row] {
+    let options = try Options(arguments: ["--only", workload, "--quick", "--runs", "1", "--market", Self.tiny])
+    return try await BenchmarksCommand.report(options, progress: Progress(isOn: false)).rows
+  }
+
+  @Test("both histories and the flood are measured on real nodes")
+  func reference() async throws {
+    let rows = try await rows(of: "market/reference")
+    let costs = ["memory", "memory/anonymous", "restart", "idle", "plan", "book", "join/bytes"]
+    let each = costs + ["join/time", "join/first-plan", "feeds"]
+    var names = each.map { "\($0)/x1" }
+    names += ["disk/member"]
+    names += each.map { "\($0)/x2" }
+    names += costs.map { "\($0)/growth" }
+    names += [
+      "flood/new/first-plan", "flood/new/time", "flood/returning/first-plan", "flood/returning/time", "flood/feeds",
+      "flood/memory", "fork/frozen", "fork/pause",
+    ]
+    #expect(rows.map(\.name) == names.map { "market/\($0)" })
+    for row in rows where row.name.contains("/join/bytes/") { #expect(row.value > 0, "\(row)") }
+    for row in rows where row.name.hasSuffix("/growth") { #expect(row.goal == .atMost(1.2), "\(row)") }
+  }
+
+  @Test("the feeds of released nodes are measured separately")
+  func released() async throws {
+    let rows = try await rows(of: "market/released")
+    #expect(rows.map(\.name) == ["join/provider", "join/first-plan", "disk/member"].map { "market/released/\($0)" })
+    #expect(rows[1].value == 1)
+    #expect(rows[2].value > 0)
+  }
+
+  @Test("sizes are changed by name, whichever option comes first")
+  func sizes() throws {
+    var expected = MarketScale.quick
+    expected.providers = 7
+    expected.floodKeys = 0
+    #expect(try Options(arguments: ["--market", "providers=7,flood=0", "--quick"]).market == expected)
+    #expect(try Options(arguments: []).market == .full)
+  }
+
+  @Test("sizes that cannot be played are refused", arguments: ["renters=5", "providers", "providers=1", "providers=2"])
+  func refusedSizes(_ list: String) {
+    let error = #expect(throws: OptionsError.self) { try Options(arguments: ["--market", list]) }
+    #expect(error?.value == list)
+  }
+}
