@@ -73,7 +73,7 @@ struct RotateCommand: AsyncParsableCommand {
       throw JobError("the key has already been replaced by \(successor); restart the node")
     }
     let network = try directory.genesis().networkID
-    let new = Identity.generate()
+    let new = ProofOfWork.identity()
     let name = IdentityFile.waitingName(of: new.nodeID)
     let secret = try passphrase.source.read(isNew: true)
     try IdentityFile.create(new, inDirectory: directory.path, passphrase: secret, name: name)

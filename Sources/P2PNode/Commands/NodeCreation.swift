@@ -45,7 +45,7 @@ enum NodeCreation {
     do { secret = try passphrase() } catch { throw .passphrase(error) }
 
     if isNew, mkdir(directory.path, 0o700) != 0 { throw .system("mkdir", path: directory.path, errno: errno) }
-    let identity = Identity.generate()
+    let identity = ProofOfWork.identity()
     do throws(NodeCreationError) {
       guard chmod(directory.path, 0o700) == 0 else {
         throw .system("chmod", path: directory.path, errno: errno)
