@@ -77,7 +77,8 @@ let trading = group(
     .target(
       name: "NodeCore",
       dependencies: [
-        "DequeModule", "Gossip", "HeapModule", "Market", "NodeCrypto", "OrderBook", "Profiles", "Settlement", "Wire",
+        "DequeModule", "Gossip", "HeapModule", "Market", "MarketData", "NodeCrypto", "OrderBook", "Profiles",
+        "Settlement", "Wire",
       ]),
     .target(
       name: "Standing",
@@ -137,7 +138,7 @@ let machines = group(
 let node = group(
   "Node",
   [
-    .target(name: "Store", dependencies: ["GRDB", "GRDBSQLite", "Market", "NodeCrypto"]),
+    .target(name: "Store", dependencies: ["GRDB", "GRDBSQLite", "Market", "MarketData", "NodeCrypto"]),
     .target(name: "NodeAPI", dependencies: ["Market", "NodeCrypto", "Settlement", "WorkerProtocol"]),
     .target(
       name: "Coordination",
@@ -178,7 +179,8 @@ let simulation = group(
     .target(
       name: "Simulator",
       dependencies: [
-        "DequeModule", "Gossip", "Market", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Settlement", "Wire",
+        "DequeModule", "Gossip", "Market", "MarketData", "NodeCore", "NodeCrypto", "OrderBook", "Profiles",
+        "Settlement", "Wire",
       ]),
     .target(
       name: "LedgerSimulator",
@@ -289,7 +291,7 @@ let tests: [Target] = [
   .testTarget(
     name: "SimulatorTests",
     dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength"]),
-  .testTarget(name: "StoreTests", dependencies: ["Files", "GRDB", "NodeCrypto", "Store"]),
+  .testTarget(name: "StoreTests", dependencies: ["Files", "GRDB", "Market", "MarketData", "NodeCrypto", "Store"]),
   .testTarget(
     name: "TransportTests", dependencies: ["Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "NodeCrypto", "Transport"]),
   .testTarget(

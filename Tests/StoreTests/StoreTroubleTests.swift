@@ -34,7 +34,8 @@ struct StoreTroubleTests {
       try written.close()
       var bytes = try Data(contentsOf: URL(fileURLWithPath: path))
       try #require(bytes.count > 100_000)
-      bytes.replaceSubrange(50_000..<90_000, with: Data(repeating: 0xEE, count: 40_000))
+      let start = bytes.count - 80_000
+      bytes.replaceSubrange(start..<start + 40_000, with: Data(repeating: 0xEE, count: 40_000))
       try bytes.write(to: URL(fileURLWithPath: path))
       let store = try EntryStore(in: directory)
       #expect(throws: StoreError.self) { _ = try store.allEntries() }
@@ -103,8 +104,8 @@ struct StoreTroubleTests {
       try #require(bytes.count > 100_000)
       // One leaf of the table replaces another: each entry is whole, their order is not. A leaf of a table without row
       // ids begins with 10.
-      let leaves = stride(from: 4096, to: bytes.count, by: 4096).filter { bytes[$0] == 10 }
-      try #require(leaves.count > 20)
+      let leaves = Array(stride(from: 4096, to: bytes.count, by: 4096).filter { bytes[$0] == 10 }.suffix(20))
+      try #require(leaves.count == 20)
       bytes.replaceSubrange(leaves[15]..<leaves[15] + 4096, with: Data(bytes[leaves[10]..<leaves[10] + 4096]))
       try bytes.write(to: URL(fileURLWithPath: path))
       let store = try EntryStore(in: directory)
@@ -141,7 +142,7 @@ struct StoreTroubleTests {
     "a full disk is reported as such, nothing of the call is kept, and the store goes on when there is room",
     .enabled(if: SmallDisk.isAvailable, "mounting a small file system takes root"))
   func full() throws {
-    try SmallDisk.with(kilobytes: 512) { directory in
+    try SmallDisk.with(kilobytes: 768) { directory in
       let store = try EntryStore(in: directory)
       try store.append([entry(2, 1)])
       let ballast = directory + "/ballast"

@@ -95,6 +95,34 @@ extension EntryStore {
           CREATE INDEX request_key_time ON request_key (time);
           """)
     }
+    migrator.registerMigration("13 history") { database in
+      try database.execute(
+        sql: """
+          CREATE TABLE archive (
+            author BLOB NOT NULL UNIQUE, first INTEGER NOT NULL, head INTEGER NOT NULL, worth INTEGER NOT NULL,
+            size INTEGER NOT NULL, entries BLOB NOT NULL, bulletins BLOB NOT NULL);
+          CREATE INDEX archive_of_new_keys ON archive (worth, size DESC) WHERE worth < 3;
+          CREATE TABLE complaint (
+            subject BLOB NOT NULL, author BLOB NOT NULL, expiries INTEGER NOT NULL, lapses INTEGER NOT NULL,
+            PRIMARY KEY (subject, author)) WITHOUT ROWID;
+          CREATE INDEX complaint_author ON complaint (author);
+          CREATE TABLE new_key (author BLOB NOT NULL UNIQUE, since INTEGER NOT NULL);
+          CREATE TABLE price (
+            class TEXT NOT NULL, time INTEGER NOT NULL, trade INTEGER NOT NULL, provider INTEGER NOT NULL,
+            buyer INTEGER NOT NULL, micros INTEGER NOT NULL, gpu_seconds INTEGER NOT NULL,
+            PRIMARY KEY (class, time, trade)) WITHOUT ROWID;
+          CREATE TABLE receipt (
+            trade BLOB NOT NULL UNIQUE, class TEXT NOT NULL, time INTEGER NOT NULL, provider BLOB NOT NULL,
+            buyer BLOB NOT NULL, micros INTEGER NOT NULL, gpu_seconds INTEGER NOT NULL, expiry INTEGER,
+            is_recovered INTEGER NOT NULL, bytes BLOB NOT NULL);
+          CREATE INDEX receipt_time ON receipt (time);
+          CREATE INDEX receipt_provider ON receipt (provider, time);
+          CREATE INDEX receipt_buyer ON receipt (buyer, time);
+          CREATE INDEX receipt_expiry ON receipt (expiry) WHERE expiry IS NOT NULL;
+          CREATE INDEX receipt_recovered ON receipt (time) WHERE is_recovered;
+          CREATE TABLE missing_prices (id INTEGER PRIMARY KEY CHECK (id = 1), since INTEGER NOT NULL);
+          """)
+    }
     return migrator
   }
 }

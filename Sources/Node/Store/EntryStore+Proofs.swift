@@ -25,19 +25,27 @@ extension EntryStore {
     }
   }
 
-  /// All proofs, ascending by author and sequence.
-  public func proofs() throws(StoreError) -> [StoredProof] {
-    try using { pool in
-      try pool.read { database in
-        try Row.fetchAll(database, sql: "SELECT * FROM fraud ORDER BY author, sequence").map { row in
-          StoredProof(
-            kind: UInt8(clamping: try Self.value("kind", of: row) as Int64),
-            entries: try Self.entries(
-              of: try Self.value("author", of: row), at: try Self.value("sequence", of: row), database),
-            statement: Array(try Self.value("statement", of: row) as Data),
-            statementSignature: Array(try Self.value("statement_signature", of: row) as Data))
-        }
-      }
+  static func deleteProofs(against author: NodeID, in database: Database) throws {
+    for table in ["fraud", "fraud_entry"] {
+      try database.run("DELETE FROM \(table) WHERE author = ?", [Data(author.bytes)])
+    }
+  }
+
+  /// The proofs against the authors of live feeds, or of archived ones, ascending by author and sequence.
+  public func proofs(areArchived: Bool = false) throws(StoreError) -> [StoredProof] {
+    let condition = "EXISTS (SELECT 1 FROM archive WHERE archive.author = fraud.author) = ?"
+    return try using { pool in try pool.read { try Self.proofs(where: condition, [areArchived], in: $0) } }
+  }
+
+  static func proofs(where condition: String, _ arguments: StatementArguments, in database: Database) throws
+    -> [StoredProof]
+  {
+    try database.rows("SELECT * FROM fraud WHERE \(condition) ORDER BY author, sequence", arguments).map { row in
+      StoredProof(
+        kind: UInt8(clamping: try value("kind", of: row) as Int64),
+        entries: try entries(of: try value("author", of: row), at: try value("sequence", of: row), database),
+        statement: Array(try value("statement", of: row) as Data),
+        statementSignature: Array(try value("statement_signature", of: row) as Data))
     }
   }
 

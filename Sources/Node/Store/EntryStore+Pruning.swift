@@ -11,20 +11,25 @@ extension EntryStore {
   /// Deletes at most `maximum` entries that are before their feeds' bases, in one synced transaction. Entries of the
   /// node's own stay: its receipts are in them.
   ///
+  /// - Parameter authors: the feeds to look at; nil for all.
   /// - Returns: how many were deleted; fewer than `maximum` when there are no more.
-  /// - Complexity: O(feeds with a base + entries deleted), each times log n.
-  public func deletePruned(maximum: Int) throws(StoreError) -> Int {
-    try using { [node] pool in
+  /// - Complexity: O(feeds looked at + entries deleted), each times log n.
+  public func deletePruned(of authors: [NodeID]? = nil, maximum: Int) throws(StoreError) -> Int {
+    let pruned = if let authors { authors } else { try bases().map(\.author) }
+    return try using { [node] pool in
       try pool.write { database in
-        try database.execute(
-          sql: """
-            DELETE FROM entry WHERE (author, sequence) IN (
-              SELECT entry.author, entry.sequence FROM base JOIN entry
-              ON entry.author = base.author AND entry.sequence < base.sequence
-              WHERE base.author <> ? LIMIT ?)
+        var count = 0
+        for author in pruned where author != node && count < maximum {
+          try database.run(
+            """
+            DELETE FROM entry WHERE author = ?1 AND sequence IN (
+              SELECT sequence FROM entry
+              WHERE author = ?1 AND sequence < (SELECT sequence FROM base WHERE author = ?1) LIMIT ?2)
             """,
-          arguments: [Data(node.bytes), maximum])
-        return database.changesCount
+            [Data(author.bytes), maximum - count])
+          count += database.changesCount
+        }
+        return count
       }
     }
   }

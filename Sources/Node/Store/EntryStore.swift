@@ -24,7 +24,7 @@ public struct StoredEntry: Hashable, Sendable {
   }
 }
 
-/// A proof of fraud as it is stored: its kind, the entries, and what else was signed. Kept for ever.
+/// A proof of fraud as it is stored: its kind, the entries, and what else was signed.
 public struct StoredProof: Hashable, Sendable {
   /// The number of the kind.
   public var kind: UInt8
@@ -61,8 +61,8 @@ public struct StoredBase: Hashable, Sendable {
 /// The feeds on disk: one SQLite database in WAL mode.
 ///
 /// What ``append(_:)`` has returned from survives the loss of power: every commit is synced (`synchronous = FULL`). The
-/// caller makes that cheap by handing over many entries at once. Everything else that the node knows is derived from
-/// the entries, so there is nothing else to keep but proofs of fraud, addresses to dial, the keys under which clients have
+/// caller makes that cheap by handing over many entries at once. The live market is derived from the entries. Beside
+/// them are proofs of fraud, the market's history (``StoredHistory``), addresses to dial, the keys under which clients have
 /// placed orders, which bids may be delivered in pieces that lie apart, and the records of own leases and accounts.
 public final class EntryStore: Sendable {
   /// The database's path.
@@ -138,12 +138,12 @@ public final class EntryStore: Sendable {
 
   // MARK: Writing
 
-  /// Keeps entries, proofs, bases, records and what is noted of orders in one synced transaction; either all of them or, when it
-  /// throws, none. Keeping an entry again changes nothing. Entries before the base of their feed are no longer restored, and
-  /// ``deletePruned(maximum:)`` deletes them.
+  /// Keeps entries, proofs, bases, records, history and what is noted of orders in one synced transaction; either all of
+  /// them or, when it throws, none. Keeping an entry again changes nothing. Entries before the base of their feed are no
+  /// longer restored, and ``deletePruned(of:maximum:)`` deletes them.
   public func append(
     _ entries: [StoredEntry], proofs: [StoredProof] = [], bases: [StoredBase] = [], keys: [StoredKey] = [],
-    pieces: [StoredPieces] = [], records: [StoredRecord] = []
+    pieces: [StoredPieces] = [], records: [StoredRecord] = [], history: [StoredHistory] = []
   ) throws(StoreError) {
     try using { pool in
       try pool.write { database in
@@ -160,6 +160,7 @@ public final class EntryStore: Sendable {
               """,
             arguments: [Data(base.author.bytes), Int64(base.first)])
         }
+        for change in history { try Self.apply(change, to: database) }
       }
     }
   }
