@@ -59,6 +59,28 @@ extension NodeProcessTests {
       }
     }
 
+    @Test("a node that has not caught up says so, and buys only with consent")
+    func partialMarket() async throws {
+      try await TestMarket.with { market in
+        let provider = try market.node("provider")
+        let renter = try market.node("renter")
+        try await provider.start()
+        _ = try await provider.client.place(.offer(gpus: 2, priceMicros: 1_000_000))
+        let address = try await provider.address()
+        provider.send(SIGSTOP)
+        let waiting = try await renter.start(peers: [address])
+        #expect(waiting.catchUp?.stage == .waitingForPeers)
+        let refused = try await renter.command("quote", "1", "h100", "for", "1h")
+        #expect(!refused.isSuccess && refused.error.contains("partial-market"))
+        #expect(try await renter.command("quote", "1", "h100", "for", "1h", "partial-market").isSuccess)
+
+        _ = try await renter.client.place(.bid(gpus: 2, priceMicros: 1_000_000))
+        provider.send(SIGCONT)
+        try await agreement(of: [provider, renter], trades: 1)
+        try await eventually("the renter has caught up") { try await renter.client.call(API.status).catchUp == nil }
+      }
+    }
+
     @Test("a restored backup fetches its own feed from the peers before it writes, and does not fork")
     func restoredBackup() async throws {
       try await TestMarket.with { market in
