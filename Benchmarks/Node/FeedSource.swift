@@ -68,9 +68,11 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     self.takesEntries = takesEntries
     codec = OperationCodec(genesis: genesis)
     entries = Dictionary(uniqueKeysWithValues: feeds.map { ($0[0].author, $0) })
+    var parameters = GossipParameters.standard
+    parameters.newKeyAllowanceBytes = 1 << 40
     gossip = GossipCore(
       own: identity.nodeID, network: genesis.networkID, limits: genesis.limits, agent: "benchmark", listenPort: 0,
-      advertisedHost: nil, bootstrap: [knownAddress], seed: seed, now: .present)
+      advertisedHost: nil, bootstrap: [knownAddress], seed: seed, now: .present, parameters: parameters)
     for entry in feeds.joined() where gossip.restore(entry, role: role(of: entry)) != .next {
       throw NodeBenchmarkError.wrong(what: "entry \(entry.sequence) of a feed of our own does not follow")
     }
@@ -145,6 +147,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
 
   private func handle(_ event: (inout GossipCore, inout [GossipEffect]) -> Void) {
     event(&gossip, &effects)
+    gossip.proceed(now: .present, into: &effects)
     while !effects.isEmpty {
       let batch = effects
       effects = []
@@ -174,6 +177,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     case .jump(let entry): entries[entry.author] = [entry]
     case .verifyProof, .collect, .freeze, .greeted, .heard: break
     case .verifyBulletin, .keepBulletin, .dropBulletin: break
+    case .lookUp, .load, .discard, .noteNewKey, .heardReceipts: break
     }
   }
 

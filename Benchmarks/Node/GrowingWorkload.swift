@@ -17,6 +17,7 @@ struct GrowingWorkload {
     var columns: [(live: Int, entries: Double, operations: Double)] = []
     for live in sizes {
       let subject = try laboratory.subject("live\(live)")
+      try subject.trustNewKeys()
       laboratory.tell("signing \(live) orders")
       let feeds = SignedFeeds(orders: live, operations: 256, in: laboratory)
       var address = try await subject.start()

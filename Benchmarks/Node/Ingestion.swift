@@ -73,6 +73,7 @@ struct IngestWorkload {
 
   private func ingest(_ feeds: SignedFeeds, _ name: String, _ laboratory: Laboratory) async throws -> Ingestion {
     let subject = try laboratory.subject(name)
+    try subject.trustNewKeys()
     let address = try await subject.start()
     let ingestion = try await Ingestion(feeds, by: subject, at: address, in: laboratory)
     let orders = try await subject.client.call(API.status).orders

@@ -204,6 +204,9 @@ final class Subject {
     _ = await process?.waitForExit(atMost: .seconds(10))
   }
 
+  /// Lets it take any number of orders from new keys. A million of them exceed the default allowance.
+  func trustNewKeys() throws { try configure("new_key_allowance: 1tib") }
+
   /// Replaces its settings for the next start.
   func configure(_ settings: String) throws {
     try (settings + "\n").write(toFile: directory + "/config.yaml", atomically: true, encoding: .utf8)

@@ -24,6 +24,8 @@ extension GossipCore {
     [
       Gauge("peers", peers.count, limit: parameters.views.maximumConnections),
       Gauge("comparisons_waiting", comparisonQueue.count, limit: parameters.views.maximumConnections),
+      Gauge("archive_lookups", archive.lookups.count, limit: ArchiveIndex.maximumLookups),
+      Gauge("archive_waiting_bytes", archive.deferredBytes, limit: ArchiveIndex.maximumDeferredBytes),
       Gauge(
         "fetches_ending", endedFetches.count,
         limit: GossipParameters.Fetching.maximumEnding * parameters.views.maximumConnections),

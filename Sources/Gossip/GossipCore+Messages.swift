@@ -52,12 +52,16 @@ extension GossipCore {
     case .account(let bytes): effects.append(.heard(.account([UInt8](bytes)), from: peer.node))
     case .streamRequest(let ticket): effects.append(.heard(.streamRequest([UInt8](ticket)), from: peer.node))
     case .relay(let bytes): receivedRelay([UInt8](bytes), from: peer, now: now, into: &effects)
+    case .receipts(let bytes): effects.append(.heardReceipts([UInt8](bytes), from: peer.node, connection: connection))
     case .ping(let ping):
       receivedSummary(ping.summary, from: peer, now: now)
       effects.append(.sendSummary(connection: connection, kind: .pong, id: ping.id))
     case .pong(let pong):
       receivedSummary(pong.summary, from: peer, now: now)
-      if let sent = peer.pingSent, sent.id == pong.id {
+      if pong.id == GossipParameters.Comparing.pagePingID {
+        peers[connection]?.comparisons.confirmPage()
+        sendPage(to: connection, into: &effects)
+      } else if let sent = peer.pingSent, sent.id == pong.id {
         peers[connection]?.pingSent = nil
         measured(peer, milliseconds: now - sent.at, now: now, into: &effects)
       }
@@ -81,6 +85,7 @@ extension GossipCore {
 
   mutating func noteClaim(_ peer: NodeID, author: NodeID, sequence: UInt64) {
     let isHeld = author == own || feeds.feed(of: author) != nil
+    if !isHeld, archive.location(of: author) == nil, !archive.lookUp(author) { return }
     antiEntropy.claim(peer, author: author, sequence: sequence, isHeld: isHeld)
   }
 
@@ -96,18 +101,24 @@ extension GossipCore {
     }
     var ranges: [FeedRange] = []
     var bases: [WireFeedBase] = []
+    let whole = Set(fetch.whole.compactMap { NodeID(bytes: $0) })
     for range in asked {
-      if let base = feeds.feed(of: range.author)?.base, range.from <= base {
-        var out = WireFeedBase()
-        out.author = .init(range.author.bytes)
-        out.first = base + 1
-        bases.append(out)
-        continue
-      }
-      let head = feeds.head(of: range.author).sequence
+      guard let feed = feeds.feed(of: range.author) else { continue }
+      let head = feed.head.sequence
       let held = range.author == own ? min(withholdsOwnFeed ? 0 : publishedOwnSequence, head) : head
-      let through = min(range.through, held)
-      if range.from <= through { ranges.append(FeedRange(author: range.author, from: range.from, through: through)) }
+      // The own feed's last checkpoint may not be on disk yet.
+      let maySkip = fetch.maySkip && !whole.contains(range.author) && held >= feed.checkpoints.last ?? 0
+      let from = maySkip ? feed.start(skippingFrom: range.from) : max(range.from, feed.base + 1)
+      var through = min(range.through, held)
+      if from > range.from {
+        var base = WireFeedBase()
+        base.author = .init(range.author.bytes)
+        base.first = from
+        bases.append(base)
+        guard maySkip else { continue }
+        through = min(held, from + GossipParameters.Arrivals.windowPerFeed - 1)
+      }
+      if from <= through { ranges.append(FeedRange(author: range.author, from: from, through: through)) }
     }
     for start in stride(from: 0, to: bases.count, by: GossipParameters.Fetching.basesPerMessage) {
       var answer = WireFetchAnswer()
@@ -151,11 +162,16 @@ extension GossipCore {
         punish(peer.connection, "an invalid base in an answer", now: now, into: &effects)
         return
       }
-      antiEntropy.note(base: base.first, of: author, peer: peer.node)
+      if isAwaited, antiEntropy.noteSkip(to: base.first, of: author, in: answer.id) {
+        // The checkpoint may have been pushed already.
+        admitWaiting(of: author, now: now, into: &effects)
+      } else {
+        antiEntropy.note(base: base.first, of: author, peer: peer.node)
+      }
     }
     receivedEntries(
       entries, from: peer, isPush: false, fetch: isAwaited ? answer.id : nil, now: now, into: &effects)
-    antiEntropy.progress(answer.id, now: now) { [feeds, intake] in intake.horizon(of: $0, feeds: feeds) }
+    withAntiEntropy { $0.progress(answer.id, now: now, horizon: $1.horizon) }
     guard isAwaited, answer.done, peers[peer.connection] != nil else { return }
     endedFetches[answer.id] = peer.node
     closeFetches([answer.id], now: now, into: &effects)
@@ -169,9 +185,7 @@ extension GossipCore {
     for fetch in fetches {
       guard let peer = endedFetches[fetch], !intake.isVerifying(fetch: fetch) else { continue }
       endedFetches[fetch] = nil
-      let asked = antiEntropy.finished(fetch, from: peer) { [feeds, intake] in
-        intake.horizon(of: $0, feeds: feeds)
-      }
+      let asked = withAntiEntropy { $0.finished(fetch, from: peer, horizon: $1.horizon) }
       // What was asked for in vain may be asked for again.
       if let connection = connectionByNode[peer] { suspected[connection]?.subtract(asked) }
       hasClosed = true

@@ -32,11 +32,22 @@ public struct GossipCore: Sendable {
   /// The optional parts of the protocol that this node speaks, as its hello says.
   public var features: PeerFeatures = []
 
+  /// Whether peers may send feeds from their last checkpoints on when this node is far behind.
+  public var skipsHistory = false
+
   var membership: Membership
   var broadcast: Broadcast
   var antiEntropy: AntiEntropy
   var intake = Intake()
   var bulletins: BulletinExchange
+  var archive: ArchiveIndex
+  var newKeys: NewKeyPool
+  var catchUp = CatchUpTracker()
+  var catchUpDue: Timestamp?
+  /// When this node last had a link, or needed none.
+  var lastLinked: Timestamp
+  /// The heads that may still be hashed for peers that have dialled in.
+  var headBudget: TokenBucket
   var peers: [UInt64: Peer] = [:]
   var connectionByNode: [NodeID: UInt64] = [:]
   var proofs: [NodeID: FraudProof] = [:]
@@ -80,6 +91,10 @@ public struct GossipCore: Sendable {
     clocks = PeerClocks(limits: limits)
     antiEntropy = AntiEntropy(own: own)
     bulletins = BulletinExchange(now: now)
+    archive = ArchiveIndex(now: now)
+    newKeys = NewKeyPool(allowanceBytes: parameters.newKeyAllowanceBytes)
+    lastLinked = now
+    headBudget = TokenBucket(GossipParameters.Comparing.headRate, now: now)
     broadcast = Broadcast(parameters: parameters.broadcast)
     membership = Membership(own: own, parameters: parameters, seed: generator.next(), now: now)
     self.generator = generator
@@ -130,11 +145,11 @@ public struct GossipCore: Sendable {
   /// Until when this node waits for an entry that shows whether its clock is ahead; zero when it need not.
   public var clockDoubtedUntil: Timestamp { clocks.doubtedUntil ?? .zero }
 
-  /// Whether this node's store has lost own entries that others have seen.
-  public var lacksPublishedEntries: Bool { feeds.head(of: own).sequence < publishedOwnSequence }
-
   /// Whether there is no peer and no address but this node's own.
   public var hasNobodyToAsk: Bool { peers.isEmpty && membership.knowsNobody }
+
+  /// The proof against an author whose feed is in memory.
+  public func proof(against author: NodeID) -> FraudProof? { proofs[author] }
 
   /// The proofs of fraud known here, the one with the earliest sequence of each author, ascending by author.
   public var fraudProofs: [FraudProof] { proofs.keys.sorted().compactMap { proofs[$0] } }
@@ -171,6 +186,8 @@ public struct GossipCore: Sendable {
     antiEntropy.connected(node)
     if isDialled { peers[connection]?.listens = address }
     greet(connection, into: &effects)
+    // The hello could not say where an archived feed ends.
+    if mayBeArchived(node) { offerFeed(of: node, to: connection, now: now, into: &effects) }
     update(now: now, into: &effects) { membership, actions in
       membership.connected(
         node, direction: direction, address: address, isRelayed: relay != nil, now: now, into: &actions)
@@ -222,6 +239,7 @@ public struct GossipCore: Sendable {
     endBulletins(on: connection)
     broadcast.disconnected(connection)
     comparisonQueue.removeAll { $0 == connection }
+    catchUp.remove(connection)
     antiEntropy.disconnected(peer.node)
     for fetch in endedFetches.keys.sorted() where endedFetches[fetch] == peer.node { endedFetches[fetch] = nil }
   }
@@ -251,6 +269,9 @@ public struct GossipCore: Sendable {
         nextPingID += 1
       }
     }
+    checkIsolation(now: now)
+    newKeys.advance(to: now)
+    offerFoundFeeds(now: now, into: &effects)
     if nextAntiEntropy <= now {
       nextAntiEntropy = now + parameters.antiEntropyMilliseconds
       if let connection = neighbours.randomElement(using: &generator)?.connection {
@@ -262,7 +283,8 @@ public struct GossipCore: Sendable {
     broadcastTimer(now: now, into: &effects)
     bulletinTimer(now: now, into: &effects)
     admitWaiting(now: now, into: &effects)
-    let silent = antiEntropy.expire(now: now) { [feeds, intake] in intake.horizon(of: $0, feeds: feeds) }
+    let silent = withAntiEntropy { $0.expire(now: now, horizon: $1.horizon) }
+    if catchUp.isBehind { antiEntropy.shareSlowRequests(now: now) }
     for connection in silent.compactMap({ connectionByNode[$0] }) {
       let span = GossipParameters.Fetching.answerMilliseconds * Int64(GossipParameters.Fetching.maximumStrikes)
       if let peer = peers[connection] { membership.score.pause(peer.node, now: now) }
@@ -280,23 +302,26 @@ public struct GossipCore: Sendable {
     var next = min(nextAntiEntropy, membership.nextPlan, bulletins.nextDue)
     for peer in peers.values {
       next = min(next, peer.nextPing, peer.lastHeard + parameters.keepalive.silenceMilliseconds)
-      if let due = peer.comparisonDue { next = min(next, due) }
+      if let due = peer.comparisons.due { next = min(next, due) }
     }
     if let deadline = antiEntropy.nextDeadline { next = min(next, deadline) }
     if let due = intake.nextDue(feeds: feeds) { next = min(next, due) }
     if let due = broadcast.nextDue { next = min(next, due) }
+    if let due = catchUpDue { next = min(next, due) }
     if let open = openComparison, !comparisonQueue.isEmpty { next = min(next, open.deadline) }
     return next
   }
 
+  var holdings: Holdings { Holdings(own: own, feeds: feeds, intake: intake, archive: archive) }
+
+  /// Lets `change` change the anti-entropy while it reads how far this node is with the feeds.
+  mutating func withAntiEntropy<Value>(_ change: (inout AntiEntropy, Holdings) -> Value) -> Value {
+    let holdings = holdings
+    return change(&antiEntropy, holdings)
+  }
+
   mutating func plan(now: Timestamp, into effects: inout [GossipEffect]) {
-    let requests = antiEntropy.plan(
-      now: now, horizon: { [feeds, intake] in intake.horizon(of: $0, feeds: feeds) },
-      limit: { [feeds, intake] author in
-        let horizon = intake.horizon(of: author, feeds: feeds)
-        let end = intake.firstUpcoming(of: author, after: horizon) ?? .max
-        return min(end, feeds.feed(of: author)?.frozenFrom ?? .max) - 1
-      })
+    let requests = withAntiEntropy { $0.plan(now: now, horizon: $1.horizon, limit: $1.limit) }
     for request in requests {
       guard let connection = connectionByNode[request.peer] else { continue }
       sendFetch(request, to: connection, into: &effects)
@@ -326,7 +351,7 @@ public struct GossipCore: Sendable {
   /// A ping or pong that carries `summary`.
   public static func message(_ kind: SummaryKind, id: UInt64, summary: Summary) -> [UInt8] {
     switch kind {
-    case .ping:
+    case .ping, .pageEnd:
       var ping = WirePing()
       ping.id = id
       ping.summary = summary.wire
@@ -360,12 +385,17 @@ public struct GossipCore: Sendable {
   ) {
     var fetch = WireFetch()
     fetch.id = request.id
+    fetch.maySkip = request.maySkip
+    if request.maySkip {
+      fetch.whole = request.ranges.map(\.author).filter(antiEntropy.needsWhole).map { .init($0.bytes) }
+    }
     let named: [AntiEntropy.Range]
     if request.ranges.count >= GossipParameters.Fetching.leastShortRanges {
       // The authors that the peer knows: most likely those of the feeds held here, and those that it has told of.
       let unknown = antiEntropy.authorsClaimed(by: request.peer).filter { feeds.feed(of: $0) == nil }
       let authors = unknown.isEmpty ? feeds.authorsInOrder() : (feeds.authorsInOrder() + unknown).sorted()
-      let short = ShortRanges(request.ranges, among: authors)
+      let minimumBits = catchUp.isBehind ? GossipParameters.Fetching.catchUpPrefixBits : 0
+      let short = ShortRanges(request.ranges, among: authors, minimumBits: minimumBits)
       fetch.shortRanges = .init(short.bytes)
       fetch.prefixBits = UInt32(short.prefixBits)
       named = short.ambiguous

@@ -36,6 +36,10 @@ extension GossipParameters {
     static let maximumClaims = 131_072
     /// Feeds without any entry here that may wait to be asked for from one peer.
     static let maximumUnknown = 16_384
+    /// The entries that a range is expected to bring if the peer may skip to a checkpoint.
+    static let entriesAfterSkip: UInt64 = 64
+    /// The bits by which a node that is catching up names authors. It cannot know which feeds share a shorter prefix.
+    static let catchUpPrefixBits: UInt32 = 48
   }
 
   /// Entries on their way in.
@@ -48,6 +52,8 @@ extension GossipParameters {
     static let maximumWaiting = 65_536
     /// Their bytes.
     static let maximumWaitingBytes = 64 << 20
+    /// With entries of this many feeds waiting, those of further unknown authors are fetched later instead.
+    static let maximumWaitingFeeds = 4096
   }
 
   /// Passing proofs of fraud on.
@@ -70,6 +76,20 @@ extension GossipParameters {
     static let headsPerPart = 512
     /// The longest list that is accepted: an honest node divides longer ones.
     static let maximumListed = 4096
+    /// The bytes of comparisons that are sent to a peer before it has to confirm them.
+    static let pageBytes = 512 << 10
+    /// The id of the ping that ends a page. Other pings count up from 1.
+    static let pagePingID = UInt64.max
+    /// With this many messages waiting for a peer, its comparison is not answered any further.
+    static let maximumUnsent = 256
+    /// The heads that are hashed for all peers that have dialled in.
+    static let headRate = TokenRate(perThousandSeconds: 500_000_000, burst: 5_000_000)
+    /// How long comparisons with a peer pause for each feed that it names and this node does not want.
+    static let pauseMillisecondsPerFeed: Int64 = 50
+    /// How many such feeds cause no pause.
+    static let freeUnwantedFeeds: Int64 = 1000
+    /// The longest pause.
+    static let longestPauseMilliseconds: Int64 = 4 * 3_600_000
   }
 
   /// Knowing where nodes are.

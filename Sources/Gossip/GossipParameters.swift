@@ -13,7 +13,7 @@ public struct TokenRate: Hashable, Sendable {
 }
 
 /// All local constants of the gossip. None of them decides whether an entry is valid, so nodes with different values
-/// hold the same book. Spans are in milliseconds.
+/// hold the same book, as long as their allowances for new keys suffice. Spans are in milliseconds.
 ///
 /// Sources: [HV] Leitão, Pereira, Rodrigues, "HyParView" (2007); [XB] Leitão, Marques, Pereira, Rodrigues, "X-BOT"
 /// (2009); [BC] Bitcoin Core's address manager and eviction, after Heilman et al., "Eclipse Attacks on Bitcoin's
@@ -258,6 +258,8 @@ public struct GossipParameters: Sendable {
   public var comparisonBytes = 48_000
   /// How long to wait for an entry that a later one has overtaken before it is asked for.
   public var overtakingMilliseconds: Int64 = 300
+  /// What all keys that are not established may use together.
+  public var newKeyAllowanceBytes = NewKeys.defaultAllowanceBytes
   /// The broadcast of entries.
   public var broadcast = BroadcastParameters()
   /// The longest `agent` text that a peer may send.

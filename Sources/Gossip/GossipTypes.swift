@@ -150,17 +150,9 @@ public struct Peer: Sendable {
 
   var lastHeard: Timestamp
   var nextPing: Timestamp
-  /// The salt of the comparison that this node last began with the peer.
-  var comparedSalt: UInt64?
-  /// The salt of the peer's comparison that was last answered, and how many of its messages were.
-  var answeredSalt: UInt64?
-  var answeredRounds = 0
-  /// When this node last began a comparison with the peer.
-  var comparedAt: Timestamp?
-  /// When to begin a comparison with the peer, because messages to it were shed.
-  var comparisonDue: Timestamp?
-  /// No other comparison of the peer's is answered before this time.
-  var nextComparison = Timestamp.zero
+  var comparisons = ComparisonPacing()
+  /// Whether its feed was unknown here and is being looked for, so that the peer can be told where it ends.
+  var isOwedItsFeed = false
   var pingSent: (id: UInt64, at: Timestamp)?
 }
 
@@ -187,6 +179,11 @@ public enum SummaryKind: Sendable {
   case ping
   /// The answer.
   case pong
+  /// A ping that waits its turn behind a page of a comparison.
+  case pageEnd
+
+  /// How urgently it is sent.
+  public var priority: SendPriority { self == .pageEnd ? .answer : .urgent }
 }
 
 /// What the caller is to do for the gossip, which has no I/O of its own.
@@ -210,6 +207,16 @@ public enum GossipEffect: Sendable {
   case collect(FraudCase)
   /// An author's feed is frozen from the proof's sequence on: store the proof, and undo the entries that it voids.
   case freeze(FraudProof)
+  /// Ask the archive about these authors; the answer comes back as ``GossipCore/lookedUp(_:now:into:)``.
+  case lookUp([NodeID])
+  /// Read a feed from the disk, and take it out of the archive if it is there.
+  case load(NodeID)
+  /// A new key's feed has been dropped: undo its entries, and delete them.
+  case discard(NodeID)
+  /// Store since when a key has been new here; nil when it is established.
+  case noteNewKey(NodeID, since: Timestamp?)
+  /// A peer has sent a message about receipts.
+  case heardReceipts([UInt8], from: NodeID, connection: UInt64)
   /// Send these parts of feeds from the store, as answers to a peer's request.
   case serve(connection: UInt64, request: UInt64, ranges: [FeedRange])
   /// A peer has greeted, and said how it delivers.

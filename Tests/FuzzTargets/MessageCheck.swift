@@ -3,6 +3,7 @@ import Market
 import NodeCore
 import NodeCrypto
 import Profiles
+import Settlement
 import Wire
 
 /// An input is what a connected peer sends, each message behind its length in two bytes. A whole node receives it and
@@ -123,7 +124,6 @@ private struct FuzzedNode {
 
   private func restore(into core: inout NodeCore) {
     for proof in proofs { core.restore(proof) }
-    core.beginRestore()
     for entry in entries.sorted(by: { ($0.author, $0.sequence) < ($1.author, $1.sequence) }) {
       _ = core.restore(entry)
     }
@@ -173,9 +173,14 @@ private struct FuzzedNode {
       if entry.author == core.own { core.handle(.durable(sequence: entry.sequence), now: now, into: &effects) }
     case .persistProof(let proof): proofs.append(proof)
     case .prune(let author, let first): entries.removeAll { $0.author == author && $0.sequence < first }
-    case .rebuild:
-      restore(into: &core)
-      core.finishRestore(now: now, into: &effects)
+    case .queryHistory(.load(let author)):
+      var loaded = LoadedFeed(author: author)
+      loaded.entries = entries.filter { $0.author == author }.sorted { $0.sequence < $1.sequence }
+      core.handle(.loaded(loaded), now: now, into: &effects)
+    case .verifyReceipts(let receipts, let connection):
+      let trades = receipts.compactMap { Trade(verifying: $0, network: core.genesis.networkID) }
+      core.handle(.receiptsVerified(trades, connection: connection), now: now, into: &effects)
+    case .queryHistory, .changeHistory: break
     case .dial(let address): core.handle(.dialFailed(address, isOwn: false), now: now, into: &effects)
     case .disconnect(_, let cause):
       isPeerConnected = false

@@ -253,6 +253,10 @@ struct GoldenInputs {
         message { $0.account = Data([0x08, 0x01]) },
       ],
       "relay": [message { $0.relay = Data([0x08, 0x01]) }],
+      "receipts": [
+        message { $0.receipts = Data(receipts { $0.request.trade = Data(repeating: 7, count: 32) }) },
+        message { $0.receipts = Data(receipts { $0.page.receipts = [Data(LedgerCheck.trade.receipt.encoded())] }) },
+      ],
       "parting": [message { $0.disconnect.addresses = [address] }],
       "ping": [message { ($0.ping.id, $0.ping.summary) = (1, summary) }, message { $0.pong.id = 1 }],
       "push": [message { $0.push.entries = entries }],
@@ -261,6 +265,12 @@ struct GoldenInputs {
         message { ($0.tree.duplicates, $0.tree.grafts) = ([1], [2]) },
       ],
     ]
+  }
+
+  private func receipts(_ fill: (inout WireReceipts) -> Void) -> [UInt8] {
+    var receipts = WireReceipts()
+    fill(&receipts)
+    return receipts.encoded()
   }
 
   private func signed(_ name: String) -> WireSignedEntry {

@@ -261,15 +261,15 @@ struct AntiEntropyTests {
     #expect(plan(limit: 4).first?.ranges == [AntiEntropy.Range(author: node(50), from: 3, through: 4)])
   }
 
-  @Test("when entries of feeds are dropped, the claims of the peers are considered again")
-  mutating func recheckAll() {
+  @Test("when entries of a feed are dropped, the claims of the peers are considered again")
+  mutating func recheckDropped() {
     connect(1)
     held[node(50)] = 9
     claim(1, 50, 9)
     #expect(plan().isEmpty)
     held[node(50)] = 4
     #expect(plan().isEmpty)
-    antiEntropy.recheckAll()
+    antiEntropy.recheck(node(50))
     #expect(plan().first?.ranges == [AntiEntropy.Range(author: node(50), from: 5, through: 9)])
   }
 }

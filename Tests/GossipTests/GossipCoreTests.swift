@@ -243,6 +243,7 @@ extension WirePeerMessage.OneOf_Message {
     switch self {
     case .hello: "hello"
     case .lease: "lease"
+    case .receipts: "receipts"
     case .streamRequest, .account: "request for a stream"
     case .bulletins: "bulletins"
     case .relay: "relay"

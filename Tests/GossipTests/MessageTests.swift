@@ -195,20 +195,6 @@ struct MessageTests {
     #expect(driver.take().delivered == [entry.id])
   }
 
-  @Test("entries that were forgotten and not restored are fetched again from peers that have them")
-  mutating func reset() {
-    let entries = chain(author, [1_000_000, 1_000_000, 1_000_000])
-    for entry in entries {
-      driver.push([entry], on: 5)
-      driver.verified(entry)
-    }
-    driver.core.resetFeeds()
-    #expect(driver.core.restore(entries[0]) == .next)
-    _ = driver.take()
-    driver.core.timer(now: driver.now, into: &driver.effects)
-    #expect(driver.take().fetches.map { $0.fetch.ranges.map { [$0.from, $0.through] } } == [[[2, 3]]])
-  }
-
   @Test("a comparison tells the peer what it lacks, and this node fetches what it lacks itself")
   mutating func comparison() throws {
     let mine = chain(author, [1_000_000, 1_000_000])

@@ -10,6 +10,7 @@ struct SheddingTests {
   var driver = Driver(own: node(1))
 
   init() {
+    driver.core.catchUp.finish()
     driver.greet(5, node(2), .outbound)
     driver.greet(6, node(3), .outbound)
     // The comparisons at the beginning of a connection are over.

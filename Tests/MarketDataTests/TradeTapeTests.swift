@@ -84,15 +84,17 @@ struct TradeTapeTests {
     #expect(times.count { point(at: $0, tape, &cache).1 } == 1)
   }
 
-  @Test("what was computed from a tape is not used for the one that replaces it")
-  func successor() {
-    var cache = SpotIndexCache()
+  @Test("a trade is on the tape once, until its minute is forgotten")
+  func forgetting() throws {
     var tape = TradeTape()
-    tape.replace(nil, by: trade(1, 1, 2, price: 1, gpuSeconds: 1))
-    #expect(point(at: noon + 60_000, tape, &cache).0.volume.gpuSeconds == 1)
-    var next = TradeTape(after: tape.revision)
-    next.replace(nil, by: trade(1, 1, 2, price: 1, gpuSeconds: 5))
-    #expect(point(at: noon + 60_000, next, &cache).0.volume.gpuSeconds == 5)
+    let first = try #require(trade(1, 1, 2, price: 1, gpuSeconds: 1))
+    for _ in 0..<2 { tape.replace(nil, by: first) }
+    #expect(tape.count == 1 && tape.contains(first))
+    tape.forget(before: first.time)
+    #expect(tape.count == 1)
+    tape.forget(before: first.time + TradeTape.minuteMilliseconds)
+    tape.replace(nil, by: first)
+    #expect(tape.count == 0 && tape.gpuClasses.isEmpty)
   }
 }
 

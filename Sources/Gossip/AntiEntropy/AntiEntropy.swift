@@ -13,12 +13,15 @@ import NodeCrypto
 /// request for the feed that ended, or a holder that left.
 ///
 /// A peer that has pruned what is asked for says where its feed begins: at a checkpoint. It is asked for the feed from
-/// there on (a **jump**) when no other peer holds what comes before.
+/// there on (a **jump**) when no other peer holds what comes before. A peer that can **skip** decides that by itself, and
+/// sends the feed from its last checkpoint on in the same answer.
 struct AntiEntropy: Sendable {
   struct Request: Sendable, Equatable {
     var peer: NodeID
     var id: UInt64
     var ranges: [Range]
+    /// Whether the peer may skip in all feeds but the whole ones.
+    var maySkip = false
   }
 
   struct Range: Sendable, Equatable {
@@ -31,6 +34,10 @@ struct AntiEntropy: Sendable {
     var peer: NodeID
     var ranges: [Range]
     var deadline: Timestamp
+    /// From when on other peers may be asked for the same ranges; nil once they may.
+    var sharedAt: Timestamp?
+    /// The authors in whose feeds the peer may skip.
+    var skippable: Set<NodeID> = []
     /// How many of the requested entries had arrived when the answer last brought any.
     var reached: UInt64 = 0
   }
@@ -51,6 +58,10 @@ struct AntiEntropy: Sendable {
   private var fetching: Set<NodeID> = []
   private var strikes: [NodeID: Int] = [:]
   private var nextID: UInt64 = 1
+  /// The peers that may skip to a feed's last checkpoint.
+  var skippingPeers: Set<NodeID> = []
+  /// The feeds of which this node needs every entry that anybody has, besides its own.
+  var wholeFeeds: Set<NodeID> = []
 
   /// Nothing is claimed, and nothing missing.
   init(own: NodeID) { self.own = own }
@@ -65,6 +76,7 @@ struct AntiEntropy: Sendable {
     queues[peer] = nil
     bases[peer] = nil
     strikes[peer] = nil
+    skippingPeers.remove(peer)
     for id in outstanding.keys.sorted() where outstanding[id]?.peer == peer { _ = end(id) }
     for author in deferred.sorted() { recheck(author) }
   }
@@ -102,6 +114,30 @@ struct AntiEntropy: Sendable {
     if deferred.contains(author) { recheck(author) }
   }
 
+  /// Notes that the answer to request `id` skips to the checkpoint at `first`; false if it was not allowed to.
+  mutating func noteSkip(to first: UInt64, of author: NodeID, in id: UInt64) -> Bool {
+    guard outstanding[id]?.skippable.contains(author) == true else { return false }
+    jumps[author] = first
+    return true
+  }
+
+  /// Whether every entry of a feed is needed.
+  func needsWhole(_ author: NodeID) -> Bool { author == own || wholeFeeds.contains(author) }
+
+  private func maySkip(_ peer: NodeID, in author: NodeID) -> Bool {
+    skippingPeers.contains(peer) && !needsWhole(author)
+  }
+
+  /// Whether a request for entries of a feed is under way.
+  func isFetching(_ author: NodeID) -> Bool { fetching.contains(author) }
+
+  /// Forgets what peers claim of a feed that is no longer wanted. O(peers).
+  mutating func forget(_ author: NodeID) {
+    for index in claims.values.indices { claims.values[index][author] = nil }
+    for index in bases.values.indices { bases.values[index][author] = nil }
+    deferred.remove(author)
+  }
+
   /// The checkpoint with which a feed continues because nobody holds the entries before it.
   func jump(of author: NodeID) -> UInt64? { jumps[author] }
 
@@ -113,8 +149,8 @@ struct AntiEntropy: Sendable {
   /// Registers a request, which need not come from ``plan(now:horizon:limit:)``.
   mutating func request(_ peer: NodeID, ranges: [Range], now: Timestamp) -> Request {
     defer { nextID += 1 }
-    outstanding[nextID] = Outstanding(
-      peer: peer, ranges: ranges, deadline: now + GossipParameters.Fetching.answerMilliseconds)
+    let deadline = now + GossipParameters.Fetching.answerMilliseconds
+    outstanding[nextID] = Outstanding(peer: peer, ranges: ranges, deadline: deadline, sharedAt: deadline)
     return Request(peer: peer, id: nextID, ranges: ranges)
   }
 
@@ -136,10 +172,10 @@ struct AntiEntropy: Sendable {
   ///
   /// - Returns: the authors of whose feeds something was asked for.
   mutating func finished(_ id: UInt64, from peer: NodeID, horizon: (NodeID) -> UInt64) -> [NodeID] {
-    guard outstanding[id]?.peer == peer else { return [] }
+    guard let skippable = outstanding[id]?.skippable, outstanding[id]?.peer == peer else { return [] }
     let asked = end(id)
     for range in asked where horizon(range.author) < range.from {
-      if let base = bases[peer]?[range.author], base > range.from { continue }
+      if !skippable.contains(range.author), let base = bases[peer]?[range.author], base > range.from { continue }
       lower(peer, below: range)
     }
     return asked.map(\.author)
@@ -156,6 +192,20 @@ struct AntiEntropy: Sendable {
       for range in end(id) where horizon(range.author) < range.from { lower(overdue.peer, below: range) }
     }
     return strikes.filter { $0.value >= GossipParameters.Fetching.maximumStrikes }.keys.sorted()
+  }
+
+  /// Lets idle peers take over what slow answers have not brought yet. Otherwise a peer that sends one entry now and
+  /// then could keep feeds from arriving for as long as it likes.
+  mutating func shareSlowRequests(now: Timestamp) {
+    guard outstanding.count < claims.count else { return }
+    for id in outstanding.keys.sorted() {
+      guard let slow = outstanding[id], let sharedAt = slow.sharedAt, sharedAt <= now else { continue }
+      outstanding[id]?.sharedAt = nil
+      for range in slow.ranges {
+        fetching.remove(range.author)
+        recheck(range.author)
+      }
+    }
   }
 
   private mutating func lower(_ peer: NodeID, below range: Range) {
@@ -196,13 +246,21 @@ struct AntiEntropy: Sendable {
             let range = next(for: peer, horizon: horizon, limit: limit)
           else { return true }
           ranges[peer, default: []].append(range)
-          entries[peer, default: 0] += range.through - range.from + 1
+          let count = range.through - range.from + 1
+          let maySkip = maySkip(peer, in: range.author)
+          entries[peer, default: 0] += maySkip ? min(count, GossipParameters.Fetching.entriesAfterSkip) : count
           fetching.insert(range.author)
           return false
         }
       }
     }
-    return ranges.keys.sorted().map { request($0, ranges: ranges[$0] ?? [], now: now) }
+    return ranges.keys.sorted().map { peer in
+      var request = request(peer, ranges: ranges[peer] ?? [], now: now)
+      request.maySkip = skippingPeers.contains(peer)
+      let skippable = request.ranges.map(\.author).filter { maySkip(peer, in: $0) }
+      outstanding[request.id]?.skippable = Set(skippable)
+      return request
+    }
   }
 
   /// What to ask a peer for next; nil when there is nothing. Amortised O(peers) for each feed in its queue.
@@ -215,8 +273,9 @@ struct AntiEntropy: Sendable {
       let isFetched = fetching.contains(author)
       // A second peer is asked only for the next entry of the own feed, which shows whether its claim is true.
       guard !isFetched || author == own else { continue }
-      let from = start(of: author, after: head, limit: last)
-      guard bases[peer]?[author] ?? 0 <= from, claimed >= from else {
+      let maySkip = maySkip(peer, in: author)
+      let from = maySkip ? head + 1 : start(of: author, after: head, limit: last)
+      guard maySkip || bases[peer]?[author] ?? 0 <= from, claimed >= from else {
         deferred.insert(author)
         continue
       }
@@ -256,11 +315,6 @@ struct AntiEntropy: Sendable {
   mutating func recheck(_ author: NodeID) {
     deferred.remove(author)
     for peer in claims.keys { noteBehind(author, peer: peer) }
-  }
-
-  /// Queues every feed again, since less of some may be held than before.
-  mutating func recheckAll() {
-    for (peer, claimed) in claims { for author in claimed.keys.sorted() { noteBehind(author, peer: peer) } }
   }
 
   private mutating func end(_ id: UInt64) -> [Range] {

@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 
 /// Finds the feeds in which two nodes differ, by range-based reconciliation (Meyer: Range-Based Set Reconciliation,
@@ -32,14 +33,20 @@ struct Comparison {
   private let salt: [UInt8]
   /// The heads held here, ascending by author.
   private let heads: [(author: NodeID, head: Head)]
+  private let urgency: (NodeID) -> Urgency
   private let held: (NodeID, UInt64) -> EntryID?
 
   /// - Parameters:
   ///   - heads: what is held here and may be told, ascending by author, without empty feeds.
+  ///   - urgency: the order in which the feeds that a list lacks are named.
   ///   - held: the entry that this node holds of an author at a sequence.
-  init(salt: UInt64, heads: [(author: NodeID, head: Head)], held: @escaping (NodeID, UInt64) -> EntryID?) {
+  init(
+    salt: UInt64, heads: [(author: NodeID, head: Head)], urgency: @escaping (NodeID) -> Urgency = { _ in Urgency() },
+    held: @escaping (NodeID, UInt64) -> EntryID?
+  ) {
     self.salt = (0..<8).map { UInt8(truncatingIfNeeded: salt >> UInt64(56 - 8 * $0)) }
     self.heads = heads
+    self.urgency = urgency
     self.held = held
   }
 
@@ -97,7 +104,8 @@ struct Comparison {
     let own = Dictionary(grouping: tags, by: { $0 })
     var answers: [ComparisonPart.Answer] = []
     var isSame = listed.count == range.count
-    for (index, tag) in zip(range, tags) {
+    let byUrgency = zip(range, tags).map { (index: $0, tag: $1, urgency: urgency(heads[$0].author)) }
+    for (index, tag, _) in byUrgency.sorted(by: { $0.urgency < $1.urgency }) {
       let (author, head) = heads[index]
       guard own[tag]?.count == 1, let named = theirs[tag], named.count == 1, let sequence = named.first?.sequence else {
         isSame = false

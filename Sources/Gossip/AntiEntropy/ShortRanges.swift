@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 import Wire
 
@@ -44,13 +45,13 @@ struct ShortRanges {
   /// The short form of ranges with distinct authors.
   ///
   /// - Parameter authors: those of all feeds that are known, ascending. O(ranges × log(authors)).
-  init(_ ranges: [AntiEntropy.Range], among authors: [NodeID]) {
+  init(_ ranges: [AntiEntropy.Range], among authors: [NodeID], minimumBits: UInt32 = 0) {
     let sorted = ranges.sorted { $0.author < $1.author }
     var bits = Self.lengths[0]
     func isAmbiguous(_ range: AntiEntropy.Range) -> Bool {
       Self.matches(range.author.word0 >> UInt64(64 - bits), bits, authors).count > 1
     }
-    for length in Self.lengths {
+    for length in Self.lengths where length >= minimumBits {
       bits = length
       if sorted.count(where: isAmbiguous) <= GossipParameters.Fetching.maximumAmbiguous { break }
     }

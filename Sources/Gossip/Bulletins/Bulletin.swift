@@ -59,6 +59,8 @@ public struct PeerFeatures: OptionSet, Hashable, Sendable {
   public static let bulletins = PeerFeatures(rawValue: 1)
   /// Relays and reachability checks.
   public static let relay = PeerFeatures(rawValue: 2)
+  /// Short feeds, an archive of ended ones, and receipts on request.
+  public static let history = PeerFeatures(rawValue: 4)
 }
 
 extension GossipParameters {
@@ -92,6 +94,8 @@ extension GossipParameters {
     public static let compareMilliseconds: Int64 = 60_000
     /// How long a node keeps looking for a profile that its owner has asked for, in milliseconds.
     static let searchMilliseconds: Int64 = 30_000
+    /// How long comparisons with a peer pause for each bulletin about a node whose feed is not held, in milliseconds.
+    static let pauseMillisecondsPerUnwanted: Int64 = 1000
     /// The profiles that are looked for at a time.
     static let maximumSearches = 16
   }

@@ -41,7 +41,18 @@ public struct BulletinBoard: Sendable {
 
   /// The proofs that a node broke leases, the latest first.
   public func brokenLeases(of node: NodeID) -> [Bulletin] {
-    names(about: node).compactMap { self[$0] }.filter { $0.slot != .profile }.sorted { $0.supersedes($1) }
+    bulletins(about: node).filter { $0.slot != .profile }.sorted { $0.supersedes($1) }
+  }
+
+  /// The bulletins about a node, ascending by name.
+  func bulletins(about node: NodeID) -> [Bulletin] { names(about: node).compactMap { self[$0] } }
+
+  /// Removes the bulletins about a node, and returns them.
+  mutating func removeAll(about node: NodeID) -> [Bulletin] {
+    let removed = bulletins(about: node)
+    for bulletin in removed { remove(bulletin) }
+    profileRates[node] = nil
+    return removed
   }
 
   /// The names of the bulletins about a node, ascending.

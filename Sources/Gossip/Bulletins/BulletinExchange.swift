@@ -23,6 +23,8 @@ struct BulletinExchange: Sendable {
     var serving: TokenBucket
     /// What may still be requested from the peer, and then has to be verified.
     var fetching: TokenBucket
+    /// Until when boards are not compared. A peer of an earlier version keeps bulletins about members who have left.
+    var pausedUntil = Timestamp.zero
 
     init(now: Timestamp) {
       serving = TokenBucket(Limits.peerRate, now: now)

@@ -41,12 +41,14 @@ extension GossipCore {
       send(.answer(held), to: connection, into: &effects)
     case .answer(let answer): receivedAnswer(answer, on: connection, into: &effects)
     case .digest(let digest):
-      guard digest != bulletins.board.digest, mayServe(connection, tokens: 2, now: now) else { return }
+      let isPaused = bulletins.links[connection]?.pausedUntil ?? .zero > now
+      guard digest != bulletins.board.digest, !isPaused, mayServe(connection, tokens: 2, now: now) else { return }
       send(.sums(bulletins.board.sums), to: connection, into: &effects)
     case .sums(let sums): receivedSums(sums, on: connection, now: now, into: &effects)
     case .search(let node):
       guard mayServe(connection, tokens: 2, now: now) else { return }
       announce(bulletins.board.names(about: node), to: connection, into: &effects)
+      offerIfDormant(node, to: connection, now: now, into: &effects)
     }
     requestBulletins(now: now, into: &effects)
   }

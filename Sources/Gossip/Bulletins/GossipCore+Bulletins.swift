@@ -43,7 +43,10 @@ extension GossipCore {
       // A profile from the future could not be replaced until then.
       let isEarly = bulletin.slot == .profile && bulletin.time > now + feeds.limits.skewMilliseconds
       guard !isEarly, !bulletin.hasExpired(now: now) else { return }
-      guard feeds.head(of: bulletin.subject).sequence > 0 else { return bulletins.parked.park(bulletin) }
+      guard feeds.head(of: bulletin.subject).sequence > 0 else {
+        if isCaughtUp { pauseComparisons(on: connection, now: now) }
+        return bulletins.parked.park(bulletin)
+      }
       let isSought = bulletin.slot == .profile && bulletins.searches[bulletin.subject] != nil
       keep(bulletin, isExempt: isSought, holders: holders, now: now, into: &effects)
     }
@@ -56,10 +59,25 @@ extension GossipCore {
     }
   }
 
+  private mutating func pauseComparisons(on connection: UInt64, now: Timestamp) {
+    guard let until = bulletins.links[connection]?.pausedUntil else { return }
+    let paused = max(until, now) + GossipParameters.Bulletins.pauseMillisecondsPerUnwanted
+    bulletins.links[connection]?.pausedUntil = min(paused, now + GossipParameters.Comparing.longestPauseMilliseconds)
+  }
+
   private mutating func keep(
     _ bulletin: Bulletin, isExempt: Bool, holders: [UInt64], now: Timestamp, into effects: inout [GossipEffect]
   ) {
-    guard case .kept(let displaced) = bulletins.board.admit(bulletin, isExempt: isExempt, now: now) else { return }
+    let subject = bulletin.subject
+    if isExempt {
+      newKeys.charge(subject, bytes: bulletin.cost)
+    } else if !charge(subject, bytes: bulletin.cost, now: now, into: &effects) {
+      return
+    }
+    guard case .kept(let displaced) = bulletins.board.admit(bulletin, isExempt: isExempt, now: now) else {
+      return newKeys.charge(subject, bytes: -bulletin.cost)
+    }
+    newKeys.release(subject, bytes: displaced?.cost ?? 0)
     if bulletin.slot == .profile { bulletins.searches[bulletin.subject] = nil }
     if let displaced { effects.append(.dropBulletin(displaced)) }
     effects.append(.keepBulletin(bulletin))
@@ -85,7 +103,10 @@ extension GossipCore {
     }
     guard bulletins.nextComparison <= now else { return }
     bulletins.nextComparison = now + GossipParameters.Bulletins.compareMilliseconds
-    effects += bulletins.board.removeExpired(now: now).map(GossipEffect.dropBulletin)
+    for expired in bulletins.board.removeExpired(now: now) {
+      newKeys.release(expired.subject, bytes: expired.cost)
+      effects.append(.dropBulletin(expired))
+    }
     guard bulletins.board.byteCount > 0 else { return }
     for connection in connections { send(.digest(bulletins.board.digest), to: connection, into: &effects) }
   }

@@ -12,6 +12,12 @@ extension GossipCore {
     send(message.wire, to: connection, priority: .urgent, into: &effects)
   }
 
+  /// The message that carries an encoded message about receipts.
+  public static func message(aboutReceipts bytes: [UInt8]) -> [UInt8] { encode(.receipts(.init(bytes))) }
+
+  /// Names the feeds in which no peer may skip: those of the other parties of undecided trades.
+  public mutating func keepWhole(_ authors: [NodeID]) { antiEntropy.wholeFeeds = Set(authors) }
+
   /// The connected peer with this id. O(1).
   public func peer(_ node: NodeID) -> Peer? { connectionByNode[node].flatMap { peers[$0] } }
 

@@ -111,6 +111,17 @@ public struct Feed: Sendable {
   /// Whether a checkpoint said that more of the author's rate was left than there was.
   public private(set) var hasOverstatedRate = false
 
+  /// Whether its author has been silent for long and has nothing open. Such a feed is left out of comparisons.
+  public internal(set) var isDormant = false
+  /// Whether its author has said something that other entries contradict, such as a false checkpoint. The feed is then
+  /// the evidence.
+  public internal(set) var isContradicted = false
+  /// The time of the entry with which this node's copy began.
+  public private(set) var startTime = Timestamp.zero
+  /// What the held entries count for in the allowance for new keys.
+  private(set) var cost = 0
+  /// The part of ``cost`` that comes before each of the ``checkpoints``, and before the unfinished one.
+  private var costBefore: [UInt64: Int] = [:]
   /// The ids of the entries past ``base``.
   private var ids: ContiguousArray<EntryID> = []
   private var budget: EntryBudget
@@ -122,6 +133,17 @@ public struct Feed: Sendable {
 
   /// Whether a proof of fraud voids the entry at `sequence`.
   public func isFrozen(at sequence: UInt64) -> Bool { frozenFrom.map { $0 <= sequence } ?? false }
+
+  /// Whether its author cannot be relied on.
+  public var isDoubted: Bool { isContradicted || hasOverstatedRate }
+
+  /// Where to begin for a peer that needs the entries from `sequence` on, and lets this node skip. A peer that has
+  /// missed only a little gets every entry, so that it can check the next checkpoint.
+  func start(skippingFrom sequence: UInt64) -> UInt64 {
+    guard let last = checkpoints.last, !isDoubted, frozenFrom == nil else { return max(sequence, base + 1) }
+    let isFarBehind = sequence == 1 || sequence <= base || (checkpoints.count == 2 && sequence < checkpoints[0])
+    return isFarBehind ? last : sequence
+  }
 
   /// The id of the entry at `sequence`; nil past the head and where the feed is pruned.
   public func id(at sequence: UInt64) -> EntryID? {
@@ -178,6 +200,8 @@ public struct Feed: Sendable {
     ids = []
     checkpoints = []
     unfinishedCheckpoint = nil
+    cost = 0
+    costBefore = [:]
     take(entry, role: .checkpointStart(rateLeft: rateLeft, isLast: isLast), limits: limits)
   }
 
@@ -187,7 +211,11 @@ public struct Feed: Sendable {
     }
     budget = spent
     head = entry.head
+    isDormant = false
+    if ids.isEmpty { startTime = entry.time }
     ids.append(entry.id)
+    if case .checkpointStart = role { costBefore[entry.sequence] = cost }
+    cost += NewKeyPool.cost(of: entry)
     switch role {
     case .plain: break
     case .checkpointStart(_, let isLast): note(checkpoint: entry.sequence, isLast: isLast)
@@ -198,7 +226,9 @@ public struct Feed: Sendable {
 
   private mutating func note(checkpoint first: UInt64, isLast: Bool) {
     unfinishedCheckpoint = isLast ? nil : first
-    if isLast { checkpoints = checkpoints.suffix(1) + [first] }
+    guard isLast else { return }
+    if checkpoints.count == 2 { costBefore[checkpoints.removeFirst()] = nil }
+    checkpoints.append(first)
   }
 
   /// Forgets the entries before a complete checkpoint.
@@ -207,6 +237,9 @@ public struct Feed: Sendable {
     guard first > base + 1 else { return }
     ids.removeFirst(Int(first - base - 1))
     base = first - 1
+    let freed = costBefore[first] ?? 0
+    cost -= freed
+    costBefore = costBefore.mapValues { max(0, $0 - freed) }
   }
 
   /// The first moment at which an entry is within the author's rate.
@@ -216,7 +249,7 @@ public struct Feed: Sendable {
   func rateLeft(at time: Timestamp, limits: GenesisLimits) -> Int64 { budget.left(at: time, limits: limits) }
 }
 
-/// Every feed that this node holds.
+/// Every feed that this node holds in memory.
 public struct Feeds: Sendable {
   /// The market whose feeds they are.
   public let network: NetworkID
@@ -229,11 +262,15 @@ public struct Feeds: Sendable {
   /// The latest entry time in any feed. Being a maximum it does not depend on the order of arrival.
   public private(set) var latestTime: Timestamp = .zero
 
+  /// Authors of whom there is a proof of fraud.
+  public private(set) var frozenCount = 0
   private var byAuthor: [NodeID: Feed] = [:]
   /// All authors but ``newAuthors``, ascending.
   private var authors: [NodeID] = []
   /// The authors added since ``authors`` was last brought up to date.
-  private var newAuthors: [NodeID] = []
+  private var newAuthors: Set<NodeID> = []
+  /// Those of ``authors`` whose feeds have been removed since.
+  private var removedAuthors: Set<NodeID> = []
 
   /// No feeds.
   public init(network: NetworkID, limits: GenesisLimits) {
@@ -255,15 +292,31 @@ public struct Feeds: Sendable {
   /// The number of authors.
   public var count: Int { byAuthor.count }
 
-  /// All authors, ascending. O(1) while there are no new ones, else O(n).
+  /// All authors, ascending. O(1) while they stay the same, else O(n).
   mutating func authorsInOrder() -> [NodeID] {
+    if !removedAuthors.isEmpty {
+      authors.removeAll(where: removedAuthors.contains)
+      removedAuthors = []
+    }
     if !newAuthors.isEmpty {
-      newAuthors.sort()
       // Fast, because sorting merges two runs that are in order.
-      authors = (authors + newAuthors).sorted()
+      authors = (authors + newAuthors.sorted()).sorted()
       newAuthors = []
     }
     return authors
+  }
+
+  /// The heads of the feeds that are not dormant, ascending by author. O(n).
+  mutating func liveHeads() -> [(author: NodeID, head: Head)] {
+    authorsInOrder().compactMap { author in
+      guard let feed = byAuthor[author], !feed.isDormant else { return nil }
+      return (author, feed.head)
+    }
+  }
+
+  /// The authors whose feeds meet a condition. O(n).
+  public func authors(where isIncluded: (Feed) -> Bool) -> Set<NodeID> {
+    Set(byAuthor.compactMap { isIncluded($0.value) ? $0.key : nil })
   }
 
   /// All authors with their feeds, ascending by author. O(n log n).
@@ -281,8 +334,8 @@ public struct Feeds: Sendable {
   public mutating func append(_ entry: SignedEntry, role: EntryRole = .plain) {
     let before = count
     byAuthor[entry.author, default: Feed(network: network, limits: limits)].append(entry, role: role, limits: limits)
-    if count > before { newAuthors.append(entry.author) }
-    entryCount += 1
+    if count > before { noteAdded(entry.author) }
+    entryCount &+= 1
     latestTime = max(latestTime, entry.time)
   }
 
@@ -291,24 +344,30 @@ public struct Feeds: Sendable {
   /// - Returns: whether it did; false when the entry is not the first part of a checkpoint, is void, or has no gap
   ///   before it.
   public mutating func jump(to entry: SignedEntry, role: EntryRole) -> Bool {
-    guard case .checkpointStart(let rateLeft, let isLast) = role else { return false }
+    guard case .checkpointStart(let rateLeft, let isLast) = role, canJump(to: entry, role: role) else { return false }
     var feed = byAuthor[entry.author] ?? Feed(network: network, limits: limits)
-    guard entry.sequence > feed.head.sequence + 1, entry.time >= feed.head.time, !feed.isClosed,
-      feed.frozenFrom.map({ entry.sequence < $0 }) ?? true
-    else { return false }
-    entryCount += Int64(entry.sequence - feed.head.sequence)
-    prunedCount += Int64(entry.sequence - 1 - feed.base)
+    // A checkpoint can have any sequence up to 2^53, so many of them could overflow the sums.
+    entryCount &+= Int64(entry.sequence - feed.head.sequence)
+    prunedCount &+= Int64(entry.sequence - 1 - feed.base)
     feed.jump(to: entry, rateLeft: rateLeft, isLast: isLast, limits: limits)
     set(feed, of: entry.author)
     latestTime = max(latestTime, entry.time)
     return true
   }
 
+  /// Whether ``jump(to:role:)`` would.
+  func canJump(to entry: SignedEntry, role: EntryRole) -> Bool {
+    guard case .checkpointStart = role else { return false }
+    let feed = byAuthor[entry.author] ?? Feed(network: network, limits: limits)
+    return entry.sequence > feed.head.sequence + 1 && entry.time >= feed.head.time && !feed.isClosed
+      && !feed.isFrozen(at: entry.sequence)
+  }
+
   /// Forgets the entries of `author` before `first`, where a complete checkpoint begins. O(entries forgotten).
   public mutating func prune(_ author: NodeID, below first: UInt64) {
     guard let base = byAuthor[author]?.base else { return }
     byAuthor[author]?.prune(below: first)
-    prunedCount += Int64((byAuthor[author]?.base ?? base) - base)
+    prunedCount &+= Int64((byAuthor[author]?.base ?? base) - base)
   }
 
   /// What is left of an author's rate before an entry at `time`, in thousandths of an entry.
@@ -325,15 +384,32 @@ public struct Feeds: Sendable {
   public mutating func freeze(_ author: NodeID, from sequence: UInt64) -> Bool {
     var feed = byAuthor[author] ?? Feed(network: network, limits: limits)
     if feed.isFrozen(at: sequence) { return false }
+    if feed.frozenFrom == nil { frozenCount += 1 }
     feed.frozenFrom = sequence
+    feed.isDormant = false
     set(feed, of: author)
     return true
   }
 
-  private mutating func set(_ feed: Feed, of author: NodeID) {
-    if byAuthor.updateValue(feed, forKey: author) == nil { newAuthors.append(author) }
+  /// Takes a feed out of the comparisons, until its next entry.
+  mutating func markDormant(_ author: NodeID) { byAuthor[author]?.isDormant = true }
+
+  mutating func noteContradiction(by author: NodeID) { byAuthor[author]?.isContradicted = true }
+
+  /// Forgets a feed. ``latestTime`` stays.
+  mutating func remove(_ author: NodeID) {
+    guard let feed = byAuthor.removeValue(forKey: author) else { return }
+    entryCount &-= Int64(feed.head.sequence)
+    prunedCount &-= Int64(feed.base)
+    if feed.frozenFrom != nil { frozenCount -= 1 }
+    if newAuthors.remove(author) == nil { removedAuthors.insert(author) }
   }
 
-  /// Authors of whom there is a proof of fraud.
-  public var frozenCount: Int { byAuthor.values.reduce(0) { $0 + ($1.frozenFrom == nil ? 0 : 1) } }
+  private mutating func set(_ feed: Feed, of author: NodeID) {
+    if byAuthor.updateValue(feed, forKey: author) == nil { noteAdded(author) }
+  }
+
+  private mutating func noteAdded(_ author: NodeID) {
+    if removedAuthors.remove(author) == nil { newAuthors.insert(author) }
+  }
 }

@@ -18,9 +18,14 @@ extension GossipCore {
         tellOfFreeze(entry.author, to: peer, into: &effects)
         continue
       }
-      noteClaim(peer.node, author: entry.author, sequence: entry.sequence)
       let isOwn = entry.author == peer.node
       broadcast.delivered(entry.id, by: peer.connection, now: now)
+      guard isWelcome(entry.author, now: now), !isArchived(entry.author, through: entry.sequence) else {
+        // The peer has kept its promise, and must not be asked for the entry again.
+        broadcast.arrived(entry, from: peer.connection, isPush: isPush, isOwn: isOwn, now: now)
+        continue
+      }
+      noteClaim(peer.node, author: entry.author, sequence: entry.sequence)
       guard !isKnown(entry) else {
         if isPush { broadcast.arrivedAgain(entry.id, from: peer.connection, isOwn: isOwn, now: now) }
         continue
@@ -28,7 +33,8 @@ extension GossipCore {
       if isOwn, !antiEntropy.holds(peer.node, author: entry.author, sequence: entry.sequence + 1) {
         clocks.hear(entry.time, from: peer.node, now: now)
       }
-      let start = max(feeds.head(of: entry.author).sequence, antiEntropy.jump(of: entry.author) ?? 0)
+      let head = max(feeds.head(of: entry.author).sequence, archive.head(of: entry.author))
+      let start = max(head, antiEntropy.jump(of: entry.author) ?? 0)
       guard entry.sequence <= start + GossipParameters.Arrivals.windowPerFeed else {
         antiEntropy.recheck(entry.author)
         hasGap = true
@@ -76,6 +82,14 @@ extension GossipCore {
   public mutating func verified(
     _ entry: SignedEntry, role: EntryRole = .plain, refusal: String?, now: Timestamp, into effects: inout [GossipEffect]
   ) {
+    let isArchived = isArchived(entry.author, through: entry.sequence)
+    if refusal == nil, !isArchived, mayBeArchived(entry.author) {
+      // It stays in the intake meanwhile, so the request that brought it stays open.
+      if !postpone(.entry(entry, role), for: entry.author, into: &effects) {
+        unchecked(entry, now: now, into: &effects)
+      }
+      return
+    }
     guard let arrival = intake.end(entry) else { return }
     if let refusal {
       intake.lost(entry.author)
@@ -84,7 +98,7 @@ extension GossipCore {
       if let source = arrival.sources.first, let connection = connectionByNode[source] {
         punish(connection, refusal, now: now, into: &effects)
       }
-    } else {
+    } else if !isArchived {
       admit(entry, role: role, sources: arrival.sources, now: now, into: &effects)
       admitWaiting(of: entry.author, now: now, into: &effects)
     }
@@ -106,12 +120,16 @@ extension GossipCore {
   ) {
     switch feeds.admission(of: entry, role: role, now: now) {
     case .next:
+      guard makeRoom(for: entry, now: now, into: &effects) else { return }
       feeds.append(entry, role: role)
       if entry.author == own {
         publishedOwnSequence = max(publishedOwnSequence, entry.sequence)
         ownFeedGrewAt = now
       }
-      if let source = sources.first { noteFirst(of: entry.author, by: source, now: now) }
+      if let source = sources.first {
+        noteFirst(of: entry.author, by: source, now: now)
+        if catchUp.isBehind, let connection = connectionByNode[source] { catchUp.noteEntry(from: connection) }
+      }
       effects.append(.deliver(entry))
       spread(entry, urgentFor: [], now: now, into: &effects)
     case .known, .frozen:
@@ -120,7 +138,7 @@ extension GossipCore {
       if let rival = intake.waitingEntry(of: entry.author, at: entry.sequence), rival.id != entry.id {
         // Two entries with valid signatures at one sequence are a proof, even if neither can be appended yet.
         if let proof = FraudProof(rival, entry) { proofFound(proof, now: now, into: &effects) }
-      } else if !intake.wait(entry, role: role, from: sources) {
+      } else if !mayWait(entry) || !intake.wait(entry, role: role, from: sources) {
         // There was no room, so it has to be fetched again.
         intake.lost(entry.author)
         antiEntropy.recheck(entry.author)
@@ -144,6 +162,21 @@ extension GossipCore {
     }
   }
 
+  /// Counts an entry against the allowance for new keys. Without room, its feed is not asked for until it is claimed again.
+  private mutating func makeRoom(for entry: SignedEntry, now: Timestamp, into effects: inout [GossipEffect]) -> Bool {
+    if charge(entry.author, bytes: NewKeyPool.cost(of: entry), now: now, into: &effects) { return true }
+    antiEntropy.forget(entry.author)
+    intake.dropWaiting(of: entry.author, from: 1)
+    intake.lost(entry.author)
+    return false
+  }
+
+  /// Whether an entry may wait for its turn. Some work is done for each feed with waiting entries, and keys are free.
+  private func mayWait(_ entry: SignedEntry) -> Bool {
+    intake.waitingFeedCount < GossipParameters.Arrivals.maximumWaitingFeeds || isEstablished(entry.author)
+      || antiEntropy.isFetching(entry.author)
+  }
+
   mutating func admitWaiting(now: Timestamp, into effects: inout [GossipEffect]) {
     for author in intake.waitingAuthors { admitWaiting(of: author, now: now, into: &effects) }
   }
@@ -163,9 +196,11 @@ extension GossipCore {
   /// has the entries before it.
   mutating func admitJump(of author: NodeID, now: Timestamp, into effects: inout [GossipEffect]) {
     guard let first = antiEntropy.jump(of: author), let waiting = intake.waiting(of: author, at: first),
-      waiting.entry.time <= now + feeds.limits.skewMilliseconds,
-      feeds.jump(to: waiting.entry, role: waiting.role)
+      waiting.entry.time <= now + feeds.limits.skewMilliseconds, feeds.canJump(to: waiting.entry, role: waiting.role),
+      makeRoom(for: waiting.entry, now: now, into: &effects)
     else { return }
+    newKeys.release(author, bytes: feeds.feed(of: author)?.cost ?? 0)
+    _ = feeds.jump(to: waiting.entry, role: waiting.role)
     intake.dropWaiting(of: author, below: first + 1)
     intake.lost(author)
     if author == own {
@@ -192,7 +227,14 @@ extension GossipCore {
   }
 
   /// Forgets the entries of a feed before `first`, where a complete checkpoint begins.
-  public mutating func prune(_ author: NodeID, below first: UInt64) { feeds.prune(author, below: first) }
+  public mutating func prune(_ author: NodeID, below first: UInt64) {
+    let before = feeds.feed(of: author)?.cost ?? 0
+    feeds.prune(author, below: first)
+    newKeys.release(author, bytes: before - (feeds.feed(of: author)?.cost ?? 0))
+  }
+
+  /// Notes that other entries contradict what an author has said. Peers then get all that is held of its feed.
+  public mutating func noteContradiction(by author: NodeID) { feeds.noteContradiction(by: author) }
 
   // MARK: Start
 
@@ -212,16 +254,7 @@ extension GossipCore {
     } else if feeds.head(of: entry.author).sequence == 0, feeds.jump(to: entry, role: role) {
       admission = .next
     }
-    // Restoring while the node runs must not lower this: others have seen those entries.
     if admission == .next, entry.author == own { publishedOwnSequence = max(publishedOwnSequence, entry.sequence) }
     return admission
-  }
-
-  /// Forgets all feeds but keeps the proofs, so that the feeds can be restored without the entries that are void.
-  public mutating func resetFeeds() {
-    feeds = Feeds(network: feeds.network, limits: feeds.limits)
-    for proof in fraudProofs { _ = feeds.freeze(proof.author, from: proof.sequence) }
-    intake.lostAll()
-    antiEntropy.recheckAll()
   }
 }

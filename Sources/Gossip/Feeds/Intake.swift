@@ -63,9 +63,6 @@ struct Intake: Sendable {
   /// Notes that an entry of `author` was dropped, so that the horizon may be before it again.
   mutating func lost(_ author: NodeID) { reach[author] = nil }
 
-  /// The same for every feed.
-  mutating func lostAll() { reach = [:] }
-
   /// Notes an entry that came in; false when the same bytes with the same signature are already being verified.
   mutating func begin(_ entry: SignedEntry, from peer: NodeID, fetch: UInt64?) -> Bool {
     let key = Key(id: entry.id, signature: entry.signature)
@@ -169,6 +166,9 @@ struct Intake: Sendable {
       _ = takeWaiting(of: author, at: sequence)
     }
   }
+
+  /// The number of feeds with waiting entries.
+  var waitingFeedCount: Int { waiting.count }
 
   /// Authors with waiting entries, ascending.
   var waitingAuthors: [NodeID] { waiting.keys.sorted() }

@@ -85,6 +85,7 @@ extension GossipCore {
       return
     }
     for (author, sequence) in zip(authors, notice.sequences) where !feeds.isFrozen(author, at: sequence) {
+      guard isWelcome(author, now: now) else { continue }
       proofExchanges[peer.connection]?.want(author, from: sequence)
     }
     askForProofs(peer.connection, into: &effects)
@@ -143,7 +144,9 @@ extension GossipCore {
       return
     }
     proofExchanges[peer.connection]?.received(proof.author)
-    if !feeds.isFrozen(proof.author, at: proof.sequence) { effects.append(.verifyProof(proof, from: peer.node)) }
+    if !feeds.isFrozen(proof.author, at: proof.sequence), isWelcome(proof.author, now: now) {
+      effects.append(.verifyProof(proof, from: peer.node))
+    }
     askForProofs(peer.connection, into: &effects)
   }
 
@@ -164,16 +167,21 @@ extension GossipCore {
     freeze(proof, except: nil, now: now, into: &effects)
   }
 
-  private mutating func freeze(
+  mutating func freeze(
     _ proof: FraudProof, except source: NodeID?, now: Timestamp, into effects: inout [GossipEffect]
   ) {
-    let before = feeds.feed(of: proof.author)?.frozenFrom
-    guard feeds.freeze(proof.author, from: proof.sequence) else { return }
-    proofs[proof.author] = proof
-    for connection in proofExchanges.keys.sorted() {
-      proofExchanges[connection]?.told.remove(proof.author)
-      proofExchanges[connection]?.announced.remove(proof.author)
+    guard !mayBeArchived(proof.author) else {
+      // A proof that finds no room is announced again with the next connection.
+      _ = postpone(.proof(proof, source: source), for: proof.author, into: &effects)
+      return
     }
+    guard !feeds.isFrozen(proof.author, at: proof.sequence), makeRoom(for: proof, now: now, into: &effects) else {
+      return
+    }
+    let before = feeds.feed(of: proof.author)?.frozenFrom
+    _ = feeds.freeze(proof.author, from: proof.sequence)
+    proofs[proof.author] = proof
+    forgetProofExchanges(about: proof.author)
     intake.dropWaiting(of: proof.author, from: proof.sequence)
     intake.lost(proof.author)
     effects.append(.freeze(proof))
@@ -183,6 +191,26 @@ extension GossipCore {
     for connection in suspected.keys.sorted() { suspected[connection]?.remove(proof.author) }
     if proof.kind == .fork, proof.sequence > 1, proof.entries[0].previous != proof.entries[1].previous {
       searchEarlierFork(proof, before: before, now: now, into: &effects)
+    }
+  }
+
+  /// Counts a proof against the allowance for new keys. A fraud for whose proof there is no room is dropped altogether,
+  /// unless this node has traded with it.
+  private mutating func makeRoom(for proof: FraudProof, now: Timestamp, into effects: inout [GossipEffect]) -> Bool {
+    if charge(proof.author, bytes: proof.cost, now: now, into: &effects) { return true }
+    guard let rank = newKeys[proof.author]?.rank else { return false }
+    guard rank == .counterparty else {
+      discard(proof.author, into: &effects)
+      return false
+    }
+    newKeys.charge(proof.author, bytes: proof.cost)
+    return true
+  }
+
+  mutating func forgetProofExchanges(about author: NodeID) {
+    for index in proofExchanges.values.indices {
+      proofExchanges.values[index].told.remove(author)
+      proofExchanges.values[index].announced.remove(author)
     }
   }
 

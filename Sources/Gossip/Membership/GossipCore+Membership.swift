@@ -68,6 +68,7 @@ extension GossipCore {
 
   /// Adds a bootstrap address while the node runs, and dials it at once.
   public mutating func join(through address: PeerAddress, now: Timestamp, into effects: inout [GossipEffect]) {
+    if hasNobodyToAsk { catchUp = CatchUpTracker() }
     update(now: now, into: &effects) { membership, actions in
       membership.join(through: address, now: now, into: &actions)
     }
@@ -119,10 +120,13 @@ extension GossipCore {
     peers[connection]?.link = kind
     broadcast.connected(connection, takesAll: kind != .direct, now: now)
     if peer.relay == nil { startBulletins(with: peer, now: now, into: &effects) }
-    // Only the side that dialled begins a comparison: it shows to both what they lack. History is not fetched at a
-    // relay's expense.
-    guard peer.link == nil, peer.direction == .outbound, peer.relay == nil else { return }
-    compare(with: connection, now: now, into: &effects)
+    // History is not fetched at a relay's expense.
+    guard peer.link == nil, peer.relay == nil else { return }
+    seekFeed(of: peer, into: &effects)
+    // A comparison shows to both sides what they lack, but only the side that begins it knows when it is over.
+    let isDialled = peer.direction == .outbound
+    if catchUp.isBehind { catchUp.add(connection, isDialled: isDialled, gap: now - feeds.latestTime) }
+    if isDialled || catchUp.isBehind { compare(with: connection, now: now, into: &effects) }
   }
 
   mutating func measured(_ peer: Peer, milliseconds: Int64, now: Timestamp, into effects: inout [GossipEffect]) {
@@ -157,7 +161,9 @@ extension GossipCore {
     peers[peer.connection]?.agent = String(hello.agent.unicodeScalars.filter { (0x20...0x7E).contains($0.value) })
     let delivery = Delivery(wire: hello.delivery)
     peers[peer.connection]?.delivery = delivery
-    peers[peer.connection]?.features = PeerFeatures(rawValue: hello.features)
+    let peerFeatures = PeerFeatures(rawValue: hello.features)
+    peers[peer.connection]?.features = peerFeatures
+    if skipsHistory, peerFeatures.contains(.history) { antiEntropy.skippingPeers.insert(peer.node) }
     effects.append(.greeted(peer.node, delivery, ledgerVersion: hello.ledgerVersion))
     // The address of a relayed connection is the relay's.
     guard peer.direction == .inbound, peer.relay == nil, hello.listenPort > 0 else { return }

@@ -28,6 +28,8 @@ struct DirectLinks: Sendable {
   mutating func noteWay(to author: NodeID, by neighbour: NodeID) {
     if ways[author] != nil || ways.count < GossipParameters.Addresses.maximumWays { ways[author] = neighbour }
   }
+
+  mutating func forgetWay(to author: NodeID) { ways[author] = nil }
 }
 
 extension Membership {
@@ -55,6 +57,9 @@ extension Membership {
   mutating func noteWay(to author: NodeID, by neighbour: NodeID) {
     if isConnectedDirectly(neighbour) { direct.noteWay(to: author, by: neighbour) }
   }
+
+  /// Forgets which neighbour brings the entries of a feed that is no longer held.
+  mutating func forgetWay(to author: NodeID) { direct.forgetWay(to: author) }
 
   /// Dials or searches for those that are not connected, and ends connections that are no longer wanted; returns when
   /// there is something to do again.

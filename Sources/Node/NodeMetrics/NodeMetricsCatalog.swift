@@ -52,8 +52,8 @@ public enum NodeMetricsCatalog {
     MetricDefinition("p2pnode_own_sequence", .gauge, "Sequence number of the last entry in this node's feed"),
     MetricDefinition(
       "p2pnode_feeds_latest_timestamp_seconds", .gauge, "Latest time of an entry in any feed, since the Unix epoch"),
-    MetricDefinition("p2pnode_rebuilds_total", .counter, "Times that the book and trades were rebuilt to undo a fraud"),
-    MetricDefinition("p2pnode_rebuild_seconds", .histogram(.seconds), "Time taken to rebuild the book and trades"),
+    MetricDefinition("p2pnode_rebuilds_total", .counter, "Times that a feed was applied again to undo a fraud"),
+    MetricDefinition("p2pnode_rebuild_seconds", .histogram(.seconds), "Time taken to apply such a feed again"),
   ]
 
   // MARK: Settlement

@@ -1,6 +1,7 @@
 import Market
+import NodeCrypto
 
-/// All settled trades, by class and by minute, so that a query costs as much as its span contains.
+/// The settled trades from some moment on, by class and by minute, so that a query costs as much as its span contains.
 ///
 /// A copy is cheap, so that a request can work on one while the node goes on.
 public struct TradeTape: Sendable {
@@ -10,9 +11,15 @@ public struct TradeTape: Sendable {
   /// One minute of one class.
   private struct Minute: Sendable {
     let number: Int64
-    /// The trades, in any order. A minute stays after its last trade is removed, so that its revision shows the change.
+    /// The trades, ascending by id. A minute stays after its last trade is removed, so that its revision shows the change.
     var trades: [SettledTrade] = []
     var revision: UInt64 = 0
+
+    /// Where a trade is, or would be inserted.
+    func position(of id: TradeID) -> (index: Int, isPresent: Bool) {
+      let index = trades.partitioningIndex { $0.id >= id }
+      return (index, index < trades.count && trades[index].id == id)
+    }
   }
 
   /// The minutes of one class that have, or had, trades, ascending.
@@ -20,52 +27,67 @@ public struct TradeTape: Sendable {
     var list: [Minute] = []
 
     /// The index of the first minute that is `number` or later.
-    func first(from number: Int64) -> Int {
-      var (low, high) = (0, list.count)
-      while low < high {
-        let middle = (low + high) / 2
-        if list[middle].number < number { low = middle + 1 } else { high = middle }
-      }
-      return low
-    }
+    func first(from number: Int64) -> Int { list.partitioningIndex { $0.number >= number } }
 
-    /// Changes the trades of a minute.
-    mutating func change(_ number: Int64, revision: UInt64, _ body: (inout [SettledTrade]) -> Void) {
+    /// Changes a minute, which may be new.
+    mutating func change(_ number: Int64, _ body: (inout Minute) -> Void) {
       let index = first(from: number)
       if index == list.count || list[index].number != number { list.insert(Minute(number: number), at: index) }
-      list[index].revision = revision
-      body(&list[index].trades)
+      body(&list[index])
     }
   }
 
   private var classes: [String: Minutes] = [:]
-  /// Grows with every change, also when the trades are restored from the store.
-  public private(set) var revision: UInt64
+  /// Grows with every change.
+  public private(set) var revision: UInt64 = 0
   /// The trades on the tape.
   public private(set) var count = 0
+  /// Earlier trades are not on the tape.
+  public private(set) var start = Timestamp(milliseconds: -Timestamp.maximum.milliseconds)
 
-  /// An empty tape. If it replaces another one, `revision` is that of the old tape, so that nothing computed from the
-  /// old one is taken for current.
-  public init(after revision: UInt64 = 0) { self.revision = revision }
+  /// An empty tape.
+  public init() {}
 
   /// The classes of which there is, or was, a trade, ascending.
   public var gpuClasses: [String] { classes.keys.sorted() }
 
-  /// Replaces `old` by `new`; either may be missing. O(log minutes) and the trades of the minute.
+  /// Replaces `old` by `new`; either may be missing. A trade that is on the tape already is not added again. O(log
+  /// minutes) and the trades of the minute.
   public mutating func replace(_ old: SettledTrade?, by new: SettledTrade?) {
     guard old != new else { return }
+    if let old, contains(old) {
+      revision += 1
+      count -= 1
+      classes[old.gpuClass]?.change(Self.minute(of: old.time)) { [revision] minute in
+        minute.trades.remove(at: minute.position(of: old.id).index)
+        minute.revision = revision
+      }
+    }
+    guard let new, new.time >= start, !contains(new) else { return }
     revision += 1
-    if let old {
-      classes[old.gpuClass]?.change(Self.minute(of: old.time), revision: revision) {
-        $0.removeAll { $0.id == old.id }
-      }
+    count += 1
+    classes[new.gpuClass, default: Minutes()].change(Self.minute(of: new.time)) { [revision] minute in
+      minute.trades.insert(new, at: minute.position(of: new.id).index)
+      minute.revision = revision
     }
-    if let new {
-      classes[new.gpuClass, default: Minutes()].change(Self.minute(of: new.time), revision: revision) {
-        $0.append(new)
-      }
+  }
+
+  /// Whether a trade is on the tape. O(log n).
+  public func contains(_ trade: SettledTrade) -> Bool {
+    span(of: trade.gpuClass, from: trade.time, until: trade.time + 1).first?.position(of: trade.id).isPresent ?? false
+  }
+
+  /// Forgets the minutes that end at `time` or earlier. O(minutes).
+  public mutating func forget(before time: Timestamp) {
+    let first = Self.minute(of: time)
+    start = max(start, Timestamp(milliseconds: first * Self.minuteMilliseconds))
+    for name in Array(classes.keys) {
+      guard var minutes = classes.removeValue(forKey: name) else { continue }
+      let ended = minutes.first(from: first)
+      count -= minutes.list[..<ended].reduce(0) { $0 + $1.trades.count }
+      minutes.list.removeFirst(ended)
+      if !minutes.list.isEmpty { classes[name] = minutes }
     }
-    count += (new == nil ? 0 : 1) - (old == nil ? 0 : 1)
   }
 
   /// The trades of a class from `start` up to but not including `end`, by time, then by id. O(n log n) in them.

@@ -55,8 +55,10 @@ public struct Trade: Sendable {
   public let signedTerms: Signed<Terms>
   /// Whether the taker's feed has the proposal.
   public internal(set) var isProposed = false
-  /// The earliest acceptance in the maker's feed.
-  var earliest: Signed<Acceptance>?
+  /// The earliest acceptance that each party's feed states. They are kept apart, like all other facts, so that one
+  /// feed's part can be undone.
+  var acceptanceOfMaker: Signed<Acceptance>?
+  var acceptanceOfTaker: Signed<Acceptance>?
   /// The sequence of the first entry with an accept in the maker's feed; nil if none is held.
   public internal(set) var acceptedAt: UInt64?
   /// Why the maker declined, and the sequence of the entry in which it did so first.
@@ -66,11 +68,9 @@ public struct Trade: Sendable {
   /// Whether the other party has repeated the final decision: of a single trade the taker with a receipt, of a leg the
   /// maker with a settle.
   public internal(set) var isAcknowledged = false
-  /// Of a leg: the confirmation of its purchase, with the acceptance that it names. Of several, a confirm counts before
-  /// one that a checkpoint restates, then the earliest in the taker's feed.
-  public internal(set) var confirmed: (confirmation: Signed<Confirmation>, acceptance: Signed<Acceptance>)?
-  /// Whether only a checkpoint says that the leg is confirmed.
-  public internal(set) var isConfirmationRestated = false
+  /// Of a leg: the confirmation that each party's feed states.
+  var confirmationOfMaker: LegConfirmation?
+  var confirmationOfTaker: LegConfirmation?
   /// Of a leg: the sequence of the taker's entry that ended the purchase without effect.
   public internal(set) var voidedAt: UInt64?
   /// Of a leg: the entry of the taker's because of which the maker has freed it.
@@ -82,9 +82,16 @@ public struct Trade: Sendable {
   /// Of a leg: the confirmation of its purchase.
   public var confirmation: Signed<Confirmation>? { confirmed?.confirmation }
 
+  /// Whether only a checkpoint says that the leg is confirmed.
+  public var isConfirmationRestated: Bool { confirmed?.isRestated ?? false }
+
+  private var confirmed: LegConfirmation? { confirmationOfTaker?.or(confirmationOfMaker) ?? confirmationOfMaker }
+
   /// The maker's acceptance: the one that the confirmation names, otherwise the earliest in the maker's feed. So a
   /// maker cannot replace a confirmed acceptance by signing another one.
-  public var acceptance: Signed<Acceptance>? { confirmed?.acceptance ?? earliest }
+  public var acceptance: Signed<Acceptance>? {
+    confirmed?.acceptance ?? acceptanceOfMaker?.orEarlier(acceptanceOfTaker) ?? acceptanceOfTaker
+  }
 
   /// The trade's state.
   public var state: TradeState {
@@ -109,12 +116,36 @@ public struct Trade: Sendable {
   }
 
   /// The trade as market data; nil unless it is settled, and between two nodes.
-  var settlement: SettledTrade? {
+  public var settlement: SettledTrade? {
     guard isFinal, let accepted = acceptance?.statement.time else { return nil }
     return SettledTrade(
       id: id, gpuClass: terms.gpuClass, provider: terms.provider, buyer: terms.buyer, price: terms.price,
       gpuTime: GPUTime(gpus: terms.gpus, from: terms.start, until: terms.end),
       time: confirmation?.statement.time ?? accepted)
+  }
+
+  /// Whether any feed still states the terms.
+  var isStated: Bool { isProposed || acceptance != nil }
+
+  /// Undoes what the feed of `author` has said of the trade.
+  mutating func retract(by author: NodeID) {
+    let isLeg = terms.leg != nil
+    if author == terms.taker {
+      isProposed = false
+      isReleased = false
+      acceptanceOfTaker = nil
+      confirmationOfTaker = nil
+      voidedAt = nil
+      if !isLeg { isAcknowledged = false }
+    }
+    if author == terms.maker {
+      acceptanceOfMaker = nil
+      acceptedAt = nil
+      rejection = nil
+      confirmationOfMaker = nil
+      freedBy = nil
+      if isLeg { isAcknowledged = false }
+    }
   }
 
   /// The receipt; nil unless the trade is settled.
@@ -123,5 +154,41 @@ public struct Trade: Sendable {
     return Receipt(
       termsBytes: signedTerms.bytes, takerSignature: signedTerms.signature, acceptanceBytes: acceptance.bytes,
       makerSignature: acceptance.signature, confirmation: confirmation?.raw)
+  }
+}
+
+/// The confirmation of a leg's purchase, with the acceptance that it names. It is large and rare, so it is boxed.
+final class LegConfirmation: Sendable {
+  let confirmation: Signed<Confirmation>
+  let acceptance: Signed<Acceptance>
+  /// Whether only a checkpoint states it.
+  let isRestated: Bool
+
+  init(_ confirmation: Signed<Confirmation>, acceptance: Signed<Acceptance>, isRestated: Bool) {
+    self.confirmation = confirmation
+    self.acceptance = acceptance
+    self.isRestated = isRestated
+  }
+
+  /// Of two, the one that all nodes keep: a confirm before one that a checkpoint restates, then the earliest in the
+  /// taker's feed, then the smaller bytes.
+  func or(_ other: LegConfirmation?) -> LegConfirmation {
+    guard let other else { return self }
+    guard isRestated == other.isRestated else { return isRestated ? other : self }
+    let sequence = confirmation.statement.sequence
+    let otherSequence = other.confirmation.statement.sequence
+    guard sequence == otherSequence else { return sequence < otherSequence ? self : other }
+    return confirmation.bytes.lexicographicallyPrecedes(other.confirmation.bytes) ? self : other
+  }
+}
+
+extension Signed<Acceptance> {
+  /// Of two, the one that all nodes keep: the earliest in the maker's feed, then the smaller bytes.
+  func orEarlier(_ other: Self?) -> Self {
+    guard let other else { return self }
+    guard statement.sequence == other.statement.sequence else {
+      return statement.sequence < other.statement.sequence ? self : other
+    }
+    return bytes.lexicographicallyPrecedes(other.bytes) ? self : other
   }
 }

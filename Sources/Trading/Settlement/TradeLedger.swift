@@ -1,3 +1,4 @@
+import Market
 import MarketData
 import NodeCrypto
 
@@ -7,27 +8,41 @@ public struct TradeChange: Sendable {
   public let trade: TradeID
   /// Whether the state changed, or the proposal, a receipt, a settle or a free became known.
   public let isNews: Bool
+  /// Whether the trade was not known before.
+  public var isFirst = false
 }
 
-/// All trades, as a pure function of the feeds. Every change is idempotent, and changes from different feeds commute.
+/// A trade has become market data, or has ceased to be.
+public struct PriceChange: Sendable {
+  /// The trade.
+  public let trade: TradeID
+  /// What no longer counts.
+  public let removed: SettledTrade?
+  /// Whether the tape had the trade already, from the store or from a receipt.
+  public let wasOnTape: Bool
+}
+
+/// The trades that have not been forgotten, as a pure function of the feeds. Every change is idempotent, and changes from
+/// different feeds commute.
 public struct TradeLedger: Sendable {
   private var trades: [TradeID: Trade] = [:]
   /// Rejects of trades that are not known yet, by author. Only that of the trade's maker will count.
   private var early: [TradeID: [NodeID: (reason: RejectReason, sequence: UInt64)]] = [:]
   private var byOrder: [OrderID: [TradeID]] = [:]
+  /// The trades of each party, and those that it has rejected early. For look-up only.
+  private var byParty: [NodeID: Set<TradeID>] = [:]
+  private var priceChanges: [PriceChange] = []
   /// The legs of purchases, in their order.
   private var byPurchase: [PurchaseID: [TradeID]] = [:]
   /// Settled trades.
   public private(set) var settledCount = 0
   /// Settled trades by their parties.
   private var settledByParty: [NodeID: Int] = [:]
-  /// The settled trades by class and time, disputed ones among them.
-  public private(set) var tape: TradeTape
+  /// The settled trades by class and time, disputed ones among them. It keeps them after they are forgotten here.
+  public var tape = TradeTape()
 
   /// No trades.
-  ///
-  /// - Parameter tape: the tape of the ledger that this one replaces.
-  public init(after tape: TradeTape = TradeTape()) { self.tape = TradeTape(after: tape.revision) }
+  public init() {}
 
   /// The trade named `id`.
   public subscript(id: TradeID) -> Trade? { trades[id] }
@@ -64,13 +79,40 @@ public struct TradeLedger: Sendable {
     change(Blake2b.hash(terms.bytes), terms) { $0.isProposed = true }
   }
 
-  /// The maker has accepted. Its own feed says so, or the taker's feed or a checkpoint.
+  /// From what an acceptance is known.
+  public enum AcceptanceSource: Sendable {
+    /// The maker's accept.
+    case maker
+    /// A checkpoint of the maker's.
+    case checkpoint
+    /// The taker's confirm, or a checkpoint that restates it.
+    case taker
+  }
+
+  /// The maker has accepted.
   public mutating func accept(
-    _ terms: Signed<Terms>, _ acceptance: Signed<Acceptance>, isInMakersFeed: Bool = false
+    _ terms: Signed<Terms>, _ acceptance: Signed<Acceptance>, from source: AcceptanceSource = .checkpoint
   ) -> TradeChange {
     change(acceptance.statement.trade, terms) {
-      if isInMakersFeed { $0.acceptedAt = min($0.acceptedAt ?? .max, acceptance.statement.sequence) }
-      Self.settle(&$0, acceptance)
+      if source == .maker { $0.acceptedAt = min($0.acceptedAt ?? .max, acceptance.statement.sequence) }
+      if source == .taker {
+        $0.acceptanceOfTaker = acceptance.orEarlier($0.acceptanceOfTaker)
+      } else {
+        $0.acceptanceOfMaker = acceptance.orEarlier($0.acceptanceOfMaker)
+      }
+    }
+  }
+
+  /// A trade is known from its receipt alone, which counts as the word of `party`.
+  public mutating func adopt(_ proven: Trade, as party: NodeID) -> TradeChange {
+    change(proven.id, proven.signedTerms) {
+      if party == proven.terms.maker {
+        $0.acceptanceOfMaker = $0.acceptanceOfMaker ?? proven.acceptanceOfMaker
+        $0.confirmationOfMaker = $0.confirmationOfMaker ?? proven.confirmationOfMaker
+      } else {
+        $0.acceptanceOfTaker = $0.acceptanceOfTaker ?? proven.acceptanceOfTaker
+        $0.confirmationOfTaker = $0.confirmationOfTaker ?? proven.confirmationOfTaker
+      }
     }
   }
 
@@ -80,6 +122,7 @@ public struct TradeLedger: Sendable {
   ) -> TradeChange? {
     guard let trade = trades[id] else {
       if early[id]?[author] == nil { early[id, default: [:]][author] = (reason, sequence) }
+      byParty[author, default: []].insert(id)
       return nil
     }
     guard trade.terms.maker == author, trade.rejection == nil else { return nil }
@@ -94,7 +137,7 @@ public struct TradeLedger: Sendable {
       acceptance.statement.time <= trade.terms.deadline
     else { return nil }
     return change(id) {
-      Self.settle(&$0, acceptance)
+      $0.acceptanceOfTaker = acceptance.orEarlier($0.acceptanceOfTaker)
       $0.isAcknowledged = true
     }
   }
@@ -124,21 +167,14 @@ public struct TradeLedger: Sendable {
     _ leg: TradeID, _ confirmation: Signed<Confirmation>, accepted: Signed<Acceptance>, from source: ConfirmationSource
   ) -> TradeChange? {
     guard trades[leg]?.terms.leg?.purchase == confirmation.statement.purchase else { return nil }
+    let stated = LegConfirmation(confirmation, acceptance: accepted, isRestated: source == .checkpoint)
     return change(leg) {
-      if source == .maker { $0.isAcknowledged = true }
-      let isRestated = source == .checkpoint
-      if let held = $0.confirmation {
-        // If there are several confirmations, all nodes keep the same one.
-        if isRestated != $0.isConfirmationRestated {
-          if isRestated { return }
-        } else if held.statement.sequence != confirmation.statement.sequence {
-          if held.statement.sequence < confirmation.statement.sequence { return }
-        } else if !confirmation.bytes.lexicographicallyPrecedes(held.bytes) {
-          return
-        }
+      if source == .maker {
+        $0.isAcknowledged = true
+        $0.confirmationOfMaker = stated.or($0.confirmationOfMaker)
+      } else {
+        $0.confirmationOfTaker = stated.or($0.confirmationOfTaker)
       }
-      $0.isConfirmationRestated = isRestated
-      $0.confirmed = (confirmation, accepted)
     }
   }
 
@@ -154,27 +190,15 @@ public struct TradeLedger: Sendable {
     return change(leg) { $0.freedBy = entry }
   }
 
-  private static func settle(_ trade: inout Trade, _ acceptance: Signed<Acceptance>) {
-    // If there are several acceptances, all nodes keep the same one: the earliest in the maker's feed, then the smaller
-    // bytes.
-    if let held = trade.earliest {
-      if held.statement.sequence < acceptance.statement.sequence { return }
-      if held.statement.sequence == acceptance.statement.sequence,
-        !acceptance.bytes.lexicographicallyPrecedes(held.bytes)
-      {
-        return
-      }
-    }
-    trade.earliest = acceptance
-  }
-
   /// Changes a trade, which may be new.
   private mutating func change(
     _ id: TradeID, _ signed: Signed<Terms>, _ body: (inout Trade) -> Void
   ) -> TradeChange {
     guard trades[id] == nil else { return change(id, body) }
     var trade = Trade(id: id, signedTerms: signed)
-    trade.rejection = early.removeValue(forKey: id)?[trade.terms.maker]
+    trade.rejection = takeEarlyRejects(of: id)[trade.terms.maker]
+    byParty[trade.terms.provider, default: []].insert(id)
+    byParty[trade.terms.buyer, default: []].insert(id)
     trades[id] = trade
     byOrder[trade.terms.offer, default: []].append(id)
     byOrder[trade.terms.bid, default: []].append(id)
@@ -188,17 +212,37 @@ public struct TradeLedger: Sendable {
     let before = trade
     body(&trade)
     trades[id] = trade
-    let settled = (trade.state == .settled ? 1 : 0) - (before.state == .settled ? 1 : 0)
-    if settled != 0 {
-      settledCount += settled
-      for party in [trade.terms.provider, trade.terms.buyer] { settledByParty[party, default: 0] += settled }
+    let state = trade.state
+    let stateBefore = before.state
+    if state == .settled || stateBefore == .settled {
+      if state != stateBefore { countSettled(trade.terms, by: state == .settled ? 1 : -1) }
+      replacePrice(of: id, before.settlement, by: trade.settlement)
     }
-    tape.replace(before.settlement, by: trade.settlement)
     return TradeChange(
       trade: id,
-      isNews: isNew || trade.state != before.state || trade.isProposed != before.isProposed
-        || trade.isAcknowledged != before.isAcknowledged || (trade.freedBy == nil) != (before.freedBy == nil))
+      isNews: isNew || state != stateBefore || trade.isProposed != before.isProposed
+        || trade.isAcknowledged != before.isAcknowledged || (trade.freedBy == nil) != (before.freedBy == nil),
+      isFirst: isNew)
   }
+
+  private mutating func countSettled(_ terms: Terms, by difference: Int) {
+    settledCount += difference
+    for party in [terms.provider, terms.buyer] {
+      let count = settledByParty[party, default: 0] + difference
+      settledByParty[party] = count == 0 ? nil : count
+    }
+  }
+
+  private mutating func replacePrice(of id: TradeID, _ old: SettledTrade?, by new: SettledTrade?) {
+    guard old != new else { return }
+    priceChanges.append(PriceChange(trade: id, removed: old, wasOnTape: new.map(tape.contains) ?? false))
+    tape.replace(old, by: new)
+  }
+
+  /// The changes of market data since the last call, in their order.
+  public mutating func takePriceChanges() -> [PriceChange] { exchange(&priceChanges, with: []) }
+
+  // MARK: Forgetting
 
   /// Forgets a proposed or rejected trade that has ended in entries of the taker's that are not held here. Returns
   /// whether there was one.
@@ -206,9 +250,53 @@ public struct TradeLedger: Sendable {
     guard let trade = trades[id], trade.terms.leg == nil, trade.state == .proposed || trade.state == .rejected else {
       return false
     }
-    trades[id] = nil
-    byOrder[trade.terms.offer]?.removeAll { $0 == id }
-    byOrder[trade.terms.bid]?.removeAll { $0 == id }
+    forget(id)
     return true
+  }
+
+  /// Forgets a trade and its early rejects. The tape keeps its price. O(trades of its two orders).
+  public mutating func forget(_ id: TradeID) {
+    _ = takeEarlyRejects(of: id)
+    guard let trade = trades.removeValue(forKey: id) else { return }
+    let terms = trade.terms
+    if trade.state == .settled { countSettled(terms, by: -1) }
+    for party in [terms.provider, terms.buyer] { unlist(id, of: party) }
+    for order in [terms.offer, terms.bid] {
+      byOrder[order]?.removeAll { $0 == id }
+      if byOrder[order]?.isEmpty == true { byOrder[order] = nil }
+    }
+    guard let purchase = terms.leg?.purchase, legs(of: purchase).allSatisfy({ trades[$0] == nil }) else { return }
+    byPurchase[purchase] = nil
+  }
+
+  /// Undoes all that the feed of `author` has said. What the other parties' feeds say stands.
+  ///
+  /// - Returns: the trades that this concerns, ascending.
+  public mutating func retract(by author: NodeID) -> [TradeID] {
+    let ids = byParty[author]?.sorted() ?? []
+    for id in ids {
+      guard trades[id] != nil else {
+        early[id]?[author] = nil
+        if early[id]?.isEmpty == true { early[id] = nil }
+        unlist(id, of: author)
+        continue
+      }
+      _ = change(id) { $0.retract(by: author) }
+      guard let rest = trades[id], !rest.isStated else { continue }
+      forget(id)
+      if let (reason, sequence) = rest.rejection { _ = reject(id, by: rest.terms.maker, at: sequence, reason: reason) }
+    }
+    return ids
+  }
+
+  private mutating func takeEarlyRejects(of id: TradeID) -> [NodeID: (reason: RejectReason, sequence: UInt64)] {
+    guard let rejects = early.removeValue(forKey: id) else { return [:] }
+    for author in rejects.keys { unlist(id, of: author) }
+    return rejects
+  }
+
+  private mutating func unlist(_ id: TradeID, of party: NodeID) {
+    byParty[party]?.remove(id)
+    if byParty[party]?.isEmpty == true { byParty[party] = nil }
   }
 }

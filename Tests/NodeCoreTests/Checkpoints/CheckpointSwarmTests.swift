@@ -43,7 +43,6 @@ struct CheckpointSwarmTests {
         genesis: network.genesis, identity: node.identity, agent: "", listenPort: 0, advertisedHost: nil,
         bootstrap: [], seed: 0),
       now: node.time)
-    core.beginRestore()
     for entry in node.store.sortedEntries { #expect(core.restore(entry) == nil) }
     #expect(core.bookDigest() == held.bookDigest())
     #expect(core.records == held.records)

@@ -85,11 +85,13 @@ struct ChangeLogTests {
     #expect(unseen.takeChanges().isEmpty)
   }
 
-  @Test("after everything was restored, or more has changed than is listed, the log says that it has lost count")
+  @Test("after a proof of fraud, which can dispute any trade, the log says that it has lost count")
   func lost() throws {
     var (core, entries) = try market(seed: 2005)
     core.take(.noteChanges(true))
-    core.beginRestore()
+    var branches = [HandwrittenFeed](repeating: HandwrittenFeed(identity: identity(9), genesis: core.genesis), count: 2)
+    for index in branches.indices { branches[index].append([], at: epoch + Int64(index)) }
+    core.restore(try #require(FraudProof(branches[0].entries[0], branches[1].entries[0])))
     for entry in entries { _ = core.restore(entry) }
     let log = core.takeChanges()
     #expect(log.isLost && log.orders.isEmpty && !log.isEmpty)

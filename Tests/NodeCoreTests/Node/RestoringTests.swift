@@ -35,40 +35,6 @@ struct RestoringTests {
     effects.compactMap { if case .reply(_, .failure(let refusal)) = $0 { refusal } else { nil } }
   }
 
-  @Test("an entry that is on its way to the disk while everything is restored keeps its place in the feed")
-  mutating func rebuildWithAnEntryUnderWay() throws {
-    let first = try #require(place(genesis.offer(8, at: 2.00), at: epoch).first)
-    core.beginRestore()
-    core.finishRestore(now: epoch, into: &effects)
-    #expect(core.book.count == 1)
-    core.handle(.durable(sequence: 1), now: epoch, into: &effects)
-    let second = try #require(place(genesis.offer(8, at: 2.10), at: epoch).first)
-    #expect(second.sequence == 2 && second.previous == first.id)
-  }
-
-  @Test("a node whose store has lost entries that others have seen writes nothing until it has them again")
-  mutating func lostEntries() throws {
-    var entries: [SignedEntry] = []
-    for sequence in 1...2 as ClosedRange<UInt64> {
-      entries += place(genesis.offer(8, at: 2.00), at: epoch)
-      core.handle(.durable(sequence: sequence), now: epoch, into: &effects)
-    }
-    try #require(entries.count == 2 && core.state == .running)
-    core.beginRestore()
-    #expect(core.restore(entries[0]) == nil)
-    core.finishRestore(now: epoch, into: &effects)
-    #expect(core.state == .recovering)
-    // By now a node without peers would trust its store.
-    #expect(place(genesis.offer(1, at: 9.00), at: epoch + 120_000).isEmpty && core.state == .recovering)
-
-    core.beginRestore()
-    for entry in entries { #expect(core.restore(entry) == nil) }
-    core.finishRestore(now: epoch + 120_000, into: &effects)
-    effects = []
-    core.handle(.timer, now: epoch + 240_000, into: &effects)
-    #expect(core.state == .running && persisted.map(\.sequence) == [3])
-  }
-
   @Test("one own entry is under way at a time; what comes up meanwhile goes into the next one together")
   mutating func groupCommit() throws {
     #expect(place(genesis.offer(8, at: 2.00), at: epoch).count == 1)
@@ -107,7 +73,6 @@ struct RestoringTests {
   mutating func damage() throws {
     var feed = HandwrittenFeed(identity: identity(2), genesis: genesis)
     for _ in 0..<3 { feed.append([], at: epoch) }
-    core.beginRestore()
     #expect(core.restore(feed.entries[0]) == nil)
     #expect(core.restore(feed.entries[0]) == nil, "again changes nothing")
     #expect(core.restore(feed.entries[2])?.description.contains("from 2 on are missing") == true)

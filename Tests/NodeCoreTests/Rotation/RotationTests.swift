@@ -66,7 +66,6 @@ struct RotationTests {
     for index in branches.indices { branches[index].append([], at: epoch + Int64(index)) }
     effects = []
     core.restore(try #require(FraudProof(branches[0].entries[0], branches[1].entries[0])))
-    core.beginRestore()
     core.finishRestore(now: epoch, into: &effects)
     let answers = effects.compactMap { if case .rotated(5, let answer) = $0 { answer } else { nil } }
     #expect(answers == [.failure(.notWriting(.frozen))])

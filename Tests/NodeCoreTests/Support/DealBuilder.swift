@@ -81,3 +81,9 @@ extension Operation {
     return acceptance
   }
 }
+
+extension OperationCodec {
+  static func isCheckpoint(_ operations: [Operation]) -> Bool {
+    if case .checkpoint? = operations.first { true } else { false }
+  }
+}

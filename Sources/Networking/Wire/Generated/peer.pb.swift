@@ -392,6 +392,15 @@ public nonisolated struct WirePeerMessage: Sendable {
     set {message = .relay(newValue)}
   }
 
+  /// an encoded Receipts; only to peers that announce the feature
+  public var receipts: Data {
+    get {
+      if case .receipts(let v)? = message {return v}
+      return Data()
+    }
+    set {message = .receipts(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Message: Equatable, Sendable {
@@ -425,6 +434,8 @@ public nonisolated struct WirePeerMessage: Sendable {
     case bulletins(WireBulletins)
     /// an encoded RelayMessage; only to peers that announce the feature
     case relay(Data)
+    /// an encoded Receipts; only to peers that announce the feature
+    case receipts(Data)
 
   }
 
@@ -461,7 +472,7 @@ public nonisolated struct WireHello: Sendable {
   /// the highest version of lease and account messages that the sender reads
   public var ledgerVersion: UInt32 = 0
 
-  /// bits from the lowest: bulletins, relay
+  /// bits from the lowest: bulletins, relay, history
   public var features: UInt32 = 0
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -516,6 +527,12 @@ public nonisolated struct WireCompare: Sendable {
   /// whether the receiver began the comparison
   public var reply: Bool = false
 
+  /// whether another message continues this answer
+  public var more: Bool = false
+
+  /// whether the sender is still fetching much of the market itself
+  public var partial: Bool = false
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -535,6 +552,12 @@ public nonisolated struct WireFetch: Sendable {
 
   /// of an author in short_ranges: 24, 32, 40, 48, 56 or 64; 0 without short_ranges
   public var prefixBits: UInt32 = 0
+
+  /// whether the answer may begin a feed with its last checkpoint
+  public var maySkip: Bool = false
+
+  /// the authors, 32 bytes each, to whose feeds may_skip does not apply
+  public var whole: [Data] = []
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -586,6 +609,97 @@ public nonisolated struct WireFeedBase: Sendable {
   public var author: Data = Data()
 
   public var first: UInt64 = 0
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+}
+
+/// Receipts of trades whose entries may be pruned.
+public nonisolated struct WireReceipts: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var message: WireReceipts.OneOf_Message? = nil
+
+  public var request: WireReceiptRequest {
+    get {
+      if case .request(let v)? = message {return v}
+      return WireReceiptRequest()
+    }
+    set {message = .request(newValue)}
+  }
+
+  public var page: WireReceiptPage {
+    get {
+      if case .page(let v)? = message {return v}
+      return WireReceiptPage()
+    }
+    set {message = .page(newValue)}
+  }
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public nonisolated enum OneOf_Message: Equatable, Sendable {
+    case request(WireReceiptRequest)
+    case page(WireReceiptPage)
+
+  }
+
+  public init() {}
+}
+
+/// Asks for the receipts that follow a position, in the order of their times and then of their trade ids.
+public nonisolated struct WireReceiptRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var timeMs: UInt64 = 0
+
+  /// 32 bytes
+  public var trade: Data = Data()
+
+  /// only those of the sender's trades
+  public var own: Bool = false
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+}
+
+/// The next receipts; none at the end.
+public nonisolated struct WireReceiptPage: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// each an encoded WholeReceipt
+  public var receipts: [Data] = []
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+}
+
+public nonisolated struct WireWholeReceipt: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var terms: Data = Data()
+
+  public var takerSignature: Data = Data()
+
+  public var acceptance: Data = Data()
+
+  public var makerSignature: Data = Data()
+
+  /// of a leg
+  public var confirmation: Data = Data()
+
+  public var confirmationSignature: Data = Data()
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1032,7 +1146,7 @@ nonisolated extension WireLinkKind: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".PeerMessage"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}push\0\u{1}compare\0\u{1}fetch\0\u{3}fetch_answer\0\u{3}fraud_proof_part\0\u{2}\u{2}ping\0\u{1}pong\0\u{1}tree\0\u{2}\u{a}neighbour\0\u{3}neighbour_answer\0\u{1}join\0\u{3}forward_join\0\u{3}shuffle_request\0\u{3}shuffle_answer\0\u{1}disconnect\0\u{1}whois\0\u{3}whois_answer\0\u{3}fraud_notice\0\u{3}fraud_request\0\u{1}lease\0\u{3}stream_request\0\u{1}account\0\u{1}bulletins\0\u{1}relay\0\u{c}\u{7}\u{1}")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hello\0\u{1}push\0\u{1}compare\0\u{1}fetch\0\u{3}fetch_answer\0\u{3}fraud_proof_part\0\u{2}\u{2}ping\0\u{1}pong\0\u{1}tree\0\u{2}\u{a}neighbour\0\u{3}neighbour_answer\0\u{1}join\0\u{3}forward_join\0\u{3}shuffle_request\0\u{3}shuffle_answer\0\u{1}disconnect\0\u{1}whois\0\u{3}whois_answer\0\u{3}fraud_notice\0\u{3}fraud_request\0\u{1}lease\0\u{3}stream_request\0\u{1}account\0\u{1}bulletins\0\u{1}relay\0\u{1}receipts\0\u{c}\u{7}\u{1}")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1345,6 +1459,14 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
           self.message = .relay(v)
         }
       }()
+      case 36: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.message != nil {try decoder.handleConflictingOneOf()}
+          self.message = .receipts(v)
+        }
+      }()
       default: break
       }
     }
@@ -1455,6 +1577,10 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
     case .relay?: try {
       guard case .relay(let v)? = self.message else { preconditionFailure() }
       try visitor.visitSingularBytesField(value: v, fieldNumber: 35)
+    }()
+    case .receipts?: try {
+      guard case .receipts(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 36)
     }()
     case nil: break
     }
@@ -1610,7 +1736,7 @@ nonisolated extension WireTree: SwiftProtobuf.Message, SwiftProtobuf._MessageImp
 
 nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Compare"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}salt\0\u{1}parts\0\u{1}reply\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}salt\0\u{1}parts\0\u{1}reply\0\u{1}more\0\u{1}partial\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1621,6 +1747,8 @@ nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._Message
       case 1: try { try decoder.decodeSingularFixed64Field(value: &self.salt) }()
       case 2: try { try decoder.decodeSingularBytesField(value: &self.parts) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.reply) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.more) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.partial) }()
       default: break
       }
     }
@@ -1636,6 +1764,12 @@ nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._Message
     if self.reply != false {
       try visitor.visitSingularBoolField(value: self.reply, fieldNumber: 3)
     }
+    if self.more != false {
+      try visitor.visitSingularBoolField(value: self.more, fieldNumber: 4)
+    }
+    if self.partial != false {
+      try visitor.visitSingularBoolField(value: self.partial, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1643,6 +1777,8 @@ nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._Message
     if lhs.salt != rhs.salt {return false}
     if lhs.parts != rhs.parts {return false}
     if lhs.reply != rhs.reply {return false}
+    if lhs.more != rhs.more {return false}
+    if lhs.partial != rhs.partial {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1650,7 +1786,7 @@ nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireFetch: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Fetch"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}ranges\0\u{3}short_ranges\0\u{3}prefix_bits\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}ranges\0\u{3}short_ranges\0\u{3}prefix_bits\0\u{3}may_skip\0\u{1}whole\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1662,6 +1798,8 @@ nonisolated extension WireFetch: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.ranges) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.shortRanges) }()
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.prefixBits) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.maySkip) }()
+      case 6: try { try decoder.decodeRepeatedBytesField(value: &self.whole) }()
       default: break
       }
     }
@@ -1680,6 +1818,12 @@ nonisolated extension WireFetch: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if self.prefixBits != 0 {
       try visitor.visitSingularUInt32Field(value: self.prefixBits, fieldNumber: 4)
     }
+    if self.maySkip != false {
+      try visitor.visitSingularBoolField(value: self.maySkip, fieldNumber: 5)
+    }
+    if !self.whole.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.whole, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1688,6 +1832,8 @@ nonisolated extension WireFetch: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.ranges != rhs.ranges {return false}
     if lhs.shortRanges != rhs.shortRanges {return false}
     if lhs.prefixBits != rhs.prefixBits {return false}
+    if lhs.maySkip != rhs.maySkip {return false}
+    if lhs.whole != rhs.whole {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1808,6 +1954,198 @@ nonisolated extension WireFeedBase: SwiftProtobuf.Message, SwiftProtobuf._Messag
   public static func ==(lhs: WireFeedBase, rhs: WireFeedBase) -> Bool {
     if lhs.author != rhs.author {return false}
     if lhs.first != rhs.first {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireReceipts: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".Receipts"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}request\0\u{1}page\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: WireReceiptRequest?
+        var hadOneofValue = false
+        if let current = self.message {
+          hadOneofValue = true
+          if case .request(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.message = .request(v)
+        }
+      }()
+      case 2: try {
+        var v: WireReceiptPage?
+        var hadOneofValue = false
+        if let current = self.message {
+          hadOneofValue = true
+          if case .page(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.message = .page(v)
+        }
+      }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.message {
+    case .request?: try {
+      guard case .request(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    }()
+    case .page?: try {
+      guard case .page(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case nil: break
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireReceipts, rhs: WireReceipts) -> Bool {
+    if lhs.message != rhs.message {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireReceiptRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".ReceiptRequest"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}trade\0\u{1}own\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.timeMs) }()
+      case 2: try { try decoder.decodeSingularBytesField(value: &self.trade) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.own) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.timeMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.timeMs, fieldNumber: 1)
+    }
+    if !self.trade.isEmpty {
+      try visitor.visitSingularBytesField(value: self.trade, fieldNumber: 2)
+    }
+    if self.own != false {
+      try visitor.visitSingularBoolField(value: self.own, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireReceiptRequest, rhs: WireReceiptRequest) -> Bool {
+    if lhs.timeMs != rhs.timeMs {return false}
+    if lhs.trade != rhs.trade {return false}
+    if lhs.own != rhs.own {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireReceiptPage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".ReceiptPage"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}receipts\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedBytesField(value: &self.receipts) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.receipts.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.receipts, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireReceiptPage, rhs: WireReceiptPage) -> Bool {
+    if lhs.receipts != rhs.receipts {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireWholeReceipt: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".WholeReceipt"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}terms\0\u{3}taker_signature\0\u{1}acceptance\0\u{3}maker_signature\0\u{1}confirmation\0\u{3}confirmation_signature\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.terms) }()
+      case 2: try { try decoder.decodeSingularBytesField(value: &self.takerSignature) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.acceptance) }()
+      case 4: try { try decoder.decodeSingularBytesField(value: &self.makerSignature) }()
+      case 5: try { try decoder.decodeSingularBytesField(value: &self.confirmation) }()
+      case 6: try { try decoder.decodeSingularBytesField(value: &self.confirmationSignature) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.terms.isEmpty {
+      try visitor.visitSingularBytesField(value: self.terms, fieldNumber: 1)
+    }
+    if !self.takerSignature.isEmpty {
+      try visitor.visitSingularBytesField(value: self.takerSignature, fieldNumber: 2)
+    }
+    if !self.acceptance.isEmpty {
+      try visitor.visitSingularBytesField(value: self.acceptance, fieldNumber: 3)
+    }
+    if !self.makerSignature.isEmpty {
+      try visitor.visitSingularBytesField(value: self.makerSignature, fieldNumber: 4)
+    }
+    if !self.confirmation.isEmpty {
+      try visitor.visitSingularBytesField(value: self.confirmation, fieldNumber: 5)
+    }
+    if !self.confirmationSignature.isEmpty {
+      try visitor.visitSingularBytesField(value: self.confirmationSignature, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireWholeReceipt, rhs: WireWholeReceipt) -> Bool {
+    if lhs.terms != rhs.terms {return false}
+    if lhs.takerSignature != rhs.takerSignature {return false}
+    if lhs.acceptance != rhs.acceptance {return false}
+    if lhs.makerSignature != rhs.makerSignature {return false}
+    if lhs.confirmation != rhs.confirmation {return false}
+    if lhs.confirmationSignature != rhs.confirmationSignature {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -65,6 +65,9 @@ package struct SettlingTrades {
     proposalProfiles.removeValue(forKey: terms) ?? olderProposalProfiles.removeValue(forKey: terms)
   }
 
+  /// Notes a trade that may have settled.
+  package mutating func note(trade: TradeID) { candidates.append(trade) }
+
   /// Notes the trades that the operations of an entry can settle.
   package mutating func note(_ operations: [Operation]) {
     for operation in operations {

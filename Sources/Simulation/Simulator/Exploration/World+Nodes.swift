@@ -61,7 +61,8 @@ extension World {
       if let proof = found.proof(with: entries) {
         fail(.accused, "\(node) accuses \(context.index(of: proof.author) ?? -1)")
       }
-    case .disconnect, .verifyProof, .places, .lieApart, .rebuild, .serve, .dial, .reply, .rotated, .prune,
+    case .disconnect, .verifyProof, .places, .lieApart, .changeHistory, .queryHistory, .verifyReceipts, .serve, .dial,
+      .reply, .rotated, .prune,
       .greeted, .heard, .verifyBulletin, .keepBulletin, .dropBulletin, .profileRefused:
       break
     }
@@ -156,7 +157,6 @@ extension World {
       gossip: Self.quiet)
     configuration.keepsHistory = true
     var core = NodeCore(configuration, now: time)
-    core.beginRestore()
     for feed in nodes[node].disk {
       for number in feed {
         if let fault = core.restore(context.registry[number]) { fail(.accused, "\(node) restores: \(fault)") }

@@ -1,6 +1,7 @@
 import Gossip
 import NodeCore
 import NodeCrypto
+import Settlement
 
 /// A history request that a node is answering from its store, a few entries at a time.
 struct Service {
@@ -44,10 +45,17 @@ extension VirtualNode {
     case .prune(let author, let first):
       store.prune(author, below: first)
       commit()
-    case .rebuild:
-      for sequence in store.commitAll(own: nodeID) { durable(sequence) }
-      restore()
-      process?.core.finishRestore(now: time, into: &effects)
+    case .changeHistory(let change):
+      store.keep(change)
+      commit()
+    case .queryHistory(let query):
+      queries.append(query)
+      answerQueries()
+    case .verifyReceipts(let receipts, let link):
+      let trades = receipts.compactMap { Trade(verifying: $0, network: coreGenesis.networkID) }
+      later(
+        network.conditions.verification,
+        .receiptsVerified(trades.count == receipts.count ? trades : nil, connection: link))
     case .serve(let link, let request, let ranges):
       let service = Service(link: link, request: request, ranges: ranges[...], next: ranges.first?.from ?? 0)
       schedule(service, after: network.conditions.commit)
@@ -122,8 +130,23 @@ extension VirtualNode {
     }
     if hasReportedFailure { post(.storeRecovered) }
     hasReportedFailure = false
-    for sequence in store.endCommit(own: nodeID) { durable(sequence) }
+    // A question waits for all that was handed over before it, and a busy disk may never be idle.
+    let written = queries.isEmpty ? store.endCommit(own: nodeID) : store.commitAll(own: nodeID)
+    answerQueries()
+    for sequence in written { durable(sequence) }
     commit()
+  }
+
+  private func answerQueries() {
+    while store.isIdle, !queries.isEmpty {
+      switch queries.removeFirst() {
+      case .lookUp(let authors): post(.lookedUp(authors.map { ($0, store.history.location(of: $0)) }))
+      case .load(let author): post(.loaded(store.load(author, now: time)))
+      case .serveReceipts(let request, let peer, let link):
+        let receipts = store.history.receipts(for: request, of: peer, now: time)
+        send(ReceiptRequest.page(of: receipts), priority: .bulk, over: link)
+      }
+    }
   }
 
   private func durable(_ sequence: UInt64) {

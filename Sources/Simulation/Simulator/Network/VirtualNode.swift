@@ -66,6 +66,12 @@ public final class VirtualNode: Participant {
   public var keepsHistory = true
   /// The optional parts of the protocol that it speaks from its next start on. A released node speaks none.
   public var features = NodeConfiguration.allFeatures
+  /// Whether it prunes, archives and forgets nothing from its next start on.
+  public var keepsAllFeeds = false
+  /// Its allowance for new keys from its next start on; nil for that of the network's parameters.
+  public var newKeyAllowanceBytes: Int?
+  /// The questions to the disk that wait for a commit.
+  var queries: [HistoryQuery] = []
   /// Whether all writes to the disk fail.
   public var isStoreFailing = false
   var hasReportedFailure = false
@@ -119,6 +125,7 @@ public final class VirtualNode: Participant {
   public func start() {
     life += 1
     inbox = []
+    queries = []
     unanswered = []
     isDraining = false
     wakeAt = nil
@@ -129,6 +136,8 @@ public final class VirtualNode: Participant {
       bootstrap: bootstrap, seed: UInt64(index) << 32 | UInt64(life), gossip: network.gossip,
       store: storeOrigin)
     configuration.features = features
+    configuration.keepsHistory = keepsAllFeeds
+    if let newKeyAllowanceBytes { configuration.newKeyAllowanceBytes = newKeyAllowanceBytes }
     process = Process(core: NodeCore(configuration, now: time))
     network.note(.start, index, UInt64(life))
     network.tell("\(index) starts, as \(nodeID.short(6))")
@@ -184,16 +193,36 @@ public final class VirtualNode: Participant {
     }
   }
 
-  func restore() {
+  private func restore() {
     for proof in store.sortedProofs { process?.core.restore(proof) }
     process?.core.restore(apart: store.apart)
-    process?.core.beginRestore()
+    let tapeStart = time - Retention.tapeMilliseconds
+    let prices = store.history.prices.values.sorted { $0.id < $1.id }
+    process?.core.restore(prices, since: tapeStart, missingSince: store.history.pricesMissingSince)
     var skipped: NodeID?
     for entry in store.sortedEntries where entry.author != skipped {
       let operations = try? network.pool.result(of: entry).get()
       guard process?.core.restore(entry, operations: operations) != nil else { continue }
       skipped = entry.author
       store.truncate(entry.author, from: entry.sequence)
+    }
+    restoreHistory()
+  }
+
+  private func restoreHistory() {
+    let history = store.history
+    if history.archivedCount > 0 {
+      process?.core.restoreArchive()
+      for case let complaints? in store.feeds.keys.sorted().map(history.complaints) {
+        process?.core.restore(complaints)
+      }
+    }
+    for (author, since) in history.newKeys.sorted(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
+      process?.core.restore(newKey: author, since: since)
+    }
+    for (_, receipt) in history.receipts.filter(\.value.isRecovered).sorted(by: { $0.key < $1.key }) {
+      guard let trade = Trade(verifying: receipt.bytes, network: coreGenesis.networkID) else { continue }
+      process?.core.restore(recovered: trade)
     }
   }
 

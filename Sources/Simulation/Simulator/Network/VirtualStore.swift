@@ -1,4 +1,6 @@
 import Gossip
+import Market
+import NodeCore
 import NodeCrypto
 
 /// One node's disk, with group commits that take time and crashes that lose uncommitted writes.
@@ -10,6 +12,7 @@ public struct VirtualStore {
     case proof(FraudProof)
     case prune(NodeID, below: UInt64)
     case lieApart(OrderID, Bool)
+    case history(HistoryChange)
   }
 
   /// The committed entries of one feed, from sequence `first` on, without gaps.
@@ -31,6 +34,8 @@ public struct VirtualStore {
   private(set) var apart: Set<OrderID> = []
   /// The bulletins by name. Nothing depends on when they are durable, so they are written at once.
   var bulletins: [Bulletin.Name: [UInt8]] = [:]
+  /// All that is kept besides the live feeds.
+  public private(set) var history = VirtualHistory()
   /// Writes in the commit in progress.
   private var committing: [Write] = []
   /// Writes waiting for the next commit.
@@ -44,6 +49,8 @@ public struct VirtualStore {
   mutating func keep(_ entry: SignedEntry) { waiting.append(.entry(pool.number(of: entry))) }
 
   mutating func keep(_ proof: FraudProof) { waiting.append(.proof(proof)) }
+
+  mutating func keep(_ change: HistoryChange) { waiting.append(.history(change)) }
 
   /// Deletes the entries of a feed before `first`.
   mutating func prune(_ author: NodeID, below first: UInt64) { waiting.append(.prune(author, below: first)) }
@@ -97,10 +104,48 @@ public struct VirtualStore {
         if author == own { sequences.append(sequence) }
       case .proof(let proof): proofs[proof.author, default: [:]][proof.sequence] = proof
       case .prune(let author, let first): feeds[author]?.prune(below: first)
+      case .history(let change): apply(change)
       case .lieApart(let bid, let isApart): if isApart { apart.insert(bid) } else { apart.remove(bid) }
       }
     }
     return sequences
+  }
+
+  private mutating func apply(_ change: HistoryChange) {
+    switch change {
+    case .archive(let summary):
+      var feed = feeds.removeValue(forKey: summary.author)
+      feed?.prune(below: summary.first)
+      history.archive[summary.author] = VirtualHistory.Shelf(
+        summary: summary, feed: feed, proofs: proofs.removeValue(forKey: summary.author))
+      history.newKeys[summary.author] = nil
+    case .discard(let author):
+      feeds[author] = nil
+      proofs[author] = nil
+      history.newKeys[author] = nil
+    case .newKey(let author, let since): history.newKeys[author] = since
+    case .keepTrade(let price, let receipt): history.keep(price, receipt)
+    case .dropTrade(let price):
+      history.prices[price.id] = nil
+      history.receipts[price.id] = nil
+    case .pricesMissing(let since): history.pricesMissingSince = since
+    }
+  }
+
+  /// Reads a committed feed, after taking it out of the archive if it is there.
+  mutating func load(_ author: NodeID, now: Timestamp) -> LoadedFeed {
+    var loaded = LoadedFeed(author: author)
+    if let shelf = history.archive.removeValue(forKey: author) {
+      feeds[author] = shelf.feed
+      proofs[author] = shelf.proofs
+      if shelf.summary.worth != .established { history.newKeys[author] = now }
+      loaded.bulletins = shelf.summary.bulletins
+    }
+    loaded.entries = feeds[author]?.entries.map { pool[$0] } ?? []
+    loaded.proofs = (proofs[author] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
+    loaded.complaints = history.complaints(about: author)
+    loaded.isEstablished = history.newKeys[author] == nil
+    return loaded
   }
 
   mutating func truncate(_ author: NodeID, from sequence: UInt64) { feeds[author]?.truncate(from: sequence) }

@@ -200,7 +200,6 @@ extension SimulationRun {
         genesis: network.genesis, identity: VirtualNetwork.identity(1), agent: "", listenPort: 0, advertisedHost: nil,
         bootstrap: [], seed: plan.seed), now: node.time)
     for proof in node.store.sortedProofs { reader.restore(proof) }
-    reader.beginRestore()
     for entry in node.store.sortedEntries.reversedByAuthor {
       if let fault = reader.restore(entry) {
         inspector.report(.badEntryTaken, "on the disk of node \(node.index): \(fault)")

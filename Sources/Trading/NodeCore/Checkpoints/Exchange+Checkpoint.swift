@@ -21,7 +21,7 @@ extension Exchange {
     guard part.isLast, let whole = authors[position.author]?.state.unfinished else { return }
     let isChecked = authors[position.author]?.state.isJump == false
     if isChecked, !isTrue(whole, of: position.author) {
-      doubted.insert(position.author)
+      changes.append(.falseCheckpoint)
       if let accepts = acceptsAgainst(whole, of: position.author) {
         changes.append(.understated(first: whole.first, accepts: accepts))
       }

@@ -10,8 +10,24 @@ extension NodeCore {
 
   /// Whether it is time for an own checkpoint.
   var isCheckpointDue: Bool {
-    state == .running && checkpoints.clock.isDue(after: genesis.limits.checkpointEntries)
+    let isFrequent = gossip.features.contains(.history)
+    return state == .running && checkpoints.clock.isDue(after: genesis.limits.checkpointEntries, isFrequent: isFrequent)
   }
+
+  /// When to write one of the two checkpoints that close the feed; nil if there is no need.
+  ///
+  /// A node that stops writes them at once, since it may never come back. A feed that is minutes old is short anyway.
+  var closingTime: Timestamp? {
+    guard let time = checkpoints.clock.closingTime, gossip.features.contains(.history), duties.isNothingToWrite,
+      exchange.authors[own]?.state.purchase == nil
+    else { return nil }
+    guard state == .stopping else { return state == .running && !hasOpenBusiness && hasWholeBook ? time : nil }
+    let age = gossip.feeds.head(of: own).time - (exchange.authors[own]?.state.counts.since ?? .maximum)
+    return age >= CheckpointClock.pauseMilliseconds ? .zero : nil
+  }
+
+  /// Whether a stopping node still has to close its feed, and can.
+  var isClosing: Bool { state == .stopping && closingTime != nil && nextWrite != nil }
 
   /// Writes the next part of an own checkpoint when one is under way or due; false when there is nothing to write.
   mutating func writeCheckpoint(now: Timestamp, into effects: inout [NodeEffect]) -> Bool {
@@ -27,7 +43,7 @@ extension NodeCore {
           of: checkpointItems(of: state, at: time).subtracting(begun.items), first: begun.first, totals: nil)
       }
     } else {
-      guard isCheckpointDue else { return false }
+      guard isCheckpointDue || closingTime ?? .maximum <= now else { return false }
       beginCheckpoint(at: time)
     }
     guard let part = checkpoints.parts?.first else { return false }
@@ -124,11 +140,5 @@ extension NodeCore {
       effects.append(.prune(author, below: first))
     }
     checkpoints.prunable = []
-  }
-}
-
-extension OperationCodec {
-  static func isCheckpoint(_ operations: [Operation]) -> Bool {
-    if case .checkpoint? = operations.first { true } else { false }
   }
 }

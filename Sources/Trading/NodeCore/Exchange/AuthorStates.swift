@@ -23,6 +23,9 @@ struct AuthorStates: Sendable {
     Self.change(&holders[author, default: Holder(AuthorState())], body)
   }
 
+  /// Removes the state of an author, and returns it.
+  mutating func remove(_ author: NodeID) -> AuthorState? { holders.removeValue(forKey: author)?.state }
+
   private static func change<Result>(_ holder: inout Holder, _ body: (inout AuthorState) -> Result) -> Result {
     if !isKnownUniquelyReferenced(&holder) { holder = Holder(holder.state) }
     return body(&holder.state)

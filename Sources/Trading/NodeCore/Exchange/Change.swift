@@ -24,6 +24,8 @@ enum Change: Sendable {
   case handedOver(to: NodeID)
   /// A checkpoint of an author's feed is complete.
   case checkpoint(NodeID)
+  /// The checkpoint that this entry completes contradicts the entries before it.
+  case falseCheckpoint
   /// An author has taken more of its order than there is, which is a fraud.
   case overfilled(OrderID)
   /// A fraud: the checkpoint that this entry completes says that less of an order is taken than the accepts at these

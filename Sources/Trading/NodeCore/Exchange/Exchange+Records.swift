@@ -47,7 +47,7 @@ extension Exchange {
     change(node, into: &changes) { $0.brokenLeases = brokenLeases }
   }
 
-  private mutating func change(
+  mutating func change(
     _ node: NodeID, into changes: inout [Change], _ body: (inout PublicRecord) -> Void
   ) {
     var record = ownRecords[node] ?? PublicRecord()

@@ -1,3 +1,4 @@
+import HeapModule
 import Market
 import NodeCrypto
 import OrderBook
@@ -13,10 +14,12 @@ struct Exchange: Sendable {
   let genesis: Genesis
   /// This node. Its own orders are kept after they have left the book.
   let own: NodeID
-  /// The key of the book's hash table.
-  let seed: UInt64
   var book: OrderBook
-  var ledger: TradeLedger
+  var ledger = TradeLedger()
+  /// When to see whether a trade can be forgotten.
+  var tradeReviews = Heap<Ending<TradeID>>()
+  /// What archived feeds say of the nodes whose feeds are in memory. For look-up only.
+  var archivedComplaints: [NodeID: AuthorState.Complaint] = [:]
   /// The bids in the book that demand something of a provider's record. A change of a record may open offers to them.
   var recordBids: Set<OrderID> = []
   /// Each node's public record, which includes those of the keys from which it took over. For look-up only.
@@ -35,8 +38,6 @@ struct Exchange: Sendable {
   var ownCutouts = Cutouts()
   /// Authors whose feeds are frozen by a proof of fraud; for look-up only.
   var frozen: Set<NodeID> = []
-  /// Authors with a checkpoint that contradicts their entries.
-  var doubted: Set<NodeID> = []
   /// What has changed; nil while nobody wants to know.
   var log: ChangeLog?
   /// Whether this is made of a part of one feed, to check a proof. Limits that depend on earlier entries are not
@@ -44,11 +45,11 @@ struct Exchange: Sendable {
   var isExcerpt = false
 
   /// An empty book and no trades.
-  init(genesis: Genesis, own: NodeID, seed: UInt64, ledger: TradeLedger = TradeLedger()) {
+  ///
+  /// - Parameter seed: the key of the book's hash table.
+  init(genesis: Genesis, own: NodeID, seed: UInt64) {
     self.genesis = genesis
     self.own = own
-    self.ledger = ledger
-    self.seed = seed
     book = OrderBook(
       classVRAMMiB: genesis.classVRAMMiB, own: own,
       slotsPerHour: 3_600_000 / genesis.slotMilliseconds, seed: seed)

@@ -21,6 +21,7 @@ extension NodeCore {
       let first = max(placed, feed.base + 1)
       frauds.cases.append(.overfill(author: entry.author, from: first, through: entry.sequence))
     }
+    for case .falseCheckpoint in changes { gossip.noteContradiction(by: entry.author) }
     for case .understated(let first, let accepts) in changes where entry.author != own {
       frauds.cases.append(
         .falseCheckpoint(author: entry.author, from: first, through: entry.sequence, accepts: accepts))

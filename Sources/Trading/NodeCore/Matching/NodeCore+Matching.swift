@@ -50,6 +50,9 @@ extension NodeCore {
 
   /// Proposes trades for an own order until it has no more matches or the entry is full.
   private mutating func match(_ id: OrderID, joining joined: OrderID?, _ builder: inout EntryBuilder) {
+    guard hasWholeBook || duties.matching.placements[id]?.allowsPartialMarket == true else {
+      return duties.matching.postpone(id)
+    }
     while builder.hasRoom {
       guard case .notSeveral = proposePurchase(id, &builder) else { return }
       guard isOpen(id, at: builder.time), machineAllowsTrading(id, at: builder.time),

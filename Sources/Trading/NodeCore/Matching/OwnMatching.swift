@@ -75,6 +75,9 @@ struct OwnMatching: Sendable {
     unmatched.remove(id)
   }
 
+  /// Notes that an own order cannot be matched now. An immediate one keeps its turn.
+  mutating func postpone(_ id: OrderID) { due.remove(id) }
+
   /// Notes that the own orders which cross a counter-order are to be matched, until one of them takes from it.
   mutating func reopen(_ counter: OrderID) { reopened.insert(counter) }
 

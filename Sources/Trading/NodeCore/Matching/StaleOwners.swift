@@ -41,17 +41,14 @@ extension NodeCore {
 
   func staleOwners(now: Timestamp) -> Set<NodeID> {
     let oldest = now - genesis.limits.staleMilliseconds
-    return Set(
-      gossip.feeds.sorted.filter { $0.feed.head.time < oldest || isDoubted($0.author) }.map(\.author))
+    return gossip.feeds.authors { $0.head.time < oldest || $0.isDoubted }
   }
 
   /// Whether an owner's orders are stale at `now`.
   func isStale(_ owner: NodeID, now: Timestamp) -> Bool { isDoubted(owner) || isSilent(owner, now: now) }
 
   /// Whether a checkpoint of an author contradicts its entries before it. Its orders are not taken.
-  func isDoubted(_ author: NodeID) -> Bool {
-    exchange.doubted.contains(author) || gossip.feeds.feed(of: author)?.hasOverstatedRate == true
-  }
+  func isDoubted(_ author: NodeID) -> Bool { gossip.feeds.feed(of: author)?.isDoubted == true }
 }
 
 /// What people are told of owners whose orders are not taken.
@@ -79,6 +76,6 @@ extension NodeCore {
 
   /// The owners with orders in the book whose feeds are silent, ascending. O(feeds).
   public func silentOwners(now: Timestamp) -> [NodeID] {
-    gossip.feeds.sorted.map(\.author).filter { isSilent($0, now: now) && exchange.book.hasOrders(ownedBy: $0) }
+    staleOwners(now: now).filter { isSilent($0, now: now) && exchange.book.hasOrders(ownedBy: $0) }.sorted()
   }
 }

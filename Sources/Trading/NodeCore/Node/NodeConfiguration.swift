@@ -5,7 +5,7 @@ import NodeCrypto
 /// The settings with which a node starts.
 public struct NodeConfiguration: Sendable {
   /// The optional parts of the protocol that this version speaks.
-  public static let allFeatures: PeerFeatures = [.bulletins, .relay]
+  public static let allFeatures: PeerFeatures = [.bulletins, .relay, .history]
 
   /// The market.
   public var genesis: Genesis
@@ -23,12 +23,18 @@ public struct NodeConfiguration: Sendable {
   public var seed: UInt64
   /// The local constants of the gossip.
   public var gossip: GossipParameters
-  /// Whether others' feeds are kept whole, rather than from their last but one checkpoint on.
+  /// Whether others' feeds and trades are kept whole, rather than pruned, archived and forgotten.
   public var keepsHistory: Bool
   /// What is known of the store from which the node is restored.
   public var store: StoreOrigin
   /// The optional parts of the protocol that the node speaks.
   public var features = allFeatures
+
+  /// What all keys that are not established may use together.
+  public var newKeyAllowanceBytes: Int {
+    get { gossip.newKeyAllowanceBytes }
+    set { gossip.newKeyAllowanceBytes = newValue }
+  }
 
   /// A configuration with the given parts.
   public init(

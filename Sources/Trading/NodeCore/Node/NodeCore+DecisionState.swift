@@ -11,11 +11,12 @@ extension NodeCore {
   package func appendDecisionState(to bytes: inout [UInt8]) {
     bytes.append(UInt8(ascii: writeGuard.isEndKnown ? "w" : "-"))
     bytes += state.rawValue.utf8
+    bytes.append(UInt8(ascii: hasWholeBook ? "b" : "-"))
     bytes.append(UInt8(ascii: writeGuard.clockDifference == nil ? "-" : "c"))
     for (author, feed) in gossip.feeds.sorted {
       author.append(to: &bytes)
       feed.head.entry.append(to: &bytes)
-      if exchange.doubted.contains(author) { bytes.append(1) }
+      if feed.isContradicted { bytes.append(1) }
     }
     bytes.append(UInt8(ascii: "/"))
     outbox.inFlight?.entry.id.append(to: &bytes)

@@ -18,7 +18,7 @@ extension NodeCore {
       effects.append(.send(connection: connection, message: message, priority: priority))
     case .sendSummary(let connection, let kind, let id):
       let message = GossipCore.message(kind, id: id, summary: summary())
-      effects.append(.send(connection: connection, message: message, priority: .urgent))
+      effects.append(.send(connection: connection, message: message, priority: kind.priority))
     case .verify(let entry): effects.append(.verify(entry))
     case .verifyProof(let proof, let peer): effects.append(.verifyProof(proof, from: peer))
     case .deliver(let entry): deliver(entry, now: now, into: &effects)
@@ -37,18 +37,26 @@ extension NodeCore {
         // The records improve of those about whom the author complained.
         consider(changes)
       }
-      // Everything is rebuilt only if an entry was applied that does not count any more.
+      if proof.author == own { freezeOwn(into: &effects) }
+      scheduleReview(of: proof.author, lastActive: proof.entries[0].time, now: now)
       if head >= proof.sequence {
-        effects.append(.rebuild)
-      } else if proof.author == own {
-        freezeOwn(into: &effects)
-      } else {
+        // Entries were applied that do not count any more, so the feed is read again without them.
+        gossip.load(proof.author, into: &gossipEffects)
+      } else if proof.author != own {
         // If the feed is held up to the fork, nothing will follow: that ends the proposals that wait for its answers.
         afterEntry(of: proof.author)
       }
     case .serve(let connection, let request, let ranges):
       effects.append(.serve(connection: connection, request: request, ranges: ranges))
-    case .greeted(let node, let delivery, let version): effects.append(.greeted(node, delivery, ledgerVersion: version))
+    case .lookUp(let authors): effects.append(.queryHistory(.lookUp(authors)))
+    case .load(let author): effects.append(.queryHistory(.load(author)))
+    case .discard(let author): discard(author, into: &effects)
+    case .noteNewKey(let author, let since): effects.append(.changeHistory(.newKey(author, since: since)))
+    case .heardReceipts(let bytes, let peer, let connection):
+      heardReceipts(bytes, on: connection, from: peer, into: &effects)
+    case .greeted(let node, let delivery, let version):
+      effects.append(.greeted(node, delivery, ledgerVersion: version))
+      if isFeedEndKnown { askForOwnReceipts(of: node) }
     case .heard(let message, let node): effects.append(.heard(message, from: node))
     case .verifyBulletin(let bytes, let connection): effects.append(.verifyBulletin(bytes, connection: connection))
     case .keepBulletin(let bulletin):
@@ -92,6 +100,7 @@ extension NodeCore {
     apply(entry, operations: operations, into: &changes)
     consider(changes)
     afterEntry(of: entry.author)
+    scheduleReview(of: entry.author, lastActive: entry.time, now: now)
     gossip.admitBulletins(about: entry.author, now: now, into: &gossipEffects)
     if entry.author == own { receivedOwn(entry, into: &effects) }
   }
@@ -109,6 +118,6 @@ extension NodeCore {
     }
     advance(to: entry.time)
     watch(entry, operations, changes[first...])
-    if entry.author == own { checkpoints.clock.note(entry, isCheckpoint: OperationCodec.isCheckpoint(operations)) }
+    if entry.author == own { checkpoints.clock.note(entry, role: OperationCodec.role(of: operations, in: entry)) }
   }
 }

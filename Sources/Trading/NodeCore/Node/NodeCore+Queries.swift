@@ -107,7 +107,7 @@ extension NodeCore {
   }
 
   /// Authors with a checkpoint that contradicts their entries, ascending. Their orders are not taken.
-  public var doubtedAuthors: [NodeID] { gossip.feeds.sorted.map(\.author).filter(isDoubted) }
+  public var doubtedAuthors: [NodeID] { gossip.feeds.authors(where: \.isDoubted).sorted() }
 
   /// Whether a settled trade is disputed: its receipt is valid, but the order's owner is a proven fraud and sold the
   /// same GPUs to others who come first.
@@ -116,7 +116,7 @@ extension NodeCore {
   /// Settled trades that market data has to leave out, with their times: disputed ones, and those that are not on disk
   /// yet.
   ///
-  /// - Complexity: O(feeds), unless a feed is frozen or an own entry is under way: then O(n log n) in the trades of the
+  /// - Complexity: O(1), unless a feed is frozen or an own entry is under way: then O(n log n) in the trades of the
   ///   classes and the span.
   public func withheldTrades(
     of gpuClasses: [String], from start: Timestamp, until end: Timestamp
@@ -129,7 +129,10 @@ extension NodeCore {
     }
   }
 
-  /// The feeds.
+  /// How much of the allowance for new keys is in use.
+  public var newKeyUsage: NewKeyUsage { gossip.newKeyUsage }
+
+  /// The feeds in memory.
   public var feeds: Feeds { gossip.feeds }
 
   /// The connected peers, ascending by node.

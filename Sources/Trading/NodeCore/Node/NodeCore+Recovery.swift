@@ -8,17 +8,14 @@ extension NodeCore {
     writeGuard.found()
     gossip.withholdsOwnFeed = false
     state = .running
+    for peer in gossip.connectedPeers { askForOwnReceipts(of: peer.node) }
   }
 
   /// Whether this node knows where its own feed ends, and so writes to it.
   public var isFeedEndKnown: Bool { writeGuard.isEndKnown }
 
   /// From when on the end of the own feed is known, if the peers tell nothing new; nil while only a peer can tell.
-  var feedEndKnownAt: Timestamp? {
-    // The store has lost entries that others have seen.
-    if gossip.lacksPublishedEntries { return nil }
-    return writeGuard.end(answers)
-  }
+  var feedEndKnownAt: Timestamp? { writeGuard.end(answers) }
 
   private var answers: WriteGuard.Answers {
     WriteGuard.Answers(
@@ -37,7 +34,7 @@ extension NodeCore {
     if let difference = writeGuard.clockDifference { return .clock(ahead: difference) }
     let ahead = gossip.feeds.head(of: own).time - now
     if ahead > genesis.limits.skewMilliseconds + Self.recoveryMilliseconds { return .datedAhead(milliseconds: ahead) }
-    guard state == .recovering, !gossip.lacksPublishedEntries else { return nil }
+    guard state == .recovering else { return nil }
     // Entries that a peer has are here in a moment.
     var answers = answers
     answers.awaitedUntil = nil

@@ -1,5 +1,7 @@
 import Gossip
 import Market
+import MarketData
+import NodeCrypto
 import Settlement
 
 /// Restoring a node from what is on disk.
@@ -14,29 +16,26 @@ extension NodeCore {
     exchange.freeze(proof.author, into: &changes)
   }
 
-  /// Forgets all entries and what they add up to, so that they can be restored. Peers, proofs, bulletins and the entry
-  /// under way stay.
-  public mutating func beginRestore() {
-    gossip.resetFeeds()
-    var log = exchange.log
-    log?.lose()
-    exchange = Exchange(genesis: genesis, own: own, seed: exchange.seed, ledger: TradeLedger(after: ledger.tape))
-    exchange.log = log
-    var changes: [Change] = []
-    for proof in gossip.fraudProofs { exchange.freeze(proof.author, into: &changes) }
-    for node in gossip.board.sortedSubjects { countBrokenLeases(of: node, into: &changes) }
-    frauds = FraudWatch()
-    checkpoints = CheckpointWork()
-    machine.unbooked = [:]
-    duties = Duties()
+  /// Restores the prices from `start` on. They come before the entries.
+  public mutating func restore(_ prices: [SettledTrade], since start: Timestamp, missingSince: Timestamp?) {
+    exchange.ledger.tape.forget(before: start)
+    for price in prices { exchange.ledger.tape.replace(nil, by: price) }
+    receipts.pricesMissingSince = missingSince
   }
 
   /// Applies a stored entry, whose signature was checked when it arrived. Entries of one feed must come in order.
   ///
-  /// - Parameter read: its operations, if they have been read already.
+  /// - Parameter operations: its operations, if they have been read already.
   /// - Returns: nil if it counts or a proof voids it. Otherwise the fault: the store is damaged, and the feed has to be
   ///   fetched again from this entry on.
-  public mutating func restore(_ entry: SignedEntry, operations read: [Operation]? = nil) -> EntryFault? {
+  public mutating func restore(_ entry: SignedEntry, operations: [Operation]? = nil) -> EntryFault? {
+    var changes: [Change] = []
+    return restore(entry, operations: operations, into: &changes)
+  }
+
+  mutating func restore(_ entry: SignedEntry, operations read: [Operation]?, into changes: inout [Change])
+    -> EntryFault?
+  {
     let operations: [Operation]
     do { operations = try read ?? codec.operations(of: entry) } catch { return EntryFault("\(error)") }
     switch gossip.restore(entry, role: OperationCodec.role(of: operations, in: entry)) {
@@ -50,18 +49,45 @@ extension NodeCore {
     if entry.sequence > 1, gossip.feeds.feed(of: entry.author)?.base == entry.sequence - 1 {
       exchange.jump(entry.author)
     }
-    var changes: [Change] = []
     apply(entry, operations: operations, into: &changes)
     return nil
   }
 
+  // What follows comes after the entries.
+
+  /// Notes that the store has an archive.
+  public mutating func restoreArchive() { gossip.restoreArchive() }
+
+  /// Restores what archived feeds say of a node whose feed is in memory.
+  public mutating func restore(_ archived: ComplaintCount) {
+    var changes: [Change] = []
+    let complaint = AuthorState.Complaint(expiries: archived.expiries, lapses: archived.lapses)
+    exchange.addArchived(complaint, of: archived.subject, sign: 1, into: &changes)
+  }
+
+  /// Notes that a key is not established yet. The keys come in the order in which they arrived.
+  public mutating func restore(newKey author: NodeID, since: Timestamp) { gossip.restore(newKey: author, since: since) }
+
+  /// Restores a trade whose receipt came from a peer, since no held entry states it.
+  public mutating func restore(recovered trade: Trade) {
+    _ = exchange.ledger.adopt(trade, as: isOwn(trade.terms.maker) ? trade.terms.maker : trade.terms.taker)
+  }
+
   /// Works out what is to be done, after everything stored has been restored, and goes on.
   public mutating func finishRestore(now: Timestamp, into effects: inout [NodeEffect]) {
-    restoreInFlight()
-    duties = Duties()
     writeGuard.ask(now: now)
+    let authors = gossip.feeds.sorted.map(\.author)
+    checkpoints.prunable = authors
+    scheduleReviews(of: authors + [own], notBefore: now, now: now)
+    resumeDuties()
+    if gossip.feeds.feed(of: own)?.frozenFrom != nil { freezeOwn(into: &effects) }
+    proceed(now: now, into: &effects)
+  }
+
+  /// Works out from the feeds what this node has to do.
+  mutating func resumeDuties() {
+    duties = Duties()
     duties.ownRecord = exchange.record(of: own)
-    checkpoints.prunable = gossip.feeds.sorted.map(\.author)
     let held = exchange.book.orders(ownedBy: own).map(\.order)
     for order in held { duties.matching.note(order) }
     for trade in exchange.ledger.sorted { review(trade.id) }
@@ -69,22 +95,5 @@ extension NodeCore {
       duties.matching.match(order.id)
       reviewImmediate(order.id)
     }
-    if gossip.feeds.feed(of: own)?.frozenFrom != nil { freezeOwn(into: &effects) }
-    // If the store has lost published entries, peers still have them. Until they are back, a new entry would be a fork.
-    if gossip.lacksPublishedEntries {
-      if state == .running { state = .recovering }
-      writeGuard.lost()
-    }
-    proceed(now: now, into: &effects)
-  }
-
-  /// Applies the entry under way if the store did not have it yet: what is decided stays decided.
-  private mutating func restoreInFlight() {
-    guard let written = outbox.inFlight?.entry, let operations = try? codec.operations(of: written) else { return }
-    let role = OperationCodec.role(of: operations, in: written)
-    guard gossip.feeds.admission(of: written, role: role, now: written.time) == .next else { return }
-    gossip.appendOwn(written, role: role)
-    var changes: [Change] = []
-    apply(written, operations: operations, into: &changes)
   }
 }

@@ -35,7 +35,8 @@ extension NodeCore {
       after: head, time: time, payload: builder.payload, identity: identity, network: genesis.networkID)
     gossip.appendOwn(entry)
     advance(to: time)
-    checkpoints.clock.note(entry, isCheckpoint: false)
+    checkpoints.clock.note(entry, role: .plain)
+    checkpoints.clock.hasWritten = true
     outbox.inFlight = Outbox.InFlight(
       entry: entry, counterparties: builder.counterparties, replies: builder.replies, trades: builder.trades)
     effects.append(.persist(entry, builder.operations))
@@ -70,18 +71,20 @@ extension NodeCore {
     guard writeGuard.isEndKnown, state != .frozen, !isOwnFeedClosed, outbox.inFlight == nil, storeTrouble == nil,
       writeGuard.clockDifference == nil
     else { return nil }
-    let dated = [nextTick, purchaseEnd].compactMap { $0 }.min()
+    let dated = [nextTick, purchaseEnd, closingTime].compactMap { $0 }.min()
     guard let wanted = hasWork ? .zero : dated else { return nil }
     let earliest = gossip.feeds.head(of: own).time - genesis.limits.skewMilliseconds
     return max(wanted, earliest, gossip.feeds.nextEntry(of: own), gossip.clockDoubtedUntil)
   }
 
+  /// Whether others need to see that this node is alive.
+  var hasOpenBusiness: Bool {
+    exchange.book.hasOrders(ownedBy: own) || duties.sent.count > 0 || duties.received.hasOpen
+  }
+
   /// When the next tick is due; nil if this node has nothing open.
   private var nextTick: Timestamp? {
-    guard state == .running else { return nil }
-    let hasOpen =
-      exchange.book.hasOrders(ownedBy: own) || duties.sent.count > 0 || duties.received.hasOpen
-    guard hasOpen else { return nil }
+    guard state == .running, hasOpenBusiness else { return nil }
     let head = gossip.feeds.head(of: own)
     return head.sequence == 0 ? .zero : head.time + genesis.limits.tickMilliseconds
   }

@@ -44,7 +44,7 @@ public struct NodeCore: Sendable {
   /// The operations of entries that were checked and are not applied yet.
   var checkedOperations = CheckedOperations()
 
-  // What follows from the feeds. ``beginRestore()`` replaces all of it.
+  // What follows from the feeds.
 
   /// What the feeds add up to.
   var exchange: Exchange
@@ -55,6 +55,14 @@ public struct NodeCore: Sendable {
   /// What this node has to do about trades and orders of its own.
   var duties = Duties()
 
+  /// When feeds are looked at, to archive those that have ended.
+  var retention = Retention()
+  /// The receipts that are missing here.
+  var receipts = ReceiptFetcher()
+  /// The trades between new keys that may still become market data.
+  var newKeyTrades: TokenBucket
+  /// Whether the book was whole after the last event. A node that has just started has not noticed yet that it is not.
+  var hadWholeBook = true
   /// Own bids whose pieces may lie apart. The owner has said so, and no feed does.
   var apartBids: Set<OrderID> = []
 
@@ -95,7 +103,9 @@ public struct NodeCore: Sendable {
     exchange = Exchange(
       genesis: configuration.genesis, own: configuration.identity.nodeID, seed: generator.next())
     writeGuard = WriteGuard(origin: configuration.store, limits: configuration.genesis.limits, now: now)
+    newKeyTrades = TokenBucket(Self.newKeyTradeRate(allowanceBytes: configuration.newKeyAllowanceBytes), now: now)
     gossip.features = configuration.features
+    gossip.skipsHistory = configuration.features.contains(.history) && !configuration.keepsHistory
     gossip.withholdsOwnFeed = configuration.store == .copied
   }
 
@@ -159,7 +169,15 @@ public struct NodeCore: Sendable {
       profileSchedule.want(profile)
     case .fetchProfile(let node): gossip.seekProfile(of: node, now: now, into: &gossipEffects)
     case .leaseBroken(let proof): gossip.publish(proof.bulletin, now: now, into: &gossipEffects)
-    case .timer: gossip.timer(now: now, into: &gossipEffects)
+    case .lookedUp(let answers): gossip.lookedUp(answers, now: now, into: &gossipEffects)
+    case .loaded(let feed): load(feed, now: now, into: &effects)
+    case .recall(let node): if gossip.mayBeArchived(node) { gossip.load(node, into: &gossipEffects) }
+    case .receiptsVerified(let trades, let connection):
+      receiptsVerified(trades, connection: connection, now: now, into: &effects)
+    case .timer:
+      gossip.timer(now: now, into: &gossipEffects)
+      drainGossip(now: now, into: &effects)
+      takeRetentionStep(now: now, into: &effects)
     case .stop: stop(into: &effects)
     case .trustStore(let sequence):
       if refusal(ofTrustingStoreEndingAt: sequence) == nil { writeGuard.trust(now: now) }
@@ -187,13 +205,15 @@ public struct NodeCore: Sendable {
     if let write = nextWrite { next = min(next, write) }
     if let due = nextProfile { next = min(next, due) }
     if let due = duties.nextDue { next = min(next, due) }
+    if let due = nextRetentionStep { next = min(next, due) }
+    if let due = receipts.transfer?.deadline { next = min(next, due) }
     return next
   }
 
   /// Whether a stopping node has written everything.
   public var hasFinished: Bool {
     guard writeGuard.isEndKnown, writeGuard.clockDifference == nil else { return true }
-    guard outbox.inFlight == nil else { return false }
+    guard outbox.inFlight == nil, !isClosing else { return false }
     return isOwnFeedClosed
       || (duties.received.toDecide.isEmpty && duties.matching.spent.isEmpty && duties.conclude.isEmpty
         && exchange.authors[own]?.state.purchase == nil)
@@ -203,6 +223,8 @@ public struct NodeCore: Sendable {
   mutating func proceed(now: Timestamp, into effects: inout [NodeEffect]) {
     drainGossip(now: now, into: &effects)
     proceedWithFrauds(now: now, into: &effects)
+    gossip.proceed(now: now, into: &gossipEffects)
+    followCatchUp(now: now, into: &effects)
     writeGuard.clockDifference = gossip.clockDifference(now: now)
     if state == .recovering, let end = feedEndKnownAt, end <= now { recovered() }
     if isOwnFeedClosed { closed(into: &effects) }
@@ -213,6 +235,8 @@ public struct NodeCore: Sendable {
     publishProfile(now: now, into: &effects)
     if duties.takeCounterpartyChange() || linkedForProfiles != gossip.soughtProfiles { keepDirectLinks(now: now) }
     drainGossip(now: now, into: &effects)
+    fetchReceipts(now: now, into: &effects)
+    storePrices(now: now, into: &effects)
     pruneFeeds(into: &effects)
   }
 }

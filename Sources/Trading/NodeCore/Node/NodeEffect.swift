@@ -25,10 +25,14 @@ public enum NodeEffect: Sendable {
   /// Forget the entries of a feed before a sequence, once everything stored earlier is on disk. Own entries are kept,
   /// for their receipts.
   case prune(NodeID, below: UInt64)
-  /// Store a proof of fraud, which is never deleted.
+  /// Store a proof of fraud.
   case persistProof(FraudProof)
-  /// Restore everything from the store, beginning with ``NodeCore/beginRestore()``, before the next event.
-  case rebuild
+  /// Change what the store keeps besides the live feeds. It is boxed, so that the frequent effects stay small.
+  indirect case changeHistory(HistoryChange)
+  /// Ask the store about that.
+  indirect case queryHistory(HistoryQuery)
+  /// Check encoded receipts with `Trade(verifying:network:)`; comes back as ``NodeEvent/receiptsVerified(_:connection:)``.
+  case verifyReceipts([[UInt8]], connection: UInt64)
   /// Answer a peer's request with entries from the store.
   case serve(connection: UInt64, request: UInt64, ranges: [FeedRange])
   /// A peer is connected that takes messages about leases.

@@ -75,6 +75,14 @@ public enum NodeEvent: Sendable {
   case fetchProfile(NodeID)
   /// Publish that a lease of this node ended as the provider's failure.
   case leaseBroken(BrokenLease)
+  /// The archive has answered ``HistoryQuery/lookUp(_:)``.
+  case lookedUp([(author: NodeID, location: ArchiveLocation)])
+  /// The store has answered ``HistoryQuery/load(_:)``.
+  indirect case loaded(LoadedFeed)
+  /// Bring a feed back from the archive for a moment, so that its author's record can be read.
+  case recall(NodeID)
+  /// A page of receipts has been checked: their trades, or nil if one is invalid.
+  case receiptsVerified([Trade]?, connection: UInt64)
   /// The moment of ``NodeCore/nextWake`` has come.
   case timer
   /// Finish what is open and begin nothing new.

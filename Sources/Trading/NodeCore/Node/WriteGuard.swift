@@ -95,9 +95,6 @@ struct WriteGuard: Hashable, Sendable {
   /// Notes that the end is known: the node writes from now on.
   mutating func found() { isEndKnown = true }
 
-  /// Notes that the store has lost entries that others hold.
-  mutating func lost() { isEndKnown = false }
-
   /// The owner says that the feed ends where the store does.
   mutating func trust(now: Timestamp) {
     origin = .latest

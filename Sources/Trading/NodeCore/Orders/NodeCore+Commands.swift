@@ -160,6 +160,7 @@ extension NodeCore {
   private mutating func note(_ placement: OrderPlacement, of order: OrderID) {
     if let name = placement.machine {
       if name != .sole { machine.placements.bind(order, to: name) }
+      if placement.allowsPartialMarket { duties.matching.placements[order] = placement }
     } else if placement != OrderPlacement() {
       duties.matching.placements[order] = placement
     }

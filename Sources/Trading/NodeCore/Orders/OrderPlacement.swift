@@ -19,6 +19,8 @@ public struct OrderPlacement: Equatable, Sendable {
   public var leases = 1
   /// Of a bid: the offers to try first, because they sold the machines that it extends.
   public var preferredOffers: [OrderID] = []
+  /// Whether the order may trade while the node is still catching up, although better ones may not have arrived.
+  public var allowsPartialMarket = false
 
   /// The placement of an offer on a machine, or with nil one that asks for nothing.
   public init(machine: MachineName? = nil, cutouts: [OfferBlock] = []) {

@@ -27,9 +27,11 @@ extension NodeCore {
     }
   }
 
-  /// Adds a bulletin from the store, before ``beginRestore()``. Returns one that the store no longer needs, if any.
+  /// Adds a bulletin from the store. Returns one that the store no longer needs, if any.
   public mutating func restore(_ content: BulletinContent) -> Bulletin? {
     let obsolete = gossip.restore(content.bulletin)
+    var changes: [Change] = []
+    countBrokenLeases(of: content.bulletin.subject, into: &changes)
     if case .profile(let signed) = content, signed.signer == own, let latest = profile(of: own)?.profile {
       profileSchedule.notePublished(latest)
       // Each part stays as it was until its source has spoken, so that a restart does not blank the profile.
@@ -75,7 +77,9 @@ extension NodeCore {
   /// Keeps direct links to counterparties, and to nodes whose profiles the peers may lack.
   mutating func keepDirectLinks(now: Timestamp) {
     linkedForProfiles = gossip.soughtProfiles
-    gossip.wants(directly: duties.counterparties + leaseParties + linkedForProfiles, now: now, into: &gossipEffects)
+    let counterparties = duties.counterparties
+    gossip.keepWhole(counterparties)
+    gossip.wants(directly: counterparties + leaseParties + linkedForProfiles, now: now, into: &gossipEffects)
   }
 }
 

@@ -68,7 +68,7 @@ extension Exchange {
     from source: TradeLedger.ConfirmationSource, into changes: inout [Change]
   ) {
     for (leg, accepted) in zip(legs, acceptances) {
-      note(ledger.accept(leg, accepted), into: &changes)
+      note(ledger.accept(leg, accepted, from: .taker), into: &changes)
       note(
         ledger.confirm(accepted.statement.trade, confirmation, accepted: accepted, from: source),
         into: &changes)

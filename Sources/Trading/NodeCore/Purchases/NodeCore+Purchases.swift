@@ -131,7 +131,7 @@ extension NodeCore {
       // If the taker's entry there is another one, one of the two has forked, and this does not tell which. Nothing can
       // be told either if the purchase, or that entry, is not held.
       guard leg.isProposed, feed.id(at: named.sequence) == named.entry else { continue }
-      if leg.voidedAt ?? .max > named.sequence { exchange.doubted.insert(leg.terms.maker) }
+      if leg.voidedAt ?? .max > named.sequence { gossip.noteContradiction(by: leg.terms.maker) }
     }
   }
 

@@ -25,6 +25,15 @@ extension Exchange {
     changes.append(.handedOver(to: successor))
   }
 
+  /// Takes back the handover of a feed. Another key that named the same new one then counts instead. O(handovers).
+  mutating func undoRotation(by author: NodeID, into changes: inout [Change]) {
+    guard let successor = successors.removeValue(forKey: author)?.key, predecessors[successor] == author else { return }
+    let next = successors.filter { $0.value.key == successor }.min { ($0.value.time, $0.key) < ($1.value.time, $1.key) }
+    predecessors[successor] = next?.key
+    handoverTimes[successor] = next?.value.time
+    refreshRecord(of: successor, into: &changes)
+  }
+
   /// Undoes a proof about entries past the end of a closed feed. Whoever holds the old key could sign anything there,
   /// and the old owner no longer answers for it.
   private mutating func thaw(_ author: NodeID, into changes: inout [Change]) {

@@ -38,7 +38,7 @@ extension Exchange {
       }
       count(position.author, into: &changes)
     }
-    note(ledger.accept(signed, decision, isInMakersFeed: true), into: &changes)
+    note(ledger.accept(signed, decision, from: .maker), into: &changes)
   }
 
   mutating func reject(
@@ -49,6 +49,7 @@ extension Exchange {
       authors.change(position.author) { $0.counts.rejects[reason] += 1 }
       count(position.author, into: &changes)
     }
+    if ledger[id] == nil { scheduleReview(of: id, knownSince: position.time) }
     note(ledger.reject(id, by: position.author, at: position.sequence, reason: reason), into: &changes)
   }
 
@@ -86,6 +87,7 @@ extension Exchange {
 
   mutating func note(_ change: TradeChange?, into changes: inout [Change]) {
     guard let change, change.isNews else { return }
+    if change.isFirst, let trade = ledger[change.trade] { scheduleReview(of: trade.id, knownSince: trade.agreedAt) }
     changes.append(.trade(change.trade))
     log?.note(trade: change.trade)
   }

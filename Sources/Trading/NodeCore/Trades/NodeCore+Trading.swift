@@ -33,7 +33,7 @@ extension NodeCore {
       case .checkpoint(let author):
         checkpoints.prunable.append(author)
         afterEntry(of: author)
-      case .overfilled, .understated: break
+      case .falseCheckpoint, .overfilled, .understated: break
       }
     }
   }
@@ -69,6 +69,7 @@ extension NodeCore {
       machine.endLapse(of: id)
       return
     }
+    noteCounterparty(of: trade)
     if trade.terms.provider == own { noteSale(trade) }
     if trade.state == .settled, trade.terms.buyer == own { noteBought(trade.terms.bid) }
     guard trade.terms.leg == nil else {

@@ -132,6 +132,11 @@ final class Portfolio: Sendable {
 extension Portfolio: NodeFeature {
   func addRoutes(to routes: inout Routes) { ClaimRoutes(portfolio: self).addRoutes(to: &routes) }
 
+  /// Other people's receipts are kept for a week after their leases, so an hourly pass finds those of new claims.
+  func run() async throws {
+    await Periodic.run(every: .seconds(3600)) { await self.node.pinReceipts(of: self.ledger.claimedLeases) }
+  }
+
   func makeEventSource() async -> (any EventSource)? {
     let watch = await LedgerWatch(ledger) { $0.claims }
     return DocumentEvents<ClaimDocument>(.claims) { _ in

@@ -21,7 +21,7 @@ struct EvidenceFeature: NodeFeature {
   func addRoutes(to routes: inout Routes) {
     routes.addResponse(API.evidence) { try await evidence($0) }
     routes.add(API.proofs) { _ in
-      await node.read { core, _ in core.fraudProofs.map { FraudProofDocument($0, genesis: core.genesis) } }
+      try await node.allFraudProofs().map { FraudProofDocument($0, genesis: node.genesis) }
     }
     routes.add(API.verify) { request in
       let body = try await request.bytes(limit: Self.maximumVerifyBytes)

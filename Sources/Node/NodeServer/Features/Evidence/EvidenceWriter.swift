@@ -47,7 +47,7 @@ struct EvidenceWriter {
       evidence.subject = file.id.hex
       provider = file.claim.provider
       period = Period(since: file.claim.start, until: file.claim.end)
-      charges = await lease(of: file, in: accounts).map { [$0] } ?? []
+      charges = try await lease(of: file, in: accounts).map { [$0] } ?? []
       claims = [file.documents]
     case .period(let wanted):
       period = wanted
@@ -80,14 +80,12 @@ struct EvidenceWriter {
   }
 
   /// The lease whose hours a claim has. A lender has only its receipt, from the provider's feed.
-  private func lease(of file: ClaimFile, in accounts: AccountCore) async -> Charge? {
+  private func lease(of file: ClaimFile, in accounts: AccountCore) async throws -> Charge? {
     guard let trade = file.claim.hours?.lease else { return nil }
     let other = accounts.provides(file.claim) ? file.claim.grantor : file.claim.provider
     if let charge = accounts.journal(of: other).charges[trade] { return charge }
-    return await node.read { core, _ in
-      guard let known = core.ledger[trade], let receipt = known.receipt else { return nil }
-      return Charge(Sale(known.terms, memoryMiB: 0), receipt: receipt, record: nil)
-    }
+    guard let known = try await node.trade(trade), let receipt = known.receipt else { return nil }
+    return Charge(Sale(known.terms, memoryMiB: 0), receipt: receipt, record: nil)
   }
 
   private func leases(_ charges: [Charge], in accounts: AccountCore, network: NetworkID) throws -> [EvidenceDocument

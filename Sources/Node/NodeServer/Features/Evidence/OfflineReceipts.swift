@@ -37,7 +37,8 @@ package enum OfflineReceipts {
         genesis: genesis, identity: .generate(), agent: "", listenPort: 0, advertisedHost: nil, bootstrap: [], seed: 0),
       now: .zero)
     try store.restore(
-      into: &core, cutsDamage: false, logger: Logger(label: "receipts") { _ in SwiftLogNoOpLogHandler() })
+      into: &core, now: .maximum, cutsDamage: false, logger: Logger(label: "receipts") { _ in SwiftLogNoOpLogHandler() }
+    )
     try store.close()
     let own = core.ledger.sorted.filter {
       $0.state == .settled && (names.contains($0.terms.provider) || names.contains($0.terms.buyer))

@@ -96,6 +96,8 @@ final class LedgerRuntime {
     switch update {
     case .beginning:
       let limits = LedgerActor.sync { [core = node.core] in self.start(core) }
+      // Before the first timer, at which the node may forget those trades.
+      node.pinReceipts(of: LedgerActor.sync { self.claimedLeases })
       node.handle(.creditLimits(limits))
     case .greeted(let peer, let delivery, let version): post(.greeted(peer, delivery, version))
     case .heard(.relay, _), .heard(.streamRequest, _), .disconnected, .offered: break
@@ -105,6 +107,9 @@ final class LedgerRuntime {
     case .foundOwnEntry: LedgerActor.post { self.noteRestore() }
     }
   }
+
+  /// The leases whose hours claims have. A lender is no party to them, and needs their receipts for its evidence.
+  var claimedLeases: [TradeID] { core.accounts.claims.files.values.compactMap(\.claim.hours?.lease) }
 
   /// Returns the limits within which the node may begin to trade.
   private func start(_ nodeCore: NodeCore) -> CreditLimits {

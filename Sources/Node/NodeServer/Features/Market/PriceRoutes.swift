@@ -24,15 +24,13 @@ struct PriceRoutes: Sendable {
     }
   }
 
-  private func indexes() async -> [IndexDocument] {
+  private func indexes() async throws -> [IndexDocument] {
     let time = SpotIndex.moment(atOrBefore: node.clock.now)
     let start = time - SpotIndex.windowMilliseconds
     let names = node.genesis.gpuClasses.map(\.id)
-    let (tape, withheld) = await node.read { core, _ in
-      (core.ledger.tape, core.withheldTrades(of: names, from: start, until: time))
-    }
+    let history = try await node.prices(of: names, from: start, until: time)
     return names.flatMap { name in
-      spotIndex.points(of: name, at: [time], tape: tape, withheld: withheld).map { point in
+      spotIndex.points(of: name, at: [time], in: history).map { point in
         IndexDocument(
           gpuClass: name, valueMicros: point.price?.micros, windowMs: SpotIndex.windowMilliseconds,
           gpuSeconds: point.volume.gpuSeconds, receipts: point.receipts, identities: point.identities,
@@ -41,27 +39,23 @@ struct PriceRoutes: Sendable {
     }
   }
 
-  private func index(of name: String, _ range: IntervalRange) async -> [IndexPointDocument] {
+  private func index(of name: String, _ range: IntervalRange) async throws -> [IndexPointDocument] {
     let last = node.clock.now.start(ofInterval: range.intervalMs)
     let times = (0..<range.count).reversed().map { last - Int64($0) * range.intervalMs }
     let start = times[0] - SpotIndex.windowMilliseconds
-    let (tape, withheld) = await node.read { core, _ in
-      (core.ledger.tape, core.withheldTrades(of: [name], from: start, until: last))
-    }
-    return spotIndex.points(of: name, at: times, tape: tape, withheld: withheld).map {
+    let history = try await node.prices(of: [name], from: start, until: last)
+    return spotIndex.points(of: name, at: times, in: history).map {
       IndexPointDocument(
         timeMs: $0.time.milliseconds, valueMicros: $0.price?.micros, gpuSeconds: $0.volume.gpuSeconds,
         receipts: $0.receipts)
     }
   }
 
-  private func candles(of name: String, _ range: IntervalRange) async -> [CandleDocument] {
+  private func candles(of name: String, _ range: IntervalRange) async throws -> [CandleDocument] {
     let end = node.clock.now.start(ofInterval: range.intervalMs) + range.intervalMs
     let start = end - Int64(range.count) * range.intervalMs
-    let (tape, withheld) = await node.read { core, _ in
-      (core.ledger.tape, core.withheldTrades(of: [name], from: start, until: end))
-    }
-    let trades = tape.trades(of: name, from: start, until: end).filter { withheld[$0.id] == nil }
+    let history = try await node.prices(of: [name], from: start, until: end)
+    let trades = history.tape.trades(of: name, from: start, until: end).filter { history.withheld[$0.id] == nil }
     return Candle.candles(of: trades, intervalMilliseconds: range.intervalMs).map {
       CandleDocument(
         startMs: $0.start.milliseconds, endMs: $0.end.milliseconds, openMicros: $0.open.micros,

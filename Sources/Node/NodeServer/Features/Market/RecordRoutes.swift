@@ -34,12 +34,22 @@ struct RecordRoutes: Sendable {
     }
   }
 
-  /// The node in the path: an id, or the first digits of one whose feed is known.
+  /// The node in the path, with its feed in memory if this node has it at all.
   private func subject(of request: RouteRequest<some Any>) async throws -> NodeID {
-    let text = try request.parameter("node").lowercased()
+    let subject = try await identifier(request.parameter("node").lowercased())
+    await node.recall(subject)
+    return subject
+  }
+
+  /// An id, or the first digits of one whose feed is live or archived.
+  private func identifier(_ text: String) async throws -> NodeID {
     if let id = NodeID(hex: text) { return id }
-    let authors = await node.read { core, _ in core.feeds.sorted.map(\.author) }
-    return try IdentifierQuery("node", text).only(
-      among: authors, hint: "a prefix only matches nodes whose feed this node has")
+    let query = try IdentifierQuery("node", text)
+    var authors = await node.read { core, _ in core.feeds.authors { _ in true } }
+    if let lowest = NodeID(hex: text + String(repeating: "0", count: max(0, 2 * NodeID.byteCount - text.count))) {
+      // Two are enough to show that a prefix is ambiguous.
+      authors.formUnion(try node.store.archivedAuthors(from: lowest, limit: 2))
+    }
+    return try query.only(among: authors.sorted(), hint: "a prefix only matches nodes whose feed this node has")
   }
 }

@@ -8,13 +8,12 @@ final class SpotIndexSource: Sendable {
   private let cache = Mutex(SpotIndexCache())
 
   /// The values of a class at `times`. This does not use the writer's queue.
-  func points(
-    of gpuClass: String, at times: [Timestamp], tape: TradeTape, withheld: [TradeID: Timestamp]
-  ) -> [SpotIndex.Point] {
-    times.map { time in
+  func points(of gpuClass: String, at times: [Timestamp], in history: PriceHistory) -> [SpotIndex.Point] {
+    let tape = history.tape
+    return times.map { time in
       let start = time - SpotIndex.windowMilliseconds
-      guard !withheld.values.contains(where: { start < $0 && $0 <= time }) else {
-        return SpotIndex.point(of: gpuClass, at: time, tape: tape, withheld: Set(withheld.keys))
+      guard history.isLive, !history.withheld.values.contains(where: { start < $0 && $0 <= time }) else {
+        return SpotIndex.point(of: gpuClass, at: time, tape: tape, withheld: Set(history.withheld.keys))
       }
       if let known = cache.withLock({ $0.point(of: gpuClass, at: time, tape: tape) }) { return known }
       let point = SpotIndex.point(of: gpuClass, at: time, tape: tape)

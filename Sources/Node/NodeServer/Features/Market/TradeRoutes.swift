@@ -32,15 +32,15 @@ struct TradeRoutes: Sendable {
   /// The trade that the path names.
   private func trade(_ request: RouteRequest<some Any>) async throws -> (document: TradeDocument, receipt: Receipt?) {
     let query = try IdentifierQuery("trade", request.parameter("id"))
-    return try await node.document { builder in
-      let core = builder.core
-      let found =
-        TradeID(hex: query.text).map { core.ledger[$0].map { [$0] } ?? [] }
-        ?? core.ledger.latest(.max, before: nil) { query.matches($0.id) }
-      try query.only(among: found.map(\.id), hint: "`trades all` lists them")
-      let trade = found[0]
-      return (builder.trade(trade), core.hasPublishedReceipt(trade) ? trade.receipt : nil)
+    let found: [Trade]
+    if let id = TradeID(hex: query.text) {
+      found = try await node.trade(id).map { [$0] } ?? []
+    } else {
+      found = await node.read { core, _ in core.ledger.latest(.max, before: nil) { query.matches($0.id) } }
     }
+    try query.only(among: found.map(\.id), hint: "`trades all` lists them")
+    let trade = found[0]
+    return await node.document { ($0.trade(trade), $0.core.hasPublishedReceipt(trade) ? trade.receipt : nil) }
   }
 }
 

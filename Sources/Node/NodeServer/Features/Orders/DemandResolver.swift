@@ -48,6 +48,8 @@ struct DemandResolver: Sendable {
   private func wouldExceedMachine(_ bid: Bid) async -> Bool {
     guard bid.gpus > 1 else { return false }
     return await node.read { core, now in
+      // A list of providers that is drawn from part of the market could leave out the best one.
+      guard core.hasWholeBook else { return false }
       // An invalid bid is refused later, with its reason.
       guard (try? OrderRules.check(.bid(bid), placedAt: now, genesis: core.genesis)) != nil else { return false }
       let builder = DocumentBuilder(core: core, now: now)

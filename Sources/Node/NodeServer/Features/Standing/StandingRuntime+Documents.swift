@@ -34,9 +34,10 @@ extension StandingRuntime {
     let start = now - Situation.pastMilliseconds
     let index = await index(of: situation.soldClasses, since: start)
     let names = situation.soldClasses.map { genesis.gpuClass(at: $0).id }
-    let trades: [Situation.PastTrade] = await node.read { core, _ in
-      names.flatMap { core.ledger.tape.trades(of: $0, from: start, until: now) }.compactMap { trade in
-        core.ledger[trade.id].flatMap { core.genesis.sold(by: $0.terms) }.map { (trade.time, trade.price, $0) }
+    var trades: [Situation.PastTrade] = []
+    for name in names {
+      trades += try await node.settledTerms(of: name, since: start).compactMap { time, terms in
+        genesis.sold(by: terms).map { (time, terms.price, $0) }
       }
     }
     situation.follow(at: now) { index($0, now) }

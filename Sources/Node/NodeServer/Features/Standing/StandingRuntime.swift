@@ -117,19 +117,21 @@ actor StandingRuntime {
     return inputs
   }
 
-  /// The spot index of some classes at any time since `start`.
+  /// The spot index of some classes at any time since `start`. There is none if the store cannot be read.
   func index(of classes: [GPUClassIndex], since start: Timestamp) async
     -> @Sendable (GPUClassIndex, Timestamp) -> Price?
   {
     let names = classes.map { genesis.gpuClass(at: $0).id }
     let first = SpotIndex.moment(atOrBefore: start) - SpotIndex.windowMilliseconds
-    let (tape, withheld) = await node.read { core, now in
-      (core.ledger.tape, core.withheldTrades(of: names, from: first, until: now))
+    let history: PriceHistory
+    do {
+      history = try await node.prices(of: names, from: first, until: clock.now)
+    } catch {
+      node.logger.error("cannot read past prices from the database", metadata: ["error": "\(error)"])
+      return { _, _ in nil }
     }
     return { [genesis, spotIndex] in
-      spotIndex.points(
-        of: genesis.gpuClass(at: $0).id, at: [SpotIndex.moment(atOrBefore: $1)], tape: tape, withheld: withheld)[0]
-        .price
+      spotIndex.points(of: genesis.gpuClass(at: $0).id, at: [SpotIndex.moment(atOrBefore: $1)], in: history)[0].price
     }
   }
 

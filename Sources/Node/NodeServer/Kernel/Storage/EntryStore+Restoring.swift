@@ -1,7 +1,9 @@
 import Gossip
 import Logging
+import Market
 import NodeCore
 import NodeCrypto
+import Settlement
 import Store
 
 extension EntryStore {
@@ -14,17 +16,19 @@ extension EntryStore {
   /// Other threads read, hash and decode the entries; this one applies them.
   ///
   /// - Parameter cutsDamage: whether damaged feeds are cut in the store too; the core never gets what follows the damage.
-  func restore(into core: inout NodeCore, cutsDamage: Bool = true, logger: Logger) throws {
+  func restore(into core: inout NodeCore, now: Timestamp, cutsDamage: Bool = true, logger: Logger) throws {
     let maximum = core.genesis.limits.entryBytes
     for stored in try proofs() {
       if let proof = FraudProof(stored: stored, maximumEntryBytes: maximum) { core.restore(proof) }
     }
     core.restore(apart: try apartBids())
-    core.beginRestore()
+    let tapeStart = now - Retention.tapeMilliseconds
+    core.restore(try recentTrades(since: tapeStart), since: tapeStart, missingSince: try pricesMissingSince())
     var reader = RestoreReader(network: core.genesis.networkID)
     let entries = StoredEntryReader(store: self, codec: OperationCodec(genesis: core.genesis), maximumBytes: maximum)
     try entries.forEach { reader.take($0, into: &core) }
     reader.finishFeed(into: &core)
+    try restoreHistory(into: &core)
     guard cutsDamage else { return }
     if !reader.damages.isEmpty { try checkFile() }
     for damage in reader.damages {
@@ -33,6 +37,27 @@ extension EntryStore {
         metadata: ["author": "\(damage.author)", "from": "\(damage.sequence)", "why": "\(damage.fault)"])
       try truncate(damage.author, from: damage.sequence)
     }
+  }
+
+  /// Restores what the market's history means for the live feeds. The archive itself is not read.
+  private func restoreHistory(into core: inout NodeCore) throws(StoreError) {
+    if try hasArchive() {
+      core.restoreArchive()
+      let authors = core.feeds.sorted.map(\.author)
+      for complaints in try archivedComplaints(about: authors) { core.restore(ComplaintCount(complaints)) }
+    }
+    for key in try newKeys() { core.restore(newKey: key.author, since: key.since) }
+    let network = core.genesis.networkID
+    for case let trade? in try recoveredReceipts().map({ Trade(verifying: $0, network: network) }) {
+      core.restore(recovered: trade)
+    }
+  }
+}
+
+extension SignedEntry {
+  /// Whether its author has signed these bytes.
+  func hasValidSignature(network: NetworkID) -> Bool {
+    (try? VerifyingKey(author))?.isValid(signature, over: bytes, domain: .entry, network: network) == true
   }
 }
 
@@ -71,8 +96,7 @@ private struct RestoreReader {
     guard let last = pending else { return }
     pending = nil
     let entry = last.entry
-    let key = try? VerifyingKey(entry.author)
-    if key?.isValid(entry.signature, over: entry.bytes, domain: .entry, network: network) == true {
+    if entry.hasValidSignature(network: network) {
       restore(last, into: &core)
     } else {
       damages.append((entry.author, entry.sequence, EntryFault("its signature is invalid")))

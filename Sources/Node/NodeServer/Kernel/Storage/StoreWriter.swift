@@ -23,10 +23,13 @@ final class StoreWriter: Sendable {
     var entries: [SignedEntry] = []
     var byteCount = 0
     var isOverBound = false
-    /// Whether pruned entries are being deleted.
+    /// The feeds of which pruned entries may still have to be deleted.
+    var pruned: Set<NodeID> = []
+    /// Whether they are being deleted.
     var isPruning = false
     var proofs: [FraudProof] = []
     var bases: [StoredBase] = []
+    var history: [StoredHistory] = []
     /// Records of leases and accounts, and what follows when they are on disk.
     var records: [(record: StoredRecord, done: @Sendable () -> Void)] = []
     /// What is noted of the orders in own entries, by the entry's sequence.
@@ -59,16 +62,19 @@ final class StoreWriter: Sendable {
     self.instruments = instruments
     self.report = report
     // An earlier run may have left pruned entries.
-    queue.async { self.deletePruned() }
+    queue.async { self.startPruning((try? store.bases()) ?? []) }
   }
 
   /// Queues entries, which the same commit writes unless it is full. An entry and the answer to it thus wait for one
   /// sync instead of two.
   ///
-  /// - Parameter notes: what is noted of the orders in own entries, by the entries' sequences.
-  func keep(_ entries: [SignedEntry], notes: [UInt64: OrderNotes] = [:]) {
-    guard !entries.isEmpty else { return }
+  /// - Parameters:
+  ///   - notes: what is noted of the orders in own entries, by the entries' sequences.
+  ///   - history: changes that follow the entries.
+  func keep(_ entries: [SignedEntry], notes: [UInt64: OrderNotes] = [:], history: [StoredHistory] = []) {
+    guard !entries.isEmpty || !history.isEmpty else { return }
     schedule { state in
+      state.history += history
       state.entries += entries
       state.notes.merge(notes) { $1 }
       state.byteCount += entries.reduce(0) { $0 + $1.bytes.count }
@@ -109,6 +115,26 @@ final class StoreWriter: Sendable {
     queue.async { body(self.store) }
   }
 
+  /// Runs `body` on the store's queue once everything that was queued before is on disk, and again later until it returns
+  /// true.
+  func whenWritten(_ body: @escaping @Sendable (EntryStore) -> Bool) {
+    queue.async {
+      guard self.state.withLock({ $0.isFailing }) || !body(self.store) else { return }
+      self.queue.asyncAfter(deadline: .now() + Self.retry) { [weak self] in self?.whenWritten(body) }
+    }
+  }
+
+  /// Repeats a deletion in steps, so that no commit waits for more than one of them.
+  ///
+  /// - Parameter step: deletes at most so many rows, and returns how many it did.
+  func deleteInSteps(_ step: @escaping @Sendable (EntryStore, Int) throws -> Int) {
+    queue.async {
+      // No report is needed for a failure: the next entry fails too, and that is reported.
+      guard (try? step(self.store, Self.pruningStep)) == Self.pruningStep else { return }
+      self.queue.asyncAfter(deadline: .now() + Self.pruningPause) { self.deleteInSteps(step) }
+    }
+  }
+
   /// Runs `body` on the store's queue and waits for it.
   func syncAfterCommits<Value>(_ body: (EntryStore) -> Value) -> Value {
     queue.sync {
@@ -120,23 +146,29 @@ final class StoreWriter: Sendable {
 
   private func commitWaiting() {
     while true {
-      let (entries, proofs, bases, notes, records) = state.withLock { state in
-        if state.entries.isEmpty, state.proofs.isEmpty, state.bases.isEmpty, state.records.isEmpty {
+      let (entries, proofs, bases, notes, records, history) = state.withLock { state in
+        if state.entries.isEmpty, state.proofs.isEmpty, state.bases.isEmpty, state.records.isEmpty,
+          state.history.isEmpty
+        {
           state.isScheduled = false
         }
-        // A base must not be written before the entries that were queued before it.
-        let bases = state.entries.count <= Self.batch ? state.bases : []
+        // Neither a base nor a change of history may be written before the entries that were queued before it.
+        let hasAllEntries = state.entries.count <= Self.batch
+        let history = hasAllEntries ? state.history : []
+        let bases = hasAllEntries ? state.bases : []
         let entries = Array(state.entries.prefix(Self.batch))
         let notes =
           state.notes.isEmpty ? [] : entries.filter { $0.author == own }.compactMap { state.notes[$0.sequence] }
-        return (entries, state.proofs, bases, notes, state.records)
+        return (entries, state.proofs, bases, notes, state.records, history)
       }
-      guard !entries.isEmpty || !proofs.isEmpty || !bases.isEmpty || !records.isEmpty else { return }
+      guard !entries.isEmpty || !proofs.isEmpty || !bases.isEmpty || !records.isEmpty || !history.isEmpty else {
+        return
+      }
       let started = MonotonicTime.nanoseconds
       do {
         try store.append(
           entries.map(\.stored), proofs: proofs.map(\.stored), bases: bases, keys: notes.flatMap(\.keys),
-          pieces: notes.flatMap(\.pieces), records: records.map(\.record))
+          pieces: notes.flatMap(\.pieces), records: records.map(\.record), history: history)
       } catch {
         instruments.storeFailures.increment()
         let isNew = state.withLock { state in
@@ -154,6 +186,7 @@ final class StoreWriter: Sendable {
         state.proofs.removeFirst(proofs.count)
         state.bases.removeFirst(bases.count)
         state.records.removeFirst(records.count)
+        state.history.removeFirst(history.count)
         for entry in entries where entry.author == own { state.notes[entry.sequence] = nil }
         state.byteCount -= entries.reduce(0) { $0 + $1.bytes.count }
         let hasDrained = state.isOverBound && state.byteCount <= Self.maximumBytes / 2
@@ -165,26 +198,28 @@ final class StoreWriter: Sendable {
       if hasDrained { report(.drained) }
       for entry in entries where entry.author == own { report(.durable(entry.sequence)) }
       for record in records { record.done() }
-      if !bases.isEmpty { startPruning() }
+      if !bases.isEmpty { startPruning(bases) }
     }
   }
 
-  /// Begins to delete pruned entries, unless that has begun.
-  private func startPruning() {
+  /// Begins to delete the entries before these bases, unless a deletion is under way that takes them along.
+  private func startPruning(_ bases: [StoredBase]) {
     let isFirst = state.withLock { state in
-      defer { state.isPruning = true }
-      return !state.isPruning
+      state.pruned.formUnion(bases.map(\.author))
+      return !exchange(&state.isPruning, with: true)
     }
-    if isFirst { queue.async { self.deletePruned() } }
-  }
-
-  /// Deletes pruned entries in steps, so that no commit waits for more than one of them.
-  private func deletePruned() {
-    // No report is needed for a failure: the next entry fails too, and that is reported.
-    guard let count = try? store.deletePruned(maximum: Self.pruningStep), count == Self.pruningStep else {
-      return state.withLock { $0.isPruning = false }
+    guard isFirst else { return }
+    deleteInSteps { store, maximum in
+      let authors = self.state.withLock { Array($0.pruned) }
+      let count = (try? store.deletePruned(of: authors, maximum: maximum)) ?? 0
+      guard count < maximum else { return count }
+      // Bases are written on this queue too, so none was added meanwhile.
+      self.state.withLock { state in
+        state.pruned = []
+        state.isPruning = false
+      }
+      return count
     }
-    queue.asyncAfter(deadline: .now() + Self.pruningPause) { self.deletePruned() }
   }
 }
 

@@ -4,6 +4,7 @@ import NIOPosix
 import NodeCore
 import NodeCrypto
 import Profiles
+import Settlement
 import Synchronization
 import Transport
 
@@ -124,6 +125,8 @@ final class VerificationPool: Sendable {
         if !outcomes.isEmpty { completion(outcomes) }
         outcomes.removeAll(keepingCapacity: true)
       }
+      // Proofs, bulletins and receipts wait for a thread too, and a flood of entries must not starve them.
+      guard isLast || !outcomes.isEmpty else { return run { self.work() } }
       guard isLast else { continue }
       let isDone = state.withLock { state in
         if state.waiting.isEmpty { state.taskCount -= 1 }
@@ -160,6 +163,14 @@ final class VerificationPool: Sendable {
   /// Reads a bulletin and verifies its signatures.
   func check(bulletin bytes: [UInt8], completion: @escaping @Sendable (Result<Bulletin, BulletinFault>) -> Void) {
     run { completion(Bulletin.verifying(bytes, network: self.network)) }
+  }
+
+  /// Reads encoded receipts and verifies their signatures. The result is nil if one of them is invalid.
+  func check(receipts: [[UInt8]], completion: @escaping @Sendable ([Trade]?) -> Void) {
+    run {
+      let trades = receipts.compactMap { Trade(verifying: $0, network: self.network) }
+      completion(trades.count == receipts.count ? trades : nil)
+    }
   }
 
   private func result(of entry: SignedEntry) -> Result<[Operation], EntryFault> {

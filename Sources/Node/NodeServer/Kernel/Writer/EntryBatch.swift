@@ -15,6 +15,8 @@ struct EntryBatch {
   private var entries: [SignedEntry] = []
   /// The notes of own entries, by the entries' sequences.
   private var notes: [UInt64: OrderNotes] = [:]
+  /// The changes of history that follow the entries.
+  private var history: [StoredHistory] = []
   /// The bids of the next own entry of which something is noted.
   private var pieces: [StoredPieces] = []
   /// The orders of the next own entry that clients place under a key.
@@ -37,9 +39,13 @@ struct EntryBatch {
     (keyedOrders, pieces) = ([], [])
   }
 
+  /// Adds changes of history. They share the entries' commit, so a trade costs no further sync.
+  mutating func append(_ changes: [StoredHistory]) { history += changes }
+
   /// Hands all entries to the disk together.
   mutating func write(to writer: StoreWriter) {
-    writer.keep(entries, notes: notes)
+    writer.keep(entries, notes: notes, history: history)
+    history = []
     entries.removeAll(keepingCapacity: true)
     notes = [:]
   }

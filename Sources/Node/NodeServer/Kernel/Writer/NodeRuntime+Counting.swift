@@ -25,6 +25,14 @@ extension NodeRuntime {
     signedEntry = nil
   }
 
+  /// Counts and times how a feed is applied again without the entries that a proof has voided.
+  func timeRebuild(_ body: () -> Void) {
+    let started = MonotonicTime.nanoseconds
+    body()
+    instruments.rebuilds.increment()
+    instruments.rebuild.recordNanoseconds(MonotonicTime.nanoseconds - started)
+  }
+
   /// Logs what was found wrong with entries.
   nonisolated func logFaults(_ outcomes: [VerificationPool.Outcome]) {
     for case .failure(let fault)? in outcomes.map(\.result) {

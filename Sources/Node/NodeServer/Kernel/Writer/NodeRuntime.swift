@@ -57,8 +57,9 @@ final class NodeRuntime {
   private var toVerify: [VerificationPool.Job] = []
   /// The credit of the message that the core is handling.
   private var credit: Credit?
-  /// When the core is restored because of a proof of fraud.
-  private var rebuild = RebuildSchedule()
+  private var history: HistoryKeeper
+  /// Throwaway keys can produce any number of proofs, which must not fill the log.
+  private var fraudWarnings = TokenBucket(TokenRate(perThousandSeconds: 10, burst: 100), now: .zero)
   /// The addresses to dial after a restart.
   private var addresses = AddressKeeper()
   /// Credits that are kept back because the store is behind.
@@ -108,6 +109,7 @@ final class NodeRuntime {
     let verified = Callback<[VerificationPool.Outcome]>()
     writer = StoreWriter(store: store, own: own, instruments: instruments) { written($0) }
     pool = VerificationPool(genesis: genesis, instruments: instruments, watch: watch) { verified($0) }
+    history = HistoryKeeper(writer: writer, configuration: configuration, logger: logger, now: clock.now)
     server = FeedServer(writer: writer, refusals: instruments.historyRefusals)
     written.set { [weak self] outcome in
       switch outcome {
@@ -137,7 +139,7 @@ final class NodeRuntime {
   /// Restores the core from the store. Nothing is sent or written yet.
   func restore() throws {
     try restoreBulletins()
-    try store.restore(into: &core, logger: logger)
+    try store.restore(into: &core, now: clock.now, logger: logger)
   }
 
   /// Gives the core the stored bulletins, and deletes those that are damaged or obsolete. Peers have them too.
@@ -227,6 +229,8 @@ final class NodeRuntime {
   private func take(_ input: Input) {
     let now = clock.now
     switch input {
+    case .event(.loaded(let feed)) where core.feeds.feed(of: feed.author) != nil:
+      timeRebuild { core.handle(.loaded(feed), now: now, into: &effects) }
     case .event(let event):
       if case .durable(let sequence) = event { timeOwnEntry(sequence) }
       core.handle(event, now: now, into: &effects)
@@ -268,7 +272,7 @@ final class NodeRuntime {
     performEffects()
     let trades = settling.take(from: core)
     if !trades.isEmpty { announce(.settled(trades)) }
-    rebuildWhenDue()
+    history.trimWhenDue(now: clock.now)
     writeNotes.follow(isFeedEndKnown: core.isFeedEndKnown, obstacle: core.obstacle(now: clock.now), writer: writer)
     if !toVerify.isEmpty {
       pool.check(toVerify)
@@ -332,12 +336,21 @@ final class NodeRuntime {
       writer.prune(author, below: first)
     case .persistProof(let proof):
       instruments.frauds[proof.kind.name].increment()
-      logger.warning(
+      logger.log(
+        level: fraudWarnings.spend(1, now: clock.now) ? .warning : .debug,
         "a node was proven to have committed fraud; its feed is frozen",
         metadata: ["author": "\(proof.author)", "kind": "\(proof.kind.name)", "sequence": "\(proof.sequence)"])
       keepEntries()
       writer.keep(proof)
-    case .rebuild: rebuild.isWanted = true
+    case .changeHistory(let change):
+      // A receipt from a peer settles a trade without any entry.
+      if case .keepTrade(let price, let receipt?) = change, receipt.isRecovered { settling.note(trade: price.id) }
+      toWrite.append(history.rows(for: change))
+    case .queryHistory(let query):
+      keepEntries()
+      ask(query)
+    case .verifyReceipts(let receipts, let connection):
+      pool.check(receipts: receipts) { [weak self] in self?.post(.receiptsVerified($0, connection: connection)) }
     case .serve(let connection, let request, let ranges):
       keepEntries()
       if let open = connections[connection] { server.serve(open, id: connection, request: request, ranges: ranges) }
@@ -361,30 +374,20 @@ final class NodeRuntime {
     }
   }
 
-  /// Restores the core from the store, without what proofs of fraud have voided, when that is due. Everything that was
-  /// handed to the disk before is written first.
-  private func rebuildWhenDue() {
-    guard rebuild.isDue(now: clock.now), core.storeTrouble == nil else { return }
-    let started = clock.now
-    let startedNanoseconds = MonotonicTime.nanoseconds
-    var isWhole = true
-    do {
-      try writer.syncAfterCommits { store in
-        Result { try store.restore(into: &self.core, logger: self.logger) }
-      }.get()
-    } catch {
-      isWhole = false
-      logger.error("could not restore from the database", metadata: ["error": "\(error)"])
+  private func ask(_ query: HistoryQuery) {
+    switch query {
+    case .lookUp(let authors): history.lookUp(authors) { [weak self] in self?.post($0) }
+    case .load(let author): history.load(author, now: clock.now) { [weak self] in self?.post($0) }
+    case .serveReceipts(let request, _, let connection):
+      guard let open = connections[connection], let credit else { return }
+      // The credit keeps a peer from piling up requests.
+      credit.hold()
+      history.serve(request, to: open) { credit.release() }
     }
-    core.finishRestore(now: clock.now, into: &effects)
-    rebuild.done(started: started, ended: clock.now, isWhole: isWhole)
-    instruments.rebuilds.increment()
-    instruments.rebuild.recordNanoseconds(MonotonicTime.nanoseconds - startedNanoseconds)
-    performEffects()
   }
 
   private func scheduleTimer() {
-    let due = min(core.nextWake, rebuild.next ?? .maximum)
+    let due = core.nextWake
     // A timer that fires too early sets the next one. Resetting it here would happen with nearly every event.
     if let armed = timerDeadline, armed <= due { return }
     timerDeadline = due

@@ -1,0 +1,165 @@
+import Market
+import NodeCrypto
+
+/// Moves feeds between the memory and the archive on disk. The caller decides when a feed has ended.
+extension GossipCore {
+  // MARK: Leaving the memory
+
+  /// Notes that the store has archived feeds, before the first event.
+  public mutating func restoreArchive() { archive.isEmpty = false }
+
+  /// Takes a feed out of the comparisons, until its next entry.
+  public mutating func markDormant(_ author: NodeID) { feeds.markDormant(author) }
+
+  /// Whether entries of a feed are on their way from a peer or from the disk.
+  public func isBusy(with author: NodeID) -> Bool { archive.isLoading(author) || antiEntropy.isFetching(author) }
+
+  /// Forgets a feed that goes to the archive, and returns the bulletins about its author.
+  public mutating func retire(_ author: NodeID) -> [Bulletin] {
+    newKeys.remove(author)
+    return remove(author)
+  }
+
+  /// Forgets all that is in memory of an author, and returns the bulletins about it.
+  mutating func remove(_ author: NodeID) -> [Bulletin] {
+    feeds.remove(author)
+    archive.noteRemoved(author)
+    antiEntropy.forget(author)
+    intake.dropWaiting(of: author, from: 1)
+    intake.lost(author)
+    membership.forgetWay(to: author)
+    if proofs.removeValue(forKey: author) != nil { forgetProofExchanges(about: author) }
+    return bulletins.board.removeAll(about: author)
+  }
+
+  // MARK: Asking the archive
+
+  /// Whether the archive has, or may have, a feed that is not in memory.
+  public func mayBeArchived(_ author: NodeID) -> Bool { !archive.isEmpty && holdings.mayBeArchived(author) }
+
+  /// Whether the archive is known to have a feed up to `sequence`.
+  func isArchived(_ author: NodeID, through sequence: UInt64) -> Bool {
+    archive.head(of: author) >= sequence && mayBeArchived(author)
+  }
+
+  /// Keeps work until the archive has been asked about its author, or has returned the feed.
+  ///
+  /// - Returns: false if too much is waiting already.
+  mutating func postpone(_ work: ArchiveIndex.Deferred, for author: NodeID, into effects: inout [GossipEffect]) -> Bool
+  {
+    guard archive.location(of: author) != nil else {
+      return archive.lookUp(author) && archive.postpone(work, for: author)
+    }
+    load(author, into: &effects)
+    return archive.postpone(work, for: author)
+  }
+
+  /// Has a feed read from the disk. Its entries come back through ``beginLoad(of:)``.
+  public mutating func load(_ author: NodeID, into effects: inout [GossipEffect]) {
+    if archive.beginLoad(author) { effects.append(.load(author)) }
+  }
+
+  /// Takes the answer to ``GossipEffect/lookUp(_:)``.
+  public mutating func lookedUp(
+    _ answers: [(author: NodeID, location: ArchiveLocation)], now: Timestamp, into effects: inout [GossipEffect]
+  ) {
+    archive.trim()
+    for (author, location) in answers {
+      archive.found(author, at: location)
+      if isWelcome(author, now: now) {
+        antiEntropy.recheck(author)
+      } else {
+        antiEntropy.forget(author)
+      }
+      resume(author, now: now, into: &effects)
+    }
+    plan(now: now, into: &effects)
+  }
+
+  // MARK: Coming back
+
+  /// Empties a feed whose entries have been read from the disk, so that they can be restored. Its proof stays.
+  ///
+  /// - Returns: false if the feed has been dropped meanwhile.
+  public mutating func beginLoad(of author: NodeID) -> Bool {
+    guard archive.endLoad(author) else { return false }
+    newKeys.release(author, bytes: feeds.feed(of: author)?.cost ?? 0)
+    feeds.remove(author)
+    if let proof = proofs[author] { _ = feeds.freeze(author, from: proof.sequence) }
+    intake.lost(author)
+    return true
+  }
+
+  /// Continues with what has waited for a feed, after its entries have been restored.
+  ///
+  /// - Parameter isEstablished: whether the store has the key as an established one.
+  public mutating func finishLoad(
+    of author: NodeID, isEstablished: Bool, now: Timestamp, into effects: inout [GossipEffect]
+  ) {
+    if newKeys[author] != nil {
+      newKeys.charge(author, bytes: feeds.feed(of: author)?.cost ?? 0)
+    } else if !isEstablished {
+      restore(newKey: author, since: now)
+    }
+    resume(author, now: now, into: &effects)
+    admitWaiting(of: author, now: now, into: &effects)
+    antiEntropy.recheck(author)
+    plan(now: now, into: &effects)
+  }
+
+  private mutating func resume(_ author: NodeID, now: Timestamp, into effects: inout [GossipEffect]) {
+    for work in archive.takeDeferred(for: author) {
+      switch work {
+      case .entry(let entry, let role): verified(entry, role: role, refusal: nil, now: now, into: &effects)
+      case .proof(let proof, let source): freeze(proof, except: source, now: now, into: &effects)
+      case .offer(let connection): offerFeed(of: author, to: connection, now: now, into: &effects)
+      }
+    }
+  }
+
+  // MARK: Feeds that comparisons leave out
+
+  /// Sends a peer the last entry of a feed, if the peer is not known to hold it. It then fetches what it lacks.
+  mutating func offerFeed(of author: NodeID, to connection: UInt64, now: Timestamp, into effects: inout [GossipEffect])
+  {
+    guard let peer = peers[connection] else { return }
+    guard mayBeArchived(author) else {
+      let head = author == own ? publishedOwnHead.sequence : feeds.head(of: author).sequence
+      guard head > 0, !antiEntropy.holds(peer.node, author: author, sequence: head) else { return }
+      let last = FeedRange(author: author, from: head, through: head)
+      return effects.append(.serve(connection: connection, request: 0, ranges: [last]))
+    }
+    let needsLoad = archive.location(of: author) != nil
+    guard !needsLoad || author == peer.node || archive.courtesyLoads.spend(1, now: now) else { return }
+    _ = postpone(.offer(connection: connection), for: author, into: &effects)
+  }
+
+  /// Offers a feed that is dormant or archived here.
+  mutating func offerIfDormant(
+    _ author: NodeID, to connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]
+  ) {
+    guard feeds.feed(of: author)?.isDormant ?? mayBeArchived(author) else { return }
+    offerFeed(of: author, to: connection, now: now, into: &effects)
+  }
+
+  /// Asks the other neighbours for the feed of a peer that is unknown here. It may be returning from a backup after a
+  /// long time, and must learn where its feed ends before it writes.
+  mutating func seekFeed(of peer: Peer, into effects: inout [GossipEffect]) {
+    guard features.contains(.history), feeds.feed(of: peer.node) == nil else { return }
+    peers[peer.connection]?.isOwedItsFeed = true
+    for other in neighbours where other.node != peer.node && other.features.contains(.history) {
+      send(.search(peer.node), to: other.connection, into: &effects)
+    }
+  }
+
+  /// Tells the peers whose feeds have been found where they end.
+  mutating func offerFoundFeeds(now: Timestamp, into effects: inout [GossipEffect]) {
+    for connection in peers.compactMap({ $1.isOwedItsFeed ? $0 : nil }).sorted() {
+      guard let author = peers[connection]?.node else { continue }
+      let head = feeds.head(of: author).sequence
+      guard head > 0, !antiEntropy.isBehind(author, head: head) else { continue }
+      peers[connection]?.isOwedItsFeed = false
+      offerFeed(of: author, to: connection, now: now, into: &effects)
+    }
+  }
+}

@@ -1,0 +1,190 @@
+import Market
+import NodeCrypto
+
+/// How far a node that has started, or has been cut off, is from knowing the market.
+public enum CatchUp: Equatable, Sendable {
+  /// No peer has said yet what there is.
+  case waitingForPeers
+  /// The book is partial.
+  case fetchingFeeds(fetched: Int, total: Int)
+  /// The book is whole, and the receipts for the spot index are arriving.
+  case fetchingPrices
+}
+
+/// Decides when a node holds the feeds that its peers have.
+///
+/// A **round** is one comparison with a peer, and the fetching of what it has shown to be missing. What the peer claims
+/// later does not count, or a busy market would never be caught up with. At least one round has to be complete.
+///
+/// | another round is waited for | because |
+/// |---|---|
+/// | only if this node dialled its peer, once such a round is complete | anybody can dial in |
+/// | only while its peer keeps delivering, and for two minutes at most | claims cost a liar nothing |
+struct CatchUpTracker: Sendable {
+  /// What has become of a feed that a peer claimed.
+  enum TargetState {
+    case reached
+    case awaited
+    /// The peer has not delivered it, or there was no room to note the claim.
+    case lost
+  }
+
+  struct Target: Sendable {
+    let author: NodeID
+    let sequence: UInt64
+  }
+
+  struct Round: Sendable {
+    let isDialled: Bool
+    var attempt = 1
+    var isCompared = false
+    /// Whether the peer was far behind itself.
+    var isPeerPartial = false
+    /// Whether the peer names all its feeds, the most urgent first.
+    var isOrdered = false
+    /// The feeds that may still be missing, of `total`.
+    var targets: [Target] = []
+    var total = 0
+    var lostCount = 0
+    /// When its progress is judged next; nil until its comparison has begun.
+    var checkAt: Timestamp?
+    /// The entries that its peer has delivered since the last check.
+    var recentEntries = 0
+    /// The entries that any peer had delivered at the last check.
+    var entriesAtCheck = 0
+    var idleChecks = 0
+  }
+
+  static let checkMilliseconds: Int64 = 10_000
+  static let longestWaitMilliseconds: Int64 = 120_000
+  /// How long dials are waited for when only one peer has answered.
+  private static let secondOpinionMilliseconds: Int64 = 1000
+  /// A peer that brings fewer entries between two checks is not waited for, if another round is complete.
+  private static let slowestEntries = 100
+  /// A round ends after this many checks in which no peer has brought anything.
+  private static let maximumIdleChecks = 3
+  /// A round with losses is repeated once, and then as long as each repetition brings this many feeds.
+  private static let worthwhileFeeds = 1000
+  /// With a gap this long, most heads differ, and asking for all of them is cheaper than comparing.
+  private static let farBehindMilliseconds: Int64 = 3_600_000
+  /// A node that lacks more feeds than this tells its peers not to measure themselves by it.
+  private static let partialFeeds = 16
+
+  private(set) var isBehind = true
+  /// By connection.
+  private(set) var rounds: [UInt64: Round] = [:]
+  /// Whether the node had missed so much when its first round began; nil until then.
+  private(set) var isFarBehind: Bool?
+  private var completedRounds = 0
+  private var hasCompletedDialled = false
+  private var firstCompletion: Timestamp?
+  private var entries = 0
+
+  var isPartial: Bool { rounds.values.contains { $0.targets.count > Self.partialFeeds } }
+
+  /// The next moment at which time alone changes something.
+  func nextDue(after now: Timestamp) -> Timestamp? {
+    guard isBehind else { return nil }
+    var moments = rounds.values.compactMap(\.checkAt)
+    if let firstCompletion {
+      moments += [firstCompletion + Self.secondOpinionMilliseconds, firstCompletion + Self.longestWaitMilliseconds]
+    }
+    return moments.filter { $0 > now }.min()
+  }
+
+  mutating func finish() {
+    self = CatchUpTracker()
+    isBehind = false
+  }
+
+  /// - Parameter gap: the milliseconds since the latest entry that this node holds.
+  mutating func add(_ connection: UInt64, isDialled: Bool, gap: Int64) {
+    isFarBehind = isFarBehind ?? (gap > Self.farBehindMilliseconds)
+    rounds[connection] = Round(isDialled: isDialled)
+  }
+
+  mutating func remove(_ connection: UInt64) { rounds[connection] = nil }
+
+  mutating func beganComparison(with connection: UInt64, isOrdered: Bool, now: Timestamp) {
+    rounds[connection]?.checkAt = now + Self.checkMilliseconds
+    rounds[connection]?.isOrdered = isOrdered
+  }
+
+  /// Notes a part of the peer's answer.
+  mutating func heard(_ targets: [Target], on connection: UInt64, isPartial: Bool, isLast: Bool, now: Timestamp) {
+    guard var round = rounds.removeValue(forKey: connection) else { return }
+    // The end of a long ordered list is history or a flood. It is fetched too, but nothing waits for it.
+    let limit = round.isOrdered ? GossipParameters.Fetching.maximumUnknown : GossipParameters.Fetching.maximumClaims
+    let awaited = targets.prefix(max(0, limit - round.total))
+    round.targets += awaited
+    round.total += awaited.count
+    round.isPeerPartial = round.isPeerPartial || isPartial
+    round.isCompared = isLast
+    if firstCompletion == nil { round.checkAt = now + Self.checkMilliseconds }
+    rounds[connection] = round
+  }
+
+  mutating func noteEntry(from connection: UInt64) {
+    entries += 1
+    rounds[connection]?.recentEntries += 1
+  }
+
+  /// Moves the rounds on. Amortised O(1) for each round.
+  ///
+  /// - Returns: the connections whose rounds begin again, and need another comparison.
+  mutating func advance(now: Timestamp, isDialling: Bool, state: (UInt64, Target) -> TargetState) -> [UInt64] {
+    var repeated: [UInt64] = []
+    for connection in rounds.keys.sorted() {
+      guard var round = rounds.removeValue(forKey: connection) else { continue }
+      while let target = round.targets.last {
+        let state = state(connection, target)
+        if state == .awaited { break }
+        if state == .lost { round.lostCount += 1 }
+        round.targets.removeLast()
+      }
+      switch judge(&round, now: now) {
+      case .continues: rounds[connection] = round
+      case .abandoned: break
+      case .complete:
+        completedRounds += 1
+        hasCompletedDialled = hasCompletedDialled || round.isDialled
+        firstCompletion = firstCompletion ?? now
+      case .repeats:
+        rounds[connection] = Round(isDialled: round.isDialled, attempt: round.attempt + 1)
+        repeated.append(connection)
+      }
+    }
+    if isOver(now: now, isDialling: isDialling) { finish() }
+    return isBehind ? repeated : []
+  }
+
+  private enum Outcome { case continues, complete, repeats, abandoned }
+
+  private func judge(_ round: inout Round, now: Timestamp) -> Outcome {
+    if round.isCompared, round.targets.isEmpty { return outcome(ofEnded: round) }
+    guard let checkAt = round.checkAt, checkAt <= now else { return .continues }
+    if firstCompletion != nil, round.recentEntries < Self.slowestEntries { return .abandoned }
+    guard round.isCompared else { return .repeats }
+    round.idleChecks = entries == round.entriesAtCheck ? round.idleChecks + 1 : 0
+    round.entriesAtCheck = entries
+    round.recentEntries = 0
+    round.checkAt = now + Self.checkMilliseconds
+    guard round.idleChecks >= Self.maximumIdleChecks else { return .continues }
+    round.lostCount += round.targets.count
+    return outcome(ofEnded: round)
+  }
+
+  private func outcome(ofEnded round: Round) -> Outcome {
+    guard round.isPeerPartial || round.lostCount > 0 else { return .complete }
+    let wasWorthwhile = round.total - round.lostCount >= Self.worthwhileFeeds
+    if firstCompletion != nil, !wasWorthwhile { return .abandoned }
+    return round.isPeerPartial || round.attempt == 1 || wasWorthwhile ? .repeats : .complete
+  }
+
+  private func isOver(now: Timestamp, isDialling: Bool) -> Bool {
+    guard let firstCompletion else { return false }
+    if now - firstCompletion >= Self.longestWaitMilliseconds { return true }
+    if rounds.values.contains(where: { $0.isDialled || !hasCompletedDialled }) { return false }
+    return completedRounds > 1 || !isDialling || now - firstCompletion >= Self.secondOpinionMilliseconds
+  }
+}

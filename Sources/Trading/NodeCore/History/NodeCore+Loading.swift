@@ -1,0 +1,60 @@
+import Gossip
+import Market
+import NodeCrypto
+import Profiles
+
+/// Replacing what is in memory of one author: when its feed comes back from the archive, when a proof voids some of its
+/// entries, and when it is dropped. No other feed is read for that.
+extension NodeCore {
+  /// Replaces an author's state with what its stored entries add up to, as far as they count.
+  mutating func load(_ loaded: LoadedFeed, now: Timestamp, into effects: inout [NodeEffect]) {
+    let author = loaded.author
+    let wasArchived = gossip.feeds.feed(of: author) == nil
+    guard gossip.beginLoad(of: author) else { return }
+    var changes: [Change] = []
+    let undone = exchange.undo(author, into: &changes)
+    for proof in loaded.proofs { restore(proof) }
+    for entry in loaded.entries {
+      guard restore(entry, operations: nil, into: &changes) == nil else { break }
+    }
+    if wasArchived {
+      exchange.noteUnarchived(author, into: &changes)
+      if let complaints = loaded.complaints { restore(complaints) }
+      for case let content? in loaded.bulletins.map({ try? BulletinContent(decoding: $0) }) {
+        if restore(content) == nil { effects.append(.keepBulletin(content.bulletin)) }
+      }
+    }
+    if author == own {
+      resumeDuties()
+    } else {
+      reconsider(undone, changes)
+      afterEntry(of: author)
+    }
+    scheduleReviews(of: [author], notBefore: now + Retention.loadedStayMilliseconds, now: now)
+    gossip.finishLoad(of: author, isEstablished: loaded.isEstablished, now: now, into: &gossipEffects)
+  }
+
+  /// Undoes the entries of a new key that had to make room.
+  mutating func discard(_ author: NodeID, into effects: inout [NodeEffect]) {
+    var changes: [Change] = []
+    let undone = exchange.undo(author, into: &changes)
+    exchange.forgetRecord(of: author, into: &changes)
+    reconsider(undone, changes)
+    duties.stale.owners.remove(author)
+    effects.append(.changeHistory(.discard(author)))
+  }
+
+  /// Works out again what is to be done about trades of which facts have been undone.
+  private mutating func reconsider(_ undone: [TradeID], _ changes: [Change]) {
+    for id in undone {
+      duties.forget(id)
+      duties.receipts.remove(id)
+      duties.release.remove(id)
+      review(id)
+    }
+    consider(changes)
+  }
+
+  /// Whether the archive has, or may have, the feed of a node, so that ``NodeEvent/recall(_:)`` can complete its record.
+  public func mayBeArchived(_ node: NodeID) -> Bool { gossip.mayBeArchived(node) }
+}
