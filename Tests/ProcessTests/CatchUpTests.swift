@@ -70,9 +70,9 @@ extension NodeProcessTests {
         provider.send(SIGSTOP)
         let waiting = try await renter.start(peers: [address])
         #expect(waiting.catchUp?.stage == .waitingForPeers)
-        let refused = try await renter.command("quote", "1", "h100", "for", "1h")
+        let refused = try await renter.command("quote", "1", "h100-sxm-80g", "for", "1h")
         #expect(!refused.isSuccess && refused.error.contains("partial-market"))
-        #expect(try await renter.command("quote", "1", "h100", "for", "1h", "partial-market").isSuccess)
+        #expect(try await renter.command("quote", "1", "h100-sxm-80g", "for", "1h", "partial-market").isSuccess)
 
         _ = try await renter.client.place(.bid(gpus: 2, priceMicros: 1_000_000))
         provider.send(SIGCONT)
