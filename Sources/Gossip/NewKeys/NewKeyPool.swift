@@ -113,8 +113,10 @@ struct NewKeyPool: Sendable {
 
   /// Counts bytes for a member, whether there is room or not.
   mutating func charge(_ author: NodeID, bytes: Int) {
-    guard members[author] != nil else { return }
-    members[author]?.heldBytes += bytes
+    // This runs for every entry, and changing the member in place would allocate.
+    guard var member = members[author] else { return }
+    member.heldBytes += bytes
+    members.updateValue(member, forKey: author)
     heldBytes += bytes
   }
 
