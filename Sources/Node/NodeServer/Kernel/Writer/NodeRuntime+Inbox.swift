@@ -16,6 +16,14 @@ extension NodeRuntime {
     case message(PeerMessage, byteCount: Int, Credit)
     case writable(Connection)
     case disconnected(Connection)
+
+    /// Whether the input is something that a peer has sent, and would send again.
+    var isFromPeer: Bool {
+      switch self {
+      case .verified, .message, .event(.receiptsVerified), .event(.bulletinVerified), .event(.proofVerified): true
+      default: false
+      }
+    }
   }
 
   /// The inputs that wait for the writer.

@@ -51,6 +51,8 @@ final class NodeRuntime {
   private var timerDeadline: Timestamp?
   /// Entries to hand to the disk after the present events, or earlier when something else must follow them.
   private var toWrite = EntryBatch()
+  /// Whether the store is about to close, so that nothing more from peers can be kept.
+  private var isClosing = false
   /// Whether ``tidy()`` is scheduled.
   private var isTidying = false
   /// Entries to verify after the present events.
@@ -178,6 +180,7 @@ final class NodeRuntime {
     await waitUntil(atMost: .seconds(seconds)) { ($0.state == .stopping && $0.hasFinished) || $0.state == .frozen }
     await WriterActor.run { timer?.cancel() }
     await transport?.shutdown()
+    await WriterActor.run { isClosing = true }
     writer.syncAfterCommits { store in
       do {
         try store.close()
@@ -216,7 +219,7 @@ final class NodeRuntime {
       inbox.isScheduled = batch.hasMore
       return batch
     }
-    for input in inputs { take(input) }
+    for input in inputs where !(isClosing && input.isFromPeer) { take(input) }
     performAll()
     addresses.keep(core.keptAddresses, by: writer, now: clock.now, logger: logger)
     if hasMore {
