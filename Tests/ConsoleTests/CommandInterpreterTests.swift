@@ -98,8 +98,19 @@ struct CommandInterpreterTests {
     expected.withinMs = 86_400_000
     #expect(node.state.withLock { $0.quotes } == [expected])
     #expect(await run("depth h200-sxm-141g for 2h gpus 4").isSuccess)
-    #expect(node.requests.filter { $0 != "network" } == ["quote", "depth h200-sxm-141g 7200000 4"])
+    #expect(node.requests.filter { $0 != "network" } == ["status", "quote", "status", "depth h200-sxm-141g 7200000 4"])
     #expect(node.state.withLock { $0.placed.isEmpty })
+  }
+
+  @Test(
+    "figures of the market carry a warning while the node is catching up",
+    arguments: ["quote 4 h100-sxm-80g for 3h partial-market", "depth h100-sxm-80g"])
+  func catchingUp(line: String) async {
+    #expect(await run(line).warnings.isEmpty)
+    node.state.withLock { $0.catchUp = CatchUpDocument(.fetchingFeeds, fetchedFeeds: 3, totalFeeds: 20) }
+    let result = await run(line)
+    #expect(result.isSuccess)
+    #expect(result.warnings.joined().contains("catching up with the market (3 of 20 feeds fetched)"))
   }
 
   @Test("the node's messages are shown unchanged")

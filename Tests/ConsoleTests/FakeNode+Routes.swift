@@ -19,7 +19,12 @@ extension FakeNode {
     let gpuClass = request.query["gpu_class"] ?? ""
     switch request {
     case API.network: return try answer("network") { _ in Self.network }
-    case API.status: return try answer("status") { _ in Self.status }
+    case API.status:
+      return try answer("status") { state in
+        var status = Self.status
+        status.catchUp = state.catchUp
+        return status
+      }
     case API.placeOrder: return try await accept(body())
     case API.amendOrder: return try await amend(id, body())
     case API.checkOrder: return try answer("check") { OrderCheckDocument(warnings: $0.warnings) }

@@ -30,6 +30,7 @@ final class FakeNode: NodeAPIClient {
     var failure: NodeClientError?
     /// How many more requests a stopping node answers.
     var answersLeft: Int?
+    var catchUp: CatchUpDocument?
   }
 
   let state = Mutex(State())

@@ -15,7 +15,7 @@ extension GossipCore {
     return .fetchingFeeds(fetched: round.total - missing, total: round.total)
   }
 
-  /// Does what follows from any event: asks the archive what has come up, and sees whether the node has caught up.
+  /// Runs after every event: sends pending archive lookups, and checks whether the node has caught up.
   public mutating func proceed(now: Timestamp, into effects: inout [GossipEffect]) {
     let lookups = archive.takeLookups()
     if !lookups.isEmpty { effects.append(.lookUp(lookups)) }

@@ -123,8 +123,12 @@ struct CommandInterpreter: Sendable {
   }
 
   private func perform(_ command: RouteCommand, _ text: DocumentText) async throws -> CommandResult {
+    // The status comes first, so that part of the market is never taken for the whole.
+    let catchUp = command.showsMarket ? try await client.call(API.status).catchUp : nil
     let output = try await command.run(client, text)
-    return show(output.document, isSuccess: output.isSuccess) { _ in output.text() }
+    let result = show(output.document, isSuccess: output.isSuccess) { _ in output.text() }
+    guard let catchUp else { return result }
+    return result.with(labelled(["the node is \(catchUp.summary), so this may be incomplete"]))
   }
 
   func documentText() async throws(NodeClientError) -> DocumentText {

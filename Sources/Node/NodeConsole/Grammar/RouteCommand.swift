@@ -14,14 +14,17 @@ public struct RouteCommand: Equatable, Sendable {
   package let request: APIRequest
   /// The events after which `watch` repeats the command; nil for those of the book.
   package let topics: [EventTopic]?
+  /// Whether the answer is incomplete while the node is catching up.
+  package let showsMarket: Bool
   package let run: @Sendable (any NodeAPIClient, DocumentText) async throws(NodeClientError) -> Output
 
   fileprivate init<Answer: Codable & Sendable>(
-    _ request: APIRequest, topics: [EventTopic]?, succeeds: @escaping @Sendable (Answer) -> Bool,
+    _ request: APIRequest, topics: [EventTopic]?, showsMarket: Bool, succeeds: @escaping @Sendable (Answer) -> Bool,
     render: @escaping @Sendable (DocumentText, Answer) -> String
   ) {
     self.request = request
     self.topics = topics
+    self.showsMarket = showsMarket
     run = { client, text async throws(NodeClientError) in
       let answer: Answer = try await client.answer(to: request)
       return Output(document: answer, text: { render(text, answer) }, isSuccess: succeeds(answer))
@@ -38,18 +41,20 @@ extension Command {
   /// `succeeds` decides the exit status. `watch` repeats the command after each event of `topics`.
   static func call<Answer: Codable & Sendable>(
     _ route: APIRoute<NoBody, Answer>, _ id: String? = nil, query: APIRequest.Query = [:], topics: [EventTopic]? = nil,
-    succeeds: @escaping @Sendable (Answer) -> Bool = { _ in true },
+    showsMarket: Bool = false, succeeds: @escaping @Sendable (Answer) -> Bool = { _ in true },
     render: @escaping @Sendable (DocumentText, Answer) -> String
   ) -> Command {
-    .route(RouteCommand(APIRequest(route, id, query: query), topics: topics, succeeds: succeeds, render: render))
+    let request = APIRequest(route, id, query: query)
+    return .route(RouteCommand(request, topics: topics, showsMarket: showsMarket, succeeds: succeeds, render: render))
   }
 
   /// Sends a document to a route, and prints the answer with `render` or as JSON.
   static func call<Body: Encodable, Answer: Codable & Sendable>(
-    _ route: APIRoute<Body, Answer>, _ id: String? = nil, body: Body,
+    _ route: APIRoute<Body, Answer>, _ id: String? = nil, body: Body, showsMarket: Bool = false,
     succeeds: @escaping @Sendable (Answer) -> Bool = { _ in true },
     render: @escaping @Sendable (DocumentText, Answer) -> String
   ) -> Command {
-    .route(RouteCommand(APIRequest(route, id, body: body), topics: nil, succeeds: succeeds, render: render))
+    let request = APIRequest(route, id, body: body)
+    return .route(RouteCommand(request, topics: nil, showsMarket: showsMarket, succeeds: succeeds, render: render))
   }
 }

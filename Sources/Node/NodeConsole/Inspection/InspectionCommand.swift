@@ -31,7 +31,7 @@ struct WhyDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .call(API.why, try parser.orderID(&reader)) { $0.why($1) }
+    .call(API.why, try parser.orderID(&reader), showsMarket: true) { $0.why($1) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {

@@ -45,7 +45,7 @@ struct QuoteDeclaration: CommandDeclaration {
   let splitsShellArguments = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .call(API.quote, body: try parser.quote(&reader)) { $0.quote($1) }
+    .call(API.quote, body: try parser.quote(&reader), showsMarket: true) { $0.quote($1) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -143,7 +143,8 @@ struct DepthDeclaration: CommandDeclaration {
         gpus = try reader.number("number of GPUs", in: 1...Int64(Int32.max))
       }
     }
-    return .call(API.depth, query: ["gpu_class": gpuClass, "span_ms": span, "gpus": gpus]) { $0.depth($1) }
+    let query: APIRequest.Query = ["gpu_class": gpuClass, "span_ms": span, "gpus": gpus]
+    return .call(API.depth, query: query, showsMarket: true) { $0.depth($1) }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -167,7 +168,7 @@ struct IndexDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
-    .call(API.currentIndex, topics: [.trades]) { $0.index($1) }
+    .call(API.currentIndex, topics: [.trades], showsMarket: true) { $0.index($1) }
   }
 }
 
@@ -211,7 +212,9 @@ struct CandlesDeclaration: CommandDeclaration {
           allowed: "at most \(IntervalRange.maximumCount) rows"))
     }
     let query: APIRequest.Query = ["gpu_class": gpuClass, "interval_ms": range.intervalMs, "count": range.count]
-    return .call(API.candles, query: query, topics: [.trades]) { $0.candles($1, gpuClass: gpuClass, range: range) }
+    return .call(API.candles, query: query, topics: [.trades], showsMarket: true) {
+      $0.candles($1, gpuClass: gpuClass, range: range)
+    }
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {

@@ -14,7 +14,7 @@ struct ReceiptFetcher: Sendable {
     /// Later receipts are not needed.
     let end: Timestamp
     var deadline: Timestamp
-    /// Whether a page has come and is being verified.
+    /// Whether a received page is being verified.
     var isVerifying = false
   }
 

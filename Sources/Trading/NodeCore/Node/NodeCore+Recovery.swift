@@ -98,9 +98,9 @@ extension WriteObstacle: CustomStringConvertible {
     switch self {
     case .feedEnd(let last):
       "the node is waiting for a peer to confirm where its feed ends. This happens when the database is missing, "
-        + "copied or restored from a backup, or when the machine has rebooted and no peer is reachable. The local feed "
-        + "ends at \(last). If you are sure that this node has written nothing after that on any machine, run: p2pnode "
-        + "key resume"
+        + "copied or restored from a backup, or when the machine has rebooted and no peer is reachable. The wait ends "
+        + "by itself once peers answer. The local feed ends at \(last). If no peer can be reached, and you are sure "
+        + "that this node has written nothing after that on any machine, run: p2pnode key resume"
     case .otherWriter(let sequence):
       "another node is using this node's key: entry \(sequence) of the feed was not written here. This node has "
         + "disconnected and stopped writing. Shut down one of the two permanently, then restart the other"

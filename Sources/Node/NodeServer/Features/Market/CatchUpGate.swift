@@ -86,8 +86,8 @@ extension Problem {
       ? "no peers are connected, so the node does not know the current market; `status` says why"
       : "the node is \(progress.summary), so it may not know the best prices yet; try again in a moment"
     let consent =
-      ". To use the orders that it has, add --partial-market "
-      + "(partial-market in a typed order, partial_market in the API)"
+      ". To use the orders that it has, add partial-market to a bid, offer or quote; "
+      + "--partial-market to rent, launch or serve; or partial_market to an API request"
     return Problem(
       status: .serviceUnavailable, kind: CatchUpDocument.problemKind, title: "The node is catching up with the market",
       detail: takesConsent ? cause + consent : cause, catchUp: progress)

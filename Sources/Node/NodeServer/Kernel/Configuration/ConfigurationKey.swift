@@ -99,7 +99,7 @@ extension ConfigurationKey {
     name: "renters", kind: .number(32...1000), standard: "32", allowed: "32 to 1000",
     summary: "How many renters this node serves at once", hasFlag: false)
   static let newKeyAllowance = ConfigurationKey(
-    name: "new_key_allowance", kind: .text, standard: "256mib", allowed: "a size from 1mib to 1tib, such as 1g",
+    name: "new_key_allowance", kind: .text, standard: "256mib", allowed: "a size from 1mib to 1tib, such as 1gib",
     summary: "How much this node stores for all keys together that are new to the market", hasFlag: false)
   package static let logLevel = ConfigurationKey(
     name: "log_level", kind: .choice(Logger.Level.allCases.map(\.rawValue)), standard: "notice",
