@@ -284,7 +284,7 @@ public struct GossipCore: Sendable {
     bulletinTimer(now: now, into: &effects)
     admitWaiting(now: now, into: &effects)
     let silent = withAntiEntropy { $0.expire(now: now, horizon: $1.horizon) }
-    if catchUp.isBehind { antiEntropy.shareSlowRequests(now: now) }
+    if catchUp.isBehind { handleSlowPeers(now: now) }
     for connection in silent.compactMap({ connectionByNode[$0] }) {
       let span = GossipParameters.Fetching.answerMilliseconds * Int64(GossipParameters.Fetching.maximumStrikes)
       if let peer = peers[connection] { membership.score.pause(peer.node, now: now) }

@@ -194,6 +194,9 @@ struct AntiEntropy: Sendable {
     return strikes.filter { $0.value >= GossipParameters.Fetching.maximumStrikes }.keys.sorted()
   }
 
+  /// The peers that have let a request time out, and have delivered nothing since.
+  var overduePeers: some Sequence<NodeID> { strikes.keys }
+
   /// Lets idle peers take over what slow answers have not brought yet. Otherwise a peer that sends one entry now and
   /// then could keep feeds from arriving for as long as it likes.
   mutating func shareSlowRequests(now: Timestamp) {

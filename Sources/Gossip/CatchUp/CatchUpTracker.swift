@@ -46,6 +46,8 @@ struct CatchUpTracker: Sendable {
     var targets: [Target] = []
     var total = 0
     var lostCount = 0
+    /// Whether its peer has let a request time out. What is lost may then exist after all.
+    var hasTimedOut = false
     /// When its progress is judged next; nil until its comparison has begun.
     var checkAt: Timestamp?
     /// The entries that its peer has delivered since the last check.
@@ -63,7 +65,7 @@ struct CatchUpTracker: Sendable {
   private static let slowestEntries = 100
   /// A round ends after this many checks in which no peer has brought anything.
   private static let maximumIdleChecks = 3
-  /// A round with losses is repeated once, and then as long as each repetition brings this many feeds.
+  /// A round with losses is repeated once, and then as long as each repetition times out or brings this many feeds.
   private static let worthwhileFeeds = 1000
   /// With a gap this long, most heads differ, and asking for all of them is cheaper than comparing.
   private static let farBehindMilliseconds: Int64 = 3_600_000
@@ -129,6 +131,8 @@ struct CatchUpTracker: Sendable {
     rounds[connection]?.recentEntries += 1
   }
 
+  mutating func noteTimeout(on connection: UInt64) { rounds[connection]?.hasTimedOut = true }
+
   /// Moves the rounds on. Amortised O(1) for each round.
   ///
   /// - Returns: the connections whose rounds begin again, and need another comparison.
@@ -171,6 +175,7 @@ struct CatchUpTracker: Sendable {
     round.checkAt = now + Self.checkMilliseconds
     guard round.idleChecks >= Self.maximumIdleChecks else { return .continues }
     round.lostCount += round.targets.count
+    round.hasTimedOut = true
     return outcome(ofEnded: round)
   }
 
@@ -178,7 +183,9 @@ struct CatchUpTracker: Sendable {
     guard round.isPeerPartial || round.lostCount > 0 else { return .complete }
     let wasWorthwhile = round.total - round.lostCount >= Self.worthwhileFeeds
     if firstCompletion != nil, !wasWorthwhile { return .abandoned }
-    return round.isPeerPartial || round.attempt == 1 || wasWorthwhile ? .repeats : .complete
+    // Only a peer's own answer shows that it lacks a feed. Silence may be an overloaded peer, or line.
+    let isInconclusive = round.isPeerPartial || round.hasTimedOut
+    return isInconclusive || round.attempt == 1 || wasWorthwhile ? .repeats : .complete
   }
 
   private func isOver(now: Timestamp, isDialling: Bool) -> Bool {

@@ -30,6 +30,14 @@ extension GossipCore {
     for connection in repeated { compareSoon(with: connection, now: now, into: &effects) }
   }
 
+  /// Keeps a slow peer from holding the node up, and from passing for one that has nothing more.
+  mutating func handleSlowPeers(now: Timestamp) {
+    antiEntropy.shareSlowRequests(now: now)
+    for peer in antiEntropy.overduePeers {
+      if let connection = connectionByNode[peer] { catchUp.noteTimeout(on: connection) }
+    }
+  }
+
   /// Falls behind when there has been no link for so long that every offer would count as silent.
   mutating func checkIsolation(now: Timestamp) {
     if hasNobodyToAsk || peers.values.contains(where: { $0.link != nil }) {

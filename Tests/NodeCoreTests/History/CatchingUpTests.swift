@@ -68,6 +68,21 @@ struct CatchingUpTests {
     try network.waitUntilCaughtUp([cheap])
   }
 
+  @Test("an only peer that stalls is not taken for one that has nothing more")
+  func stalled() throws {
+    let renter = try returningRenter()
+    let peer = network.addPuppet(identity: identity(50))
+    peer.answersFetches = false
+    network.partition([[seed, cheap, expensive], [renter, peer]])
+    let link = peer.connect(to: renter)
+    network.run(for: 500)
+    for _ in 0..<2 {
+      try peer.answerComparison(claiming: [(cheap.nodeID, 100)], over: link)
+      network.run(for: 12_000)
+      #expect(renter.core?.peers.count == 1 && renter.core?.hasWholeBook == false)
+    }
+  }
+
   @Test("a peer that claims feeds and delivers none does not hold a node up, nor does it count for the market")
   func liar() throws {
     let renter = try returningRenter()

@@ -19,6 +19,7 @@ final class Puppet: Participant {
   private(set) var openLinks: Set<UInt64> = []
   /// Entries with which it answers fetches.
   var holdings: [NodeID: [UInt64: SignedEntry]] = [:]
+  var answersFetches = true
 
   init(network: VirtualNetwork, index: Int, identity: Identity) {
     self.network = network
@@ -34,7 +35,7 @@ final class Puppet: Participant {
     guard let message = try? WirePeerMessage.decode(message) else { return }
     received.append(message)
     switch message.message {
-    case .fetch(let fetch): answer(fetch, over: link)
+    case .fetch(let fetch) where answersFetches: answer(fetch, over: link)
     case .neighbour:
       var answer = WireNeighbourAnswer()
       answer.accepted = true
