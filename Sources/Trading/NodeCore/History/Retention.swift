@@ -28,6 +28,8 @@ public struct Retention: Sendable {
   static let feedsPerStep = 256
   static let tradesPerStep = 4096
   static let pauseMilliseconds: Int64 = 50
+  /// The pause while the store is busy. Own entries would otherwise wait behind the whole backlog.
+  static let busyPauseMilliseconds: Int64 = 200
 
   static let hour: Int64 = 3_600_000
   private static let day = 24 * hour

@@ -153,6 +153,7 @@ public struct NodeCore: Sendable {
     case .durable(let sequence): durable(sequence, now: now, into: &effects)
     case .storeFailed(let why): storeFailed(why, into: &effects)
     case .storeRecovered: storeTrouble = nil
+    case .storeBusy: retention.nextStep = now + Retention.busyPauseMilliseconds
     case .command(let id, let command): take(command, id: id, now: now, into: &effects)
     case .rotate(let id, let signed): take(signed, id: id, into: &effects)
     case .leasesOpen(let nodes):

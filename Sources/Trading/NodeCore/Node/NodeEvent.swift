@@ -51,6 +51,8 @@ public enum NodeEvent: Sendable {
   case storeFailed(String)
   /// The store writes again.
   case storeRecovered
+  /// The store has many changes of history to write, and should not be given more for now.
+  case storeBusy
   /// A command.
   case command(CommandID, OrderCommand)
   /// End the own feed and hand its record over to a new key.

@@ -41,6 +41,7 @@ final class StoreWriter: Sendable {
   private static let batch = 4096
   /// Bytes of entries that may wait before peers have to wait too: some seconds of the fastest sender.
   static let maximumBytes = 32 << 20
+  private static let busyHistoryCount = 1024
   private static let retry = DispatchTimeInterval.milliseconds(1000)
   /// Pruned entries that are deleted at a time, and the pause in between that leaves the disk to commits.
   private static let pruningStep = 1000
@@ -84,6 +85,9 @@ final class StoreWriter: Sendable {
 
   /// Whether too much waits; ``Outcome/drained`` reports the end of that.
   var isOverBound: Bool { state.withLock { $0.isOverBound } }
+
+  /// Whether so many changes of history wait that more would delay the next entry.
+  var isBusy: Bool { state.withLock { $0.history.count >= Self.busyHistoryCount } }
 
   /// The number of waiting entries and their bytes.
   var waiting: (entries: Int, byteCount: Int) { state.withLock { ($0.entries.count, $0.byteCount) } }

@@ -236,6 +236,7 @@ final class NodeRuntime {
       timeRebuild { core.handle(.loaded(feed), now: now, into: &effects) }
     case .event(let event):
       if case .durable(let sequence) = event { timeOwnEntry(sequence) }
+      if case .timer = event, writer.isBusy { core.handle(.storeBusy, now: now, into: &effects) }
       core.handle(event, now: now, into: &effects)
     case .verified(let outcome):
       if case .success = outcome.result, outcome.entry.author != own { clock.hear(outcome.entry.time) }
