@@ -50,6 +50,19 @@ struct PlannerTests {
     #expect(changed == [24, 48, 72, 96, 120, 144, 168] && seller.book() == ["8 at 2.10 168-336"])
   }
 
+  @Test("an offer with a long past is replaced when its end would move on")
+  func worn() throws {
+    var seller = try Seller("all at 2")
+    seller.settle()
+    let old = seller.supply.offers[0].id
+    seller.supply.sales = [seller.sold(3, 5..<90, by: old)]
+    seller.supply.worn = [old]
+    seller.time = seller.time + 23 * .hour
+    #expect(seller.settle().isEmpty)
+    seller.time = seller.time + .hour
+    #expect(seller.book() == ["8 at 2.00 24-192 less 3 24-90"] && seller.supply.offers[0].id != old)
+  }
+
   @Test("what was sold before is cut out of a new offer")
   func around() throws {
     var seller = try Seller("all at 2")

@@ -44,6 +44,7 @@ package struct StandingOffers: Sendable {
       supply.offers = own.offers
       supply.sales = own.sales
       supply.cutouts = own.cutouts
+      supply.worn = own.worn
       supply.acceptsOffers = inputs.policy.acceptsOffers
       supply.maintenance = stocks[name]?.availability.maintenance ?? []
       supply.update(released: own.released)

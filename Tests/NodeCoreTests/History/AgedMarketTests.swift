@@ -59,6 +59,35 @@ struct AgedMarketTests {
     checkNobodyIsAccused()
   }
 
+  @Test("an offer is worn once many of its sales are over")
+  func wornOffer() throws {
+    let offer = try network.place(network.genesis.offer(8, at: 2, until: 86_400), on: provider)
+    for number in 1...16 as ClosedRange<Int64> {
+      let start = 100 * number
+      try network.place(network.genesis.bid(1, at: 2, from: start, until: start + 60), on: witness)
+      network.run(for: 500)
+    }
+    let core = try provider.running()
+    #expect(core.supply(now: epoch + 1_600_000)[.sole]?.worn == [])
+    #expect(core.supply(now: epoch + 1_700_000)[.sole]?.worn == [offer])
+  }
+
+  @Test("nothing is archived while the store is busy")
+  func busyStore() throws {
+    let visitor = try network.visit(provider)
+    witness.crash(commitSurvives: true)
+    provider.crash(commitSurvives: true)
+    network.run(for: 2 * day)
+    witness.start()
+    for _ in 0..<20 {
+      witness.post(.storeBusy)
+      network.run(for: 100)
+    }
+    #expect(witness.core?.feeds.feed(of: visitor.nodeID) != nil)
+    network.run(for: 1000)
+    #expect(witness.core?.feeds.feed(of: visitor.nodeID) == nil)
+  }
+
   @Test("a provider's feed stays short, and a newcomer fetches it from its last checkpoint")
   func shortFeeds() throws {
     try network.place(network.genesis.offer(8, at: 2, until: 86_400), on: provider)

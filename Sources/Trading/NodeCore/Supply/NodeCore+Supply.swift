@@ -12,12 +12,17 @@ public struct OwnSupply: Sendable {
   public var released: [SoldGPUs] = []
   /// What is cut out of the offers.
   public var cutouts: [SoldGPUs] = []
+  /// The offers with a long past. Every checkpoint restates all that an offer has ever sold, so these should be replaced.
+  public var worn: Set<OrderID> = []
 
   /// Nothing on sale, and nothing sold.
   public init() {}
 }
 
 extension NodeCore {
+  /// An offer is worn when its calendar has this many runs that are over.
+  private static let wornRunCount = 16
+
   mutating func noteSale(_ trade: Trade) {
     let terms = trade.terms
     if !awaitsBuyer(trade) { machine.endLapse(of: trade.id) }
@@ -35,6 +40,7 @@ extension NodeCore {
       guard case .offer(let offer) = order.body, canStillSell(order.id, now: now) else { continue }
       let name = machine.machine(selling: order.id)
       supplies[name, default: OwnSupply()].offers.append((order.id, offer))
+      if isWorn(order.id, now: now) { supplies[name]?.worn.insert(order.id) }
       supplies[name]?.cutouts += exchange.ownCutouts[order.id].map {
         SoldGPUs($0, of: order.id, gpuClass: offer.gpuClass)
       }
@@ -70,6 +76,15 @@ extension NodeCore {
       guard let trade = exchange.ledger[id], awaitsBuyer(trade), !isResale(trade.terms.offer) else { return false }
       return trade.terms.hasReservationLapsed(at: now)
     }
+  }
+
+  private func isWorn(_ offer: OrderID, now: Timestamp) -> Bool {
+    let present = genesis.slot(containing: now)
+    var pastRuns = 0
+    exchange.authors[own]?.state.orders.live[offer]?.taken.forEachRun(isBid: false) { _, slots in
+      if let slots, slots.end <= present { pastRuns += 1 }
+    }
+    return pastRuns >= Self.wornRunCount
   }
 
   private func isCommittedSale(_ trade: Trade) -> Bool {

@@ -152,12 +152,18 @@ private struct Planner {
     // What is on sale at its minimum price stays, but the index may turn out to be higher for anything new.
     if situation.awaitsIndex(share) { allowed = 0 }
     for (id, old) in open {
-      guard let new = grown(old, id, share, spans, mayReplace: allowed > 0 && supply.acceptsOffers) else {
+      let mayReplace = allowed > 0 && supply.acceptsOffers
+      guard let new = grown(old, id, share, spans, mayReplace: mayReplace) else {
         changes.append(.cancel(id))
         continue
       }
       promise(new, id, share.id)
       guard let change = change(id, from: old, to: new, share) else { continue }
+      // The amend would cost the offer its priority anyway.
+      if case .amend = change, mayReplace, supply.worn.contains(id) {
+        changes.append(.cancel(id))
+        continue
+      }
       if !change.withdraws { allowed -= 1 }
       if change.withdraws || allowed >= 0 {
         changes.append(change)

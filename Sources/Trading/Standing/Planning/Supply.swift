@@ -12,6 +12,8 @@ package struct Supply: Sendable {
   package private(set) var released: [SoldGPUs] = []
   /// What is cut out of the offers.
   package var cutouts: [SoldGPUs] = []
+  /// See ``OwnSupply/worn``.
+  package var worn: Set<OrderID> = []
   /// The slots in which the owner needs the machine, so that nothing is offered.
   package var maintenance: [SlotRange] = []
   /// The offers that standing offers have placed, open or not, each with the number of its share.
