@@ -18,7 +18,7 @@ struct MarketScale: Hashable, Sendable {
   /// For how long nothing must change before a node counts as steady.
   var steadySeconds = 5
   /// How long a node may take to become steady, to catch up, or to make the right plan.
-  var limitSeconds = 300
+  var limitSeconds = 600
 
   /// The sizes that the targets are for.
   static let full = MarketScale()

@@ -5,22 +5,13 @@ struct NodeSection: Section {
   let name = "node"
   private let options: Options
 
-  /// The path of the node's program.
-  private let binary: String
-
   /// A section of the workloads that `options` select.
-  init(options: Options) {
-    self.options = options
-    binary = options.nodeProgram
-  }
+  init(options: Options) { self.options = options }
 
   nonisolated func measure(progress: Progress) async throws -> [Row] {
-    guard FileManager.default.isExecutableFile(atPath: binary) else {
-      throw NodeBenchmarkError.noBinary(path: binary)
-    }
     let scale = options.scale
     let usual = Laboratory.Timing()
-    let workloads: [(name: String, timing: Laboratory.Timing, run: (Laboratory) async throws -> [Row])] = [
+    let workloads: [LaboratoryWorkload] = [
       ("ingest", usual, { try await IngestWorkload(scale, runs: options.runs).measure(in: $0) }),
       ("settle", usual, { try await SettleWorkload(scale).measure(in: $0) }),
       ("trades", usual, { try await TradesWorkload(scale).measure(in: $0) }),
@@ -32,18 +23,7 @@ struct NodeSection: Section {
       ("cluster", usual, { try await ClusterWorkload(scale).measure(in: $0) }),
       ("few-renters", usual, { try await FewRentersWorkload(scale).measure(in: $0, baseline: baseline(for: $0)) }),
     ]
-    var rows: [Row] = []
-    for workload in workloads where options.selection.includes(workload.name, of: name) {
-      let laboratory = try Laboratory(binary: binary, seed: options.seed, timing: workload.timing) {
-        progress("\(name)/\(workload.name): \($0)")
-      }
-      rows += try await laboratory.closing(after: workload.run)
-    }
-    return rows.map { row in
-      var row = row
-      row.name = "\(name)/\(row.name)"
-      return row
-    }
+    return try await measure(workloads, with: options) { workload, step in progress("\(name)/\(workload): \(step)") }
   }
 
   private func baseline(for laboratory: Laboratory) throws -> Laboratory? {

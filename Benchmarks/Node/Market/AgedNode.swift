@@ -42,7 +42,8 @@ final class AgedNode {
     while ContinuousClock.now < min(deadline, changedAt + .seconds(scale.steadySeconds)) {
       try await Task.sleep(for: Self.pause)
       let present = (feeds: try await subject.wait("it answers") { $0.feeds }, diskBytes: try diskBytes)
-      if present != last { changedAt = .now }
+      // With more feeds than are live, a node that changes nothing is only waiting for its store.
+      if present != last || present.feeds > scale.providers + scale.leases { changedAt = .now }
       last = present
     }
     return last.feeds
