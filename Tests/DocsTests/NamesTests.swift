@@ -21,7 +21,7 @@ struct NamesTests {
 
   @Test("the messages in the protocol's document are those of the proto files")
   func messages() throws {
-    let blocks = Markdown(try Repository.text("docs/internals/PROTOCOL.md")).blocks("proto")
+    let blocks = Markdown(try Repository.protocolText()).blocks("proto")
     let shown = Self.declarations(in: blocks.map(\.text).joined())
     let names = try FileManager.default.contentsOfDirectory(atPath: Repository.url("proto").path)
     let files = try names.filter { $0.hasSuffix(".proto") }.map { try Repository.text("proto/\($0)") }

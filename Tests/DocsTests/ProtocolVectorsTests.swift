@@ -8,13 +8,13 @@ import Testing
 
 @testable import NodeCore
 
-@Suite("The vectors of docs/internals/PROTOCOL.md")
+@Suite("The test vectors of the protocol")
 struct ProtocolVectorsTests {
   private let document: Markdown
   private let vectors: ProtocolVectors
 
   init() throws {
-    document = Markdown(try Repository.text("docs/internals/PROTOCOL.md"))
+    document = Markdown(try Repository.protocolText())
     let genesis = try #require(document.blocks("json").first { $0.text.contains("p2pnode-network-v1") })
     vectors = try ProtocolVectors(genesisFile: Array(genesis.text.utf8))
   }
@@ -101,7 +101,7 @@ struct ProtocolVectorsTests {
       "newcomer_gpus": limits.newcomerGPUs, "price_tick_micros": limits.priceTickMicros,
       "horizon_ms": limits.horizonMilliseconds,
     ]
-    let lines = try Repository.text("docs/internals/PROTOCOL.md").split(separator: "\n")
+    let lines = try Repository.text("docs/internals/protocol/NETWORK.md").split(separator: "\n")
     for (name, value) in rows.sorted(by: { $0.key < $1.key }) {
       let row = try #require(lines.first { $0.hasPrefix("| `\(name)` |") }, "\(name)")
       let last = row.split(separator: "|").last?.trimmingCharacters(in: .whitespaces)

@@ -6,12 +6,21 @@ enum Repository {
   static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
 
+  /// Where the protocol has a page for each layer.
+  static let protocolFolder = "docs/internals/protocol/"
+
   /// The file at `path`, relative to the root.
   static func url(_ path: String) -> URL { root.appendingPathComponent(path) }
 
   /// The text of the file at `path`, relative to the root.
   static func text(_ path: String) throws -> String {
     try String(contentsOf: url(path), encoding: .utf8)
+  }
+
+  /// The overview of the protocol and all its pages, as one text.
+  static func protocolText() throws -> String {
+    let pages = try documents().filter { $0.hasPrefix(protocolFolder) }
+    return try (["docs/internals/PROTOCOL.md"] + pages).map(text).joined(separator: "\n")
   }
 
   /// The documents for people: those in the root, and everything under `docs`.
