@@ -71,7 +71,8 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     var parameters = GossipParameters.standard
     parameters.newKeyAllowanceBytes = 1 << 40
     gossip = GossipCore(
-      own: identity.nodeID, network: genesis.networkID, limits: genesis.limits, agent: "benchmark", listenPort: 0,
+      own: identity.nodeID, network: genesis.networkID, format: genesis.format, limits: genesis.limits,
+      agent: "benchmark", listenPort: 0,
       advertisedHost: nil, bootstrap: [knownAddress], seed: seed, now: .present, parameters: parameters)
     for entry in feeds.joined() where gossip.restore(entry, role: role(of: entry)) != .next {
       throw NodeBenchmarkError.wrong(what: "entry \(entry.sequence) of a feed of our own does not follow")

@@ -58,6 +58,10 @@ public enum SigningDomain: CaseIterable, Sendable {
   case shed
   /// What a node publishes about its machines, terms and addresses, signed by that node.
   case profile
+  /// A heartbeat.
+  case heartbeat
+  /// A bulletin of a kind that a later version defines.
+  case bulletin
   /// A Noise static public key, signed by the identity that owns it.
   case transport
 
@@ -91,6 +95,8 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .evidence: "p2pnode/evidence/v1"
     case .shed: "p2pnode/shed/v1"
     case .profile: "p2pnode/profile/v1"
+    case .heartbeat: "p2pnode/heartbeat/v1"
+    case .bulletin: "p2pnode/bulletin/v1"
     case .transport: "p2pnode/transport/v1"
     }
   }

@@ -13,6 +13,9 @@ extension GossipCore {
     case .bad(let why):
       punish(connection, why, now: now, into: &effects)
       return
+    case .unknown:
+      if !format.isExtensible { punish(connection, "a message of no known kind", now: now, into: &effects) }
+      return
     case .other(.hello(let hello)):
       receivedHello(hello, from: peer, now: now, into: &effects)
       return
@@ -23,7 +26,7 @@ extension GossipCore {
       return
     }
     switch message.content {
-    case .bad: break
+    case .bad, .unknown: break
     case .push(let entries):
       receivedEntries(entries, from: peer, isPush: true, fetch: nil, now: now, into: &effects)
     case .answer(let answer, let entries): receivedAnswer(answer, entries, from: peer, now: now, into: &effects)
@@ -63,6 +66,9 @@ extension GossipCore {
         sendPage(to: connection, into: &effects)
       } else if let sent = peer.pingSent, sent.id == pong.id {
         peers[connection]?.pingSent = nil
+        if format.hasHeartbeats, pong.clockMs > 0, let clock = Timestamp(wire: pong.clockMs) {
+          clocks.measure(clock, of: peer.node, askedAt: sent.at, now: now)
+        }
         measured(peer, milliseconds: now - sent.at, now: now, into: &effects)
       }
     }

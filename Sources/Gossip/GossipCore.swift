@@ -15,6 +15,8 @@ public struct GossipCore: Sendable {
 
   /// The local constants.
   public let parameters: GossipParameters
+  /// The market's format.
+  let format: GenesisFormat
   /// The feeds.
   public internal(set) var feeds: Feeds
   /// This node.
@@ -78,10 +80,13 @@ public struct GossipCore: Sendable {
   ///   - seed: for the generator that draws backoff jitter and chooses peers.
   ///   - listenPort: 0 when the node cannot be dialled.
   public init(
-    own: NodeID, network: NetworkID, limits: GenesisLimits, agent: String, listenPort: UInt16, advertisedHost: String?,
-    bootstrap: [PeerAddress], seed: UInt64, now: Timestamp, parameters: GossipParameters = .standard
+    own: NodeID, network: NetworkID, format: GenesisFormat, limits: GenesisLimits, agent: String, listenPort: UInt16,
+    advertisedHost: String?, bootstrap: [PeerAddress], seed: UInt64, now: Timestamp,
+    parameters given: GossipParameters = .standard
   ) {
+    let parameters = format.hasHeartbeats ? given.sparingTraffic(tickMilliseconds: limits.tickMilliseconds) : given
     self.own = own
+    self.format = format
     self.parameters = parameters
     self.agent = agent
     self.listenPort = listenPort
@@ -90,7 +95,7 @@ public struct GossipCore: Sendable {
     feeds = Feeds(network: network, limits: limits)
     clocks = PeerClocks(limits: limits)
     antiEntropy = AntiEntropy(own: own)
-    bulletins = BulletinExchange(now: now)
+    bulletins = BulletinExchange(board: BulletinBoard(format: format, limits: limits), now: now)
     archive = ArchiveIndex(now: now)
     newKeys = NewKeyPool(allowanceBytes: parameters.newKeyAllowanceBytes)
     lastLinked = now
@@ -262,8 +267,10 @@ public struct GossipCore: Sendable {
         effects.append(
           .disconnect(connection: connection, cause: .silent(milliseconds: now - peer.lastHeard)))
         disconnected(connection, now: now, into: &effects)
-      } else if peer.nextPing <= now {
-        peers[connection]?.nextPing = now + parameters.keepalive.pingMilliseconds
+      } else if peer.pingDue(parameters.keepalive) <= now {
+        let keepalive = parameters.keepalive
+        peers[connection]?.nextPing = now + max(keepalive.pingMilliseconds, keepalive.busyPingMilliseconds)
+        peers[connection]?.lastPing = now
         peers[connection]?.pingSent = (id: nextPingID, at: now)
         effects.append(.sendSummary(connection: connection, kind: .ping, id: nextPingID))
         nextPingID += 1
@@ -301,7 +308,7 @@ public struct GossipCore: Sendable {
   public var nextWake: Timestamp {
     var next = min(nextAntiEntropy, membership.nextPlan, bulletins.nextDue)
     for peer in peers.values {
-      next = min(next, peer.nextPing, peer.lastHeard + parameters.keepalive.silenceMilliseconds)
+      next = min(next, peer.pingDue(parameters.keepalive), peer.lastHeard + parameters.keepalive.silenceMilliseconds)
       if let due = peer.comparisons.due { next = min(next, due) }
     }
     if let deadline = antiEntropy.nextDeadline { next = min(next, deadline) }
@@ -311,6 +318,8 @@ public struct GossipCore: Sendable {
     if let open = openComparison, !comparisonQueue.isEmpty { next = min(next, open.deadline) }
     return next
   }
+
+  var liveness: Liveness { Liveness(format: format, limits: feeds.limits) }
 
   var holdings: Holdings { Holdings(own: own, feeds: feeds, intake: intake, archive: archive) }
 
@@ -349,7 +358,9 @@ public struct GossipCore: Sendable {
   }
 
   /// A ping or pong that carries `summary`.
-  public static func message(_ kind: SummaryKind, id: UInt64, summary: Summary) -> [UInt8] {
+  ///
+  /// - Parameter clock: the time for a pong to tell, in a market where no ticks show it.
+  public static func message(_ kind: SummaryKind, id: UInt64, summary: Summary, clock: Timestamp? = nil) -> [UInt8] {
     switch kind {
     case .ping, .pageEnd:
       var ping = WirePing()
@@ -360,6 +371,7 @@ public struct GossipCore: Sendable {
       var pong = WirePong()
       pong.id = id
       pong.summary = summary.wire
+      pong.clockMs = clock?.wire ?? 0
       return encode(.pong(pong))
     }
   }

@@ -24,6 +24,8 @@ public struct GossipParameters: Sendable {
   public struct Keepalive: Sendable {
     /// Between two pings to a peer.
     public var pingMilliseconds: Int64 = 5000
+    /// The same while the peer sends other messages, if that is longer.
+    public var busyPingMilliseconds: Int64 = 0
     /// A connection is ended after this much silence: time for one lost answer and the next one.
     public var silenceMilliseconds: Int64 = 8000
   }
@@ -262,6 +264,8 @@ public struct GossipParameters: Sendable {
   public var newKeyAllowanceBytes = NewKeys.defaultAllowanceBytes
   /// The broadcast of entries.
   public var broadcast = BroadcastParameters()
+  /// How long the names of routine heartbeats are collected before they are announced.
+  public var heartbeatBatchMilliseconds: Int64 = 5000
   /// The longest `agent` text that a peer may send.
   public var maximumAgentBytes = 64
 
@@ -270,4 +274,13 @@ public struct GossipParameters: Sendable {
 
   /// The standard values.
   public init() {}
+
+  /// The values for a market without ticks. Its entries are few, so pings and single names would be a third of the traffic.
+  func sparingTraffic(tickMilliseconds tick: Int64) -> GossipParameters {
+    var parameters = self
+    parameters.keepalive.busyPingMilliseconds = min(tick, antiEntropyMilliseconds)
+    parameters.heartbeatBatchMilliseconds = min(tick / 6, heartbeatBatchMilliseconds)
+    parameters.broadcast.flushMilliseconds = max(broadcast.flushMilliseconds, min(tick / 60, 500))
+    return parameters
+  }
 }

@@ -149,11 +149,18 @@ public struct Peer: Sendable {
   public internal(set) var hasGreeted = false
 
   var lastHeard: Timestamp
+  /// When it is pinged next, however much it sends.
   var nextPing: Timestamp
+  var lastPing = Timestamp.zero
   var comparisons = ComparisonPacing()
   /// Whether its feed was unknown here and is being looked for, so that the peer can be told where it ends.
   var isOwedItsFeed = false
   var pingSent: (id: UInt64, at: Timestamp)?
+
+  /// When it is pinged next unless it sends something.
+  func pingDue(_ keepalive: GossipParameters.Keepalive) -> Timestamp {
+    min(nextPing, max(lastHeard, lastPing) + keepalive.pingMilliseconds)
+  }
 }
 
 /// A part of a feed that a peer asks for.
@@ -195,7 +202,7 @@ public enum GossipEffect: Sendable {
   /// Check the signature and content of an entry; the answer comes back as
   /// ``GossipCore/verified(_:role:refusal:now:into:)``.
   case verify(SignedEntry)
-  /// Check a proof that came from a peer; the answer comes back as ``GossipCore/proofVerified(_:from:isValid:now:into:)``.
+  /// Check a proof that came from a peer; the answer comes back as ``GossipCore/proofVerified(_:from:verdict:now:into:)``.
   case verifyProof(FraudProof, from: NodeID)
   /// The next entry of its feed: apply it and store it.
   case deliver(SignedEntry)
@@ -225,7 +232,7 @@ public enum GossipEffect: Sendable {
   case heard(CounterpartyMessage, from: NodeID)
   /// Read and verify a bulletin; the result comes back as ``GossipCore/bulletinVerified(_:connection:now:into:)``.
   case verifyBulletin([UInt8], connection: UInt64)
-  /// A bulletin is on the board: store it.
+  /// A bulletin is on the board: store it, unless it is a heartbeat.
   case keepBulletin(Bulletin)
   /// A bulletin has left the board: delete it.
   case dropBulletin(Bulletin)

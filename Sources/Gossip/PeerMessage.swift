@@ -14,6 +14,8 @@ public struct PeerMessage: Sendable {
     case answer(WireFetchAnswer, ReadEntries)
     /// Anything else.
     case other(WirePeerMessage.OneOf_Message)
+    /// A message of no kind that this version knows.
+    case unknown
     /// Bytes that no honest node sends, and why.
     case bad(String)
   }
@@ -45,7 +47,7 @@ public struct PeerMessage: Sendable {
         part.done = answer.done && index == pieces.count - 1
         return PeerMessage(content: .answer(part, pieces[index]))
       }
-    case .push, .answer, .other, .bad: return [self]
+    case .push, .answer, .other, .unknown, .bad: return [self]
     }
   }
 
@@ -63,7 +65,7 @@ public struct PeerMessage: Sendable {
       answer.entries = []
       return .answer(answer, entries)
     case let other?: return .other(other)
-    case nil: return .bad("a message of no known kind")
+    case nil: return .unknown
     }
   }
 

@@ -27,7 +27,7 @@ struct Installation: Sendable {
       directory.deleteLastPathComponent()
       roots.append(directory.path == "/" ? "/" : directory.path + "/")
     }
-    self.networkFile = try Self.find(networkFile, "Testnet/network.json", in: roots, option: "--network FILE")
+    self.networkFile = try Self.find(networkFile, "Testnet/network-v3.json", in: roots, option: "--network FILE")
     self.dataDirectory = try Self.find(dataDirectory, "Testnet/data", in: roots, option: "--data DIR")
 
   }

@@ -52,7 +52,7 @@ struct TestnetCommand: AsyncParsableCommand {
   @Option(
     name: .customLong("network"),
     help: ArgumentHelp(
-      "The genesis file (default: Testnet/network.json of the project; network-v2.json has the second format).",
+      "The genesis file (default: Testnet/network-v3.json of the project; the earlier formats are beside it).",
       valueName: "file"),
     completion: .file(extensions: ["json"]))
   var networkFile: String?

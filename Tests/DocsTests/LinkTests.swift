@@ -17,7 +17,8 @@ struct LinkTests {
   @Test("the README lists every page of the manual, and the protocol's overview its layers")
   func contents() throws {
     let layers = Markdown(try Repository.text("docs/internals/PROTOCOL.md")).links.map { "docs/internals/\($0)" }
-    let links = Markdown(try Repository.text("README.md")).links + layers.filter { $0.hasPrefix(Repository.protocolFolder) }
+    let links =
+      Markdown(try Repository.text("README.md")).links + layers.filter { $0.hasPrefix(Repository.protocolFolder) }
     let listed = links.filter { $0.hasPrefix("docs/") && $0.hasSuffix(".md") }
     #expect(Set(listed) == Set(try Repository.documents().filter { $0.hasPrefix("docs/") }))
   }

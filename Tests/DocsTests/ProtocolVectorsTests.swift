@@ -90,7 +90,7 @@ struct ProtocolVectorsTests {
 
   @Test("the table of limits shows the local testnet's values")
   func limits() throws {
-    let limits = try Genesis(file: Array(try Data(contentsOf: Repository.url("Testnet/network.json")))).limits
+    let limits = try Genesis(file: Array(try Data(contentsOf: Repository.url("Testnet/network-v3.json")))).limits
     let rows: [String: Int64] = [
       "skew_ms": limits.skewMilliseconds, "tick_ms": limits.tickMilliseconds,
       "proposal_ms": limits.proposalMilliseconds, "retry_ms": limits.retryMilliseconds,

@@ -3,7 +3,7 @@ import NodeCrypto
 
 /// An input is a genesis file.
 ///
-/// In the first format the network id is the hash of the bytes; in the second, it and the valid classes depend neither on
+/// In the first format the network id is the hash of the bytes; in the others, it and the valid classes depend neither on
 /// formatting nor on the catalogue. Within accepted limits nothing overflows: no order's total, and no slot of any time.
 enum GenesisCheck {
   static func run(_ input: [UInt8]) throws(BrokenProperty) -> FuzzTarget.Verdict {
@@ -35,7 +35,7 @@ enum GenesisCheck {
     case .v1:
       let id: NetworkID = Blake2b.hash(genesis.file)
       try require(genesis.networkID == id, "the network id is not the hash of the file")
-    case .v2:
+    case .v2, .v3:
       // A file at the size limit, or in UTF-16, cannot take another byte.
       let canGrow = genesis.file.count < Genesis.maximumFileBytes && !genesis.file.contains(0)
       let older = try? Genesis(file: genesis.file + (canGrow ? [UInt8(ascii: "\n")] : []), catalogueSize: 1)

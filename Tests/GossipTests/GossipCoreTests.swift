@@ -16,8 +16,8 @@ struct Driver {
     var parameters = GossipParameters.standard
     parameters.walks.eagerShuffleMilliseconds = 1_000_000_000
     core = GossipCore(
-      own: own, network: networkID, limits: .test(), agent: "driver", listenPort: 4000, advertisedHost: nil,
-      bootstrap: bootstrap, seed: 1, now: now, parameters: parameters)
+      own: own, network: networkID, format: .v1, limits: .test(), agent: "driver", listenPort: 4000,
+      advertisedHost: nil, bootstrap: bootstrap, seed: 1, now: now, parameters: parameters)
   }
 
   static func address(_ number: UInt64) -> PeerAddress { PeerAddress(host: "192.0.2.\(number)", port: 4000) }

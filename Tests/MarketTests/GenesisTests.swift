@@ -33,7 +33,10 @@ struct GenesisTests {
   @Test(
     "a value that is not allowed is refused with the field, the value and what is allowed",
     arguments: [
-      ("p2pnode-network-v1", "v2", "format is \"v2\"; allowed: \"p2pnode-network-v1\" or \"p2pnode-network-v2\""),
+      (
+        "p2pnode-network-v1", "v2",
+        "format is \"v2\"; allowed: \"p2pnode-network-v1\" or \"p2pnode-network-v2\" or \"p2pnode-network-v3\""
+      ),
       ("market tests", "", "name is \"\"; allowed: 1 to 64 bytes of text"),
       ("\"USD\"", "\"usd\"", "currency is \"usd\"; allowed: three capital letters, such as USD"),
       ("\"slot_seconds\": 10", "\"slot_seconds\": 0", "slot_seconds is 0; allowed: 1 to 86400"),

@@ -25,12 +25,26 @@ extension NodeProcessTests {
       try await eventually("\(node.name) runs") { try await node.client.call(API.status).state == .running }
     }
 
+    @Test("a script gets the second format with a note, unless it asks for the third")
+    func formats() async throws {
+      try await TestMarket.with { market in
+        for (options, format) in [([], "p2pnode-network-v2"), (["--format", "3"], "p2pnode-network-v3")] {
+          let server = market.uncreatedNode(format)
+          let words = ["network", "create", "Ours", "--at", "127.0.0.1", "--data", server.directory] + options
+          let result = try await NodeBinary.run(words, environment: TestNode.environment)
+          #expect(result.exit == .status(0), "\(result)")
+          #expect(result.error.contains("--format 3") == options.isEmpty, "\(result)")
+          #expect(try String(contentsOfFile: server.file("network.json"), encoding: .utf8).contains(format))
+        }
+      }
+    }
+
     @Test("a market outlives its server, and a node with an older catalogue keeps the same book")
     func lifeOfAMarket() async throws {
       try await TestMarket.with { market in
         let server = market.uncreatedNode("server")
         let address = try LoopbackPort.findFree().description
-        let created = try await setUp(server, "network", "create", "Our market", "--at", address)
+        let created = try await setUp(server, "network", "create", "Our market", "--at", address, "--format", "2")
         let invitation = "\(address)/\(created.network)"
         #expect(created.invitation == invitation)
         try await run(server)

@@ -25,7 +25,7 @@ extension NodeProcessTests {
           ("{}", "network file: the document is missing the field format"),
           (
             text.replacing("network-v1", with: "network-v9"),
-            "network file: format is \"p2pnode-network-v9\"; allowed: \"p2pnode-network-v1\" or \"p2pnode-network-v2\""
+            "network file: format is \"p2pnode-network-v9\"; allowed: \"p2pnode-network-v1\" or \"p2pnode-network-v2\" or \"p2pnode-network-v3\""
           ),
           (
             text.replacing("\"slot_seconds\": 10", with: "\"slot_seconds\": 0"),

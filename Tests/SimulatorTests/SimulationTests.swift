@@ -4,6 +4,14 @@ import Testing
 
 @Suite("simulations")
 struct SimulationTests {
+  @Test("nodes of a later version trade beside those that cannot read it, and nobody is blamed")
+  func versions() {
+    for seed in 1...(TestLength.isFull ? 100 : 10) as ClosedRange<UInt64> {
+      let result = SimulationRun(Plan(.versions, seed: seed)).run()
+      #expect(result.violations.isEmpty, "simulate --seed \(seed) --scenario versions")
+    }
+  }
+
   @Test("the same plan gives the same run, whatever goes wrong in it", arguments: Scenario.allCases)
   func reproducible(scenario: Scenario) {
     for seed in 1...(TestLength.isFull ? 3 : 1) as ClosedRange<UInt64> {

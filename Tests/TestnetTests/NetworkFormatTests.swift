@@ -4,12 +4,14 @@ import MarketFiles
 import Testing
 
 @Suite("The testnet's network files") struct NetworkFormatTests {
-  @Test("the second format has the first one's classes, and takes the same market data")
-  func secondFormat() throws {
+  @Test(
+    "the later formats have the first one's classes, and take the same market data",
+    arguments: [("network-v2.json", GenesisFormat.v2), ("network-v3.json", .v3)])
+  func laterFormat(name: String, format: GenesisFormat) throws {
     let first = try testnetGenesis()
-    let second = try Genesis(file: Array(Data(contentsOf: testnetDirectory.appendingPathComponent("network-v2.json"))))
-    #expect(second.format == .v2 && second.gpuClasses.starts(with: first.gpuClasses))
+    let later = try Genesis(file: Array(Data(contentsOf: testnetDirectory.appendingPathComponent(name))))
+    #expect(later.format == format && later.gpuClasses.starts(with: first.gpuClasses))
     #expect(
-      try MarketData(realFiles(), genesis: second).offers.count == MarketData(realFiles(), genesis: first).offers.count)
+      try MarketData(realFiles(), genesis: later).offers.count == MarketData(realFiles(), genesis: first).offers.count)
   }
 }

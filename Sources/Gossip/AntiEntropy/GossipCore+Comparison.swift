@@ -67,7 +67,8 @@ extension GossipCore {
   private mutating func comparison(salt: UInt64) -> Comparison {
     let heads = publishedHeads()
     return Comparison(
-      salt: salt, heads: heads, urgency: { [feeds, newKeys] in Urgency(of: $0, feeds: feeds, newKeys: newKeys) },
+      salt: salt, heads: heads,
+      urgency: { [feeds, newKeys, liveness] in Urgency(of: $0, feeds: feeds, newKeys: newKeys, liveness: liveness) },
       held: { [feeds] in feeds.feed(of: $0)?.id(at: $1) })
   }
 

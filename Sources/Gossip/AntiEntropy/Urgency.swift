@@ -8,15 +8,16 @@ import NodeCrypto
 struct Urgency: Comparable, Sendable {
   /// Established keys, then the ranks of new keys from the highest down.
   private var tier = 0
-  /// Only a node with something open keeps ticking.
+  /// Only a node with something open shows that it is alive.
   private var isSilent = false
   private var arrival = 0
 
   /// The same for every feed.
   init() {}
 
-  init(of author: NodeID, feeds: Feeds, newKeys: NewKeyPool) {
-    isSilent = feeds.latestTime - feeds.head(of: author).time > feeds.limits.staleMilliseconds
+  init(of author: NodeID, feeds: Feeds, newKeys: NewKeyPool, liveness: Liveness) {
+    let lastSignOfLife = feeds.feed(of: author)?.lastSignOfLife ?? .zero
+    isSilent = feeds.latestTime - lastSignOfLife > liveness.silenceMilliseconds
     guard let member = newKeys[author] else { return }
     tier = NewKeyPool.Rank.allCases.count - member.rank.rawValue
     arrival = member.serial

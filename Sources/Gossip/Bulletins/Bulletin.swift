@@ -12,6 +12,23 @@ public struct Bulletin: Hashable, Sendable {
     case profile
     /// The proof that the subject broke the lease of this trade.
     case brokenLease(TradeID)
+    /// The subject's latest sign of life. It is neither stored nor part of the sums that peers compare.
+    case heartbeat
+    /// What the subject says in a kind of bulletin that only a later version reads.
+    case unknown(kind: UInt32)
+
+    /// Whether it holds the proof of a broken lease. Only such a bulletin is kept for good.
+    public var isBrokenLease: Bool { if case .brokenLease = self { true } else { false } }
+
+    var isUnknown: Bool { if case .unknown = self { true } else { false } }
+
+    func exists(in format: GenesisFormat) -> Bool {
+      switch self {
+      case .profile, .brokenLease: true
+      case .heartbeat: format.hasHeartbeats
+      case .unknown: format.isExtensible
+      }
+    }
   }
 
   /// The longest encoding in bytes.
@@ -66,10 +83,14 @@ public struct PeerFeatures: OptionSet, Hashable, Sendable {
 extension GossipParameters {
   /// The limits on bulletins.
   public enum Bulletins {
-    /// A profile that its author has not renewed for this long is dropped, in milliseconds.
+    /// A profile or an unknown bulletin that its author has not renewed for this long is dropped, in milliseconds.
     public static let profileLifetimeMilliseconds: Int64 = 30 * 86_400_000
     /// The proofs of broken leases that are kept for one provider.
     public static let maximumBrokenLeases = 64
+    /// The bulletins of unknown kinds that are kept of one author.
+    static let maximumUnknownKinds = 8
+    /// The heartbeats of one author that are taken at once. Beyond that, it is one a tick.
+    static let heartbeatBurst: Int64 = 16
     /// How often one author's profile is replaced. It is more than authors allow themselves, since delays bunch updates.
     static let profileRate = TokenRate(perThousandSeconds: 2, burst: 16)
     /// The bytes of all bulletins that are kept.

@@ -25,6 +25,8 @@ struct BulletinExchange: Sendable {
     var fetching: TokenBucket
     /// Until when boards are not compared. A peer of an earlier version keeps bulletins about members who have left.
     var pausedUntil = Timestamp.zero
+    /// How far the peer's heartbeats have been fetched.
+    var heartbeats = HeartbeatFetch()
 
     init(now: Timestamp) {
       serving = TokenBucket(Limits.peerRate, now: now)
@@ -32,7 +34,7 @@ struct BulletinExchange: Sendable {
     }
   }
 
-  var board = BulletinBoard()
+  var board: BulletinBoard
   var parked = ParkedBulletins()
   /// By connection, for the peers that have announced the feature.
   var links: [UInt64: Link] = [:]
@@ -43,7 +45,10 @@ struct BulletinExchange: Sendable {
   var nextAnnouncement: Timestamp?
   var nextComparison: Timestamp
 
-  init(now: Timestamp) { nextComparison = now + Limits.compareMilliseconds }
+  init(board: BulletinBoard, now: Timestamp) {
+    self.board = board
+    nextComparison = now + Limits.compareMilliseconds
+  }
 
   /// The next moment at which something is due.
   var nextDue: Timestamp {
@@ -96,9 +101,9 @@ struct BulletinExchange: Sendable {
   }
 
   /// Schedules the announcement of a new bulletin to the peers that are not known to hold it.
-  mutating func announce(_ name: Bulletin.Name, except holders: [UInt64], now: Timestamp) {
+  mutating func announce(_ name: Bulletin.Name, except holders: [UInt64], by latest: Timestamp) {
     for connection in links.keys where !holders.contains(connection) { links[connection]?.unannounced.insert(name) }
-    nextAnnouncement = nextAnnouncement ?? now + Limits.announceMilliseconds
+    nextAnnouncement = min(nextAnnouncement ?? latest, latest)
   }
 
   private func isMissing(_ name: Bulletin.Name) -> Bool { board[name] == nil && !parked.contains(name) }

@@ -15,6 +15,10 @@ enum BulletinMessage: Hashable, Sendable {
   case sums([UInt64])
   /// Asks the receiver to announce its bulletins about a node.
   case search(NodeID)
+  /// Asks for the names of all heartbeats.
+  case heartbeatRequest
+  /// Part of the answer to that, the most urgent first. A part that is not full is the last.
+  case heartbeats([Bulletin.Name])
 
   /// Reads a message; nil if it is of no known kind or exceeds a limit.
   init?(wire: WireBulletins) {
@@ -29,6 +33,8 @@ enum BulletinMessage: Hashable, Sendable {
     case .search(let bytes):
       guard let node = NodeID(bytes: bytes) else { return nil }
       self = .search(node)
+    case .heartbeatRequest: self = .heartbeatRequest
+    case .heartbeats(let names) where names.values.count <= Limits.namesPerMessage: self = .heartbeats(names.values)
     default: return nil
     }
   }
@@ -42,6 +48,8 @@ enum BulletinMessage: Hashable, Sendable {
     case .digest(let digest): wire.digest = digest
     case .sums(let sums): wire.sums.values = sums
     case .search(let node): wire.search = .init(node.bytes)
+    case .heartbeatRequest: wire.heartbeatRequest = true
+    case .heartbeats(let names): wire.heartbeats.values = names
     }
     return wire
   }

@@ -4,7 +4,7 @@ import Wire
 /// Exchanging bulletins with peers.
 extension GossipCore {
   /// How many names a peer is told for the price of one bulletin.
-  private static let namesPerToken = 32
+  static let namesPerToken = 32
 
   /// Starts the exchange over a connection that has become a link, if both sides have the feature.
   mutating func startBulletins(with peer: Peer, now: Timestamp, into effects: inout [GossipEffect]) {
@@ -12,6 +12,8 @@ extension GossipCore {
     guard features.contains(.bulletins), peer.features.contains(.bulletins) else { return }
     bulletins.links[peer.connection] = BulletinExchange.Link(now: now)
     if bulletins.board.byteCount > 0 { send(.digest(bulletins.board.digest), to: peer.connection, into: &effects) }
+    // A node that is behind asks once it has the feeds. A new link may also end a partition.
+    if isCaughtUp, peers[peer.connection]?.link != .direct { askForHeartbeats(on: peer.connection, into: &effects) }
     for node in soughtProfiles { send(.search(node), to: peer.connection, into: &effects) }
   }
 
@@ -26,6 +28,7 @@ extension GossipCore {
     _ wire: WireBulletins, from peer: Peer, now: Timestamp, into effects: inout [GossipEffect]
   ) {
     let connection = peer.connection
+    if wire.message == nil, format.isExtensible { return }
     guard let message = BulletinMessage(wire: wire) else {
       return punish(connection, "an unknown or oversized message about bulletins", now: now, into: &effects)
     }
@@ -49,6 +52,8 @@ extension GossipCore {
       guard mayServe(connection, tokens: 2, now: now) else { return }
       announce(bulletins.board.names(about: node), to: connection, into: &effects)
       offerIfDormant(node, to: connection, now: now, into: &effects)
+    case .heartbeatRequest: listHeartbeats(to: connection, now: now, into: &effects)
+    case .heartbeats(let names): receivedHeartbeatNames(names, on: connection)
     }
     requestBulletins(now: now, into: &effects)
   }
@@ -77,7 +82,7 @@ extension GossipCore {
     announce(names, to: connection, into: &effects)
   }
 
-  private mutating func mayServe(_ connection: UInt64, tokens: Int, now: Timestamp) -> Bool {
+  mutating func mayServe(_ connection: UInt64, tokens: Int, now: Timestamp) -> Bool {
     bulletins.links[connection]?.serving.spend(tokens, now: now) ?? false
   }
 

@@ -40,15 +40,28 @@ extension GossipCore {
       punish(connection, "an invalid bulletin: \(fault.reason)", now: now, into: &effects)
     case .success(let bulletin):
       let holders = (bulletins.holders.removeValue(forKey: bulletin.name) ?? []) + [connection]
-      // A profile from the future could not be replaced until then.
-      let isEarly = bulletin.slot == .profile && bulletin.time > now + feeds.limits.skewMilliseconds
-      guard !isEarly, !bulletin.hasExpired(now: now) else { return }
+      guard bulletin.slot.exists(in: format) else {
+        return punish(connection, "a kind of bulletin that this market does not have", now: now, into: &effects)
+      }
+      guard !isEarly(bulletin, now: now), !bulletins.board.hasExpired(bulletin, now: now) else { return }
       guard feeds.head(of: bulletin.subject).sequence > 0 else {
+        guard bulletin.slot != .heartbeat else { return }
         if isCaughtUp { pauseComparisons(on: connection, now: now) }
         return bulletins.parked.park(bulletin)
       }
       let isSought = bulletin.slot == .profile && bulletins.searches[bulletin.subject] != nil
       keep(bulletin, isExempt: isSought, holders: holders, now: now, into: &effects)
+    }
+  }
+
+  /// Whether a bulletin is from the future, and so could not be replaced until then.
+  private func isEarly(_ bulletin: Bulletin, now: Timestamp) -> Bool {
+    let lead = bulletin.time - now - feeds.limits.skewMilliseconds
+    switch bulletin.slot {
+    case .profile, .unknown: return lead > 0
+    // No comparison brings it again, so one from a clock that is a little ahead must not be lost.
+    case .heartbeat: return lead > feeds.limits.tickMilliseconds
+    case .brokenLease: return false
     }
   }
 
@@ -81,7 +94,14 @@ extension GossipCore {
     if bulletin.slot == .profile { bulletins.searches[bulletin.subject] = nil }
     if let displaced { effects.append(.dropBulletin(displaced)) }
     effects.append(.keepBulletin(bulletin))
-    bulletins.announce(bulletin.name, except: holders, now: now)
+    if bulletin.slot == .heartbeat, let source = holders.last.flatMap({ peers[$0] }) {
+      membership.noteWay(to: subject, by: source.node)
+      if catchUp.isBehind { catchUp.noteEntry(from: source.connection) }
+    }
+    let delay =
+      isRoutine(bulletin, after: displaced)
+      ? parameters.heartbeatBatchMilliseconds : GossipParameters.Bulletins.announceMilliseconds
+    bulletins.announce(bulletin.name, except: holders, by: now + delay)
   }
 
   /// Does what is due at `now`.

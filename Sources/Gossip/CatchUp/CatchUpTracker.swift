@@ -38,6 +38,8 @@ struct CatchUpTracker: Sendable {
     let isDialled: Bool
     var attempt = 1
     var isCompared = false
+    /// Whether the peer's heartbeats are here. Without them, every idle provider would count as silent.
+    var hasHeartbeats = false
     /// Whether the peer was far behind itself.
     var isPeerPartial = false
     /// Whether the peer names all its feeds, the most urgent first.
@@ -55,6 +57,8 @@ struct CatchUpTracker: Sendable {
     /// The entries that any peer had delivered at the last check.
     var entriesAtCheck = 0
     var idleChecks = 0
+
+    var hasFeeds: Bool { isCompared && targets.isEmpty }
   }
 
   static let checkMilliseconds: Int64 = 10_000
@@ -131,6 +135,8 @@ struct CatchUpTracker: Sendable {
     rounds[connection]?.recentEntries += 1
   }
 
+  mutating func noteHeartbeats(from connection: UInt64) { rounds[connection]?.hasHeartbeats = true }
+
   mutating func noteTimeout(on connection: UInt64) { rounds[connection]?.hasTimedOut = true }
 
   /// Moves the rounds on. Amortised O(1) for each round.
@@ -165,7 +171,7 @@ struct CatchUpTracker: Sendable {
   private enum Outcome { case continues, complete, repeats, abandoned }
 
   private func judge(_ round: inout Round, now: Timestamp) -> Outcome {
-    if round.isCompared, round.targets.isEmpty { return outcome(ofEnded: round) }
+    if round.hasFeeds, round.hasHeartbeats { return outcome(ofEnded: round) }
     guard let checkAt = round.checkAt, checkAt <= now else { return .continues }
     if firstCompletion != nil, round.recentEntries < Self.slowestEntries { return .abandoned }
     guard round.isCompared else { return .repeats }
@@ -180,7 +186,7 @@ struct CatchUpTracker: Sendable {
   }
 
   private func outcome(ofEnded round: Round) -> Outcome {
-    guard round.isPeerPartial || round.lostCount > 0 else { return .complete }
+    guard round.isPeerPartial || round.lostCount > 0 || !round.hasHeartbeats else { return .complete }
     let wasWorthwhile = round.total - round.lostCount >= Self.worthwhileFeeds
     if firstCompletion != nil, !wasWorthwhile { return .abandoned }
     // Only a peer's own answer shows that it lacks a feed. Silence may be an overloaded peer, or line.

@@ -21,13 +21,23 @@ extension GossipCore {
     if !lookups.isEmpty { effects.append(.lookUp(lookups)) }
     guard catchUp.isBehind else { return }
 
+    for connection in catchUp.rounds.keys.sorted() where hasHeartbeats(from: connection) {
+      catchUp.noteHeartbeats(from: connection)
+    }
     var tracker = exchange(&catchUp, with: CatchUpTracker())
     let repeated = tracker.advance(now: now, isDialling: !membership.dials.isEmpty) { state(of: $1, claimedOn: $0) }
     if hasNobodyToAsk { tracker.finish() }
     catchUp = tracker
     catchUpDue = tracker.nextDue(after: now)
     lastLinked = now
-    for connection in repeated { compareSoon(with: connection, now: now, into: &effects) }
+    for connection in repeated {
+      bulletins.links[connection]?.heartbeats = HeartbeatFetch()
+      compareSoon(with: connection, now: now, into: &effects)
+    }
+    guard format.hasHeartbeats else { return }
+    // Only the heartbeats of held feeds are kept. Once it has caught up, the node asks the peers that it did not wait for.
+    let sources = isCaughtUp ? neighbours.map(\.connection) : catchUp.rounds.filter(\.value.hasFeeds).keys.sorted()
+    for connection in sources { askForHeartbeats(on: connection, into: &effects) }
   }
 
   /// Keeps a slow peer from holding the node up, and from passing for one that has nothing more.
@@ -38,7 +48,7 @@ extension GossipCore {
     }
   }
 
-  /// Falls behind when there has been no link for so long that every offer would count as silent.
+  /// Falls behind when there has been no link for three ticks.
   mutating func checkIsolation(now: Timestamp) {
     if hasNobodyToAsk || peers.values.contains(where: { $0.link != nil }) {
       lastLinked = now

@@ -122,6 +122,8 @@ public struct Feed: Sendable {
   private(set) var cost = 0
   /// The part of ``cost`` that comes before each of the ``checkpoints``, and before the unfinished one.
   private var costBefore: [UInt64: Int] = [:]
+  /// The author's latest heartbeat, and where it says that the feed ends.
+  fileprivate var heartbeat = (time: Timestamp.zero, sequence: UInt64(0))
   /// The ids of the entries past ``base``.
   private var ids: ContiguousArray<EntryID> = []
   private var budget: EntryBudget
@@ -133,6 +135,11 @@ public struct Feed: Sendable {
 
   /// Whether a proof of fraud voids the entry at `sequence`.
   public func isFrozen(at sequence: UInt64) -> Bool { frozenFrom.map { $0 <= sequence } ?? false }
+
+  /// When its author was last known to be alive: by its last entry, or by a heartbeat that names no later one.
+  public var lastSignOfLife: Timestamp {
+    heartbeat.sequence <= head.sequence ? max(head.time, heartbeat.time) : head.time
+  }
 
   /// Whether its author cannot be relied on.
   public var isDoubted: Bool { isContradicted || hasOverstatedRate }
@@ -393,6 +400,10 @@ public struct Feeds: Sendable {
 
   /// Takes a feed out of the comparisons, until its next entry.
   mutating func markDormant(_ author: NodeID) { byAuthor[author]?.isDormant = true }
+
+  mutating func noteHeartbeat(of author: NodeID, at time: Timestamp, sequence: UInt64) {
+    byAuthor[author]?.heartbeat = (time, sequence)
+  }
 
   mutating func noteContradiction(by author: NodeID) { byAuthor[author]?.isContradicted = true }
 

@@ -18,6 +18,16 @@ public enum FraudKind: UInt8, CaseIterable, Hashable, Sendable {
   case falseCheckpoint = 6
 }
 
+/// What checking a proof of fraud has found.
+public enum ProofVerdict: String, Sendable {
+  /// It proves its fraud.
+  case valid
+  /// No version takes it for a proof.
+  case invalid
+  /// It may depend on what only a later version reads. Neither its author nor its sender is blamed.
+  case unknown
+}
+
 /// Signed bytes that no honest author signs. Anybody can check a proof with the market's genesis alone, and it freezes
 /// the author's feed on every node.
 ///
@@ -110,10 +120,12 @@ public struct FraudProof: Sendable {
     guard bytes.count <= Self.maximumBytes else { throw .tooLong(byteCount: bytes.count) }
     let wire: WireFraudProof
     do { wire = try WireFraudProof.decodeCanonical(bytes) } catch { throw .malformed(error) }
-    guard let kind = FraudKind(rawValue: UInt8(clamping: wire.kind.rawValue)) else { throw .kind(wire.kind.rawValue) }
     var entries: [SignedEntry] = []
     for entry in wire.entries {
       do { entries.append(try SignedEntry(wire: entry, maximumBytes: maximumEntryBytes)) } catch { throw .entry(error) }
+    }
+    guard let kind = FraudKind(rawValue: UInt8(clamping: wire.kind.rawValue)) else {
+      throw .kind(wire.kind.rawValue, author: entries.first?.author)
     }
     var statement: SignedBytes?
     if !wire.statement.isEmpty || !wire.statementSignature.isEmpty {
@@ -157,8 +169,8 @@ public enum FraudProofError: Error, Equatable, CustomStringConvertible {
   case tooLong(byteCount: Int)
   /// Not the canonical encoding of a proof.
   case malformed(WireError)
-  /// An unknown kind.
-  case kind(Int)
+  /// An unknown kind, and the author of its first entry.
+  case kind(Int, author: NodeID?)
   /// One of its entries is invalid.
   case entry(EntryError)
   /// What the author signed outside of its feed is too long, or the signature has the wrong length.
@@ -171,7 +183,7 @@ public enum FraudProofError: Error, Equatable, CustomStringConvertible {
     switch self {
     case .tooLong(let count): "a proof of fraud of \(count) bytes; allowed: at most \(FraudProof.maximumBytes)"
     case .malformed(let error): "a proof of fraud: \(error)"
-    case .kind(let value): "a proof of fraud of kind \(value); allowed: 1 to \(FraudKind.allCases.count)"
+    case .kind(let value, _): "a proof of fraud of kind \(value); allowed: 1 to \(FraudKind.allCases.count)"
     case .entry(let error): "a proof of fraud: \(error)"
     case .statement(let count, let signature):
       "a statement of \(count) bytes with a signature of \(signature); allowed: at most "

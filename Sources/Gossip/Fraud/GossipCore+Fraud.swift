@@ -140,8 +140,11 @@ extension GossipCore {
     do throws(FraudProofError) {
       proof = try FraudProof(decoding: bytes, maximumEntryBytes: feeds.limits.entryBytes)
     } catch {
-      punish(peer.connection, error.description, now: now, into: &effects)
-      return
+      guard case .kind(let kind, let author?) = error, kind > 0, format.isExtensible else {
+        return punish(peer.connection, error.description, now: now, into: &effects)
+      }
+      proofExchanges[peer.connection]?.received(author)
+      return askForProofs(peer.connection, into: &effects)
     }
     proofExchanges[peer.connection]?.received(proof.author)
     if !feeds.isFrozen(proof.author, at: proof.sequence), isWelcome(proof.author, now: now) {
@@ -152,12 +155,14 @@ extension GossipCore {
 
   /// A proof that `peer` sent has been checked.
   public mutating func proofVerified(
-    _ proof: FraudProof, from peer: NodeID, isValid: Bool, now: Timestamp,
+    _ proof: FraudProof, from peer: NodeID, verdict: ProofVerdict, now: Timestamp,
     into effects: inout [GossipEffect]
   ) {
-    if isValid {
-      freeze(proof, except: peer, now: now, into: &effects)
-    } else if let connection = connectionByNode[peer] {
+    switch verdict {
+    case .valid: freeze(proof, except: peer, now: now, into: &effects)
+    case .unknown: break
+    case .invalid:
+      guard let connection = connectionByNode[peer] else { return }
       punish(connection, "a proof of fraud that proves nothing", now: now, into: &effects)
     }
   }

@@ -142,7 +142,8 @@ extension GossipCore {
   mutating func receivedHello(
     _ hello: WireHello, from peer: Peer, now: Timestamp, into effects: inout [GossipEffect]
   ) {
-    guard hello.protocol == Self.protocolVersion else {
+    let isLaterVersion = format.isExtensible && hello.protocol > Self.protocolVersion
+    guard hello.protocol == Self.protocolVersion || isLaterVersion else {
       punish(
         peer.connection, "protocol \(hello.protocol); allowed: \(Self.protocolVersion)", now: now, into: &effects)
       return
@@ -206,6 +207,7 @@ extension GossipCore {
     do {
       read = try MembershipMessage(wire: message, walks: parameters.walks)
     } catch {
+      if case .linkKind(let kind) = error, kind > 0, format.isExtensible { return }
       punish(peer.connection, error.description, now: now, into: &effects)
       return
     }

@@ -1,7 +1,7 @@
 import Market
 import NodeCrypto
 
-/// How far this node's clock is from those of its peers, by the times of the entries that they write.
+/// How far this node's clock is from those of its peers, by the times of the entries that they write and of their pongs.
 ///
 /// The peers' median counts. Once this clock has agreed with it, it is one of them, so that a single newcomer whose
 /// clock is wrong silences nobody.
@@ -70,13 +70,29 @@ struct PeerClocks: Hashable, Sendable {
 
   /// Notes the time of the latest entry of a peer's own, which it has brought itself.
   mutating func hear(_ time: Timestamp, from node: NodeID, now: Timestamp) {
-    (isAwaitingSummary, doubtedUntil) = (false, nil)
     let difference = time - now
     update(node, now: now) { [tickMilliseconds] reading in
       if now - reading.lastAt >= tickMilliseconds / 2 { reading.previous = reading.last }
       reading.last = difference < 0 ? min(0, difference + Self.journeyMilliseconds) : difference
       reading.lastAt = now
     }
+    concludeReading(now: now)
+  }
+
+  /// Notes what a peer's clock showed when it answered a ping. The round trip bounds the error, so one answer is enough.
+  mutating func measure(_ time: Timestamp, of node: NodeID, askedAt: Timestamp, now: Timestamp) {
+    let difference = time - min(max(time, askedAt), now)
+    update(node, now: now) { reading in
+      reading.previous = difference
+      reading.last = difference
+      reading.lastAt = now
+    }
+    concludeReading(now: now)
+  }
+
+  private mutating func concludeReading(now: Timestamp) {
+    isAwaitingSummary = false
+    doubtedUntil = nil
     // Whoever has an order writes once a tick. What others wrote before that may tell of this clock as it was before it was
     // set right.
     for index in readings.indices where (now - readings[index].lastAt).magnitude > UInt64(3 * tickMilliseconds) {

@@ -81,6 +81,18 @@ public struct CanonicalReader {
     return UnsafeRawBufferPointer(rebasing: bytes[start..<position])
   }
 
+  /// The rest of the message, which has to consist of extension fields.
+  @inline(__always)
+  public mutating func extensionFields() -> [ExtensionField] {
+    guard !isBroken, position < bytes.count else { return [] }
+    guard let fields = ExtensionField.list(decoding: UnsafeRawBufferPointer(rebasing: bytes[position...])) else {
+      isBroken = true
+      return []
+    }
+    position = bytes.count
+    return fields
+  }
+
   @inline(__always)
   private mutating func takeTag(_ number: UInt8, wireType: UInt8) -> Bool {
     let tag = UInt16(number) << 3 | UInt16(wireType)

@@ -7,7 +7,7 @@ public enum NodeMetricsCatalog {
   /// The kinds of operations, in the order of the feed's protocol.
   public static let operations = [
     "place", "cancel", "amend", "propose", "accept", "reject", "receipt", "release", "purchase", "confirm", "withdraw",
-    "settle", "free", "rotate", "checkpoint",
+    "settle", "free", "rotate", "checkpoint", "unknown",
   ]
   /// Who wrote an entry.
   public static let origins = ["own", "other"]
@@ -36,7 +36,7 @@ public enum NodeMetricsCatalog {
       "p2pnode_operations_total", .counter, labels: [.init("origin", origins), .init("operation", operations)],
       "Operations in this node's entries and in verified entries from other nodes, by kind"),
     MetricDefinition(
-      "p2pnode_fraud_proofs_verified_total", .counter, labels: [.init("result", ["valid", "invalid"])],
+      "p2pnode_fraud_proofs_verified_total", .counter, labels: [.init("result", ["valid", "invalid", "unknown"])],
       "Proofs of fraud that came from peers or were made here, by result"),
     MetricDefinition(
       "p2pnode_frauds_total", .counter,

@@ -16,7 +16,7 @@ struct NetworkCommand: ParsableCommand {
       commandName: "create", abstract: "Create a market and its first node, and print the invitation.",
       discussion: """
         Run this on a machine that others can reach. Its node introduces members to each other and has no special \
-        rights. The market's name, currency and slot length cannot be changed later; its address can.
+        rights. The market's name, currency, slot length and format cannot be changed later; its address can.
         """)
 
     @Argument(help: "The market's name.")
@@ -34,17 +34,26 @@ struct NetworkCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The unit of delivery time (default: 60).", valueName: "seconds"))
     var slotSeconds: Int64?
 
+    @Option(
+      help: ArgumentHelp(
+        "The network format: 3 can gain new rules, 2 admits older versions (default: 3 on a terminal, otherwise 2).",
+        valueName: "number"))
+    var format: NewMarketFormat?
+
     @OptionGroup var setup: NodeSetup
 
     func run() async throws {
       try await setup.reportingFailure(title: "The market was not created") {
         let own = try Invitation.address(address)
+        let isAsked = format == nil && Terminal.isInteractive && !setup.output.isJSON
+        let chosen = isAsked ? try await NewMarketFormat.ask() : format ?? .second
         let genesis = try Genesis(
-          name: name, nonce: Sodium.randomBytes(count: 16), currency: currency, slotSeconds: slotSeconds,
-          bootstrap: own.description)
+          format: chosen.genesisFormat, name: name, nonce: Sodium.randomBytes(count: 16), currency: currency,
+          slotSeconds: slotSeconds, bootstrap: own.description)
         var addresses = MarketAddresses()
         addresses.own = own
         try setup.createNode(in: genesis, from: name, addresses: addresses)
+        if format == nil, !isAsked { Terminal.write(NewMarketFormat.defaultNote, to: .error) }
       }
     }
   }

@@ -1,4 +1,4 @@
-/// The GPU classes that ship with the program, for markets in the format `p2pnode-network-v2`.
+/// The GPU classes that ship with the program, for markets of the second and third formats.
 ///
 /// A class's number is its position in ``classes``, and orders name classes by number. So the list is append-only: never
 /// remove or reorder an entry, and never change its id or memory. A new entry must not match a GPU that an earlier one

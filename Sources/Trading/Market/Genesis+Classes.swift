@@ -1,4 +1,4 @@
-/// A market's GPU classes. In the second format, nodes of different versions know different parts of the catalogue. What
+/// A market's GPU classes. Nodes of different versions know different parts of the catalogue. What
 /// all nodes must agree on may therefore use only ``allowsClass(at:)``, ``allowsClass(named:)`` and
 /// ``maximumClassesPerBid``.
 extension Genesis {
@@ -56,17 +56,10 @@ extension Genesis {
 
   /// Whether the terms of a trade may name this class. The same on every node.
   public func allowsClass(named id: String) -> Bool {
-    switch format {
-    case .v1: gpuClass(named: id) != nil
-    case .v2: GenesisDocument.isClassID(id) && !id.hasPrefix("-")
-    }
+    guard format.hasCatalogue else { return gpuClass(named: id) != nil }
+    return GenesisDocument.isClassID(id) && !id.hasPrefix("-")
   }
 
-  /// The most classes that a bid may name. In the second format, a bid for any class names the whole catalogue.
-  public var maximumClassesPerBid: Int {
-    switch format {
-    case .v1: 64
-    case .v2: 256
-    }
-  }
+  /// The most classes that a bid may name. A bid for any class names the whole catalogue.
+  public var maximumClassesPerBid: Int { format.hasCatalogue ? 256 : 64 }
 }

@@ -20,7 +20,7 @@ public struct GPUClass: Hashable, Sendable {
 public struct GenesisLimits: Hashable, Sendable {
   /// How far an entry's time may be ahead of a node's clock before it waits, in milliseconds.
   public let skewMilliseconds: Int64
-  /// The longest that a node with live orders or open trades goes without publishing an entry, in milliseconds.
+  /// The unit of ``Liveness``, in milliseconds.
   public let tickMilliseconds: Int64
   /// How long after its proposal a trade can still be accepted, in milliseconds.
   public let proposalMilliseconds: Int64
@@ -63,17 +63,8 @@ public struct GenesisLimits: Hashable, Sendable {
   /// ``checkpointEntries`` where the genesis file has none.
   public static let defaultCheckpointEntries: Int64 = 10_000
 
-  /// When an owner's last entry is this old, its orders are marked as stale and not taken: three ticks, in
-  /// milliseconds.
+  /// Three ticks in milliseconds. A node that has been cut off for this long no longer knows the market.
   public var staleMilliseconds: Int64 { 3 * tickMilliseconds }
-}
-
-/// The formats of a genesis file.
-public enum GenesisFormat: String, CaseIterable, Sendable {
-  /// The id is the hash of the file's bytes, and the file lists all GPU classes.
-  case v1 = "p2pnode-network-v1"
-  /// The id is the hash of the rules in canonical form, and GPU classes come from the ``GPUCatalogue``.
-  case v2 = "p2pnode-network-v2"
 }
 
 /// A market as its genesis file defines it. Whether an entry is valid depends on this and the feeds alone.
@@ -83,7 +74,7 @@ public struct Genesis: Sendable {
 
   /// The file's format.
   public let format: GenesisFormat
-  /// The BLAKE2b-256 of the file's exact bytes or, in the second format, of the canonical form of its rules.
+  /// The BLAKE2b-256 of the file's exact bytes or, from the second format on, of the canonical form of its rules.
   public let networkID: NetworkID
   /// The file's exact bytes.
   public let file: [UInt8]
@@ -98,9 +89,12 @@ public struct Genesis: Sendable {
   /// Addresses (`host:port`) of nodes that a newcomer dials first.
   public let bootstrap: [String]
 
+  /// The later version that this node plays; nil outside of simulations.
+  package var dialect: (any Dialect)?
+
   let classTable: GPUClassTable
 
-  /// Reads a genesis file of either format.
+  /// Reads a genesis file of any format.
   ///
   /// - Parameters:
   ///   - file: the file's exact bytes.
@@ -118,8 +112,8 @@ public struct Genesis: Sendable {
       try document.check(classCounts: 1...1024)
       networkID = Blake2b.hash(file)
       classTable = GPUClassTable(catalogue: [], listed: document.classes, firstListed: 0)
-    case .v2:
-      let rules = try GenesisRules(file: file)
+    case .v2, .v3:
+      let rules = try GenesisRules(file: file, format: format)
       document = rules.document
       networkID = Blake2b.hash(rules.canonicalForm)
       let catalogue = Array(GPUCatalogue.classes.prefix(catalogueSize))
@@ -133,22 +127,23 @@ public struct Genesis: Sendable {
     bootstrap = document.bootstrap
   }
 
-  /// A new market in the second format, with the default limits.
+  /// A new market with the default limits.
   ///
   /// - Parameters:
+  ///   - format: one with a catalogue.
   ///   - nonce: 16 random bytes, which distinguish it from other markets with the same name.
   ///   - currency: nil for the default.
   ///   - slotSeconds: nil for the default.
   ///   - bootstrap: the address of its first node.
   /// - Throws: ``GenesisError`` naming the field, its value and what is allowed.
   public init(
-    name: String, nonce: [UInt8], currency: String?, slotSeconds: Int64?, bootstrap: String
+    format: GenesisFormat, name: String, nonce: [UInt8], currency: String?, slotSeconds: Int64?, bootstrap: String
   ) throws(GenesisError) {
     try GenesisRules.checkText(name, "name")
     try GenesisRules.checkText(currency ?? "", "currency")
     let text = """
       {
-        "format": "\(GenesisFormat.v2.rawValue)",
+        "format": "\(format.rawValue)",
         "name": \(GenesisRules.quoted(name)),
         "nonce": "\(Hex.encode(nonce))",
         "currency": \(GenesisRules.quoted(currency ?? GenesisRules.defaultCurrency)),
@@ -159,6 +154,9 @@ public struct Genesis: Sendable {
       """
     try self.init(file: Array(text.utf8))
   }
+
+  /// When members show that they are alive.
+  public var liveness: Liveness { Liveness(format: format, limits: limits) }
 
   /// The slot in which `time` lies.
   public func slot(containing time: Timestamp) -> Slot { Slot(time.milliseconds / slotMilliseconds) }

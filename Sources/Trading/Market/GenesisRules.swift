@@ -1,4 +1,4 @@
-/// A genesis file in the second format: its rules with the defaults filled in, and their canonical form.
+/// A genesis file in the second or third format: its rules with the defaults filled in, and their canonical form.
 ///
 /// The defaults are part of the format. Changing one would change the id of every market that leaves it out.
 struct GenesisRules {
@@ -31,7 +31,7 @@ struct GenesisRules {
   /// What the network id is the hash of: the rules as JSON in the canonical form of RFC 8785.
   let canonicalForm: [UInt8]
 
-  init(file: [UInt8]) throws(GenesisError) {
+  init(file: [UInt8], format: GenesisFormat) throws(GenesisError) {
     let fields = try GenesisDocument.decode(Fields.self, from: file)
     guard fields.nonce.utf8.count == 32, fields.nonce.isLowercaseHexadecimal else {
       throw .field("nonce", value: "\"\(fields.nonce.excerpt)\"", allowed: "32 random hexadecimal digits in lowercase")
@@ -47,7 +47,7 @@ struct GenesisRules {
     for gpuClass in document.classes { try Self.checkCustom(gpuClass) }
 
     let rules = [
-      "format": Self.quoted(GenesisFormat.v2.rawValue),
+      "format": Self.quoted(format.rawValue),
       "name": Self.quoted(fields.name),
       "nonce": Self.quoted(fields.nonce),
       "currency": Self.quoted(fields.currency),

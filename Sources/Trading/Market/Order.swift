@@ -144,6 +144,14 @@ public enum OrderBody: Hashable, Sendable {
     }
   }
 
+  /// Whether the order has terms that only a later version understands. It stays out of the book.
+  public var hasUnknownTerms: Bool {
+    switch self {
+    case .offer(let offer): offer.hasUnknownTerms
+    case .bid(let bid): bid.hasUnknownTerms
+    }
+  }
+
   /// Whether the order is all-or-none: all its GPUs are traded at once, for an offer's whole window, or none. That is
   /// one trade, except for a bid with ``Bid/isWhole``.
   public var isAllOrNone: Bool {
@@ -189,6 +197,8 @@ public struct Offer: Hashable, Sendable {
   public var timeInForce: TimeInForce
   /// Whether it is post-only: where it would take, it is cancelled instead.
   public var isPostOnly: Bool
+  /// See ``OrderBody/hasUnknownTerms``.
+  public var hasUnknownTerms = false
 
   /// An offer with the given terms.
   public init(
@@ -234,6 +244,8 @@ public struct Bid: Hashable, Sendable {
   /// Whether it is all-or-none over several offers: together they fill all of it, or it buys nothing. Only a bid whose
   /// smallest piece is below `gpus` can be.
   public var isWhole: Bool
+  /// See ``OrderBody/hasUnknownTerms``.
+  public var hasUnknownTerms = false
 
   /// A bid with the given terms.
   public init(

@@ -1,6 +1,7 @@
 import Gossip
 import NodeCrypto
 import Records
+import Settlement
 import Wire
 
 /// What a bulletin says.
@@ -9,6 +10,10 @@ public enum BulletinContent: Hashable, Sendable {
   case profile(SignedProfile)
   /// The proof of a broken lease.
   case brokenLease(BrokenLease)
+  /// A node's sign of life.
+  case heartbeat(Signed<Heartbeat>)
+  /// Something that only a later version reads.
+  case unknown(Signed<BulletinExtension>)
 
   /// Reads a bulletin and checks its fields. Signatures are not verified.
   public init(decoding bytes: [UInt8]) throws(DocumentError) {
@@ -16,7 +21,9 @@ public enum BulletinContent: Hashable, Sendable {
     switch try WireBulletin(canonical: bytes).content {
     case .profile(let wire): self = .profile(try SignedProfile(wire: wire))
     case .brokenLease(let wire): self = .brokenLease(try BrokenLease(wire: wire))
-    case nil: throw .field("content", value: "missing", allowed: "a profile or a broken lease")
+    case .heartbeat(let wire): self = .heartbeat(try Signed(wire: wire))
+    case .extension(let wire): self = .unknown(try Signed(wire: wire))
+    case nil: throw .field("content", value: "missing", allowed: "a known kind of bulletin")
     }
   }
 
@@ -25,6 +32,8 @@ public enum BulletinContent: Hashable, Sendable {
     switch self {
     case .profile(let profile): profile.bulletin
     case .brokenLease(let proof): proof.bulletin
+    case .heartbeat(let heartbeat): heartbeat.bulletin
+    case .unknown(let signed): signed.bulletin
     }
   }
 
@@ -33,6 +42,8 @@ public enum BulletinContent: Hashable, Sendable {
     switch self {
     case .profile(let profile): try profile.verifySignature(network: network)
     case .brokenLease(let proof): try proof.verify(network: network)
+    case .heartbeat(let heartbeat): try heartbeat.verifySignature(network: network)
+    case .unknown(let signed): try signed.verifySignature(network: network)
     }
   }
 }

@@ -41,6 +41,8 @@ public struct Terms: Signable {
   public var nonce: Nonce
   /// The purchase of which this is a leg; nil for a single trade.
   public var leg: Leg?
+  /// Fields that a later version has added. None is optional here: both parties have agreed to each of them.
+  public var extensions: [ExtensionField] = []
 
   /// What makes a trade part of a purchase.
   public struct Leg: Hashable, Sendable {
@@ -148,17 +150,21 @@ public struct Terms: Signable {
       out.purchase = .init(leg.purchase.bytes)
       out.confirmMs = leg.confirmBy.wire
     }
+    for field in extensions { out.append(field) }
     return out
   }
 
   /// Reads terms and checks all that can be checked without a market: lengths, ranges, and that the total follows from
   /// price, GPUs and seconds.
-  public init(decoding bytes: [UInt8]) throws(TermsError) {
+  ///
+  /// - Parameter keepsExtensions: whether to read terms of a later version, which may only be counted and passed on.
+  public init(decoding bytes: [UInt8], keepsExtensions: Bool = false) throws(TermsError) {
     guard bytes.count <= Self.maximumBytes else { throw .tooLong(bytes.count, maximum: Self.maximumBytes) }
     self = try bytes.withBytes { (memory) throws(TermsError) in
       guard let fields = TermsFields(canonical: memory) else { throw .malformed(WireTerms.fault(in: bytes)) }
       return try Terms(fields)
     }
+    if let field = extensions.first, !keepsExtensions { throw .laterVersion(field: field.number) }
   }
 
   /// The longest encoding in bytes; what honest nodes make stays under 400.
@@ -189,6 +195,8 @@ public enum TermsError: Error, Equatable, CustomStringConvertible {
   case malformed(WireError)
   /// A field has a value that is not allowed.
   case field(String, value: String, allowed: String)
+  /// The terms have a field that this version does not know.
+  case laterVersion(field: UInt32)
 
   /// What was wrong, with what value, and what is allowed.
   public var description: String {
@@ -196,6 +204,7 @@ public enum TermsError: Error, Equatable, CustomStringConvertible {
     case .tooLong(let count, let maximum): "\(count) bytes; allowed: at most \(maximum)"
     case .malformed(let error): error.description
     case .field(let name, let value, let allowed): "\(name) is \(value); allowed: \(allowed)"
+    case .laterVersion(let field): "field \(field) is unknown to this version; update p2pnode to read these terms"
     }
   }
 }

@@ -22,6 +22,7 @@ struct TermsFields {
   let nonce: UnsafeRawBufferPointer
   let purchase: UnsafeRawBufferPointer
   let confirmMs: UInt64
+  let extensions: [ExtensionField]
 
   /// The fields; nil when the bytes are not the canonical encoding of a `Terms` message.
   init?(canonical bytes: UnsafeRawBufferPointer) {
@@ -44,6 +45,7 @@ struct TermsFields {
     nonce = reader.bytes(16)
     purchase = reader.bytes(17)
     confirmMs = reader.uint64(18)
+    extensions = reader.extensionFields()
     guard reader.isComplete else { return nil }
   }
 }
@@ -98,6 +100,7 @@ extension Terms {
     }
     self.total = total
     leg = try Self.leg(fields, deadline: deadline)
+    extensions = fields.extensions
   }
 
   private static func leg(_ fields: TermsFields, deadline: Timestamp) throws(TermsError) -> Leg? {

@@ -75,7 +75,7 @@ public struct TradeLedger: Sendable {
   public mutating func note(_ purchase: PurchaseID, legs: [TradeID]) { byPurchase[purchase] = legs }
 
   /// The taker's feed has a proposal.
-  public mutating func propose(_ terms: Signed<Terms>) -> TradeChange {
+  public mutating func propose(_ terms: Signed<Terms>) -> TradeChange? {
     change(Blake2b.hash(terms.bytes), terms) { $0.isProposed = true }
   }
 
@@ -92,7 +92,7 @@ public struct TradeLedger: Sendable {
   /// The maker has accepted.
   public mutating func accept(
     _ terms: Signed<Terms>, _ acceptance: Signed<Acceptance>, from source: AcceptanceSource = .checkpoint
-  ) -> TradeChange {
+  ) -> TradeChange? {
     change(acceptance.statement.trade, terms) {
       if source == .maker { $0.acceptedAt = min($0.acceptedAt ?? .max, acceptance.statement.sequence) }
       if source == .taker {
@@ -104,7 +104,7 @@ public struct TradeLedger: Sendable {
   }
 
   /// A trade is known from its receipt alone, which counts as the word of `party`.
-  public mutating func adopt(_ proven: Trade, as party: NodeID) -> TradeChange {
+  public mutating func adopt(_ proven: Trade, as party: NodeID) -> TradeChange? {
     change(proven.id, proven.signedTerms) {
       if party == proven.terms.maker {
         $0.acceptanceOfMaker = $0.acceptanceOfMaker ?? proven.acceptanceOfMaker
@@ -190,10 +190,11 @@ public struct TradeLedger: Sendable {
     return change(leg) { $0.freedBy = entry }
   }
 
-  /// Changes a trade, which may be new.
+  /// Changes a trade, which may be new. Terms of a later version are left out, so that nothing shows a part of them.
   private mutating func change(
     _ id: TradeID, _ signed: Signed<Terms>, _ body: (inout Trade) -> Void
-  ) -> TradeChange {
+  ) -> TradeChange? {
+    guard signed.statement.extensions.isEmpty else { return nil }
     guard trades[id] == nil else { return change(id, body) }
     var trade = Trade(id: id, signedTerms: signed)
     trade.rejection = takeEarlyRejects(of: id)[trade.terms.maker]

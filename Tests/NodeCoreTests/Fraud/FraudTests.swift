@@ -278,7 +278,7 @@ struct FraudTests {
       try FraudProof(decoding: wire.encoded(), maximumEntryBytes: genesis.limits.entryBytes)
     }
     wire.kind = .UNRECOGNIZED(9)
-    #expect(throws: FraudProofError.kind(9)) {
+    #expect(throws: FraudProofError.kind(9, author: maker.entries[0].author)) {
       try FraudProof(decoding: wire.encoded(), maximumEntryBytes: genesis.limits.entryBytes)
     }
   }

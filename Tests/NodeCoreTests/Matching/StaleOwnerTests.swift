@@ -31,7 +31,9 @@ struct StaleOwnerTests {
     nodes[0].crash(commitSurvives: true)
     network.run(for: 20_000)
     let silence = try #require(try staleness(of: nodes[0], at: nodes[1]))
-    #expect(silence.reason == .silent && silence.until == nil && silence.lastEntry < nodes[1].time - 15_000)
+    #expect(
+      silence.reason == .silent && silence.until == nil
+        && nodes[1].ask { $0.lastSignOfLife(of: nodes[0].nodeID) } < nodes[1].time - 15_000)
     let core = try nodes[1].running()
     #expect(core.silentOwners(now: nodes[1].time) == [nodes[0].nodeID])
     #expect(core.ownersNotTaken(now: nodes[1].time) == [nodes[0].nodeID])

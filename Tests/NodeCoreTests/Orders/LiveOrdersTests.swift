@@ -37,7 +37,10 @@ struct LiveOrdersTests {
           let (gone, expected) = (orders.remove(id), model.removeValue(forKey: id))
           #expect(gone == expected?.gpus)
         case 3:
-          let old = orders.amend(id, gpus: 5, expiry: Timestamp(milliseconds: 60))
+          let offer = Offer(
+            gpuClass: GPUClassIndex(0), gpus: 5, window: SlotRange(start: Slot(0), end: Slot(1)),
+            price: Price(micros: 1), expiry: Timestamp(milliseconds: 60))
+          let old = orders.amend(id, to: .offer(offer))
           #expect(old?.gpus == model[id]?.gpus && old?.expiry == model[id]?.expiry)
           model[id]?.gpus = 5
           model[id]?.expiry = Timestamp(milliseconds: 60)

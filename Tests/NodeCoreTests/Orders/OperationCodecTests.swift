@@ -177,7 +177,7 @@ struct OperationCodecTests {
     let ownFields =
       switch format {
       case .v1: "\"gpu_classes\": [\(classes.joined(separator: ","))]"
-      case .v2: "\"nonce\": \"00112233445566778899aabbccddeeff\""
+      case .v2, .v3: "\"nonce\": \"00112233445566778899aabbccddeeff\""
       }
     let file = """
       {"format": "\(format.rawValue)", "name": "largest", "currency": "USD", "slot_seconds": 1, \(ownFields),

@@ -129,7 +129,7 @@ struct RotationTests {
       if !isFirst {
         var effects: [NodeEffect] = []
         proven.handle(
-          .proofVerified(past, from: identity(8).nodeID, isValid: true), now: epoch + 10_000, into: &effects)
+          .proofVerified(past, from: identity(8).nodeID, verdict: .valid), now: epoch + 10_000, into: &effects)
       }
       #expect(proven.records == records && proven.record(of: heir.identity.nodeID).proofs == 0, "\(isFirst)")
     }

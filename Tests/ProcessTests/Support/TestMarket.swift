@@ -14,16 +14,16 @@ final class TestMarket: Sendable {
 
   private let known = Mutex<[TestNode]>([])
 
-  private init() throws {
+  private init(format: GenesisFormat) throws {
     directory = try TemporaryDirectory()
-    let file = Self.genesisText(name: "market \(UUID().uuidString.prefix(8))")
+    let file = Self.genesisText(name: "market \(UUID().uuidString.prefix(8))", format: format)
     networkFile = try directory.write(file.utf8, to: "network.json")
     genesis = try Genesis(file: Array(file.utf8))
   }
 
   /// Calls `body` with a new market, and then removes its processes and files.
-  static func with(_ body: (TestMarket) async throws -> Void) async throws {
-    let market = try TestMarket()
+  static func with(format: GenesisFormat = .v1, _ body: (TestMarket) async throws -> Void) async throws {
+    let market = try TestMarket(format: format)
     do {
       try await body(market)
     } catch {
@@ -57,24 +57,28 @@ final class TestMarket: Sendable {
 
   /// A genesis file with short ticks, proposals and slots, which keep waits short, and small limits, which are easy to
   /// exceed.
-  static func genesisText(name: String) -> String {
-    """
-    {
-      "format": "p2pnode-network-v1", "name": "\(name)", "currency": "USD", "slot_seconds": 10,
+  static func genesisText(name: String, format: GenesisFormat = .v1) -> String {
+    let nonce = #""nonce": "00112233445566778899aabbccddeeff""#
+    let classes = """
       "gpu_classes": [
         {"id": "h100-sxm-80g", "vendor": "NVIDIA", "model": "H100", "interface": "SXM", "vram_mib": 81559,
          "board_power_watts": 700},
         {"id": "a100-sxm-80g", "vendor": "NVIDIA", "model": "A100", "interface": "SXM", "vram_mib": 81920,
          "board_power_watts": 400}
-      ],
-      "limits": {
-        "skew_ms": 2000, "tick_ms": 1000, "proposal_ms": 3000, "retry_ms": 1000, "operations_per_entry": 256,
-        "entry_bytes": 32000, "entries_per_second": 1000, "entry_burst": 5000, "open_orders_per_author": 50000,
-        "gpus_per_order": 64, "lot_gpus": 1, "price_micros": 1000000000, "price_tick_micros": 1,
-        "horizon_ms": 2592000000
-      },
-      "bootstrap": []
-    }
-    """
+      ]
+      """
+    return """
+      {
+        "format": "\(format.rawValue)", "name": "\(name)", "currency": "USD", "slot_seconds": 10,
+        \(format.hasCatalogue ? nonce : classes),
+        "limits": {
+          "skew_ms": 2000, "tick_ms": 1000, "proposal_ms": 3000, "retry_ms": 1000, "operations_per_entry": 256,
+          "entry_bytes": 32000, "entries_per_second": 1000, "entry_burst": 5000, "open_orders_per_author": 50000,
+          "gpus_per_order": 64, "lot_gpus": 1, "price_micros": 1000000000, "price_tick_micros": 1,
+          "horizon_ms": 2592000000
+        },
+        "bootstrap": []
+      }
+      """
   }
 }

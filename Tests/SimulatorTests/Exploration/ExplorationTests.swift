@@ -1,3 +1,4 @@
+import Market
 import Testing
 
 @testable import Simulator
@@ -7,9 +8,12 @@ struct ExplorationTests {
   /// Number of states explored in each market. `make explore` goes further, in an optimised build.
   private static let maximumStates = 1000
 
-  @Test("no rule is broken in the first states, nor at the ends among them", arguments: SmallMarket.quick.map(\.name))
-  func quick(name: String) throws {
-    let market = try #require(SmallMarket.quick.first { $0.name == name })
+  @Test(
+    "no rule is broken in the first states, nor at the ends among them", arguments: SmallMarket.quick.map(\.name),
+    [GenesisFormat.v1, .v3])
+  func quick(name: String, format: GenesisFormat) throws {
+    var market = try #require(SmallMarket.quick.first { $0.name == name })
+    market.format = format
     var exploration = Exploration(market, maximumStates: Self.maximumStates)
     let outcome = exploration.run()
     print("\(name): \(outcome.states) states, \(outcome.steps) steps, depth \(outcome.depth), \(outcome.ends) ends")

@@ -840,6 +840,24 @@ public nonisolated struct WireBulletins: Sendable {
     set {message = .search(newValue)}
   }
 
+  /// asks for the names of all heartbeats
+  public var heartbeatRequest: Bool {
+    get {
+      if case .heartbeatRequest(let v)? = message {return v}
+      return false
+    }
+    set {message = .heartbeatRequest(newValue)}
+  }
+
+  /// answers that; a message that is not full is the last
+  public var heartbeats: WireWords {
+    get {
+      if case .heartbeats(let v)? = message {return v}
+      return WireWords()
+    }
+    set {message = .heartbeats(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Message: Equatable, Sendable {
@@ -855,6 +873,10 @@ public nonisolated struct WireBulletins: Sendable {
     case sums(WireWords)
     /// 32 bytes: a node whose bulletins are to be announced
     case search(Data)
+    /// asks for the names of all heartbeats
+    case heartbeatRequest(Bool)
+    /// answers that; a message that is not full is the last
+    case heartbeats(WireWords)
 
   }
 
@@ -964,6 +986,9 @@ public nonisolated struct WirePong: Sendable {
   public var hasSummary: Bool {self._summary != nil}
   /// Clears the value of `summary`. Subsequent reads from it will return its default value.
   public mutating func clearSummary() {self._summary = nil}
+
+  /// the sender's clock; only in the third network format
+  public var clockMs: UInt64 = 0
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2303,7 +2328,7 @@ nonisolated extension WireFraudRequest: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension WireBulletins: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Bulletins"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}announcement\0\u{1}request\0\u{1}answer\0\u{1}digest\0\u{1}sums\0\u{1}search\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}announcement\0\u{1}request\0\u{1}answer\0\u{1}digest\0\u{1}sums\0\u{1}search\0\u{3}heartbeat_request\0\u{1}heartbeats\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2379,6 +2404,27 @@ nonisolated extension WireBulletins: SwiftProtobuf.Message, SwiftProtobuf._Messa
           self.message = .search(v)
         }
       }()
+      case 7: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.message != nil {try decoder.handleConflictingOneOf()}
+          self.message = .heartbeatRequest(v)
+        }
+      }()
+      case 8: try {
+        var v: WireWords?
+        var hadOneofValue = false
+        if let current = self.message {
+          hadOneofValue = true
+          if case .heartbeats(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.message = .heartbeats(v)
+        }
+      }()
       default: break
       }
     }
@@ -2413,6 +2459,14 @@ nonisolated extension WireBulletins: SwiftProtobuf.Message, SwiftProtobuf._Messa
     case .search?: try {
       guard case .search(let v)? = self.message else { preconditionFailure() }
       try visitor.visitSingularBytesField(value: v, fieldNumber: 6)
+    }()
+    case .heartbeatRequest?: try {
+      guard case .heartbeatRequest(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 7)
+    }()
+    case .heartbeats?: try {
+      guard case .heartbeats(let v)? = self.message else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
     }()
     case nil: break
     }
@@ -2617,7 +2671,7 @@ nonisolated extension WirePing: SwiftProtobuf.Message, SwiftProtobuf._MessageImp
 
 nonisolated extension WirePong: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Pong"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}summary\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}summary\0\u{3}clock_ms\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2627,6 +2681,7 @@ nonisolated extension WirePong: SwiftProtobuf.Message, SwiftProtobuf._MessageImp
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.id) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._summary) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.clockMs) }()
       default: break
       }
     }
@@ -2643,12 +2698,16 @@ nonisolated extension WirePong: SwiftProtobuf.Message, SwiftProtobuf._MessageImp
     try { if let v = self._summary {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
     } }()
+    if self.clockMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.clockMs, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WirePong, rhs: WirePong) -> Bool {
     if lhs.id != rhs.id {return false}
     if lhs._summary != rhs._summary {return false}
+    if lhs.clockMs != rhs.clockMs {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// What nodes publish outside of their feeds: profiles, and proofs of broken leases. docs/internals/PROTOCOL.md has the rules.
+/// What nodes publish outside of their feeds: profiles, heartbeats, and proofs of broken leases. docs/internals/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials
@@ -51,14 +51,73 @@ public nonisolated struct WireBulletin: Sendable {
     set {content = .brokenLease(newValue)}
   }
 
+  /// The third network format has these too.
+  public var heartbeat: WireAuthored {
+    get {
+      if case .heartbeat(let v)? = content {return v}
+      return WireAuthored()
+    }
+    set {content = .heartbeat(newValue)}
+  }
+
+  /// its statement is an encoded BulletinExtension
+  public var `extension`: WireAuthored {
+    get {
+      if case .extension(let v)? = content {return v}
+      return WireAuthored()
+    }
+    set {content = .extension(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Content: Equatable, Sendable {
     /// its statement is an encoded Profile
     case profile(WireAuthored)
     case brokenLease(WireBrokenLease)
+    /// The third network format has these too.
+    case heartbeat(WireAuthored)
+    /// its statement is an encoded BulletinExtension
+    case `extension`(WireAuthored)
 
   }
+
+  public init() {}
+}
+
+/// Shows that its author is alive.
+public nonisolated struct WireHeartbeat: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var timeMs: UInt64 = 0
+
+  /// where the author's feed ends; 0 in a probe, which asks whether another node uses the same key
+  public var sequence: UInt64 = 0
+
+  /// the time of the probe that it answers
+  public var probeMs: UInt64 = 0
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+}
+
+/// A bulletin that a later version defines. Every version can verify it and pass it on.
+public nonisolated struct WireBulletinExtension: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// a later one of the same author and kind replaces it
+  public var timeMs: UInt64 = 0
+
+  public var kind: UInt32 = 0
+
+  public var content: Data = Data()
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
 }
@@ -249,7 +308,7 @@ fileprivate nonisolated let _protobuf_package = "p2pnode.v1"
 
 nonisolated extension WireBulletin: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Bulletin"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}profile\0\u{3}broken_lease\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}profile\0\u{3}broken_lease\0\u{1}heartbeat\0\u{1}extension\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -283,6 +342,32 @@ nonisolated extension WireBulletin: SwiftProtobuf.Message, SwiftProtobuf._Messag
           self.content = .brokenLease(v)
         }
       }()
+      case 3: try {
+        var v: WireAuthored?
+        var hadOneofValue = false
+        if let current = self.content {
+          hadOneofValue = true
+          if case .heartbeat(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.content = .heartbeat(v)
+        }
+      }()
+      case 4: try {
+        var v: WireAuthored?
+        var hadOneofValue = false
+        if let current = self.content {
+          hadOneofValue = true
+          if case .extension(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.content = .extension(v)
+        }
+      }()
       default: break
       }
     }
@@ -302,12 +387,100 @@ nonisolated extension WireBulletin: SwiftProtobuf.Message, SwiftProtobuf._Messag
       guard case .brokenLease(let v)? = self.content else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
     }()
+    case .heartbeat?: try {
+      guard case .heartbeat(let v)? = self.content else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
+    case .extension?: try {
+      guard case .extension(let v)? = self.content else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    }()
     case nil: break
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireBulletin, rhs: WireBulletin) -> Bool {
+    if lhs.content != rhs.content {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireHeartbeat: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".Heartbeat"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}sequence\0\u{3}probe_ms\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.timeMs) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.probeMs) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.timeMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.timeMs, fieldNumber: 1)
+    }
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 2)
+    }
+    if self.probeMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.probeMs, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireHeartbeat, rhs: WireHeartbeat) -> Bool {
+    if lhs.timeMs != rhs.timeMs {return false}
+    if lhs.sequence != rhs.sequence {return false}
+    if lhs.probeMs != rhs.probeMs {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireBulletinExtension: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".BulletinExtension"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}kind\0\u{1}content\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.timeMs) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.kind) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.content) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.timeMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.timeMs, fieldNumber: 1)
+    }
+    if self.kind != 0 {
+      try visitor.visitSingularUInt32Field(value: self.kind, fieldNumber: 2)
+    }
+    if !self.content.isEmpty {
+      try visitor.visitSingularBytesField(value: self.content, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireBulletinExtension, rhs: WireBulletinExtension) -> Bool {
+    if lhs.timeMs != rhs.timeMs {return false}
+    if lhs.kind != rhs.kind {return false}
     if lhs.content != rhs.content {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true

@@ -75,7 +75,8 @@ package struct SettlingTrades {
       case .accept(_, let acceptance), .receipt(let acceptance): candidates.append(acceptance.statement.trade)
       case .confirm(_, let acceptances): candidates += acceptances.map(\.statement.trade)
       case .settle(let trade, _): candidates.append(trade)
-      case .place, .cancel, .amend, .propose, .reject, .release, .purchase, .withdraw, .free, .rotate, .checkpoint:
+      case .place, .cancel, .amend, .propose, .reject, .release, .purchase, .withdraw, .free, .rotate, .checkpoint,
+        .unknown:
         break
       }
     }

@@ -222,7 +222,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var ledger: LedgerStatusDocument?
   /// Why the node writes nothing to its feed, so that orders are refused: `feed-end` while it waits for a peer that knows
   /// where its feed ends, `other-writer` when another node writes with its key, `clock` when its clock is wrong,
-  /// `dated-ahead` when it was ahead at the last entry; nil while it writes. `trouble` has it in words.
+  /// `dated-ahead` when it was ahead at the last entry, `later-version` when it cannot read its own orders; nil while it
+  /// writes. `trouble` has it in words.
   public var waitsFor: String?
   /// How far the node has caught up with the market; nil once it has.
   public var catchUp: CatchUpDocument?
@@ -264,6 +265,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var unreached: [UnreachedPeerDocument]?
   /// How many GPU classes have open orders that only a newer version can show; nil if there are none.
   public var unknownClasses: Int?
+  /// The orders that only a newer version can trade; nil if there are none.
+  public var unknownOrders: UnknownOrdersDocument?
   /// Whether other nodes can dial this one.
   public var reachability: ReachabilityDocument?
   /// What the node relays for others.

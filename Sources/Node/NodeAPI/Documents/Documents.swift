@@ -49,6 +49,8 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   public var lotGpus: Int64
   /// True if the market takes its classes from the catalogue, so that updates add more; nil otherwise.
   public var hasCatalogue: Bool?
+  /// The format of its network file, such as `p2pnode-network-v3`; nil from an older node.
+  public var format: String?
 
   /// A network with the given facts.
   public init(

@@ -61,9 +61,10 @@ struct BookDeclaration: CommandDeclaration {
   let usage = "book [CLASS [top COUNT]]"
   let summary = "Show the market, or the order book of one class."
   let details = """
-    Your orders are marked own. Orders from nodes that have gone silent are marked
-    stale and are not matched. TRADES summarizes the owner's public record. COUNT
-    is the number of orders to show on each side, best first (default: 20).
+    Your orders are marked own. Orders from nodes that have gone silent are not
+    matched: they are marked stale or, in network format 3, left out. TRADES
+    summarizes the owner's public record. COUNT is the number of orders to show on
+    each side, best first (default: 20).
 
     Each provider's hardware and terms are listed below the orders. MBIT/S is its
     download and upload speed, and MAX GPUS is the size of its largest machine.

@@ -7,8 +7,9 @@ extension DocumentText {
     let hasOrders = classes.contains { $0.offers + $0.bids + ($0.staleOffers ?? 0) + ($0.staleBids ?? 0) > 0 }
     let isPartial = status.catchUp?.isBookPartial == true
     var lines = gaps(inBookOf: status)
-    if let count = status.unknownClasses { lines.append(style(Self.updateAdvice(unknownClasses: count), .yellow)) }
-    let isKnownToBeEmpty = !isPartial && status.unknownClasses == nil
+    let advice = updateAdvice(for: status)
+    lines += advice.map { style($0, .yellow) }
+    let isKnownToBeEmpty = !isPartial && advice.isEmpty
     if hasOrders || isKnownToBeEmpty { lines.insert(summary(classes, isPartial: isPartial), at: 0) }
     return lines.joined(separator: "\n")
   }

@@ -24,7 +24,7 @@ extension DocumentText {
     // The book of a new market has no time until the first entry arrives.
     let bookTime = status.bookTimeMs > 0 ? " as of \(time.short(milliseconds: status.bookTimeMs))" : ""
     table.append("", counted(status.orders, "open order") + bookTime)
-    if let count = status.unknownClasses { table.append("", Self.updateAdvice(unknownClasses: count), .yellow) }
+    for advice in updateAdvice(for: status) { table.append("", advice, .yellow) }
     let frozen = status.frozenFeeds == 0 ? "" : ", \(counted(status.frozenFeeds, "feed")) frozen for fraud"
     let pruned = status.prunedEntries == 0 ? "" : " (\(status.prunedEntries) of them pruned)"
     table.append(

@@ -19,6 +19,7 @@ public final class EntryPool {
   }
 
   private let codec: OperationCodec
+  private let laterCodec: OperationCodec
   private let network: NetworkID
   private var numbers: [Key: EntryNumber] = [:]
   /// The terms of a trade come again in several entries.
@@ -28,10 +29,13 @@ public final class EntryPool {
   private var bulletins: [[UInt8]: Result<Bulletin, BulletinFault>] = [:]
   private var entries: ContiguousArray<SignedEntry> = []
   private var results: ContiguousArray<Result<[Operation], EntryFault>?> = []
+  /// The same as the ``LaterVersion`` finds them.
+  private var laterResults: [EntryNumber: Result<[Operation], EntryFault>] = [:]
 
   /// Creates an empty pool for a market.
   public init(genesis: Genesis) {
     codec = OperationCodec(genesis: genesis)
+    laterCodec = OperationCodec(genesis: LaterVersion.reading(genesis))
     network = genesis.networkID
   }
 
@@ -51,17 +55,20 @@ public final class EntryPool {
   subscript(_ number: EntryNumber) -> SignedEntry { entries[Int(number)] }
 
   /// The operations of an entry, or the reason why it is invalid, exactly as a node's verification finds them.
-  public func result(of entry: SignedEntry) -> Result<[Operation], EntryFault> {
-    let number = Int(number(of: entry))
-    if let known = results[number] { return known }
-    let result = check(entry)
-    results[number] = result
+  ///
+  /// - Parameter isLater: whether the node runs the ``LaterVersion``, which understands everything.
+  public func result(of entry: SignedEntry, isLater: Bool = false) -> Result<[Operation], EntryFault> {
+    let number = number(of: entry)
+    if let known = isLater ? laterResults[number] : results[Int(number)] { return known }
+    let result = check(entry, with: isLater ? laterCodec : codec)
+    if isLater { laterResults[number] = result } else { results[Int(number)] = result }
     return result
   }
 
-  /// Whether a proof of fraud is valid, as a node's verification decides it.
-  public func isValid(_ proof: FraudProof) -> Bool {
-    OperationCodec.signatureChecks(of: proof).allSatisfy(isValid) && codec.shows(proof)
+  /// What a proof of fraud is worth, as a node's verification decides it.
+  func verdict(on proof: FraudProof, isLater: Bool) -> ProofVerdict {
+    guard OperationCodec.signatureChecks(of: proof).allSatisfy(isValid) else { return .invalid }
+    return (isLater ? laterCodec : codec).verdict(on: proof)
   }
 
   /// A bulletin, or the reason why it is invalid.
@@ -78,7 +85,7 @@ public final class EntryPool {
     validReceipts.insert(receipt)
   }
 
-  private func check(_ entry: SignedEntry) -> Result<[Operation], EntryFault> {
+  private func check(_ entry: SignedEntry, with codec: OperationCodec) -> Result<[Operation], EntryFault> {
     let operations: [Operation]
     do { operations = try codec.operations(of: entry) } catch { return .failure(EntryFault(error.description)) }
     for check in OperationCodec.signatureChecks(of: entry, operations: operations) where !isValid(check) {

@@ -2,18 +2,24 @@ import Market
 
 /// Genesis files for simulations.
 public enum SimulatedMarket {
-  /// A genesis with two GPU classes. Spans are in milliseconds unless named otherwise.
+  /// The field that a file has instead of its classes if it takes them from the catalogue.
+  static let nonce = #""nonce": "00112233445566778899aabbccddeeff""#
+
+  /// A genesis with at least two GPU classes. Spans are in milliseconds unless named otherwise.
   public static func genesis(
-    slotSeconds: Int64 = 10, tick: Int64 = 5000, skew: Int64 = 2000, proposal: Int64 = 6000, retry: Int64 = 5000,
-    checkpointEntries: Int64 = GenesisLimits.defaultCheckpointEntries
+    format: GenesisFormat = .v1, slotSeconds: Int64 = 10, tick: Int64 = 5000, skew: Int64 = 2000,
+    proposal: Int64 = 6000, retry: Int64 = 5000, checkpointEntries: Int64 = GenesisLimits.defaultCheckpointEntries
   ) -> Genesis {
-    let text = """
-      {"format": "p2pnode-network-v1", "name": "simulation", "currency": "USD", "slot_seconds": \(slotSeconds),
-       "gpu_classes": [
+    let classes = """
+      "gpu_classes": [
          {"id": "h100-sxm-80g", "vendor": "NVIDIA", "model": "H100", "interface": "SXM", "vram_mib": 81559,
           "board_power_watts": 700},
          {"id": "a100-sxm-80g", "vendor": "NVIDIA", "model": "A100", "interface": "SXM", "vram_mib": 81920,
-          "board_power_watts": 400}],
+          "board_power_watts": 400}]
+      """
+    let text = """
+      {"format": "\(format.rawValue)", "name": "simulation", "currency": "USD", "slot_seconds": \(slotSeconds),
+       \(format.hasCatalogue ? nonce : classes),
        "limits": {"skew_ms": \(skew), "tick_ms": \(tick), "proposal_ms": \(proposal), "retry_ms": \(retry),
          "operations_per_entry": 256, "entry_bytes": 32000, "entries_per_second": 1000,
          "entry_burst": 5000, "open_orders_per_author": 200, "newcomer_trades": 3, "newcomer_gpus": 256,

@@ -3,21 +3,21 @@ import Wire
 
 /// Messages of participants without a core, whose feeds are written by hand.
 extension VirtualNetwork {
-  /// Opens a connection and asks to become a neighbour.
-  func connect(_ caller: Int, to callee: Int, agent: String) -> UInt64 {
+  /// Opens a connection and asks for a link.
+  public func connect(_ caller: Int, to callee: Int, agent: String, as kind: WireLinkKind = .random) -> UInt64 {
     let link = open(from: caller, to: callee)
     var hello = WireHello()
     hello.protocol = GossipCore.protocolVersion
     hello.agent = agent
     send(.hello(hello), over: link, from: caller)
     var neighbour = WireNeighbour()
-    neighbour.kind = .random
+    neighbour.kind = kind
     send(.neighbour(neighbour), over: link, from: caller)
     return link
   }
 
   /// Pushes an entry without regard to what the peer already has.
-  func push(_ entry: SignedEntry, over link: UInt64, from participant: Int) {
+  public func push(_ entry: SignedEntry, over link: UInt64, from participant: Int) {
     var push = WirePush()
     push.entries = [entry.wire]
     send(.push(push), over: link, from: participant)

@@ -25,17 +25,19 @@ extension VirtualNode {
       send(message, priority: priority, over: link)
     case .verify(let entry):
       verifications += 1
-      let result = network.pool.result(of: entry)
+      let result = network.pool.result(of: entry, isLater: isLater)
       if keepsHistory, case .failure(let fault) = result { faults.append(fault) }
       later(network.conditions.verification, .verified(entry, result))
     case .verifyProof(let proof, let peer):
-      let isValid = network.pool.isValid(proof)
-      later(network.conditions.verification, .proofVerified(proof, from: peer, isValid: isValid))
+      let verdict = network.pool.verdict(on: proof, isLater: isLater)
+      later(network.conditions.verification, .proofVerified(proof, from: peer, verdict: verdict))
     case .collect(let found):
       let entries = found.stored.flatMap { range in
         (range.from...range.through).compactMap { store.entry(of: range.author, at: $0) }
       }
-      guard let proof = found.proof(with: entries), network.pool.isValid(proof) else { return }
+      guard let proof = found.proof(with: entries), network.pool.verdict(on: proof, isLater: isLater) == .valid else {
+        return
+      }
       later(network.conditions.commit, .proofFound(proof))
     case .persist(let entry, _): persist(entry)
     case .persistProof(let proof):

@@ -201,7 +201,7 @@ public final class VirtualNode: Participant {
     process?.core.restore(prices, since: tapeStart, missingSince: store.history.pricesMissingSince)
     var skipped: NodeID?
     for entry in store.sortedEntries where entry.author != skipped {
-      let operations = try? network.pool.result(of: entry).get()
+      let operations = try? network.pool.result(of: entry, isLater: isLater).get()
       guard process?.core.restore(entry, operations: operations) != nil else { continue }
       skipped = entry.author
       store.truncate(entry.author, from: entry.sequence)

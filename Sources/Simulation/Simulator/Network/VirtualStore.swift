@@ -48,6 +48,13 @@ public struct VirtualStore {
 
   mutating func keep(_ entry: SignedEntry) { waiting.append(.entry(pool.number(of: entry))) }
 
+  /// Puts other nodes' entries and bulletins on the disk of a node that is down.
+  public mutating func fill(with entries: [SignedEntry], bulletins more: [Bulletin], own: NodeID) {
+    for entry in entries { keep(entry) }
+    _ = commitAll(own: own)
+    for bulletin in more { bulletins[bulletin.name] = bulletin.bytes }
+  }
+
   mutating func keep(_ proof: FraudProof) { waiting.append(.proof(proof)) }
 
   mutating func keep(_ change: HistoryChange) { waiting.append(.history(change)) }

@@ -59,7 +59,7 @@ struct PlanDraw {
   /// Whether the run has this kind of trouble: always in its own scenario, by chance in a swarm, never in the others.
   private mutating func has(_ kind: Scenario, _ percent: Int64) -> Bool {
     let drawn = self.percent(percent)
-    return scenario == kind || scenario == .swarm && drawn
+    return scenario == kind || [.swarm, .versions].contains(scenario) && drawn
   }
 
   private mutating func action() -> Action {
@@ -191,7 +191,7 @@ struct PlanDraw {
   private mutating func order() -> OrderBody {
     let gpus = Int32(number(1...8))
     let price = Price(micros: number(195...240) * 10_000)
-    let gpuClass = GPUClassIndex(percent(85) ? 0 : 1)
+    let gpuClass = GPUClassIndex(percent(scenario == .versions ? 65 : 85) ? 0 : 1)
     let first = number(0...10) + (percent(15) ? 15 : 60)
     let length = number(2...30)
     let origin = genesis.slot(containing: VirtualNetwork.epoch)

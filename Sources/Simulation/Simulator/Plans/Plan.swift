@@ -97,6 +97,10 @@ public enum Scenario: String, CaseIterable, Sendable {
   case packets
   /// Hostile nodes.
   case hostile
+  /// A swarm in a market of the third format. Half of the nodes run the ``LaterVersion``, and some upgrade to it.
+  case versions
+
+  var format: GenesisFormat { self == .versions ? .v3 : .v1 }
 }
 
 /// The behaviour of a hostile node. Most run a real core and alter its effects, so they act like honest nodes except in

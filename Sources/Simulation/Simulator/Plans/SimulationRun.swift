@@ -70,8 +70,8 @@ public final class SimulationRun {
     calm.clockDriftPerMillion = plan.conditions.clockDriftPerMillion
     calm.slowLinkPercent = plan.conditions.slowLinkPercent
     calm.slowBytesPerSecond = plan.conditions.slowBytesPerSecond
-    network = VirtualNetwork(
-      genesis: SimulatedMarket.genesis(checkpointEntries: plan.checkpointEntries), seed: plan.seed, conditions: calm)
+    let genesis = SimulatedMarket.genesis(format: plan.scenario.format, checkpointEntries: plan.checkpointEntries)
+    network = VirtualNetwork(genesis: genesis, seed: plan.seed, conditions: calm)
     network.log = log
     inspector = Inspector(network: network)
     network.observer = inspector
@@ -146,6 +146,7 @@ public final class SimulationRun {
     if inspector.violations.isEmpty, !isQuiet { judgeUnrest() }
     let healing = network.clock / 1000 - start
     if inspector.violations.isEmpty { judgeEnd() }
+    if inspector.violations.isEmpty, plan.scenario == .versions { judgeTrading() }
     return healing
   }
 
@@ -156,7 +157,10 @@ public final class SimulationRun {
     // All nodes know the address of the first node, which therefore never leaves.
     let number = 100 + network.nodes.count
     inspector.trust(VirtualNetwork.identity(number).nodeID)
-    return network.addNode(identity: VirtualNetwork.identity(number), bootstrap: [0, bootstrap])
+    let isLater = plan.scenario == .versions && !number.isMultiple(of: 2)
+    return network.addNode(
+      identity: VirtualNetwork.identity(number), bootstrap: [0, bootstrap],
+      genesis: isLater ? LaterVersion.reading(network.genesis) : nil)
   }
 
   private func addHostile(_ behaviour: Behaviour, seed: UInt64) {
@@ -221,7 +225,7 @@ public final class SimulationRun {
   private func take(_ action: Action) {
     network.note(.fault, 0)
     switch action {
-    case .place(let number, let body): place(body, on: node(number))
+    case .place(let number, let body): place(adapted(body, to: node(number)), on: node(number))
     case .cancel(let number): withOrder(number) { node, order in node.command(.cancel(order.id)) }
     case .amend(let number, let amendment):
       withOrder(number) { node, order in node.command(.amend(order.id, order.body.amended(amendment))) }
@@ -282,7 +286,12 @@ public final class SimulationRun {
   }
 
   private func restart(_ node: VirtualNode, after span: Int64) {
-    network.schedule(after: span) { if !node.isListening, !node.hasLeft { node.start() } }
+    let upgrades = plan.scenario == .versions && node.index % 4 == 2
+    network.schedule(after: span) {
+      guard !node.isListening, !node.hasLeft else { return }
+      if upgrades { node.upgrade() }
+      node.start()
+    }
   }
 
   /// Restores a backup only if all other nodes are honest and hold the complete feed: otherwise its lost end could not

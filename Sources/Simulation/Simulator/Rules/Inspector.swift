@@ -115,7 +115,7 @@ final class Inspector: Observer {
 
   /// Applies an entry to ``market``; the caller passes those of honest authors in order.
   private func apply(_ entry: SignedEntry) {
-    guard case .success(let operations) = network.pool.result(of: entry) else { return }
+    guard let operations = operations(of: entry) else { return }
     let number = network.pool.number(of: entry)
     publications.append(number)
     if !honestNumbers.contains(number) { for operation in operations { checkSignatures(of: operation, in: entry) } }
@@ -127,9 +127,14 @@ final class Inspector: Observer {
     var market = MarketModel(genesis: network.genesis)
     market.honest = honest
     for entry in publications.lazy.map({ self.network.pool[$0] }) where isMeant(entry) {
-      if case .success(let operations) = network.pool.result(of: entry) { _ = market.apply(entry, operations) }
+      if let operations = operations(of: entry) { _ = market.apply(entry, operations) }
     }
     return market
+  }
+
+  /// What an entry really says, even if only the later version can read it.
+  private func operations(of entry: SignedEntry) -> [Operation]? {
+    try? network.pool.result(of: entry, isLater: network.genesis.format.isExtensible).get()
   }
 
   private func checkChain(_ entry: SignedEntry) {

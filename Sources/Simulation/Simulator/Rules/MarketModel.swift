@@ -81,7 +81,7 @@ struct MarketModel {
     case .release(let id, _): return release(id, by: entry.author)
     // A checkpoint only restates earlier entries.
     case .checkpoint: break
-    case .rotate: break
+    case .rotate, .unknown: break
     case .purchase(let legs): return purchase(legs, by: entry.author, at: entry.time)
     case .confirm(let confirmation, _): return confirm(confirmation.statement, by: entry.author, at: entry.time)
     case .withdraw(let id, _): return withdraw(id, by: entry.author)

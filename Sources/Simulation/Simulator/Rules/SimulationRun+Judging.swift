@@ -8,17 +8,16 @@ import Settlement
 /// The rules that are checked once a second, and those at the end of a run.
 extension SimulationRun {
   private var honest: [VirtualNode] { network.nodes.filter { $0.isHonest && !$0.hasLeft } }
-  private var running: [VirtualNode] { honest.filter { $0.isListening } }
+  var running: [VirtualNode] { honest.filter { $0.isListening } }
 
   /// Checks all nodes during a run.
   func inspect() {
-    var digests: [UInt64: (node: Int, digest: Digest)] = [:]
+    var readers: [UInt64: [VirtualNode]] = [:]
     for node in running {
-      guard let heads = node.fingerprint, let digest = node.process?.core.bookDigest() else { continue }
-      if let other = digests[heads], other.digest != digest {
-        inspector.report(.digestsDiffer, "nodes \(other.node) and \(node.index)")
-      }
-      digests[heads] = (node.index, digest)
+      guard let heads = node.fingerprint else { continue }
+      for other in readers[heads] ?? [] { compareBooks(of: other, and: node) }
+      readers[heads, default: []].removeAll { $0.isLater == node.isLater }
+      readers[heads, default: []].append(node)
       if node.busyWakes > 3 { inspector.report(.busy, "node \(node.index), \(node.busyWakes) times") }
       for gauge in node.process?.ask({ $0.gauges }) ?? [] where gauge.isExceeded {
         inspector.report(.bound, "\(gauge.name) of node \(node.index): \(gauge.value), allowed \(gauge.limit)")
@@ -30,6 +29,7 @@ extension SimulationRun {
   /// Whether all honest nodes are up to date, all commands are answered, and no two matching orders are left.
   var isQuiet: Bool {
     isSettled && running.allSatisfy { !owesAnswers($0) && crossing(at: $0).isEmpty } && missingProfiles.isEmpty
+      && hiddenOrders.isEmpty
   }
 
   /// The honest nodes that lack the latest profile of another honest node.
@@ -71,6 +71,7 @@ extension SimulationRun {
       return
     }
     for (reader, author) in missingProfiles { inspector.report(.profileMissing, "of node \(author) at node \(reader)") }
+    for order in hiddenOrders { inspector.report(.misread, "\(order.id.short(6)) stays hidden from earlier versions") }
     for node in running {
       for order in crossing(at: node) {
         inspector.report(.crossedBook, "\(order.side) \(order.id.short(6)) of node \(node.index)")
@@ -83,10 +84,9 @@ extension SimulationRun {
     let nodes = running
     guard let first = nodes.first else { return }
     let market = remainingMarket
-    var digests: Set<Digest> = []
     for node in nodes {
       guard let digest = node.process?.core.bookDigest() else { continue }
-      digests.insert(digest)
+      for other in nodes where other.index < node.index { compareBooks(of: other, and: node) }
       if digest != node.process?.core.book.digestFromScratch() {
         inspector.report(.bookDrifted, "node \(node.index): its digest is not that of its orders")
       }
@@ -95,7 +95,6 @@ extension SimulationRun {
       judgePurchases(node)
       judgeHours(node)
     }
-    if digests.count > 1 { inspector.report(.digestsDiffer, "\(digests.count) digests at the end") }
     judgeReplay(nodes[Int(plan.seed % UInt64(nodes.count))])
     judgeOrders(first, market)
   }
@@ -197,8 +196,8 @@ extension SimulationRun {
   private func judgeReplay(_ node: VirtualNode) {
     var reader = NodeCore(
       NodeConfiguration(
-        genesis: network.genesis, identity: VirtualNetwork.identity(1), agent: "", listenPort: 0, advertisedHost: nil,
-        bootstrap: [], seed: plan.seed), now: node.time)
+        genesis: node.coreGenesis, identity: VirtualNetwork.identity(1), agent: "", listenPort: 0,
+        advertisedHost: nil, bootstrap: [], seed: plan.seed), now: node.time)
     for proof in node.store.sortedProofs { reader.restore(proof) }
     for entry in node.store.sortedEntries.reversedByAuthor {
       if let fault = reader.restore(entry) {

@@ -38,6 +38,10 @@ public struct Violation: Sendable, Equatable, CustomStringConvertible {
     case unprovenFraud = "a fraud is not proven everywhere"
     /// An honest node's latest profile does not reach the other honest nodes.
     case profileMissing = "a profile does not arrive"
+    /// An earlier version lists or trades an order that it does not understand, or lacks one that it does.
+    case misread = "two versions disagree on an order"
+    /// Two nodes cannot trade after the faults.
+    case cannotTrade = "a node can no longer trade"
     /// A limit is exceeded.
     case bound = "a bound is exceeded"
     /// A node repeatedly asks to be woken at a time that has passed.

@@ -104,6 +104,8 @@ public struct CheckpointItems: Sendable {
   public var purchases: [Purchase] = []
   /// Accepts of legs that the author has neither settled nor freed.
   public var holds: [(terms: Signed<Terms>, decision: Signed<Acceptance>)] = []
+  /// Whether there is more that a reader has to understand, and this version does not.
+  public var hasUnknownContent = false
 
   /// No items.
   public init() {}
@@ -116,6 +118,7 @@ public struct CheckpointItems: Sendable {
     accepts += other.accepts
     purchases += other.purchases
     holds += other.holds
+    hasUnknownContent = hasUnknownContent || other.hasUnknownContent
   }
 
   /// The items that are not in `other`: after a crash in the middle of a checkpoint, those that are still to be

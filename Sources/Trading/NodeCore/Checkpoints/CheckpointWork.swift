@@ -5,7 +5,7 @@ import NodeCrypto
 /// Own checkpoints that are to be written, and others' feeds that may be pruned.
 struct CheckpointWork: Sendable {
   /// Says when an own checkpoint is due.
-  var clock = CheckpointClock()
+  var clock: CheckpointClock
   /// The parts of an own checkpoint that are still to be written, the next one first; nil before they are worked out.
   var parts: [CheckpointPart]?
   /// Feeds that have completed a checkpoint and may be pruned.
@@ -15,16 +15,21 @@ struct CheckpointWork: Sendable {
 /// Says when an own checkpoint is due.
 ///
 /// Others keep a feed from its last but one checkpoint on, and newcomers fetch it from the last. So frequent checkpoints
-/// keep a live feed short, and two in a row reduce a feed that has nothing open to its totals.
-struct CheckpointClock: Sendable {
+/// keep a live feed short, and closing ones reduce a feed that has nothing open to its totals.
+package struct CheckpointClock: Sendable {
   /// A checkpoint is written after eight times as many bytes as the last one had.
   private static let bytesPerByte = 8
+  /// The same in a feed without ticks, where the entries after the checkpoint are most of what a newcomer fetches.
+  private static let bytesPerByteWithoutTicks = 4
   /// The entries between two checkpoints, if the genesis does not ask for fewer. That is half an hour of ticks.
   private static let entriesBetween: Int64 = 64
+  /// The same in a feed without ticks, in which most entries are trades.
+  private static let entriesBetweenWithoutTicks: Int64 = 4
   /// The least time between two of those. It is how long others have the entries by which to prove a checkpoint false.
-  /// It is also how long a node has nothing open before it closes its feed with two checkpoints.
+  /// It is also how long a node has nothing open before it closes its feed.
   static let pauseMilliseconds: Int64 = 600_000
 
+  private let genesis: Genesis
   /// Own entries since the last checkpoint, their bytes, and the times of the first and the last.
   private var entries: Int64 = 0
   private var bytes = 0
@@ -38,9 +43,15 @@ struct CheckpointClock: Sendable {
   private var earliest: Int64 = 0
   /// Whether this process has written to the feed. Only then does it close the feed: a copy of a node that has nothing
   /// to say must stay silent, or the two would fork.
-  var hasWritten = false
+  package var hasWritten = false
+  /// When a simulated later version restates its orders for the earlier ones; nil if they can follow its feed.
+  private(set) var owedAt: Timestamp?
 
-  mutating func note(_ entry: SignedEntry, role: EntryRole) {
+  /// The clock of a feed without entries.
+  package init(genesis: Genesis) { self.genesis = genesis }
+
+  /// Counts an own entry.
+  package mutating func note(_ entry: SignedEntry, role: EntryRole) {
     switch role {
     case .plain, .last:
       if entries == 0 { firstTime = entry.time }
@@ -48,10 +59,14 @@ struct CheckpointClock: Sendable {
       entries += 1
       bytes += entry.bytes.count
       trailingCount = 0
+      if owedAt == nil, genesis.dialect?.needsCheckpoint(after: Array(entry.payload)) == true {
+        owedAt = entry.time + genesis.limits.tickMilliseconds
+      }
     case .checkpointStart(_, let isLast):
       entries = 0
       bytes = 0
       earliest = 0
+      owedAt = nil
       checkpointBytes = entry.bytes.count
       if isLast { trailingCount += 1 }
     case .checkpointPart(_, let isLast):
@@ -63,20 +78,28 @@ struct CheckpointClock: Sendable {
   /// Whether enough has been written since the last checkpoint.
   ///
   /// - Parameters:
-  ///   - limit: the entries after which the genesis asks for one.
-  ///   - isFrequent: whether the node writes more of them than that.
-  func isDue(after limit: Int64, isFrequent: Bool) -> Bool {
-    guard entries >= earliest, bytes >= Self.bytesPerByte * checkpointBytes else { return false }
-    return entries >= limit
-      || (isFrequent && entries >= Self.entriesBetween && lastTime - firstTime >= Self.pauseMilliseconds)
+  ///   - isFrequent: whether the node writes more of them than the genesis asks for.
+  ///   - restatesAccepts: whether takers' receipts are on their way. A checkpoint is much shorter once they are here.
+  package func isDue(isFrequent: Bool, restatesAccepts: Bool) -> Bool {
+    let hasTicks = !genesis.format.hasHeartbeats
+    let bytesPerByte = hasTicks ? Self.bytesPerByte : Self.bytesPerByteWithoutTicks
+    guard entries >= earliest, bytes >= bytesPerByte * checkpointBytes else { return false }
+    if entries >= genesis.limits.checkpointEntries { return true }
+    let between = hasTicks || restatesAccepts ? Self.entriesBetween : Self.entriesBetweenWithoutTicks
+    return isFrequent && entries >= between && lastTime - firstTime >= Self.pauseMilliseconds
   }
 
   /// When the feed is closed if nothing is open until then; nil if it is closed, or not this process's to close.
-  var closingTime: Timestamp? { hasWritten && trailingCount < 2 ? lastTime + Self.pauseMilliseconds : nil }
+  package var closingTime: Timestamp? {
+    // Released nodes have no archive, and need a second checkpoint to prune. They never join an extensible market.
+    let closingCount = genesis.format.isExtensible ? 1 : 2
+    return hasWritten && trailingCount < closingCount ? lastTime + Self.pauseMilliseconds : nil
+  }
 
   /// Puts a checkpoint off that could not be written.
-  mutating func postpone(limit: Int64) {
-    earliest = entries + min(limit, Self.entriesBetween) / 4 + 1
+  mutating func postpone() {
+    earliest = entries + min(genesis.limits.checkpointEntries, Self.entriesBetween) / 4 + 1
     hasWritten = false
+    owedAt = nil
   }
 }

@@ -19,15 +19,20 @@ extension Exchange {
       authors.change(position.author) { $0.unfinished?.items.append(part.items) }
     }
     guard part.isLast, let whole = authors[position.author]?.state.unfinished else { return }
-    let isChecked = authors[position.author]?.state.isJump == false
-    if isChecked, !isTrue(whole, of: position.author) {
-      changes.append(.falseCheckpoint)
-      if let accepts = acceptsAgainst(whole, of: position.author) {
-        changes.append(.understated(first: whole.first, accepts: accepts))
-      }
+    if authors[position.author]?.state.isJump == false, !whole.items.hasUnknownContent {
+      check(whole, of: position.author, into: &changes)
     }
     replace(position.author, by: whole, at: position.sequence, into: &changes)
     changes.append(.checkpoint(position.author))
+  }
+
+  /// Compares a checkpoint with the entries before it, as far as this version understands them.
+  private func check(_ whole: AuthorState.Unfinished, of author: NodeID, into changes: inout [Change]) {
+    let isFalse = authors[author]?.state.isOpaque == false && !isTrue(whole, of: author)
+    if isFalse { changes.append(.falseCheckpoint) }
+    // No version puts back what an accept took of a plain order, so an unknown operation does not hide that fraud.
+    guard isFalse || !understandsAll(of: author), let accepts = acceptsAgainst(whole, of: author) else { return }
+    changes.append(.understated(first: whole.first, accepts: accepts))
   }
 
   /// Notes that the entries before the feed's next checkpoint are missing.
@@ -52,8 +57,10 @@ extension Exchange {
     return items.orders.allSatisfy { item in
       let order = order(item, of: author)
       guard let live = state.orders.live[order.id], let new = stated.orders.live[order.id],
-        live.expiry == new.expiry, live.side == new.side, live.timeInForce == new.timeInForce, live.taken == new.taken
+        live.expiry == new.expiry, live.side == new.side, live.timeInForce == new.timeInForce
       else { return false }
+      if live.hasUnknownTerms || new.hasUnknownTerms { return true }
+      guard live.taken == new.taken else { return false }
       return book.order(order.id).map { $0 == order } ?? true
     }
   }
@@ -70,7 +77,7 @@ extension Exchange {
   private func acceptsAgainst(_ whole: AuthorState.Unfinished, of author: NodeID) -> [UInt64]? {
     let stated = restated(whole, by: author).orders.live
     for id in stated.ids.sorted() {
-      guard let live = stated[id] else { continue }
+      guard let live = stated[id], !live.hasUnknownTerms else { continue }
       let isBid = live.side == .bid
       let accepts = ledger.trades(of: id).compactMap { id -> (sequence: UInt64, terms: Terms, slots: SlotRange)? in
         guard let trade = ledger[id], trade.terms.maker == author, trade.terms.leg == nil, live.isSide(of: trade.terms),
@@ -103,6 +110,7 @@ extension Exchange {
   private func restated(_ whole: AuthorState.Unfinished, by author: NodeID) -> AuthorState {
     var state = AuthorState()
     state.counts = whole.totals.counts
+    state.isOpaque = whole.items.hasUnknownContent
     var taken: [FeedPosition: [CheckpointItems.Taking]] = [:]
     for taking in whole.items.takings { taken[taking.position, default: []].append(taking) }
     for item in whole.items.orders {
@@ -162,7 +170,7 @@ extension Exchange {
       let order = order(item, of: author)
       guard let live = new.orders.live[order.id] else { continue }
       let isKnown = old.orders.live[order.id]?.taken == live.taken
-      if isKnown, let held = book.order(order.id), held == order { continue }
+      if isKnown, book.order(order.id) == order, understands(order.id, of: author) { continue }
       leave(order.id)
       changes.append(insert(order) ? .placed(order) : .notPlaced(order.id))
     }

@@ -11,10 +11,11 @@ extension NodeCore {
   /// Whether it is time for an own checkpoint.
   var isCheckpointDue: Bool {
     let isFrequent = gossip.features.contains(.history)
-    return state == .running && checkpoints.clock.isDue(after: genesis.limits.checkpointEntries, isFrequent: isFrequent)
+    let restatesAccepts = !duties.received.withoutReceipt.isEmpty
+    return state == .running && checkpoints.clock.isDue(isFrequent: isFrequent, restatesAccepts: restatesAccepts)
   }
 
-  /// When to write one of the two checkpoints that close the feed; nil if there is no need.
+  /// When to write a checkpoint that closes the feed; nil if there is no need.
   ///
   /// A node that stops writes them at once, since it may never come back. A feed that is minutes old is short anyway.
   var closingTime: Timestamp? {
@@ -43,7 +44,8 @@ extension NodeCore {
           of: checkpointItems(of: state, at: time).subtracting(begun.items), first: begun.first, totals: nil)
       }
     } else {
-      guard isCheckpointDue || closingTime ?? .maximum <= now else { return false }
+      let dated = min(closingTime ?? .maximum, checkpoints.clock.owedAt ?? .maximum)
+      guard isCheckpointDue || dated <= now else { return false }
       beginCheckpoint(at: time)
     }
     guard let part = checkpoints.parts?.first else { return false }
@@ -66,7 +68,7 @@ extension NodeCore {
     guard needed <= Int(OperationCodec.maximumCheckpointParts), rateLeft >= Int64(needed) * 1000,
       areReadable(parts, at: time)
     else {
-      checkpoints.clock.postpone(limit: genesis.limits.checkpointEntries)
+      checkpoints.clock.postpone()
       return
     }
     checkpoints.parts = parts

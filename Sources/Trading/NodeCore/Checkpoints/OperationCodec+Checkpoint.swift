@@ -32,6 +32,7 @@ extension OperationCodec {
     }
     let totals = wire.hasTotals ? try read(wire.totals, index, at: entry.time) : nil
     var items = CheckpointItems()
+    items.hasUnknownContent = wire.hasRequiredExtension
     for order in wire.orders { items.orders.append(try read(order, before: wire.first, index, at: entry.time)) }
     for taking in wire.takings { items.takings.append(try read(taking, before: wire.first, index)) }
     for propose in wire.proposals { items.proposals.append(try restated(propose, index, of: entry)) }

@@ -93,6 +93,8 @@ struct AuthorState: Sendable {
   var unfinished: Unfinished?
   /// Whether entries before the unfinished checkpoint are missing, so that it cannot be checked.
   var isJump = false
+  /// Whether something that only a later version reads may have changed this state since the last checkpoint.
+  var isOpaque = false
 
   /// Trades that it has lately answered, released or acknowledged. Only the first time counts.
   private var done: Set<TradeID> = []

@@ -7,8 +7,8 @@ enum Change: Sendable {
   case placed(Order)
   /// An order in the book has other terms, or is back in it with other terms.
   case amended(Order)
-  /// An order was placed or amended and is not in the book: it has expired, or its author is frozen or has as much open
-  /// as the genesis allows.
+  /// An order was placed or amended and is not in the book: it has expired or needs a later version, or its author is
+  /// frozen or has as much open as the genesis allows.
   case notPlaced(OrderID)
   /// An order has left the book.
   case cancelled(OrderID)

@@ -38,6 +38,8 @@ struct Exchange: Sendable {
   var ownCutouts = Cutouts()
   /// Authors whose feeds are frozen by a proof of fraud; for look-up only.
   var frozen: Set<NodeID> = []
+  /// Authors who have written something that this version has to understand and does not.
+  var laterAuthors: Set<NodeID> = []
   /// What has changed; nil while nobody wants to know.
   var log: ChangeLog?
   /// Whether this is made of a part of one feed, to check a proof. Limits that depend on earlier entries are not
@@ -59,6 +61,7 @@ struct Exchange: Sendable {
   mutating func apply(_ operation: Operation, at position: OperationPosition, into changes: inout [Change]) {
     let count = changes.count
     enter(position.author, at: position.time, sequence: position.sequence, into: &changes)
+    if genesis.format.isExtensible, operation.needsLaterVersion { laterAuthors.insert(position.author) }
     switch operation {
     case .place(let body): self.place(body, at: position, into: &changes)
     case .cancel(let id): cancel(id, at: position, into: &changes)
@@ -75,6 +78,7 @@ struct Exchange: Sendable {
     case .free(let id, let reference): free(id, by: reference, at: position, into: &changes)
     case .checkpoint(let part): restate(part, at: position, into: &changes)
     case .rotate(let signed): rotate(to: signed.signer, at: position, into: &changes)
+    case .unknown(let field): if field.isRequired { loseSight(of: position.author, into: &changes) }
     }
     if position.author == own { noteOwn(operation, at: position, hasEffect: changes.count > count) }
   }

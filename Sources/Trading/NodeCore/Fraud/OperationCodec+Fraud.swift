@@ -18,6 +18,15 @@ extension OperationCodec {
     }
   }
 
+  /// What a proof with valid signatures is worth.
+  public func verdict(on proof: FraudProof) -> ProofVerdict {
+    if shows(proof) { return .valid }
+    let mayNeedLaterVersion = proof.entries.contains { entry in
+      (try? operations(of: entry))?.contains(where: \.needsLaterVersion) == true
+    }
+    return mayNeedLaterVersion ? .unknown : .invalid
+  }
+
   /// The signatures that have to be valid. A signed entry contains the id of the entry before it, which therefore needs
   /// no check.
   public static func signatureChecks(of proof: FraudProof) -> [SignatureCheck] {
@@ -85,7 +94,7 @@ extension OperationCodec {
       guard let operations = try? operations(of: entry) else { return false }
       for case .accept(let signed, let decision) in operations {
         let (terms, order) = (signed.statement, signed.statement.makerOrder)
-        guard terms.leg == nil, let live = stated[order], live.isSide(of: terms),
+        guard terms.leg == nil, let live = stated[order], live.isSide(of: terms), !live.hasUnknownTerms,
           let slots = genesis.slots(of: terms), trades.insert(decision.statement.trade).inserted
         else { continue }
         excess[order, default: live.taken.negated(isBid: live.side == .bid)].add(terms, slots, isBid: live.side == .bid)
@@ -95,7 +104,7 @@ extension OperationCodec {
     return leases.contains { excess[$0.order]?.maximum(in: $0.slots) ?? 0 > 0 }
   }
 
-  /// The live orders that a checkpoint restates; nil unless the entries are all parts of one checkpoint.
+  /// The live orders that a checkpoint restates; nil unless the entries are all parts of one that this version understands.
   private func stated(by parts: [SignedEntry]) -> LiveOrders? {
     guard let first = parts.first, let last = parts.last else { return nil }
     var exchange = Exchange(genesis: genesis, own: first.author, seed: 0)
@@ -108,7 +117,8 @@ extension OperationCodec {
       let position = OperationPosition(author: entry.author, time: entry.time, sequence: entry.sequence, index: 0)
       exchange.apply(.checkpoint(part), at: position, into: &changes)
     }
-    return exchange.authors[first.author]?.state.orders.live
+    guard let state = exchange.authors[first.author]?.state, !state.isOpaque else { return nil }
+    return state.orders.live
   }
 }
 

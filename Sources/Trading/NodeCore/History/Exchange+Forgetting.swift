@@ -71,6 +71,7 @@ extension Exchange {
   }
 
   private mutating func removeState(of author: NodeID, into changes: inout [Change]) {
+    laterAuthors.remove(author)
     for id in authors.remove(author)?.orders.live.ids.sorted() ?? [] where book.order(id) != nil {
       leave(id)
       changes.append(.cancelled(id))

@@ -114,9 +114,9 @@ extension NodeCore {
     let lastCheckpoint = feed.isDoubted ? nil : feed.checkpoints.last
     let archived = ArchivedFeed(
       author: author, first: lastCheckpoint ?? feed.base + 1, head: feed.head.sequence, worth: worth,
-      complaints: complaints, bulletins: bulletins.filter { $0.slot != .profile }.map(\.bytes))
+      complaints: complaints, bulletins: bulletins.filter(\.slot.isBrokenLease).map(\.bytes))
     effects.append(.changeHistory(.archive(archived)))
-    effects += bulletins.map(NodeEffect.dropBulletin)
+    effects += bulletins.filter { $0.slot != .heartbeat }.map(NodeEffect.dropBulletin)
   }
 
   private func worth(of author: NodeID) -> ArchivedFeed.Worth {

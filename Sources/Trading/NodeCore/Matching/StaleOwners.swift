@@ -2,7 +2,7 @@ import Gossip
 import Market
 import NodeCrypto
 
-/// Owners whose orders are not taken, because their feeds have been silent for three ticks or have a false checkpoint.
+/// Owners whose orders are not taken, because they have fallen silent or have a false checkpoint.
 struct StaleOwners: Sendable {
   /// How often the feeds are looked through.
   static let checkMilliseconds: Int64 = 1000
@@ -16,7 +16,7 @@ struct StaleOwners: Sendable {
 public struct Staleness: Hashable, Sendable {
   /// The kinds of reasons. The API names them by their raw values.
   public enum Reason: String, Sendable {
-    /// The owner's feed has had no entry for three ticks.
+    /// The owner has shown no sign of life for too long: see ``Liveness``.
     case silent
     /// The owner let a proposal of this node pass, or rejected many in a row: see ``SilentMakers``.
     case noAnswer = "no_answer"
@@ -26,8 +26,6 @@ public struct Staleness: Hashable, Sendable {
 
   /// The reason.
   public let reason: Reason
-  /// The time of the last entry in the owner's feed.
-  public let lastEntry: Timestamp
   /// When this node tries the owner's orders again; nil where that depends on the owner.
   public let until: Timestamp?
 }
@@ -40,8 +38,13 @@ extension NodeCore {
   }
 
   func staleOwners(now: Timestamp) -> Set<NodeID> {
-    let oldest = now - genesis.limits.staleMilliseconds
-    return gossip.feeds.authors { $0.head.time < oldest || $0.isDoubted }
+    let oldest = now - genesis.liveness.silenceMilliseconds
+    return gossip.feeds.authors { $0.lastSignOfLife < oldest || $0.isDoubted }
+  }
+
+  /// Takes an owner's orders again if it was silent.
+  mutating func noteSignOfLife(of owner: NodeID) {
+    if !isDoubted(owner), duties.stale.owners.remove(owner) != nil { matchAgain() }
   }
 
   /// Whether an owner's orders are stale at `now`.
@@ -53,17 +56,19 @@ extension NodeCore {
 
 /// What people are told of owners whose orders are not taken.
 extension NodeCore {
-  /// Whether the feed of another node has been silent for three ticks.
+  /// The time of a node's last entry or heartbeat.
+  public func lastSignOfLife(of owner: NodeID) -> Timestamp { gossip.feeds.feed(of: owner)?.lastSignOfLife ?? .zero }
+
+  /// Whether another node has shown no sign of life for too long.
   public func isSilent(_ owner: NodeID, now: Timestamp) -> Bool {
-    owner != own && gossip.feeds.head(of: owner).time < now - genesis.limits.staleMilliseconds
+    owner != own && lastSignOfLife(of: owner) < now - genesis.liveness.silenceMilliseconds
   }
 
   /// Why this node takes no orders of `owner` now; nil if it does.
   public func staleness(of owner: NodeID, now: Timestamp) -> Staleness? {
-    let lastEntry = gossip.feeds.head(of: owner).time
-    if isDoubted(owner) { return Staleness(reason: .falseCheckpoint, lastEntry: lastEntry, until: nil) }
-    if isSilent(owner, now: now) { return Staleness(reason: .silent, lastEntry: lastEntry, until: nil) }
-    return duties.silent.avoidedUntil(owner).map { Staleness(reason: .noAnswer, lastEntry: lastEntry, until: $0) }
+    if isDoubted(owner) { return Staleness(reason: .falseCheckpoint, until: nil) }
+    if isSilent(owner, now: now) { return Staleness(reason: .silent, until: nil) }
+    return duties.silent.avoidedUntil(owner).map { Staleness(reason: .noAnswer, until: $0) }
   }
 
   /// All owners for whom there is a ``staleness(of:now:)``. O(feeds).

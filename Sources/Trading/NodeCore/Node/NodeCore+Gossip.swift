@@ -17,7 +17,8 @@ extension NodeCore {
     case .send(let connection, let message, let priority):
       effects.append(.send(connection: connection, message: message, priority: priority))
     case .sendSummary(let connection, let kind, let id):
-      let message = GossipCore.message(kind, id: id, summary: summary())
+      let clock = genesis.format.hasHeartbeats ? now : nil
+      let message = GossipCore.message(kind, id: id, summary: summary(), clock: clock)
       effects.append(.send(connection: connection, message: message, priority: kind.priority))
     case .verify(let entry): effects.append(.verify(entry))
     case .verifyProof(let proof, let peer): effects.append(.verifyProof(proof, from: peer))
@@ -59,6 +60,8 @@ extension NodeCore {
       if isFeedEndKnown { askForOwnReceipts(of: node) }
     case .heard(let message, let node): effects.append(.heard(message, from: node))
     case .verifyBulletin(let bytes, let connection): effects.append(.verifyBulletin(bytes, connection: connection))
+    case .keepBulletin(let bulletin) where bulletin.slot == .heartbeat: heardHeartbeat(bulletin, into: &effects)
+    case .dropBulletin(let bulletin) where bulletin.slot == .heartbeat: break
     case .keepBulletin(let bulletin):
       effects.append(.keepBulletin(bulletin))
       bulletinChanged(bulletin)

@@ -31,6 +31,7 @@ extension NodeCore {
     case .copied: return writeGuard.intruder.map(WriteObstacle.otherWriter)
     case .recovering, .running, .stopping: break
     }
+    guard understandsOwnFeed else { return .laterVersion }
     if let difference = writeGuard.clockDifference { return .clock(ahead: difference) }
     let ahead = gossip.feeds.head(of: own).time - now
     if ahead > genesis.limits.skewMilliseconds + Self.recoveryMilliseconds { return .datedAhead(milliseconds: ahead) }
@@ -46,14 +47,19 @@ extension NodeCore {
   mutating func receivedOwn(_ entry: SignedEntry, into effects: inout [NodeEffect]) {
     // By the peers' clocks, if this one is behind.
     writeGuard.received(entry.sequence, dated: entry.time - max(0, writeGuard.clockDifference ?? 0))
-    if writeGuard.intruder != nil, state == .recovering || state == .running {
-      state = .copied
-      // Two nodes with one key would take each other's place at every peer.
-      for peer in gossip.connectedPeers {
-        effects.append(.disconnect(connection: peer.connection, cause: .copied))
-      }
+    if writeGuard.intruder != nil {
+      yieldToOtherWriter(into: &effects)
     } else if !writeGuard.isEndKnown, state == .running {
       state = .recovering
+    }
+  }
+
+  /// Leaves the network, because two nodes with one key would take each other's place at every peer.
+  mutating func yieldToOtherWriter(into effects: inout [NodeEffect]) {
+    guard state == .recovering || state == .running else { return }
+    state = .copied
+    for peer in gossip.connectedPeers {
+      effects.append(.disconnect(connection: peer.connection, cause: .copied))
     }
   }
 
@@ -90,6 +96,7 @@ extension WriteObstacle: CustomStringConvertible {
     case .otherWriter: "other-writer"
     case .clock: "clock"
     case .datedAhead: "dated-ahead"
+    case .laterVersion: "later-version"
     }
   }
 
@@ -111,6 +118,9 @@ extension WriteObstacle: CustomStringConvertible {
     case .datedAhead(let milliseconds):
       "the last entry in this node's feed is dated \(Self.span(milliseconds)) in the future. Either the clock was "
         + "ahead when it was written, or it is behind now. The node will resume writing at that time"
+    case .laterVersion:
+      "a later version of p2pnode has written orders to this node's feed that this version does not understand, so the "
+        + "node has stopped writing. Update p2pnode and restart the node"
     }
   }
 

@@ -34,6 +34,7 @@ extension NodeCore {
     let entry = SignedEntry(
       after: head, time: time, payload: builder.payload, identity: identity, network: genesis.networkID)
     gossip.appendOwn(entry)
+    if builder.count == 0 { enter(builder) }
     advance(to: time)
     checkpoints.clock.note(entry, role: .plain)
     checkpoints.clock.hasWritten = true
@@ -58,20 +59,25 @@ extension NodeCore {
   /// Ends the own open purchase if its last moment has passed. Then the entry has to be written even if it is empty.
   private mutating func enterPastPurchase(_ builder: EntryBuilder) -> Bool {
     guard let end = purchaseEnd, end <= builder.time else { return false }
+    enter(builder)
+    endedPurchase()
+    return true
+  }
+
+  /// Applies the time of the entry that is being built. Its first operation does that too.
+  private mutating func enter(_ builder: EntryBuilder) {
     var changes: [Change] = []
     exchange.enter(own, at: builder.time, sequence: builder.sequence, into: &changes)
     consider(changes)
-    endedPurchase()
-    return true
   }
 
   /// When the next own entry is to be written; nil if there is nothing to say or another one is under way. Nobody would
   /// take an entry that is ahead of its time or exceeds the rate.
   var nextWrite: Timestamp? {
     guard writeGuard.isEndKnown, state != .frozen, !isOwnFeedClosed, outbox.inFlight == nil, storeTrouble == nil,
-      writeGuard.clockDifference == nil
+      writeGuard.clockDifference == nil, understandsOwnFeed
     else { return nil }
-    let dated = [nextTick, purchaseEnd, closingTime].compactMap { $0 }.min()
+    let dated = [nextTick, purchaseEnd, closingTime, checkpoints.clock.owedAt].compactMap { $0 }.min()
     guard let wanted = hasWork ? .zero : dated else { return nil }
     let earliest = gossip.feeds.head(of: own).time - genesis.limits.skewMilliseconds
     return max(wanted, earliest, gossip.feeds.nextEntry(of: own), gossip.clockDoubtedUntil)
@@ -82,11 +88,14 @@ extension NodeCore {
     exchange.book.hasOrders(ownedBy: own) || duties.sent.count > 0 || duties.received.hasOpen
   }
 
-  /// When the next tick is due; nil if this node has nothing open.
+  /// When the next tick is due; nil if none is needed.
   private var nextTick: Timestamp? {
     guard state == .running, hasOpenBusiness else { return nil }
     let head = gossip.feeds.head(of: own)
-    return head.sequence == 0 ? .zero : head.time + genesis.limits.tickMilliseconds
+    guard head.sequence > 0 else { return .zero }
+    // A heartbeat is no closure, and expires no order. Only an entry does that.
+    let needsTicks = !genesis.format.hasHeartbeats || duties.received.hasOpen
+    return needsTicks ? head.time + genesis.limits.tickMilliseconds : exchange.authors[own]?.state.orders.nextExpiry
   }
 
   private func isTickDue(now: Timestamp) -> Bool { nextTick.map { $0 <= now } ?? false }

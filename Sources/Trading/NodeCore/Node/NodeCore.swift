@@ -51,7 +51,7 @@ public struct NodeCore: Sendable {
   /// Statements that feeds still have to contain, and frauds that were found.
   var frauds = FraudWatch()
   /// Own checkpoints to write, and others' feeds to prune.
-  var checkpoints = CheckpointWork()
+  var checkpoints: CheckpointWork
   /// What this node has to do about trades and orders of its own.
   var duties = Duties()
 
@@ -76,6 +76,8 @@ public struct NodeCore: Sendable {
   var linkedForProfiles: [NodeID] = []
   /// What the own profile should say, and when it is signed.
   var profileSchedule = ProfileSchedule()
+  /// The own heartbeats of this process.
+  var pulse = Pulse()
   /// What the ledger last allowed, less the sales since then.
   public internal(set) var creditLimits = CreditLimits()
   /// The only nodes that it sells to; nil while it has room for more renters.
@@ -93,13 +95,14 @@ public struct NodeCore: Sendable {
     identity = configuration.identity
     codec = OperationCodec(genesis: configuration.genesis)
     keepsHistory = configuration.keepsHistory
+    checkpoints = CheckpointWork(clock: CheckpointClock(genesis: configuration.genesis))
     var generator = SplitMix64(seed: configuration.seed)
     nonces = SplitMix64(seed: Self.nonceSeed(from: configuration.seed))
     gossip = GossipCore(
       own: configuration.identity.nodeID, network: configuration.genesis.networkID,
-      limits: configuration.genesis.limits, agent: configuration.agent, listenPort: configuration.listenPort,
-      advertisedHost: configuration.advertisedHost, bootstrap: configuration.bootstrap, seed: generator.next(),
-      now: now, parameters: configuration.gossip)
+      format: configuration.genesis.format, limits: configuration.genesis.limits, agent: configuration.agent,
+      listenPort: configuration.listenPort, advertisedHost: configuration.advertisedHost,
+      bootstrap: configuration.bootstrap, seed: generator.next(), now: now, parameters: configuration.gossip)
     exchange = Exchange(
       genesis: configuration.genesis, own: configuration.identity.nodeID, seed: generator.next())
     writeGuard = WriteGuard(origin: configuration.store, limits: configuration.genesis.limits, now: now)
@@ -147,8 +150,8 @@ public struct NodeCore: Sendable {
     case .join(let address): gossip.join(through: address, now: now, into: &gossipEffects)
     case .verified(let entry, let result): verified(entry, result, now: now, into: &effects)
     case .unchecked(let entry): gossip.unchecked(entry, now: now, into: &gossipEffects)
-    case .proofVerified(let proof, let peer, let isValid):
-      gossip.proofVerified(proof, from: peer, isValid: isValid, now: now, into: &gossipEffects)
+    case .proofVerified(let proof, let peer, let verdict):
+      gossip.proofVerified(proof, from: peer, verdict: verdict, now: now, into: &gossipEffects)
     case .proofFound(let proof): gossip.proofFound(proof, now: now, into: &gossipEffects)
     case .durable(let sequence): durable(sequence, now: now, into: &effects)
     case .storeFailed(let why): storeFailed(why, into: &effects)
@@ -205,6 +208,7 @@ public struct NodeCore: Sendable {
     if state == .recovering, let end = feedEndKnownAt { next = min(next, end) }
     if let write = nextWrite { next = min(next, write) }
     if let due = nextProfile { next = min(next, due) }
+    if let due = nextHeartbeat { next = min(next, due) }
     if let due = duties.nextDue { next = min(next, due) }
     if let due = nextRetentionStep { next = min(next, due) }
     if let due = receipts.transfer?.deadline { next = min(next, due) }
@@ -213,7 +217,7 @@ public struct NodeCore: Sendable {
 
   /// Whether a stopping node has written everything.
   public var hasFinished: Bool {
-    guard writeGuard.isEndKnown, writeGuard.clockDifference == nil else { return true }
+    guard writeGuard.isEndKnown, writeGuard.clockDifference == nil, understandsOwnFeed else { return true }
     guard outbox.inFlight == nil, !isClosing else { return false }
     return isOwnFeedClosed
       || (duties.received.toDecide.isEmpty && duties.matching.spent.isEmpty && duties.conclude.isEmpty
@@ -234,6 +238,7 @@ public struct NodeCore: Sendable {
     checkFrees(now: now)
     writeEntry(now: now, into: &effects)
     publishProfile(now: now, into: &effects)
+    publishHeartbeat(now: now)
     if duties.takeCounterpartyChange() || linkedForProfiles != gossip.soughtProfiles { keepDirectLinks(now: now) }
     drainGossip(now: now, into: &effects)
     fetchReceipts(now: now, into: &effects)

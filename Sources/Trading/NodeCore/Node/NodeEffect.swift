@@ -7,8 +7,8 @@ public enum NodeEffect: Sendable {
   case send(connection: UInt64, message: [UInt8], priority: SendPriority)
   /// Read the operations of an entry and check its signatures; comes back as ``NodeEvent/verified(_:_:)``.
   case verify(SignedEntry)
-  /// Check a proof: ``OperationCodec/shows(_:)`` and ``OperationCodec/signatureChecks(of:)``; comes back as
-  /// ``NodeEvent/proofVerified(_:from:isValid:)``.
+  /// Check a proof: ``OperationCodec/verdict(on:)`` and ``OperationCodec/signatureChecks(of:)``; comes back as
+  /// ``NodeEvent/proofVerified(_:from:verdict:)``.
   case verifyProof(FraudProof, from: NodeID)
   /// Read the stored entries that a proof needs, and check the proof in the same way; a valid one comes back as
   /// ``NodeEvent/proofFound(_:)``.

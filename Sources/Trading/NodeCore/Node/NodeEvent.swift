@@ -42,7 +42,7 @@ public enum NodeEvent: Sendable {
   /// An entry was dropped without a check, because the peer that sent it had sent an invalid one.
   case unchecked(SignedEntry)
   /// A proof of fraud that came from a peer has been checked.
-  case proofVerified(FraudProof, from: NodeID, isValid: Bool)
+  case proofVerified(FraudProof, from: NodeID, verdict: ProofVerdict)
   /// A proof of fraud was collected from the store and has been checked.
   case proofFound(FraudProof)
   /// The own entry with this sequence is on disk.

@@ -20,6 +20,8 @@ public enum WriteObstacle: Hashable, Sendable {
   case clock(ahead: Int64)
   /// The feed's last entry is dated so many milliseconds after the time that the clock shows.
   case datedAhead(milliseconds: Int64)
+  /// A later version has written orders to the feed that this one does not understand.
+  case laterVersion
 }
 
 /// Decides whether a node may write to its own feed: only when it knows where the feed ends. Two entries at one place
@@ -69,7 +71,7 @@ struct WriteGuard: Hashable, Sendable {
     startedAt = now
     deadline = now + Self.patienceMilliseconds
     skewMilliseconds = limits.skewMilliseconds
-    // A node with something open writes once a tick.
+    // A node with something open writes once a tick, or answers a probe.
     quietMilliseconds = min(2 * limits.tickMilliseconds + skewMilliseconds, Self.longestQuietMilliseconds)
   }
 
@@ -101,12 +103,17 @@ struct WriteGuard: Hashable, Sendable {
     deadline = now
   }
 
+  /// Notes that another node runs with the same key, and that its feed ends at `sequence`.
+  mutating func noteOtherWriter(at sequence: UInt64) {
+    intruder = sequence
+    isEndKnown = false
+  }
+
   /// Notes an entry of the own feed that came from a peer. One that is younger than this process was written by another
   /// node, or by this one before its machine was put back to an earlier state.
   mutating func received(_ sequence: UInt64, dated time: Timestamp) {
     if time > startedAt + skewMilliseconds {
-      intruder = sequence
-      isEndKnown = false
+      noteOtherWriter(at: sequence)
     } else if isEndKnown {
       // The store lacked the end of the feed, and nobody had told. There may be more.
       (origin, isEndKnown) = (.copied, false)

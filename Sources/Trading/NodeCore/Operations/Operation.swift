@@ -1,6 +1,7 @@
 import Market
 import NodeCrypto
 import Settlement
+import Wire
 
 /// One change that an entry makes. It has been checked as far as the entry and the genesis suffice for that.
 ///
@@ -38,6 +39,9 @@ public enum Operation: Sendable {
   indirect case rotate(Signed<Handover>)
   /// Restates part of what the author's earlier entries add up to; alone in its entry.
   indirect case checkpoint(CheckpointPart)
+  /// Something that only a later version reads. If it is required, the author's orders are unknown until its next
+  /// checkpoint.
+  indirect case unknown(ExtensionField)
 }
 
 /// Names an entry of another feed.

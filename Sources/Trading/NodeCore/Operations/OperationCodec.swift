@@ -82,13 +82,17 @@ public struct OperationCodec: Sendable {
     if let bid = CanonicalReader.only(2, of: bytes), let (fields, classes) = BidFields.read(canonical: bid) {
       return .place(.bid(try self.bid(fields, classes, Requirements(), index: index, at: entry.time)))
     }
-    let operation: WireOperation
-    do { operation = try WireOperation.decodeCanonical(Array(bytes)) } catch { throw Self.fault(in: entry) }
+    guard let operation = try? decode(Array(bytes)) else { throw Self.fault(in: entry) }
     if let name = Self.solitary(operation), count > 1 {
       throw .field(
         index: index, name: "kind", value: "\(name) among \(count) operations", allowed: "\(name) alone in its entry")
     }
     return try read(operation, index: index, of: entry)
+  }
+
+  private func decode(_ bytes: [UInt8]) throws(WireError) -> WireOperation {
+    guard genesis.format.isExtensible else { return try WireOperation.decodeCanonical(bytes) }
+    return try WireOperation.decodeExtensible(genesis.dialect?.reading(bytes) ?? bytes)
   }
 
   private func read(
@@ -113,7 +117,10 @@ public struct OperationCodec: Sendable {
     case .free(let free): return try read(free, index: index)
     case .rotate(let rotate): return try read(rotate, index: index, of: entry)
     case nil:
-      throw .field(index: index, name: "kind", value: "unknown", allowed: "a kind of this protocol version")
+      guard let field = wire.extensionFields?.first else {
+        throw .field(index: index, name: "kind", value: "unknown", allowed: "a kind of this protocol version")
+      }
+      return .unknown(field)
     }
   }
 

@@ -4,6 +4,7 @@ public enum OperationKind: Int, CaseIterable, Sendable {
   case propose, accept, reject, receipt, release
   case purchase, confirm, withdraw, settle, free
   case rotate, checkpoint
+  case unknown
 
   /// What metrics call it.
   public var name: String { "\(self)" }
@@ -28,6 +29,7 @@ extension Operation {
     case .free: .free
     case .rotate: .rotate
     case .checkpoint: .checkpoint
+    case .unknown: .unknown
     }
   }
 }

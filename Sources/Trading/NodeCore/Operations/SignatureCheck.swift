@@ -58,7 +58,7 @@ extension OperationCodec {
           for acceptance in confirmed.acceptances { add(acceptance) }
         }
       case .rotate(let handover): add(handover)
-      case .place, .cancel, .amend, .reject, .release, .withdraw, .free: break
+      case .place, .cancel, .amend, .reject, .release, .withdraw, .free, .unknown: break
       }
     }
     return checks

@@ -26,15 +26,16 @@ struct AuthorOrders: Sendable {
   mutating func add(_ id: OrderID, _ body: OrderBody, at position: FeedPosition, taken: Taken = Taken()) {
     let order = LiveOrder(
       expiry: body.expiry, gpus: body.gpus, side: body.side, timeInForce: body.timeInForce, position: position,
-      taken: taken)
+      taken: taken, hasUnknownTerms: body.hasUnknownTerms)
     gpus += Int64(body.gpus)
     insert(Expiry(time: body.expiry, slot: live.insert(order, as: id)))
   }
 
   mutating func amend(_ id: OrderID, to body: OrderBody) {
-    guard let old = live.amend(id, gpus: body.gpus, expiry: body.expiry) else { return }
+    guard let old = live.amend(id, to: body) else { return }
     gpus += Int64(body.gpus) - Int64(old.gpus)
     if old.expiry != body.expiry { insert(Expiry(time: body.expiry, slot: old.slot)) }
+    dropOutdatedExpiries()
   }
 
   /// Whether more is taken of a live order than it has: of an offer in any of these slots, of a bid as a whole.
@@ -47,6 +48,7 @@ struct AuthorOrders: Sendable {
   mutating func cancel(_ id: OrderID) -> Bool {
     guard let freed = live.remove(id) else { return false }
     gpus -= Int64(freed)
+    dropOutdatedExpiries()
     return true
   }
 
@@ -60,6 +62,14 @@ struct AuthorOrders: Sendable {
       if let freed = live.remove(next.slot, expiringAt: next.time) { gpus -= Int64(freed) }
       expiries.removeMin()
     }
+    dropOutdatedExpiries()
+  }
+
+  /// When the next live order expires.
+  var nextExpiry: Timestamp? { expiries.min?.time }
+
+  private mutating func dropOutdatedExpiries() {
+    while let next = expiries.min, !live.holds(next.slot, expiringAt: next.time) { expiries.removeMin() }
   }
 
   /// Amortised O(log n): the heap is made anew when most of it is out of date.

@@ -9,7 +9,7 @@ extension Exchange {
     // Nothing is taken of a new order.
     let order = Order(id: id, priority: position.priority, body: body)
     let limits = isExcerpt ? nil : genesis.limits
-    guard authors.change(position.author, { $0.place(order, limits: limits) }), !frozen.contains(position.author),
+    guard authors.change(position.author, { $0.place(order, limits: limits) }), mayList(order),
       book.insert(order) == .inserted
     else {
       changes.append(.notPlaced(id))
@@ -39,6 +39,9 @@ extension Exchange {
     let order = amended(id, to: body, at: position)
     if book.order(id) == nil {
       isInBook = insert(order)
+    } else if !mayList(order) {
+      leave(id)
+      isInBook = false
     } else {
       isInBook = book.amend(order) == .amended
       noteRecordDemand(of: order, isInBook: isInBook)
@@ -54,9 +57,13 @@ extension Exchange {
     return Order(id: id, priority: priority, body: body)
   }
 
-  /// Puts a live order into the book, with what is taken of it. Returns false if it has expired or its owner is frozen.
+  private func mayList(_ order: Order) -> Bool {
+    !frozen.contains(order.owner) && understands(order.id, of: order.owner)
+  }
+
+  /// Puts a live order into the book, with what is taken of it. Returns false if it has expired or may not be listed.
   mutating func insert(_ order: Order) -> Bool {
-    guard !frozen.contains(order.owner), book.insert(order) == .inserted else { return false }
+    guard mayList(order), book.insert(order) == .inserted else { return false }
     authors[order.owner]?.state.orders.live[order.id]?.taken.forEachRun(isBid: order.side == .bid) { gpus, slots in
       let slots = slots ?? order.body.window
       Taken.forEachPiece(of: gpus) { piece in

@@ -10,6 +10,8 @@ struct LiveOrder: Sendable {
   let timeInForce: TimeInForce
   let position: FeedPosition
   var taken = Taken()
+  /// Whether it has had terms that only a later version understands. What is taken of it is then not known either.
+  var hasUnknownTerms = false
 }
 
 /// Live orders by their ids. There are as many of them as in the book, so each takes as few bytes as possible.
@@ -32,6 +34,7 @@ struct LiveOrders: Sendable {
     var next: Slot
     let side: Side
     let timeInForce: TimeInForce
+    var hasUnknownTerms: Bool
     var isPresent = true
   }
 
@@ -66,7 +69,8 @@ struct LiveOrders: Sendable {
       let record = records[Int(slot)]
       return LiveOrder(
         expiry: record.expiry, gpus: record.gpus, side: record.side, timeInForce: record.timeInForce,
-        position: FeedPosition(sequence: record.sequence, index: record.index), taken: taken[id] ?? Taken())
+        position: FeedPosition(sequence: record.sequence, index: record.index), taken: taken[id] ?? Taken(),
+        hasUnknownTerms: record.hasUnknownTerms)
     }
   }
 
@@ -74,7 +78,8 @@ struct LiveOrders: Sendable {
   mutating func insert(_ order: LiveOrder, as id: OrderID) -> Slot {
     let record = Record(
       id: id, expiry: order.expiry, sequence: order.position.sequence, index: order.position.index, gpus: order.gpus,
-      next: chains[Self.chain(of: id)] ?? -1, side: order.side, timeInForce: order.timeInForce)
+      next: chains[Self.chain(of: id)] ?? -1, side: order.side, timeInForce: order.timeInForce,
+      hasUnknownTerms: order.hasUnknownTerms)
     let slot: Slot
     if let free = vacant.popLast() {
       slot = free
@@ -109,21 +114,25 @@ struct LiveOrders: Sendable {
     taken[id] = nil
   }
 
+  /// Whether there is an order at `slot` that expires at `expiry`.
+  func holds(_ slot: Slot, expiringAt expiry: Timestamp) -> Bool {
+    records[Int(slot)].isPresent && records[Int(slot)].expiry == expiry
+  }
+
   /// Removes the order at `slot` if it expires at `expiry`. Returns its GPUs if it was removed.
   mutating func remove(_ slot: Slot, expiringAt expiry: Timestamp) -> Int32? {
-    guard records[Int(slot)].isPresent, records[Int(slot)].expiry == expiry else { return nil }
+    guard holds(slot, expiringAt: expiry) else { return nil }
     remove(slot)
     return records[Int(slot)].gpus
   }
 
   /// Changes an order's GPUs and its expiry. Returns its slot and what it had before; nil if there is no such order.
-  mutating func amend(
-    _ id: OrderID, gpus: Int32, expiry: Timestamp
-  ) -> (slot: Slot, gpus: Int32, expiry: Timestamp)? {
+  mutating func amend(_ id: OrderID, to body: OrderBody) -> (slot: Slot, gpus: Int32, expiry: Timestamp)? {
     guard let slot = find(id) else { return nil }
     let old = (slot, records[Int(slot)].gpus, records[Int(slot)].expiry)
-    records[Int(slot)].gpus = gpus
-    records[Int(slot)].expiry = expiry
+    records[Int(slot)].gpus = body.gpus
+    records[Int(slot)].expiry = body.expiry
+    if body.hasUnknownTerms { records[Int(slot)].hasUnknownTerms = true }
     return old
   }
 

@@ -5,7 +5,9 @@ import Wire
 /// Orders between the wire, where time is in milliseconds, and the book, where it is in slots.
 extension OperationCodec {
   func read(_ wire: WireOffer, index: Int, at time: Timestamp) throws(OperationError) -> Offer {
-    try offer(OfferFields(wire), try attributes(wire, index), index: index, at: time)
+    var offer = try offer(OfferFields(wire), try attributes(wire, index), index: index, at: time)
+    offer.hasUnknownTerms = wire.hasRequiredExtension
+    return offer
   }
 
   /// An offer of what its message says.
@@ -24,7 +26,9 @@ extension OperationCodec {
   }
 
   func read(_ wire: WireBid, index: Int, at time: Timestamp) throws(OperationError) -> Bid {
-    try bid(BidFields(wire), wire.gpuClasses, try requirements(wire, index), index: index, at: time)
+    var bid = try bid(BidFields(wire), wire.gpuClasses, try requirements(wire, index), index: index, at: time)
+    bid.hasUnknownTerms = wire.hasRequiredExtension
+    return bid
   }
 
   /// A bid of what its message says.
@@ -277,6 +281,10 @@ extension OperationCodec {
       out.free.sequence = reference.sequence
       out.free.entry = .init(reference.entry.bytes)
     case .rotate(let signed): out.rotate = wire(signed)
+    case .unknown(let field): out.append(field)
+    }
+    if let dialect = genesis.dialect, let later = try? WireOperation.decodeExtensible(dialect.writing(out.encoded())) {
+      out = later
     }
     // A payload is the concatenation of its operations, each as a field of its own, so that they can be encoded as
     // they are decided and the entry's length is known at every step.

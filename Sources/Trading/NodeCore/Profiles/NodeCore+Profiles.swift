@@ -67,6 +67,7 @@ extension NodeCore {
       countBrokenLeases(of: bulletin.subject, into: &changes)
       consider(changes)
       exchange.noteOrders(of: bulletin.subject)
+    case .heartbeat, .unknown: break
     }
   }
 

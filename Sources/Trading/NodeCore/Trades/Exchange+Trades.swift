@@ -96,7 +96,9 @@ extension Exchange {
   /// a smaller piece from now on. Returns the same as ``adjust(_:of:by:_:)``.
   mutating func take(_ terms: Terms, from id: OrderID, of owner: NodeID, into changes: inout [Change]) -> Bool {
     guard adjust(id, of: owner, by: 1, terms), let slots = genesis.slots(of: terms) else { return false }
-    if authors[owner]?.state.orders.isOverfilled(id, in: slots) == true { changes.append(.overfilled(id)) }
+    if authors[owner]?.state.orders.isOverfilled(id, in: slots) == true, understands(id, of: owner) {
+      changes.append(.overfilled(id))
+    }
     if id == terms.bid, book.wantsRemainder(id) { changes.append(.narrowed(id)) }
     return true
   }

@@ -182,9 +182,7 @@ extension NodeCore {
     }
     reviewHolds(of: author)
     duties.frees.grew(author)
-    if !isDoubted(author), duties.stale.owners.remove(author) != nil {
-      matchAgain()
-    }
+    noteSignOfLife(of: author)
   }
 
   /// Moves the book's time forward.

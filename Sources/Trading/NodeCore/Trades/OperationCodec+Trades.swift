@@ -63,7 +63,11 @@ extension OperationCodec {
       throw .field(index: index, name: "taker_signature", value: "\(signature.count) bytes", allowed: "64 bytes")
     }
     let terms: Terms
-    do { terms = try Terms(decoding: bytes) } catch { throw .trade(index: index, error) }
+    do {
+      terms = try Terms(decoding: bytes, keepsExtensions: genesis.format.isExtensible)
+    } catch {
+      throw .trade(index: index, error)
+    }
     guard genesis.allowsClass(named: terms.gpuClass) else {
       throw .field(
         index: index, name: "gpu_class", value: "\"\(terms.gpuClass)\"", allowed: "a class of the network")

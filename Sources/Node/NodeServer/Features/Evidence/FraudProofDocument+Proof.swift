@@ -33,7 +33,11 @@ extension FraudProofDocument {
         key.isValid(check.signature, over: check.message, domain: check.domain, network: genesis.networkID)
       else { throw .signature(check.node) }
     }
-    guard OperationCodec(genesis: genesis).shows(proof) else { throw .showsNothing(proof.kind) }
+    switch OperationCodec(genesis: genesis).verdict(on: proof) {
+    case .valid: break
+    case .invalid: throw .showsNothing(proof.kind)
+    case .unknown: throw .laterVersion
+    }
     let signed = Decoded(proof)
     guard decoded == signed else { throw .field("decoded", value: "\(decoded)", allowed: "\(signed), as signed") }
     return signed
@@ -67,6 +71,8 @@ enum FraudFileError: Error, Equatable, CustomStringConvertible {
   case signature(NodeID)
   /// The signatures are valid, but the entries show no fraud.
   case showsNothing(FraudKind)
+  /// The entries have parts that only a later version reads.
+  case laterVersion
 
   var description: String {
     switch self {
@@ -75,6 +81,7 @@ enum FraudFileError: Error, Equatable, CustomStringConvertible {
     case .proof(let error): error.description
     case .signature(let node): "a signature is not valid for node \(node) in this market"
     case .showsNothing(let kind): "the signed entries do not prove fraud of the kind \(kind.name)"
+    case .laterVersion: "the signed entries have parts that this version cannot read; update p2pnode to check the proof"
     }
   }
 }

@@ -10,10 +10,11 @@ extension DocumentBuilder {
   /// expiry; the API goes by the clock.
   ///
   /// - Parameter stale: the owners whose orders are not taken. At most a third of the list is theirs, since cheap offers of
-  ///   nodes that have gone would hide all others.
+  ///   nodes that have gone would hide all others. In a market with heartbeats, they are not listed at all.
   func openOrders(_ gpuClass: GPUClassIndex, _ side: Side, limit: Int, stale: Set<NodeID>) -> [OrderID] {
-    core.book.restingOrders(
-      gpuClass: gpuClass, side: side, expiringAfter: now, limit: limit, share: limit / 3, of: stale)
+    let share = genesis.format.hasHeartbeats ? 0 : limit / 3
+    return core.book.restingOrders(
+      gpuClass: gpuClass, side: side, expiringAfter: now, limit: limit, share: share, of: stale)
   }
 
   /// An order of the book; nil when it is no longer open.

@@ -13,7 +13,8 @@ extension DocumentBuilder {
       id: genesis.networkID.hex, name: genesis.name, currency: genesis.currency, slotMs: genesis.slotMilliseconds,
       gpuClasses: genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init),
       priceTickMicros: genesis.limits.priceTickMicros, lotGpus: Int64(genesis.limits.lotGPUs))
-    document.hasCatalogue = genesis.format == .v2 ? true : nil
+    document.hasCatalogue = genesis.format.hasCatalogue ? true : nil
+    document.format = genesis.format.rawValue
     return document
   }
 
@@ -25,6 +26,12 @@ extension DocumentBuilder {
       }
     }
     return count == 0 ? nil : count
+  }
+
+  /// The part of the market that needs a later version; nil if there is none.
+  func unknownOrders() -> UnknownOrdersDocument? {
+    let unknown = core.unknownOrders(now: now)
+    return unknown.ownerCount == 0 ? nil : UnknownOrdersDocument(orders: unknown.orderCount, owners: unknown.ownerCount)
   }
 
   func peers(bookDigest: Digest) -> [PeerDocument] {
@@ -50,7 +57,8 @@ extension DocumentBuilder {
   ///   then be different entries.
   private func agrees(_ summary: Summary, _ digest: Digest, mayLackEntries: Bool) -> Bool? {
     if summary.bookDigest == digest { return true }
-    if mayLackEntries { return nil }
+    // A later version lists orders that this one cannot.
+    if mayLackEntries || core.hasLaterAuthors { return nil }
     let hasSameEntries =
       summary.entries == UInt64(core.feeds.entryCount) && summary.bookTime == core.feeds.latestTime
     return hasSameEntries ? false : nil

@@ -109,7 +109,9 @@ final class EventCollector: EventSource {
   /// The owners of open orders that have fallen silent since the last call, and those that are back.
   private func owners(now: Timestamp) -> [TopicEvent] {
     // A feed that has not arrived in full only looks silent.
-    let isFetching = if case .fetchingFeeds? = core.catchUp { true } else { false }
+    var isFetching = if case .fetchingFeeds? = core.catchUp { true } else { false }
+    // A node that has just started has no heartbeats yet.
+    if core.genesis.format.hasHeartbeats { isFetching = !core.hasWholeBook }
     let fallen = isFetching ? [] : core.silentOwners(now: now).filter { silent[$0] == nil }
     let back = silent.keys.filter { !core.isSilent($0, now: now) }.sorted()
     guard !fallen.isEmpty || !back.isEmpty else { return [] }
@@ -127,7 +129,7 @@ final class EventCollector: EventSource {
 
   private func document(_ owner: NodeID, isSilent: Bool, _ orders: OpenOrders) -> OwnerEventDocument {
     OwnerEventDocument(
-      owner: owner.hex, silent: isSilent, lastEntryMs: core.feeds.head(of: owner).time.milliseconds,
+      owner: owner.hex, silent: isSilent, lastEntryMs: core.lastSignOfLife(of: owner).milliseconds,
       orders: orders.count, gpuClasses: orders.gpuClasses.map { core.genesis.gpuClass(at: $0).id })
   }
 

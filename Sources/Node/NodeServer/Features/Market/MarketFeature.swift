@@ -18,6 +18,7 @@ struct MarketFeature: NodeFeature {
 
   func addStatus(to status: inout StatusDocument) async {
     status.unknownClasses = await node.document { $0.unknownClasses() }
+    status.unknownOrders = await node.document { $0.unknownOrders() }
     status.catchUp = await gate.progress
     status.newKeys = await node.newKeys
   }

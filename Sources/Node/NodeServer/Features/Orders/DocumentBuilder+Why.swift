@@ -61,7 +61,6 @@ extension DocumentBuilder {
     let isStopped = trades == 0 && staleness == nil
     return AwaitedOwnerDocument(
       owner: owner.hex, because: isStopped ? AwaitedOwnerDocument.credit : (staleness?.reason ?? .noAnswer).rawValue,
-      lastEntryMs: core.feeds.head(of: owner).time.milliseconds, retryMs: staleness?.until?.milliseconds, trades: trades
-    )
+      lastEntryMs: core.lastSignOfLife(of: owner).milliseconds, retryMs: staleness?.until?.milliseconds, trades: trades)
   }
 }

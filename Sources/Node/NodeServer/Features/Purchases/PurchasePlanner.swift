@@ -152,8 +152,17 @@ struct PurchasePlanner: Sendable {
     // A group's bid has to reach its most expensive machine.
     if request.machineCount > 1 { piece.priceMicros = candidate.offer.priceMicros }
     let isUnattended = request.allowsUnattended(on: piece)
-    let plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: isUnattended)
+    var plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: isUnattended)
+    if await mayHaveDied(piece.provider) {
+      plan.obstacle = "Provider \(IdentifierPrefix.short(piece.provider)) does not answer."
+    }
     return candidate.quoted(plan, now: nowMs)
+  }
+
+  /// Whether a provider has not answered the quote's call. Its last heartbeat can be minutes old, and so proves little.
+  private func mayHaveDied(_ provider: String) async -> Bool {
+    guard genesis.format.hasHeartbeats, let id = NodeID(hex: provider) else { return false }
+    return await node.read { core, _ in core.peer(id)?.hasGreeted != true }
   }
 
   // MARK: Extensions

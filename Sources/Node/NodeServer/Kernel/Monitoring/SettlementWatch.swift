@@ -36,7 +36,8 @@ final class SettlementWatch: Sendable {
       case .accept(_, let acceptance): end(\.asked, acceptance.statement.trade, now, "decide")
       case .reject(let trade, _, _): end(\.asked, trade, now, "decide")
       case .receipt(let acceptance): end(\.accepted, acceptance.statement.trade, now, "copy")
-      case .place, .cancel, .amend, .release, .confirm, .withdraw, .settle, .free, .rotate, .checkpoint: break
+      case .place, .cancel, .amend, .release, .confirm, .withdraw, .settle, .free, .rotate, .checkpoint, .unknown:
+        break
       }
     }
   }
@@ -53,7 +54,8 @@ final class SettlementWatch: Sendable {
         end(\.proposed, trade, now, "answer")
         begin(\.accepted, trade, now)
       case .reject(let trade, _, _): end(\.proposed, trade, now, "answer")
-      case .place, .cancel, .amend, .receipt, .release, .confirm, .withdraw, .settle, .free, .rotate, .checkpoint:
+      case .place, .cancel, .amend, .receipt, .release, .confirm, .withdraw, .settle, .free, .rotate, .checkpoint,
+        .unknown:
         break
       }
     }

@@ -152,11 +152,12 @@ final class VerificationPool: Sendable {
   }
 
   /// Checks a proof of fraud: its signatures, and that the signed entries show a fraud of its kind.
-  func check(_ proof: FraudProof, completion: @escaping @Sendable (Bool) -> Void) {
+  func check(_ proof: FraudProof, completion: @escaping @Sendable (ProofVerdict) -> Void) {
     run {
-      let isValid = OperationCodec.signatureChecks(of: proof).allSatisfy(self.isValid) && self.codec.shows(proof)
-      self.instruments.proofsVerified[isValid ? "valid" : "invalid"].increment()
-      completion(isValid)
+      let isSigned = OperationCodec.signatureChecks(of: proof).allSatisfy(self.isValid)
+      let verdict = isSigned ? self.codec.verdict(on: proof) : .invalid
+      self.instruments.proofsVerified[verdict.rawValue].increment()
+      completion(verdict)
     }
   }
 

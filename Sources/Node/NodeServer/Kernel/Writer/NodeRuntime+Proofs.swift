@@ -14,8 +14,8 @@ extension NodeRuntime {
       let entries = stored.compactMap { try? SignedEntry(stored: $0, maximumBytes: maximum) }
       guard let self, let proof = found.proof(with: entries) else { return }
       // Data on a disk can be damaged, so the signatures are verified before anybody is accused.
-      self.pool.check(proof) { [weak self] isValid in
-        if isValid { self?.post(.proofFound(proof)) }
+      self.pool.check(proof) { [weak self] verdict in
+        if verdict == .valid { self?.post(.proofFound(proof)) }
       }
     }
   }

@@ -318,8 +318,8 @@ final class NodeRuntime {
     case .verifyProof(let proof, let peer):
       let credit = credit
       credit?.hold()
-      pool.check(proof) { [weak self] isValid in
-        self?.post(.proofVerified(proof, from: peer, isValid: isValid))
+      pool.check(proof) { [weak self] verdict in
+        self?.post(.proofVerified(proof, from: peer, verdict: verdict))
         credit?.release()
       }
     case .collect(let found): collect(found)

@@ -18,7 +18,7 @@ export function classesPanel() {
   const empty = emptyLine("summaries", "No classes match your search.");
   const update = h("p", {
     class: "problem", role: "status", hidden: true,
-    text: "There are orders for GPU classes that this version does not know. Update p2pnode to see them.",
+    text: "There are orders that this version cannot read. Update p2pnode to see them.",
   });
   const element = panel("Classes", { className: "classes", tools: [search] },
     h("div", { class: "class-head", "aria-hidden": "true" },
@@ -53,7 +53,7 @@ export function classesPanel() {
     const shown = state.summaries.filter((summary) => summary.gpu_class.includes(wanted));
     // Most of the catalogue is not traded in any one market.
     rows(state.network?.has_catalogue ? shown.toSorted((a, b) => rank(a) - rank(b)) : shown);
-    setAttribute(update, "hidden", !state.status?.unknown_classes);
+    setAttribute(update, "hidden", !state.status?.unknown_classes && !state.status?.unknown_orders);
     empty.update(shown.length === 0);
   };
   search.addEventListener("input", draw);

@@ -25,7 +25,8 @@ export function ladderPanel() {
     asks, middle, bids, empty);
   onView("market", ["book", "network"], () => {
     const limit = phone.matches ? FEW_LEVELS : LEVELS;
-    const [above, below] = ["offer", "bid"].map((side) => state.book.levels(side, limit, limit / 3));
+    const silentLimit = state.network?.format === "p2pnode-network-v3" ? 0 : limit / 3;
+    const [above, below] = ["offer", "bid"].map((side) => state.book.levels(side, limit, silentLimit));
     const most = Math.max(above.at(-1)?.sum ?? 0, below.at(-1)?.sum ?? 0, 1);
     const item = (level) => ({ ...level, share: level.sum / most });
     // The pool is filled from the top, and the best ask belongs at the bottom, beside the best bid.
