@@ -8,9 +8,11 @@ import Wire
 /// An input is an encoded entry.
 ///
 /// Entries, operations, terms, acceptances and confirmations have one encoding each: what is read and written again is
-/// the same bytes. An order that is read keeps the rules of the market.
+/// the same bytes. An order that is read keeps the rules of the market. In the third format, extension fields change
+/// nothing about the rest: an entry reads as it would without them.
 enum EntryCheck {
   private static let codec = OperationCodec(genesis: FuzzMarket.genesis)
+  private static let extensibleCodec = OperationCodec(genesis: FuzzMarket.extensible)
 
   static func run(_ input: [UInt8]) throws(BrokenProperty) -> FuzzTarget.Verdict {
     let entry: SignedEntry
@@ -23,18 +25,38 @@ enum EntryCheck {
       return .refused
     }
     try require(encoded(entry) == input, "an entry is not written as it was read")
+    let extended = try checkExtended(entry)
     let operations: [Operation]
     do {
       operations = try codec.operations(of: entry)
     } catch {
       try require(!error.description.isEmpty, "an error has no text")
-      return .refused
+      return extended
     }
     try require(
       operations.flatMap { codec.encode($0) } == Array(entry.payload), "operations are not written as they were read")
     for operation in operations { try check(operation, at: entry.time) }
     let checks = OperationCodec.signatureChecks(of: entry, operations: operations)
     try require(checks.first?.message == input, "the entry's own signature is not checked")
+    return .accepted
+  }
+
+  private static func checkExtended(_ entry: SignedEntry) throws(BrokenProperty) -> FuzzTarget.Verdict {
+    guard let operations = try? extensibleCodec.operations(of: entry) else { return .refused }
+    guard var payload = try? WirePayload(serializedBytes: Array(entry.payload)) else {
+      throw BrokenProperty(description: "operations were read from a payload that does not decode")
+    }
+    try require(payload.encoded() == Array(entry.payload), "an extended payload has two encodings")
+    for (operation, wire) in zip(operations, payload.operations) {
+      if case .place(let body) = operation {
+        let isRequired = wire.offer.hasRequiredExtension || wire.bid.hasRequiredExtension
+        try require(body.hasUnknownTerms == isRequired, "a required field of an order is overlooked")
+      }
+      if case .propose(let terms) = operation { try check(terms) }
+    }
+    payload.operations = payload.operations.map { $0.kind == nil ? $0 : $0.withoutExtensions }
+    let written = operations.flatMap { extensibleCodec.encode($0) }
+    try require(written == payload.encoded(), "extension fields change what the other fields say")
     return .accepted
   }
 

@@ -17,6 +17,17 @@ public enum FuzzMarket {
     do { return try Genesis(file: Array(genesisFile.utf8)) } catch { preconditionFailure("\(error)") }
   }()
 
+  /// A market of the third format with the same limits.
+  public static let extensible: Genesis = {
+    let file = """
+      {"format": "p2pnode-network-v3", "name": "test vectors", "nonce": "00112233445566778899aabbccddeeff",
+       "slot_seconds": 10,
+       "limits": {"skew_ms": 2000, "tick_ms": 5000, "proposal_ms": 6000, "retry_ms": 5000, "entries_per_second": 10,
+         "entry_burst": 100, "open_orders_per_author": 1000, "price_tick_micros": 1, "horizon_ms": 2592000000}}
+      """
+    do { return try Genesis(file: Array(file.utf8)) } catch { preconditionFailure("\(error)") }
+  }()
+
   /// The genesis file of the vectors, byte for byte.
   public static let genesisFile = """
     {

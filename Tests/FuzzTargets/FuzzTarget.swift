@@ -16,7 +16,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
   case ledger
   /// An invoice or credit note from a seller.
   case invoice
-  /// A profile, or the proof of a broken lease.
+  /// A bulletin of any kind.
   case bulletin
   /// Messages and requests about relays, and what a relay does with them.
   case relay

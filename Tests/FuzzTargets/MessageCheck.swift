@@ -8,14 +8,24 @@ import Wire
 
 /// An input is what a connected peer sends, each message behind its length in two bytes. A whole node receives it and
 /// accepts every signature, since the owner of a key can sign anything. Unless the input begins with a hello, the peer
-/// has already sent one and has a link.
+/// has already sent one and has a link. The input is played in a market of the first format, and in one of the third.
 ///
 /// A message that is read and written again is the same message. The node sends only valid messages, and none to a peer
 /// that it has disconnected. In the end it holds the same as a node that restores the same entries.
 enum MessageCheck {
   static func run(_ input: [UInt8]) throws(BrokenProperty) -> FuzzTarget.Verdict {
     let parts = parts(of: input[...])
-    var node = isHello(parts.first) ? connected : prepared
+    var verdict = FuzzTarget.Verdict.refused
+    for node in isHello(parts.first) ? connected : prepared where try play(parts, to: node) == .accepted {
+      verdict = .accepted
+    }
+    return verdict
+  }
+
+  private static func play(_ parts: [ArraySlice<UInt8>], to fresh: FuzzedNode) throws(BrokenProperty)
+    -> FuzzTarget.Verdict
+  {
+    var node = fresh
     var verdict = FuzzTarget.Verdict.refused
     for part in parts {
       let message = Array(part)
@@ -45,19 +55,19 @@ enum MessageCheck {
     return true
   }
 
-  /// A node with one peer that has not sent anything.
-  private static let connected: FuzzedNode = {
-    var node = FuzzedNode()
+  /// In each market, a node with one peer that has not sent anything.
+  private static let connected: [FuzzedNode] = [FuzzMarket.genesis, FuzzMarket.extensible].map { genesis in
+    var node = FuzzedNode(genesis: genesis)
     do { try node.connect() } catch { preconditionFailure("\(error)") }
     return node
-  }()
+  }
 
-  /// A node with one peer that has said hello and is a neighbour, and an order.
-  private static let prepared: FuzzedNode = {
+  /// The same with a peer that has said hello and is a neighbour, and an order.
+  private static let prepared: [FuzzedNode] = connected.map { connected in
     var node = connected
     do { try node.greet() } catch { preconditionFailure("\(error)") }
     return node
-  }()
+  }
 }
 
 /// A node's core with a minimal environment that carries out every effect at once.
@@ -66,18 +76,23 @@ private struct FuzzedNode {
   /// More effects than any event may cause.
   private static let maximumEffects = 100_000
 
-  private static let configuration = NodeConfiguration(
-    genesis: FuzzMarket.genesis, identity: FuzzMarket.bystander, agent: "fuzz", listenPort: 0, advertisedHost: nil,
-    bootstrap: [], seed: 1)
-
-  private let codec = OperationCodec(genesis: FuzzMarket.genesis)
-  private var core = NodeCore(configuration, now: FuzzMarket.start)
+  private let configuration: NodeConfiguration
+  private let codec: OperationCodec
+  private var core: NodeCore
   private var now = FuzzMarket.start + 2000
   private var entries: [SignedEntry] = []
   private var proofs: [FraudProof] = []
   private(set) var isPeerConnected = true
   /// Whether the peer was disconnected for what it sent.
   private(set) var isPeerRefused = false
+
+  init(genesis: Genesis) {
+    configuration = NodeConfiguration(
+      genesis: genesis, identity: FuzzMarket.bystander, agent: "fuzz", listenPort: 0, advertisedHost: nil,
+      bootstrap: [], seed: 1)
+    codec = OperationCodec(genesis: genesis)
+    core = NodeCore(configuration, now: FuzzMarket.start)
+  }
 
   mutating func connect() throws(BrokenProperty) {
     var effects: [NodeEffect] = []
@@ -115,7 +130,7 @@ private struct FuzzedNode {
   /// Compares the book with that of a node that restores the same entries.
   func checkRestored() throws(BrokenProperty) {
     var running = core
-    var restored = NodeCore(Self.configuration, now: now)
+    var restored = NodeCore(configuration, now: now)
     restore(into: &restored)
     try require(restored.feeds.entryCount == running.feeds.entryCount, "a restored node holds other entries")
     try require(restored.bookDigest() == running.bookDigest(), "a restored node has another book")
@@ -159,7 +174,7 @@ private struct FuzzedNode {
       }
       core.handle(.verified(entry, result), now: now, into: &effects)
     case .verifyProof(let proof, let peer):
-      core.handle(.proofVerified(proof, from: peer, isValid: codec.shows(proof)), now: now, into: &effects)
+      core.handle(.proofVerified(proof, from: peer, verdict: codec.verdict(on: proof)), now: now, into: &effects)
     case .collect(let found):
       let stored = found.stored.flatMap { range in
         entries.filter {

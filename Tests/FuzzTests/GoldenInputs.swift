@@ -20,6 +20,12 @@ struct GoldenInputs {
   }
 
   func inputs(of target: FuzzTarget) throws -> [String: [UInt8]] {
+    let extended = target == .entry ? try extendedEntries() : target == .message ? try extendedMessages() : [:]
+    return try plainInputs(of: target).merging(extended) { plain, _ in plain }
+  }
+
+  /// The inputs without extension fields.
+  func plainInputs(of target: FuzzTarget) throws -> [String: [UInt8]] {
     switch target {
     case .frame: try frames()
     case .handshake: try handshakes()
@@ -28,7 +34,7 @@ struct GoldenInputs {
     case .receipt: try receipts()
     case .ledger: try ledgerMessages()
     case .invoice: try Self.invoices()
-    case .bulletin: Self.bulletins()
+    case .bulletin: Self.bulletins().merging(Self.extendedBulletins()) { $1 }
     case .relay: Self.relayMessages()
     case .lightning: try Self.lightningInputs()
     case .walletConnect: Self.walletInputs.mapValues { Array($0.utf8) }

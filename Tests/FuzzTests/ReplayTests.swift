@@ -62,7 +62,7 @@ struct ReplayTests {
   @Test("the golden inputs have every kind of peer message and of operation in them")
   func kinds() throws {
     var kinds: [String: Set<Int>] = ["PeerMessage": [], "Operation": []]
-    for (_, bytes) in try GoldenInputs().inputs(of: .message) {
+    for (_, bytes) in try GoldenInputs().plainInputs(of: .message) {
       var rest = bytes[...]
       while rest.count >= 2 {
         let length = Int(rest[rest.startIndex]) << 8 | Int(rest[rest.startIndex + 1])
@@ -70,7 +70,7 @@ struct ReplayTests {
         rest = rest.dropFirst(2 + length)
       }
     }
-    for (_, bytes) in try GoldenInputs().inputs(of: .entry) {
+    for (_, bytes) in try GoldenInputs().plainInputs(of: .entry) {
       let payload = try WirePayload.decode(Array(try WireEntry.decode(bytes).payload))
       for operation in payload.operations {
         kinds["Operation", default: []].insert(try Self.field(operation.encoded()[...]))
