@@ -218,11 +218,11 @@ let tools: [Target] = [
   .executableTarget(
     name: "Benchmarks",
     dependencies: [
-      "Accounts", "CMalloc", "CSodium", "GRDB", "Gossip", "Jobs", "Leases", "Logging", "Market", "MarketFiles",
+      "Accounts", "CMalloc", "CSodium", "GRDB", "Gossip", "HeapModule", "Jobs", "Leases", "Logging", "Market",
+      "MarketFiles",
       "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
-      "NodeProcesses", "OrderBook", "PriceFiles", "Programs", "Purchasing", "Records", "Settlement", "Standing",
-      "Store",
-      "Transport", "Wire", "WorkerProtocol", "Workspaces",
+      "NodeProcesses", "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records", "Settlement",
+      "Simulator", "Standing", "Store", "Transport", "Wire", "WorkerProtocol", "Workspaces",
     ],
     path: "Benchmarks", exclude: ["Serving/token_streams.py"]),
 ]
@@ -481,7 +481,7 @@ for target in package.targets where target.name == "Benchmarks" {
     target.exclude = ["Node", "Serving", "Streams"]
     target.dependencies.removeAll { dependency in
       guard case .byNameItem(let name, _) = dependency else { return true }
-      return ["Accounts", "NodeClient", "NodeProcesses", "Programs", "Store", "Transport"].contains(name)
+      return ["Accounts", "NodeClient", "NodeProcesses", "Programs", "Simulator", "Store", "Transport"].contains(name)
     }
   } else {
     target.swiftSettings = (target.swiftSettings ?? []) + [.define("NODE_BENCHMARKS")]

@@ -13,6 +13,9 @@ struct MarketScale: Hashable, Sendable {
   var floodKeys = 20_000
   /// The providers of the market whose feeds are written by released nodes.
   var releasedProviders = 50
+  /// The real nodes of the simulated overlay, and for how long their traffic is counted.
+  var simulatedNodes = 32
+  var simulatedMinutes = 24
   /// For how long the idle node is watched. In 30 s every provider ticks once, and each peer compares once.
   var idleSeconds = 30
   /// For how long nothing must change before a node counts as steady.
@@ -25,12 +28,13 @@ struct MarketScale: Hashable, Sendable {
 
   /// Small enough for every build of continuous integration.
   static let quick = MarketScale(
-    providers: 20, leases: 50, members: 150, trades: 500, floodKeys: 200, releasedProviders: 2, idleSeconds: 1,
-    steadySeconds: 1, limitSeconds: 60)
+    providers: 20, leases: 50, members: 150, trades: 500, floodKeys: 200, releasedProviders: 2, simulatedNodes: 4,
+    simulatedMinutes: 1, idleSeconds: 1, steadySeconds: 1, limitSeconds: 60)
 
   /// The names in `--market`, with the least value of each.
   private static var fields: [(name: String, path: WritableKeyPath<MarketScale, Int>, minimum: Int)] {
     [
+      ("nodes", \.simulatedNodes, 2), ("minutes", \.simulatedMinutes, 1),
       ("providers", \.providers, 2), ("leases", \.leases, 0), ("members", \.members, 10), ("trades", \.trades, 0),
       ("growth", \.growth, 2), ("flood", \.floodKeys, 0), ("released", \.releasedProviders, 1),
       ("idle", \.idleSeconds, 1), ("steady", \.steadySeconds, 1), ("limit", \.limitSeconds, 1),

@@ -38,7 +38,7 @@ struct Options: Sendable {
       --quick           small workloads, to see that everything works: its numbers say nothing
       --market N=V,...  other sizes for the market; without it providers=2000,leases=5000,members=15000,trades=50000,
                         growth=10 (times the history),flood=20000 (keys),released=50 (providers in market/released),
-                        and in seconds idle=30,steady=5,limit=600
+                        in seconds idle=30,steady=5,limit=600, and in market/traffic nodes=32,minutes=24
       --seed N          the seed of all streams; 1 without it
       --testnet DIR     where network.json and data are, for the replay; Testnet without it
       --node FILE       the node's program; without it p2pnode, in the directory of this program

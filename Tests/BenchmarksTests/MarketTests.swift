@@ -36,6 +36,13 @@ import Testing
     #expect(rows[2].value > 0)
   }
 
+  @Test("the traffic of the third format is counted in the simulator")
+  func traffic() async throws {
+    let rows = try await rows(of: "market/traffic")
+    #expect(rows.map(\.name) == ["day", "messages", "links", "join"].map { "market/traffic/\($0)" })
+    #expect(rows.allSatisfy { $0.value > 0 })
+  }
+
   @Test("sizes are changed by name, whichever option comes first")
   func sizes() throws {
     var expected = MarketScale.quick

@@ -11,6 +11,7 @@ struct MarketSection: Section {
     let workloads: [LaboratoryWorkload] = [
       ("reference", timing, { try await ReferenceWorkload(options.market, runs: options.runs).measure(in: $0) }),
       ("released", timing, { try await ReleasedWorkload(options.market).measure(in: $0) }),
+      ("traffic", timing, { try TrafficWorkload(options.market, in: $0).measure() }),
     ]
     let start = ContinuousClock.now
     return try await measure(workloads, with: options) { workload, step in

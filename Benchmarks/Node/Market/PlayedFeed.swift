@@ -19,6 +19,7 @@ struct PlayedFeed: Sendable {
   private var counts = FeedCounts()
   private var offer: PlayedOffer?
   private var entriesSinceCheckpoint = 0
+  private var clock: CheckpointClock
 
   /// The empty feed of a new key.
   init(genesis: Genesis, style: FeedStyle, using generator: inout SplitMix64) {
@@ -30,6 +31,8 @@ struct PlayedFeed: Sendable {
     self.genesis = genesis
     self.style = style
     head = .origin(of: genesis.networkID)
+    clock = CheckpointClock(genesis: genesis)
+    clock.hasWritten = true
   }
 
   /// A feed that begins with a checkpoint at `time`, because all nodes have pruned the entries up to `sequence`.
@@ -108,10 +111,10 @@ struct PlayedFeed: Sendable {
       gpuClasses: GPUClassList(Listing.gpuClass), gpus: 1, durationSlots: slots.count, window: slots,
       price: listing.price, minimumGPUs: 1, expiry: time + Milliseconds.minute, timeInForce: .fillOrKill)
     let position = OperationPosition(author: identity.nodeID, time: time, sequence: head.sequence + 1, index: 0)
-    let sale = listing.sale(
-      of: slots, to: identity, bid: position.orderID(network: genesis.networkID), at: time, genesis: genesis)
+    let id = position.orderID(network: genesis.networkID)
+    let sale = listing.sale(of: slots, to: identity, bid: id, at: time, genesis: genesis)
     write([.place(.bid(bid)), .propose(sale.terms)], at: time)
-    write([.receipt(sale.acceptance)], at: sale.acceptance.statement.time + Listing.answerMilliseconds)
+    write([.receipt(sale.acceptance), .cancel(id)], at: sale.acceptance.statement.time + Listing.answerMilliseconds)
     counts.proposals += 1
     counts.settled += 1
     counts.bought += sale.gpuTime
@@ -127,12 +130,22 @@ struct PlayedFeed: Sendable {
     writeCheckpoint(at: head.time + 1)
   }
 
+  /// Writes the checkpoint that a node's own clock asks for at `time`, if any.
+  ///
+  /// - Parameter isIdle: whether the member has nothing open.
+  mutating func restateIfDue(at time: Timestamp, isIdle: Bool) {
+    let closes = isIdle && clock.closingTime ?? .maximum <= time
+    guard time > head.time, closes || clock.isDue(isFrequent: true, restatesAccepts: false) else { return }
+    writeCheckpoint(at: time)
+  }
+
   /// - Precondition: `time` is after the head's. The laboratory's rate is then full again.
   private mutating func writeCheckpoint(at time: Timestamp) {
     let totals = CheckpointTotals(rateLeft: genesis.limits.entryBurst * 1000, counts: counts)
     let part = CheckpointPart(first: head.sequence + 1, totals: totals, items: CheckpointItems(), isLast: true)
     let codec = OperationCodec(genesis: genesis)
-    append(entry(with: offer?.payload(restatedIn: part, codec: codec) ?? codec.encode(.checkpoint(part)), at: time))
+    let payload = offer?.payload(restatedIn: part, codec: codec) ?? codec.encode(.checkpoint(part))
+    append(entry(with: payload, at: time), role: .checkpointStart(rateLeft: totals.rateLeft, isLast: true))
     entriesSinceCheckpoint = 0
   }
 
@@ -143,7 +156,7 @@ struct PlayedFeed: Sendable {
     var payload: [UInt8] = []
     for operation in operations { payload += codec.encode(operation) }
     if head.sequence == 0 { counts.since = time }
-    append(entry(with: payload, at: time))
+    append(entry(with: payload, at: time), role: .plain)
     entriesSinceCheckpoint += 1
   }
 
@@ -151,7 +164,8 @@ struct PlayedFeed: Sendable {
     SignedEntry(after: head, time: time, payload: payload, identity: identity, network: genesis.networkID)
   }
 
-  private mutating func append(_ entry: SignedEntry) {
+  private mutating func append(_ entry: SignedEntry, role: EntryRole) {
+    clock.note(entry, role: role)
     head = entry.head
     entries.append(entry)
   }

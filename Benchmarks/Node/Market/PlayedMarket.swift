@@ -111,7 +111,7 @@ final class PlayedMarket {
       }
     }.map { try $0.get() }
     let feeds = excerpts.map(\.feed)
-    let profiles = providers.map { $0.profile(at: time, relay: relay.node, address: relay.address) }
+    let profiles = providers.map { $0.identity.playedProfile(at: time, relay: relay, genesis: laboratory.genesis) }
     try subject.withStore(genesis: laboratory.genesis) { store in
       try store.append(feeds: feeds.map(\.entries) + excerpts.flatMap(\.renters), profiles: profiles)
     }

@@ -1,7 +1,6 @@
 import Gossip
 import Market
 import NodeCrypto
-import Wire
 
 /// A provider that has ticked since before the market's history began. Only the end of its feed is ever written.
 struct PlayedProvider: Sendable {
@@ -74,34 +73,6 @@ struct PlayedProvider: Sendable {
     }
     feed.tick(until: now)
     return Excerpt(feed: feed, renters: renters)
-  }
-
-  /// The encoded bulletin with a profile like that of a provider behind NAT, who is reached through `relay`.
-  func profile(at time: Timestamp, relay: NodeID, address: PeerAddress) -> [UInt8] {
-    var machine = WireMachineProfile()
-    machine.gpuClass = genesis.gpuClass(at: Listing.gpuClass).id
-    machine.largestMachineGpus = 8
-    machine.millicoresPerGpu = 16_000
-    machine.memoryMibPerGpu = 128 << 10
-    machine.diskMibPerGpu = 1 << 20
-    machine.downloadMbps = 1000
-    machine.uploadMbps = 1000
-    machine.driver = "570.86.15"
-    machine.cuda = "12.8"
-    var reach = WirePeerAddress()
-    reach.node = .init(relay.bytes)
-    reach.host = address.host
-    reach.port = UInt32(address.port)
-    var profile = WireProfile()
-    profile.timeMs = time.wire
-    profile.machines = [machine]
-    profile.relays = [reach]
-    let statement = profile.encoded()
-    var bulletin = WireBulletin()
-    bulletin.profile.statement = .init(statement)
-    bulletin.profile.author = .init(identity.nodeID.bytes)
-    bulletin.profile.signature = .init(identity.sign(statement, domain: .profile, network: genesis.networkID).bytes)
-    return bulletin.encoded()
   }
 
   private func sequence(at time: Timestamp) -> UInt64 { UInt64((time - since) / PlayedFeed.tickMilliseconds) }
