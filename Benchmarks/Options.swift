@@ -103,7 +103,7 @@ struct Selection: Hashable, Sendable {
   static let known: [(section: String, workloads: [String])] = [
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
     ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
-    ("market", ["reference", "released"]), ("streams", []), ("serve", []),
+    ("market", ["reference", "released", "traffic"]), ("streams", []), ("serve", []),
   ]
 
   /// The names that can be selected, for an error.
