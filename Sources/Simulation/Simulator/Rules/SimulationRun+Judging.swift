@@ -26,10 +26,10 @@ extension SimulationRun {
     if network.pendingEvents > 200_000 { inspector.report(.bound, "\(network.pendingEvents) events are due") }
   }
 
-  /// Whether all honest nodes are up to date, all commands are answered, and no two matching orders are left.
+  /// Whether all honest nodes are up to date, all commands are answered, all holds are freed, and no two matching orders are left.
   var isQuiet: Bool {
     isSettled && running.allSatisfy { !owesAnswers($0) && crossing(at: $0).isEmpty } && missingProfiles.isEmpty
-      && hiddenOrders.isEmpty
+      && hiddenOrders.isEmpty && running.allSatisfy { legsToFree(at: $0).isEmpty }
   }
 
   /// The honest nodes that lack the latest profile of another honest node.
@@ -73,6 +73,7 @@ extension SimulationRun {
     for (reader, author) in missingProfiles { inspector.report(.profileMissing, "of node \(author) at node \(reader)") }
     for order in hiddenOrders { inspector.report(.misread, "\(order.id.short(6)) stays hidden from earlier versions") }
     for node in running {
+      judgeHolds(node)
       for order in crossing(at: node) {
         inspector.report(.crossedBook, "\(order.side) \(order.id.short(6)) of node \(node.index)")
       }

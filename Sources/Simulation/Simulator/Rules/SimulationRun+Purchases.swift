@@ -6,21 +6,35 @@ import Settlement
 
 /// The final checks of purchases and of bids in pieces.
 extension SimulationRun {
+  /// The legs that a maker still holds although their purchase is over.
+  func legsToFree(at node: VirtualNode) -> [Trade] {
+    guard let core = node.process?.core else { return [] }
+    return core.ledger.sorted.filter { leg in
+      guard let purchase = leg.terms.leg, node.names.contains(leg.terms.maker), leg.isAccepted, leg.freedBy == nil,
+        leg.state != .settled, leg.terms.start > network.time, let feed = core.feeds.feed(of: leg.terms.taker),
+        feed.frozenFrom == nil
+      else { return false }
+      return leg.voidedAt != nil || feed.head.time > purchase.confirmBy
+    }
+  }
+
+  func judgeHolds(_ node: VirtualNode) {
+    for leg in legsToFree(at: node) {
+      inspector.report(
+        .reservedForever, "leg \(leg.id.short(6)) at its maker \(node.index), of a purchase that is over")
+    }
+  }
+
   /// Checks that makers free what they held once a purchase is void, and that purchases are settled completely or not
   /// at all, unless one of the parties is proven a fraud.
   func judgePurchases(_ node: VirtualNode) {
     guard let core = node.process?.core else { return }
+    judgeHolds(node)
     let proven = Set(core.fraudProofs.map(\.author))
     var settled: [PurchaseID: [Trade]] = [:]
     for leg in core.ledger.sorted {
       guard let purchase = leg.terms.leg else { continue }
       if leg.state == .settled { settled[purchase.purchase, default: []].append(leg) }
-      guard node.names.contains(leg.terms.maker), leg.isAccepted, leg.freedBy == nil, leg.state != .settled,
-        leg.terms.start > network.time, let feed = core.feeds.feed(of: leg.terms.taker), feed.frozenFrom == nil,
-        leg.voidedAt != nil || feed.head.time > purchase.confirmBy
-      else { continue }
-      inspector.report(
-        .reservedForever, "leg \(leg.id.short(6)) at its maker \(node.index), of a purchase that is over")
     }
     guard core.feeds.prunedCount == 0 else { return }
     for (purchase, legs) in settled.sorted(by: { $0.key < $1.key }) {
