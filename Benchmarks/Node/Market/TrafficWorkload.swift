@@ -12,6 +12,7 @@ import Wire
 final class TrafficWorkload: Observer {
   /// What a frame adds to a message.
   private static let frameBytes = 18
+  private static let formingMilliseconds: Int64 = 30_000
   private static let stepMilliseconds: Int64 = 100
 
   private let scale: MarketScale
@@ -107,6 +108,8 @@ final class TrafficWorkload: Observer {
       node.store.fill(with: entries, bulletins: profiles, own: node.nodeID)
       node.start()
     }
+    // A node without a link would ask the gateway for one, and drop it for not answering.
+    network.run(for: Self.formingMilliseconds)
     gateway = network.addParticipant { Gateway(index: $0, network: network, nodes: overlay) }
   }
 
