@@ -47,6 +47,7 @@ struct CatchUpTextTests {
     #expect(text().summary([], of: status(nil, isFull: true)).contains("new_key_allowance"))
     #expect(text().book(emptyBook, of: status(nil, isFull: true)).contains("new_key_allowance"))
     #expect(!text().book(emptyBook, of: status(nil)).contains("new_key_allowance"))
+    #expect(text().book(emptyBook, of: status(nil), hiddenCount: 1) == "1 order from silent nodes is hidden.")
   }
 
   @Test("a typed order consents with one word")

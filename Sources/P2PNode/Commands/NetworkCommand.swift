@@ -36,7 +36,7 @@ struct NetworkCommand: ParsableCommand {
 
     @Option(
       help: ArgumentHelp(
-        "The network format: 3 can gain new rules, 2 admits older versions (default: 3 on a terminal, otherwise 2).",
+        "The network format: 3 can gain new rules, 2 admits older versions (default: ask, or 2 in a script or with --json).",
         valueName: "number"))
     var format: NewMarketFormat?
 

@@ -27,11 +27,11 @@ enum NewMarketFormat: String, CaseIterable, ExpressibleByArgument {
   static func ask() async throws(Unanswered) -> NewMarketFormat {
     let question = """
       Network format 3 lets later versions add rules to a running market, and uses far less traffic. Older versions of \
-      p2pnode cannot join it. Use format 3? [Y/n]
+      p2pnode can join only format 2. The choice is permanent. Use format 3? [Y/n]
       """
     switch await TerminalQuestion.line(question)?.trimmingCharacters(in: .whitespacesAndNewlines).lowercased() {
-    case "", "y", "yes": return .third
-    case "n", "no": return .second
+    case "", "y", "yes", third.rawValue: return .third
+    case "n", "no", second.rawValue: return .second
     default: throw Unanswered()
     }
   }

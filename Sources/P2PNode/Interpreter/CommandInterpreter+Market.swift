@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
@@ -22,6 +23,14 @@ extension CommandInterpreter {
   private func book(of gpuClass: String, limit: Int, _ text: DocumentText) async throws -> CommandResult {
     let status = try await client.call(API.status)
     let book = try await client.call(API.classBook, query: ["gpu_class": gpuClass, "limit": limit])
-    return show(book) { text.book($0, of: status) }
+    let hiddenCount = try await hiddenOrderCount(of: gpuClass)
+    return show(book) { text.book($0, of: status, hiddenCount: hiddenCount) }
+  }
+
+  /// Only a market with heartbeats leaves stale orders out of a class's book.
+  private func hiddenOrderCount(of gpuClass: String) async throws -> Int {
+    guard try await network().format.flatMap(GenesisFormat.init)?.hasHeartbeats == true else { return 0 }
+    let summary = try await client.call(API.bookSummaries).first { $0.gpuClass == gpuClass }
+    return (summary?.staleOffers ?? 0) + (summary?.staleBids ?? 0)
   }
 }

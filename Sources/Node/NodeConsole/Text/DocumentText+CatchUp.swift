@@ -15,11 +15,14 @@ extension DocumentText {
   }
 
   /// The orders of one class, followed by the reasons why some may be missing.
-  public func book(_ book: BookDocument, of status: StatusDocument) -> String {
+  ///
+  /// - Parameter hiddenCount: how many stale orders the node has left out.
+  public func book(_ book: BookDocument, of status: StatusDocument, hiddenCount: Int = 0) -> String {
     let orders = book.offers + book.bids
     let isPartial = status.catchUp?.isBookPartial == true
     var lines = gaps(inBookOf: status)
-    if !orders.isEmpty || !isPartial { lines.insert(self.book(book), at: 0) }
+    if !orders.isEmpty || (!isPartial && hiddenCount == 0) { lines.insert(self.book(book), at: 0) }
+    if hiddenCount > 0 { lines.append(hiddenOrders(hiddenCount, isPartial: isPartial)) }
     if isPartial, orders.contains(where: \.stale) {
       lines.append("An order may be marked stale only because its owner's latest entries have not arrived.")
     }

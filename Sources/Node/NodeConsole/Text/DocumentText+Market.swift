@@ -24,10 +24,13 @@ extension DocumentText {
       ])
     }
     let count = stale.reduce(0, +)
-    let owners = isPartial ? "nodes whose latest entries are missing" : "silent nodes"
-    let leftOut =
-      count == 0 ? "" : " \(counted(count, "order")) from \(owners) \(count == 1 ? "is" : "are") hidden."
+    let leftOut = count == 0 ? "" : " " + hiddenOrders(count, isPartial: isPartial)
     return render(table, notes: ["Prices in \(currency) per GPU-hour.\(leftOut)"])
+  }
+
+  func hiddenOrders(_ count: Int, isPartial: Bool) -> String {
+    let owners = isPartial ? "nodes whose latest entries are missing" : "silent nodes"
+    return "\(counted(count, "order")) from \(owners) \(count == 1 ? "is" : "are") hidden."
   }
 
   /// The orders of one class as a ladder: offers on top with the cheapest last, then the spread, then bids with the

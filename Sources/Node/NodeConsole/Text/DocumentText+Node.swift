@@ -8,6 +8,7 @@ extension DocumentText {
     table.append("node", status.node, .cyan)
     for key in status.predecessors ?? [] { table.append("before", key) }
     table.append("market", "\(status.networkName) (\(Self.short(status.network)))")
+    if let networkFormat { table.append("format", networkFormat) }
     let uptime = DurationText.brief(milliseconds: status.uptimeMs)
     table.append("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
     if let catchUp = status.catchUp { table.append("", catchUp.summary, .yellow) }
