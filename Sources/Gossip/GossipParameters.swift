@@ -265,7 +265,7 @@ public struct GossipParameters: Sendable {
   /// The broadcast of entries.
   public var broadcast = BroadcastParameters()
   /// How long the names of routine heartbeats are collected before they are announced.
-  public var heartbeatBatchMilliseconds: Int64 = 5000
+  public var heartbeatBatchMilliseconds: Int64 = 10_000
   /// The longest `agent` text that a peer may send.
   public var maximumAgentBytes = 64
 
@@ -279,8 +279,12 @@ public struct GossipParameters: Sendable {
   func sparingTraffic(tickMilliseconds tick: Int64) -> GossipParameters {
     var parameters = self
     parameters.keepalive.busyPingMilliseconds = min(tick, antiEntropyMilliseconds)
-    parameters.heartbeatBatchMilliseconds = min(tick / 6, heartbeatBatchMilliseconds)
-    parameters.broadcast.flushMilliseconds = max(broadcast.flushMilliseconds, min(tick / 60, 500))
+    parameters.heartbeatBatchMilliseconds = min(tick / 3, heartbeatBatchMilliseconds)
+    parameters.broadcast.flushMilliseconds = max(broadcast.flushMilliseconds, min(tick / 30, 1000))
+    // With few entries, a new link would otherwise carry duplicates for much of its life.
+    parameters.broadcast.window = 4
+    parameters.broadcast.lazyPercent = 50
+    parameters.broadcast.eagerPercent = 50
     return parameters
   }
 }

@@ -20,7 +20,7 @@ public enum GenesisFormat: String, CaseIterable, Sendable {
 /// How often a node with something open shows that it is alive, and when it counts as silent.
 public struct Liveness: Hashable, Sendable {
   /// Heartbeats are most of a large market's traffic, so they are rare. A purchase asks the provider itself.
-  private static let ticksPerHeartbeat: Int64 = 12
+  private static let ticksPerHeartbeat: Int64 = 16
   /// The time that a heartbeat has to cross the network.
   private static let ticksOfGrace: Int64 = 4
 
