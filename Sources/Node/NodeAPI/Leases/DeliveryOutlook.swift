@@ -14,9 +14,10 @@ public enum DeliveryOutlook: String, Codable, Hashable, Sendable {
     case .worker: nil
     case .byHand: "sets up access manually: you will have to ask it how to log in"
     case .unknown:
-      "does not accept incoming connections, so you only learn after buying whether you get a shell automatically"
+      "is offline or does not accept incoming connections, so you only learn after buying whether you get a shell automatically"
     case .unreachable:
-      "does not accept incoming connections and has no relay: you can use the machine only if your node accepts them"
+      "is offline, or does not accept incoming connections and has no relay: you can use the machine only if your node "
+        + "accepts them"
     }
   }
 }
