@@ -17,8 +17,9 @@ struct Prerequisites {
   /// The smallest disk that is worth a lease.
   private static let minimumDiskBytes = 5 * DiskBudget.gigabyte
 
-  /// Keeps renters' shells alive between connections. A machine that was set up without it still sells.
+  /// Keeps renters' shells alive between connections.
   private static let dtach = Need(name: "dtach", package: "dtach")
+  private static let userDatabasePackage = "libnss-wrapper"
   private static let openCLPackage = "ocl-icd-libopencl1"
 
   private let settings: WorkerSettings
@@ -58,14 +59,27 @@ struct Prerequisites {
       }
       return CheckFinding(need.name, .ok, path)
     }
-    guard Self.dtach.path == nil else { return [rights] + programs }
-    let consequence = "it is not installed, so a renter's programs end when the connection is lost"
-    return [rights] + programs + [CheckFinding(Self.dtach.name, .warning, consequence, fix: "sudo apt install dtach")]
+    let warnings = missingRecommendations.map { package, consequence in
+      CheckFinding(package, .warning, "it is not installed, so \(consequence)", fix: "sudo apt install \(package)")
+    }
+    return [rights] + programs + warnings
+  }
+
+  /// The missing packages without which a machine still sells.
+  private var missingRecommendations: [(package: String, consequence: String)] {
+    var missing: [(package: String, consequence: String)] = []
+    if Self.dtach.path == nil {
+      missing.append((Self.dtach.package, "a renter's programs end when the connection is lost"))
+    }
+    if ContainerTools.userDatabaseLibrary == nil {
+      missing.append((Self.userDatabasePackage, "a renter who deletes ~/.ssh can no longer log in"))
+    }
+    return missing
   }
 
   /// The Debian packages of what is missing, apart from the GPUs' driver.
   var missingPackages: [String] {
-    var packages = Set((needs + [Self.dtach]).filter { $0.path == nil }.map(\.package))
+    var packages = Set(needs.filter { $0.path == nil }.map(\.package) + missingRecommendations.map(\.package))
     let needsOpenCL = settings.standIns == nil && ContainerTools.installed([OpenCLDevice.libraryName]).isEmpty
     if needsOpenCL { packages.insert(Self.openCLPackage) }
     return packages.sorted()

@@ -10,7 +10,7 @@ enum ContainerFiles {
   /// Where it sees a description of each stand-in GPU.
   static let standIns = "/run/p2pnode/gpus"
   /// The port of the ssh server, on the container's loopback address.
-  static let port: UInt16 = 2222
+  static let port = WorkerStream.sshPort
   /// The ssh server's receive window. Dropbear 2020.81, which Ubuntu 22.04 has, refuses to start with a larger one.
   static let receiveWindow = 1 << 20
 
@@ -26,8 +26,17 @@ enum ContainerFiles {
     return ["\(tools)/ld.so", "--library-path", libraryPath, "\(tools)/\(name)"]
   }
 
-  /// The commands that let the setup's keys in, and no others.
-  static let letKeysIn = "rm -rf /workspace/.ssh/authorized_keys; cat \(folder)/keys > /workspace/.ssh/authorized_keys"
+  /// The library that gives the ssh server a user database of its own.
+  static let userDatabaseLibrary = "libnss_wrapper.so"
+  /// Root's home in that database. It is outside of the renter's files, so nothing that happens to them breaks logins.
+  private static let serverHome = "/run/p2pnode/server"
+
+  /// The commands that copy the setup's keys to root's usual home, for a server without that library. A full disk must
+  /// not fail the lease.
+  static let letKeysIn = """
+    mkdir -p -m 700 /workspace/.ssh; rm -rf /workspace/.ssh/authorized_keys; \
+    cat \(folder)/keys > /workspace/.ssh/authorized_keys; true
+    """
 
   /// The command that explains a kill for lack of memory in the lease's log and on all terminals.
   static let announceOutOfMemory = """
@@ -37,7 +46,7 @@ enum ContainerFiles {
   /// The first process of the container. It runs the start command and becomes the ssh server, which also collects
   /// processes that lost their parent. Its output is the lease's log.
   ///
-  /// The server looks in `/etc/passwd` for root's home and shell, so root's line is replaced.
+  /// Programs look in `/etc/passwd` for root's home and shell, so root's line is replaced.
   ///
   /// - Parameter logsConnections: whether the log gets all of the server's messages, and not only those about its options.
   static func start(logsConnections: Bool) -> String {
@@ -68,13 +77,28 @@ enum ContainerFiles {
         echo "[the start command has ended with status $?]"
       ) < /dev/null &
     fi
-    exec \(tool("dropbear").joined(separator: " ")) \(logsConnections ? "-E" : "") \\
+    \(useServerHome)
+    exec \(tools)/ld.so $preload --library-path \(tools)/lib \(tools)/dropbear \(logsConnections ? "-E" : "") \\
       -F -m -s -K \(keepAliveSeconds) -W \(receiveWindow) \\
       -P \(folder)/none -r \(folder)/host-key -c \(folder)/shell -p 127.0.0.1:\(port) \\
       < /dev/null > /dev/null
 
     """
   }
+
+  /// Sets `preload` to the loader's options for the ssh server. Shells do not inherit the server's variables.
+  private static let useServerHome = """
+    preload=
+    use_server_home() {
+      [ -f \(tools)/lib/\(userDatabaseLibrary) ] && mkdir -p \(serverHome)/.ssh &&
+        ln -sf \(folder)/keys \(serverHome)/.ssh/authorized_keys &&
+        echo 'root:x:0:0:root:\(serverHome):/bin/sh' > \(serverHome)/passwd && echo 'root:x:0:' > \(serverHome)/group
+    }
+    if use_server_home; then
+      export NSS_WRAPPER_PASSWD=\(serverHome)/passwd NSS_WRAPPER_GROUP=\(serverHome)/group
+      preload='--preload \(tools)/lib/\(userDatabaseLibrary)'
+    fi
+    """
 
   /// What the ssh server runs for each shell, command and copy. The environment is the same in all of them and in the
   /// start command, which no login shell guarantees.

@@ -81,7 +81,7 @@ final class ContainerTools: Sendable {
       files[tool.name] = path
       for (name, library) in try Self.libraries(of: path) { files[name] = library }
     }
-    for library in Self.driverLibraries() {
+    for library in Self.driverLibraries() + [Self.userDatabaseLibrary].compactMap(\.self) {
       files["lib/" + URL(fileURLWithPath: library).lastPathComponent] = library
       files.merge(try Self.libraries(of: library)) { known, _ in known }
     }
@@ -112,6 +112,14 @@ final class ContainerTools: Sendable {
     }
     guard rename(unfinished, path) == 0 else { throw StorageError(errno: errno, path) }
     return path
+  }
+
+  /// The path of ``ContainerFiles/userDatabaseLibrary``. Debian leaves it out of the loader's cache.
+  static var userDatabaseLibrary: String? {
+    guard let systemLibrary = installed(["libc.so.6"]).first else { return nil }
+    let path =
+      URL(fileURLWithPath: systemLibrary).deletingLastPathComponent().path + "/" + ContainerFiles.userDatabaseLibrary
+    return access(path, R_OK) == 0 ? path : nil
   }
 
   /// The makers' drivers for OpenCL.
