@@ -6,13 +6,18 @@ extension NodeAPIClient {
   /// - Parameters:
   ///   - key: an idempotency key, with which a purchase that was begun before is continued; by default a new one.
   ///   - tell: gets each new reason for which the purchase waits.
-  public func buy(_ order: PurchaseOrder, key: String? = nil, tell: @Sendable (String) -> Void = { _ in })
-    async throws(NodeClientError) -> PurchaseOutcome
-  {
-    var request = APIRequest(API.purchase, body: order)
-    request.idempotencyKey = key ?? String(UInt128.random(in: .min ... .max), radix: 16)
+  ///   - isWithdrawn: asked before each request. Once it holds, no further bid is placed.
+  public func buy(
+    _ order: PurchaseOrder, key: String? = nil, tell: @Sendable (String) -> Void = { _ in },
+    isWithdrawn: @Sendable () -> Bool = { false }
+  ) async throws(NodeClientError) -> PurchaseOutcome {
+    let key = key ?? String(UInt128.random(in: .min ... .max), radix: 16)
+    var order = order
     var told: String?
     while true {
+      if isWithdrawn() { order.isWithdrawn = true }
+      var request = APIRequest(API.purchase, body: order)
+      request.idempotencyKey = key
       do {
         let outcome: PurchaseOutcome = try await answer(to: request)
         guard outcome.state == .waiting else { return outcome }

@@ -4,6 +4,8 @@ public struct PurchaseOrder: Codable, Hashable, Sendable {
   public var request: PurchaseRequest
   /// The terms of one of its plans.
   public var terms: PurchaseTerms
+  /// `true` only reports what earlier requests with the same key have bought, and places no new bid.
+  public var isWithdrawn: Bool?
 
   /// A confirmed plan.
   public init(request: PurchaseRequest, terms: PurchaseTerms) {

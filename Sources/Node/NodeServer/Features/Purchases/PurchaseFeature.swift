@@ -26,9 +26,13 @@ struct PurchaseFeature: NodeFeature {
       guard let text = call.http.headers[.idempotencyKey] else {
         throw Problem.badRequest("a purchase needs an Idempotency-Key, with which you can ask for its outcome again")
       }
+      // It is the same request with or without this.
+      let isWithdrawn = order.isWithdrawn.take() == true
       let key = try IdempotencyKey(text, request: order, token: Caller.token)
       order.request = try await permitted(order.request)
-      return try await PurchaseRun(order: order, key: key, planner: planner, orders: orders, setups: setups).advance()
+      let run = PurchaseRun(
+        order: order, key: key, isWithdrawn: isWithdrawn, planner: planner, orders: orders, setups: setups)
+      return try await run.advance()
     }
   }
 

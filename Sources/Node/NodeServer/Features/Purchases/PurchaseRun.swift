@@ -20,6 +20,7 @@ struct PurchaseRun: Sendable {
 
   let order: PurchaseOrder
   let key: IdempotencyKey
+  let isWithdrawn: Bool
   let planner: PurchasePlanner
   let orders: OrderFeature
   let setups: PlannedSetups
@@ -52,6 +53,7 @@ struct PurchaseRun: Sendable {
       guard earlier.request == key.request else { throw Problem.keyReused }
       return try await follow(earlier.order)
     }
+    guard !isWithdrawn else { return .concluded(PurchaseOutcome(.failed, reason: "the purchase was withdrawn")) }
     let found = try await freshPlans(avoiding: refusers)
     guard let plan = found.plans.first else { return .concluded(PurchaseOutcome(.failed, reason: found.reason)) }
     let request = order.request
