@@ -28,7 +28,7 @@ extension StreamsSection {
       let plain = "\(lease):/workspace/plain"
       let copies = laboratory.path("copies\(run)")
       let empty = Mirror(files: copies + "/files", records: copies)
-      restores.append(try await milliseconds { try await original.restore(to: remote, .overwriting, log: log) })
+      restores.append(try await milliseconds { try await original.restore(to: remote, .once, log: log) })
       uploads.append(try await milliseconds { try await plainCopy(from: original.files, to: plain) })
       saves.append(try await milliseconds { try await empty.save(from: remote, log: log) })
       downloads.append(try await milliseconds { try await plainCopy(from: plain, to: copies + "/plain") })

@@ -15,9 +15,13 @@ struct MirrorTests {
 
   /// A machine that is a folder on this computer.
   private func machine(_ name: String) -> RemoteFolder {
-    RemoteFolder(
+    var remote = RemoteFolder(
       shell: #"sh -c 'shift; exec sh -c "$*"' ssh"#, host: name, rsync: "rsync", path: "\(folder.path)/\(name)",
       marker: "\(folder.path)/\(name).marker")
+    remote.spareMarker = "\(folder.path)/\(name).spare"
+    remote.excluded = ["/.p2pnode-*"]
+    remote.snapshotsDatabases = true
+    return remote
   }
 
   @discardableResult
@@ -27,7 +31,7 @@ struct MirrorTests {
   }
 
   private func restore(to name: String) async throws {
-    try await mirror.restore(to: machine(name), .overwriting, log: folder.path + "/log")
+    try await mirror.restore(to: machine(name), .once, log: folder.path + "/log")
   }
 
   private func save(from name: String) async throws {
@@ -62,7 +66,7 @@ struct MirrorTests {
     try await shell("echo results > first/thesis")
     try await save(from: "first")
     try await restore(to: "second")
-    try await shell("rm second/thesis second.marker")
+    try await shell("rm second/thesis second.marker second.spare")
     await #expect(throws: MirrorError.emptied) { try await save(from: "second") }
     #expect(try await shell("cat saved/files/thesis").hasPrefix("results"))
 
@@ -72,6 +76,60 @@ struct MirrorTests {
       try await save(from: "second")
     }
     #expect(try await shell("cat saved/history/*/thesis").contains("results"))
+  }
+
+  @Test("a repeated restore keeps new work, and one marker is enough for a save")
+  func markers() async throws {
+    try await shell("mkdir -p saved/files; echo 1000 > saved/files/epoch; touch saved/files/deleted")
+    try await restore(to: "first")
+    try await shell("echo 1001 > first/epoch; rm first/deleted first.marker")
+    try await restore(to: "first")
+    try await save(from: "first")
+    #expect(try await shell("test -e first.marker; cd saved/files; ls; cat epoch") == "epoch\n1001\n")
+  }
+
+  @Test("a machine without markers loses no file, even one that looks older, and deletes none")
+  func unmarked() async throws {
+    try await shell("mkdir -p saved/files; echo saved > saved/files/both; touch saved/files/kept")
+    try await restore(to: "first")
+    try await shell("rm first.* first/kept; echo uploaded > first/both; touch -d yesterday first/both")
+    try await mirror.save(from: machine("first"), requiresMarker: false, log: folder.path + "/log")
+    #expect(
+      try await shell("ls saved/files; cat saved/files/both saved/history/*-kept/both")
+        == "both\nkept\nuploaded\nsaved\n")
+
+    try await shell("echo older > first/both; touch -d '2 days ago' first/both")
+    try await mirror.restore(to: machine("first"), .keepingNewer, log: folder.path + "/log")
+    #expect(try await shell("cat first/both first/both.before-restore") == "uploaded\nolder\n")
+  }
+
+  @Test("what is edited on this computer while a machine has the files stays in the history")
+  func localEdit() async throws {
+    try await restore(to: "first")
+    try await shell("echo code > first/train.py")
+    for _ in 0..<2 { try await save(from: "first") }
+    #expect(try mirror.displacedEdits() == nil)
+    try await shell("echo written here > saved/files/notes")
+    for _ in 0..<3 { try await save(from: "first") }
+    #expect(try await shell("cat \(try #require(try mirror.displacedEdits()))/notes") == "written here\n")
+  }
+
+  @Test("a database that is in use is saved as one consistent file")
+  func database() async throws {
+    try await restore(to: "first")
+    // The writer is killed, so its rows are only in the write-ahead log.
+    let writer = """
+      import os, sqlite3
+      database = sqlite3.connect("first/runs/study.db", isolation_level=None)
+      database.executescript("pragma journal_mode = wal; create table trials(loss); insert into trials values (7)")
+      os._exit(0)
+      """
+    try await shell("mkdir first/runs; python3 -c '\(writer)'; test -s first/runs/study.db-wal")
+    try await save(from: "first")
+    #expect(try await shell("ls -A first; cd saved/files; find . -type f") == "runs\n./runs/study.db\n")
+    let reader =
+      #"import sqlite3; print(sqlite3.connect("saved/files/runs/study.db").execute("select * from trials").fetchall())"#
+    #expect(try await shell("python3 -c '\(reader)'") == "[(7,)]\n")
   }
 
   @Test("a machine's links and setuid bits have no effect on this computer")

@@ -8,7 +8,8 @@ package struct Generation: Hashable, Sendable {
 
   /// When a save replaced it.
   package let replacedMs: Int64
-  /// Whether a machine started from it, or the next save was much smaller. No machine can push such a state out.
+  /// Whether a machine started from it, it has local edits, or the next save was much smaller. No machine can push such a
+  /// state out.
   package let isPinned: Bool
 
   package init(replacedMs: Int64, isPinned: Bool) {

@@ -12,17 +12,21 @@ package struct Mirror: Sendable {
     fileprivate var writer: String?
     /// Whether a machine has started from the present files.
     fileprivate var isStartingPoint = false
+    /// A digest of the names, sizes, times and modes that the last save or restore left. A local edit changes it.
+    fileprivate var fingerprint: String?
+    /// The name of the last generation that has local edits which no machine got.
+    fileprivate var editedGeneration: String?
     package fileprivate(set) var savedMs: Int64?
     package fileprivate(set) var bytes: Int64?
   }
 
   /// What a restore does with the files that the machine has.
   package enum Restoring: Sendable {
-    /// The mirror's files replace those of the same name.
-    case overwriting
+    /// The mirror's files replace those of the same name, unless the machine has been restored already.
+    case once
     /// Files that the mirror lacks are deleted, too.
     case exactly
-    /// Newer files on the machine stay.
+    /// Newer files on the machine stay, and the others are renamed.
     case keepingNewer
   }
 
@@ -52,6 +56,14 @@ package struct Mirror: Sendable {
     try generations().sorted { $0.replacedMs > $1.replacedMs }.map(path(of:))
   }
 
+  /// The folder in the history that has what was last edited here while a machine had the files; nil if there is none.
+  package func displacedEdits() throws -> String? {
+    try record().editedGeneration.map { "\(historyFolder)/\($0)" }.flatMap { exists($0) ? $0 : nil }
+  }
+
+  /// Keeps saves from changing the files and the history while `body` reads them.
+  package func withoutSaves(_ body: () async throws -> Void) async throws { try await locked(LOCK_SH, body) }
+
   /// The progress of the restore or save that writes this log.
   package static func percent(in log: String) -> Int? { Transfer.percent(in: log) }
 
@@ -61,14 +73,11 @@ package struct Mirror: Sendable {
   package func restore(to remote: RemoteFolder, _ manner: Restoring, log: String) async throws {
     try await locked(LOCK_EX) { try prepareFiles() }
     try await locked(LOCK_SH) {
-      let options: [String] =
-        switch manner {
-        case .overwriting: []
-        case .exactly: ["--delete"]
-        case .keepingNewer: ["--update"]
-        }
-      try await Transfer(remote: remote, log: log).send(files, options: options)
+      let sent = try await fingerprint(of: files)
+      try await Transfer(remote: remote, log: log).send(files, manner)
       var record = try record()
+      record.fingerprint = sent
+      record.editedGeneration = nil
       record.writer = remote.marker
       record.isStartingPoint = true
       try recordFile.save(record)
@@ -79,6 +88,7 @@ package struct Mirror: Sendable {
   /// version of each file wins and nothing is deleted.
   ///
   /// - Parameter requiresMarker: false also takes the files of a machine that has no marker, without deleting any.
+  ///   Files that were edited on this computer since the last save stay in the history for a week.
   package func save(from remote: RemoteFolder, requiresMarker: Bool = true, log: String) async throws {
     try await locked(LOCK_EX) {
       try prepareFiles()
@@ -92,14 +102,22 @@ package struct Mirror: Sendable {
         .receive(into: incoming, bases: bases, requiresMarker: requiresMarker)
 
       var record = try record()
-      let isOnlyWriter = requiresMarker && record.writer == remote.marker
-      if !isOnlyWriter {
-        _ = try await BackgroundProgram.run(["cp", "-alu", "--remove-destination", files + "/.", incoming])
-      }
+      let isLastWriter = record.writer == remote.marker
+      let isOnlyWriter = requiresMarker && isLastWriter
+      if !isOnlyWriter { try await addPresentFiles(replacingOlderOnes: !isLastWriter) }
+      let received = try await fingerprint(of: incoming)
+      let isUnchanged = try await fingerprint(of: files) == record.fingerprint
+
       let nowMs = Int64(Date().timeIntervalSince1970 * 1000)
       let hasShrunk = isOnlyWriter && bytes < (record.bytes ?? 0) / 2
-      try replaceFiles(keepingThemAs: Generation(replacedMs: nowMs, isPinned: record.isStartingPoint || hasShrunk))
-      record = Record(writer: isOnlyWriter ? remote.marker : nil, savedMs: nowMs, bytes: bytes)
+      let isRescue = isLastWriter && !requiresMarker
+      let isPinned = record.isStartingPoint || hasShrunk || isRescue || !isUnchanged
+      let generation = Generation(replacedMs: nowMs, isPinned: isPinned)
+      try replaceFiles(keepingThemAs: generation)
+      let wasEdited = !isUnchanged && record.fingerprint != nil
+      record = Record(
+        writer: isOnlyWriter ? remote.marker : nil, fingerprint: received,
+        editedGeneration: wasEdited ? generation.name : record.editedGeneration, savedMs: nowMs, bytes: bytes)
       try recordFile.save(record)
 
       let expired = Generation.expired(among: try generations(), nowMs: nowMs).map(path(of:))
@@ -108,6 +126,19 @@ package struct Mirror: Sendable {
   }
 
   // MARK: Folders
+
+  /// Links the present files into the incoming folder.
+  private func addPresentFiles(replacingOlderOnes: Bool) async throws {
+    let words =
+      replacingOlderOnes
+      ? ["cp", "-alu", "--remove-destination"] : ["rsync", "--archive", "--ignore-existing", "--link-dest=\(files)"]
+    _ = try await BackgroundProgram.run(words + [files + "/.", incoming])
+  }
+
+  private func fingerprint(of folder: String) async throws -> String {
+    let script = #"cd "$0" && find . ! -type d -printf '%P %s %T@ %m\0' | LC_ALL=C sort -z | sha256sum"#
+    return String(decoding: try await BackgroundProgram.run(["sh", "-c", script, folder]).prefix(64), as: UTF8.self)
+  }
 
   private func replaceFiles(keepingThemAs generation: Generation) throws {
     try move(incoming, to: complete)

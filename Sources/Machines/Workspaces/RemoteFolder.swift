@@ -2,6 +2,8 @@
 package struct RemoteFolder: Sendable {
   /// What the machine prints when it lacks the marker.
   static let missingMarker = "p2pnode: the files were not restored here"
+  /// What it prints when it has the marker, and must not be restored again.
+  static let presentMarker = "p2pnode: the files have been restored here"
 
   /// The command that logs in, as rsync's `--rsh` takes it.
   package let shell: String
@@ -11,6 +13,10 @@ package struct RemoteFolder: Sendable {
   package let path: String
   /// The file that a finished restore leaves on the machine. No two machines of a mirror may use the same path.
   package let marker: String
+  /// A second marker outside of the folder, for a machine on which the first is easily deleted.
+  package var spareMarker: String?
+  /// Whether a save takes ``DatabaseSnapshots``.
+  package var snapshotsDatabases = false
   /// rsync's patterns for what is neither saved nor restored.
   package var excluded: [String] = []
   /// The most that one save may write to this computer; nil for all but the last gigabyte.
@@ -28,8 +34,19 @@ package struct RemoteFolder: Sendable {
   var location: String { "\(host):\(path)/" }
 
   /// Receives the files and then writes the marker. The worker recognizes a copy by a command that ends in `rsync`.
-  var restoringCommand: String { #"marking_rsync() { \#(rsync) "$@" && : > \#(marker); }; marking_rsync"# }
+  var restoringCommand: String {
+    #"marking_rsync() { \#(rsync) "$@" && : > \#(marker) && { \#(renewMarkers) }; }; marking_rsync"#
+  }
 
-  /// Sends the files only if they are the restored ones, and not those of a machine that has lost them.
-  var savingCommand: String { "[ -e \(marker) ] || { echo '\(Self.missingMarker)' >&2; exit 1; }; \(rsync)" }
+  /// Commands that let only a machine without the marker continue.
+  var refusingMarker: String { "! \(hasMarker) || { echo '\(Self.presentMarker)' >&2; exit 1; }; " }
+
+  /// Commands that let only a machine with the restored files continue, and not one that has lost them.
+  var requiringMarker: String { "\(hasMarker) || { echo '\(Self.missingMarker)' >&2; exit 1; }; \(renewMarkers) " }
+
+  private var markers: [String] { [marker, spareMarker].compactMap { $0 } }
+  private var hasMarker: String { "{ \(markers.map { "[ -e \($0) ]" }.joined(separator: " || ")); }" }
+
+  /// The folder may be full or read-only, which is no reason to fail.
+  private var renewMarkers: String { markers.map { "[ -e \($0) ] || (: > \($0)) 2> /dev/null; " }.joined() + "true;" }
 }

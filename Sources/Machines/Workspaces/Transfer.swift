@@ -18,13 +18,23 @@ struct Transfer: Sendable {
     let preserved = ["--recursive", "--links", "--hard-links", "--sparse", "--perms", "--times", "--modify-window=-1"]
     let reporting = ["--info=progress2", "--no-human-readable", "--no-inc-recursive", "--outbuf=N"]
     return preserved + reporting + ["--munge-links", "--partial", "--protect-args", "--timeout=120"]
-      + ["--rsh", remote.shell] + remote.excluded.map { "--exclude=\($0)" }
+      + ["--rsh", remote.shell]
   }
 
-  func send(_ folder: String, options extra: [String]) async throws(MirrorError) {
+  private var exclusions: [String] { remote.excluded.map { "--exclude=\($0)" } }
+
+  func send(_ folder: String, _ manner: Mirror.Restoring) async throws(MirrorError) {
+    let extra: [String] =
+      switch manner {
+      case .once: []
+      case .exactly: ["--delete"]
+      case .keepingNewer: ["--update", "--backup", "--suffix=.before-restore"]
+      }
+    let command = (manner == .once ? remote.refusingMarker : "") + remote.restoringCommand
     do {
-      try await run(["--mkpath", "--rsync-path", remote.restoringCommand] + extra + [folder + "/", remote.location])
+      try await run(["--mkpath", "--rsync-path", command] + extra + exclusions + [folder + "/", remote.location])
     } catch {
+      guard !error.errorOutput.contains(RemoteFolder.presentMarker) else { return }
       throw error.errorOutput.contains("No space left") ? .machineFull : .failed(error.firstMessage)
     }
   }
@@ -38,8 +48,11 @@ struct Transfer: Sendable {
     let freeBefore = Self.freeBytes(at: parent)
     // Nothing may run with the owner's rights, and the owner has to be able to read and remove everything.
     let safeModes = "--chmod=Fug-s,Fu+r,Du+rwx"
-    let command = ["--rsync-path", requiresMarker ? remote.savingCommand : remote.rsync]
-    let arguments = [safeModes] + command + bases.map { "--link-dest=\($0)" } + [remote.location, folder + "/"]
+    let snapshots = remote.snapshotsDatabases ? DatabaseSnapshots() : nil
+    let rsync = snapshots?.command(around: remote.rsync, in: remote.path) ?? remote.rsync
+    var arguments = [safeModes, "--rsync-path", (requiresMarker ? remote.requiringMarker : "") + rsync]
+    if let snapshots { arguments.append("--include=/\(snapshots.folderName)") }
+    arguments += exclusions + bases.map { "--link-dest=\($0)" } + [remote.location, folder + "/"]
     do {
       try await run(arguments) {
         let free = Self.freeBytes(at: parent)
@@ -53,6 +66,7 @@ struct Transfer: Sendable {
       if error.errorOutput.contains(RemoteFolder.missingMarker) { throw .emptied }
       throw .failed(error.status == nil ? error.reason : error.firstMessage)
     }
+    do { try snapshots?.install(in: folder) } catch { throw .failed(error.localizedDescription) }
     return Self.usedBytes(in: folder)
   }
 

@@ -90,7 +90,7 @@ struct WorkspaceKeeper {
     } else if status.isRestored {
       try await save(from: lease)
     } else {
-      try await restore(to: lease, .overwriting)
+      try await restore(to: lease, .once)
     }
     if isUsable, isEnding { savedBeforeEndMs = lease.endMs }
     if isAskedToSave { try folder.forget(.save) }
