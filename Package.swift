@@ -26,7 +26,8 @@ let topLevel: [Target] = [
   .executableTarget(
     name: "P2PNode",
     dependencies: [
-      "ArgumentParser", "CLibedit", "Files", "Gossip", "Hardware", "Jobs", "Logging", "Market", "NodeAPI", "NodeClient",
+      "ArgumentParser", "CLibedit", "Files", "Gossip", "Hardware", "Jobs", "Keeping", "Logging", "Market", "NodeAPI",
+      "NodeClient",
       "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "ServiceProxy", "Serving",
       "Settlement", "Store", "WalletConnect", "Worker", "WorkerProtocol", "Workspaces", "Yams",
     ]),
@@ -122,7 +123,8 @@ let machines = group(
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
     .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "WorkerProtocol"]),
     .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "WorkerProtocol"]),
-    .target(name: "Serving", dependencies: ["Jobs", "Purchasing"]),
+    .target(name: "Serving", dependencies: ["Jobs", "Market", "NodeAPI", "Purchasing"]),
+    .target(name: "Keeping", dependencies: ["NodeAPI"]),
     .target(name: "ServiceProxy", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
     .target(name: "Workspaces", dependencies: ["Files", "Programs"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
@@ -152,7 +154,8 @@ let node = group(
     .target(
       name: "NodeFiles",
       dependencies: [
-        "CVersion", "Files", "Gossip", "Jobs", "Market", "NodeAPI", "NodeCrypto", "Programs", "Serving", "Store",
+        "CVersion", "Files", "Gossip", "Jobs", "Keeping", "Market", "NodeAPI", "NodeCrypto", "Programs", "Serving",
+        "Store",
         "WorkerProtocol", "Workspaces", "Yams",
       ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
@@ -163,7 +166,8 @@ let node = group(
       name: "NodeServer",
       dependencies: [
         "Accounts", "CQREncode", "ChainClient", "Channels", "Configuration", "Coordination", "Dashboard", "EVM",
-        "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Leases", "Lightning",
+        "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Keeping", "Leases",
+        "Lightning",
         "LightningClient", "Logging",
         "Market", "MarketData", "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto",
         "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records",
@@ -304,6 +308,7 @@ let tests: [Target] = [
     ]),
   .testTarget(
     name: "ServingTests", dependencies: ["Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "ServiceProxy", "Serving"]),
+  .testTarget(name: "KeepingTests", dependencies: ["Keeping", "Market", "NodeAPI"]),
   .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
   .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
   .testTarget(

@@ -28,6 +28,7 @@ enum StyleRules {
     "Jobs": [],
     "Purchasing": [],
     "Serving": [],
+    "Keeping": [],
     "Standing": [],
     "Supplying": [],
     // For JSON, text encodings and the rules of time zones.

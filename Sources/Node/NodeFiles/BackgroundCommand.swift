@@ -1,4 +1,5 @@
 import Files
+import Foundation
 import Programs
 import Store
 
@@ -17,6 +18,12 @@ package struct BackgroundCommand: Sendable {
       if case .held = error { return true }
     }
     return false
+  }
+
+  /// Tells the lock that is at its path now from any that was there before; nil if there is none.
+  package var lockIdentity: [UInt64]? {
+    var status = stat()
+    return stat(folder + "/lock", &status) == 0 ? [UInt64(status.st_dev), UInt64(status.st_ino)] : nil
   }
 
   /// Starts the command, unless it is running.

@@ -1,7 +1,10 @@
 import Files
 import Foundation
+import Keeping
 import Market
 import NodeAPI
+import Programs
+import Store
 import Workspaces
 
 /// A workspace, in `workspaces/NAME` of the node's directory. The node attaches it to a lease, and its keeper, a process
@@ -14,30 +17,9 @@ package struct WorkspaceFolder: Sendable {
     let request: PurchaseRequest
   }
 
-  /// The keeper's progress with a rental. Only the keeper writes this.
-  package struct Status: Codable, Equatable, Sendable {
-    /// The id of the rental's first lease.
-    package let rental: String
-    /// The id of the lease that has the machine now.
-    package var lease: String
-    package var state = WorkspaceDocument.State.waiting
-    package var isRestored = false
-    package var problem: String?
-    /// Why the rental before this one was left without its last save.
-    package var warning: String?
-
-    package init(rental: String) {
-      self.rental = rental
-      lease = rental
-    }
-  }
-
-  /// What the owner asks of the keeper. Each is a file, which the keeper removes when it has finished or failed.
-  package enum Wish: String, CaseIterable, Sendable {
-    case save, stop
-  }
-
   package static let parent = "workspaces"
+  /// What a backup needs of a workspace's folder.
+  package static let lastingEntries = ["files", "history", "complete", "mirror.json", "rental.json", "status.json"]
   package static let allowedNames = "at most 64 letters, digits, dots, hyphens and underscores"
 
   package let name: String
@@ -64,20 +46,25 @@ package struct WorkspaceFolder: Sendable {
 
   // MARK: The rental
 
-  private var rentalFile: StateFile<Rental> { stateFile("rental.json") }
-  package var statusFile: StateFile<Status> { stateFile("status.json") }
-
-  private func stateFile<Document>(_ name: String) -> StateFile<Document> {
+  private var rentalFile: StateFile<Rental> {
     let advice = "The saved files are not affected. Copy newer ones from the lease, then remove this file"
-    return StateFile(file(name), version: 1, onDamage: .refuse(advice: advice))
+    return StateFile(file("rental.json"), version: 1, onDamage: .refuse(advice: advice))
   }
 
+  /// Only the keeper writes this while it runs. Without it, the keeper asks the machine what has been restored.
+  package var statusFile: StateFile<WorkspaceStatus> {
+    StateFile(file("status.json"), version: 1, onDamage: .setAside { _ in })
+  }
+
+  /// The id of the latest rental's first lease; nil if there was none.
+  package func latestRental() throws -> String? { try rentalFile.load()?.lease }
+
   /// The status of the latest rental; nil if there was none.
-  package func status() throws -> Status? {
+  package func status() throws -> WorkspaceStatus? {
     guard let rental = try rentalFile.load() else { return nil }
     let stored = try statusFile.load()
     guard stored?.rental != rental.lease else { return stored }
-    var status = Status(rental: rental.lease)
+    var status = WorkspaceStatus(rental: rental.lease)
     if let stored, stored.isRestored, let problem = stored.problem {
       status.warning = "the last changes on lease \(IdentifierPrefix.short(stored.lease)) may be missing: \(problem)"
     }
@@ -85,13 +72,13 @@ package struct WorkspaceFolder: Sendable {
   }
 
   /// The rental to work on. An earlier one that has not had its last save comes before the latest.
-  package func unfinishedStatus() throws -> Status? {
+  package func unfinishedStatus() throws -> WorkspaceStatus? {
     try [statusFile.load(), status()].compactMap { $0 }.first { $0.state != .stopped }
   }
 
   package func attach(to lease: String, boughtWith request: PurchaseRequest) throws {
     try Folder.create(path)
-    for wish in Wish.allCases { try forget(wish) }
+    for stale in KeeperRequest.allCases { try forget(stale) }
     try rentalFile.save(Rental(lease: lease, request: request))
     try resume()
   }
@@ -101,18 +88,31 @@ package struct WorkspaceFolder: Sendable {
     if let status = try status(), status.state != .stopped { try keeper.start() }
   }
 
-  // MARK: Wishes
+  /// Removes the files and their history.
+  ///
+  /// - Throws: if its keeper runs.
+  package func delete() throws {
+    let lock = try DirectoryLock(directory: path)
+    defer { withExtendedLifetime(lock) {} }
+    // An interrupted removal must not leave a workspace that looks whole.
+    let doomed = directory.resolve("\(Self.parent)/.deleted-\(name)")
+    try Program.remove(doomed)
+    guard rename(path, doomed) == 0 else { throw FileError.unwritable(path: path, errno: errno) }
+    try Program.remove(doomed)
+  }
+
+  // MARK: Requests
 
   /// Does nothing if the workspace is stopped.
-  package func ask(to wish: Wish) throws {
+  package func ask(to request: KeeperRequest) throws {
     guard let status = try status(), status.state != .stopped else { return }
-    try WholeFile.replace(file(wish.rawValue), with: "")
+    try WholeFile.replace(file(request.rawValue), with: "")
     try resume()
   }
 
-  package func isAsked(to wish: Wish) -> Bool { access(file(wish.rawValue), F_OK) == 0 }
+  package func isAsked(to request: KeeperRequest) -> Bool { access(file(request.rawValue), F_OK) == 0 }
 
-  package func forget(_ wish: Wish) throws { try WholeFile.remove(file(wish.rawValue)) }
+  package func forget(_ request: KeeperRequest) throws { try WholeFile.remove(file(request.rawValue)) }
 
   // MARK: Showing
 
@@ -124,17 +124,41 @@ package struct WorkspaceFolder: Sendable {
       document.bytes = record.bytes
       document.history = try mirror.history()
       document.request = try rentalFile.load()?.request
-      // Read before the status, which the keeper writes before it removes the wish.
+      // Read before the status, which the keeper writes before it removes the request.
       let isStopping = isAsked(to: .stop)
       guard let status = try status() else { return document }
       document.state = isStopping && status.state != .stopped ? .stopping : status.state
       document.lease = status.lease
-      document.problem = status.problem
-      document.warning = status.warning
+      document.problem = status.problem ?? status.trouble(now: Int64(Date().timeIntervalSince1970 * 1000))
+      let edits = try mirror.displacedEdits().map { "files were edited here while it ran, and are now only in \($0)" }
+      let warnings = [status.warning, edits].compactMap { $0 }
+      document.warning = warnings.isEmpty ? nil : warnings.joined(separator: "; ")
       document.percent = Mirror.percent(in: file("progress"))
     } catch {
+      document.state = .unknown
       document.problem = "\(error)"
     }
     return document
+  }
+
+  /// Whether it has no files to restore.
+  package var isNew: Bool { (try? Folder.names(in: mirror.files))?.isEmpty == true }
+
+  /// Why its files are at risk, and what helps; nil if they are not.
+  package func trouble(now: Int64) -> String? {
+    let known: WorkspaceStatus?
+    do { known = try status() } catch { return "Workspace \(name) may not be saved: \(error)" }
+    guard let known, let cause = known.trouble(now: now) else { return nil }
+    guard known.isRestored else { return "Workspace \(name) is not restored: \(cause)." }
+    guard known.state != .stopped else { return "Workspace \(name) lacks its latest changes: \(cause)." }
+    return "Workspace \(name) is not being saved: \(cause). Fix that, or copy /workspace from lease "
+      + "\(IdentifierPrefix.short(known.lease)) before its provider deletes the files."
+  }
+
+  /// Stops reporting that a stopped workspace lacks its last save.
+  package func dismissTrouble() throws {
+    guard var known = try status(), known.state == .stopped, known.failures != nil else { return }
+    known.failures = nil
+    try statusFile.save(known)
   }
 }

@@ -9,15 +9,23 @@ struct ConnectCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "connect", abstract: "Connect to a lease's SSH server (for ProxyCommand).")
 
+  /// With this a workspace's keeper gets in before the files are there.
+  static let keeperFlag = "--as-keeper"
+
   @Argument(help: ArgumentHelp("The lease's name or SSH host name.", valueName: "lease"))
   var lease: String
 
   @OptionGroup var data: DataOption
+  @Flag(help: .private) var asKeeper = false
 
   func run() async throws {
     do {
       try refuseInheritedForwarding()
       let client = data.client
+      let workspace = asKeeper ? nil : try await WorkspaceLogin(to: lease, in: data.directory)
+      try await workspace?.waitForFiles()
+      let troubleWarnings = workspace?.warnAboutTrouble()
+      defer { troubleWarnings?.cancel() }
       let warnings = try warnBeforeEnd()
       defer { warnings?.cancel() }
       var hasWaited = false

@@ -40,7 +40,7 @@ struct SSHCommand: AsyncParsableCommand {
       if Terminal.isInteractive { try await BackgroundNode(directory: directory).ensureRunning() }
       let hosts = try SSHHosts(directory)
       let lease = try await LeaseEntry.wait(for: name, hosts.client)
-      try await WorkspaceProgress.waitForRestore(on: lease, in: directory)
+      try await WorkspaceLogin(to: lease.id, in: directory)?.waitForFiles()
       try await hosts.logIn(to: lease, rest)
     } catch let exit as ExitCode {
       throw exit

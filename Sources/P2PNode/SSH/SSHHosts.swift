@@ -20,8 +20,12 @@ struct SSHHosts {
 
   /// The hosts of the node in `directory`.
   ///
-  /// - Parameter program: the absolute path of `p2pnode`.
-  init(_ directory: DataDirectory, program: String = Program.ownPath) throws(SSHSetupError) {
+  /// - Parameters:
+  ///   - program: the absolute path of `p2pnode`.
+  ///   - connectOptions: further options of `p2pnode connect`.
+  init(_ directory: DataDirectory, program: String = Program.ownPath, connectOptions: [String] = [])
+    throws(SSHSetupError)
+  {
     let path = Self.absolute(directory.path)
     let identity = LeaseKeys(DataDirectory(path: path)).privateFile
     for path in [identity, program]
@@ -31,7 +35,7 @@ struct SSHHosts {
     self.directory = directory
     client = NodeClient(dataDirectory: directory.path)
     self.identity = "\"\(Self.literal(identity))\""
-    let words = [program, "connect", "%n", "--data", path]
+    let words = [program, "connect", "%n", "--data", path] + connectOptions
     let command = words.map { $0 == "%n" ? $0 : Self.literal($0.shellWord) }.joined(separator: " ")
     options =
       [

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Keeping
 import Market
 import NodeAPI
 import NodeConsole
@@ -39,21 +40,23 @@ struct WorkspacesCommand: ReportingCommand {
 /// `p2pnode workspace NAME`.
 struct WorkspaceCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
-    commandName: "workspace", abstract: "Show a workspace, save it now, or stop it.",
+    commandName: "workspace", abstract: "Show a workspace, save it now, stop it or delete it.",
     discussion: """
       stop saves the workspace and then ends its lease. To resume it on any machine, run p2pnode rent --workspace NAME.
+
+      delete removes a stopped workspace's files and their history from this computer.
 
       keep is used internally: the node starts it to restore and save the workspace.
 
       Example: p2pnode workspace thesis stop
       """)
 
-  enum Action: String, CaseIterable, ExpressibleByArgument { case show, save, stop, keep }
+  enum Action: String, CaseIterable, ExpressibleByArgument { case show, save, stop, delete, keep }
 
   @OptionGroup var data: DataOption
   @Argument(help: "The workspace's name.") var name: String
   @Argument(help: "What to do.") var action = Action.show
-  @Flag(name: .shortAndLong, help: "Do not ask before stopping.") var yes = false
+  @Flag(name: .shortAndLong, help: "Do not ask before stopping or deleting.") var yes = false
   @Flag(help: "Print the workspace as one JSON document.") var json = false
 
   func perform() async throws {
@@ -65,6 +68,7 @@ struct WorkspaceCommand: ReportingCommand {
     case .show: break
     case .save: try await save(folder)
     case .stop: try await stop(folder)
+    case .delete: return try await delete(folder)
     }
     let workspace = folder.document
     let places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
@@ -79,7 +83,7 @@ struct WorkspaceCommand: ReportingCommand {
   }
 
   private func stop(_ folder: WorkspaceFolder) async throws {
-    guard let lease = try await runningLease(of: folder) else { return }
+    guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
     if Terminal.isInteractive, !yes, !json, !lease.isOver {
       let extensions = try await data.client.extensions(of: lease)
       let question = "Your programs will stop.\(lease.costOfEnding(with: extensions)) Stop workspace \(name)?"
@@ -90,6 +94,23 @@ struct WorkspaceCommand: ReportingCommand {
     guard let problem = workspace.problem else { return }
     let advice = " The lease is still running. To end it anyway: p2pnode end \(lease.name)"
     throw JobError("\(problem).\(workspace.state == .stopped ? "" : advice)")
+  }
+
+  private func delete(_ folder: WorkspaceFolder) async throws {
+    let workspace = folder.document
+    guard workspace.state == .stopped else {
+      let unknown = workspace.state == .unknown ? workspace.problem : nil
+      throw JobError(unknown ?? "workspace \(name) is on a machine. First run: p2pnode workspace \(name) stop")
+    }
+    if !yes {
+      let size = workspace.bytes.map { " (\(ByteText.format($0)))" } ?? ""
+      let question = "Delete workspace \(name)\(size) and its history? This cannot be undone."
+      guard Terminal.isInteractive, !json, await TerminalQuestion.ask(question) else {
+        throw JobError("nothing was deleted; use --yes to delete without being asked")
+      }
+    }
+    try folder.delete()
+    try show(["name": name, "state": "deleted"], asJSON: json, "Workspace \(name) has been deleted.")
   }
 
   /// Nil if the workspace is stopped.

@@ -31,19 +31,6 @@ struct WorkspaceProgress {
     }
   }
 
-  /// Waits until a lease has its workspace's files, if it has a workspace. Warns if they are not all there.
-  static func waitForRestore(on lease: LeaseDocument, in directory: DataDirectory) async throws {
-    guard lease.state == .ready,
-      let folder = try WorkspaceFolder.all(in: directory).first(where: { $0.document.lease == lease.id })
-    else { return }
-    let isRestoring = { (workspace: WorkspaceDocument) in [.waiting, .restoring].contains(workspace.state) }
-    guard isRestoring(folder.document) else { return }
-    let workspace = try await follow(folder) { !isRestoring($0) || $0.problem != nil }
-    for warning in [workspace.warning, workspace.problem].compactMap({ $0 }) {
-      Terminal.write(TerminalText.clean("warning: workspace \(folder.name): \(warning)"), to: .error)
-    }
-  }
-
   private var isTerminal: Bool { Terminal.width(of: .error) != nil }
 
   private mutating func show(_ workspace: WorkspaceDocument) {

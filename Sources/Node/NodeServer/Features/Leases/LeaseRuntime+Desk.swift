@@ -1,5 +1,6 @@
 import Accounts
 import Coordination
+import Keeping
 import Leases
 import Market
 import NodeAPI
@@ -24,7 +25,11 @@ extension LeaseRuntime: LeaseDesk {
     }
   }
 
-  func setUp(_ lease: TradeID, _ setup: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument {
+  func setUp(_ lease: TradeID, _ requested: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument {
+    var setup = requested
+    // The renter does not see the wait for a workspace, and losing it would restart the container.
+    let presentCommand = core.lease(lease)?.record.setup.flatMap { LeaseSetupDocument($0.setup).command }
+    if setup.command == presentCommand.map(RestoreMarker.ungated) { setup.command = presentCommand }
     try Self.checkSize(of: setup)
     // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
     let terms = ledger.core.profile(of: lease)?.profile.terms
@@ -166,7 +171,9 @@ extension LeaseRuntime: LeaseDesk {
     }
     document.devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     if let setup = lease.record.setup?.setup {
-      document.setup = LeaseSetupDocument(setup)
+      var shown = LeaseSetupDocument(setup)
+      if !isProvider { shown.command = shown.command.map(RestoreMarker.ungated) }
+      document.setup = shown
       if !setup.problem.isEmpty { document.problem = setup.problem }
     }
     return document

@@ -1,5 +1,6 @@
 import Coordination
 import Files
+import Keeping
 import Leases
 import Logging
 import Market
@@ -51,6 +52,10 @@ final class PlannedSetups {
     for choice in (request.machines ?? []).indices {
       var setup = Self.setup(for: request, choice: choice)
       setup.keys = (try? leases.keys.authorized()) ?? []
+      if request.workspace != nil {
+        setup.command = setup.command.map(RestoreMarker(rental: String(repeating: "0", count: 64)).gated)
+        do { try setup.check() } catch { throw .notNow("\(error), including the wait for its workspace") }
+      }
       try LeaseRuntime.checkSize(of: setup)
     }
   }
@@ -100,6 +105,7 @@ final class PlannedSetups {
     setup.keys =
       attempting("a lease starts without ssh keys, so you cannot log in", trade, leases.keys.authorized) ?? []
     if let request = entry?.workspaceRequest, let name = request.workspace {
+      setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
       attempting("a lease starts without its workspace", trade) {
         try WorkspaceFolder(name, in: leases.context.directory).attach(to: trade.hex, boughtWith: request)
       }

@@ -26,7 +26,7 @@ struct PurchasePlanner: Sendable {
     let isExtension = asked.extends != nil
     if !isExtension { try await quotes.gate.waitForWholeBook(unless: asked.partialMarket) }
     let gaps = await gapsInBook()
-    var warnings = workspace?.problem.map { ["The workspace may lack its latest changes: \($0)"] } ?? []
+    var warnings = workspace.map(warnings(about:)) ?? []
     if !isExtension { warnings += gaps }
     var request = asked
     for (index, machine) in (asked.machines ?? []).enumerated() {
@@ -54,10 +54,17 @@ struct PurchasePlanner: Sendable {
     return gaps
   }
 
-  /// - Throws: if the workspace is on a machine already.
+  private func warnings(about workspace: WorkspaceDocument) -> [String] {
+    let isNew = WorkspaceFolder(workspace.name, in: leases.context.directory).isNew
+    let novelty = isNew ? ["Workspace \(workspace.name) is new, so it starts empty."] : []
+    return novelty + (workspace.problem.map { ["The workspace may lack its latest changes: \($0)"] } ?? [])
+  }
+
+  /// - Throws: if the workspace is on a machine already, or may be.
   private func unusedWorkspace(of request: PurchaseRequest) async throws -> WorkspaceDocument? {
     guard let name = request.workspace else { return nil }
     let workspace = WorkspaceFolder(name, in: leases.context.directory).document
+    guard workspace.state != .unknown else { throw Problem.notNow("The workspace is damaged", workspace.problem ?? "") }
     if workspace.state != .stopped, let id = workspace.lease, let lease = await leases.leases(matching: id).first,
       !lease.isOver || (lease.extendedBy != nil && lease.ending == nil)
     {

@@ -1,0 +1,219 @@
+import NodeAPI
+
+/// Decides when a workspace is restored to its machine and saved from there, for one rental.
+///
+/// It can start again from any status that it has stored, or from none.
+///
+/// | from | when | to |
+/// |---|---|---|
+/// | waiting | the lease is ready | restoring |
+/// | restoring | the transfer ends | running, or waiting if the first restore has failed |
+/// | running | a save is due or requested | saving |
+/// | saving | the transfer ends | running, or restoring if the machine has lost the files |
+/// | any | the lease is over, or the workspace has a newer rental | stopping |
+/// | stopping | the files are saved, can no longer be, or were never restored | stopped |
+package struct KeeperCore: Sendable {
+  private static let savePauseMs: Int64 = 300_000
+  private static let retryPauseMs: Int64 = 10_000
+  /// How often the node is asked while there is nothing to do.
+  private static let quietPauseMs: Int64 = 10_000
+  /// After so many pauses without a save, saving has fallen behind.
+  private static let overduePauses: Int64 = 4
+  /// How long before the end of a lease the files are saved once more, in case they cannot be fetched afterwards.
+  private static let lastSaveLeadMs: Int64 = 120_000
+  /// How long a newer rental waits for the former machine. A node that has just started has yet to reach its provider.
+  private static let formerMachineTimeoutMs: Int64 = 30_000
+
+  package private(set) var status: WorkspaceStatus
+  /// Nil if it is damaged, or the last attempt to store it has failed.
+  private var storedStatus: WorkspaceStatus?
+  private var requests: Set<KeeperRequest> = []
+  /// When it learned of a newer rental.
+  private var replacedMs: Int64?
+  private var lookPause = Pause()
+  private var transferPause = Pause()
+  /// The end of the lease before which the files have been saved.
+  private var savedBeforeEndMs: Int64?
+  private var hasRefilled = false
+  private var isNodeStopped = false
+
+  package init(_ status: WorkspaceStatus) {
+    self.status = status
+    storedStatus = status
+  }
+
+  /// The node starts another keeper when it is back.
+  package var isFinished: Bool { isNodeStopped || (status.state == .stopped && storedStatus == status) }
+
+  package mutating func handle(_ event: KeeperEvent, now: Int64, into effects: inout [KeeperEffect]) {
+    switch event {
+    case .tick:
+      storeStatus(into: &effects)
+      if status.state != .stopped { effects.append(.readFolder) }
+    case .folder(let latestRental, let statusOnDisk, let requests):
+      storedStatus = statusOnDisk
+      if let latestRental, latestRental != status.rental { replacedMs = replacedMs ?? now }
+      self.requests = replacedMs == nil ? requests : []
+      if isLookDue(now: now) { effects.append(.readLease(status.lease)) }
+    case .lease(let lease?):
+      status.lease = lease.id
+      lookPause = Pause(from: now, for: Self.quietPauseMs)
+      if hasLeft(lease) { finish(lease, now: now, into: &effects) } else { tend(lease, now: now, into: &effects) }
+      storeStatus(into: &effects)
+    case .lease(nil):
+      stop(problem: status.isRestored ? "the node no longer knows its last lease" : nil, into: &effects)
+    case .nodeStopped:
+      isNodeStopped = true
+    case .transferred(let transfer, let lease, let outcome, let durationMs):
+      conclude(transfer, with: lease, outcome, durationMs: durationMs, now: now, into: &effects)
+    case .endRefused(let reason):
+      status.problem = reason
+      forget([.stop], into: &effects)
+    case .failed(.store, _):
+      storedStatus = nil
+    case .failed:
+      // The next tick tries again, and the status shows when saving falls behind.
+      break
+    }
+  }
+
+  private func isLookDue(now: Int64) -> Bool {
+    !requests.isEmpty || replacedMs != nil || transferPause.isOver(now: now) || lookPause.isOver(now: now)
+  }
+
+  private func hasLeft(_ lease: LeaseDocument) -> Bool { lease.isOver || replacedMs != nil }
+
+  // MARK: During the lease
+
+  private mutating func tend(_ lease: LeaseDocument, now: Int64, into effects: inout [KeeperEffect]) {
+    let isUsable = lease.state == .ready && lease.download == nil
+    if requests.contains(.stop) {
+      // A paused machine can be read only after its end.
+      guard isUsable, status.isRestored else { return effects.append(.endLease(lease.id)) }
+      return begin(.save, with: lease, into: &effects)
+    }
+    guard isUsable else {
+      if status.isRestored { transferPause = Pause(from: now, for: Self.retryPauseMs) }
+      guard requests.contains(.save) else { return }
+      status.problem = "lease \(lease.name) is \(lease.state.rawValue)"
+      return forget([.save], into: &effects)
+    }
+    let isEnding = lease.extendedBy == nil && now >= lease.endMs - Self.lastSaveLeadMs
+    let needsLastSave = isEnding && savedBeforeEndMs != lease.endMs
+    guard requests.contains(.save) || needsLastSave || transferPause.isOver(now: now) else { return }
+    if isEnding { savedBeforeEndMs = lease.endMs }
+    begin(status.isRestored ? .save : .restore, with: lease, into: &effects)
+  }
+
+  // MARK: After the lease
+
+  /// Saves the files as the machine has left them, for as long as its provider keeps them.
+  private mutating func finish(_ lease: LeaseDocument, now: Int64, into effects: inout [KeeperEffect]) {
+    // Only the machine knows for certain whether a restore has finished, and released the start command.
+    guard !lease.isOver || lease.fetchEndMs != nil else {
+      let loss = "the provider no longer has the files of lease \(lease.name)"
+      return stop(problem: status.isRestored ? loss : nil, into: &effects)
+    }
+    guard status.state != .stopping || transferPause.isOver(now: now) || isLastChance(now: now) else { return }
+    begin(.save, with: lease, into: &effects)
+  }
+
+  private func isLastChance(now: Int64) -> Bool {
+    replacedMs.map { Pause(from: $0, for: Self.formerMachineTimeoutMs).isOver(now: now) } ?? false
+  }
+
+  private mutating func stop(problem: String?, into effects: inout [KeeperEffect]) {
+    status.state = .stopped
+    status.problem = problem
+    status.failures = problem == nil ? nil : WorkspaceStatus.alarmingFailures
+    // The requests that are there by now are about the newer rental.
+    forget(replacedMs == nil ? KeeperRequest.allCases : [], into: &effects)
+  }
+
+  // MARK: Transfers
+
+  private mutating func begin(
+    _ transfer: WorkspaceTransfer, with lease: LeaseDocument, into effects: inout [KeeperEffect]
+  ) {
+    switch transfer {
+    case .restore, .refill: status.state = .restoring
+    case .save, .rescue: status.state = hasLeft(lease) ? .stopping : .saving
+    }
+    storeStatus(into: &effects)
+    effects.append(.transfer(transfer, lease))
+  }
+
+  private mutating func conclude(
+    _ transfer: WorkspaceTransfer, with lease: LeaseDocument, _ outcome: WorkspaceTransfer.Outcome, durationMs: Int64,
+    now: Int64, into effects: inout [KeeperEffect]
+  ) {
+    switch (transfer, outcome) {
+    case (.save, .unmarked) where hasLeft(lease):
+      guard status.isRestored else { return stop(problem: nil, into: &effects) }
+      return begin(.rescue, with: lease, into: &effects)
+    case (.save, .unmarked) where !hasRefilled:
+      hasRefilled = true
+      return begin(.refill, with: lease, into: &effects)
+    case (.refill, .done):
+      return begin(.save, with: lease, into: &effects)
+    case (_, .done):
+      noteSuccess(durationMs: durationMs, now: now)
+    case (_, .unmarked):
+      noteFailure(of: transfer, "the machine has lost the restored files", now: now)
+    case (_, .failed(let reason)):
+      noteFailure(of: transfer, reason, now: now)
+    }
+    hasRefilled = false
+
+    if hasLeft(lease) {
+      guard outcome == .done || isLastChance(now: now) else { return storeStatus(into: &effects) }
+      return stop(problem: status.problem, into: &effects)
+    }
+    status.state = status.isRestored ? .running : .waiting
+    let endsLease = outcome == .done && requests.contains(.stop)
+    forget(KeeperRequest.allCases.filter { requests.contains($0) && !(endsLease && $0 == .stop) }, into: &effects)
+    if endsLease { effects.append(.endLease(lease.id)) }
+  }
+
+  private mutating func noteSuccess(durationMs: Int64, now: Int64) {
+    // Transfers take at most a fifth of the time.
+    let pauseMs = max(Self.savePauseMs, 4 * durationMs)
+    transferPause = Pause(from: now, for: pauseMs)
+    status.isRestored = true
+    status.problem = nil
+    status.failures = nil
+    status.overdueMs = now + Self.overduePauses * pauseMs
+  }
+
+  private mutating func noteFailure(of transfer: WorkspaceTransfer, _ reason: String, now: Int64) {
+    transferPause = Pause(from: now, for: Self.retryPauseMs)
+    let activity = transfer == .restore || transfer == .refill ? "restoring" : "saving"
+    status.problem = "\(activity) failed: \(reason)"
+    status.failures = (status.failures ?? 0) + 1
+  }
+
+  // MARK: The folder
+
+  private mutating func storeStatus(into effects: inout [KeeperEffect]) {
+    guard status != storedStatus else { return }
+    storedStatus = status
+    effects.append(.store(status))
+  }
+
+  /// A command that waits for its request to go then reads the outcome in the status.
+  private mutating func forget(_ finished: [KeeperRequest], into effects: inout [KeeperEffect]) {
+    storeStatus(into: &effects)
+    effects += finished.map(KeeperEffect.forget)
+  }
+}
+
+/// A span to wait for. It also ends if the clock is set back.
+private struct Pause: Sendable {
+  private var span: Range<Int64> = 0..<0
+
+  init() {}
+
+  init(from startMs: Int64, for durationMs: Int64) { span = startMs..<startMs + durationMs }
+
+  func isOver(now: Int64) -> Bool { !span.contains(now) }
+}

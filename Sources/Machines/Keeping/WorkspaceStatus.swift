@@ -1,0 +1,36 @@
+import NodeAPI
+
+/// How far a workspace's keeper has got with one rental.
+package struct WorkspaceStatus: Codable, Equatable, Sendable {
+  /// One failure is usual after a laptop wakes up, and the retry follows within seconds.
+  static let alarmingFailures = 2
+
+  /// The id of the rental's first lease.
+  package let rental: String
+  /// The id of the lease that has the machine now.
+  package var lease: String
+  package var state = WorkspaceDocument.State.waiting
+  package var isRestored = false
+  package var problem: String?
+  /// Why the rental before this one was left without its last save.
+  package var warning: String?
+  /// How many transfers have failed in a row; nil for none.
+  package var failures: Int?
+  /// When saving has fallen behind, unless a save has finished by then.
+  package var overdueMs: Int64?
+
+  package init(rental: String) {
+    self.rental = rental
+    lease = rental
+  }
+
+  /// Whether the machine still waits for the saved files.
+  package var isAwaitingFiles: Bool { state == .waiting || state == .restoring }
+
+  /// Why files are at risk; nil if they are not.
+  package func trouble(now: Int64) -> String? {
+    if let problem, failures ?? 0 >= Self.alarmingFailures { return problem }
+    guard state != .stopped, let overdueMs, now >= overdueMs else { return nil }
+    return "saving has fallen behind"
+  }
+}

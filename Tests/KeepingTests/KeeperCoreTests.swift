@@ -1,0 +1,131 @@
+import Keeping
+import Market
+import NodeAPI
+import Testing
+
+@Suite("A workspace's keeper")
+struct KeeperCoreTests {
+  private func running() -> SimulatedKeeper {
+    var keeper = SimulatedKeeper()
+    keeper.run(seconds: 1)
+    #expect(keeper.stored.state == .running && keeper.machineEpoch == 1000)
+    return keeper
+  }
+
+  @Test("it saves every five minutes, shortly before the end and once afterwards, and rarely asks the node")
+  func schedule() {
+    var keeper = running()
+    keeper.run(seconds: 116 * 60)
+    #expect(keeper.transfers == [.restore] + Array(repeating: .save, count: 23))
+    #expect(keeper.nodeCalls <= keeper.time / 10_000 + 1)
+    keeper.run(seconds: 5 * 60)
+    #expect(keeper.transfers.count == 26 && keeper.stored.state == .stopped && keeper.stored.problem == nil)
+  }
+
+  @Test("logins wait for as long as the restore fails")
+  func failingRestore() {
+    var keeper = SimulatedKeeper()
+    keeper.transferFailure = "no route"
+    keeper.run(seconds: 60)
+    #expect(keeper.stored.isAwaitingFiles && keeper.stored.trouble(now: keeper.time) == "restoring failed: no route")
+    keeper.transferFailure = nil
+    keeper.run(seconds: 11)
+    #expect(!keeper.stored.isAwaitingFiles && keeper.stored.trouble(now: keeper.time) == nil)
+  }
+
+  @Test("a stop ends the lease only after a save")
+  func stop() {
+    var keeper = running()
+    keeper.machineEpoch = 1001
+    keeper.transferFailure = "no route"
+    keeper.requests = [.stop]
+    keeper.run(seconds: 1)
+    #expect(!keeper.lease.isOver && keeper.requests.isEmpty && keeper.stored.problem == "saving failed: no route")
+    keeper.transferFailure = nil
+    keeper.requests = [.stop]
+    keeper.run(seconds: 2)
+    #expect(keeper.lease.isOver && keeper.savedEpoch == 1001 && keeper.stored.state == .stopped)
+  }
+
+  @Test("a second failed save is trouble, and so is silence when not even the status can be stored")
+  func trouble() {
+    var failing = running()
+    failing.transferFailure = "no room"
+    failing.run(seconds: 305)
+    #expect(failing.stored.problem != nil && failing.stored.trouble(now: failing.time) == nil)
+    failing.run(seconds: 10)
+    #expect(failing.stored.trouble(now: failing.time) == "saving failed: no room")
+
+    var full = running()
+    full.isDiskFull = true
+    full.run(seconds: 20 * 60)
+    #expect(full.stored.trouble(now: full.time) == "saving has fallen behind")
+    full.isDiskFull = false
+    full.run(seconds: 11)
+    #expect(full.stored.trouble(now: full.time) == nil)
+  }
+
+  @Test("a machine without its marker gets the files again, or after the end gives up those that it has")
+  func lostMarker() {
+    var live = running()
+    live.hasMarker = false
+    live.machineEpoch = 0
+    live.requests = [.save]
+    live.run(seconds: 1)
+    #expect(live.transfers == [.restore, .save, .refill, .save] && live.savedEpoch == 1000)
+
+    var ended = running()
+    ended.hasMarker = false
+    ended.machineEpoch = 1001
+    ended.endLease()
+    ended.run(seconds: 11)
+    #expect(ended.savedEpoch == 1001 && ended.stored.state == .stopped)
+  }
+
+  @Test("a newer rental waits half a minute for the former machine, and keeps its own requests")
+  func replaced() {
+    var keeper = running()
+    keeper.transferFailure = "no route"
+    keeper.endLease()
+    keeper.latestRental = "second"
+    keeper.requests = [.stop]
+    keeper.run(seconds: 29)
+    #expect(keeper.stored.state == .stopping)
+    keeper.run(seconds: 2)
+    #expect(
+      keeper.stored.state == .stopped && keeper.stored.trouble(now: keeper.time) != nil && keeper.requests == [.stop])
+  }
+
+  @Test("through crashes between any two effects, full disks, damage and outages, the last checkpoint is saved")
+  func faults() {
+    for seed in UInt64(0)..<1000 {
+      var random = SplitMix64(seed: seed)
+      var keeper = SimulatedKeeper()
+      keeper.isTraining = true
+      for _ in 0..<Int.random(in: 1...12, using: &random) {
+        keeper.effectsUntilCrash = Int.random(in: 1...12, using: &random)
+        keeper.isDiskFull = Int.random(in: 0..<4, using: &random) == 0
+        keeper.transferFailure = Int.random(in: 0..<4, using: &random) == 0 ? "no route" : nil
+        if Int.random(in: 0..<4, using: &random) == 0 { keeper.requests.insert(.save) }
+        if Int.random(in: 0..<12, using: &random) == 0 { keeper.requests.insert(.stop) }
+        if Int.random(in: 0..<8, using: &random) == 0, !keeper.lease.isOver { keeper.loseStatus() }
+        let epochs = (keeper.machineEpoch, keeper.savedEpoch)
+        keeper.run(seconds: Int64.random(in: 1...12, using: &random))
+        #expect(keeper.machineEpoch >= epochs.0 && keeper.savedEpoch >= epochs.1, "seed \(seed)")
+        #expect(keeper.stored.isAwaitingFiles || keeper.hasMarker || keeper.lease.isOver, "seed \(seed)")
+      }
+      keeper.isDiskFull = false
+      keeper.transferFailure = nil
+      keeper.endLease()
+      keeper.run(seconds: 25)
+      #expect(keeper.stored.state == .stopped && keeper.savedEpoch == max(1000, keeper.machineEpoch), "seed \(seed)")
+    }
+  }
+
+  @Test("a start command's wait for the files is hidden from its renter")
+  func gate() {
+    let command = "python train.py\r\necho done"
+    #expect(RestoreMarker.ungated(RestoreMarker(rental: "52c1").gated(command)) == command)
+    #expect(RestoreMarker.ungated(command) == command)
+  }
+}
