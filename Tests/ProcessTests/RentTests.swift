@@ -113,6 +113,54 @@ extension ContainerTests {
       }
     }
 
+    @Test("a start command waits for the files, no upload breaks logins, and the workspace is backed up and deleted")
+    func workspaceSafety() async throws {
+      try await Rental.with(settings: "credit: {early_end: used}\n") { rental in
+        let renter = rental.renter
+        let folder = WorkspaceFolder("thesis", in: DataDirectory(path: renter.directory))
+        var request = PurchaseRequest(
+          machines: [MachineRequest(gpuClasses: ["h100-sxm-80g"], gpus: 1)], durationMs: 600_000)
+        request.workspace = "thesis"
+        request.command = "echo $(($(cat /workspace/epoch) + 1)) > /tmp/next"
+        let plan = try #require(try await renter.client.call(API.planPurchase, body: request).plans.first)
+        #expect(plan.warnings.contains { $0.contains("thesis is new") })
+        try FileManager.default.createDirectory(atPath: folder.mirror.files, withIntermediateDirectories: true)
+        try "1000".write(toFile: folder.mirror.files + "/epoch", atomically: true, encoding: .utf8)
+
+        // Holding the keeper's lock lets the container start before any restore.
+        var bought: LeaseDocument?
+        try await folder.keeper.runIfAlone {
+          let order = PurchaseOrder(request: request, terms: plan.terms)
+          #expect(try await renter.client.buy(order, key: "first", isWithdrawn: { true }).state == .failed)
+          #expect(try await renter.client.buy(order, key: "first").state == .bought)
+          #expect(try await renter.client.buy(order, key: "first", isWithdrawn: { true }).state == .bought)
+          bought = try await rental.lease(at: renter, "ready") { $0.state == .ready }
+        }
+        let lease = try #require(bought)
+        #expect(lease.setup?.command == request.command)
+        let next = try await rental.shell(lease, "until [ -s /tmp/next ]; do sleep 0.1; done; cat /tmp/next")
+        #expect(next == "1001\n")
+
+        _ = try await rental.shell(lease, "cd /workspace; find . -mindepth 1 -delete; chmod 777 .; echo new > result")
+        _ = try await rental.shell(lease, "mkdir ~/.ssh; echo key > ~/.ssh/deploy")
+        #expect(try await renter.command("workspace", "thesis", "delete", "--yes").error.contains("is on a machine"))
+        #expect(try await renter.command("workspace", "thesis", "stop").exit == .status(0))
+        #expect(
+          try FileManager.default.subpathsOfDirectory(atPath: folder.mirror.files).sorted() == [
+            ".ssh", ".ssh/deploy", "result",
+          ])
+
+        let archive = renter.directory + ".tar"
+        #expect(try await renter.command("backup", archive + ".small").error.contains("lacks your workspaces (thesis)"))
+        #expect(try await renter.command("backup", archive, "--workspaces").isSuccess)
+        let saved = try await FinishedCommand.run(
+          "/usr/bin/tar", ["-xOf", archive, "./workspaces/thesis/files/result"])
+        #expect(saved.output == "new\n", "\(saved)")
+        #expect(try await renter.command("workspace", "thesis", "delete", "--yes").isSuccess)
+        #expect(try await renter.client.call(API.workspaces).isEmpty)
+      }
+    }
+
     @Test("resuming first saves what a lease had when it ended without the renter's node")
     func resumeAfterAbsence() async throws {
       try await Rental.with { rental in

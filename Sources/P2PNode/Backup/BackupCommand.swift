@@ -11,13 +11,14 @@ struct BackupCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup", abstract: "Save a copy of your node, even while it runs.",
     discussion: """
-      The archive contains your encrypted key and your ssh key, so keep it private. It leaves out your workspaces. \
+      The archive contains your encrypted key and your ssh key, so keep it private. \
       To restore it, stop the node and unpack the archive into an empty directory:
         mkdir DIR && tar -xf FILE -C DIR
       """)
 
   @Argument(help: "The tar archive to create. It must not exist yet.", completion: .file()) var file: String
   @OptionGroup var data: DataOption
+  @Flag(help: "Include your workspaces, with their history.") var workspaces = false
 
   func perform() async throws {
     umask(0o077)
@@ -28,6 +29,11 @@ struct BackupCommand: ReportingCommand {
     let archive = try destination(outside: directory)
     try await write(directory, to: archive)
     try Terminal.say("Saved node \(node.short()) to \(TerminalText.clean(archive)). A restore needs its passphrase.")
+    let leftOut = workspaces ? [] : try WorkspaceFolder.all(in: directory).map(\.name)
+    guard !leftOut.isEmpty else { return }
+    let names = leftOut.joined(separator: ", ")
+    Terminal.write(
+      "warning: the archive lacks your workspaces (\(names)). To include them, add --workspaces", to: .error)
   }
 
   private func destination(outside directory: DataDirectory) throws(JobError) -> String {
@@ -46,20 +52,39 @@ struct BackupCommand: ReportingCommand {
 
   /// Works beside the archive, which gets its name only when it is complete and on disk.
   private func write(_ directory: DataDirectory, to archive: String) async throws {
-    let workspace = archive + ".unfinished"
-    guard mkdir(workspace, 0o700) == 0 else {
+    let scratch = archive + ".unfinished"
+    guard mkdir(scratch, 0o700) == 0 else {
       guard errno == EEXIST else { throw FileError.unwritable(path: archive, errno: errno) }
-      throw JobError("another backup is running or was interrupted; if none is running, remove \(workspace)")
+      throw JobError("another backup is running or was interrupted; if none is running, remove \(scratch)")
     }
-    defer { try? FileManager.default.removeItem(atPath: workspace) }
-    let copy = DataDirectory(path: workspace + "/node")
+    defer { try? FileManager.default.removeItem(atPath: scratch) }
+    let copy = DataDirectory(path: scratch + "/node")
     try await NodeCopy(source: directory, destination: copy).write()
 
-    let packed = workspace + "/node.tar"
+    let packed = scratch + "/node.tar"
     // A removable disk may not keep the modes, and a node refuses a key that others can read.
-    try Program.run("tar", ["-cf", packed, "--mode=go-rwx", "-C", copy.path, "."], within: .seconds(86_400))
+    try tar(["-cf", packed, "--mode=go-rwx", "-C", copy.path, "."])
+    if workspaces { try await appendWorkspaces(of: directory, to: packed) }
     try FileHandle(forWritingTo: URL(fileURLWithPath: packed)).synchronize()
     try FileManager.default.moveItem(atPath: packed, toPath: archive)
     Folder.sync(containing: archive)
+  }
+
+  /// Workspaces can be large, so they are read where they are. Their files keep their modes.
+  private func appendWorkspaces(of directory: DataDirectory, to archive: String) async throws {
+    let appending = ["-rf", archive, "-C", directory.path]
+    for folder in try WorkspaceFolder.all(in: directory) {
+      let prefix = "./\(WorkspaceFolder.parent)/\(folder.name)"
+      try await folder.mirror.withoutSaves {
+        let entries = WorkspaceFolder.lastingEntries.filter { access(folder.file($0), F_OK) == 0 }
+        try tar(appending + ["--no-recursion", "./\(WorkspaceFolder.parent)/", prefix + "/"])
+        if !entries.isEmpty { try tar(appending + ["--sparse"] + entries.map { "\(prefix)/\($0)" }) }
+      }
+    }
+  }
+
+  /// Only this format keeps exact times, by which a workspace tells local edits.
+  private func tar(_ arguments: [String]) throws {
+    try Program.run("tar", ["--format=posix"] + arguments, within: .seconds(86_400))
   }
 }

@@ -96,7 +96,7 @@ struct NodeCopy {
     let belongsToThisRun = ["lock", AccessFile.name, "dashboard.html", "node.log"].contains(name)
     let isUnfinished = name.hasSuffix(".new")
     let isStore = name.hasPrefix("store.sqlite")
-    // Workspaces can be far larger than the node, and any backup tool can copy them.
+    // Workspaces can be far larger than the node, so they are archived without a copy.
     guard name != WorkspaceFolder.parent, name != TunnelFolder.parent else { return true }
     // Together with the key, the passphrase would let a thief act as the node.
     return belongsToThisRun || isUnfinished || isStore || name.contains("passphrase") || name == "lost+found"
