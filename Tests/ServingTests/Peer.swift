@@ -87,6 +87,7 @@ final class Stage: Sendable {
   ) async throws {
     var limits = limits
     limits.probePause = probePause
+    limits.greetingTime = .minutes(10)
     let stage = try await Stage(limits: limits, key: key)
     for name in replicas { try await stage.startServer(name) }
     try await stage.route(to: replicas)
@@ -105,6 +106,21 @@ final class Stage: Sendable {
     servers.withLock { $0.append(server) }
   }
 
+  /// Lets the replicas' machine show that it is alive.
+  ///
+  /// - Returns: an element for each time that it is asked.
+  func startMachine() async throws -> AsyncStream<Void> {
+    let (greetings, continuation) = AsyncStream.makeStream(of: Void.self)
+    let bootstrap = ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup).childChannelInitializer { channel in
+      channel.eventLoop.execute { channel.writeAndFlush(ByteBuffer(string: "SSH-2.0-test\r\n"), promise: nil) }
+      continuation.yield()
+      return channel.eventLoop.makeSucceededVoidFuture()
+    }
+    let server = try await bootstrap.bind(unixDomainSocketPath: "\(folder)/machine").get()
+    servers.withLock { $0.append(server) }
+    return greetings
+  }
+
   private func answersProbe(_ text: String, from peer: Peer, at name: String) -> Bool {
     guard !text.hasPrefix("GET /never ") else { return true }
     guard text.hasPrefix("GET /ready ") else {
@@ -119,14 +135,20 @@ final class Stage: Sendable {
   func setLoading(_ name: String?) { loading.withLock { $0 = name } }
 
   /// Only the probes of the frozen replica time out, so that a busy machine fails no other.
-  func route(to names: [String], draining: String? = nil, frozen: String? = nil) async throws {
+  func route(
+    to names: [String], draining: String? = nil, frozen: String? = nil, probeHeaders: [ReadinessProbe.Header] = [],
+    options: ProxyOptions = ProxyOptions()
+  ) async throws {
     let routes = names.map { name in
       var probe = ReadinessProbe()
       probe.path = name == frozen ? "/never" : "/ready"
       probe.timeoutMs = name == frozen ? 50 : 600_000
-      return ServiceProxy.Route(name: name, socket: "\(folder)/\(name)", probe: probe, isDraining: name == draining)
+      probe.headers = probeHeaders
+      return ServiceProxy.Route(
+        name: name, socket: "\(folder)/\(name)", machineSocket: "\(folder)/machine", probe: probe,
+        isDraining: name == draining)
     }
-    try await proxy.route(to: routes)
+    try await proxy.route(to: routes, options: options)
   }
 
   func wait(until holds: (Traffic) -> Bool) async throws {

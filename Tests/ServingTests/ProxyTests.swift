@@ -72,6 +72,7 @@ struct ProxyTests {
       let first = try await stage.next()
       stage.setLoading("a")
       try await stage.wait { !$0.share(of: "a").passesProbe }
+      #expect(try await stage.proxy.traffic().share(of: "a").probeProblem == "the probe got status 503")
       let late = try await stage.request("GET /2")
       try await stage.wait { $0.requests == 2 }
       #expect(try await stage.proxy.traffic().replicas.map(\.openRequests) == [1, 0])
@@ -97,6 +98,40 @@ struct ProxyTests {
       #expect(await second.peer.read(until: "prompt").hasPrefix("POST /v1/chat/completions"))
       second.peer.send(Self.done)
       await client.read(until: "done")
+    }
+  }
+
+  @Test("a server that is too busy for its probe keeps its request while its machine is alive")
+  func busy() async throws {
+    try await Stage.with(["a"]) { stage in
+      var greetings = try await stage.startMachine().makeAsyncIterator()
+      let client = try await stage.request("POST /v1/chat/completions", body: "prompt")
+      let server = try await stage.next().peer
+      try await stage.route(to: ["a"], frozen: "a")
+      for _ in 0..<3 { await greetings.next() }
+      #expect(try await stage.proxy.traffic().share(of: "a").passesProbe)
+      server.send(Self.done)
+      await client.read(until: "done")
+      #expect(try await stage.proxy.traffic().retries == 0)
+      try await stage.wait { $0.share(of: "a").probeProblem?.contains("no answer") == true }
+    }
+  }
+
+  @Test("a replica that fails its requests leaves the rotation, unless all do")
+  func ejection() async throws {
+    try await Stage.with(["a", "b"]) { stage in
+      func serve(failingAt broken: [String]) async throws {
+        let client = try await stage.request("POST /orders")
+        let server = try await stage.next()
+        server.peer.send(broken.contains(server.replica) ? Self.done.replacing("200 OK", with: "500 Error") : Self.done)
+        await client.read(until: "done")
+      }
+      for _ in 0..<6 { try await serve(failingAt: ["a"]) }
+      let broken = try await stage.proxy.traffic().share(of: "a")
+      #expect(broken.isEjected == true && broken.errors == 3 && broken.lastError == "a request got status 500")
+      for _ in 0..<6 { try await serve(failingAt: ["a", "b"]) }
+      let shares = try await stage.proxy.traffic().replicas
+      #expect(shares.allSatisfy { $0.isEjected == nil && $0.errors ?? 0 > 3 }, "\(shares)")
     }
   }
 

@@ -13,23 +13,24 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     case closing
   }
 
-  private static let keyHeaders = ["authorization", "x-api-key"]
   /// How long a refused client may keep sending. Closing earlier could reset the connection before it reads the refusal.
   private static let linger = TimeAmount.seconds(2)
 
   let channel: any Channel
   let codec: HTTPCodec
   private let pool: ReplicaPool
-  private let isKey: ServiceProxy.KeyCheck?
+  private let access: AccessPolicy
   private var state = State.idle
   private var body = ByteBuffer()
   private var keepsAlive = false
+  /// Whether a web page may read the present answer.
+  private var sharesAnswer = false
   private var deadline: Scheduled<Void>?
 
-  init(_ channel: any Channel, pool: ReplicaPool, isKey: ServiceProxy.KeyCheck?, codec: HTTPCodec) {
+  init(_ channel: any Channel, pool: ReplicaPool, access: AccessPolicy, codec: HTTPCodec) {
     self.channel = channel
     self.pool = pool
-    self.isKey = isKey
+    self.access = access
     self.codec = codec
   }
 
@@ -77,7 +78,9 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     case (.idle, .head(let head)): begin(head)
     case (.reading, .body(let part)): append(part)
     case (.reading(let head), .end):
-      let request = OpenRequest(ForwardedRequest(head, body: body), version: head.version, client: self, pool: pool)
+      var forwarded = ForwardedRequest(head, body: body)
+      forwarded.hasServiceKey = access.isKey != nil
+      let request = OpenRequest(forwarded, version: head.version, client: self, pool: pool)
       state = .answering(request)
       setDeadline(in: nil)
       request.dispatch()
@@ -89,16 +92,27 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   private func begin(_ received: HTTPRequestHead) {
     // The answers to a client that keeps asking without reading would pile up in memory.
     guard channel.isWritable else { return channel.close(promise: nil) }
-    var head = received
-    if let isKey {
-      let values: [String] = Self.keyHeaders.flatMap { head.headers[$0] }
-      let keys = values.compactMap { $0.split(separator: " ").last }
-      guard keys.contains(where: { isKey(String($0)) }) else { return refuse(.invalidKey) }
-      for name in Self.keyHeaders { head.headers.remove(name: name) }
+    sharesAnswer = access.sharesAnswer(to: received)
+    switch access.judge(received) {
+    case .forward(let head): read(head)
+    case .allowPreflight(let headers):
+      pool.log(received, from: channel, outcome: "204 preflight")
+      answerAndClose(HTTPResponseHead(version: .http1_1, status: .noContent, headers: headers), ByteBuffer())
+    case .refuse(let refusal):
+      pool.log(received, from: channel, outcome: "\(refusal.status.code) \(refusal.rawValue)")
+      refuse(refusal)
+    }
+  }
+
+  private func read(_ admitted: HTTPRequestHead) {
+    var head = admitted
+    if pool.options.forwardsAddresses, let address = channel.remoteAddress?.ipAddress {
+      let chain = head.headers["x-forwarded-for"] + [address]
+      head.headers.replaceOrAdd(name: "x-forwarded-for", value: chain.joined(separator: ", "))
     }
     guard head.method != .CONNECT else { return refuse(.badRequest) }
     let length = head.headers.first(name: "content-length").map { Int($0) ?? .max } ?? 0
-    guard length <= pool.limits.requestBytes else { return refuse(.tooLarge) }
+    guard length <= pool.maximumRequestBytes else { return refuse(.tooLarge) }
     // The decoder reads nothing after a request for an upgrade.
     keepsAlive = head.version == .http1_1 && head.isKeepAlive && !head.headers.contains(name: "upgrade")
     state = .reading(head)
@@ -108,8 +122,8 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   }
 
   private func append(_ part: ByteBuffer) {
-    guard body.readableBytes + part.readableBytes <= pool.limits.requestBytes else { return refuse(.tooLarge) }
-    guard pool.requestBytes + part.readableBytes <= pool.limits.totalRequestBytes else { return refuse(.overloaded) }
+    guard body.readableBytes + part.readableBytes <= pool.maximumRequestBytes else { return refuse(.tooLarge) }
+    guard pool.requestBytes + part.readableBytes <= pool.maximumTotalBytes else { return refuse(.overloaded) }
     pool.requestBytes += body.writeImmutableBuffer(part)
   }
 
@@ -129,6 +143,9 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   func beginAnswer(_ received: HTTPResponseHead) {
     var head = received
     head.version = .http1_1
+    if sharesAnswer, !head.headers.contains(name: AccessPolicy.allowOriginHeader) {
+      head.headers.add(name: AccessPolicy.allowOriginHeader, value: "*")
+    }
     if !keepsAlive { head.headers.add(name: "connection", value: "close") }
     write(.head(head))
   }
@@ -157,6 +174,10 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     head.headers = ["content-type": "application/json", "content-length": "\(text.readableBytes)"]
     if refusal.status == .serviceUnavailable { head.headers.add(name: "retry-after", value: "5") }
     if refusal == .invalidKey { head.headers.add(name: "www-authenticate", value: "Bearer") }
+    answerAndClose(head, text)
+  }
+
+  private func answerAndClose(_ head: HTTPResponseHead, _ text: ByteBuffer) {
     keepsAlive = false
     endRequest(.closing)
     beginAnswer(head)

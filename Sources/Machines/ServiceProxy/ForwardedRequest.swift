@@ -1,5 +1,6 @@
 import NIOCore
 import NIOHTTP1
+import Serving
 
 /// A whole request as a replica gets it.
 struct ForwardedRequest {
@@ -15,6 +16,8 @@ struct ForwardedRequest {
   let asksForWebSocket: Bool
   /// Whether it does no harm if it is carried out twice.
   let isRepeatable: Bool
+  /// Whether the client has sent the service's key, which was then removed.
+  var hasServiceKey = false
 
   init(_ received: HTTPRequestHead, body: ByteBuffer) {
     asksForWebSocket = received.headers[canonicalForm: "upgrade"].contains { $0.lowercased() == "websocket" }
@@ -39,6 +42,19 @@ struct ForwardedRequest {
 
   /// Whether it may use a connection that others use before and after it. The server may have closed that one already.
   var sharesConnection: Bool { isRepeatable && !asksForWebSocket }
+
+  /// Whether the service's key was the client's only one.
+  var lacksServerKey: Bool { hasServiceKey && !head.headers.contains(name: "authorization") }
+
+  /// The request for a server that may have a key of its own. Its probe then has that key.
+  func authorized(like probe: ReadinessProbe) -> ForwardedRequest {
+    guard lacksServerKey, let key = probe.headers.first(where: { $0.name.lowercased() == "authorization" }) else {
+      return self
+    }
+    var request = self
+    request.head.headers.add(name: "authorization", value: key.value)
+    return request
+  }
 
   func write(to channel: any Channel) {
     let pipeline = channel.pipeline.syncOperations

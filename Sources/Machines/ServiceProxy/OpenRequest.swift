@@ -29,7 +29,7 @@ final class OpenRequest: AnswerReader {
   func dispatch() {
     guard let upstream = pool.leastBusy() else { return wait() }
     waitingDeadline.take()?.cancel()
-    let attempt = Attempt(request, at: upstream, for: self)
+    let attempt = Attempt(request.authorized(like: upstream.route.probe), at: upstream, for: self)
     self.attempt = attempt
     attemptCount += 1
     upstream.begin(self)
@@ -79,7 +79,7 @@ final class OpenRequest: AnswerReader {
     guard !isSwitching || request.asksForWebSocket else { return replicaFailed() }
     answer = head
     attempt.upstream.note(latency: pool.loop.now - attempt.startTime)
-    if head.status.code >= 500 { pool.totals.errors += 1 }
+    judge(head.status, of: attempt)
     guard !isSwitching else { return client.write(.head(head)) }
 
     var forwarded = head
@@ -91,6 +91,24 @@ final class OpenRequest: AnswerReader {
     client.beginAnswer(forwarded)
   }
 
+  private func judge(_ status: HTTPResponseStatus, of attempt: Attempt) {
+    let latencyMs = (pool.loop.now - attempt.startTime).nanoseconds / 1_000_000
+    pool.log(
+      request.head, from: client.channel, outcome: "\(status.code) \(attempt.upstream.route.name) \(latencyMs)ms")
+    if status.code >= 500 {
+      pool.totals.errors += 1
+      // Every replica gives these two to a request that it cannot understand.
+      let isClientsFault = status == .notImplemented || status == .httpVersionNotSupported
+      attempt.upstream.noteError("a request got status \(status.code)", isReplicasFault: !isClientsFault)
+    } else if status == .unauthorized, request.lacksServerKey {
+      pool.totals.errors += 1
+      let advice = "If the server has a key of its own, add it to the headers of readiness_probe"
+      attempt.upstream.noteError("a request got status 401. \(advice)", isReplicasFault: false)
+    } else if status == .switchingProtocols {
+      attempt.upstream.noteSuccess()
+    }
+  }
+
   private func end(_ attempt: Attempt) {
     guard answer?.status != .switchingProtocols else { return openTunnel(attempt) }
     let isChunked = answer?.headers[canonicalForm: "transfer-encoding"].last?.lowercased() == "chunked"
@@ -99,11 +117,12 @@ final class OpenRequest: AnswerReader {
     flush()
     attempt.upstream.probe { [self] result in
       guard self.attempt != nil else { return }
-      if result == .silent { replicaFailed() } else { complete() }
+      if result.isSilent { replicaFailed() } else { complete() }
     }
   }
 
   private func complete() {
+    if let answer, answer.status.code < 500 { attempt?.upstream.noteSuccess() }
     cancel()
     client.endAnswer()
   }
@@ -123,6 +142,9 @@ final class OpenRequest: AnswerReader {
   func replicaFailed() {
     guard let failed = attempt else { return }
     cancel()
+    if answer?.status.code ?? 0 < 500 {
+      failed.upstream.noteError("a request lost its connection", isReplicasFault: true)
+    }
     guard let answer else {
       failed.upstream.suspect()
       let isSafe = !failed.wasSent || request.isRepeatable
@@ -141,6 +163,7 @@ final class OpenRequest: AnswerReader {
   private func fail(_ refusal: Refusal) {
     cancel()
     pool.totals.errors += 1
+    pool.log(request.head, from: client.channel, outcome: "\(refusal.status.code) \(refusal.rawValue)")
     client.refuse(refusal)
   }
 }

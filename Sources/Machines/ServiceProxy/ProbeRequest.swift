@@ -4,11 +4,30 @@ import Serving
 
 /// One readiness probe, from its connection to its result.
 final class ProbeRequest: AnswerReader {
-  enum Result {
+  enum Result: Equatable {
     case passed
     /// The server has answered with another status.
-    case failed
-    case silent
+    case failed(status: UInt)
+    case disconnected
+    case timedOut(milliseconds: Int64)
+    /// It has timed out while the server was working on requests, on a machine that is alive.
+    case busy
+
+    var isSilent: Bool {
+      switch self {
+      case .disconnected, .timedOut: true
+      case .passed, .failed, .busy: false
+      }
+    }
+
+    var problem: String? {
+      switch self {
+      case .passed, .busy: nil
+      case .failed(let status): "the probe got status \(status)"
+      case .disconnected: Traffic.Share.noConnection
+      case .timedOut(let milliseconds): "the probe got no answer within \(milliseconds / 1000) s"
+      }
+    }
   }
 
   private let probe: ReadinessProbe
@@ -18,7 +37,8 @@ final class ProbeRequest: AnswerReader {
   private var report: ((Result) -> Void)?
   private var attempt: Attempt?
   private var timeout: Scheduled<Void>?
-  private var result = Result.silent
+  /// Nil until the head of the answer has arrived.
+  private var result: Result?
 
   init(_ probe: ReadinessProbe, isBrief: Bool, report: @escaping (Result) -> Void) {
     self.probe = probe
@@ -26,8 +46,10 @@ final class ProbeRequest: AnswerReader {
     self.report = report
   }
 
-  func send(to upstream: Upstream) {
-    timeout = upstream.loop.assumeIsolated().scheduleTask(in: .milliseconds(probe.timeoutMs)) { self.finish() }
+  func send(to upstream: Upstream, timeoutMs: Int64) {
+    timeout = upstream.loop.assumeIsolated().scheduleTask(in: .milliseconds(timeoutMs)) {
+      self.finish(withoutAnswer: .timedOut(milliseconds: timeoutMs))
+    }
     let attempt = Attempt(request, at: upstream, for: self)
     self.attempt = attempt
     attempt.start()
@@ -47,21 +69,21 @@ final class ProbeRequest: AnswerReader {
     case .head(let head):
       let code = head.status.code
       let isGood = isBrief ? code < 500 || head.status == .notImplemented : (200..<300).contains(code)
-      result = isGood ? .passed : .failed
+      result = isGood ? .passed : .failed(status: code)
     case .body: break
     // Hanging up any earlier would fill the server's log with broken pipes.
-    case .end: finish()
+    case .end: finish(withoutAnswer: .disconnected)
     }
   }
 
   func flush() {}
 
-  func replicaFailed() { finish() }
+  func replicaFailed() { finish(withoutAnswer: .disconnected) }
 
-  private func finish() {
+  private func finish(withoutAnswer silence: Result) {
     let report = report.take()
     timeout.take()?.cancel()
     attempt.take()?.cancel()
-    report?(result)
+    report?(result ?? silence)
   }
 }

@@ -4,6 +4,7 @@ import NIOHTTP1
 enum Refusal: String {
   case badRequest = "bad_request"
   case invalidKey = "invalid_api_key"
+  case foreignSite = "foreign_site"
   case tooLarge = "request_too_large"
   case timedOut = "request_timeout"
   case overloaded
@@ -14,6 +15,7 @@ enum Refusal: String {
     switch self {
     case .badRequest: .badRequest
     case .invalidKey: .unauthorized
+    case .foreignSite: .forbidden
     case .tooLarge: .payloadTooLarge
     case .timedOut: .requestTimeout
     case .overloaded, .noReplica: .serviceUnavailable
@@ -30,6 +32,7 @@ enum Refusal: String {
     switch self {
     case .badRequest: "The request is not valid HTTP."
     case .invalidKey: "Send the service's key in the header Authorization: Bearer KEY."
+    case .foreignSite: "A service without a key answers only programs and pages on its own computer."
     case .tooLarge: "The request is too large."
     case .timedOut: "The request took too long to arrive."
     case .overloaded: "The service has too many requests. Try again shortly."

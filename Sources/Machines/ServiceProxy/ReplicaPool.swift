@@ -1,14 +1,20 @@
 import NIOCore
+import NIOHTTP1
 import Serving
 
 /// The replicas behind the proxy, the requests that wait for one, and what counts against the limits.
 final class ReplicaPool {
+  /// The lines that are kept until the runner takes them.
+  private static let maximumLogLines = 50_000
+
   let loop: any EventLoop
   let limits: ProxyLimits
   var connectionCount = 0
   /// The size of all requests that are kept.
   var requestBytes = 0
   var totals = Traffic()
+  var options = ProxyOptions()
+  private var logLines: [String] = []
   private var upstreams: [Upstream] = []
   private var waiting: [OpenRequest] = []
 
@@ -16,6 +22,12 @@ final class ReplicaPool {
     self.loop = loop
     self.limits = limits
   }
+
+  var maximumRequestBytes: Int { options.maximumRequestBytes ?? limits.requestBytes }
+  var maximumTotalBytes: Int { max(limits.totalRequestBytes, 2 * (options.maximumRequestBytes ?? 0)) }
+
+  /// Whether a replica could take the requests of those that fail them.
+  var hasSoundReplica: Bool { upstreams.contains { $0.isAvailable && !$0.isFailing } }
 
   var traffic: Traffic {
     var traffic = totals
@@ -33,9 +45,26 @@ final class ReplicaPool {
     for upstream in former where !upstreams.contains(where: { $0 === upstream }) { upstream.remove() }
   }
 
-  /// The replica in rotation with the fewest open requests. Among equals, the one that has rested longest.
+  /// The replica in rotation with the fewest open requests, preferably one that answers its probes. Among equals, the one
+  /// that has been idle longest.
   func leastBusy() -> Upstream? {
-    upstreams.filter(\.isInRotation).min { ($0.openCount, $0.lastChosen) < ($1.openCount, $1.lastChosen) }
+    let mayEject = hasSoundReplica
+    let rotation = upstreams.filter { $0.isAvailable && !(mayEject && $0.isResting) }
+    return rotation.min { one, other in
+      (one.isBusy ? 1 : 0, one.openCount, one.lastChosen) < (other.isBusy ? 1 : 0, other.openCount, other.lastChosen)
+    }
+  }
+
+  /// The query is left out, since it may contain secrets.
+  func log(_ request: HTTPRequestHead, from client: any Channel, outcome: @autoclosure () -> String) {
+    guard options.logsRequests, logLines.count < Self.maximumLogLines else { return }
+    let path = request.uri.prefix { $0 != "?" }.prefix(200)
+    logLines.append("\(client.remoteAddress?.ipAddress ?? "-") \(request.method.rawValue) \(path) \(outcome())")
+  }
+
+  func takeLog() -> [String] {
+    defer { logLines = [] }
+    return logLines
   }
 
   /// - Returns: false if too many requests are waiting.

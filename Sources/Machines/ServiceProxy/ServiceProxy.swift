@@ -13,12 +13,15 @@ package struct ServiceProxy: Sendable {
     package let name: String
     /// The path of the Unix socket that leads to its server.
     package let socket: String
+    /// The path of the one that leads to its machine's ssh server.
+    package let machineSocket: String
     package let probe: ReadinessProbe
     package let isDraining: Bool
 
-    package init(name: String, socket: String, probe: ReadinessProbe, isDraining: Bool) {
+    package init(name: String, socket: String, machineSocket: String, probe: ReadinessProbe, isDraining: Bool) {
       self.name = name
       self.socket = socket
+      self.machineSocket = machineSocket
       self.probe = probe
       self.isDraining = isDraining
     }
@@ -56,7 +59,7 @@ package struct ServiceProxy: Sendable {
     let decoder = ByteToMessageHandler(
       HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes), maximumBufferSize: maximumUnparsedBytes)
     let client = ClientConnection(
-      channel, pool: pool, isKey: isKey, codec: HTTPCodec(encoder: encoder, decoder: decoder))
+      channel, pool: pool, access: AccessPolicy(isKey: isKey), codec: HTTPCodec(encoder: encoder, decoder: decoder))
     try channel.pipeline.syncOperations.addHandlers([encoder, decoder, client])
   }
 
@@ -68,8 +71,16 @@ package struct ServiceProxy: Sendable {
   package var port: Int { listener.localAddress?.port ?? 0 }
 
   /// Replaces the list of replicas. The requests of one that is no longer listed are repeated or broken off.
-  package func route(to routes: [Route]) async throws {
-    try await listener.eventLoop.submit { pool.value.update(routes) }.get()
+  package func route(to routes: [Route], options: ProxyOptions = ProxyOptions()) async throws {
+    try await listener.eventLoop.submit {
+      pool.value.options = options
+      pool.value.update(routes)
+    }.get()
+  }
+
+  /// A line for each request since the last call, if the options ask for that.
+  package func takeRequestLog() async throws -> [String] {
+    try await listener.eventLoop.submit { pool.value.takeLog() }.get()
   }
 
   package func traffic() async throws -> Traffic { try await listener.eventLoop.submit { pool.value.traffic }.get() }
@@ -91,6 +102,10 @@ package struct ProxyLimits: Sendable {
   package var waitingTime = TimeAmount.seconds(30)
   /// How long a client may take to send its next request, or leave its answer unread.
   package var clientTime = TimeAmount.seconds(120)
+  /// How long a server on a live machine may work on requests without answering anything.
+  package var busyTime = TimeAmount.minutes(10)
+  /// How long a machine may take to show that it is alive.
+  package var greetingTime = TimeAmount.seconds(3)
   package var probePause = TimeAmount.seconds(1)
 
   package init() {}

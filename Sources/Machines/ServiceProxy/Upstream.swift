@@ -5,11 +5,14 @@ import Serving
 final class Upstream {
   var route: ServiceProxy.Route
   private(set) var lastChosen = NIODeadline.distantPast
+  /// Whether its last probe went unanswered while it was working on requests.
+  private(set) var isBusy = false
   private let pool: ReplicaPool
   private var requests: [ObjectIdentifier: OpenRequest] = [:]
   private var idleConnections = IdleConnections()
   private var counts: Traffic.Share
   private var lastHeard = NIODeadline.distantPast
+  private var streak = FailureStreak()
   private var hasPassed = false
   private var isRemoved = false
 
@@ -22,11 +25,15 @@ final class Upstream {
 
   var loop: any EventLoop { pool.loop }
   var openCount: Int { requests.count }
-  var isInRotation: Bool { counts.passesProbe && !route.isDraining }
+  var isAvailable: Bool { counts.passesProbe && !route.isDraining }
+  var isFailing: Bool { streak.isFailing }
+  var isResting: Bool { streak.isResting(now: nowMs) }
+  private var nowMs: Int64 { Int64(loop.now.uptimeNanoseconds / 1_000_000) }
 
   var share: Traffic.Share {
     var share = counts
     share.openRequests = openCount
+    share.isEjected = isAvailable && isFailing && pool.hasSoundReplica ? true : nil
     return share
   }
 
@@ -45,6 +52,14 @@ final class Upstream {
   func note(latency: TimeAmount) {
     let milliseconds = latency.nanoseconds / 1_000_000
     counts.latencyMs = counts.latencyMs.map { (7 * $0 + milliseconds) / 8 } ?? milliseconds
+  }
+
+  func noteSuccess() { streak.noteSuccess() }
+
+  func noteError(_ reason: String, isReplicasFault: Bool) {
+    counts.errors = (counts.errors ?? 0) + 1
+    counts.lastError = reason
+    if isReplicasFault { streak.noteFailure(now: nowMs) }
   }
 
   /// Keeps requests away until the next probe has passed.
@@ -75,7 +90,20 @@ final class Upstream {
   func probe(then report: @escaping (ProbeRequest.Result) -> Void) {
     // A probe with a body makes the server work, which is too much to ask every second.
     let isBrief = hasPassed && route.probe.body != nil
-    ProbeRequest(route.probe, isBrief: isBrief, report: report).send(to: self)
+    let timeoutMs = hasPassed ? route.probe.timeoutMs : route.probe.firstTimeoutMs
+    let start = loop.now
+    let hadRequests = openCount > 0
+    let request = ProbeRequest(route.probe, isBrief: isBrief) { [self] result in
+      let wasWorking = hadRequests || openCount > 0 || lastHeard > start
+      guard case .timedOut = result, wasWorking, loop.now < lastHeard + pool.limits.busyTime else {
+        return report(result)
+      }
+      isBusy = true
+      MachineProbe.send(to: route.machineSocket, on: loop, timeout: pool.limits.greetingTime) { isAlive in
+        report(isAlive ? .busy : result)
+      }
+    }
+    request.send(to: self, timeoutMs: timeoutMs)
   }
 
   private func keepProbing() {
@@ -83,15 +111,22 @@ final class Upstream {
     idleConnections.closeUnused(now: loop.now)
     probe { [self] result in
       guard !isRemoved else { return }
-      counts.passesProbe = result == .passed
-      if result != .silent { noteActivity() }
-      if result == .passed {
-        hasPassed = true
-        pool.resumeWaiting()
-      }
-      // A server that is only too busy for the probe still sends its answers.
-      if loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs) { abortRequests() }
+      take(result)
       loop.assumeIsolated().scheduleTask(in: pool.limits.probePause) { self.keepProbing() }
     }
+  }
+
+  private func take(_ result: ProbeRequest.Result) {
+    isBusy = result == .busy
+    counts.probeProblem = result.problem
+    guard !isBusy else { return }
+    counts.passesProbe = result == .passed
+    if !result.isSilent { noteActivity() }
+    if result == .passed {
+      hasPassed = true
+      pool.resumeWaiting()
+    }
+    // A server that has stopped listening may still be sending its answers.
+    if loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs) { abortRequests() }
   }
 }

@@ -21,4 +21,7 @@ package struct ReadinessProbe: Codable, Hashable, Sendable {
   package var timeoutMs: Int64 = 3000
 
   package init() {}
+
+  /// The time for a server that has not passed yet. Its first answer may be slow, and SkyPilot's tasks count on 15 s.
+  package var firstTimeoutMs: Int64 { max(timeoutMs, 15_000) }
 }

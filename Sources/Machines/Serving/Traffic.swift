@@ -2,12 +2,23 @@
 package struct Traffic: Codable, Hashable, Sendable {
   /// What it knows of one replica.
   package struct Share: Codable, Hashable, Sendable {
+    /// The ``probeProblem`` of a server that does not listen.
+    package static let noConnection = "the probe cannot connect to the server"
+
     package let job: String
     package var passesProbe = false
     package var openRequests = 0
     package var requests = 0
     /// A moving average of the time until its answers begin; nil before the first.
     package var latencyMs: Int64?
+    /// The requests that have failed here, even if they were repeated elsewhere; nil for none.
+    package var errors: Int?
+    /// Why the last of those has failed.
+    package var lastError: String?
+    /// Why its probe fails; nil if it does not.
+    package var probeProblem: String?
+    /// True while it is left out of the rotation because its requests fail.
+    package var isEjected: Bool?
 
     package init(job: String) { self.job = job }
   }

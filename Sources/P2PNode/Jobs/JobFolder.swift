@@ -50,6 +50,8 @@ extension JobFolder {
   /// The socket that leads to a replica's server. It is relative to the node's directory, because the path of a socket is
   /// limited to 107 bytes.
   var serverSocket: String { "jobs/\(id)/server.sock" }
+  /// The one that leads to its machine's ssh server.
+  var machineSocket: String { "jobs/\(id)/machine.sock" }
 
   func secrets() throws(FileError) -> Secrets {
     guard let secrets = try secretsFile.load() else { throw .unreadable(path: secretsFile.path, errno: ENOENT) }

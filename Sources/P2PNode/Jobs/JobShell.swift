@@ -95,6 +95,7 @@ struct JobShell: Sendable {
     var forwards = resources.forwards.map { ports.sshArgument(local: $0.local, remote: $0.remote) }
     if let role = job.replica {
       forwards = ["-oStreamLocalBindUnlink=yes", "-L\(folder.serverSocket):127.0.0.1:\(role.port)"]
+      forwards.append("-L\(folder.machineSocket):127.0.0.1:\(WorkerStream.sshPort)")
     }
     // A socket that a killed ssh has left would keep the next one from sharing its connection.
     unlink(folder.file(host))

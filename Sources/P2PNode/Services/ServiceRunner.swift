@@ -126,8 +126,10 @@ struct ServiceRunner {
       guard replica.phase != .waiting, replica.phase != .stopping, let version = service.version(replica.version) else {
         return nil
       }
-      let socket = JobFolder(replica.job, in: folder.directory).serverSocket
-      return ServiceProxy.Route(name: replica.job, socket: socket, probe: version.probe, isDraining: replica.isRetired)
+      let job = JobFolder(replica.job, in: folder.directory)
+      return ServiceProxy.Route(
+        name: replica.job, socket: job.serverSocket, machineSocket: job.machineSocket, probe: version.probe,
+        isDraining: replica.isRetired)
     }
   }
 
