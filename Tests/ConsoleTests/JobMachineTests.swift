@@ -1,3 +1,4 @@
+import Foundation
 import Jobs
 import NodeAPI
 import NodeFiles
@@ -126,5 +127,33 @@ struct JobMachineTests {
     try folder.markDone()
     #expect(try folder.updateBills(from: [lease]))
     #expect(try folder.job().spentMicros == 250)
+  }
+
+  @Test("a finished job is read once, and a replica stops with its service")
+  func listing() throws {
+    let temporary = try TemporaryDirectory()
+    let directory = DataDirectory(path: temporary.file("node"))
+    let folders = try ["ab", "cd"].map { id in
+      var job = Job(id: id, task: JobTask(), createdMs: 0, results: temporary.file("results"))
+      job.machines = [Job.Machine(resources: JobTask.Resources(), stepMs: hour)]
+      job.concludePurchase(with: [FakeNode.lease(.ended)])
+      let folder = JobFolder(id, in: directory)
+      try folder.create(job, secrets: JobFolder.Secrets(token: nil, variables: []))
+      return folder
+    }
+    try folders[0].markDone()
+    var listing = JobListing(in: directory)
+    #expect(listing.refresh().map(\.id) == ["ab"] && listing.unfinished.map(\.id) == ["cd"])
+    #expect(listing.refresh().isEmpty)
+    var finished = FinishedJobs(in: directory)
+    #expect(
+      finished.holders(of: [FakeNode.lease(.ended).id]).map(\.id) == ["ab"] && finished.holders(of: ["0"]).isEmpty)
+
+    let role = ReplicaRole(service: "chat", version: 1, port: 80)
+    let service = try #require(ServiceFolder("chat", in: directory))
+    try FileManager.default.createDirectory(atPath: service.file(""), withIntermediateDirectories: true)
+    #expect(!folders[1].isStopRequested(as: role))
+    try service.requestStop()
+    #expect(folders[1].isStopRequested(as: role) && !folders[1].isStopRequested(as: nil))
   }
 }

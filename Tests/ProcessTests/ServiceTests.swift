@@ -61,6 +61,13 @@ extension ContainerTests {
           #expect(token.spendMicros == 300_000_000 && token.leftMicros < token.spendMicros)
           #expect(try await status().budgetMicros == token.spendMicros)
 
+          // A restore replaces the whole directory, and the lock with it.
+          let displaced = try #require(runner(of: renter))
+          try FileManager.default.removeItem(atPath: renter.file("services/chat/lock"))
+          try await eventually("the runner makes way for another") {
+            !isRunner(displaced, of: renter) && runner(of: renter) != nil
+          }
+
           killRunner(of: renter)
           project.killRunners()
           try await renter.kill()
@@ -96,12 +103,18 @@ extension ContainerTests {
       }
     }
 
-    private func killRunner(of renter: TestNode) {
+    private func isRunner(_ process: Int32, of renter: TestNode) -> Bool {
+      let words = (try? String(contentsOfFile: "/proc/\(process)/cmdline", encoding: .utf8)) ?? ""
+      return words.contains("service\0chat\0run") && words.contains(renter.directory)
+    }
+
+    private func runner(of renter: TestNode) -> Int32? {
       let lock = (try? String(contentsOfFile: renter.file("services/chat/lock"), encoding: .utf8)) ?? ""
-      guard let process = Int32(lock.dropLast()),
-        (try? String(contentsOfFile: "/proc/\(process)/cmdline", encoding: .utf8))?.contains(renter.directory) == true
-      else { return }
-      kill(process, SIGKILL)
+      return Int32(lock.dropLast()).flatMap { isRunner($0, of: renter) ? $0 : nil }
+    }
+
+    private func killRunner(of renter: TestNode) {
+      if let process = runner(of: renter) { kill(process, SIGKILL) }
     }
   }
 }

@@ -35,6 +35,17 @@ struct ReplicaMoneyTests {
     #expect(outlook.providersRunningOut(for: funded) == ["c", "d"])
   }
 
+  @Test("a paused replica keeps its place when its lease ends, unless its provider is to blame")
+  func pausedReplica() {
+    for (blame, expected) in [(MachineOutcome.Blame.nobody, Job.State.paused), (.provider, .buying)] {
+      var job = replica(at: "a")
+      job.replica = ReplicaRole(service: "chat", version: 1, port: 80)
+      job.state = .paused
+      job.leaveMachine(because: "its lease is over", blaming: blame, now: Self.hourMs)
+      #expect(job.state == expected)
+    }
+  }
+
   @Test("a lease that is no longer listed counts with its bill, and the first one stays")
   func forgottenLease() {
     var job = replica(at: "a", hours: 3)

@@ -156,6 +156,14 @@ extension Job {
     return request
   }
 
+  /// A provider that has raised its price steeply has to win against the others again.
+  package func acceptsPrice(of plan: PurchasePlan, on machine: Machine) -> Bool {
+    let priceMicros = plan.terms.priceMicros
+    let firstMicros = machine.members.compactMap(\.leases.first?.priceMicros).max() ?? priceMicros
+    let isWithinLimit = priceMicros * plan.terms.gpus <= machine.resources.hourlyMicros ?? .max
+    return isWithinLimit && !Billing.isSteepRise(from: firstMicros, to: priceMicros)
+  }
+
   /// The purchase of as much of a plan as the budget allows; nil when the job may not pay its price.
   package func order(for plan: PurchasePlan, on machine: Machine, slotMs: Int64) -> PurchaseOrder? {
     var terms = plan.terms
@@ -163,11 +171,7 @@ extension Job {
     terms.durationMs = affordableMs(of: terms.durationMs, hourlyMicros: plan.hourlyMicros, slotMs: slotMs)
     terms.totalMicros = Billing.micros(hourly: hourlyMicros, for: terms.durationMs) * Int64(task.machineCount)
     terms.unattendedMs = 0
-    // A provider that has raised its price steeply has to win against the others again.
-    let firstMicros = machine.members.compactMap(\.leases.first?.priceMicros).max() ?? terms.priceMicros
-    guard terms.durationMs > 0, hourlyMicros <= machine.resources.hourlyMicros ?? .max,
-      !Billing.isSteepRise(from: firstMicros, to: terms.priceMicros)
-    else { return nil }
+    guard terms.durationMs > 0, acceptsPrice(of: plan, on: machine) else { return nil }
     let request = machine.leases.isEmpty ? request(like: plan, for: terms.durationMs) : extending(by: terms.durationMs)
     return request.map { PurchaseOrder(request: $0, terms: terms) }
   }

@@ -57,6 +57,11 @@ extension Job.Machine {
 }
 
 extension LeaseDocument {
+  /// Whether the account with its provider covers less than the minute that a paused lease needs to continue.
+  package func isOutOfFunds(in account: AccountDocument) -> Bool {
+    account.credit != nil && account.unusedCoverMicros < Billing.micros(hourly: priceMicros * gpus, for: 60_000)
+  }
+
   /// A provider that bills by use charges in full for a booking that is cancelled, and almost nothing for one that is
   /// ended as soon as it starts.
   package func isCheaperToEndAtItsStart(now: Int64) -> Bool {

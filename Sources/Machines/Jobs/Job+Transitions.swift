@@ -71,7 +71,8 @@ extension Job {
     machines[last].leftMs = now
     if blame == .provider { machines[last].problem = reason }
     if blame == .absentRenter { machines[last].wasRenterAbsent = true }
-    state = .buying
+    let awaitsPayment = state == .paused && replica != nil && blame != .provider
+    if !awaitsPayment { state = .buying }
   }
 
   /// The last machine's leases that have to be ended. Extensions come first, so that none takes over the container.

@@ -12,6 +12,9 @@ package enum Billing {
 
   /// Whether a price has risen by more than a quarter. Such an extension is not bought without a person's consent.
   package static func isSteepRise(from formerMicros: Int64, to micros: Int64) -> Bool {
-    micros > formerMicros + formerMicros / 4
+    micros > highestPrice(after: formerMicros)
   }
+
+  /// The highest price that is no steep rise.
+  package static func highestPrice(after formerMicros: Int64) -> Int64 { formerMicros + formerMicros / 4 }
 }

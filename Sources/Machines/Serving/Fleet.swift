@@ -1,6 +1,7 @@
 import Purchasing
 
-/// Decides which replicas a service has. Its runner stores the result, and then starts and stops jobs to match it.
+/// Decides which replicas a service has. ``ServiceCore`` has the result stored, and then starts and stops jobs to
+/// match it.
 package struct Fleet: Codable, Hashable, Sendable {
   /// What is known at one moment.
   package struct Situation: Sendable {

@@ -73,8 +73,21 @@ package struct Replica: Codable, Hashable, Sendable {
 extension Replica.Observation {
   private static let longestDrainLeadMs: Int64 = 60_000
 
-  /// What a job says about its replica.
-  package init(_ job: Job, isToStop: Bool, now: Int64) {
+  /// What a job's folder says about its replica.
+  init(of replica: Replica, _ record: ServiceObservation.JobRecord, now: Int64) {
+    switch record {
+    case .found(let job, let isStopRequested): self.init(job, isToStop: isStopRequested, now: now)
+    case .missing:
+      self.init()
+      if replica.phase != .waiting { ending = .machine }
+    case .damaged:
+      self.init()
+      isDismissed = true
+      if replica.phase == .stopping { ending = .machine }
+    }
+  }
+
+  private init(_ job: Job, isToStop: Bool, now: Int64) {
     self.init()
     isDismissed = isToStop || job.machines.last?.drainNoticeMs != nil
     let machine = job.machines.last.flatMap { $0.leases.isEmpty ? nil : $0 }

@@ -1,4 +1,5 @@
 import Jobs
+import Purchasing
 
 /// A service as its owner has asked for it.
 package struct Service: Codable, Hashable, Sendable {
@@ -13,6 +14,8 @@ package struct Service: Codable, Hashable, Sendable {
     package var inputsHash: String?
     /// What a replica was expected to cost an hour.
     package var hourlyMicros: Int64 = 0
+    /// The hourly price of the most expensive machine in the confirmed plan; nil in the files of earlier versions.
+    package var confirmedPriceMicros: Int64?
 
     package init(task: JobTask, role: ReplicaRole, probe: ReadinessProbe, scaling: ScalingPolicy) {
       number = role.version
@@ -20,6 +23,21 @@ package struct Service: Codable, Hashable, Sendable {
       self.role = role
       self.probe = probe
       self.scaling = scaling
+    }
+
+    /// The most that a machine may cost an hour, unless the task states that. Nil while the version is being planned.
+    package var priceLimitMicros: Int64? {
+      let confirmedMicros = confirmedPriceMicros ?? hourlyMicros / Int64(task.machineCount)
+      return confirmedMicros > 0 ? Billing.highestPrice(after: confirmedMicros) : nil
+    }
+
+    /// The task with that limit.
+    package var limitedTask: JobTask {
+      var limited = task
+      for index in limited.resources.indices {
+        limited.resources[index].hourlyMicros = task.resources[index].hourlyMicros ?? priceLimitMicros
+      }
+      return limited
     }
 
     /// Whether the replicas of another version would do for this one.
@@ -41,6 +59,8 @@ package struct Service: Codable, Hashable, Sendable {
   package var token = ""
   /// The hash of the key that clients have to send; nil if they need none.
   package var keyHash: String?
+  /// Nil in the files of earlier versions.
+  package var options: ProxyOptions?
   /// The oldest first.
   package var versions: [Version] = []
 
@@ -58,7 +78,7 @@ package struct Service: Codable, Hashable, Sendable {
 
   /// The job for a new replica.
   package func job(_ id: String, of version: Version, results: String, now: Int64) -> Job {
-    var job = Job(id: id, task: version.task, createdMs: now, results: results)
+    var job = Job(id: id, task: version.limitedTask, createdMs: now, results: results)
     job.replica = version.role
     job.token = token
     job.currency = currency

@@ -7,6 +7,23 @@ import Store
 /// What is kept of a job, in `jobs/ID` of the node's directory. The job's runner writes there; commands and the node
 /// read it.
 package struct JobFolder: Sendable {
+  /// What is deleted when the job is done.
+  package struct Secrets: Codable, Sendable {
+    package let token: String?
+    /// Each a name and a value.
+    package let variables: [[String]]
+    /// Those with which rclone reaches the job's buckets. They are never sent.
+    package let storageVariables: [[String]]?
+
+    package init(token: String?, variables: [[String]], storageVariables: [[String]]? = nil) {
+      self.token = token
+      self.variables = variables
+      self.storageVariables = storageVariables
+    }
+  }
+
+  static let parent = "jobs"
+
   package let id: String
   package let directory: DataDirectory
 
@@ -18,12 +35,18 @@ package struct JobFolder: Sendable {
   /// The jobs whose ids begin with `digits`. The digits are compared with the folders' names and never become part of
   /// a path.
   package static func all(in directory: DataDirectory, beginningWith digits: String = "") -> [JobFolder] {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: directory.path + "/jobs")) ?? []
-    let folders = names.filter { $0.hasPrefix(digits.lowercased()) }.map { JobFolder($0, in: directory) }
-    return folders.filter { $0.has("job.json") }
+    names(in: directory).filter { $0.hasPrefix(digits.lowercased()) }.map { JobFolder($0, in: directory) }.filter(
+      \.exists)
   }
 
-  package func file(_ name: String) -> String { "\(directory.path)/jobs/\(id)/\(name)" }
+  static func names(in directory: DataDirectory) -> [String] {
+    (try? FileManager.default.contentsOfDirectory(atPath: directory.resolve(parent))) ?? []
+  }
+
+  package func file(_ name: String) -> String { "\(directory.path)/\(Self.parent)/\(id)/\(name)" }
+
+  /// This file is the last that a launch writes.
+  var exists: Bool { has("job.json") }
 
   /// Whether the folder has a file or a link of this name.
   package func has(_ name: String) -> Bool {
@@ -41,6 +64,8 @@ package struct JobFolder: Sendable {
     guard let job = try record.load() else { throw .unreadable(path: record.path, errno: ENOENT) }
     return job
   }
+
+  package var secretsFile: StateFile<Secrets> { StateFile(file("private/secrets"), version: 1, onDamage: .refuse()) }
 
   /// Whether nothing is left to do for it.
   package var isDone: Bool { !has("private/secrets") }
@@ -68,10 +93,17 @@ package struct JobFolder: Sendable {
     try runner.start()
   }
 
-  /// Tells the runner to stop the job, or to give back the machine of one that is over.
+  /// Whether the job or its service has been told to stop. A replica does not rely on its service to pass that on.
+  package func isStopRequested(as role: ReplicaRole?) -> Bool {
+    isToStop || role.flatMap { ServiceFolder($0.service, in: directory) }?.isToStop == true
+  }
+
+  /// Tells the runner to stop the job, or to give back the machine of one that is over. A runner whose file is damaged
+  /// may still be running, so it is told too.
   package func requestStop() throws {
-    try WholeFile.replace(file(job().state.isOver ? "release" : "stop"), with: "")
-    try resume()
+    let known = try? job()
+    try WholeFile.replace(file(known?.state.isOver == true ? "release" : "stop"), with: "")
+    if known != nil { try resume() }
   }
 
   /// Gives a finished job the present costs of its leases. Until it is finished, its runner does that.

@@ -9,18 +9,19 @@ package struct OpenJobs: Sendable {
     let job: Job
   }
 
-  private let directory: DataDirectory
+  private var listing: JobListing
   private var entries: [String: Entry] = [:]
 
   package init(in directory: DataDirectory) {
-    self.directory = directory
+    listing = JobListing(in: directory)
     refresh()
   }
 
   /// A job that cannot be read is left out. `p2pnode jobs` reports it.
   package mutating func refresh() {
+    listing.refresh()
     var present: [String: Entry] = [:]
-    for folder in JobFolder.all(in: directory) where !folder.isDone {
+    for folder in folders {
       var status = stat()
       guard stat(folder.record.path, &status) == 0 else { continue }
       let version = [Int(status.st_ino), status.st_mtim.tv_sec, status.st_mtim.tv_nsec]
@@ -32,6 +33,9 @@ package struct OpenJobs: Sendable {
     }
     entries = present
   }
+
+  /// Their folders, including those that cannot be read.
+  package var folders: [JobFolder] { listing.unfinished }
 
   package var queue: JobQueue {
     JobQueue(entries.values.map(\.job), stopping: Set(entries.filter(\.value.folder.isToStop).keys))

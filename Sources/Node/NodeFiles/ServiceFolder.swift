@@ -5,21 +5,6 @@ import Serving
 /// What is kept of a service, in `services/NAME` of the node's directory. `serve` writes what is wanted, and the
 /// service's runner what has become of it. Commands and the node read both.
 package struct ServiceFolder: Sendable {
-  /// What the runner knows.
-  package struct State: Codable, Hashable, Sendable {
-    package var fleet = Fleet()
-    package var traffic = Traffic()
-    /// By provider, in milliseconds.
-    package var roundTrips: [String: Int64] = [:]
-    /// What the owner should act on while the service runs.
-    package var warnings: [String] = []
-    /// Why it has ended, unless its owner has stopped it.
-    package var failure: String?
-
-    /// The failure, or else the warnings.
-    package var problems: [String] { failure.map { ["The service has failed: \($0)."] } ?? warnings }
-  }
-
   private static let parent = "services"
 
   package let name: String
@@ -47,10 +32,10 @@ package struct ServiceFolder: Sendable {
   package var isDone: Bool { !has("versions") }
 
   package var record: StateFile<Service> { StateFile(file("service.json"), version: 1, onDamage: onDamage) }
-  package var stateFile: StateFile<State> { StateFile(file("state.json"), version: 1, onDamage: onDamage) }
+  package var stateFile: StateFile<ServiceState> { StateFile(file("state.json"), version: 1, onDamage: onDamage) }
 
   private var onDamage: DamageResponse {
-    .refuse(advice: "Stop its replicas with `p2pnode jobs stop`, then remove the service's folder")
+    .refuse(advice: "Stop its replicas with `p2pnode service \(name) stop`, then remove the service's folder")
   }
 
   package func service() throws(FileError) -> Service {
@@ -58,9 +43,24 @@ package struct ServiceFolder: Sendable {
     return service
   }
 
-  package func state() throws(FileError) -> State { try stateFile.load() ?? State() }
+  package func state() throws(FileError) -> ServiceState { try stateFile.load() ?? ServiceState() }
 
   package var runner: BackgroundCommand {
     BackgroundCommand(["service", name, "run"], lockedIn: file(""), for: directory)
+  }
+
+  /// Starts the runner, unless one runs or none is needed.
+  package func resume() throws { if !isDone { try runner.start() } }
+
+  /// Whether a state that was read from this folder still describes the service.
+  package func isCurrent(_ state: ServiceState) -> Bool {
+    let hasRun = has("state.json")
+    return isDone || !hasRun || (runner.isRunning && !state.isOutdated(now: Int64(Date().timeIntervalSince1970 * 1000)))
+  }
+
+  /// What its owner should act on.
+  package func problems(in state: ServiceState) -> [String] {
+    guard !isCurrent(state) else { return state.problems }
+    return ["Its state is unknown, because its process is not running or cannot write to the disk."]
   }
 }

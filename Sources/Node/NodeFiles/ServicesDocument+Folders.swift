@@ -5,13 +5,13 @@ import Serving
 
 extension ServicesDocument {
   /// The services of a node. One that cannot be read does not hide the others.
-  package init(in directory: DataDirectory) {
+  ///
+  /// - Parameter countsSpending: false leaves out what they have spent, for which all their jobs have to be read.
+  package init(in directory: DataDirectory, countsSpending: Bool = true) {
     self.init(services: [])
-    let folders = ServiceFolder.all(in: directory)
-    let jobs = folders.isEmpty ? [] : JobsDocument(in: directory).jobs
-    for folder in folders {
+    for folder in ServiceFolder.all(in: directory) {
       do {
-        services.append(try ServiceDocument(folder, among: jobs))
+        services.append(try ServiceDocument(folder, countsSpending: countsSpending))
       } catch {
         unreadable = (unreadable ?? []) + [error.description]
       }
@@ -20,29 +20,27 @@ extension ServicesDocument {
 }
 
 extension ServiceDocument {
-  package init(_ folder: ServiceFolder) throws(FileError) {
-    try self.init(folder, among: JobsDocument(in: folder.directory).jobs)
-  }
-
-  fileprivate init(_ folder: ServiceFolder, among allJobs: [JobDocument]) throws(FileError) {
+  package init(_ folder: ServiceFolder, countsSpending: Bool = true) throws(FileError) {
     // The runner writes its last state before it is done.
     let isDone = folder.isDone
     let service = try folder.service()
     let known = try folder.state()
-    let jobs = allJobs.filter { $0.token == service.token }
     self.init(name: service.name, url: service.url, state: .starting)
     version = known.fleet.target(of: service)?.number
     wantedReplicas = folder.isToStop ? 0 : max(known.fleet.wantedCount, service.versions.last?.scaling.minimum ?? 0)
-    for replica in known.fleet.replicas { replicas.append(try ReplicaDocument(replica, known, in: folder.directory)) }
+    replicas = isDone ? [] : known.fleet.replicas.map { ReplicaDocument($0, known, in: folder.directory) }
     requests = known.traffic.requests
     errors = known.traffic.errors
     currency = service.currency
-    spentMicros = jobs.map(\.spentMicros).reduce(0, +)
     budgetMicros = service.budget.micros
     budgetPeriodMs = service.budget.periodMs
-    warnings = known.problems
+    warnings = folder.problems(in: known)
+    if countsSpending { countSpending(of: known.jobs, under: service.token, in: folder.directory) }
 
-    if folder.isToStop {
+    if !folder.isCurrent(known) {
+      state = .unknown
+      for index in replicas.indices { replicas[index].state = .unknown }
+    } else if folder.isToStop {
       let finalState: State = known.failure == nil ? .stopped : .failed
       state = isDone ? finalState : .stopping
     } else if readyReplicas.contains(where: { $0.version != version }) {
@@ -51,10 +49,23 @@ extension ServiceDocument {
       state = readyReplicas.count >= wantedReplicas ? .ready : .degraded
     }
   }
+
+  /// - Parameter ids: nil if its jobs have to be found among all.
+  private mutating func countSpending(of ids: [String]?, under token: String, in directory: DataDirectory) {
+    for folder in ids?.map({ JobFolder($0, in: directory) }) ?? JobFolder.all(in: directory) {
+      do {
+        if let job = try folder.record.load(), job.token == token { spentMicros += job.spentMicros }
+      } catch {
+        if ids != nil {
+          warnings.append("What replica \(folder.id) has spent is unknown, because its job cannot be read.")
+        }
+      }
+    }
+  }
 }
 
 extension ReplicaDocument {
-  fileprivate init(_ replica: Replica, _ known: ServiceFolder.State, in directory: DataDirectory) throws(FileError) {
+  fileprivate init(_ replica: Replica, _ known: ServiceState, in directory: DataDirectory) {
     let share = known.traffic.share(of: replica.job)
     // The fleet stands still while the node is off, but the probes continue.
     let phase = replica.phase == .ready && !share.passesProbe ? .unresponsive : replica.phase
@@ -62,7 +73,18 @@ extension ReplicaDocument {
     latencyMs = share.latencyMs
     openRequests = share.openRequests
     requests = share.requests
-    guard let job = try JobFolder(replica.job, in: directory).record.load() else { return }
+    errors = share.errors ?? 0
+    problem = share.probeProblem ?? share.lastError
+    if state == .ready, share.isEjected == true { state = .failing }
+    do {
+      if let job = try JobFolder(replica.job, in: directory).record.load() { add(job, of: replica, known) }
+    } catch {
+      state = .unknown
+      problem = error.description
+    }
+  }
+
+  private mutating func add(_ job: Job, of replica: Replica, _ known: ServiceState) {
     provider = job.provider
     roundTripMs = job.provider.flatMap { known.roundTrips[$0] }
     if state == .unresponsive, job.state == .paused { state = .paused }

@@ -29,7 +29,8 @@ struct JobsCommand: ReportingCommand {
 
   func perform() async throws {
     if action == .stop { try await stopAll() }
-    let notResumed = JobFolder.resumeAll(in: data.directory)
+    var supervisor = RunnerSupervisor(in: data.directory)
+    let notResumed = supervisor.resumeAll(.job)
     let listing = JobsDocument(in: data.directory)
     for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
@@ -39,7 +40,7 @@ struct JobsCommand: ReportingCommand {
     while follow, jobs.contains(where: \.isUnfinished) {
       if !json, Terminal.width != nil { Terminal.write("\u{1B}[H\u{1B}[J" + liveText(of: jobs), to: .output) }
       try await Task.sleep(for: Self.refreshPause)
-      _ = JobFolder.resumeAll(in: data.directory)
+      _ = supervisor.resumeAll(.job)
       jobs = try selected(JobsDocument(in: data.directory))
     }
     try show(jobs, asJSON: json, text(of: jobs))
@@ -80,7 +81,11 @@ struct JobsCommand: ReportingCommand {
     }
     // The latest first, so that no queued job takes over the machine of one that stops.
     let folders = jobs.map { JobFolder($0.id, in: data.directory) }
-    for folder in folders { try folder.requestStop() }
+    // Whose job a damaged one is cannot be known.
+    let damaged =
+      sweep == nil && token == nil ? OpenJobs(in: data.directory).folders.filter { (try? $0.job()) == nil } : []
+    let results = (folders + damaged).map { folder in Result { try folder.requestStop() } }
+    for result in results { try result.get() }
     for folder in folders { try await folder.waitUntilStopped() }
   }
 

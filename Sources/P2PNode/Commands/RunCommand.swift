@@ -45,28 +45,11 @@ struct RunCommand: AsyncParsableCommand {
       let options = NodeHost.Options(
         directory: directory, settings: configuration, source: source, stopsWithStandardInput: stopWithStdin,
         passphrase: { try passphrase.read(opening: directory) }, announce: { Terminal.write($0, to: .output) })
-      for problem in JobFolder.resumeAll(in: directory) {
-        log.write(.warning, "a job cannot continue", ["why": "\(problem)"])
-      }
-      for problem in ServiceFolder.resumeAll(in: directory) {
-        log.write(.warning, "a service cannot continue", ["why": "\(problem)"])
-      }
-      let supervision = Task { try await Self.restartKilledRunners(in: directory) }
-      defer { supervision.cancel() }
       try await NodeHost(options: options, log: log, instruments: instruments).run()
       log.flush()
     } catch {
       report(error, to: log)
       throw ExitCode.failure
-    }
-  }
-
-  /// Without this, a job or a service whose runner was killed would wait until the user looks at it.
-  private static func restartKilledRunners(in directory: DataDirectory) async throws {
-    while true {
-      try await Task.sleep(for: .seconds(60))
-      // The node has logged these problems at its start, and `jobs` and `services` show them.
-      _ = JobFolder.resumeAll(in: directory) + ServiceFolder.resumeAll(in: directory)
     }
   }
 

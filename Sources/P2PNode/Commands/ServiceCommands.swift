@@ -12,13 +12,15 @@ struct ServicesCommand: ReportingCommand {
   @Flag(help: "Print one JSON document.") var json = false
 
   func perform() async throws {
-    let notResumed = ServiceFolder.resumeAll(in: data.directory)
+    var supervisor = RunnerSupervisor(in: data.directory)
+    let notResumed = supervisor.resumeAll(.service)
     let listing = ServicesDocument(in: data.directory)
     for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
     }
     let services = listing.services
-    let none = "No services yet. To start one, see: p2pnode serve --help"
+    let none =
+      listing.unreadable == nil ? "No services yet. To start one, see: p2pnode serve --help" : "No service can be read."
     try show(services, asJSON: json, services.isEmpty ? none : ServiceDocument.table(services))
   }
 }
@@ -88,8 +90,19 @@ struct ServiceCommand: ReportingCommand {
   private func stop(_ folder: ServiceFolder) async throws {
     guard !folder.isDone else { return try folder.dismissFailure() }
     try folder.requestStop()
+    let assurance = "service \(name) buys nothing more"
+    do { _ = try ServiceDocument(folder, countsSpending: false) } catch {
+      throw JobError("\(assurance), but \(error)")
+    }
     try folder.resume()
     let deadline = ContinuousClock.now + Self.stopPatience
     while !folder.isDone, ContinuousClock.now < deadline { try await Task.sleep(for: .milliseconds(200)) }
+    guard !folder.isDone else { return }
+    let known = try folder.state()
+    let isDraining = folder.isCurrent(known) && known.fleet.replicas.contains { $0.phase == .draining }
+    guard isDraining else {
+      throw JobError("\(assurance), but it has not stopped yet. Check your node and its disk, and see: p2pnode leases")
+    }
+    Terminal.write("The \(assurance). It stops when its open requests have finished.", to: .error)
   }
 }

@@ -137,6 +137,10 @@ extension CommandInterpreter {
         "You still owe the remaining hours. Next time, run `resell LEASE at PRICE` first to keep them on sale."
       ]
     }
+    let extensions = lease.role == .renter ? try await client.extensions(of: lease).filter { !$0.isOver } : []
+    if question == nil, extensions.contains(where: { $0.costMicros ?? $0.totalMicros > 0 }) {
+      warnings.append(lease.costOfEndingExtensions(extensions))
+    }
     warnings += try await stopWorkspace(on: lease)
     let current = try await client.call(API.lease, lease.id)
     let isEndedByKeeper = current.isOver && !lease.isOver
@@ -150,7 +154,11 @@ extension CommandInterpreter {
   private func stopWorkspace(on lease: LeaseDocument) async throws -> [String] {
     // A node of an earlier version has no workspaces.
     let all = (try? await client.call(API.workspaces)) ?? []
-    guard !lease.isOver, let name = all.first(where: { $0.lease == lease.id })?.name else { return [] }
+    guard !lease.isOver, lease.role == .renter else { return [] }
+    guard let name = all.first(where: { $0.lease == lease.id })?.name else {
+      let damaged = all.filter { $0.state == .unknown }
+      return damaged.map { "If workspace \($0.name) is on this lease, it has not been saved: \($0.problem ?? "")" }
+    }
     _ = try await client.call(API.stopWorkspace, name)
     let workspace = try await WorkspaceProgress.follow(until: { $0.state != .stopping }) {
       let latest = try await client.call(API.workspaces).first { $0.name == name }

@@ -8,19 +8,6 @@ import WorkerProtocol
 
 /// What commands and the runner change in a job's folder.
 extension JobFolder {
-  /// What is deleted when the job is done.
-  struct Secrets: Codable, Sendable {
-    let token: String?
-    /// Each a name and a value.
-    let variables: [[String]]
-    /// Those with which rclone reaches the job's buckets. They are never sent.
-    var storageVariables: [[String]]?
-
-    var registryLogin: RegistryLogin? {
-      RegistryLogin(environment: Dictionary(variables.map { ($0[0], $0[1]) }) { $1 })
-    }
-  }
-
   /// What the user has changed since the launch. Only the runner writes `job.json`, so this has a file of its own.
   struct Wishes: Codable, Sendable {
     var budgetMicros: Int64?
@@ -44,7 +31,6 @@ extension JobFolder {
     self = found[0]
   }
 
-  private var secretsFile: StateFile<Secrets> { StateFile(file("private/secrets"), version: 1, onDamage: .refuse()) }
   private var wishesFile: StateFile<Wishes> { StateFile(file("wishes.json"), version: 1, onDamage: .refuse()) }
 
   /// The socket that leads to a replica's server. It is relative to the node's directory, because the path of a socket is
@@ -76,8 +62,8 @@ extension JobFolder {
 
   /// Tells the runner to stop the job, or to give back the machine of one that is over, and waits a while until it has.
   func stop() async throws {
-    let job = try job()
     try requestStop()
+    let job = try job()
     guard job.state.isOver else { return try await waitUntilStopped() }
     try await wait(seconds: Self.stopSeconds) { $0.machines.last?.isReleased != false }
   }
@@ -118,29 +104,14 @@ extension JobFolder {
     }
   }
 
-  /// Starts the runners that a restart has ended, except where this process could not write the outputs.
-  ///
-  /// - Returns: why each of the other unfinished jobs cannot continue.
-  static func resumeAll(in directory: DataDirectory) -> [String] {
-    var problems: [String] = []
-    let queue = OpenJobs(in: directory).queue
-    for folder in all(in: directory) where !folder.isDone {
-      do {
-        guard access(try folder.job().results, W_OK) == 0 else { continue }
-        // A runner has no terminal on which to report that it cannot start.
-        _ = try folder.secretsFile.load()
-        try folder.resume(in: queue)
-      } catch {
-        problems.append("\(error)")
-      }
-    }
-    return problems
-  }
-
   func append(toLog bytes: some Sequence<UInt8>) throws { try FileHandle.append(bytes, toFile: file("log")) }
 }
 
 extension JobFolder.Secrets {
+  var registryLogin: RegistryLogin? {
+    RegistryLogin(environment: Dictionary(variables.map { ($0[0], $0[1]) }) { $1 })
+  }
+
   /// Takes the variables for the task's buckets from this process.
   init(token: String?, variables: [String: String], for task: JobTask) {
     let storageVariables = task.buckets == nil ? nil : Rclone.variables(in: ProcessInfo.processInfo.environment)

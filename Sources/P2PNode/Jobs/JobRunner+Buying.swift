@@ -108,6 +108,8 @@ extension JobRunner {
   }
 
   private func buy(_ plan: PurchasePlan, slotMs: Int64) async throws -> Bool {
+    let isTooExpensive = !job.acceptsPrice(of: plan, on: machine)
+    observed.refusedPriceMicros = isTooExpensive ? plan.hourlyMicros : nil
     guard let order = job.order(for: plan, on: machine, slotMs: slotMs) else { return false }
     machine.walletMicros = plan.walletMicros
     return try await buy(order)
@@ -161,6 +163,8 @@ extension JobRunner {
 
     let span = DurationText.format(milliseconds: lease.endMs - lease.startMs)
     let cost = money(leases.map(\.totalMicros).reduce(0, +))
+    // Two purchases in a row have the same note, and both belong in the log.
+    job.note = ""
     try tell("bought \(span) from \(IdentifierPrefix.short(lease.counterparty)) for \(cost): \(hosts)")
     return true
   }
@@ -174,7 +178,8 @@ extension JobRunner {
       order.request.environment = setup.environment
       order.request.group = setup.group
     }
-    return try await client.buy(order, key: key)
+    return try await client.buy(
+      order, key: key, isWithdrawn: { [folder, role = job.replica] in folder.isStopRequested(as: role) })
   }
 
   /// A job that was buying when the program was upgraded has to find out whether its bid has traded.

@@ -124,7 +124,7 @@ extension JobRunner {
       } catch let error as JobError {
         // While the node is off nothing can be fetched, and that must not end the job.
         _ = try await now()
-        guard SuspendingClock.now < deadline, !folder.isToStop else { return error }
+        guard SuspendingClock.now < deadline, !isStopRequested else { return error }
         try await Task.sleep(for: .seconds(2))
       }
     }

@@ -6,6 +6,7 @@ import NodeClient
 extension JobRunner {
   /// How long a provider that reports no progress may take to fetch an image.
   private static let imagePatience = Duration.seconds(1800)
+  private static let usualCheckTime = Duration.seconds(10)
   /// The time between two lines about a download, in milliseconds.
   private static let progressMs: Int64 = 30_000
   /// After so many failures in a row, the user is told that the outputs do not arrive.
@@ -104,7 +105,7 @@ extension JobRunner {
     while true {
       try await Task.sleep(for: .seconds(1))
       try followWishes()
-      let isLeaving = machine.drainNoticeMs != nil || folder.isToStop
+      let isLeaving = machine.drainNoticeMs != nil || isStopRequested
       if job.state != .paused, !isLeaving, observed.trouble == nil || !machine.hasRun { try await extend() }
     }
   }
@@ -150,6 +151,11 @@ extension JobRunner {
 
     try await setUp(lease, isUnattended: machine.hasRun && job.isReadyToRunUnattended(now: status.timeMs))
     try notePause(of: lease)
+    if try await isFrozenBeforeCheck(lease, now: status.timeMs) {
+      machine.wasSuspended = true
+      observed.trouble = nil
+      try notePaymentDue(for: lease)
+    }
     if let download = lease.download {
       guard !download.isOverdue else { return .left(download.text, .provider) }
       observed.trouble = nil
@@ -173,6 +179,26 @@ extension JobRunner {
     guard wanted != present else { return }
     _ = try await client.call(API.setUpLease, lease.id, body: wanted)
     if let image = wanted.image, image != present.image { try tell("the provider is pulling \(image)") }
+  }
+
+  /// A provider freezes a step without funds before this node can check it, so that step never shows as paused.
+  private func isFrozenBeforeCheck(_ lease: LeaseDocument, now: Int64) async throws -> Bool {
+    let isSilent = observed.trouble.map { $0.since.duration(to: .now) > Self.usualCheckTime } ?? false
+    guard lease.state == .preparing, now >= lease.startMs, job.state == .paused || isSilent else { return false }
+    return try await isOutOfFunds(for: lease)
+  }
+
+  func isOutOfFunds(for lease: LeaseDocument) async throws -> Bool {
+    do {
+      return lease.isOutOfFunds(in: try await owner.call(API.account, lease.counterparty).account)
+    } catch NodeClientError.problem(let problem) where problem.status == 404 {
+      return false
+    }
+  }
+
+  func notePaymentDue(for lease: LeaseDocument) throws {
+    let note = "paused; see: p2pnode pay \(IdentifierPrefix.short(lease.counterparty))"
+    if job.state != .paused || job.note != note { try tell(note, .paused) }
   }
 
   private func notePause(of lease: LeaseDocument) throws {

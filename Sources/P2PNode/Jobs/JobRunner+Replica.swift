@@ -16,7 +16,7 @@ extension JobRunner {
 
   /// Whether the job has been told to stop, and has nothing to wait for.
   func isDueToStop() -> Bool {
-    guard folder.isToStop else { return false }
+    guard isStopRequested else { return false }
     let now = CommandInterpreter.systemClock().milliseconds
     let requestedMs = observed.stopRequestedMs ?? now
     observed.stopRequestedMs = requestedMs
@@ -35,7 +35,19 @@ extension JobRunner {
   func warnAboutLastStep(now: Int64) async throws {
     guard job.replica != nil, job.isNextStepOverdue(now: now), observed.warnedEndMs != machine.endMs else { return }
     observed.warnedEndMs = machine.endMs
-    try await tell("its lease ends at \(time(machine.endMs)), and the next step is not for sale or not affordable")
+    let refusal = observed.refusedPriceMicros.map { "the price has risen to \(money($0)) an hour" }
+    try await tell(
+      "its lease ends at \(time(machine.endMs)), and \(refusal ?? "the next step is not for sale or not affordable")")
+  }
+
+  /// Keeps the replica's place after its paid time has run out. Its replacement would be paused too, or leave a debt with
+  /// one provider after another.
+  func waitForPayment() async throws {
+    guard job.state == .paused, let lease = machine.leases.last else { return }
+    while !isStopRequested, try await isOutOfFunds(for: lease) {
+      try notePaymentDue(for: lease)
+      try await Task.sleep(for: .seconds(2))
+    }
   }
 
   /// Keeps the logs and the job's file from growing without limit.

@@ -14,13 +14,17 @@ extension JobRunner {
     guard !job.hasTooManyFalseStarts else {
       throw JobError("the task failed to start on \(Job.mostFalseStarts) machines; see the log for details")
     }
-    if job.replica != nil, !job.machines.isEmpty { return try tell(job.note, .failed) }
+    if job.replica != nil, !job.machines.isEmpty {
+      let note = job.note
+      try await waitForPayment()
+      return try isStopRequested ? tell("stopped", .stopped) : tell(note, .failed)
+    }
     observed = Observations()
     try await prepareFiles()
 
     var deadline = SuspendingClock.now + Self.longestSearch
     var nextSearch = SuspendingClock.now
-    while !folder.isToStop {
+    while !isStopRequested {
       try followWishes()
       openJobs.refresh()
       if let obstacle = openJobs.queue.obstacle(for: job) {
@@ -46,7 +50,7 @@ extension JobRunner {
 
   /// Before anything is bought, so that a download costs nothing.
   private func prepareFiles() async throws {
-    guard !folder.isToStop else { return }
+    guard !isStopRequested else { return }
     for bucket in job.task.buckets ?? [] where bucket.route != .direct {
       if job.machines.isEmpty { try tell("copying \(bucket.url)") }
       try await bucket.refreshLocalCopy()
@@ -70,11 +74,22 @@ extension JobRunner {
       try tellIfNew(
         "waiting for a cheaper machine; a free one needs a budget of \(money(leastMicros)). "
           + "To raise it: p2pnode job \(job.id) budget AMOUNT")
+    } else if found.plans.isEmpty, let hourlyMicros = try await lowestPriceAboveLimit() {
+      try tellIfNew("waiting for a machine within the price limit; a free one costs \(money(hourlyMicros)) an hour")
     } else {
       let reason = found.skipped.first?.obstacle.map { " (\($0))" } ?? ""
       try tellIfNew("waiting for a free machine, which costs nothing\(reason)")
     }
     return false
+  }
+
+  /// What a free machine costs an hour if the task's price limit is all that rules it out.
+  private func lowestPriceAboveLimit() async throws -> Int64? {
+    guard job.task.resources.contains(where: { $0.hourlyMicros != nil }) else { return nil }
+    var request = job.machineRequest
+    for index in job.task.resources.indices { request.machines?[index].hourlyMicros = nil }
+    let plans = try await client.call(API.planPurchase, body: request).plans
+    return plans.map { $0.terms.priceMicros * $0.terms.gpus }.min()
   }
 
   /// - Throws: if no machine that the job could use is in sight.

@@ -31,6 +31,8 @@ actor JobRunner {
     var hasReportedStrayFiles = false
     /// The end of a replica's time about which the user has been warned.
     var warnedEndMs: Int64?
+    /// The hourly price at which the next step was last refused.
+    var refusedPriceMicros: Int64?
     var stopRequestedMs: Int64?
     /// By rank, the name under which the shared connection was opened. Commands find that connection by this name.
     var connectedHosts: [Int: String] = [:]
@@ -55,7 +57,7 @@ actor JobRunner {
   }
 
   static func run(_ folder: JobFolder) async throws {
-    try await folder.runner.runIfAlone {
+    try await folder.runner.runAsOnlyRunner {
       guard !folder.isDone else { return }
       // A socket's path is limited to 107 bytes, so the job's folder is named by a descriptor of this process.
       let descriptor = open(folder.file(""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)
@@ -110,6 +112,8 @@ actor JobRunner {
     let last = try JobFolder.read(folder.file("log"), from: -1).first ?? newline
     try folder.append(toLog: "\(last == newline ? "" : "\n")[\(TerminalText.clean(note))]\n".utf8)
   }
+
+  var isStopRequested: Bool { folder.isStopRequested(as: job.replica) }
 
   /// The last machine. There is one wherever this is used.
   var machine: Job.Machine {

@@ -24,10 +24,13 @@ extension LeaseDocument {
   func costOfEnding(with extensions: [LeaseDocument]) -> String {
     guard role == .renter else { return "" }
     let open = extensions.filter { !$0.isOver }
-    guard !open.isEmpty else { return ownCostOfEnding }
+    return open.isEmpty ? ownCostOfEnding : "\(ownCostOfEnding) \(costOfEndingExtensions(open))"
+  }
+
+  func costOfEndingExtensions(_ open: [LeaseDocument]) -> String {
     let owed = open.map { $0.costMicros ?? $0.totalMicros }.reduce(0, +)
     let cost = owed == 0 ? "at no cost" : "and you still owe \(Decimal.format(micros: owed)) \(currency) for them"
-    return "\(ownCostOfEnding) The hours that extend it end too, \(cost)."
+    return "The hours that extend it end too, \(cost)."
   }
 
   private var ownCostOfEnding: String {

@@ -1,4 +1,5 @@
 import Keeping
+import Serving
 
 /// The pure core of a process that looks after a service or a workspace.
 protocol RunnerCore {
@@ -49,3 +50,5 @@ extension Runner {
 
 extension KeeperCore: RunnerCore {}
 extension KeeperEvent: RunnerEvent {}
+extension ServiceCore: RunnerCore {}
+extension ServiceEvent: RunnerEvent {}

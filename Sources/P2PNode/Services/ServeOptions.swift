@@ -11,6 +11,8 @@ struct ServeOptions: ParsableArguments {
   /// A replica is drained before it is stopped, so its server has little left to do.
   private static let graceMs: Int64 = 10_000
   private static let patienceMs: Int64 = 30_000
+  /// In MiB. A request is kept in memory.
+  private static let requestSizes: ClosedRange<UInt16> = 1...1024
 
   @Option(help: "The service's name (default: the task's, or default).") var name: String?
   @Option(help: ArgumentHelp("Serve this Hugging Face model with vLLM, instead of a task.", valueName: "name"))
@@ -26,6 +28,17 @@ struct ServeOptions: ParsableArguments {
   @Option(help: "The port on which your server listens on each machine.") var port: UInt16?
   @Option(help: ArgumentHelp("The path that shows whether your server is ready (default: /).", valueName: "path"))
   var probe: String?
+  @Option(help: ArgumentHelp("How long your server may take to answer the probe (default: 3).", valueName: "seconds"))
+  var probeTimeout: UInt16?
+  @Option(
+    help: ArgumentHelp(
+      "The maximum hourly price of a machine (default: a quarter above the plan).", valueName: "amount"))
+  var maxPrice: String?
+  @Option(help: ArgumentHelp("The size of the largest request (default: 32).", valueName: "MiB")) var maxRequestSize:
+    UInt16?
+  @Flag(help: "Tell your server, and so its provider, each client's address in X-Forwarded-For.") var forwardAddresses =
+    false
+  @Flag(help: "Write a line for each request to requests.log in the service's folder.") var logRequests = false
   @Option(help: "Use only machines in this region, such as EU or FR.") var region: String?
   @Option(help: ArgumentHelp("Use only providers that are at most this far away.", valueName: "milliseconds"))
   var maxRoundTrip: UInt16?
@@ -50,15 +63,17 @@ struct ServeOptions: ParsableArguments {
     var file = yaml
     var run = command
     if let model {
-      guard yaml == nil, command == nil, image == nil else {
-        throw JobError("--model has its own task and image, so it takes no task file, command or --image")
+      guard yaml == nil, command?.hasPrefix("-") != false, image == nil else {
+        throw JobError(
+          "--model has its own task and image, so it takes no task file or --image, and only vLLM's options after --")
       }
       let template = LeaseTemplate.vllm
       options.template = template
       options.gpus = gpus ?? "1"
       options.env.append("MODEL=\(model)")
       file = Array("service: {readiness_probe: /health, ports: \(template.port ?? 0)}".utf8)
-      run = template.command.map { $0 + " --tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE" }
+      let words = [template.command, "--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", command]
+      run = words.compactMap { $0 }.joined(separator: " ")
     }
     return try await TaskDraft(yaml: file, command: run, options, client, for: .service(isDryRun: isDryRun))
   }
@@ -80,6 +95,17 @@ struct ServeOptions: ParsableArguments {
 
   func address() throws -> ServiceAddress? { try listen.map(ServiceAddress.init) }
 
+  func proxyOptions() throws -> ProxyOptions {
+    if let maxRequestSize, !Self.requestSizes.contains(maxRequestSize) {
+      throw JobError("--max-request-size", is: "\(maxRequestSize)", allowed: "1 to \(Self.requestSizes.upperBound)")
+    }
+    var options = ProxyOptions()
+    options.maximumRequestBytes = maxRequestSize.map { Int($0) << 20 }
+    options.forwardsAddresses = forwardAddresses
+    options.logsRequests = logRequests
+    return options
+  }
+
   /// The next version of a service, as the task and these options describe it.
   func nextVersion(of service: Service, from draft: TaskDraft) throws -> Service.Version {
     let latest = service.versions.last
@@ -93,7 +119,16 @@ struct ServeOptions: ParsableArguments {
     task.terminalColumns = nil
     task.patienceMs = Self.patienceMs
     task.statedGraceMs = min(Self.graceMs, task.longestGraceMs)
-    for index in task.resources.indices { task.resources[index].ports = [] }
+    let priceLimit = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
+    for index in task.resources.indices {
+      task.resources[index].ports = []
+      task.resources[index].hourlyMicros = priceLimit ?? task.resources[index].hourlyMicros
+    }
+    // An update that names no limit must not raise it.
+    if task.resources.allSatisfy({ $0.hourlyMicros == nil }), let former = latest?.task.resources.map(\.hourlyMicros) {
+      let formerLimit = former.contains(nil) ? nil : former.compactMap(\.self).max()
+      for index in task.resources.indices { task.resources[index].hourlyMicros = formerLimit }
+    }
     let policy = try scaling(over: draft.service.scaling ?? latest?.scaling ?? ScalingPolicy())
     var version = Service.Version(task: task, role: role, probe: try readinessProbe(of: draft), scaling: policy)
     version.inputsHash = draft.inputsHash
@@ -112,6 +147,8 @@ struct ServeOptions: ParsableArguments {
   private func readinessProbe(of draft: TaskDraft) throws -> ReadinessProbe {
     var stated = draft.service.probe
     stated.path = (probe ?? stated.path).filled(with: draft.variables)
+    guard probeTimeout != 0 else { throw JobError("--probe-timeout", is: "0", allowed: "1 or more seconds") }
+    if let probeTimeout { stated.timeoutMs = Int64(probeTimeout) * 1000 }
     stated.body = stated.body?.filled(with: draft.variables)
     stated.headers = stated.headers.map { .init(name: $0.name, value: $0.value.filled(with: draft.variables)) }
     guard stated.path.wholeMatch(of: /\/[!-~]*/) != nil else {

@@ -10,7 +10,7 @@ extension ServiceDocument {
 
   /// Its address and how it is doing, in one line.
   var summary: String {
-    guard ![.stopping, .stopped, .failed].contains(state) else { return "\(url)   \(state.rawValue)" }
+    guard ![.stopping, .stopped, .failed, .unknown].contains(state) else { return "\(url)   \(state.rawValue)" }
     let roundTrips = readyReplicas.compactMap(\.roundTripMs).sorted().map(String.init)
     let first = roundTrips.dropLast().joined(separator: ", ")
     let distance = roundTrips.last.map { ", \(first.isEmpty ? "" : first + " and ")\($0) ms away" } ?? ""
@@ -21,17 +21,19 @@ extension ServiceDocument {
   var text: String {
     var table = TextTable([
       "REPLICA", "VERSION", "STATE", "PROVIDER", .init("AWAY", .decimal), .init("LATENCY", .decimal),
-      .init("OPEN", .decimal), .init("SERVED", .decimal),
+      .init("OPEN", .decimal), .init("SERVED", .decimal), .init("ERRORS", .decimal),
     ])
     for replica in replicas {
       let times = [replica.roundTripMs, replica.latencyMs].map { $0.map { "\($0) ms" } ?? "" }
       let provider = replica.provider.map { IdentifierPrefix.short($0) } ?? ""
       let names = [replica.job, "\(replica.version)", replica.state.rawValue, provider]
-      table.append((names + times + ["\(replica.openRequests)", "\(replica.requests)"]).map { .init($0) })
+      let counts = [replica.openRequests, replica.requests, replica.errors ?? 0].map(String.init)
+      table.append((names + times + counts).map { .init($0) })
     }
     let rows = replicas.isEmpty ? [] : [table.render(colours: Terminal.showsColours(.output), width: Terminal.width)]
     let totals = "\(requests) requests, \(errors) errors; \(money(spentMicros)) spent in all, at most \(budgetText)"
-    return ([summary] + rows + [totals] + warnings.map(TerminalText.clean)).joined(separator: "\n")
+    let problems = replicas.compactMap { replica in replica.problem.map { "Replica \(replica.job): \($0)." } }
+    return ([summary] + rows + [totals] + (problems + warnings).map(TerminalText.clean)).joined(separator: "\n")
   }
 
   static func table(_ services: [ServiceDocument]) -> String {
@@ -40,7 +42,7 @@ extension ServiceDocument {
     ])
     for service in services {
       let amounts = [service.hourlyMicros, service.spentMicros].map { Decimal.format(micros: $0) }
-      let ready = "\(service.readyReplicas.count) of \(service.wantedReplicas)"
+      let ready = "\(service.state == .unknown ? "?" : "\(service.readyReplicas.count)") of \(service.wantedReplicas)"
       table.append(([service.name, service.state.rawValue, service.url, ready] + amounts).map { .init($0) })
     }
     let warnings = services.flatMap { service in service.warnings.map { "\(service.name): \(TerminalText.clean($0))" } }

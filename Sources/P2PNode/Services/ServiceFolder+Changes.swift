@@ -3,6 +3,7 @@ import Foundation
 import NodeAPI
 import NodeFiles
 import Programs
+import Serving
 
 /// What commands and the runner change in a service's folder.
 extension ServiceFolder {
@@ -18,6 +19,8 @@ extension ServiceFolder {
     func file(_ name: String) -> String { service.file("versions/\(number)/\(name)") }
   }
 
+  private static let longestRequestLogBytes: Int64 = 32 << 20
+
   func version(_ number: Int) -> VersionFolder { VersionFolder(service: self, number: number) }
 
   var versionFolders: [VersionFolder] {
@@ -29,7 +32,15 @@ extension ServiceFolder {
     try FileHandle.append("\(time) \(TerminalText.clean(line))\n".utf8, toFile: file("log"))
   }
 
-  func resume() throws { if !isDone { try runner.start() } }
+  /// Adds to the log of requests, of which one full predecessor is kept.
+  func logRequests(_ lines: [String]) throws {
+    guard !lines.isEmpty else { return }
+    let path = file("requests.log")
+    if LocalFiles.status(path)?.bytes ?? 0 > Self.longestRequestLogBytes { rename(path, path + ".1") }
+    if LocalFiles.status(path) == nil { try WholeFile.replace(path, with: "") }
+    let time = Date().formatted(.iso8601)
+    try FileHandle.append(lines.map { "\(time) \(TerminalText.clean($0))\n" }.joined().utf8, toFile: path)
+  }
 
   func requestStop() throws { try WholeFile.replace(file("stop"), with: "") }
 
@@ -42,31 +53,15 @@ extension ServiceFolder {
     known.warnings = []
     try stateFile.save(known)
   }
-
-  /// Starts the runners that a restart has ended.
-  ///
-  /// - Returns: why each of the other services cannot continue.
-  static func resumeAll(in directory: DataDirectory) -> [String] {
-    all(in: directory).filter { !$0.isDone }.compactMap { folder in
-      do {
-        // A runner has no terminal on which to report that it cannot start.
-        _ = try (folder.service(), folder.state())
-        try folder.resume()
-        return nil
-      } catch {
-        return "\(error)"
-      }
-    }
-  }
 }
 
 extension JobFolder {
   /// Whether it is a replica that a running service still needs. A service whose files are damaged needs none.
   var isServing: Bool {
     guard let role = try? job().replica, let service = ServiceFolder(role.service, in: directory),
-      (try? service.service()) != nil, let fleet = try? service.state().fleet
+      (try? service.service()) != nil, let state = try? service.state()
     else { return false }
-    return fleet.replicas.contains { $0.job == id && $0.phase != .stopping } && service.runner.isRunning
+    return state.fleet.replicas.contains { $0.job == id && $0.phase != .stopping } && service.isCurrent(state)
   }
 }
 

@@ -11,11 +11,16 @@ extension ServicePlan {
     let period = DurationText.format(milliseconds: service.budget.periodMs)
     let cost = "costs    about \(money(periodMicros)) in \(period), at most \(money(service.budget.micros))"
     let kept = ["The task has not changed, so its replicas keep running."]
-    let lines = [heading, countRow, cost] + (keepsReplicas ? kept : machineRows + warnings) + budgetWarnings
+    let lines = [heading, countRow, cost] + priceRow + (keepsReplicas ? kept : machineRows + warnings) + budgetWarnings
     return lines.map(TerminalText.clean).joined(separator: "\n")
   }
 
   private var periodMicros: Int64 { Billing.micros(hourly: hourlyMicros, for: service.budget.periodMs) }
+
+  private var priceRow: [String] {
+    guard let limit = version.limitedTask.resources.compactMap(\.hourlyMicros).max() else { return [] }
+    return ["price    at most \(money(limit)) an hour for each machine, now and later; --max-price changes that"]
+  }
 
   private var countRow: String {
     let scaling = version.scaling
@@ -39,6 +44,9 @@ extension ServicePlan {
   private var warnings: [String] {
     var warnings = ["The providers can read your files and all requests, and can falsify answers."]
     if let addressWarning { warnings.append(addressWarning) }
+    if waitsForMachine {
+      warnings.append("No machine is free now. The update waits for one, and the old version keeps serving.")
+    }
     if isUpdate {
       warnings.append("The old replicas' leases end early. Providers that do not bill by use charge them in full.")
     } else if machines.count < version.scaling.minimum {
@@ -61,9 +69,12 @@ extension ServicePlan {
   private func paymentWarnings(about plan: PurchasePlan) -> [String] {
     let provider = IdentifierPrefix.short(plan.terms.provider)
     let prepayment = plan.quote.deposit?.prepaymentNote(provider: provider, currency: service.currency)
-    let lastingMs = Billing.milliseconds(boughtWith: plan.payableMicros, at: plan.hourlyMicros)
+    let sharingCount = (version.scaling.minimum + machines.count - 1) / machines.count
+    let lastingMs = Billing.milliseconds(boughtWith: plan.payableMicros, at: plan.hourlyMicros * Int64(sharingCount))
     let lasting = DurationText.brief(milliseconds: lastingMs)
-    let credit = "Your credit with \(provider) lasts \(lasting). Its replica pauses after that, unless you pay."
+    let sharing = sharingCount > 1 ? " for \(sharingCount) replicas" : ""
+    let credit =
+      "Your credit with \(provider) lasts \(lasting)\(sharing). The service pauses there after that, unless you pay."
     return plan.warnings + [plan.quote.isPaidByWallet ? prepayment : credit].compactMap { $0 }
   }
 }

@@ -20,6 +20,9 @@ struct ServicePlan {
   private(set) var service: Service
   let draft: TaskDraft
   private let client: NodeClient
+  private let proxyOptions: ProxyOptions
+  /// Whether an update has to wait until a machine is free.
+  private(set) var waitsForMachine = false
   /// Whether the replicas that run are kept, so that at most their number changes.
   private(set) var keepsReplicas = false
   private(set) var addressWarning: String?
@@ -29,6 +32,7 @@ struct ServicePlan {
   init(yaml: [UInt8]?, command: String?, _ options: ServeOptions, _ client: NodeClient, isDryRun: Bool) async throws {
     guard client.token == nil else { throw JobError("an API token cannot start a service; unset P2PNODE_TOKEN") }
     self.client = client
+    proxyOptions = try options.proxyOptions()
     draft = try await options.draft(yaml: yaml, command: command, client, isDryRun: isDryRun)
     let taskName = draft.task.name.lowercased().replacing(/[^a-z0-9]+/, with: "-")
     let name = options.name ?? (taskName.isEmpty ? "default" : taskName)
@@ -105,8 +109,16 @@ struct ServicePlan {
   private mutating func findMachines() async throws {
     var request = service.job("", of: version, results: "", now: 0).machineRequest
     request.environment = RegistryLogin(environment: draft.variables)?.environment
-    let found = try await CatchUpWait.retrying { [client] in try await client.call(API.planPurchase, body: request) }
-    guard !found.plans.isEmpty else { throw try await shortage(for: request) }
+    var found = try await CatchUpWait.retrying { [client, request] in
+      try await client.call(API.planPurchase, body: request)
+    }
+    if found.plans.isEmpty {
+      request.startsNow = nil
+      found = try await client.call(API.planPurchase, body: request)
+      guard !found.plans.isEmpty else { throw JobError(found.failure) }
+      guard isUpdate else { throw JobError("no suitable machine is free now") }
+      waitsForMachine = true
+    }
     let roundTrips = try await client.roundTrips(toProvidersOf: found.plans)
     var providers: Set<String> = []
     let ranked = version.role.ranking(found.plans, roundTrips: roundTrips, taken: [])
@@ -117,18 +129,11 @@ struct ServicePlan {
     }
     machines = best.map { ($0, roundTrips[$0.terms.provider] ?? 0) }
     version.hourlyMicros = best.map(\.hourlyMicros).reduce(0, +) / Int64(best.count)
+    version.confirmedPriceMicros = best.map { $0.terms.priceMicros * $0.terms.gpus }.max()
     let firstStepsMicros = Billing.micros(hourly: hourlyMicros, for: best[0].terms.durationMs)
     guard firstStepsMicros <= service.budget.micros else {
       throw JobError("the replicas' first steps cost \(money(firstStepsMicros)), which exceeds the budget")
     }
-  }
-
-  private func shortage(for request: PurchaseRequest) async throws -> JobError {
-    var later = request
-    later.startsNow = nil
-    let found = try await client.call(API.planPurchase, body: later)
-    guard !found.plans.isEmpty else { return JobError(found.failure) }
-    return JobError("no suitable machine is free now" + (isUpdate ? ", and an update needs one more" : ""))
   }
 
   // MARK: Starting
@@ -136,6 +141,7 @@ struct ServicePlan {
   /// Writes the version down, and starts the service's runner.
   mutating func start() async throws {
     let token = isUpdate ? try tokenOfRunningService() : try await beginService()
+    service.options = proxyOptions
     guard !keepsReplicas else {
       service.versions[service.versions.count - 1] = version
       try folder.record.save(service)

@@ -55,14 +55,14 @@ public struct ServiceDocument: Codable, Hashable, Sendable {
 public struct ReplicaDocument: Codable, Hashable, Sendable {
   /// Where it is in its life.
   public enum State: String, OpenEnum {
-    case waiting, starting, ready, unresponsive, paused, draining, stopping, unknown
+    case waiting, starting, ready, failing, unresponsive, paused, draining, stopping, unknown
   }
 
   /// The id of its job.
   public var job: String
   /// The version of the service that it runs.
   public var version: Int
-  /// Only a replica that is `ready` gets requests.
+  /// Only a replica that is `ready` gets requests. One that is `failing` gets an occasional one.
   public var state: State
   /// Its provider's id; nil until it has a machine.
   public var provider: String?
@@ -74,6 +74,10 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   public var openRequests = 0
   /// All requests that it has got.
   public var requests = 0
+  /// Those that have failed at this replica; nil from an older node.
+  public var errors: Int?
+  /// Why its probe fails, or else why the last of those requests has failed; nil if there is nothing to say.
+  public var problem: String?
   /// What its machine costs an hour; 0 while it is paused, draining or stopping.
   public var hourlyMicros: Int64 = 0
   /// The last thing that happened to its job, in words.

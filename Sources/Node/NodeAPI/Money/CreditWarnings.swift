@@ -61,6 +61,9 @@ extension AccountDocument {
   /// What this node would have to pay a provider to cover its open leases.
   public var lackingCoverMicros: Int64 { max(0, -coverBalanceMicros) }
 
+  /// What this node can still use at a provider before it is paused, whatever it has booked.
+  public var unusedCoverMicros: Int64 { coverBalanceMicros + (bookedMicros ?? 0) }
+
   private var coverBalanceMicros: Int64 {
     let committed = claimed.boughtMicros + (bookedMicros ?? 0)
     return (credit?.limitMicros ?? 0) + (depositMicros ?? 0) + agreed.netMicros - committed

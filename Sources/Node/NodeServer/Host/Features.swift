@@ -9,7 +9,7 @@ struct Features {
     LightningRuntime.self, AutomaticPayments.self, StandingRuntime.self, RelayRuntime.self, TokenBook.self,
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
-    ServiceFeature.self, JoiningFeature.self,
+    ServiceFeature.self, RunnerFeature.self, JoiningFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
@@ -32,8 +32,9 @@ struct Features {
     let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex, gate: market.gate)
     let orders = OrderFeature(standing: standing, payments: payments, tokens: tokens, gate: market.gate)
     let services = ServiceFeature(directory: context.directory)
+    let workspaces = WorkspaceFeature(directory: context.directory)
     let claimNotices = await ClaimNotices(portfolio: portfolio)
-    await notices.follow([LeaseNotices(leases: leases), wallet, lightning, claimNotices, services, market])
+    await notices.follow([LeaseNotices(leases: leases), wallet, lightning, claimNotices, services, workspaces, market])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
       market, orders,
@@ -41,8 +42,9 @@ struct Features {
       EvidenceFeature(portfolio: portfolio),
       KeyFeature(node: context.node, ledger: ledger, wallet: wallet, lightning: lightning),
       JobFeature(directory: context.directory, bills: await JobBills(leases: leases)),
-      WorkspaceFeature(directory: context.directory, logger: context.logger),
+      workspaces,
       services,
+      RunnerFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),
     ]
   }

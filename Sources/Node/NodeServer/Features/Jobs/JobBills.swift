@@ -5,12 +5,14 @@ import NodeAPI
 import NodeCrypto
 import NodeFiles
 import Settlement
+import Synchronization
 
 /// Keeps what finished jobs have cost in line with the ledger. A provider's last reading can arrive long after a job's
 /// runner has exited.
 @LedgerActor
 final class JobBills {
   private let leases: LeaseRuntime
+  private nonisolated let finishedJobs: Mutex<FinishedJobs>
   /// The rented leases that are over and have changed, or whose costs are not final.
   private var watched: Set<TradeID> = []
   /// Those of them that the jobs have been given, as they were then.
@@ -18,6 +20,7 @@ final class JobBills {
 
   init(leases: LeaseRuntime) {
     self.leases = leases
+    finishedJobs = Mutex(FinishedJobs(in: leases.context.directory))
     leases.ledger.observe { update in
       guard case .changed(let changes) = update else { return }
       self.watched.formUnion(changes.leases.filter(self.isFinishedRental))
@@ -46,7 +49,7 @@ final class JobBills {
   /// - Returns: false if it has to be tried again.
   private nonisolated func record(_ news: [LeaseDocument]) -> Bool {
     var isComplete = true
-    for folder in JobFolder.all(in: leases.context.directory) {
+    for folder in finishedJobs.withLock({ $0.holders(of: news.map(\.id)) }) {
       do {
         if try !folder.updateBills(from: news) { isComplete = false }
       } catch {

@@ -30,6 +30,7 @@ struct Notice: Equatable, Sendable {
     case claimWarning = "claim_warning"
     case payoutDue = "payout_due"
     case service
+    case workspace
     case newKeys = "new_keys"
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.

@@ -21,19 +21,25 @@ struct ServiceFeature: NodeFeature, NoticeSource {
       "p2pnode_service_requests", .gauge, "Requests that running services have accepted since their processes started"),
   ]
 
+  /// After a reboot, the runners need a moment to say how their services are.
+  private static let startingTime = Duration.seconds(30)
+
   let directory: DataDirectory
+  let startTime = SuspendingClock.now
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.services) { _ in try await document() }
   }
 
-  private func document() async throws -> ServicesDocument {
-    try await NIOThreadPool.singleton.runIfActive { ServicesDocument(in: directory) }
+  private func document(countsSpending: Bool = true) async throws -> ServicesDocument {
+    try await NIOThreadPool.singleton.runIfActive { ServicesDocument(in: directory, countsSpending: countsSpending) }
   }
 
   func samples() async -> [MetricSample] {
     // This fails only while the node is stopping.
-    let services = ((try? await document())?.services ?? []).filter { $0.state != .stopped && $0.state != .failed }
+    let services = ((try? await document(countsSpending: false))?.services ?? []).filter {
+      $0.state != .stopped && $0.state != .failed
+    }
     let ready = services.flatMap(\.readyReplicas)
     let latencyMs = ready.compactMap(\.latencyMs).max() ?? 0
     return [
@@ -48,13 +54,19 @@ struct ServiceFeature: NodeFeature, NoticeSource {
 
   func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
     try? await NIOThreadPool.singleton.runIfActive {
-      Findings(problems: ServiceFolder.all(in: directory).compactMap(Self.notice))
+      Findings(problems: ServiceFolder.all(in: directory).compactMap(notice))
     }
   }
 
-  private static func notice(about folder: ServiceFolder) -> Notice? {
+  private func notice(about folder: ServiceFolder) -> Notice? {
     let problems: [String]
-    do { problems = try folder.state().problems } catch { problems = ["\(error)"] }
+    do {
+      _ = try folder.service()
+      let state = try folder.state()
+      problems = startTime.duration(to: .now) < Self.startingTime ? state.problems : folder.problems(in: state)
+    } catch {
+      problems = ["\(error)"]
+    }
     guard !problems.isEmpty else { return nil }
     var notice = Notice(.service, subject: folder.name, "Service \(folder.name): \(problems.joined(separator: " "))")
     notice.revision = notice.message

@@ -1,12 +1,12 @@
-import Logging
+import Keeping
+import Market
 import NIOPosix
 import NodeAPI
 import NodeFiles
 
-/// Lists and stops workspaces, and sees to it that each one on a machine has its keeper.
-struct WorkspaceFeature: NodeFeature {
+/// Lists and stops workspaces, and reports those whose files are at risk.
+struct WorkspaceFeature: NodeFeature, NoticeSource {
   let directory: DataDirectory
-  let logger: Logger
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.workspaces) { _ in
@@ -24,19 +24,16 @@ struct WorkspaceFeature: NodeFeature {
     }
   }
 
-  /// A keeper ends when the node stops, and may be killed.
-  func run() async throws {
-    await Periodic.run(every: .seconds(10)) {
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
+    try? await NIOThreadPool.singleton.runIfActive {
       do {
-        try await NIOThreadPool.singleton.runIfActive { try resumeKeepers() }
+        let problems = try WorkspaceFolder.all(in: directory).compactMap { folder in
+          folder.trouble(now: now.milliseconds).map { Notice(.workspace, subject: folder.name, $0) }
+        }
+        return Findings(problems: problems)
       } catch {
-        logger.warning("a workspace is not being saved", metadata: ["why": "\(error)"])
+        return Findings(problems: [Notice(.workspace, "No workspace is being saved: \(error)")])
       }
     }
-  }
-
-  private func resumeKeepers() throws {
-    let results = try WorkspaceFolder.all(in: directory).map { folder in Result { try folder.resume() } }
-    for result in results { try result.get() }
   }
 }

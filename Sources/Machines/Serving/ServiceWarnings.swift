@@ -2,7 +2,6 @@ import Jobs
 import Market
 import NodeAPI
 import Purchasing
-import Serving
 
 /// What a service's owner should act on. The sentences stay the same while their cause lasts, so each is logged once.
 struct ServiceWarnings {
@@ -10,20 +9,26 @@ struct ServiceWarnings {
   private let fleet: Fleet
   private let jobs: [Job]
   private let credit: CreditOutlook
+  private let traffic: Traffic
   private let leftMicros: Int64
   private let now: Int64
 
-  init(_ service: Service, _ fleet: Fleet, jobs: [Job], credit: CreditOutlook, in situation: Fleet.Situation) {
+  init(
+    _ service: Service, _ fleet: Fleet, jobs: [Job], credit: CreditOutlook, traffic: Traffic,
+    in situation: Fleet.Situation
+  ) {
     self.service = service
     self.fleet = fleet
     self.jobs = jobs
     self.credit = credit
+    self.traffic = traffic
     leftMicros = situation.leftMicros
     now = situation.timeMs
   }
 
   var all: [String] {
     [outageWarning, shortageWarning, budgetWarning, rejectionWarning].compactMap { $0 } + creditWarnings + pauseWarnings
+      + ejectionWarnings
   }
 
   /// A replica that has only missed a probe is not worth a warning.
@@ -34,7 +39,12 @@ struct ServiceWarnings {
   }
 
   private var shortageWarning: String? {
-    fleet.lacksMachine(now: now) ? "A replica is waiting for a free machine, which costs nothing." : nil
+    guard fleet.lacksMachine(now: now) else { return nil }
+    let shortage = "A replica is waiting for a free machine, which costs nothing."
+    let limits = fleet.target(of: service)?.limitedTask.resources.compactMap(\.hourlyMicros)
+    guard let limit = limits?.max() else { return shortage }
+    return "\(shortage) It pays at most \(Decimal.format(micros: limit)) \(service.currency) an hour. To pay more, run "
+      + "serve again with --max-price."
   }
 
   private var budgetWarning: String? {
@@ -58,8 +68,16 @@ struct ServiceWarnings {
   private var creditWarnings: [String] {
     credit.providersRunningOut(for: jobs.filter { $0.state != .paused }).map { provider in
       let name = IdentifierPrefix.short(provider)
-      return "Your credit with \(name) runs out in about two hours or less, and its replicas then pause. "
+      let isUsedUp = credit.spareCoverMicros[provider] == 0
+      let outlook = isUsedUp ? "covers no further step" : "runs out in about two hours or less"
+      return "Your credit with \(name) \(outlook), and its replicas then pause. "
         + "Fund a wallet, or run: p2pnode pay \(name)"
+    }
+  }
+
+  private var ejectionWarnings: [String] {
+    traffic.replicas.filter { $0.isEjected == true }.map { share in
+      "Replica \(share.job) fails its requests, so it is out of rotation. To replace it: p2pnode job \(share.job) stop"
     }
   }
 

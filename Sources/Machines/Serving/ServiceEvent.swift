@@ -1,0 +1,59 @@
+import Jobs
+
+/// What a service's folder, its jobs' folders and its proxy say at one moment.
+package struct ServiceObservation: Sendable {
+  package enum JobRecord: Sendable {
+    case missing
+    case damaged(String)
+    case found(Job, isStopRequested: Bool)
+  }
+
+  /// Nil if its file cannot be read.
+  package var service: Service?
+  package var isStopRequested = false
+  /// By id.
+  package var jobs: [String: JobRecord] = [:]
+  package var traffic = Traffic()
+  /// The id for a replica, if one is added.
+  package let unusedJobID: String
+
+  package init(unusedJobID: String) { self.unusedJobID = unusedJobID }
+}
+
+/// A replica that the proxy should probe and, unless it is draining, send requests to.
+package struct ReplicaRoute: Equatable, Sendable {
+  package let job: String
+  package let probe: ReadinessProbe
+  package let isDraining: Bool
+}
+
+/// What a ``ServiceCore`` learns.
+package enum ServiceEvent: Sendable {
+  case tick
+  case funds(ServiceFunds)
+  case observed(ServiceObservation)
+  case listening
+  /// By provider, in milliseconds.
+  case roundTrips([String: Int64])
+  /// The state is on disk.
+  case stored(ServiceState)
+  case closed
+  case failed(ServiceEffect, reason: String)
+}
+
+/// What a ``ServiceCore`` has done for it, in order.
+package enum ServiceEffect: Equatable, Sendable {
+  case readFunds(token: String, providers: [String])
+  case observe(jobs: [String])
+  case listen(Service)
+  case route([ReplicaRoute], ProxyOptions)
+  case measureRoundTrips(providers: [String])
+  case store(ServiceState)
+  case launch(job: String, Service.Version, of: Service, createdMs: Int64)
+  case stopJob(String)
+  /// Marks the service as stopped. From then on, none of its jobs buys anything.
+  case requestStop
+  case log(String)
+  /// Revokes the token unless that is nil, closes the proxy, and deletes the versions' files and secrets.
+  case close(token: String?, lastWords: String)
+}

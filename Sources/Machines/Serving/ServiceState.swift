@@ -1,0 +1,28 @@
+/// What has become of a service. Its runner stores this, and commands and the node read it.
+package struct ServiceState: Codable, Hashable, Sendable {
+  /// How often it is stored even if nothing has changed.
+  static let refreshMs: Int64 = 10_000
+  /// This leaves time for one request to the node to time out.
+  private static let longestAgeMs: Int64 = 45_000
+
+  package var fleet = Fleet()
+  package var traffic = Traffic()
+  /// By provider, in milliseconds.
+  package var roundTrips: [String: Int64] = [:]
+  /// What the owner should act on while the service runs.
+  package var warnings: [String] = []
+  /// Why it has ended, unless its owner has stopped it.
+  package var failure: String?
+  /// The jobs of all replicas that it has had; nil if an earlier version started it.
+  package var jobs: [String]? = []
+  /// When it was last refreshed; nil if an earlier version runs it.
+  var updatedMs: Int64?
+
+  package init() {}
+
+  /// The failure, or else the warnings.
+  package var problems: [String] { failure.map { ["The service has failed: \($0)."] } ?? warnings }
+
+  /// Whether its runner has stopped storing it, for example because the disk is full.
+  package func isOutdated(now: Int64) -> Bool { updatedMs.map { now - $0 > Self.longestAgeMs } ?? false }
+}
