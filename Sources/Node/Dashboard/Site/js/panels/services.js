@@ -31,19 +31,36 @@ function hourlyCost(service) {
   return centsText(service.replicas.reduce((sum, replica) => sum + micros(replica.hourly_micros), 0n));
 }
 
+/**
+ * @param {object} service
+ * @returns {string}
+ */
+function readiness(service) {
+  return `${service.state === "unknown" ? "?" : readyReplicas(service).length} of ${service.wanted_replicas}`;
+}
+
+/**
+ * @param {object} service
+ * @returns {string}
+ */
+function warnings(service) {
+  const troubled = service.replicas.filter((replica) => replica.problem !== undefined);
+  return [...troubled.map((replica) => `Replica ${replica.job}: ${replica.problem}.`), ...service.warnings].join(" ");
+}
+
 /** @returns {HTMLElement} */
 export function servicesPanel() {
   const rows = list("Services", (service) => service.name, [
     ["Service", "what strong", (service) => service.name],
     ["State", "", (service) => service.state],
     ["Address", "id", (service) => service.url],
-    ["Ready", "number", (service) => `${readyReplicas(service).length} of ${service.wanted_replicas}`],
+    ["Ready", "number", readiness],
     ["Latency", "number", latencies],
     ["Requests", "number", (service) => count(service.requests)],
     ["Errors", "number", (service) => count(service.errors)],
     ["An hour", "number", hourlyCost],
     ["Spent", "number", (service) => `${centsText(service.spent_micros)} ${service.currency}`],
-    ["Warnings", "state", (service) => service.warnings.join(" ")],
+    ["Warnings", "state", warnings],
   ]);
   const element = panel("Services", {}, rows);
   setAttribute(element, "hidden", true);

@@ -37,7 +37,7 @@ function stop({ name, lease: leaseID }) {
  */
 function actionsOf(workspace) {
   const { name } = workspace;
-  if (workspace.state === "stopping") return [];
+  if (workspace.state === "stopping" || workspace.state === "unknown") return [];
   if (workspace.state !== "stopped") return [button("Stop", `Stop ${name}`, () => stop(workspace))];
   return workspace.request ? [button("Resume", `Resume ${name}`, () => resume(workspace))] : [];
 }
