@@ -43,7 +43,8 @@ import Testing
           "p2pnode/invoice/v1", "p2pnode/sales-invoice/v1", "p2pnode/waiver/v1", "p2pnode/voucher/v1",
           "p2pnode/deposit/v1", "p2pnode/lightning-invoice/v1", "p2pnode/claim/v1", "p2pnode/claim-instruction/v1",
           "p2pnode/claim-status/v1", "p2pnode/claim-posting/v1", "p2pnode/share-statement/v1", "p2pnode/evidence/v1",
-          "p2pnode/shed/v1", "p2pnode/profile/v1", "p2pnode/transport/v1",
+          "p2pnode/shed/v1", "p2pnode/profile/v1", "p2pnode/heartbeat/v1", "p2pnode/bulletin/v1",
+          "p2pnode/transport/v1",
         ])
   }
 

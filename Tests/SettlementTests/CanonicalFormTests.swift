@@ -31,6 +31,12 @@ struct CanonicalFormTests {
     return false
   }
 
+  /// Such terms are well formed, and are refused because this version does not know what they say.
+  private func hasExtensionFields(_ bytes: [UInt8]) -> Bool {
+    guard let terms = try? WireTerms(serializedBytes: bytes), terms.encoded() == bytes else { return false }
+    return terms.extensionFields?.isEmpty == false
+  }
+
   @Test("what is read has the form that decoding and encoding again finds, bytes changed, doubled or left out too")
   func alike() {
     var chance = SplitMix64(seed: 11)
@@ -45,6 +51,10 @@ struct CanonicalFormTests {
       case 2: bytes.insert(UInt8(truncatingIfNeeded: chance.next()), at: index)
       case 3: bytes += bytes.suffix(index)
       default: bytes = Array(bytes.prefix(index))
+      }
+      if kind < 2, hasExtensionFields(bytes) {
+        #expect(throws: TermsError.self, "\(Hex.encode(bytes))") { try Terms(decoding: bytes) }
+        continue
       }
       let (expected, found) =
         switch kind {
