@@ -57,8 +57,10 @@ extension Exchange {
     return Order(id: id, priority: priority, body: body)
   }
 
-  private func mayList(_ order: Order) -> Bool {
-    !frozen.contains(order.owner) && understands(order.id, of: order.owner)
+  /// It changes nothing. Without `mutating`, the compiler copies the whole exchange for each order that is placed.
+  private mutating func mayList(_ order: Order) -> Bool {
+    guard !frozen.contains(order.owner) else { return false }
+    return laterAuthors.isEmpty || understands(order.id, of: order.owner)
   }
 
   /// Puts a live order into the book, with what is taken of it. Returns false if it has expired or may not be listed.
