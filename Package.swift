@@ -145,9 +145,8 @@ let node = group(
     .target(
       name: "Coordination",
       dependencies: [
-        "Accounts", "Channels", "Gossip", "Leases", "Lightning", "Market", "NodeAPI", "NodeCore", "NodeCrypto",
-        "OrderBook",
-        "Profiles", "Settlement", "WorkerProtocol",
+        "Accounts", "Channels", "EVM", "Gossip", "Leases", "Lightning", "Market", "NodeAPI", "NodeCore", "NodeCrypto",
+        "OrderBook", "Profiles", "Settlement", "WorkerProtocol",
       ]),
     .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
     .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "WorkerProtocol"]),

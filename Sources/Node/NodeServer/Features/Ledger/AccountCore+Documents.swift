@@ -25,39 +25,6 @@ extension AccountCore {
     return document
   }
 
-  func document(of node: NodeID) -> AccountDocument {
-    let journal = journal(of: node)
-    let status = creditStatus(of: node)
-    var document = AccountDocument(
-      node: node.hex, currency: currency, agreed: BalanceDocument(journal.agreed),
-      claimed: BalanceDocument(journal.claimed), limitMicros: status.limitMicros, sells: status.sells,
-      buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
-      leasesAccused: journal.conduct.accused)
-    document.bookedMicros = journal.bookedMicros
-    if !journal.channels.channels.isEmpty {
-      document.depositMicros = depositMicros(with: node) + coverMicros(of: node)
-      document.voucherMicros = journal.channels.voucherMicros
-    }
-    if !journal.lightning.entries.isEmpty {
-      document.lightningMicros = journal.lightning.receivedMicros + journal.lightning.paidMicros
-      let arriving = lightningStatus.arrivingMicros(from: node)
-      document.arrivingMicros = arriving > 0 ? arriving : nil
-    }
-    document.invoiceCount = journal.invoices.count
-    document.doubt = doubt(about: node)?.text(about: node)
-    guard let stated = conditions(of: node) else { return document }
-    document.ways = stated.methods.map { "\($0.kind)" }
-    document.name = stated.business.name.isEmpty ? nil : stated.business.name
-    var credit = CreditDocument(
-      limitMicros: stated.limitMicros, pauseAfterMs: stated.pauseAfterMilliseconds,
-      endAfterMs: stated.endAfterMilliseconds)
-    credit.earlyEnd = EarlyEndDocument(stated.terms?.earlyEnd ?? .wholeWindow)
-    credit.admission = stated.terms.map { AdmissionDocument($0.admission) }
-    credit.coverWithinMs = stated.terms?.coverWithinMilliseconds
-    document.credit = credit
-    return document
-  }
-
   func history(of node: NodeID, now: Timestamp) -> AccountHistoryDocument {
     let journal = journal(of: node)
     let sold = revenue(with: node, by: .own)
@@ -173,73 +140,6 @@ extension AccountCore {
   }
 }
 
-extension Doubt {
-  /// Why the balance with a node may be incomplete, for people.
-  func text(about node: NodeID) -> String {
-    let reason: String
-    switch self {
-    case .notCompared:
-      reason = "this node was restored and has not yet compared the account with \(node.short())"
-    case .missingReadings(let trades):
-      let named = trades.prefix(3).map { $0.short() }.joined(separator: ", ")
-      let others = trades.count > 3 ? " and \(trades.count - 3) more" : ""
-      reason = "after the restore, \(node.short()) did not return all readings of lease \(named)\(others)"
-    case .olderSoftware:
-      reason =
-        "this node was restored, and \(node.short()) runs an older version that returns only the last week's leases"
-    }
-    return "the balance may be incomplete: \(reason)"
-  }
-}
-
 extension EarlyEndTerm {
   init(_ document: EarlyEndDocument) { self = document == .used ? .timeUsed : .wholeWindow }
-}
-
-extension AdmissionDocument {
-  fileprivate init(_ admission: SalesTerms.Admission) {
-    self =
-      switch admission {
-      case .onCredit: .credit
-      case .coveredOnly: .covered
-      case .refused: .refused
-      }
-  }
-}
-
-extension BalanceDocument {
-  fileprivate init(_ sums: Balance) {
-    self.init(
-      soldMicros: sums.sold, boughtMicros: sums.bought, receivedMicros: sums.received, paidMicros: sums.paid,
-      correctedMicros: sums.corrected, netMicros: sums.net)
-    if sums.receivable != 0 || sums.payable != 0 { claimsMicros = sums.receivable - sums.payable }
-  }
-}
-
-extension ReadingDocument {
-  init?(_ lease: LeaseView, claimedMicros: Int64, isOver: Bool) {
-    guard let reading = lease.record.reading else { return nil }
-    let agreed = lease.record.agreedReading?.reading
-    self.init(
-      agreedMicros: lease.sale.micros(for: agreed), claimedMicros: claimedMicros, gpuSeconds: agreed?.gpuSeconds ?? 0)
-    objection =
-      switch claimedMicros > 0 ? lease.objection : nil {
-      case .tooMuch: "the provider is billing time when the machine was not usable"
-      case .unseen: "the provider is billing more time than this node signs for without checking the machine"
-      case .noAnswer: "the machine is not responding"
-      case .lockedOut: "the provider is billing time when you tried to connect and could not"
-      case .overdueDownload: "the image download has stalled or taken too long"
-      case nil: nil
-      }
-    if let pause = reading.pause, !isOver {
-      pauseReason = "\(pause.reason)"
-      deadlineMs = pause.deadline.milliseconds
-    }
-    if let found = reading.evidence {
-      source = found.source
-      joules = found.joules
-      loadPercent = found.loadPercent
-      memoryMib = found.memoryMiB
-    }
-  }
 }

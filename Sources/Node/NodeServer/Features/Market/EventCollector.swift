@@ -1,3 +1,4 @@
+import Coordination
 import Gossip
 import Market
 import NodeAPI

@@ -1,3 +1,4 @@
+import Coordination
 import NodeAPI
 
 /// Shows what every node knows: the book, trades, prices, public records and peers.

@@ -1,3 +1,4 @@
+import Coordination
 import Market
 import MarketData
 import NodeAPI

@@ -1,3 +1,4 @@
+import Coordination
 import Market
 import NodeAPI
 import NodeCore

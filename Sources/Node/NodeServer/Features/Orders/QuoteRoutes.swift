@@ -1,4 +1,5 @@
 import Accounts
+import Coordination
 import Hummingbird
 import Market
 import NodeAPI

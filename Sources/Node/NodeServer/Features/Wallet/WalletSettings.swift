@@ -1,6 +1,7 @@
 import Accounts
 import ChainClient
 import Channels
+import Coordination
 import EVM
 import Market
 

@@ -1,4 +1,5 @@
 import Channels
+import Coordination
 import EVM
 import Market
 import NodeCrypto

@@ -5,7 +5,7 @@ import Profiles
 
 extension MachineDocument {
   /// What comes with this many GPUs of a machine.
-  init(_ machine: MachineProfile, gpus: Int32) {
+  package init(_ machine: MachineProfile, gpus: Int32) {
     self.init(gpus: Int64(gpus), perGPU: MachineDocument(oneGPUOf: machine), offeredDriver: nil, isProbed: false)
   }
 
@@ -26,7 +26,7 @@ extension MachineDocument {
 }
 
 extension ProviderTermsDocument {
-  init(_ terms: ProfileTerms) {
+  package init(_ terms: ProfileTerms) {
     let earlyEnd: EarlyEnd? =
       switch terms.earlyEnd {
       case .wholeWindow: .wholeWindow

@@ -4,21 +4,21 @@ import Market
 import NodeAPI
 
 /// A chain that can be chosen by its name. The addresses of USDC are those that x402's library uses.
-struct KnownChain: Equatable, Sendable {
-  let name: String
-  let id: Int64
-  let usdc: EVMAddress
+package struct KnownChain: Equatable, Sendable {
+  package let name: String
+  package let id: Int64
+  package let usdc: EVMAddress
   /// The server that the chain's makers run, then PublicNode's; none if the owner has to name one.
-  let servers: [String]
-  let gasSymbol: String
+  package let servers: [String]
+  package let gasSymbol: String
   /// A rough price of the chain's own currency in dollars. It only decides when a claim is worth its gas.
-  let gasRate: Int64
+  package let gasRate: Int64
   /// What a transaction's hash is appended to.
-  let explorer: String
+  package let explorer: String
   /// In wei.
-  var leastPriorityFee: Int64 = 0
+  package var leastPriorityFee: Int64 = 0
 
-  static let all = [
+  package static let all = [
     KnownChain(
       name: "base", id: 8453, usdc: EVMAddress(constant: "0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02913"),
       servers: ["https://mainnet.base.org", "https://base-rpc.publicnode.com"], gasSymbol: "ETH", gasRate: 4000,
@@ -40,22 +40,22 @@ struct KnownChain: Equatable, Sendable {
 }
 
 extension KnownChain {
-  init?(id: Int64) {
+  package init?(id: Int64) {
     guard let known = Self.all.first(where: { $0.id == id }) else { return nil }
     self = known
   }
 
   /// What a chain is called, whether or not it is known.
-  static func name(of id: Int64) -> String { KnownChain(id: id)?.name ?? "chain \(id)" }
+  package static func name(of id: Int64) -> String { KnownChain(id: id)?.name ?? "chain \(id)" }
 }
 
 extension TransactionDocument {
-  init(_ claim: ChannelClaim, chainID: Int64) {
+  package init(_ claim: ChannelClaim, chainID: Int64) {
     self.init(
       claim.transaction, kind: .claim, state: .confirmed, time: claim.time, micros: claim.addedMicros, chainID: chainID)
   }
 
-  init(_ hash: Word, kind: Kind, state: State, time: Timestamp, micros: Int64, chainID: Int64) {
+  package init(_ hash: Word, kind: Kind, state: State, time: Timestamp, micros: Int64, chainID: Int64) {
     self.init(hash: hash.description, kind: kind, state: state, timeMs: time.milliseconds, amountMicros: micros)
     link = KnownChain(id: chainID).map { $0.explorer + hash.description }
   }

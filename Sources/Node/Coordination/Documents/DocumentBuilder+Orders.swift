@@ -9,7 +9,7 @@ extension DocumentBuilder {
   /// An order.
   ///
   /// - Parameter state: its state if it is this node's own; nil takes the state from the book.
-  func order(_ order: Order, state: OwnOrderState?) -> OrderDocument {
+  package func order(_ order: Order, state: OwnOrderState?) -> OrderDocument {
     let held = core.book.state(of: order.id)
     let staleness = core.staleness(of: order.owner, now: now)
     var document = OrderDocument(
@@ -52,7 +52,7 @@ extension DocumentBuilder {
   }
 
   /// One of this node's orders; nil for any other id.
-  func ownOrder(_ id: OrderID) -> OrderDocument? {
+  package func ownOrder(_ id: OrderID) -> OrderDocument? {
     core.ownOrderState(id, now: now).map { order($0.order, state: $0.state) }
   }
 
@@ -117,7 +117,7 @@ extension DocumentBuilder {
     return out
   }
 
-  func requirements(_ requirements: Requirements) -> RequirementsDocument? {
+  package func requirements(_ requirements: Requirements) -> RequirementsDocument? {
     guard !requirements.isEmpty else { return nil }
     var out = RequirementsDocument()
     out.regions = requirements.regions.isEmpty ? nil : requirements.regions

@@ -11,20 +11,20 @@ extension DocumentBuilder {
   ///
   /// - Parameter stale: the owners whose orders are not taken. At most a third of the list is theirs, since cheap offers of
   ///   nodes that have gone would hide all others. In a market with heartbeats, they are not listed at all.
-  func openOrders(_ gpuClass: GPUClassIndex, _ side: Side, limit: Int, stale: Set<NodeID>) -> [OrderID] {
+  package func openOrders(_ gpuClass: GPUClassIndex, _ side: Side, limit: Int, stale: Set<NodeID>) -> [OrderID] {
     let share = genesis.format.hasHeartbeats ? 0 : limit / 3
     return core.book.restingOrders(
       gpuClass: gpuClass, side: side, expiringAfter: now, limit: limit, share: share, of: stale)
   }
 
   /// An order of the book; nil when it is no longer open.
-  func openOrder(_ id: OrderID) -> OrderDocument? {
+  package func openOrder(_ id: OrderID) -> OrderDocument? {
     guard let held = core.book.state(of: id), held.isOpen, held.order.body.expiry > now else { return nil }
     return order(held.order, state: nil)
   }
 
   /// Every class at a glance.
-  func bookSummaries() -> [BookSummaryDocument] {
+  package func bookSummaries() -> [BookSummaryDocument] {
     let stale = core.ownersNotTaken(now: now)
     return genesis.gpuClassIndices.map { bookSummary($0, stale: stale) }
   }

@@ -14,17 +14,17 @@ final class DecodedProfiles {
 /// What providers' profiles state.
 extension DocumentBuilder {
   /// What comes with some GPUs of a provider; nil if no profile states it.
-  func machine(of provider: NodeID, gpuClass: GPUClassIndex, gpus: Int32) -> MachineDocument? {
+  package func machine(of provider: NodeID, gpuClass: GPUClassIndex, gpus: Int32) -> MachineDocument? {
     profile(of: provider)?.machine(of: genesis.gpuClass(at: gpuClass).id).map { MachineDocument($0, gpus: gpus) }
   }
 
   /// A provider's terms; nil if no profile states them.
-  func terms(of provider: NodeID) -> ProviderTermsDocument? {
+  package func terms(of provider: NodeID) -> ProviderTermsDocument? {
     profile(of: provider)?.terms.map { ProviderTermsDocument($0) }
   }
 
   /// A node's whole profile.
-  func profileDocument(of node: NodeID) -> ProfileDocument {
+  package func profileDocument(of node: NodeID) -> ProfileDocument {
     var document = ProfileDocument(node: node.hex, own: node == core.own)
     guard let profile = profile(of: node) else { return document }
     document.signedMs = profile.time.milliseconds

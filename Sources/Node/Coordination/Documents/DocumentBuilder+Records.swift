@@ -6,7 +6,7 @@ import NodeCrypto
 /// Public records.
 extension DocumentBuilder {
   /// A node's public record.
-  func record(of node: NodeID) -> RecordDocument {
+  package func record(of node: NodeID) -> RecordDocument {
     let record = core.record(of: node)
     let own = record.own
     var document = RecordDocument(settled: record.settled, failed: record.failed)
@@ -35,7 +35,7 @@ extension DocumentBuilder {
   }
 
   /// A node's public record with its id and its earlier and later keys; of this node also its limits as a newcomer.
-  func nodeRecord(of node: NodeID) -> NodeRecordDocument {
+  package func nodeRecord(of node: NodeID) -> NodeRecordDocument {
     let isOwn = node == core.own
     var document = NodeRecordDocument(
       node: node.hex, own: isOwn, record: record(of: node), newcomer: isOwn ? newcomer() : nil)
@@ -49,7 +49,7 @@ extension DocumentBuilder {
   }
 
   /// This node's limits as a newcomer; nil when it has traded enough.
-  func newcomer() -> NewcomerDocument? {
+  package func newcomer() -> NewcomerDocument? {
     core.newcomer(now: now).map {
       NewcomerDocument(
         settled: $0.settled, trades: genesis.limits.newcomerTrades, openGpus: $0.openGPUs,

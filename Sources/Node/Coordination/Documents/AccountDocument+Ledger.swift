@@ -1,0 +1,78 @@
+import Accounts
+import Market
+import NodeAPI
+import NodeCrypto
+
+extension AccountCore {
+  package func document(of node: NodeID) -> AccountDocument {
+    let journal = journal(of: node)
+    let status = creditStatus(of: node)
+    var document = AccountDocument(
+      node: node.hex, currency: currency, agreed: BalanceDocument(journal.agreed),
+      claimed: BalanceDocument(journal.claimed), limitMicros: status.limitMicros, sells: status.sells,
+      buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
+      leasesAccused: journal.conduct.accused)
+    document.bookedMicros = journal.bookedMicros
+    if !journal.channels.channels.isEmpty {
+      document.depositMicros = depositMicros(with: node) + coverMicros(of: node)
+      document.voucherMicros = journal.channels.voucherMicros
+    }
+    if !journal.lightning.entries.isEmpty {
+      document.lightningMicros = journal.lightning.receivedMicros + journal.lightning.paidMicros
+      let arriving = lightningStatus.arrivingMicros(from: node)
+      document.arrivingMicros = arriving > 0 ? arriving : nil
+    }
+    document.invoiceCount = journal.invoices.count
+    document.doubt = doubt(about: node)?.text(about: node)
+    guard let stated = conditions(of: node) else { return document }
+    document.ways = stated.methods.map { "\($0.kind)" }
+    document.name = stated.business.name.isEmpty ? nil : stated.business.name
+    var credit = CreditDocument(
+      limitMicros: stated.limitMicros, pauseAfterMs: stated.pauseAfterMilliseconds,
+      endAfterMs: stated.endAfterMilliseconds)
+    credit.earlyEnd = EarlyEndDocument(stated.terms?.earlyEnd ?? .wholeWindow)
+    credit.admission = stated.terms.map { AdmissionDocument($0.admission) }
+    credit.coverWithinMs = stated.terms?.coverWithinMilliseconds
+    document.credit = credit
+    return document
+  }
+}
+
+extension Doubt {
+  /// Why the balance with a node may be incomplete, for people.
+  package func text(about node: NodeID) -> String {
+    let reason: String
+    switch self {
+    case .notCompared:
+      reason = "this node was restored and has not yet compared the account with \(node.short())"
+    case .missingReadings(let trades):
+      let named = trades.prefix(3).map { $0.short() }.joined(separator: ", ")
+      let others = trades.count > 3 ? " and \(trades.count - 3) more" : ""
+      reason = "after the restore, \(node.short()) did not return all readings of lease \(named)\(others)"
+    case .olderSoftware:
+      reason =
+        "this node was restored, and \(node.short()) runs an older version that returns only the last week's leases"
+    }
+    return "the balance may be incomplete: \(reason)"
+  }
+}
+
+extension AdmissionDocument {
+  fileprivate init(_ admission: SalesTerms.Admission) {
+    self =
+      switch admission {
+      case .onCredit: .credit
+      case .coveredOnly: .covered
+      case .refused: .refused
+      }
+  }
+}
+
+extension BalanceDocument {
+  fileprivate init(_ sums: Balance) {
+    self.init(
+      soldMicros: sums.sold, boughtMicros: sums.bought, receivedMicros: sums.received, paidMicros: sums.paid,
+      correctedMicros: sums.corrected, netMicros: sums.net)
+    if sums.receivable != 0 || sums.payable != 0 { claimsMicros = sums.receivable - sums.payable }
+  }
+}
