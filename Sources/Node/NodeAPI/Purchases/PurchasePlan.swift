@@ -84,6 +84,8 @@ public struct PurchasePlans: Codable, Hashable, Sendable {
   public var skipped: [PurchasePlan] = []
   /// Why nothing can be bought; nil if something can.
   public var reason: String?
+  /// What the cheapest free machine costs an hour, if only the request's price limit rules it out.
+  public var hourlyMicrosAboveLimit: Int64?
 
   /// No plans yet.
   public init() {}

@@ -110,6 +110,10 @@ struct PurchasePlanner: Sendable {
         $0.terms.startMs - nowMs - genesis.slotMilliseconds <= withinMs
       }
     }
+    if candidates.isEmpty {
+      answer.hourlyMicrosAboveLimit = request.lowestHourlyMicros(
+        among: offers, withinMs: withinMs, slotMs: genesis.slotMilliseconds, now: nowMs)
+    }
     answer.reason = request.shortage(
       among: offers, slotMs: genesis.slotMilliseconds, currency: genesis.currency, now: nowMs)
     return answer

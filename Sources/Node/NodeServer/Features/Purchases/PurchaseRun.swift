@@ -4,19 +4,10 @@ import NodeCore
 import NodeCrypto
 import Purchasing
 
-/// Takes one confirmed purchase as far as it gets within a request.
-///
-/// Each attempt places its bid under a key of its own, which the store keeps with the bid. So a repeated request finds
-/// the attempts that were made, even after a crash, and continues from there.
+/// Carries out the effects of a ``PurchaseCore`` for one request.
 struct PurchaseRun: Sendable {
-  private enum Attempt {
-    case concluded(PurchaseOutcome)
-    case refused(provider: String, reason: String)
-  }
-
-  private static let mostAttempts = 3
   /// How long a request waits for a provider's answer.
-  private static let patience = Duration.seconds(5)
+  private static let answerTimeout = Duration.seconds(5)
 
   let order: PurchaseOrder
   let key: IdempotencyKey
@@ -26,88 +17,60 @@ struct PurchaseRun: Sendable {
   let setups: PlannedSetups
 
   private var node: NodeRuntime { planner.leases.node }
-  private var slotMs: Int64 { node.genesis.slotMilliseconds }
 
   func advance() async throws -> PurchaseOutcome {
-    var refusers: [String] = []
-    var reasons: [String] = []
-    for number in 0..<Self.mostAttempts {
-      let key = try IdempotencyKey("purchase-\(key.digest.hex)-\(number)", request: order)
-      switch try await attempt(under: key, avoiding: refusers) {
-      case .concluded(var outcome):
-        // After a refusal, that is why nothing else was found.
-        let isExplained = outcome.state == .failed && !reasons.isEmpty
-        let all = isExplained ? reasons : reasons + [outcome.reason].compactMap { $0 }
-        outcome.reason = all.isEmpty ? nil : all.joined(separator: "; ")
-        return outcome
-      case .refused(let provider, let reason):
-        refusers.append(provider)
-        reasons.append(reason)
+    var core = PurchaseCore(order, isWithdrawn: isWithdrawn, slotMs: node.genesis.slotMilliseconds)
+    var event = PurchaseCore.Event.requested
+    while true {
+      switch core.handle(event, now: node.clock.now.milliseconds) {
+      case .findBid(let attempt): event = try await findBid(under: key(of: attempt))
+      case .plan(let request): event = .plans(try await planner.plans(for: request))
+      case .placeBid(let bid, let plan, let attempt): event = try await place(bid, for: plan, under: key(of: attempt))
+      case .reply(let outcome): return outcome
       }
     }
-    return PurchaseOutcome(.failed, reason: reasons.joined(separator: "; "))
   }
 
-  private func attempt(under key: IdempotencyKey, avoiding refusers: [String]) async throws -> Attempt {
-    if let earlier = try node.store.orderKey(key.digest) {
-      guard earlier.request == key.request else { throw Problem.keyReused }
-      return try await follow(earlier.order)
-    }
-    guard !isWithdrawn else { return .concluded(PurchaseOutcome(.failed, reason: "the purchase was withdrawn")) }
-    let found = try await freshPlans(avoiding: refusers)
-    guard let plan = found.plans.first else { return .concluded(PurchaseOutcome(.failed, reason: found.reason)) }
-    let request = order.request
-    if request.extends == nil { try await setups.add(for: request, plan, under: key) }
+  private func key(of attempt: Int) throws -> IdempotencyKey {
+    try IdempotencyKey("purchase-\(key.digest.hex)-\(attempt)", request: order)
+  }
+
+  private func findBid(under key: IdempotencyKey) async throws -> PurchaseCore.Event {
+    guard let earlier = try node.store.orderKey(key.digest) else { return .noBid }
+    guard earlier.request == key.request else { throw Problem.keyReused }
+    return .bid(try await follow(earlier.order))
+  }
+
+  private func place(_ bid: OrderRequest, for plan: PurchasePlan, under key: IdempotencyKey) async throws
+    -> PurchaseCore.Event
+  {
+    if order.request.extends == nil { try await setups.add(for: order.request, plan, under: key) }
     do {
-      let placed = try await orders.place(plan.terms.bid(for: request, slotMs: slotMs), under: key)
-      return try await follow(placed.id)
+      let placed = try await orders.place(bid, under: key)
+      return .bid(try await follow(placed.id))
     } catch let problem as Problem where problem.kind == OrderFeature.pendingDeposit {
-      let provider = IdentifierPrefix.short(plan.terms.provider)
-      let money = plan.quote.isPaidByLightning ? "Lightning payment to" : "deposit with"
-      return .concluded(PurchaseOutcome(.waiting, reason: "the \(money) \(provider) is not confirmed yet"))
+      return .awaitingPayment(plan)
     } catch let problem as Problem where problem.status == .unprocessableContent {
-      return .concluded(PurchaseOutcome(.failed, reason: problem.detail))
+      return .invalidBid(reason: problem.detail)
     }
-  }
-
-  /// The present plans that the confirmed terms allow. Other providers are asked only if the confirmed one has none.
-  private func freshPlans(avoiding refusers: [String]) async throws -> PurchasePlans {
-    var anywhere = order.request
-    anywhere.avoidedProviders = (anywhere.avoidedProviders ?? []) + refusers
-    var confirmed = anywhere
-    confirmed.provider = order.terms.provider
-    let isPinned = order.request.extends != nil || order.request.provider != nil
-    var answer = PurchasePlans()
-    guard !isPinned || refusers.isEmpty else { return answer }
-
-    for request in isPinned ? [anywhere] : [confirmed, anywhere] where answer.plans.isEmpty {
-      let found = try await planner.plans(for: request)
-      let now = node.clock.now.milliseconds
-      answer.plans = found.plans.filter { order.terms.allows($0.terms, now: now, slotMs: slotMs) }
-      answer.reason = answer.reason ?? found.reason ?? "the price, the start or the terms have changed"
-    }
-    return answer
   }
 
   // MARK: The provider's answer
 
-  private func follow(_ bid: OrderID) async throws -> Attempt {
+  private func follow(_ bid: OrderID) async throws -> BidStatus {
     let isDecided: @Sendable (NodeCore) -> Bool = { $0.undecidedCount(of: bid) == 0 }
-    await node.waitUntil(atMost: Self.patience, isDecided)
+    await node.waitUntil(atMost: Self.answerTimeout, isDecided)
     let document = try await orders.document(of: bid)
-    let provider = document.requirements?.providers?.first ?? order.terms.provider
-    let name = "provider \(IdentifierPrefix.short(provider))"
-    let hasTraded = document.gpusTraded != 0
-    let leases = hasTraded ? await leases(boughtWith: bid) : []
-    guard leases.count < order.request.machineCount else { return .concluded(PurchaseOutcome(.bought, leases: leases)) }
+    guard document.gpusTraded == 0 else { return BidStatus(document, leases: await leases(boughtWith: bid)) }
 
-    // A provider that has died with the proposal may have accepted it. That matters until the lease would be over.
-    let mayGetMore = document.state == .open || document.undecided != 0 || hasTraded
-    if mayGetMore, node.clock.now.milliseconds < document.endMs {
-      return .concluded(PurchaseOutcome(.waiting, reason: "\(name) has not answered yet"))
-    }
-    guard leases.isEmpty else { return .concluded(PurchaseOutcome(.bought, leases: leases)) }
-    return .refused(provider: provider, reason: "\(name) \(await refusal(of: bid, by: provider))")
+    var status = BidStatus(document, leases: [])
+    let states = await node.read { core, _ in core.ledger.trades(of: bid).compactMap { core.ledger[$0]?.state } }
+    let provider = status.provider.flatMap { NodeID(hex: $0) }
+    let account = await planner.leases.ledger.read { accounts in provider.map(accounts.document(of:)) }
+    status.wasProposed = !states.isEmpty
+    status.wasRejected = states.contains(.rejected)
+    status.isBarred = account?.buys == false
+    return status
   }
 
   private func leases(boughtWith bid: OrderID) async -> [LeaseDocument] {
@@ -120,13 +83,5 @@ struct PurchaseRun: Sendable {
       return found.count >= order.request.machineCount
     }
     return found
-  }
-
-  private func refusal(of bid: OrderID, by provider: String) async -> String {
-    let states = await node.read { core, _ in core.ledger.trades(of: bid).compactMap { core.ledger[$0]?.state } }
-    let account = await planner.leases.ledger.read { accounts in NodeID(hex: provider).map(accounts.document(of:)) }
-    if account?.buys == false { return "sells to you again once you have paid what you owe" }
-    guard !states.isEmpty else { return "has just sold the machine or taken it off the market" }
-    return states.contains(.rejected) ? "has declined" : "did not answer"
   }
 }

@@ -1,0 +1,32 @@
+import NodeAPI
+
+/// What has become of a purchase's bid.
+package struct BidStatus: Sendable {
+  private let bid: OrderDocument
+  private let leases: [LeaseDocument]
+  package var wasProposed = false
+  package var wasRejected = false
+  /// Whether its provider sells nothing to this node until a debt is paid.
+  package var isBarred = false
+
+  package init(_ bid: OrderDocument, leases: [LeaseDocument]) {
+    self.bid = bid
+    self.leases = leases
+  }
+
+  package var provider: String? { bid.requirements?.providers?.first }
+
+  package func outcome(machineCount: Int, now: Int64) -> PurchaseOutcome {
+    // A provider that has died with the proposal may have accepted it. That matters until the lease would be over.
+    let mayGetMore = bid.state == .open || bid.undecided != 0 || bid.gpusTraded != 0
+    if leases.count < machineCount, mayGetMore, now < bid.endMs { return PurchaseOutcome(.waiting) }
+    return PurchaseOutcome(leases.isEmpty ? .failed : .bought, leases: leases)
+  }
+
+  /// What the provider has done, if the bid has failed.
+  var refusal: String {
+    if isBarred { return "sells to you again once you have paid what you owe" }
+    guard wasProposed else { return "has just sold the machine or taken it off the market" }
+    return wasRejected ? "has declined" : "did not answer"
+  }
+}

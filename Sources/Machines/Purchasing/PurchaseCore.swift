@@ -1,0 +1,103 @@
+import NodeAPI
+
+/// Takes one confirmed purchase as far as it gets within a request.
+///
+/// Each attempt places its bid under a key of its own, which the store keeps with the bid. So a repeated request finds
+/// the attempts that were made, even after a crash, and continues from there.
+package struct PurchaseCore: Sendable {
+  package enum Event: Sendable {
+    case requested
+    /// The attempt has placed no bid before.
+    case noBid
+    case plans(PurchasePlans)
+    /// The bid was not placed, because a wallet has yet to pay ahead.
+    case awaitingPayment(PurchasePlan)
+    case invalidBid(reason: String)
+    case bid(BidStatus)
+  }
+
+  package enum Effect: Sendable {
+    /// Follows the bid that the attempt has placed, if there is one.
+    case findBid(attempt: Int)
+    case plan(PurchaseRequest)
+    /// Stores what a new machine is to run, and then places the bid and follows it.
+    case placeBid(OrderRequest, PurchasePlan, attempt: Int)
+    case reply(PurchaseOutcome)
+  }
+
+  private static let mostAttempts = 3
+
+  private let order: PurchaseOrder
+  private let isWithdrawn: Bool
+  private let slotMs: Int64
+  /// One for each attempt that has failed.
+  private var refusals: [(provider: String, reason: String)] = []
+  /// What the present attempt has yet to plan, and why its first request has found nothing.
+  private var requests: ArraySlice<PurchaseRequest> = []
+  private var shortage: String?
+
+  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: Int64) {
+    self.order = order
+    self.isWithdrawn = isWithdrawn
+    self.slotMs = slotMs
+  }
+
+  package mutating func handle(_ event: Event, now: Int64) -> Effect {
+    switch event {
+    case .requested:
+      return .findBid(attempt: 0)
+    case .noBid:
+      guard !isWithdrawn else { return reply(PurchaseOutcome(.failed, reason: "the purchase was withdrawn")) }
+      requests = freshRequests[...]
+      return planNext()
+    case .plans(let found):
+      guard let plan = found.plans.first(where: { order.terms.allows($0.terms, now: now, slotMs: slotMs) }) else {
+        shortage = shortage ?? found.reason ?? "the price, the start or the terms have changed"
+        return planNext()
+      }
+      return .placeBid(plan.terms.bid(for: order.request, slotMs: slotMs), plan, attempt: refusals.count)
+    case .awaitingPayment(let plan):
+      let provider = IdentifierPrefix.short(plan.terms.provider)
+      let money = plan.quote.isPaidByLightning ? "Lightning payment to" : "deposit with"
+      return reply(PurchaseOutcome(.waiting, reason: "the \(money) \(provider) is not confirmed yet"))
+    case .invalidBid(let reason):
+      return reply(PurchaseOutcome(.failed, reason: reason))
+    case .bid(let status):
+      return follow(status, now: now)
+    }
+  }
+
+  /// Other providers are asked only if the confirmed one has no plan that the terms allow.
+  private var freshRequests: [PurchaseRequest] {
+    var anywhere = order.request
+    anywhere.avoidedProviders = (anywhere.avoidedProviders ?? []) + refusals.map(\.provider)
+    let isPinned = order.request.extends != nil || order.request.provider != nil
+    guard !isPinned else { return refusals.isEmpty ? [anywhere] : [] }
+    var confirmed = anywhere
+    confirmed.provider = order.terms.provider
+    return [confirmed, anywhere]
+  }
+
+  private mutating func planNext() -> Effect {
+    requests.popFirst().map(Effect.plan) ?? reply(PurchaseOutcome(.failed, reason: shortage))
+  }
+
+  private mutating func follow(_ status: BidStatus, now: Int64) -> Effect {
+    let provider = status.provider ?? order.terms.provider
+    let name = "provider \(IdentifierPrefix.short(provider))"
+    var outcome = status.outcome(machineCount: Int(order.request.machineCount), now: now)
+    if outcome.state == .waiting { outcome.reason = "\(name) has not answered yet" }
+    guard outcome.state == .failed else { return reply(outcome) }
+    refusals.append((provider, "\(name) \(status.refusal)"))
+    return refusals.count < Self.mostAttempts ? .findBid(attempt: refusals.count) : reply(outcome)
+  }
+
+  private func reply(_ outcome: PurchaseOutcome) -> Effect {
+    var reasons = refusals.map(\.reason)
+    // After a refusal, that is why nothing else was found.
+    if let reason = outcome.reason, outcome.state != .failed || reasons.isEmpty { reasons.append(reason) }
+    var explained = outcome
+    explained.reason = reasons.isEmpty ? nil : reasons.joined(separator: "; ")
+    return .reply(explained)
+  }
+}
