@@ -28,7 +28,8 @@ let topLevel: [Target] = [
     dependencies: [
       "ArgumentParser", "CLibedit", "Files", "Gossip", "Hardware", "Jobs", "Keeping", "Logging", "Market", "NodeAPI",
       "NodeClient",
-      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "ServiceProxy", "Serving",
+      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "Running", "ServiceProxy",
+      "Serving",
       "Settlement", "Store", "WalletConnect", "Worker", "WorkerProtocol", "Workspaces", "Yams",
     ]),
 ]
@@ -122,9 +123,11 @@ let machines = group(
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
     .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "WorkerProtocol"]),
-    .target(name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "WorkerProtocol"]),
-    .target(name: "Serving", dependencies: ["Jobs", "Market", "NodeAPI", "Purchasing"]),
-    .target(name: "Keeping", dependencies: ["NodeAPI"]),
+    .target(name: "Running", dependencies: []),
+    .target(
+      name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "Running", "WorkerProtocol"]),
+    .target(name: "Serving", dependencies: ["Jobs", "Market", "NodeAPI", "Purchasing", "Running"]),
+    .target(name: "Keeping", dependencies: ["NodeAPI", "Running"]),
     .target(name: "ServiceProxy", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
     .target(name: "Workspaces", dependencies: ["Files", "Programs"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),

@@ -131,9 +131,11 @@ extension ContainerTests {
         var bought: LeaseDocument?
         try await folder.keeper.runIfAlone {
           let order = PurchaseOrder(request: request, terms: plan.terms)
-          #expect(try await renter.client.buy(order, key: "first", isWithdrawn: { true }).state == .failed)
+          var withdrawn = order
+          withdrawn.isWithdrawn = true
+          #expect(try await renter.client.buy(withdrawn, key: "first").state == .failed)
           #expect(try await renter.client.buy(order, key: "first").state == .bought)
-          #expect(try await renter.client.buy(order, key: "first", isWithdrawn: { true }).state == .bought)
+          #expect(try await renter.client.buy(withdrawn, key: "first").state == .bought)
           bought = try await rental.lease(at: renter, "ready") { $0.state == .ready }
         }
         let lease = try #require(bought)

@@ -167,10 +167,11 @@ struct ServiceCoreTests {
   func outdated() {
     var stage = running()
     stage.run(seconds: 120)
-    #expect(!stage.stored.isOutdated(now: stage.time))
+    #expect(stage.stored.isCurrent(runnerStartMs: 0, now: stage.time))
+    #expect(!stage.stored.isCurrent(runnerStartMs: stage.time + 1, now: stage.time + 1))
     stage.isDiskFull = true
     stage.run(seconds: 46)
-    #expect(stage.stored.isOutdated(now: stage.time))
+    #expect(!stage.stored.isCurrent(runnerStartMs: 0, now: stage.time))
   }
 
   @Test("a service that cannot listen buys nothing, says why, and gives up after ten minutes")
@@ -178,7 +179,7 @@ struct ServiceCoreTests {
     var stage = ServiceStage(replicas: 1)
     stage.canListen = false
     stage.run(seconds: 590)
-    #expect(stage.stored.problems == ["the port is taken"] && !stage.isClosed)
+    #expect(stage.stored.problems(isCurrent: true) == ["the port is taken"] && !stage.isClosed)
     stage.run(seconds: 20)
     #expect(stage.stored.failure == "the port is taken" && stage.isClosed && stage.launched.isEmpty)
   }

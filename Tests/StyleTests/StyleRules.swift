@@ -25,6 +25,7 @@ enum StyleRules {
     "Profiles": [],
     "Accounts": [],
     "WorkerCore": [],
+    "Running": [],
     "Jobs": [],
     "Purchasing": [],
     "Serving": [],

@@ -8,8 +8,6 @@ import Purchasing
 extension Job {
   /// For how long a task has to run before a long planned time is bought and authorized.
   package static let trialMs: Int64 = 60_000
-  /// How long before the end of a step the next one is bought at the earliest, not counting the grace period.
-  private static let leadMs: Int64 = 240_000
   /// How long a purchase normally takes at most.
   private static let purchaseMs: Int64 = 30_000
   /// The time that is left between SIGKILL and the end of a lease, for clocks that differ.
@@ -106,10 +104,7 @@ extension Job {
     return now >= machine.endMs - leadMs + min(Self.purchaseMs, leadMs / 6)
   }
 
-  /// A replica buys early, so that there is time to start another one if it cannot continue.
-  private func leadMs(on machine: Machine) -> Int64 {
-    min(replica == nil ? Self.leadMs + task.graceMs : .max, machine.stepMs / 2)
-  }
+  private func leadMs(on machine: Machine) -> Int64 { min(lifeCycle.longestLeadMs, machine.stepMs / 2) }
 
   /// The planned time that the present machine lacks, in whole steps.
   package func missingMs(now: Int64) -> Int64 {

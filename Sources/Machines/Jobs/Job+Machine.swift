@@ -151,7 +151,7 @@ extension Job {
       let keepsContainer = inherited.image == machine.resources.image && machine.restarts == nil
       return keepsContainer ? inherited.mark : attempt(on: machine)
     }
-    let needsSetup = machine.resources.image != nil || task.machineCount > 1 || replica != nil
+    let needsSetup = machine.resources.image != nil || task.machineCount > 1 || !lifeCycle.containerVariables.isEmpty
     return needsSetup ? attempt(on: machine) : nil
   }
 

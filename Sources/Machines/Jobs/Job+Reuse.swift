@@ -20,6 +20,8 @@ extension Job {
     package let stalePaths: [String]
     /// How many programs of earlier tasks the kernel has killed in the container for lack of memory.
     package var outOfMemoryKills: Int64?
+    /// True until the job has won the machine. The earlier job or a third one may be faster.
+    package var isUnclaimed: Bool?
   }
 
   /// The longest that a machine which is billed by use waits for a corrected task.
@@ -31,7 +33,7 @@ extension Job {
   ///
   /// - Parameter isAwaited: whether a queued job could use it.
   package func keepingEndMs(after state: State, isAwaited: Bool = false, now: Int64, slotMs: Int64) -> Int64? {
-    guard replica == nil, let machine = machines.last, now < machine.endMs else { return nil }
+    guard lifeCycle.changesMachines, let machine = machines.last, now < machine.endMs else { return nil }
     let remainingMs = machine.endMs - now
     let keptMs: Int64
     if state == .stopped {
@@ -77,7 +79,7 @@ extension Job {
 
   /// The machine that an earlier job keeps, as this job would have it; nil if there is none that suits the task.
   package func inheritedMachine(from earlier: Job, now: Int64) -> Machine? {
-    guard let kept = earlier.machines.last, !kept.isReleased, now < kept.keptUntilMs ?? 0,
+    guard let kept = earlier.machines.last, !kept.isReleased, !earlier.isBuying, now < kept.keptUntilMs ?? 0,
       kept.endMs - now > task.graceMs + Self.handoverMs, let resources = resources(onMachineOf: earlier)
     else { return nil }
 

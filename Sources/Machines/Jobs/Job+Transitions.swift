@@ -1,6 +1,6 @@
 import NodeAPI
 
-/// How a job gets a machine, leaves it and gives it back. The runner and the simulation both take these steps.
+/// How a job gets a machine, leaves it and gives it back.
 extension Job {
   // MARK: Getting a machine
 
@@ -46,7 +46,7 @@ extension Job {
     bid = nil
     guard leases.isEmpty else {
       machines[machines.count - 1].add(leases, successors: successors)
-      if state == .buying { state = .starting }
+      if state == .buying, machines.last?.leftMs == nil { state = .starting }
       return
     }
     if machines.last?.leases.isEmpty == true { machines.removeLast() }
@@ -60,6 +60,13 @@ extension Job {
     state = .starting
   }
 
+  /// Returns to the queue, because that machine has gone to another job or has been given back.
+  mutating func undoTakeover() {
+    machines.removeLast()
+    isQueued = true
+    state = .buying
+  }
+
   // MARK: Giving it back
 
   /// Whether the job has left as many machines before its task could start as it may.
@@ -71,7 +78,7 @@ extension Job {
     machines[last].leftMs = now
     if blame == .provider { machines[last].problem = reason }
     if blame == .absentRenter { machines[last].wasRenterAbsent = true }
-    let awaitsPayment = state == .paused && replica != nil && blame != .provider
+    let awaitsPayment = state == .paused && !lifeCycle.changesMachines && blame != .provider
     if !awaitsPayment { state = .buying }
   }
 

@@ -43,6 +43,8 @@ package struct Job: Codable, Hashable, Sendable {
   package var replica: ReplicaRole?
 
   package var state = State.buying
+  /// True while it buys nothing, because its node has been restored and its owner has not resumed it.
+  package var awaitsConsent: Bool?
   /// The last thing that happened, for people.
   package var note = ""
   /// The task's exit status.
@@ -64,6 +66,12 @@ package struct Job: Codable, Hashable, Sendable {
 
   /// What its leases have cost. A machine that it still has counts with all the time that is bought.
   package var spentMicros: Int64 { machines.map(\.costMicros).reduce(0, +) }
+
+  /// Whether it has written down a purchase whose outcome is not known yet.
+  var isBuying: Bool { purchase != nil || bid != nil }
+
+  /// Where the files wait that the task has written to its buckets.
+  package var outbox: String { results + ".buckets" }
 
   /// The provider of its last machine.
   package var provider: String? { machines.last?.leases.first?.counterparty }

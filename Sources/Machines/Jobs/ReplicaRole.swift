@@ -2,6 +2,8 @@ import NodeAPI
 
 /// What a job has to know as a replica of a service. Such a job keeps to one machine, since its service replaces it.
 package struct ReplicaRole: Codable, Hashable, Sendable {
+  /// How long a replica may take to finish its requests.
+  package static let longestDrainMs: Int64 = 600_000
   /// Round trips that differ by less count as equally short, and leave the choice to price and reliability.
   private static let nearnessMs: Int64 = 50
 

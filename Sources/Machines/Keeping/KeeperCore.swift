@@ -1,4 +1,5 @@
 import NodeAPI
+import Running
 
 /// Decides when a workspace is restored to its machine and saved from there, for one rental.
 ///
@@ -12,7 +13,8 @@ import NodeAPI
 /// | saving | the transfer ends | running, or restoring if the machine has lost the files |
 /// | any | the lease is over, or the workspace has a newer rental | stopping |
 /// | stopping | the files are saved, can no longer be, or were never restored | stopped |
-package struct KeeperCore: Sendable {
+package struct KeeperCore: RunnerCore {
+  package static let tickMs: Int64 = 500
   private static let savePauseMs: Int64 = 300_000
   private static let retryPauseMs: Int64 = 10_000
   /// How often the node is asked while there is nothing to do.
@@ -205,15 +207,4 @@ package struct KeeperCore: Sendable {
     storeStatus(into: &effects)
     effects += finished.map(KeeperEffect.forget)
   }
-}
-
-/// A span to wait for. It also ends if the clock is set back.
-private struct Pause: Sendable {
-  private var span: Range<Int64> = 0..<0
-
-  init() {}
-
-  init(from startMs: Int64, for durationMs: Int64) { span = startMs..<startMs + durationMs }
-
-  func isOver(now: Int64) -> Bool { !span.contains(now) }
 }

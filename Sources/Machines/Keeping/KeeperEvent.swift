@@ -1,4 +1,5 @@
 import NodeAPI
+import Running
 
 /// What the owner asks of a keeper. Each is a file, which the keeper removes when it has finished or failed.
 package enum KeeperRequest: String, CaseIterable, Sendable {
@@ -24,7 +25,7 @@ package enum WorkspaceTransfer: Equatable, Sendable {
 }
 
 /// What a ``KeeperCore`` learns.
-package enum KeeperEvent: Sendable {
+package enum KeeperEvent: RunnerEvent {
   case tick
   /// The latest rental and the status are nil if their files cannot be read.
   case folder(latestRental: String?, status: WorkspaceStatus?, requests: Set<KeeperRequest>)
@@ -38,7 +39,7 @@ package enum KeeperEvent: Sendable {
 }
 
 /// What a ``KeeperCore`` has done for it, in order.
-package enum KeeperEffect: Equatable, Sendable {
+package enum KeeperEffect: Equatable, RunnerEffect {
   case readFolder
   case readLease(String)
   case store(WorkspaceStatus)

@@ -1,3 +1,4 @@
+import Jobs
 import Purchasing
 
 /// Decides which replicas a service has. ``ServiceCore`` has the result stored, and then starts and stops jobs to
@@ -28,8 +29,6 @@ package struct Fleet: Codable, Hashable, Sendable {
     package let job: String
   }
 
-  /// How long a replica may take to finish its requests.
-  package static let longestDrainMs: Int64 = 600_000
   /// After so long without an answer, a replica is replaced.
   private static let replacementMs: Int64 = 20_000
   /// It is stopped later than its job gives up a silent machine, because the job also reports the provider.
@@ -145,7 +144,7 @@ package struct Fleet: Codable, Hashable, Sendable {
       noteFailure(of: replica, .machine, now: now)
       retire(index, now: now)
     case .draining:
-      let isDone = seen.openRequests == 0 || now - replica.sinceMs >= Self.longestDrainMs
+      let isDone = seen.openRequests == 0 || now - replica.sinceMs >= ReplicaRole.longestDrainMs
       if isDone { replicas[index].enter(.stopping, now: now) }
     case .stopping:
       break

@@ -1,10 +1,12 @@
 import Jobs
+import Running
 
 /// Decides what a service's runner does: when it listens, launches and stops jobs, and gives up.
 ///
 /// A replica is on disk before its job is launched, so the core can start again from any state that it has stored.
 /// Stopping needs neither the disk nor the node.
-package struct ServiceCore: Sendable {
+package struct ServiceCore: RunnerCore {
+  package static let tickMs: Int64 = 500
   /// How often the counters are sampled and the funds are read, and over how many of those spans the load is measured.
   private static let sampleMs: Int64 = 5000
   private static let sampleCount = 12
@@ -30,6 +32,7 @@ package struct ServiceCore: Sendable {
     self.state = state
     storedState = state
     startMs = now
+    self.state.updatedMs = nil
     self.state.fleet.excuseSilence(now: now)
   }
 

@@ -1,4 +1,5 @@
 import Jobs
+import Running
 
 /// What a service's folder, its jobs' folders and its proxy say at one moment.
 package struct ServiceObservation: Sendable {
@@ -28,7 +29,7 @@ package struct ReplicaRoute: Equatable, Sendable {
 }
 
 /// What a ``ServiceCore`` learns.
-package enum ServiceEvent: Sendable {
+package enum ServiceEvent: RunnerEvent {
   case tick
   case funds(ServiceFunds)
   case observed(ServiceObservation)
@@ -42,7 +43,7 @@ package enum ServiceEvent: Sendable {
 }
 
 /// What a ``ServiceCore`` has done for it, in order.
-package enum ServiceEffect: Equatable, Sendable {
+package enum ServiceEffect: Equatable, RunnerEffect {
   case readFunds(token: String, providers: [String])
   case observe(jobs: [String])
   case listen(Service)

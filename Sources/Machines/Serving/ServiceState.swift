@@ -20,9 +20,18 @@ package struct ServiceState: Codable, Hashable, Sendable {
 
   package init() {}
 
-  /// The failure, or else the warnings.
-  package var problems: [String] { failure.map { ["The service has failed: \($0)."] } ?? warnings }
+  /// What its owner should act on: the failure, or else the warnings.
+  package func problems(isCurrent: Bool) -> [String] {
+    guard isCurrent else {
+      return ["Its state is unknown, because its process is not running or cannot write to the disk."]
+    }
+    return failure.map { ["The service has failed: \($0)."] } ?? warnings
+  }
 
-  /// Whether its runner has stopped storing it, for example because the disk is full.
-  package func isOutdated(now: Int64) -> Bool { updatedMs.map { now - $0 > Self.longestAgeMs } ?? false }
+  /// Whether the present runner has stored it, and still does. That ends when the disk is full, for example.
+  package func isCurrent(runnerStartMs: Int64, now: Int64) -> Bool {
+    guard let updatedMs else { return true }
+    let isFromFormerRunner = updatedMs < runnerStartMs && runnerStartMs <= now
+    return !isFromFormerRunner && now - updatedMs <= Self.longestAgeMs
+  }
 }

@@ -27,7 +27,8 @@ struct ServiceWarnings {
   }
 
   var all: [String] {
-    [outageWarning, shortageWarning, budgetWarning, rejectionWarning].compactMap { $0 } + creditWarnings + pauseWarnings
+    [outageWarning, consentWarning ?? shortageWarning, budgetWarning, rejectionWarning].compactMap { $0 }
+      + creditWarnings + pauseWarnings
       + ejectionWarnings
   }
 
@@ -36,6 +37,10 @@ struct ServiceWarnings {
     let paused = jobs.filter { $0.state == .paused }.map(\.id)
     let mayServe = fleet.replicas.contains { [.ready, .unresponsive].contains($0.phase) && !paused.contains($0.job) }
     return fleet.provenVersion == nil || mayServe ? nil : "No replica is ready."
+  }
+
+  private var consentWarning: String? {
+    jobs.first { $0.awaitsConsent == true }.map { "It needs your consent: \($0.consentNote)" }
   }
 
   private var shortageWarning: String? {

@@ -20,6 +20,9 @@ package struct BackgroundCommand: Sendable {
     return false
   }
 
+  /// While it runs, when it has taken its lock.
+  var startMs: Int64? { FileVersion(of: folder + "/lock")?.modifiedMs }
+
   /// Tells the lock that is at its path now from any that was there before; nil if there is none.
   package var lockIdentity: [UInt64]? {
     var status = stat()

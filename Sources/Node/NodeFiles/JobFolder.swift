@@ -23,6 +23,7 @@ package struct JobFolder: Sendable {
   }
 
   static let parent = "jobs"
+  package static let outdatedMarker = "unsaved"
 
   package let id: String
   package let directory: DataDirectory
@@ -63,6 +64,19 @@ package struct JobFolder: Sendable {
   package func job() throws(FileError) -> Job {
     guard let job = try record.load() else { throw .unreadable(path: record.path, errno: ENOENT) }
     return job
+  }
+
+  /// Whether its runner cannot write `job.json`.
+  package var isOutdated: Bool { has(Self.outdatedMarker) }
+
+  package func document() throws(FileError) -> JobDocument {
+    let job = try job()
+    var document = JobDocument(job)
+    guard isOutdated, !job.state.isOver else { return document }
+    document.state = .unknown
+    document.isQueued = nil
+    document.note = "its folder cannot be written, so it buys nothing; check the disk, and see: p2pnode leases"
+    return document
   }
 
   package var secretsFile: StateFile<Secrets> { StateFile(file("private/secrets"), version: 1, onDamage: .refuse()) }

@@ -3,14 +3,14 @@ import Foundation
 /// Keeps track of which jobs are unfinished. A finished job is looked at only once, however many there are.
 package struct JobListing: Sendable {
   /// A file system's clock is coarse, so a folder that has just changed may change again without a new time.
-  private static let settlingSeconds = 2
+  private static let settlingSeconds: Int64 = 2
 
   private let directory: DataDirectory
   private var finished: Set<String> = []
   /// Including the folders of jobs that are being created.
   private var others: Set<String> = []
   /// The identity and the time of `jobs/` when it was listed; nil if it has to be listed again.
-  private var listedVersion: [Int]?
+  private var listedVersion: FileVersion?
 
   package init(in directory: DataDirectory) { self.directory = directory }
 
@@ -30,14 +30,12 @@ package struct JobListing: Sendable {
   }
 
   private mutating func listIfChanged() {
-    var status = stat()
-    let exists = stat(directory.resolve(JobFolder.parent), &status) == 0
-    let version = [Int(status.st_ino), status.st_mtim.tv_sec, status.st_mtim.tv_nsec]
-    guard version != listedVersion else { return }
+    let version = FileVersion(of: directory.resolve(JobFolder.parent))
+    guard version == nil || version != listedVersion else { return }
     let names = Set(JobFolder.names(in: directory))
     finished.formIntersection(names)
     others = names.subtracting(finished)
-    let isSettled = time(nil) - status.st_mtim.tv_sec > Self.settlingSeconds
-    listedVersion = exists && isSettled && !names.isEmpty ? version : nil
+    let isSettled = version.map { Int64(time(nil)) - $0.modifiedMs / 1000 > Self.settlingSeconds } ?? false
+    listedVersion = isSettled && !names.isEmpty ? version : nil
   }
 }

@@ -1,10 +1,9 @@
-import Foundation
 import Jobs
 
 /// The jobs that are queued, run or keep a machine. Reading them again costs little, since most files do not change.
 package struct OpenJobs: Sendable {
   private struct Entry {
-    let version: [Int]
+    let version: FileVersion
     let folder: JobFolder
     let job: Job
   }
@@ -22,9 +21,7 @@ package struct OpenJobs: Sendable {
     listing.refresh()
     var present: [String: Entry] = [:]
     for folder in folders {
-      var status = stat()
-      guard stat(folder.record.path, &status) == 0 else { continue }
-      let version = [Int(status.st_ino), status.st_mtim.tv_sec, status.st_mtim.tv_nsec]
+      guard let version = FileVersion(of: folder.record.path) else { continue }
       if let known = entries[folder.id], known.version == version {
         present[folder.id] = known
       } else if let job = try? folder.job() {
@@ -36,6 +33,9 @@ package struct OpenJobs: Sendable {
 
   /// Their folders, including those that cannot be read.
   package var folders: [JobFolder] { listing.unfinished }
+
+  /// Those that are not over, by id.
+  package var unfinished: [Job] { entries.values.map(\.job).filter { !$0.state.isOver }.sorted { $0.id < $1.id } }
 
   package var queue: JobQueue {
     JobQueue(entries.values.map(\.job), stopping: Set(entries.filter(\.value.folder.isToStop).keys))

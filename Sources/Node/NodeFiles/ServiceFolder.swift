@@ -52,15 +52,13 @@ package struct ServiceFolder: Sendable {
   /// Starts the runner, unless one runs or none is needed.
   package func resume() throws { if !isDone { try runner.start() } }
 
-  /// Whether a state that was read from this folder still describes the service.
-  package func isCurrent(_ state: ServiceState) -> Bool {
-    let hasRun = has("state.json")
-    return isDone || !hasRun || (runner.isRunning && !state.isOutdated(now: Int64(Date().timeIntervalSince1970 * 1000)))
-  }
+  /// When its owner last started, changed or resumed it. Only those commands write this file.
+  package var consentMs: Int64? { FileVersion(of: record.path)?.modifiedMs }
 
-  /// What its owner should act on.
-  package func problems(in state: ServiceState) -> [String] {
-    guard !isCurrent(state) else { return state.problems }
-    return ["Its state is unknown, because its process is not running or cannot write to the disk."]
+  /// Whether a state that was read from this folder still describes the service.
+  package func isCurrent(_ state: ServiceState, now: Int64) -> Bool {
+    guard !isDone, has("state.json") else { return true }
+    guard runner.isRunning, let startMs = runner.startMs else { return false }
+    return state.isCurrent(runnerStartMs: startMs, now: now)
   }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Jobs
 import Market
 import NodeAPI
 import NodeClient
@@ -28,12 +29,16 @@ struct JobsCommand: ReportingCommand {
   @Flag(help: "Print one JSON document.") var json = false
 
   func perform() async throws {
-    if action == .stop { try await stopAll() }
+    var catalog = JobCatalog(in: data.directory)
+    if action == .stop { try await stopAll(in: catalog.list()) }
     var supervisor = RunnerSupervisor(in: data.directory)
     let notResumed = supervisor.resumeAll(.job)
-    let listing = JobsDocument(in: data.directory)
+    let listing = catalog.list()
     for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
+    }
+    for job in OpenJobs(in: data.directory).unfinished where job.awaitsConsent == true {
+      Terminal.write("warning: job \(job.id): \(job.consentNote)", to: .error)
     }
     var jobs = try selected(listing)
     if jobs.contains(where: \.isUnfinished) { await warnIfNodeIsOff() }
@@ -41,7 +46,7 @@ struct JobsCommand: ReportingCommand {
       if !json, Terminal.width != nil { Terminal.write("\u{1B}[H\u{1B}[J" + liveText(of: jobs), to: .output) }
       try await Task.sleep(for: Self.refreshPause)
       _ = supervisor.resumeAll(.job)
-      jobs = try selected(JobsDocument(in: data.directory))
+      jobs = try selected(catalog.list())
     }
     try show(jobs, asJSON: json, text(of: jobs))
     if follow, sweep != nil, jobs.contains(where: { $0.state != .succeeded }) { throw ExitCode.failure }
@@ -64,10 +69,10 @@ struct JobsCommand: ReportingCommand {
     return jobs
   }
 
-  private func stopAll() async throws {
+  private func stopAll(in listing: JobsDocument) async throws {
     let client = try data.tokenClient()
     let token = client.token == nil ? nil : try await client.call(API.tokens).first?.name
-    let unfinished = try selected(JobsDocument(in: data.directory)).filter(\.isUnfinished)
+    let unfinished = try selected(listing).filter(\.isUnfinished)
     let own = unfinished.filter { token == nil || $0.token == token }
     // Their service would be down until it had bought others.
     let jobs = own.filter { !JobFolder($0.id, in: data.directory).isServing }

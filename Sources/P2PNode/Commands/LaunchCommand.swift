@@ -73,13 +73,15 @@ struct JobCommand: ReportingCommand {
       stop sends SIGTERM to the task and downloads its outputs. If the job has already ended, it releases the \
       machine.
 
+      resume lets it buy again after you have restored your node.
+
       run is used internally: launch starts it to manage the job.
 
       Example: p2pnode job 3fa2 logs --follow
       Example: p2pnode job 3fa2 budget 50
       """)
 
-  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, budget, unattended, stop, run }
+  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, budget, unattended, stop, resume, run }
 
   @OptionGroup var data: DataOption
   @Argument(help: "The job's id, or its first digits.") var id: String
@@ -103,11 +105,19 @@ struct JobCommand: ReportingCommand {
     case .stop:
       if folder.isServing { Terminal.write("It finishes its open requests, and its service replaces it.", to: .error) }
       try await folder.stop()
+    case .resume: try await resume(folder)
     case .budget: try await changeBudget(of: folder)
     case .unattended: try await leaveUnattended(folder)
     }
-    let job = JobDocument(try folder.job())
+    let job = try folder.document()
     try show(job, asJSON: json, JobsCommand.table([job]) + "\n" + TerminalText.clean(job.note))
+  }
+
+  private func resume(_ folder: JobFolder) async throws {
+    _ = try runningJob(in: folder)
+    let now = try await data.tokenClient().call(API.status).timeMs
+    try await folder.wish { $0.resumedMs = now }
+    try await folder.wait(seconds: 20) { $0.awaitsConsent != true }
   }
 
   private func changeBudget(of folder: JobFolder) async throws {
@@ -130,7 +140,7 @@ struct JobCommand: ReportingCommand {
     let untilMs = try await data.tokenClient().call(API.status).timeMs + spanMs + job.task.graceMs
     try await folder.wish { $0.unattendedUntilMs = untilMs }
     guard job.isQueued != true else { return }
-    try await folder.wait(seconds: 20) { $0.state.isOver || $0.note.hasPrefix(JobRunner.unattendedNote) }
+    try await folder.wait(seconds: 20) { $0.state.isOver || $0.note.hasPrefix(JobCore.unattendedNote) }
   }
 
   private func runningJob(in folder: JobFolder) throws -> Job {

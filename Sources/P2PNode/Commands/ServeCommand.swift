@@ -55,7 +55,7 @@ struct ServeCommand: ReportingCommand {
       if isServed { break }
       try await Task.sleep(for: .milliseconds(500))
     }
-    try Terminal.put(ServiceDocument(folder).summary, to: .output)
+    try Terminal.put(folder.document().summary, to: .output)
   }
 
   /// Whether all replicas run a version, or as many as there are machines for.

@@ -14,7 +14,7 @@ struct ServicesCommand: ReportingCommand {
   func perform() async throws {
     var supervisor = RunnerSupervisor(in: data.directory)
     let notResumed = supervisor.resumeAll(.service)
-    let listing = ServicesDocument(in: data.directory)
+    let listing = ServicesDocument(in: data.directory, now: CommandInterpreter.systemClock().milliseconds)
     for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
     }
@@ -34,12 +34,14 @@ struct ServiceCommand: ReportingCommand {
 
       stop lets the open requests finish, and then ends the replicas' leases.
 
+      resume lets it buy again after you have restored your node.
+
       run is used internally: serve starts it to manage the service.
 
       Example: p2pnode service chat logs
       """)
 
-  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, budget, stop, run }
+  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, budget, stop, resume, run }
 
   private static let shownLogBytes = 65_536
   private static let stopPatience = Duration.seconds(90)
@@ -68,11 +70,14 @@ struct ServiceCommand: ReportingCommand {
     case .budget:
       try await changeBudget(of: folder)
       // The service's warnings still refer to the former budget for a few seconds.
-      let status = try ServiceDocument(folder)
+      let status = try folder.document()
       return try show(status, asJSON: json, "The budget is now \(status.budgetText).")
+    case .resume:
+      try await resume(folder)
+      return try show(folder.document(), asJSON: json, "Service \(name) may buy machines again, within its budget.")
     case .stop: try await stop(folder)
     }
-    let status = try ServiceDocument(folder)
+    let status = try folder.document()
     try show(status, asJSON: json, status.text)
   }
 
@@ -87,11 +92,21 @@ struct ServiceCommand: ReportingCommand {
     try folder.record.save(service)
   }
 
+  private func resume(_ folder: ServiceFolder) async throws {
+    guard !folder.isToStop else {
+      throw JobError("service \(name) has been stopped; start it again with p2pnode serve")
+    }
+    // The time of this write is the owner's consent, which counts only after the restored node has started.
+    _ = try await data.client.call(API.status)
+    try folder.record.save(folder.service())
+    try folder.resume()
+  }
+
   private func stop(_ folder: ServiceFolder) async throws {
     guard !folder.isDone else { return try folder.dismissFailure() }
     try folder.requestStop()
     let assurance = "service \(name) buys nothing more"
-    do { _ = try ServiceDocument(folder, countsSpending: false) } catch {
+    do { _ = try folder.document(countsSpending: false) } catch {
       throw JobError("\(assurance), but \(error)")
     }
     try folder.resume()

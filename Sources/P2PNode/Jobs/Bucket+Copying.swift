@@ -41,9 +41,6 @@ extension Bucket {
 }
 
 extension Job {
-  /// Where the files wait that the task has written to its buckets.
-  var outbox: String { results + ".buckets" }
-
   /// The folders in the outbox for a bucket, one for each rank.
   func outboxes(of bucket: Bucket) -> [String] { (0..<task.machineCount).map { "\(outbox)/\(bucket.key)-\($0)" } }
 }

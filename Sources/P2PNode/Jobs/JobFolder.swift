@@ -6,12 +6,14 @@ import NodeFiles
 import Programs
 import WorkerProtocol
 
-/// What commands and the runner change in a job's folder.
+/// What commands change in a job's folder.
 extension JobFolder {
   /// What the user has changed since the launch. Only the runner writes `job.json`, so this has a file of its own.
   struct Wishes: Codable, Sendable {
     var budgetMicros: Int64?
     var unattendedUntilMs: Int64?
+    /// When the user last let it continue after a restore.
+    var resumedMs: Int64?
   }
 
   /// How long a runner may take to stop a job, beyond the task's grace period.
@@ -58,8 +60,6 @@ extension JobFolder {
     try save(job)
   }
 
-  func markDone() throws { try FileManager.default.removeItem(atPath: file("private")) }
-
   /// Tells the runner to stop the job, or to give back the machine of one that is over, and waits a while until it has.
   func stop() async throws {
     try requestStop()
@@ -86,15 +86,6 @@ extension JobFolder {
     }
   }
 
-  /// Takes the right to the machine that the job has kept. Its own runner and a new job may both want it.
-  ///
-  /// - Returns: whether the job with this id has that right.
-  func claimMachine(for id: String) throws -> Bool {
-    // A link is created with its content in one step, or not at all.
-    _ = symlink(id, file("claim"))
-    return try FileManager.default.destinationOfSymbolicLink(atPath: file("claim")) == id
-  }
-
   /// Waits until the job is over or something else holds, but no longer than the given time.
   func wait(seconds: Int, until holds: (Job) -> Bool = \.state.isOver) async throws {
     try resume()
@@ -103,8 +94,6 @@ extension JobFolder {
       try await Task.sleep(for: .milliseconds(100))
     }
   }
-
-  func append(toLog bytes: some Sequence<UInt8>) throws { try FileHandle.append(bytes, toFile: file("log")) }
 }
 
 extension JobFolder.Secrets {

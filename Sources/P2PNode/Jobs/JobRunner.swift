@@ -1,145 +1,129 @@
 import Files
 import Foundation
 import Jobs
-import Market
 import NodeAPI
 import NodeClient
-import NodeConsole
 import NodeFiles
+import Programs
+import Purchasing
 
-/// Takes a job from machine to machine until it is over, in a process of its own.
-///
-/// Each step follows from `job.json`, the node's leases and what the machine says. So a runner can be killed at any moment,
-/// and the next one continues.
-actor JobRunner {
-  /// What the runner has observed of the present machine. A restart forgets it.
-  struct Observations {
-    /// Since when the machine has not done what it was asked, and its last error. A laptop's sleep does not count.
-    var trouble: (since: SuspendingClock.Instant, why: String)?
-    var lastAnswerMs: Int64?
-    /// When the provider has announced a pause that would kill the task.
-    var fatalPauseMs: Int64?
-    /// Whether the task is being stopped before its deadline.
-    var isTerminating = false
-    /// When the planned time may be asked for again, after the provider did not sell all of it.
-    var nextPurchaseAheadMs: Int64?
-    /// The end of the machine's time when the user was last told that the job runs unattended.
-    var announcedEndMs: Int64?
-    /// The budget about which the user has been warned.
-    var warnedBudgetMicros: Int64?
-    var downloadInterval: Int64?
-    var hasReportedStrayFiles = false
-    /// The end of a replica's time about which the user has been warned.
-    var warnedEndMs: Int64?
-    /// The hourly price at which the next step was last refused.
-    var refusedPriceMicros: Int64?
-    var stopRequestedMs: Int64?
-    /// By rank, the name under which the shared connection was opened. Commands find that connection by this name.
-    var connectedHosts: [Int: String] = [:]
-  }
+/// Carries out the effects of a job's ``JobCore``, in a process of its own.
+actor JobRunner: Runner {
+  typealias Core = JobCore
 
-  let folder: JobFolder
-  let client: NodeClient
-  var job: Job
-  var observed = Observations()
-  var openJobs: OpenJobs
+  private let folder: JobFolder
+  /// The job as it was when the runner started, for the parts that never change.
+  private let job: Job
+  /// Buys under the job's token.
+  private let client: NodeClient
+  /// Has the rights of the node's owner, for what must work even when that token has expired.
+  private let owner: NodeClient
+  private let machines: JobMachines
+  private var openJobs: OpenJobs
+  private var network: NetworkDocument?
 
-  private init(_ folder: JobFolder) throws {
-    let secrets = try folder.secrets()
+  private init(_ job: Job, in folder: JobFolder, token: String?) throws {
     var client = NodeClient(dataDirectory: folder.directory.path)
-    client.token = secrets.token
-    // After a restart, this process does not have the variables of the shell in which the job was launched.
-    for variable in secrets.storageVariables ?? [] { setenv(variable[0], variable[1], 1) }
-    self.folder = folder
+    owner = client
+    client.token = token
     self.client = client
-    job = try folder.job()
+    self.folder = folder
+    self.job = job
+    machines = try JobMachines(folder)
     openJobs = OpenJobs(in: folder.directory)
   }
 
   static func run(_ folder: JobFolder) async throws {
     try await folder.runner.runAsOnlyRunner {
       guard !folder.isDone else { return }
-      // A socket's path is limited to 107 bytes, so the job's folder is named by a descriptor of this process.
-      let descriptor = open(folder.file(""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-      guard descriptor >= 0 else { throw FileError.unreadable(path: folder.file(""), errno: errno) }
-      defer { close(descriptor) }
-      try SSHHosts(folder.directory).writeForPrograms(
-        to: folder.file("ssh_config"), socketFolder: "/proc/\(getpid())/fd/\(descriptor)")
-      if try folder.job().replica != nil { try folder.directory.makeCurrent() }
-      try await JobRunner(folder).run()
+      let job = try folder.job()
+      let secrets = try folder.secrets()
+      // After a restart, this process does not have the variables of the shell in which the job was launched.
+      for variable in secrets.storageVariables ?? [] { setenv(variable[0], variable[1], 1) }
+      if job.replica != nil { try folder.directory.makeCurrent() }
+      let core = JobCore(job, registryLogin: secrets.registryLogin, calendar: LocalCalendar())
+      try await JobRunner(job, in: folder, token: secrets.token).drive(core)
     }
   }
 
-  private func run() async throws {
-    while !folder.isDone {
-      do { try await step() } catch let error as NodeClientError where error.isPassing {
-        if !job.state.isOver { try tell("waiting for the node: \(error)") }
-        try await Task.sleep(for: .seconds(1))
-      } catch {
-        guard !job.state.isOver else { return try folder.markDone() }
-        try tell("\(error)", .failed)
+  func perform(_ effect: JobEffect) async throws -> JobEvent? {
+    switch effect {
+    case .call(let call):
+      do { return .answered(call, .success(try await answer(call))) } catch let error as NodeClientError {
+        return .answered(call, .failure(CallFailure(error)))
       }
-    }
-    try await recordBills()
-  }
-
-  private func step() async throws {
-    try await concludePurchase()
-    if job.state.isOver {
-      try advanceQueue()
-      try await keepMachine()
-      try await release()
+    case .begin(let work, let job):
+      // This actor also appends to the log, so nothing is lost in between.
+      if work == .trimLogs, try !folder.shortenLog() { return .finished(work.lane, .done) }
+      return .finished(work.lane, try await machines.run(work, for: job))
+    case .cancel: break
+    case .log(let entries): try folder.append(toLog: entries)
+    case .store(let job):
+      try folder.store(job)
+      try await machines.writeConfiguration()
+      return .stored(job)
+    case .advanceQueue:
+      openJobs.refresh()
+      try openJobs.advanceQueue()
+    case .close:
       try folder.markDone()
-    } else if let machine = job.machines.last, machine.leftMs == nil {
-      try await useMachine()
-    } else {
-      try await release()
-      try await findMachine()
+      return .closed
     }
+    return nil
   }
 
-  /// Writes the job down, with a line in its log when there is news.
-  func tell(_ note: String, _ state: Job.State? = nil) throws {
-    if note != job.note { try log(note) }
-    job.note = note
-    job.state = state ?? job.state
-    try folder.save(job)
-  }
-
-  /// Adds a line of the job's own to its log.
-  func log(_ note: String) throws {
-    let newline = UInt8(ascii: "\n")
-    let last = try JobFolder.read(folder.file("log"), from: -1).first ?? newline
-    try folder.append(toLog: "\(last == newline ? "" : "\n")[\(TerminalText.clean(note))]\n".utf8)
-  }
-
-  var isStopRequested: Bool { folder.isStopRequested(as: job.replica) }
-
-  /// The last machine. There is one wherever this is used.
-  var machine: Job.Machine {
-    get { job.machines[job.machines.count - 1] }
-    set { job.machines[job.machines.count - 1] = newValue }
-  }
-
-  /// A client with the rights of the node's owner, for what must work even when the job's token has expired.
-  var owner: NodeClient { NodeClient(dataDirectory: client.dataDirectory) }
-
-  /// The node's time.
-  func now() async throws -> Int64 { try await client.call(API.status).timeMs }
-
-  func money(_ micros: Int64) -> String { "\(Market.Decimal.format(micros: micros)) \(job.currency)" }
-
-  func time(_ milliseconds: Int64) async throws -> String {
-    let text = try await DocumentText(network: client.call(API.network), now: .zero + now())
-    return text.time.short(milliseconds: milliseconds)
-  }
-
-  /// Lets the next queued job begin to look for a machine.
-  func advanceQueue() throws {
-    openJobs.refresh()
-    do { try openJobs.advanceQueue() } catch {
-      try log("could not start the next queued job: \(error). To try again: p2pnode jobs")
+  private func answer(_ call: JobCall) async throws -> JobAnswer {
+    switch call {
+    case .inbox: return .inbox(folder.inbox(of: job))
+    case .otherJobs:
+      openJobs.refresh()
+      return .otherJobs(openJobs.queue, keepingMachines: openJobs.keepingMachines)
+    case .isServing: return .flag(folder.isServing)
+    case .claimMachine(let keeper): return .flag(try JobFolder(keeper, in: folder.directory).claimMachine(for: job.id))
+    case .hasResults: return .flag(job.hasResults)
+    case .emptyOutbox: try Program.remove(job.outbox)
+    case .status: return .status(try await status())
+    case .lease(let id): return .lease(try await owner.call(API.lease, id))
+    case .leaseInUse(let id): return .lease(try await client.call(API.lease, id))
+    case .allLeases: return .leases(try await owner.leases())
+    case .account(let provider): return .account(try await owner.call(API.account, provider).account)
+    case .load(let lease): _ = try await owner.call(API.leaseLoad, lease)
+    case .roundTrips(let providers): return .roundTrips(try await client.roundTrips(to: providers))
+    case .plans(let request): return .plans(try await client.call(API.planPurchase, body: request))
+    case .purchase(let order, let key): return .outcome(try await client.advancePurchase(order, key: key))
+    case .formerBid(let bid, let key): return .outcome(try await outcome(ofFormer: bid, key: key))
+    case .setUp(let lease, let setup): return .lease(try await client.call(API.setUpLease, lease, body: setup))
+    case .report(let lease, let problem):
+      _ = try await owner.call(API.reportLease, lease, body: LeaseNote(note: problem))
+    case .end(let lease):
+      var note = LeaseNote()
+      note.keepsExtensions = true
+      return .lease(try await owner.call(API.endLease, lease, body: note))
     }
+    return .done
+  }
+
+  private func status() async throws -> NodeStatus {
+    let known = if let network { network } else { try await owner.call(API.network) }
+    network = known
+    let status = try await owner.call(API.status)
+    return NodeStatus(
+      timeMs: status.timeMs, slotMs: known.slotMs, hasPeers: status.peers > 0,
+      isRecovering: status.state == .recovering, restoredMs: status.ledger?.restoredMs)
+  }
+
+  private func outcome(ofFormer bid: OrderRequest, key: String) async throws -> PurchaseOutcome {
+    let order = try await client.place(bid, key: key)
+    let leases = try await client.leases().filter { $0.bid == order.id }
+    let now = CommandInterpreter.systemClock().milliseconds
+    return BidStatus(order, leases: leases).outcome(machineCount: job.task.machineCount, now: now)
+  }
+}
+
+extension CallFailure {
+  fileprivate init(_ error: NodeClientError) {
+    let transientKind: Kind = error.catchUp == nil ? .unavailable : .catchingUp
+    self.init(error.isPassing ? transientKind : .refused(status: error.problem.status), error.description)
   }
 }
 

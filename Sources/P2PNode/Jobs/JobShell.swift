@@ -7,8 +7,6 @@ import WorkerProtocol
 /// What a job does on its machine over `ssh`. The task runs there by itself and needs no connection.
 struct JobShell: Sendable {
   private static let answerTime = Duration.seconds(60)
-  /// A replica's machine is given up sooner, since it costs money and another one is serving in its place.
-  private static let replicaLookTime = Duration.seconds(15)
 
   let folder: JobFolder
   let job: Job
@@ -17,33 +15,22 @@ struct JobShell: Sendable {
   let host: String
 
   var resources: JobTask.Resources { machine.resources }
+  var member: Job.Member { machine.members[rank] }
   var isInGroup: Bool { job.task.machineCount > 1 }
   var places: TaskPlaces { TaskPlaces(attempt: job.attempt(on: machine)) }
   var scripts: MachineScripts {
-    MachineScripts(places: places, jobID: job.id, mark: job.mark(on: machine), known: machine.members[rank].start)
+    MachineScripts(places: places, jobID: job.id, mark: job.mark(on: machine), known: member.start)
   }
 
-  /// A lease's setup with the job's image, its registry's login, and the job's mark.
-  func setup(from present: LeaseSetupDocument) throws -> LeaseSetupDocument {
-    guard let mark = job.mark(on: machine) else { return present }
-    var setup = present
-    setup.image = resources.image
-    var variables = present.environment ?? [:]
-    // Another variable would restart a container that the job has taken over.
-    if variables[TaskPlaces.markVariable] != mark, let login = try folder.secrets().registryLogin {
-      variables.merge(login.environment) { $1 }
-    }
-    variables[TaskPlaces.markVariable] = mark
-    if job.replica != nil { variables[DrainNotice.variable] = "1" }
-    setup.environment = variables
-    setup.group = job.groupName
-    return setup
-  }
-
-  /// The machine's report, and the log from an offset on. While there is nothing new, the answer takes a few seconds.
-  func look(logFrom offset: Int, signalInSeconds: Int64) async throws -> (TaskReport, ArraySlice<UInt8>) {
-    let script = scripts.look(logFrom: offset, signalInSeconds: signalInSeconds)
-    return try await report(from: script, within: job.replica == nil ? Self.answerTime : Self.replicaLookTime)
+  /// While there is nothing new, the answer takes a few seconds.
+  func look(signalInSeconds: Int64) async throws -> TaskSnapshot {
+    let script = scripts.look(logFrom: member.logBytes, signalInSeconds: signalInSeconds)
+    let (report, log) = try await report(from: script, within: .milliseconds(job.lookTimeoutMs))
+    var snapshot = TaskSnapshot(report.phase(start: member.start))
+    snapshot.log = log
+    snapshot.isDiskFull = report.isDiskFull
+    snapshot.isDraining = report.isDraining
+    return snapshot
   }
 
   /// Starts the task.

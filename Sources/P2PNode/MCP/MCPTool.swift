@@ -127,7 +127,7 @@ enum MCPTool: String, CaseIterable {
     case .status, .quote, .launch:
       try await folder.wait(seconds: max(0, min(Int(arguments["wait_seconds"] ?? "") ?? 0, 50)))
     }
-    return try NodeJSON.text(JobDocument(folder.job()))
+    return try NodeJSON.text(folder.document())
   }
 
   private struct Overview: Encodable {

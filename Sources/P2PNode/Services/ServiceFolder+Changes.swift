@@ -42,6 +42,12 @@ extension ServiceFolder {
     try FileHandle.append(lines.map { "\(time) \(TerminalText.clean($0))\n" }.joined().utf8, toFile: path)
   }
 
+  func document(countsSpending: Bool = true) throws -> ServiceDocument {
+    try ServiceDocument(self, countsSpending: countsSpending, now: CommandInterpreter.systemClock().milliseconds)
+  }
+
+  func isCurrent(_ state: ServiceState) -> Bool { isCurrent(state, now: CommandInterpreter.systemClock().milliseconds) }
+
   func requestStop() throws { try WholeFile.replace(file("stop"), with: "") }
 
   func markDone() throws { try Program.remove(file("versions")) }

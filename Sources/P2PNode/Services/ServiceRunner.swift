@@ -8,12 +8,17 @@ import ServiceProxy
 import Serving
 
 /// Runs a service's proxy, and carries out the effects of its ``ServiceCore``, in a process of its own.
-struct ServiceRunner: Runner {
+actor ServiceRunner: Runner {
   typealias Core = ServiceCore
 
   private let folder: ServiceFolder
   private let owner: NodeClient
   private var proxy: ServiceProxy?
+
+  private init(_ folder: ServiceFolder) {
+    self.folder = folder
+    owner = NodeClient(dataDirectory: folder.directory.path)
+  }
 
   static func run(_ folder: ServiceFolder) async throws {
     try await folder.runner.runAsOnlyRunner {
@@ -21,13 +26,12 @@ struct ServiceRunner: Runner {
       OpenFileLimit.raise()
       try folder.directory.makeCurrent()
       let now = CommandInterpreter.systemClock().milliseconds
-      var core = try ServiceCore(folder.service(), state: folder.state(), now: now)
-      var runner = ServiceRunner(folder: folder, owner: NodeClient(dataDirectory: folder.directory.path))
-      try await runner.drive(&core)
+      let core = try ServiceCore(folder.service(), state: folder.state(), now: now)
+      await ServiceRunner(folder).drive(core)
     }
   }
 
-  mutating func perform(_ effect: ServiceEffect) async throws -> ServiceEvent? {
+  func perform(_ effect: ServiceEffect) async throws -> ServiceEvent? {
     switch effect {
     case .readFunds(let token, let providers): return .funds(try await funds(of: token, with: providers))
     case .observe(let jobs): return .observed(try await observe(jobs))

@@ -7,21 +7,25 @@ import NodeFiles
 import Workspaces
 
 /// Carries out the effects of a workspace's ``KeeperCore``, in a process of its own.
-struct WorkspaceKeeper: Runner {
+actor WorkspaceKeeper: Runner {
   typealias Core = KeeperCore
 
   private let folder: WorkspaceFolder
   private let client: NodeClient
   private let marker: RestoreMarker
 
+  private init(_ folder: WorkspaceFolder, rental: String) {
+    self.folder = folder
+    client = NodeClient(dataDirectory: folder.directory.path)
+    marker = RestoreMarker(rental: rental)
+  }
+
   static func run(_ folder: WorkspaceFolder) async throws {
     try await folder.keeper.runAsOnlyRunner {
       let hosts = try SSHHosts(folder.directory, connectOptions: [ConnectCommand.keeperFlag])
       try hosts.writeForPrograms(to: folder.file("ssh_config"))
       while let status = try folder.unfinishedStatus() {
-        var keeper = WorkspaceKeeper(folder: folder, client: hosts.client, marker: RestoreMarker(rental: status.rental))
-        var core = KeeperCore(status)
-        try await keeper.drive(&core)
+        let core = await WorkspaceKeeper(folder, rental: status.rental).drive(KeeperCore(status))
         guard core.status.state == .stopped else { return }
       }
     }

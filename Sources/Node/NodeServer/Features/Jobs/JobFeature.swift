@@ -4,27 +4,35 @@ import NIOCore
 import NIOPosix
 import NodeAPI
 import NodeFiles
+import Synchronization
 
 /// The jobs that were launched from this node's directory.
-struct JobFeature: NodeFeature {
-  let directory: DataDirectory
-  let bills: JobBills
+final class JobFeature: NodeFeature {
+  private let directory: DataDirectory
+  private let bills: JobBills
+  private let catalog: Mutex<JobCatalog>
+
+  init(directory: DataDirectory, bills: JobBills) {
+    self.directory = directory
+    self.bills = bills
+    catalog = Mutex(JobCatalog(in: directory))
+  }
 
   func run() async throws {
-    await Periodic.run(every: .seconds(2)) { await bills.update() }
+    await Periodic.run(every: .seconds(2)) { await self.bills.update() }
   }
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.jobs) { _ in
-      try await NIOThreadPool.singleton.runIfActive { JobsDocument(in: directory) }
+      try await NIOThreadPool.singleton.runIfActive { self.catalog.withLock { $0.list() } }
     }
     routes.add(API.stopJob) { request in
       let digits = try IdentifierQuery("job", request.parameter("id")).text
       return try await NIOThreadPool.singleton.runIfActive {
-        let folder = try Self.job(beginningWith: digits, in: directory)
+        let folder = try Self.job(beginningWith: digits, in: self.directory)
         do {
           try folder.requestStop()
-          return JobDocument(try folder.job())
+          return try folder.document()
         } catch {
           throw Problem.notNow("The job was not stopped", "\(error)")
         }
@@ -35,7 +43,7 @@ struct JobFeature: NodeFeature {
       _ = try IdentifierQuery("job", digits)
       let limit = try request.logBytes()
       let log = try await NIOThreadPool.singleton.runIfActive {
-        try Self.job(beginningWith: digits, in: directory).logTail(bytes: limit)
+        try Self.job(beginningWith: digits, in: self.directory).logTail(bytes: limit)
       }
       return .log(log.utf8)
     }

@@ -1,3 +1,4 @@
+import Glibc
 import Market
 import NIOCore
 import NIOPosix
@@ -27,12 +28,17 @@ struct ServiceFeature: NodeFeature, NoticeSource {
   let directory: DataDirectory
   let startTime = SuspendingClock.now
 
+  /// Runners go by the computer's clock, even while the node distrusts it.
+  private var runnersTimeMs: Int64 { NodeClock.systemMilliseconds(of: CLOCK_REALTIME) }
+
   func addRoutes(to routes: inout Routes) {
     routes.add(API.services) { _ in try await document() }
   }
 
   private func document(countsSpending: Bool = true) async throws -> ServicesDocument {
-    try await NIOThreadPool.singleton.runIfActive { ServicesDocument(in: directory, countsSpending: countsSpending) }
+    try await NIOThreadPool.singleton.runIfActive {
+      ServicesDocument(in: directory, countsSpending: countsSpending, now: runnersTimeMs)
+    }
   }
 
   func samples() async -> [MetricSample] {
@@ -63,7 +69,8 @@ struct ServiceFeature: NodeFeature, NoticeSource {
     do {
       _ = try folder.service()
       let state = try folder.state()
-      problems = startTime.duration(to: .now) < Self.startingTime ? state.problems : folder.problems(in: state)
+      let isStarting = startTime.duration(to: .now) < Self.startingTime
+      problems = state.problems(isCurrent: isStarting || folder.isCurrent(state, now: runnersTimeMs))
     } catch {
       problems = ["\(error)"]
     }

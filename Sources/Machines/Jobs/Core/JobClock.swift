@@ -1,0 +1,32 @@
+/// Derives a job's two times from the computer's clock, so that the node need not be asked for the time.
+struct JobClock: Sendable {
+  /// A longer gap between two events means that the computer has slept, or that its clock was set.
+  private static let longestGapMs: Int64 = 10_000
+  /// A smaller difference from the node's time is the delay of its answer.
+  private static let toleranceMs: Int64 = 2000
+  private static let recheckMs: Int64 = 60_000
+
+  /// For how long the job has been able to work. Timeouts count this, so that no provider is blamed for a sleeping
+  /// laptop or a stopped node.
+  private(set) var activeMs: Int64 = 0
+  private var localMs: Int64?
+  /// The node ignores a jump of the computer's clock until its peers confirm it.
+  private var offsetMs: Int64 = 0
+  private var nextCheckMs: Int64 = 0
+
+  var nodeMs: Int64 { (localMs ?? 0) + offsetMs }
+  var needsCheck: Bool { activeMs >= nextCheckMs }
+
+  mutating func advance(to now: Int64, isNodeAway: Bool) {
+    let gapMs = now - (localMs ?? now)
+    localMs = now
+    if !isNodeAway { activeMs += min(max(0, gapMs), Self.longestGapMs) }
+    if isNodeAway || !(0...Self.longestGapMs).contains(gapMs) { nextCheckMs = 0 }
+  }
+
+  mutating func check(against nodeTimeMs: Int64) {
+    let differenceMs = nodeTimeMs - (localMs ?? nodeTimeMs)
+    offsetMs = abs(differenceMs) > Self.toleranceMs ? differenceMs : 0
+    nextCheckMs = offsetMs == 0 ? .max : activeMs + Self.recheckMs
+  }
+}

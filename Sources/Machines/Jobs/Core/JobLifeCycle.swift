@@ -1,0 +1,52 @@
+import NodeAPI
+
+/// Everything in which a job that runs a task to its end differs from one that is a replica of a service.
+protocol JobLifeCycle: Sendable {
+  /// Whether the job buys another machine when it loses one, and hands its last one to the next job.
+  var changesMachines: Bool { get }
+  /// How long before the end of a step the next one is bought at the earliest.
+  var longestLeadMs: Int64 { get }
+  /// The pause between two looks at a running task, and how long one may take.
+  var lookPauseMs: Int64 { get }
+  var lookTimeoutMs: Int64 { get }
+  var containerVariables: [String: String] { get }
+  /// How commands name what the owner has started.
+  var subject: String { get }
+
+  /// The plans for a new machine, in the order in which to try them.
+  func ranking(_ plans: [PurchasePlan], in queue: JobQueue, _ context: JobContext) throws -> [PurchasePlan]
+  /// Called at each step after a request to stop, until it returns true.
+  mutating func isReadyToStop(_ context: JobContext) throws -> Bool
+  /// Called at each step while the job uses a machine.
+  mutating func tend(_ contact: MachineContact, _ extender: LeaseExtender, _ context: inout JobContext) throws
+}
+
+extension Job {
+  var lifeCycle: any JobLifeCycle {
+    guard let replica else { return TaskLifeCycle(id: id, graceMs: task.graceMs) }
+    return ReplicaLifeCycle(replica)
+  }
+
+  package var lookTimeoutMs: Int64 { lifeCycle.lookTimeoutMs }
+
+  /// What to tell the owner while ``awaitsConsent`` holds.
+  package var consentNote: String {
+    "your node was restored, so it buys nothing until you run: p2pnode \(lifeCycle.subject) resume"
+  }
+}
+
+private struct TaskLifeCycle: JobLifeCycle {
+  let id: String
+  let graceMs: Int64
+
+  var changesMachines: Bool { true }
+  var longestLeadMs: Int64 { 240_000 + graceMs }
+  var lookPauseMs: Int64 { JobCore.tickMs }
+  var lookTimeoutMs: Int64 { 60_000 }
+  var containerVariables: [String: String] { [:] }
+  var subject: String { "job \(id)" }
+
+  func ranking(_ plans: [PurchasePlan], in queue: JobQueue, _ context: JobContext) -> [PurchasePlan] { plans }
+  func isReadyToStop(_ context: JobContext) -> Bool { true }
+  func tend(_ contact: MachineContact, _ extender: LeaseExtender, _ context: inout JobContext) {}
+}

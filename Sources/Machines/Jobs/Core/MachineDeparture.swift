@@ -1,0 +1,110 @@
+import Market
+
+/// The end of a job's time on a machine: stopping the task, and fetching what it has left.
+struct MachineDeparture: Sendable {
+  /// In this order. The deadlines are in active time.
+  private enum Stage {
+    case terminating(deadlineMs: Int64)
+    case fetching(deadlineMs: Int64)
+    case listingStrayFiles
+    case preservingStrayFiles
+    case concluding
+  }
+
+  /// How often in a row a machine may fail to answer while its task is being stopped. One lost connection must not cut a
+  /// checkpoint short.
+  private static let terminationAttempts = 3
+  private static let terminationMarginMs: Int64 = 5000
+  private static let fetchRetryMs: Int64 = 2000
+
+  private var stage = Stage.concluding
+  private var conclusion: MachineConclusion
+  private var failedLooks = 0
+  private var hasAnnouncedSignal = false
+  private var nextFetchMs: Int64 = 0
+
+  init(_ outcome: MachineOutcome, _ context: JobContext) {
+    conclusion = MachineConclusion(outcome: outcome)
+    let hasExited = if case .ended = outcome { context.machine.members.count == 1 } else { false }
+    if context.machine.hasTask, !isMachineBroken, !hasExited {
+      stage = .terminating(deadlineMs: context.activeMs + context.job.task.graceMs + Self.terminationMarginMs)
+    } else {
+      beginFetch(context)
+    }
+  }
+
+  private var isMachineBroken: Bool { if case .left(_, .provider) = conclusion.outcome { true } else { false } }
+
+  mutating func advance(_ contact: inout MachineContact, _ context: inout JobContext) throws {
+    switch stage {
+    case .terminating(let deadlineMs):
+      guard try hasTerminated(&contact, &context) || context.activeMs >= deadlineMs else { return }
+      context.work.cancelAllButConnections()
+      beginFetch(context)
+    case .fetching(let deadlineMs):
+      guard try hasFetched(by: deadlineMs, &context) else { return }
+      stage = conclusion.summarizesTask && conclusion.fetchFailure == nil ? .listingStrayFiles : .concluding
+    case .listingStrayFiles:
+      guard let result = context.run(.listStrayFiles) else { return }
+      stage = .concluding
+      guard let notice = OutputSync.strayFileNotice(result, context) else { break }
+      conclusion.remarks.append(notice)
+      // The next job starts with an empty working directory.
+      let isAwaited = try context.calls.otherJobs().queue.awaitsMachine(of: context.job)
+      if isAwaited || context.job.sweep != nil { stage = .preservingStrayFiles }
+    case .preservingStrayFiles:
+      guard let remark = preserveStrayFiles(&context) else { return }
+      conclusion.remarks.append(remark)
+      stage = .concluding
+    case .concluding:
+      return try conclusion.record(&context)
+    }
+    try advance(&contact, &context)
+  }
+
+  /// Sends SIGTERM, and follows the log until the task has ended.
+  private mutating func hasTerminated(_ contact: inout MachineContact, _ context: inout JobContext) throws -> Bool {
+    switch contact.look(signalInSeconds: 0, &context) {
+    case nil: return false
+    case .failure(let failure)?:
+      try context.calls.make(.status)
+      failedLooks += 1
+      contact.pauseLooking(for: JobContext.busyPollMs, context)
+      guard failedLooks >= Self.terminationAttempts else { return false }
+      context.log("could not see the task exit: \(failure)")
+      return true
+    case .success(let look)?:
+      failedLooks = 0
+      guard look.phases.contains(.running) else { return look.isComplete }
+      let grace = DurationText.format(milliseconds: context.job.task.graceMs)
+      if !exchange(&hasAnnouncedSignal, with: true) { context.log("sending SIGTERM; the task has \(grace) to exit") }
+      return false
+    }
+  }
+
+  private mutating func beginFetch(_ context: JobContext) {
+    let retryMs = isMachineBroken || conclusion.outcome == .stopped ? 0 : context.job.task.patienceMs
+    stage = context.machine.hasRun ? .fetching(deadlineMs: context.activeMs + retryMs) : .concluding
+  }
+
+  /// `/workspace` can be read after the end of a lease too.
+  private mutating func hasFetched(by deadlineMs: Int64, _ context: inout JobContext) throws -> Bool {
+    guard context.activeMs >= nextFetchMs, let result = context.run(.fetch(isLast: true)) else { return false }
+    conclusion.fetchFailure = result.failure
+    guard result.failure != nil else { return true }
+    // While the node is off nothing can be fetched, and that must not end the job.
+    try context.calls.make(.status)
+    nextFetchMs = context.activeMs + Self.fetchRetryMs
+    return context.activeMs >= deadlineMs || context.inbox.isStopRequested
+  }
+
+  /// - Returns: a sentence that says where the files are, once that is known.
+  private func preserveStrayFiles(_ context: inout JobContext) -> String? {
+    let loss = "The next job on this machine deletes them"
+    guard context.machine.isDiskFull != true else { return "\(loss), because the disk is full." }
+    guard let result = context.run(.preserveStrayFiles) else { return nil }
+    if let failure = result.failure { return "\(loss), because they could not be set aside: \(failure)." }
+    let places = TaskPlaces(attempt: context.job.attempt(on: context.machine))
+    return "They are kept in \(places.strayFiles(ofJob: context.job.id))."
+  }
+}

@@ -1,0 +1,65 @@
+import NodeAPI
+
+/// Keeps a job's last machine for a shell or the next job, and then ends its leases.
+struct MachineRelease: Sendable {
+  private var isEnding = false
+  private var nextPollMs: Int64 = 0
+
+  mutating func advance(_ context: inout JobContext) throws {
+    if !isEnding {
+      if let keptUntilMs = context.machine.keptUntilMs {
+        guard try !isKept(until: keptUntilMs, context) else { return }
+        guard try context.calls.flag(.claimMachine(ofJob: context.job.id)) else {
+          context.machine.isReleased = true
+          return
+        }
+      }
+      context.machine.leftMs = context.timeMs
+      isEnding = true
+      nextPollMs = 0
+    }
+    guard context.activeMs >= nextPollMs else { return }
+    guard let startMs = try endLeases(&context).map(\.startMs).min() else {
+      // A purchase that is under way may add another lease.
+      context.machine.isReleased = !context.job.isBuying
+      nextPollMs = context.activeMs + JobContext.busyPollMs
+      return
+    }
+    nextPollMs = context.activeMs + min(startMs - context.timeMs, JobContext.quietPollMs)
+  }
+
+  private mutating func isKept(until endMs: Int64, _ context: JobContext) throws -> Bool {
+    guard !context.inbox.isReleaseDue, context.timeMs < endMs,
+      let lease = context.machine.members[0].lease(at: context.timeMs)
+    else { return false }
+    guard context.activeMs >= nextPollMs else { return true }
+    nextPollMs = context.activeMs + JobContext.quietPollMs
+    return try context.calls.knownLease(lease.id)?.isOver == false
+  }
+
+  /// - Returns: the leases that are cheaper to end at their start.
+  private func endLeases(_ context: inout JobContext) throws -> [LeaseDocument] {
+    var postponed: [LeaseDocument] = []
+    for held in context.job.leasesToEnd(now: context.timeMs) {
+      guard let lease = try context.calls.knownLease(held.id) else { continue }
+      context.machine.update(lease)
+      guard !lease.isOver else { continue }
+      guard context.job.mayEnd(lease, now: context.timeMs) else {
+        postponed.append(lease)
+        continue
+      }
+      do { context.machine.update(try end(lease, context)) } catch let failure as CallFailure where failure.isRefusal {
+        context.log("could not end lease \(lease.name): \(failure)")
+      }
+    }
+    return postponed
+  }
+
+  private func end(_ lease: LeaseDocument, _ context: JobContext) throws -> LeaseDocument {
+    if let problem = context.machine.problem {
+      let text = String(problem.unicodeScalars.filter(\.isASCII).prefix(200))
+      try context.calls.make(.report(lease: lease.id, problem: text))
+    }
+    return try context.calls.lease(after: .end(lease: lease.id))
+  }
+}

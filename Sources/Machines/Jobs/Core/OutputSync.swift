@@ -1,0 +1,62 @@
+/// Downloads a running task's outputs, and points out files that it writes elsewhere.
+struct OutputSync: Sendable {
+  private static let shortestPauseMs: Int64 = 5000
+  /// After so many failures in a row, the user is told that the outputs do not arrive.
+  private static let reportedFailures = 3
+  private static let longestStrayFilePauseMs: Int64 = 900_000
+
+  private var nextFetchMs: Int64
+  private var fetchStartMs: Int64 = 0
+  private var failureCount = 0
+  private var strayFilePauseMs: Int64 = 120_000
+  private var nextStrayFileCheckMs: Int64
+
+  init(_ context: JobContext) {
+    nextFetchMs = context.activeMs
+    nextStrayFileCheckMs = context.activeMs + strayFilePauseMs
+  }
+
+  mutating func advance(_ contact: MachineContact, _ context: inout JobContext) {
+    if context.activeMs >= nextFetchMs { fetch(contact, &context) }
+    if context.activeMs >= nextStrayFileCheckMs { checkForStrayFiles(&context) }
+  }
+
+  private mutating func fetch(_ contact: MachineContact, _ context: inout JobContext) {
+    if context.work.isIdle(.fetch) { fetchStartMs = context.activeMs }
+    guard let result = context.run(.fetch(isLast: false)) else { return }
+    guard let failure = result.failure else {
+      // Downloads take at most a fifth of the time.
+      nextFetchMs = context.activeMs + max(Self.shortestPauseMs, 4 * (context.activeMs - fetchStartMs))
+      if failureCount >= Self.reportedFailures { context.tell("downloading the outputs works again") }
+      failureCount = 0
+      return
+    }
+    nextFetchMs = context.activeMs + Self.shortestPauseMs
+    // A machine that does not answer at all is reported as that.
+    guard contact.trouble == nil else { return }
+    failureCount += 1
+    if failureCount == Self.reportedFailures { context.tell("cannot download the outputs: \(failure)") }
+  }
+
+  /// The time in which the task stands still says nothing about how long a download takes.
+  mutating func notePause(_ context: JobContext) { fetchStartMs = context.activeMs }
+
+  /// A long task should not learn only at its end that its checkpoints were never downloaded.
+  private mutating func checkForStrayFiles(_ context: inout JobContext) {
+    guard let result = context.run(.listStrayFiles) else { return }
+    strayFilePauseMs = min(2 * strayFilePauseMs, Self.longestStrayFilePauseMs)
+    nextStrayFileCheckMs = context.activeMs + strayFilePauseMs
+    guard let notice = Self.strayFileNotice(result, context) else { return }
+    nextStrayFileCheckMs = .max
+    context.log(notice)
+  }
+
+  /// What to say about files that the task has written and that are not downloaded; nil if there are none.
+  static func strayFileNotice(_ listing: WorkResult, _ context: JobContext) -> String? {
+    guard case .strayFiles(let names) = listing, !names.isEmpty, let host = context.machine.leases.first?.host else {
+      return nil
+    }
+    return "It wrote files that are not downloaded, such as \(names.joined(separator: ", ")). Copy them from "
+      + "\(host):/workspace within an hour of the lease's end, and use --outputs next time."
+  }
+}
