@@ -1,7 +1,9 @@
+import Jobs
 import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeFiles
 import Purchasing
 import WorkerProtocol
 
@@ -115,12 +117,20 @@ extension CommandInterpreter {
   func end(_ id: String, note: String?, _ text: DocumentText) async throws -> CommandResult {
     let lease = try await client.call(API.lease, id)
     let resale = await resale(insteadOfEnding: lease)
+    var extensions = lease.role == .renter ? try await client.extensions(of: lease).filter { !$0.isOver } : []
+    var request = LeaseNote(note: note)
     var warnings: [String] = []
+    if let job = job(endingAtNoCost: extensions) {
+      extensions = []
+      request.keepsExtensions = true
+      warnings.append(
+        "Job \(job) ends its next step as soon as that starts, which saves its price. Keep your node running.")
+    }
     if let question, !lease.isOver {
       let loss =
         "\(text.lease(lease, login: login(lease)))\nEverything on the machine will stop, "
         + "and the remaining time will be lost."
-        + lease.costOfEnding(with: try await client.extensions(of: lease))
+        + lease.costOfEnding(with: extensions)
       guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
       let proposal =
         "Hours stay on sale only as far as your credit and payments cover them.\n"
@@ -130,22 +140,33 @@ extension CommandInterpreter {
         guard claim.state == .active else {
           return .declined("The provider has not answered, so the lease was not ended.")
         }
-        warnings = ["Covered hours stay on sale. To change their price: resell \(lease.name) at PRICE"]
+        warnings += ["Covered hours stay on sale. To change their price: resell \(lease.name) at PRICE"]
       }
     } else if resale != nil {
-      warnings = [
+      warnings += [
         "You still owe the remaining hours. Next time, run `resell LEASE at PRICE` first to keep them on sale."
       ]
     }
-    let extensions = lease.role == .renter ? try await client.extensions(of: lease).filter { !$0.isOver } : []
     if question == nil, extensions.contains(where: { $0.costMicros ?? $0.totalMicros > 0 }) {
       warnings.append(lease.costOfEndingExtensions(extensions))
     }
     warnings += try await stopWorkspace(on: lease)
     let current = try await client.call(API.lease, lease.id)
     let isEndedByKeeper = current.isOver && !lease.isOver
-    let ended = isEndedByKeeper ? current : try await client.call(API.endLease, lease.id, body: LeaseNote(note: note))
+    let ended = isEndedByKeeper ? current : try await client.call(API.endLease, lease.id, body: request)
     return show(ended, text).with(labelled(warnings))
+  }
+
+  /// The running job that has bought some extensions, if it can end them more cheaply than this command.
+  private func job(endingAtNoCost extensions: [LeaseDocument]) -> String? {
+    guard extensions.contains(where: { $0.isCheaperToEndAtItsStart(now: now.milliseconds) }),
+      let directory = (client as? NodeClient).map({ DataDirectory(path: $0.dataDirectory) })
+    else { return nil }
+    let holder = OpenJobs(in: directory).unfinished.first { job in
+      Set(extensions.map(\.id)).isSubset(of: JobDocument(job).leases)
+        && JobFolder(job.id, in: directory).runner.isRunning
+    }
+    return holder?.id
   }
 
   /// Has the lease's workspace saved, after which its keeper ends the lease.

@@ -29,7 +29,7 @@ struct ServeOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The path that shows whether your server is ready (default: /).", valueName: "path"))
   var probe: String?
   @Option(help: ArgumentHelp("How long your server may take to answer the probe (default: 3).", valueName: "seconds"))
-  var probeTimeout: UInt16?
+  var probeTimeout: String?
   @Option(
     help: ArgumentHelp(
       "The maximum hourly price of a machine (default: a quarter above the plan).", valueName: "amount"))
@@ -119,20 +119,23 @@ struct ServeOptions: ParsableArguments {
     task.terminalColumns = nil
     task.patienceMs = Self.patienceMs
     task.statedGraceMs = min(Self.graceMs, task.longestGraceMs)
-    let priceLimit = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
+    let priceLimit = try priceLimit(for: task, after: latest)
     for index in task.resources.indices {
       task.resources[index].ports = []
       task.resources[index].hourlyMicros = priceLimit ?? task.resources[index].hourlyMicros
-    }
-    // An update that names no limit must not raise it.
-    if task.resources.allSatisfy({ $0.hourlyMicros == nil }), let former = latest?.task.resources.map(\.hourlyMicros) {
-      let formerLimit = former.contains(nil) ? nil : former.compactMap(\.self).max()
-      for index in task.resources.indices { task.resources[index].hourlyMicros = formerLimit }
     }
     let policy = try scaling(over: draft.service.scaling ?? latest?.scaling ?? ScalingPolicy())
     var version = Service.Version(task: task, role: role, probe: try readinessProbe(of: draft), scaling: policy)
     version.inputsHash = draft.inputsHash
     return version
+  }
+
+  /// The limit for all kinds of machine; nil leaves those of the task. An update that names none must not raise it.
+  private func priceLimit(for task: JobTask, after latest: Service.Version?) throws -> Int64? {
+    if let maxPrice { return try LaunchOptions.amount(maxPrice, "--max-price") }
+    guard task.resources.allSatisfy({ $0.hourlyMicros == nil }), let latest else { return nil }
+    let formerLimits = latest.task.resources.map(\.hourlyMicros)
+    return formerLimits.contains(nil) ? nil : formerLimits.compactMap(\.self).max()
   }
 
   private func serverPort(of draft: TaskDraft) throws -> Int {
@@ -147,8 +150,12 @@ struct ServeOptions: ParsableArguments {
   private func readinessProbe(of draft: TaskDraft) throws -> ReadinessProbe {
     var stated = draft.service.probe
     stated.path = (probe ?? stated.path).filled(with: draft.variables)
-    guard probeTimeout != 0 else { throw JobError("--probe-timeout", is: "0", allowed: "1 or more seconds") }
-    if let probeTimeout { stated.timeoutMs = Int64(probeTimeout) * 1000 }
+    if let probeTimeout {
+      guard let seconds = UInt16(probeTimeout), seconds > 0 else {
+        throw JobError("--probe-timeout", is: probeTimeout, allowed: "a number of seconds from 1 to \(UInt16.max)")
+      }
+      stated.timeoutMs = Int64(seconds) * 1000
+    }
     stated.body = stated.body?.filled(with: draft.variables)
     stated.headers = stated.headers.map { .init(name: $0.name, value: $0.value.filled(with: draft.variables)) }
     guard stated.path.wholeMatch(of: /\/[!-~]*/) != nil else {

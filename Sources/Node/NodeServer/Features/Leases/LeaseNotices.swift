@@ -81,6 +81,8 @@ final class LeaseNotices: NoticeSource {
     sold.endTime = lease.endTime
     sold.promised = lease.promise.resources
     sold.pause = lease.record.reading?.pause
+    let extended = lease.record.setup?.setup.continues.flatMap(core.lease)
+    sold.extendsUnfundedLease = extended?.record.reading?.pause?.reason == .credit
     if sold.isOver, lease.record.claimedReading != nil { sold.unsignedMicros = ledger.core.claim(for: lease) }
     return sold
   }

@@ -19,6 +19,8 @@ struct SoldLease: Sendable {
   var endTime: Timestamp?
   /// The pause that the last reading announces or has begun.
   var pause: Pause?
+  /// Whether it extends a lease at whose end the renter's credit had run out.
+  var extendsUnfundedLease = false
   /// What the renter has not signed for, in micro-units.
   var unsignedMicros: Int64 = 0
   /// What the profile promised at the trade.
@@ -53,9 +55,9 @@ struct SoldLease: Sendable {
     }
   }
 
-  /// Whether it never started, or the machine failed later.
+  /// Whether it never started, or the machine failed later. A step that had no funds is no failure.
   var hasFailed: Bool {
-    if case .failed = state { return true }
+    if case .failed = state, !extendsUnfundedLease { return true }
     return isMachineBlamed
   }
 

@@ -26,7 +26,7 @@ struct PurchasePlanner: Sendable {
     let isExtension = asked.extends != nil
     if !isExtension { try await quotes.gate.waitForWholeBook(unless: asked.partialMarket) }
     let gaps = await gapsInBook()
-    var warnings = workspace.map(warnings(about:)) ?? []
+    var warnings = await warnings(about: workspace)
     if !isExtension { warnings += gaps }
     var request = asked
     for (index, machine) in (asked.machines ?? []).enumerated() {
@@ -54,10 +54,19 @@ struct PurchasePlanner: Sendable {
     return gaps
   }
 
-  private func warnings(about workspace: WorkspaceDocument) -> [String] {
-    let isNew = WorkspaceFolder(workspace.name, in: leases.context.directory).isNew
-    let novelty = isNew ? ["Workspace \(workspace.name) is new, so it starts empty."] : []
-    return novelty + (workspace.problem.map { ["The workspace may lack its latest changes: \($0)"] } ?? [])
+  private func warnings(about workspace: WorkspaceDocument?) async -> [String] {
+    guard let workspace else { return [] }
+    var warnings: [String] = []
+    if WorkspaceFolder(workspace.name, in: leases.context.directory).isNew {
+      warnings.append("Workspace \(workspace.name) is new, so it starts empty.")
+    }
+    if let problem = workspace.problem { warnings.append("The workspace may lack its latest changes: \(problem)") }
+    let restoreTime = await leases.ledger.read { $0.restoreTime }
+    if let restoreTime, let savedMs = workspace.savedMs, savedMs < restoreTime.milliseconds {
+      let age = DurationText.brief(milliseconds: max(0, nowMs - savedMs))
+      warnings.append("Your node was restored. This copy of the workspace is \(age) old, and lacks any later work.")
+    }
+    return warnings
   }
 
   /// - Throws: if the workspace is on a machine already, or may be.
