@@ -191,10 +191,10 @@ let simulation = group(
     .target(
       name: "LedgerSimulator",
       dependencies: [
-        "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Leases", "Lightning", "Market",
-        "MarketData",
-        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records", "Settlement",
-        "Simulator", "Standing", "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
+        "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Keeping", "Leases", "Lightning",
+        "Market", "MarketData",
+        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records", "Running", "Serving",
+        "Settlement", "Simulator", "Standing", "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
     .executableTarget(name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),
   ])
@@ -455,7 +455,7 @@ let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
   "Simulator", "LedgerSimulator", "Standing", "Supplying", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
-  "Profiles", "WorkerCore", "Lightning", "Serving",
+  "Profiles", "WorkerCore", "Lightning", "Serving", "Jobs",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

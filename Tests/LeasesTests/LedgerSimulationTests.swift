@@ -3,7 +3,7 @@ import LedgerSimulator
 import TestLength
 import Testing
 
-@Suite("The six promises, with all features in one simulation")
+@Suite("The eight promises, with all features in one simulation")
 struct LedgerSimulationTests {
   /// The commands that need no move, and why.
   private static let exemptions: [String: [String]] = [

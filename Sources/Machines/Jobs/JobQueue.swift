@@ -33,6 +33,11 @@ package struct JobQueue: Sendable {
   /// How many queued jobs start before one.
   package func jobsAhead(of job: Job) -> Int { job.isQueued == true ? queued.count { $0.isAhead(of: job) } : 0 }
 
+  /// Whether an unfinished job needs a process now. That of a queued job is started by the job ahead of it.
+  package func needsRunner(_ job: Job, isStopRequested: Bool) -> Bool {
+    job.state.isOver || isStopRequested || jobsAhead(of: job) == 0
+  }
+
   /// Nil if the job may take a machine now.
   package func obstacle(for job: Job) -> Obstacle? {
     guard jobsAhead(of: job) == 0 else { return .earlierJobs }

@@ -24,6 +24,22 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
     lease = rental
   }
 
+  /// The status of the latest rental. What is stored may still be about the one before.
+  package init(rental: String, stored: WorkspaceStatus?) {
+    self.init(rental: rental)
+    guard let stored else { return }
+    if stored.rental == rental {
+      self = stored
+    } else if stored.isRestored, let problem = stored.problem {
+      warning = "the last changes on lease \(IdentifierPrefix.short(stored.lease)) may be missing: \(problem)"
+    }
+  }
+
+  /// The rental to work on. An earlier one that has not had its last save comes before this one.
+  package func unfinished(after stored: WorkspaceStatus?) -> WorkspaceStatus? {
+    [stored, self].compactMap(\.self).first { $0.state != .stopped }
+  }
+
   /// Whether the machine still waits for the saved files.
   package var isAwaitingFiles: Bool { state == .waiting || state == .restoring }
 

@@ -56,6 +56,9 @@ package struct Fleet: Codable, Hashable, Sendable {
 
   package var wantedCount: Int { autoscaler.count }
 
+  /// Whether a job still serves, or has requests to finish.
+  package func needs(job: String) -> Bool { replicas.contains { $0.job == job && $0.phase != .stopping } }
+
   /// Whether a replica has been waiting for a machine for longer than a purchase takes.
   package func lacksMachine(now: Int64) -> Bool {
     replicas.contains { $0.phase == .waiting && now - $0.sinceMs >= Self.marketPauseMs }

@@ -96,14 +96,16 @@ package struct JobFolder: Sendable {
 
   package var runner: BackgroundCommand { BackgroundCommand(["job", id, "run"], lockedIn: file(""), for: directory) }
 
-  /// Starts the runner, unless one runs or none is needed. The runner of a queued job is started by the job ahead of it.
+  /// Starts the runner, unless one runs or none is needed.
   ///
   /// - Parameter queue: the present one, if the caller has read it already.
   package func resume(in queue: JobQueue? = nil) throws {
     guard !isDone else { return }
     let job = try job()
-    let mayWait = job.isQueued == true && !job.state.isOver && !isToStop
-    if mayWait, (queue ?? OpenJobs(in: directory).queue).jobsAhead(of: job) > 0 { return }
+    if job.isQueued == true {
+      let present = queue ?? OpenJobs(in: directory).queue
+      guard present.needsRunner(job, isStopRequested: isToStop) else { return }
+    }
     try runner.start()
   }
 

@@ -61,20 +61,10 @@ package struct WorkspaceFolder: Sendable {
 
   /// The status of the latest rental; nil if there was none.
   package func status() throws -> WorkspaceStatus? {
-    guard let rental = try rentalFile.load() else { return nil }
-    let stored = try statusFile.load()
-    guard stored?.rental != rental.lease else { return stored }
-    var status = WorkspaceStatus(rental: rental.lease)
-    if let stored, stored.isRestored, let problem = stored.problem {
-      status.warning = "the last changes on lease \(IdentifierPrefix.short(stored.lease)) may be missing: \(problem)"
-    }
-    return status
+    try latestRental().map { WorkspaceStatus(rental: $0, stored: try statusFile.load()) }
   }
 
-  /// The rental to work on. An earlier one that has not had its last save comes before the latest.
-  package func unfinishedStatus() throws -> WorkspaceStatus? {
-    try [statusFile.load(), status()].compactMap { $0 }.first { $0.state != .stopped }
-  }
+  package func unfinishedStatus() throws -> WorkspaceStatus? { try status()?.unfinished(after: statusFile.load()) }
 
   package func attach(to lease: String, boughtWith request: PurchaseRequest) throws {
     try Folder.create(path)

@@ -7,7 +7,7 @@ extension NodeAPIClient {
   /// The lease that has a lease's machine now, or had it last.
   func leaseWithMachine(of id: String) async throws(NodeClientError) -> LeaseDocument {
     var lease = try await call(API.lease, id)
-    while lease.isOver, lease.fetchEndMs == nil, let next = lease.extendedBy { lease = try await call(API.lease, next) }
+    while let next = lease.successorWithMachine { lease = try await call(API.lease, next) }
     return lease
   }
 

@@ -67,7 +67,7 @@ extension JobFolder {
     guard let role = try? job().replica, let service = ServiceFolder(role.service, in: directory),
       (try? service.service()) != nil, let state = try? service.state()
     else { return false }
-    return state.fleet.replicas.contains { $0.job == id && $0.phase != .stopping } && service.isCurrent(state)
+    return state.fleet.needs(job: id) && service.isCurrent(state)
   }
 }
 

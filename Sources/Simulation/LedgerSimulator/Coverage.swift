@@ -10,7 +10,8 @@ public enum Occurrence: CaseIterable, Sendable {
   case killedInRound, replacement, reorganisation, pausedToken, depositFound, refund, withdrawalAfterNotice
   case sponsoredDeposit
   case lightningPayment, lightningRefund, lateSettlement, killedWhilePaying
-  case jobSucceeded, jobTookOver, jobCostChecked
+  case jobSucceeded, jobTookOver, jobCostChecked, jobResumed, replicaReady, workspaceResumed
+  case runnerKilled, runnerDiskFull, runnerFileDamaged
 }
 
 /// What has happened in some runs, which shows whether they are hard enough.

@@ -1,4 +1,4 @@
-/// Providers, their customers and dishonest strangers in one market, audited for the six promises.
+/// Providers, their customers and dishonest strangers in one market, audited for the eight promises.
 ///
 /// Every node runs the real market, ledger, wallet and supply cores, and every machine the real worker core. Disks,
 /// the network, the chain and containers are virtual. All chance comes from the seed.
@@ -11,7 +11,7 @@ public struct LedgerSimulation: Sendable {
     case deposits
     /// Resales, pledges and shares are all in use.
     case claims
-    /// Renters also launch sweeps of jobs.
+    /// Renters also have jobs, services and workspaces.
     case jobs
     /// Everybody has a Lightning wallet, and some also have one for USDC.
     case lightning

@@ -1,11 +1,11 @@
 import ArgumentParser
 import LedgerSimulator
 
-/// `simulate ledger`: audits the six promises.
+/// `simulate ledger`: audits the eight promises.
 struct Ledger: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ledger",
-    abstract: "Runs markets, machines, accounts and wallets together, and audits the six promises.",
+    abstract: "Runs markets, machines, accounts and wallets together, and audits the eight promises.",
     discussion: "Prints each broken rule with its seed.")
 
   @Option(help: "The first seed.")

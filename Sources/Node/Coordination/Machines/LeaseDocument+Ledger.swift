@@ -4,11 +4,12 @@ import Market
 import NodeAPI
 import NodeCrypto
 import Settlement
+import WorkerProtocol
 
 /// The part of a lease's document that follows from its trade and the ledger. Jobs decide by it.
 extension LeaseDocument {
   /// The document of a trade. Where people hand the machine over, only time says anything about its state.
-  package init(_ sale: Sale, role: Role, host: String, now: Timestamp) {
+  package init(_ sale: Sale, role: Role, host: String, in ledger: LedgerCore, now: Timestamp) {
     let terms = sale.terms
     let state: State = now < terms.start ? .scheduled : now < terms.end ? .preparing : .ended
     self.init(
@@ -17,14 +18,24 @@ extension LeaseDocument {
       endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
     bid = terms.bid.hex
+    let profile = ledger.profile(of: sale.trade)?.profile
+    machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
+    self.terms = profile?.terms.map(ProviderTermsDocument.init)
+    if let lease = ledger.leases.lease(sale.trade) { addStatus(of: lease, in: ledger, now: now) }
   }
 
   /// Adds the state of a lease that a worker delivers, and what it costs its renter.
-  package mutating func addStatus(of lease: LeaseView, in ledger: LedgerCore, now: Timestamp) {
+  private mutating func addStatus(of lease: LeaseView, in ledger: LedgerCore, now: Timestamp) {
     state = State(name: lease.state(now: now).name)
     readyMs = lease.record.ready?.check?.time.milliseconds
     ending = Ending(lease)
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
+    extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade.hex
+    reading = ReadingDocument(lease, claimedMicros: ledger.claim(for: lease), isOver: isOver)
+    setup = lease.record.setup.map { LeaseSetupDocument($0.setup) }
+    if state == .ended, now < lease.fetchEnd, extendedBy == nil || lease.record.hasEnd {
+      fetchEndMs = lease.fetchEnd.milliseconds
+    }
     guard role == .renter else { return }
     let cost = ledger.cost(of: lease, now: now)
     costMicros = cost.micros

@@ -157,6 +157,9 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// Whether the lease is over.
   public var isOver: Bool { state == .ended || state == .failed }
 
+  /// The id of the extension that has taken over its machine; nil if none has.
+  public var successorWithMachine: String? { isOver && fetchEndMs == nil ? extendedBy : nil }
+
   /// How long before its end a user is told that a lease ends, in milliseconds.
   public static let noticeMs: Int64 = 600_000
 

@@ -23,7 +23,7 @@ struct Audit {
       SupplyAudit(provider).checkDeliveries()
       BudgetAudit(world: world).check(provider)
     }
-    for sweep in world.sweeps { JobAudit(sweep: sweep).checkCosts() }
+    for owner in world.owners { owner.runners?.jobAudit.checkEnd() }
   }
 
   /// Checks the money, once honest owners have paid and withdrawn everything.

@@ -1,43 +1,130 @@
 import Accounts
 import Jobs
 import Market
+import NodeAPI
+import Serving
 
-/// Checks that jobs keep to their limits, and that they report what their provider has billed.
-struct JobAudit {
-  let sweep: Sweep
+/// Checks promises 6 and 8 for one owner's jobs and replicas. Unlike their folders, it forgets nothing.
+final class JobAudit {
+  /// A service's state is shown for 45 seconds after it was stored, and its probes may be two ticks older.
+  private static let statusAgeMs: Int64 = .minute
 
-  private var world: World { sweep.renter.world }
+  private unowned let host: RunnerHost
+  /// The jobs' ids and the services' names.
+  private var stopped: Set<String> = []
+  private var damaged: Set<String> = []
+  private var finishedTasks: Set<String> = []
+  private var lastAnswers: [String: Timestamp] = [:]
+  private var purchases: [(job: String, deal: Deal)] = []
 
-  func checkLimits() {
-    let jobs = sweep.jobs
-    let holders = jobs.filter { job in !job.state.isOver && job.machines.last.map { $0.leftMs == nil } == true }
-    let limit = jobs[0].maximumRunning ?? .max
-    world.require(holders.count <= limit, .jobLimit, "\(holders.count) jobs of \(sweep.renter) have a machine")
+  init(host: RunnerHost) { self.host = host }
+
+  private var world: World { host.world }
+  private var renter: Owner { host.owner }
+
+  func isStopped(_ job: Job) -> Bool { stopped.contains(job.replica?.service ?? job.id) }
+  func noteStop(of name: String) { stopped.insert(name) }
+  func noteDamage(to job: String) { damaged.insert(job) }
+  func noteTaskFinished(of job: String) { finishedTasks.insert(job) }
+  func noteAnswer(of replica: String) { lastAnswers[replica] = world.time }
+
+  /// A backup lacks the leases that were bought after it.
+  func noteRestore() { purchases.removeAll { !isListed($0.deal, by: $0.job) } }
+
+  private func isListed(_ deal: Deal, by id: String) -> Bool {
+    host.files.jobs[id]?.job.machines.flatMap(\.leases).contains { $0.id == deal.trade.hex } == true
+  }
+
+  // MARK: As things happen
+
+  func checkRequest(_ order: PurchaseOrder, by id: String) {
+    guard order.isWithdrawn != true, let job = host.files.jobs[id]?.job else { return }
+    world.require(!isStopped(job), .stopStops, "job \(id) buys")
+    world.require(job.purchase?.terms == order.terms, .purchaseRecorded, "job \(id) buys what is not in its file")
+  }
+
+  func noteBought(_ deal: Deal, by id: String) {
+    guard let job = host.files.jobs[id]?.job else { return }
+    purchases.append((id, deal))
+    guard job.replica != nil, let confirmedMicros = host.files.service?.service.versions[0].hourlyMicros else { return }
+    let priceMicros = deal.terms.price.micros
+    world.require(4 * priceMicros <= 5 * confirmedMicros, .replicaPrice, "\(deal) costs \(money(priceMicros)) an hour")
+  }
+
+  /// A machine that stands still for lack of credit, while all else works, is no reason for a report.
+  func checkReport(of deal: Deal, by id: String) {
+    let since = world.time - 2 * .slot
+    guard let machine = deal.provider.machine, machine.container(of: deal.trade)?.isPaused == true else { return }
+    let hasFault = machine.changedAt > since || ![deal.provider, renter].allSatisfy { $0.isUndisturbed(since: since) }
+    world.require(hasFault, .pauseBlamed, "job \(id) reports \(deal)")
+  }
+
+  func checkClosed(_ id: String) {
+    guard let folder = host.files.jobs[id] else { return }
+    if folder.job.state == .succeeded {
+      world.count(.jobSucceeded)
+      world.require(finishedTasks.contains(id), .trueStatus, "job \(id) has not succeeded")
+    }
+    // Pledged hours cannot be given back.
+    for (job, deal) in purchases where job == id && !folder.wasMachineTakenOver && !deal.features.contains(.pledge) {
+      world.require(renter.openLease(deal) == nil, .stopEnds, "job \(id) leaves \(deal) running")
+    }
+  }
+
+  func watch() {
+    let jobs = host.files.allJobs.map(\.job)
     for job in jobs {
       world.require(
         job.spentMicros <= job.budgetMicros, .jobBudget,
         "job \(job.id) has spent \(money(job.spentMicros)) of \(money(job.budgetMicros))")
     }
+    // The others cannot count a job whose file is damaged.
+    let sweep = jobs.filter { $0.sweep != nil && !$0.state.isOver && !damaged.contains($0.id) }
+    let holderCount = sweep.count { job in job.machines.last.map { $0.leftMs == nil } == true }
+    let limit = sweep.first?.maximumRunning ?? .max
+    world.require(holderCount <= limit, .jobLimit, "\(holderCount) jobs of \(renter) have a machine")
+
+    guard let state = host.currentServiceState else { return }
+    for replica in state.fleet.replicas
+    where replica.phase == .ready && state.traffic.share(of: replica.job).passesProbe {
+      let ageMs = world.time - lastAnswers[replica.job, default: .zero]
+      world.require(ageMs <= Self.statusAgeMs, .trueStatus, "replica \(replica.job) is shown as ready")
+    }
   }
 
-  /// Once all leases are over.
-  func checkCosts() {
+  // MARK: Once all leases are over
+
+  func checkEnd() {
+    for folder in host.files.openJobs { world.require(false, .stopEnds, "job \(folder.job.id): \(folder.job.note)") }
+    if let folder = host.files.service {
+      world.require(folder.isDone || folder.isDamaged, .stopEnds, "the service of \(renter) has not stopped")
+    }
+    for (id, deal) in purchases where host.files.jobs[id]?.isDone == true && renter.papers.cost(of: deal) > 0 {
+      world.require(isListed(deal, by: id), .purchaseRecorded, "job \(id) does not list \(deal)")
+    }
+    checkCosts()
+  }
+
+  private func checkCosts() {
     // Hours that the renter has resold or pledged are no job's, and a restored node forgets some bills.
     let unrelated: Set<Feature> = [.resale, .pledge, .restore, .rotation]
-    guard sweep.deals.allSatisfy({ $0.features.isDisjoint(with: unrelated) }),
-      let accounts = sweep.renter.node?.accounts,
-      sweep.deals.allSatisfy({ accounts.journal(of: $0.provider.key).claimed.bought == 0 })
+    let deals = purchases.map(\.deal)
+    guard deals.allSatisfy({ $0.features.isDisjoint(with: unrelated) }), let accounts = renter.node?.accounts,
+      deals.allSatisfy({ accounts.journal(of: $0.provider.key).claimed.bought == 0 }),
+      // A job that cannot be read reports nothing.
+      !host.files.allJobs.contains(where: \.isDamaged)
     else { return }
-    let billed = sweep.deals.sum { $0.provider.papers.cost(of: $0) }
-    let reported = sweep.jobs.sum(\.spentMicros)
-    world.count(.jobCostChecked)
+    host.updateBills()
+    let jobs = host.files.allJobs.map(\.job)
+    let billed = deals.sum { $0.provider.papers.cost(of: $0) }
+    let reported = jobs.sum(\.spentMicros)
+    if billed > 0 { world.count(.jobCostChecked) }
     // A lease counts with the most that it can cost if its provider was never reached, or if the renter replaced its
     // key before the bill was final.
-    let leases = sweep.jobs.flatMap(\.machines).flatMap(\.leases)
-    let isUnbilled = leases.contains { $0.costMicros == nil }
-    let mayBeHigher = isUnbilled || sweep.renter.rotationTime > .zero
+    let isUnbilled = jobs.flatMap(\.machines).flatMap(\.leases).contains { $0.costMicros == nil }
+    let mayBeHigher = isUnbilled || renter.rotationTime > .zero
     world.require(
       mayBeHigher ? reported >= billed : reported == billed, .jobCost,
-      "the jobs of \(sweep.renter) report \(money(reported)), not \(money(billed))")
+      "the jobs of \(renter) report \(money(reported)), not \(money(billed))")
   }
 }

@@ -55,6 +55,17 @@ public enum Rule: String, CaseIterable, Sendable {
   case jobBudget = "6: no job spends more than its budget"
   case jobLimit = "6: no more jobs of a sweep run than it allows"
   case jobCost = "4: jobs report what their leases have cost"
+  case replicaPrice = "6: no replica costs more than a quarter above its plan"
+  case purchaseRecorded = "6: a job's file has all that the job buys"
+
+  case restoredFirst = "7: nothing runs in a workspace before its files are back"
+  case workKept = "7: no saved file is lost"
+  case lossReported = "7: the owner hears of files that are not saved"
+
+  case stopStops = "8: nothing is bought after a stop"
+  case stopEnds = "8: what is stopped ends, and gives back its machines"
+  case trueStatus = "8: what a status shows is true"
+  case pauseBlamed = "8: no provider is reported for a lack of credit"
 }
 
 /// A rule that a run has broken.

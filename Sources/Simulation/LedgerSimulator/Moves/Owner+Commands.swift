@@ -15,19 +15,24 @@ extension Owner {
   /// Places a bid, after the deposits that it needs.
   func buy(_ bid: Bid, extending lease: Deal? = nil, then plan: ((Deal) -> Void)? = nil) {
     guard let node else { return }
-    world.did(
-      nil, by: self,
-      "bids for \(bid.durationSlots) slots in \(world.text(Timetable(GPUBlock(gpus: Int64(bid.gpus), slots: bid.window))))"
-    )
     var bid = bid
     bid.expiry = min(bid.expiry, world.time + .slot)
-    func place() {
+    prepare(for: bid) { [self] in
       node.submit(.place(.bid(bid))) { [self] result in
         guard case .success(let id) = result else { return world.log("  the bid is refused: \(result)") }
         plans[id] = plan
         if let lease { node.post(.extends(id, lease: lease.trade, expiry: bid.expiry)) }
       }
     }
+  }
+
+  /// Has the wallets pay ahead of a bid.
+  func prepare(for bid: Bid, then place: @escaping () -> Void) {
+    guard let node else { return }
+    world.did(
+      nil, by: self,
+      "bids for \(bid.durationSlots) slots in \(world.text(Timetable(GPUBlock(gpus: Int64(bid.gpus), slots: bid.window))))"
+    )
     for provider in world.providers where market.ask({ $0.board.profile(of: provider.key) == nil }) {
       market.post(.fetchProfile(provider.key))
     }

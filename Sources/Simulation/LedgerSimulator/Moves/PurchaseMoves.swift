@@ -22,42 +22,48 @@ struct PurchaseMoves {
     guard let renter = extended?.renter ?? world.pickRunning(world.renters),
       let provider = extended?.provider ?? world.pickRunning(world.providers)
     else { return }
-    let gpus = extended.map { Int64($0.terms.gpus) } ?? world.draw(1...3)
-    let wish = Wish(provider: provider, gpus: gpus, durationMs: world.draw(1...12) * .slot, extended: extended)
+    let durationMs = world.draw(1...12) * .slot
+    var request = PurchaseRequest(gpus: world.draw(1...3), durationMs: durationMs)
+    request.provider = provider.key.hex
+    request.byHand = true
+    if let extended { request = PurchaseRequest(extending: extended.trade.hex, durationMs: durationMs) }
     renter.market.post(.fetchProfile(provider.key))
     renter.node?.ask(provider.key)
     world.after(2000) {
-      guard let confirmed = wish.plan(by: renter)?.terms else { return }
+      guard let confirmed = renter.node?.purchases.plans(for: request).plans.first?.terms else { return }
       world.did(nil, by: renter, "is shown \(money(confirmed.totalMicros)), locking \(money(confirmed.lockedMicros))")
-      world.after(world.draw(0...10 * .minute)) { carryOut(wish, by: renter, confirmed: confirmed) }
+      let order = PurchaseOrder(request: request, terms: confirmed)
+      let key = "rent-\(world.actionCount)"
+      world.after(world.draw(0...10 * .minute)) { carryOut(order, key: key, by: renter, from: provider) }
     }
   }
 
-  private func carryOut(_ wish: Wish, by renter: Owner, confirmed: PurchaseTerms) {
-    let resolver = OrderResolver(genesis: World.genesis, now: world.time)
-    guard let fresh = wish.plan(by: renter)?.terms,
-      confirmed.allows(fresh, now: world.time.milliseconds, slotMs: .slot),
-      case .bid(let bid)? = try? resolver.resolve(fresh.bid(for: wish.request, slotMs: .slot))
-    else { return world.log("  the plan of \(renter) is out of date") }
-    let depositedBefore = world.miner.depositedMicros(by: renter, with: wish.provider)
+  private func carryOut(_ order: PurchaseOrder, key: String, by renter: Owner, from provider: Owner) {
+    guard let desk = renter.node?.purchases else { return }
+    let depositedBefore = world.miner.depositedMicros(by: renter, with: provider)
     let hadOtherBids = hasOpenBids(renter)
     let mayRepeatDeposit = world.time < world.miner.reorganisedAt + Self.repeatMilliseconds
-    let dealsBefore = world.deals(from: wish.provider, to: renter).count
+    let dealsBefore = world.deals(from: provider, to: renter).count
     // The bid itself counts as one.
     let actionCount = world.actionCount + 1
-    renter.buy(bid, extending: wish.extended) { deal in
-      let total = deal.terms.total.micros
-      world.require(total <= confirmed.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
+    desk.buy(order, key: key) { deal in
       world.after(Self.depositMilliseconds) {
         guard renter.node != nil, !mayRepeatDeposit else { return }
         // Any other command or purchase may need a deposit of its own.
-        let isOnlyDeal = world.deals(from: wish.provider, to: renter).count == dealsBefore + 1
+        let isOnlyDeal = world.deals(from: provider, to: renter).count == dealsBefore + 1
         guard isOnlyDeal, !hadOtherBids, !hasOpenBids(renter), world.actionCount == actionCount else { return }
-        let locked = world.miner.depositedMicros(by: renter, with: wish.provider) - depositedBefore
-        world.require(locked <= confirmed.lockedMicros, .plannedLock, "\(deal) has locked \(money(locked))")
+        let locked = world.miner.depositedMicros(by: renter, with: provider) - depositedBefore
+        world.require(locked <= order.terms.lockedMicros, .plannedLock, "\(deal) has locked \(money(locked))")
       }
     }
   }
 
   private func hasOpenBids(_ renter: Owner) -> Bool { renter.market.ask { !$0.restingBids(now: world.time).isEmpty } }
+}
+
+extension PurchaseRequest {
+  init(gpus: Int64, durationMs: Int64) {
+    self.init(machines: [MachineRequest(gpuClasses: [World.gpuClassName], gpus: gpus)], durationMs: durationMs)
+    unattended = false
+  }
 }

@@ -67,6 +67,15 @@ final class LeaseDriver {
     return provider.machine?.visibleGPUs(of: trade)?.map(LeasedGPU.init)
   }
 
+  /// What ssh reaches of a rented lease.
+  func container(of lease: String) -> ModelContainer? {
+    guard let deal = world.deal(named: lease), let host = deal.provider.node, deal.provider.machine?.isRunning == true,
+      [deal.provider, node.owner].allSatisfy({ $0.isUndisturbed(since: world.time) || world.time < $0.diskFullUntil }),
+      [.shell, .fetch].contains(host.ledger.leases.access(to: deal.trade, now: world.time))
+    else { return nil }
+    return deal.provider.machine?.container(of: deal.trade)
+  }
+
   // MARK: The worker
 
   func connectWorker() {

@@ -19,6 +19,7 @@ final class RunningNode {
   private(set) lazy var leases = LeaseDriver(self)
   private(set) lazy var wallets = WalletDriver(self)
   private(set) lazy var payments = PaymentDriver(self)
+  private(set) lazy var purchases = PurchaseDriver(self)
   private(set) lazy var supply = owner.role == .provider ? SupplyDriver(self) : nil
   private lazy var timer = Alarm(on: self) { [unowned self] in post(.timer) }
   private lazy var ticker = Alarm(on: self) { [unowned self] in tick() }
@@ -28,6 +29,7 @@ final class RunningNode {
   private var tickPause: Int64 = 0
   private var settling = SettlingTrades()
   private var replies: [CommandID: (Result<OrderID, CommandRefusal>) -> Void] = [:]
+  private var signingObservers: [CommandID: (OrderID) -> Void] = [:]
   private var interests: [NodeID] = []
   private var wantedPeers: [NodeID] = []
   private var diskBusyUntil = Timestamp.zero
@@ -53,6 +55,7 @@ final class RunningNode {
     market.post(.delivering(owner.machine == nil ? .byHand : .worker, ledgerVersion: LedgerVersion.current.rawValue))
     leases.reportMachine()
     wallets?.start()
+    purchases.start()
     for event in market.ask({ $0.keyEvents(watching: accounts.watchedKeys) }) { post(event) }
     if market.storeOrigin == .copied { post(.restored) }
     post(.feedRecovering(market.ask { $0.state == .recovering }))
@@ -71,8 +74,12 @@ final class RunningNode {
 
   // MARK: The market
 
-  func submit(_ command: OrderCommand, then reply: @escaping (Result<OrderID, CommandRefusal>) -> Void = { _ in }) {
+  func submit(
+    _ command: OrderCommand, then reply: @escaping (Result<OrderID, CommandRefusal>) -> Void = { _ in },
+    whenSigned: ((OrderID) -> Void)? = nil
+  ) {
     let id = market.command(command)
+    signingObservers[id] = whenSigned
     replies[id] = reply
   }
 
@@ -106,7 +113,9 @@ final class RunningNode {
       }
     case .keepBulletin(let bulletin):
       if let profile = bulletin.signedProfile { after(0) { self.post(.profile(profile)) } }
-    case .places(let id, let order): supply?.notePlaced(order, by: id)
+    case .places(let id, let order):
+      supply?.notePlaced(order, by: id)
+      after(0) { self.signingObservers.removeValue(forKey: id)?(order) }
     case .reply(let id, let result): after(0) { self.replies.removeValue(forKey: id)?(result) }
     default: break
     }
@@ -147,7 +156,7 @@ final class RunningNode {
     case .refuse(let other, let error):
       world.require(world.owner(of: other)?.cheat != nil, .validMessages, "\(owner) from \(other.short()): \(error)")
     case .lease(let effect): leases.carryOut(effect)
-    case .needsSetup(let trade): after(0) { self.post(.lease(.setUp(Setup(trade: trade, revision: 1)))) }
+    case .needsSetup(let trade): after(0) { self.post(.lease(.setUp(self.purchases.setup(of: trade)))) }
     case .limits(let new):
       limits = new
       market.post(.creditLimits(new))

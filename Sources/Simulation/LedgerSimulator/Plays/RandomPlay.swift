@@ -13,12 +13,13 @@ struct RandomPlay {
     let features = drawFeatures()
     if scenario == .lightning { world.lightning = ModelLightning(world) }
     addParties(usingWallets: features.contains(.wallet))
-    let jobMoves = scenario == .jobs ? JobMoves(world: world).all : []
+    let jobMoves = scenario == .jobs ? RunnerMoves(world: world).all : []
     let lightningMoves = scenario == .lightning ? LightningMoves(world: world).all : []
     let moves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true } + jobMoves + lightningMoves
     let weighted = moves.flatMap { repeatElement($0, count: $0.weight) }
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
+    world.killsRunners = scenario == .jobs && !world.happens(oneIn: 4)
     Audit(world: world).watch()
     while world.time < world.start + Self.length, let move = world.pick(weighted) {
       let before = world.actionCount
@@ -32,6 +33,7 @@ struct RandomPlay {
       world.run(for: world.draw(world.happens(oneIn: 4) ? 0...300 : 0...4 * .minute))
     }
     world.isFaulty = false
+    world.killsRunners = false
   }
 
   /// Each run leaves some features out, so that the others meet more often.
@@ -42,7 +44,8 @@ struct RandomPlay {
     case .deposits: features.formUnion([.wallet, .stranger, .unattended])
     case .claims: features.formUnion([.resale, .pledge, .share])
     case .lightning: features.formUnion([.crash, .restore, .stranger])
-    case .jobs, nil: break
+    case .jobs: features.formUnion([.crash, .restore])
+    case nil: break
     }
     return features
   }

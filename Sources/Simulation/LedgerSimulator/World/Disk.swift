@@ -9,6 +9,8 @@ struct Disk {
   var supply = SupplyDriver.Files()
   /// By idempotency key.
   var requests: [Int: Repetition.History] = [:]
+  var keyedBids: [String: PurchaseDriver.KeyedBid] = [:]
+  var runners = RunnerFiles()
   private var ledger: [[UInt8]: StoredRow] = [:]
 
   /// The ledger's rows, in the order in which a store returns them.

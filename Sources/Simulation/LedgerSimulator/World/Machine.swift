@@ -31,6 +31,10 @@ final class Machine {
   private var meters = LeaseMeters()
   private var records: [String: HeldLease] = [:]
   private var containers: [String: HeldLease] = [:]
+  /// By the worker's id, and that id for each lease.
+  private var contents: [String: ModelContainer] = [:]
+  private var workerIDs: [TradeID: String] = [:]
+  private var computedUntil = Timestamp.zero
   private var accountedUntil = Timestamp.zero
 
   init(gpus count: Int, of owner: Owner) {
@@ -59,6 +63,11 @@ final class Machine {
     let id = trade.hex
     guard isRunning, let held = containers.values.first(where: { $0.lease.lease == id }) else { return nil }
     return held.gpus.filter { !condition.lostGPUs.contains($0.id) }
+  }
+
+  func container(of trade: TradeID) -> ModelContainer? {
+    runTasks()
+    return workerIDs[trade].flatMap { contents[$0] }
   }
 
   func change(_ body: (inout Condition) -> Void) {
@@ -93,7 +102,10 @@ final class Machine {
     outages.append(Period(since: world.time, until: .maximum))
     life += 1
     changedAt = world.time
-    if losingPower { containers = [:] }
+    if losingPower {
+      containers = [:]
+      for content in contents.values { content.stop() }
+    }
     owner.node?.leases.loseWorker()
   }
 
@@ -134,10 +146,12 @@ final class Machine {
     case .report(let message): owner.node?.leases.receive(message)
     case .keep(let held):
       records[held.id] = held
+      if let trade = TradeID(hex: held.lease.lease) { workerIDs[trade] = held.id }
       handOverContainer(to: held)
     case .start(let held): after(300) { self.startContainer(held) }
     case .wipe(let id):
       records[id] = nil
+      contents[id] = nil
       removeContainer(id)
     case .close(let id): removeContainer(id)
     case .check(let scope): after(500) { self.check(scope) }
@@ -164,6 +178,8 @@ final class Machine {
     }
     account()
     containers[held.id] = held
+    contents[held.id] = contents[held.id] ?? ModelContainer()
+    contents[held.id]?.start(command: held.lease.setup.command, isPaused: held.lease.isPaused == true)
     if held.lease.isPaused == true { world.count(.pause) }
     world.log(
       "  \(owner) \(held.lease.isPaused == true ? "pauses" : "runs") lease \(held.lease.lease.prefix(12)) on \(held.gpus.count) GPUs"
@@ -174,6 +190,7 @@ final class Machine {
   private func removeContainer(_ id: String) {
     after(300) { [self] in
       account()
+      contents[id]?.stop()
       if let held = containers.removeValue(forKey: id) {
         world.log("  \(owner) removes lease \(held.lease.lease.prefix(12))")
       }
@@ -193,8 +210,16 @@ final class Machine {
     handle(.checked(result))
   }
 
+  private func runTasks() {
+    let since = exchange(&computedUntil, with: world.time)
+    for content in contents.values where content.isRunning && !content.isPaused {
+      content.compute(from: since.milliseconds, to: world.time.milliseconds)
+    }
+  }
+
   /// Credits the leases with the time since the last change.
   private func account() {
+    runTasks()
     let since = exchange(&accountedUntil, with: world.time)
     for held in containers.values where since < world.time && held.lease.isPaused != true {
       let working = held.gpus.count { !condition.lostGPUs.contains($0.id) }

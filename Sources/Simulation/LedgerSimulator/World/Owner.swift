@@ -24,6 +24,8 @@ final class Owner: CustomStringConvertible {
   private(set) var machine: Machine?
   /// The Lightning wallet that it has connected.
   var lightning: ModelWallet?
+  /// Nil until it has a job, a service or a workspace.
+  var runners: RunnerHost?
   /// Nil while the node is down.
   private(set) var node: RunningNode?
   /// The present key, then those of replaced identities.
@@ -116,6 +118,7 @@ final class Owner: CustomStringConvertible {
     market.store = backup?.feeds ?? world.network.emptyStore
     market.storeOrigin = .copied
     restoredAt = world.time
+    runners?.noteRestore()
   }
 
   // MARK: The process
@@ -141,7 +144,8 @@ final class Owner: CustomStringConvertible {
 
   /// The node loses what is not on its disk.
   func stop() {
-    guard node.take() != nil else { return }
+    guard let stopped = node.take() else { return }
+    stopped.purchases.dropConnections()
     world.log("\(self) stops")
     market.onEffect = nil
     market.onBatch = nil

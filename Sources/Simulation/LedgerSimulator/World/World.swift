@@ -11,6 +11,7 @@ final class World {
   static let monthEnd = Month(of: Timestamp(milliseconds: 1_800_000_000_000)).times.upperBound
   static let genesis = SimulatedMarket.genesis(slotSeconds: .slot / 1000, tick: .hour, retry: 2 * .minute)
   static let gpuClass = GPUClassIndex(0)
+  static let gpuClassName = genesis.gpuClass(at: gpuClass).id
 
   let network: VirtualNetwork
   /// A node that never fails or trades. Others join through it, and the audit reads its book.
@@ -22,7 +23,7 @@ final class World {
   var isFaulty = false
   /// A customer who lends and invests, and never rents.
   var financier: Owner?
-  var sweeps: [Sweep] = []
+  var killsRunners = false
   var coverage = Coverage()
   private(set) lazy var miner = Miner(world: self)
   /// Nil in a run without Lightning.
@@ -71,6 +72,7 @@ final class World {
 
   func owner(of key: NodeID) -> Owner? { owners.first { $0.has(key) } }
   func deal(_ trade: TradeID) -> Deal? { deals.first { $0.trade == trade } }
+  func deal(named lease: String) -> Deal? { TradeID(hex: lease).flatMap(deal) }
 
   @discardableResult
   func add(_ role: Owner.Role, _ settings: Settings, gpus: Int = 0) -> Owner {

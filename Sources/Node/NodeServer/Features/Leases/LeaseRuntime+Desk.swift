@@ -136,11 +136,8 @@ extension LeaseRuntime: LeaseDesk {
     let terms = sale.terms
     let isProvider = terms.provider == own
     let lease = core.lease(sale.trade)
-    let next = core.successor(of: sale)?.sale.trade
-    var document = LeaseDocument(sale, role: isProvider ? .provider : .renter, host: host(of: sale.trade), now: now)
-    let profile = ledger.core.profile(of: sale.trade)?.profile
-    document.machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
-    document.terms = profile?.terms.map(ProviderTermsDocument.init)
+    var document = LeaseDocument(
+      sale, role: isProvider ? .provider : .renter, host: host(of: sale.trade), in: ledger.core, now: now)
     guard let lease else {
       let delivery = isProvider ? .byHand : ledger.core.deliveries[terms.provider]
       if delivery != nil {
@@ -151,31 +148,21 @@ extension LeaseRuntime: LeaseDesk {
       return document
     }
     let state = lease.state(now: now)
-    document.addStatus(of: lease, in: ledger.core, now: now)
     (document.reason, document.isAgreed) = Self.reason(state, wasPaused: lease.record.isPaused)
     document.reason = document.reason ?? waiting(lease, state)
     if let check = lease.record.ready?.check, check.milliseconds > 0 {
       document.checkMs = Int64(check.milliseconds)
     }
     if !lease.sale.withheld.isEmpty { document.stages = lease.sale.keptHours.blocks.map(GPUBlockDocument.init) }
-    document.extendedBy = next?.hex
     document.addProgress(of: lease, now: now)
     if lease.record.ends.contains(where: { $0.end.reason == .givenUp && $0.end.fault == .renter }) {
       document.isGivenBack = true
     }
-    document.reading = ReadingDocument(lease, claimedMicros: ledger.core.claim(for: lease), isOver: state.isOver)
     document.reading?.explainPause(of: lease, by: ledger.core.accounts.lightningStatus, now: now)
     document.coverDeadlineMs = state.isOver ? nil : lease.coverDeadline?.milliseconds
-    if case .ended = state, now < lease.fetchEnd, next == nil || lease.record.hasEnd {
-      document.fetchEndMs = lease.fetchEnd.milliseconds
-    }
     document.devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
-    if let setup = lease.record.setup?.setup {
-      var shown = LeaseSetupDocument(setup)
-      if !isProvider { shown.command = shown.command.map(RestoreMarker.ungated) }
-      document.setup = shown
-      if !setup.problem.isEmpty { document.problem = setup.problem }
-    }
+    if !isProvider, let command = document.setup?.command { document.setup?.command = RestoreMarker.ungated(command) }
+    if let problem = lease.record.setup?.setup.problem, !problem.isEmpty { document.problem = problem }
     return document
   }
 

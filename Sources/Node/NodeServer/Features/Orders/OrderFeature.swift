@@ -23,7 +23,7 @@ struct OrderFeature: NodeFeature {
   private let standing: StandingRuntime
   private let payments: AutomaticPayments
   private let tokens: TokenBook
-  private let keyedOrders: KeyedOrders
+  let keyedOrders: KeyedOrders
   private let demands: DemandResolver
   private let quotes: QuoteRoutes
 

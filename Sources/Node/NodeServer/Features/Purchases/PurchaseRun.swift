@@ -36,9 +36,8 @@ struct PurchaseRun: Sendable {
   }
 
   private func findBid(under key: IdempotencyKey) async throws -> PurchaseCore.Event {
-    guard let earlier = try node.store.orderKey(key.digest) else { return .noBid }
-    guard earlier.request == key.request else { throw Problem.keyReused }
-    return .bid(try await follow(earlier.order))
+    guard let earlier = try orders.keyedOrders.order(under: key) else { return .noBid }
+    return .bid(try await follow(earlier))
   }
 
   private func place(_ bid: OrderRequest, for plan: PurchasePlan, under key: IdempotencyKey) async throws

@@ -54,6 +54,18 @@ final class KeyedOrders: Sendable {
     return outcome
   }
 
+  /// The order that was placed under a key; nil if there is none.
+  ///
+  /// - Throws: while it is signed but not on disk, since it may still trade.
+  func order(under key: IdempotencyKey) throws -> OrderID? {
+    if let stored = try runtime.store.orderKey(key.digest) {
+      guard stored.request == key.request else { throw Problem.keyReused }
+      return stored.order
+    }
+    if case .refused(let refusal)? = unwritten.withLock({ $0[key.digest]?.outcome }) { throw Problem(refusal) }
+    return nil
+  }
+
   /// Places an order without a key.
   func place(_ read: () async -> Result<OrderCommand, Problem>) async -> Outcome { await submit(under: nil, read) }
 

@@ -1,0 +1,204 @@
+import Accounts
+import Coordination
+import Jobs
+import Keeping
+import Leases
+import Market
+import NodeAPI
+import NodeCore
+import NodeCrypto
+import Purchasing
+import WorkerProtocol
+
+/// What a node does for a renter's programs: it shows leases, gathers plans, and carries out a ``PurchaseCore``'s effects.
+final class PurchaseDriver {
+  typealias Reply = (Result<PurchaseOutcome, CallFailure>) -> Void
+
+  /// What the store keeps under an attempt's key.
+  struct KeyedBid {
+    let bid: OrderID
+    let order: PurchaseOrder
+  }
+
+  private struct Request {
+    let number: Int
+    let order: PurchaseOrder
+    let key: String
+    let useLease: (Deal) -> Void
+    var core: PurchaseCore
+  }
+
+  private unowned let node: RunningNode
+  /// By the request's number; nil once it is answered.
+  private var replies: [Reply?] = []
+  /// The keys of the bids that are being placed. A repeated request waits for those.
+  private var busyKeys: Set<String> = []
+
+  init(_ node: RunningNode) { self.node = node }
+
+  private var owner: Owner { node.owner }
+  private var world: World { node.world }
+  private var nowMs: Int64 { world.time.milliseconds }
+
+  private func document<Document>(_ build: (DocumentBuilder) -> Document) -> Document {
+    node.market.ask { build(DocumentBuilder(core: $0, now: world.time)) }
+  }
+
+  /// A key is written in one transaction with its bid, so a crash loses both or neither.
+  func start() {
+    owner.disk.keyedBids = owner.disk.keyedBids.filter { _, keyed in document { $0.ownOrder(keyed.bid) } != nil }
+  }
+
+  func dropConnections() {
+    for number in replies.indices { reply(to: number, .failure(CallFailure(.unavailable, "the connection is lost"))) }
+  }
+
+  // MARK: Leases
+
+  func lease(_ id: String) -> LeaseDocument? {
+    guard let deal = world.deal(named: id), deal.terms.buyer == owner.key, node.ledger.sales[deal.trade] != nil else {
+      return nil
+    }
+    let host = LeaseDocument.hostPrefix + deal.trade.short()
+    return LeaseDocument(deal.sale, role: .renter, host: host, in: node.ledger, now: world.time)
+  }
+
+  func leaseWithMachine(of id: String) -> LeaseDocument? {
+    lease(id).flatMap { $0.successorWithMachine.map(leaseWithMachine) ?? $0 }
+  }
+
+  /// The first setup of a new lease. It also attaches the lease's workspace.
+  func setup(of trade: TradeID) -> Setup {
+    let bid = world.deal(trade)?.terms.bid
+    guard let order = owner.disk.keyedBids.values.first(where: { $0.bid == bid })?.order, order.request.extends == nil
+    else { return Setup(trade: trade, revision: 1) }
+    var setup = order.request.setup(ofChoice: order.terms.choice)
+    if order.request.workspace != nil {
+      setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
+      owner.disk.runners.workspace.rental = trade.hex
+      owner.disk.runners.workspace.requests = []
+    }
+    return Setup(trade, setup, problem: "")
+  }
+
+  // MARK: Plans
+
+  /// Leaves out the hours after the end of the run.
+  func plans(for request: PurchaseRequest) -> PurchasePlans {
+    var answer = PurchasePlans()
+    let plans = request.extends == nil ? newMachinePlans(for: request) : extensionPlans(for: request)
+    answer.plans = plans.filter { $0.obstacle == nil && $0.quote.endMs + 2 * .slot <= world.horizon.milliseconds }
+    return answer
+  }
+
+  private func newMachinePlans(for request: PurchaseRequest) -> [PurchasePlan] {
+    if request.workspace != nil, let status = owner.disk.runners.workspace.latestStatus, status.state != .stopped,
+      leaseWithMachine(of: status.lease)?.isOver == false
+    {
+      return []
+    }
+    let offers = document { $0.openOrders(World.gpuClass, .offer, limit: 100, stale: []).compactMap($0.openOrder) }
+    let withinMs: Int64 = request.startsNow == true ? .slot + .minute : .max
+    let candidates = request.candidates(among: offers, leases: [], withinMs: withinMs, slotMs: .slot, now: nowMs)
+    let quoted = candidates.compactMap { candidate in
+      plan(candidate.question, for: request).flatMap { candidate.quoted($0, now: nowMs) }
+    }
+    return request.plans(of: quoted)
+  }
+
+  private func extensionPlans(for request: PurchaseRequest) -> [PurchasePlan] {
+    guard let lease = request.extends.flatMap(lease), !lease.isOver, lease.extendedBy == nil else { return [] }
+    let question = request.question(after: lease, slotMs: .slot)
+    return plan(question, for: request, isUnattended: lease.setup?.unattended == true).map { [$0] } ?? []
+  }
+
+  private func plan(_ question: QuoteRequest, for request: PurchaseRequest, isUnattended: Bool = false) -> PurchasePlan?
+  {
+    guard let bid = try? OrderResolver(genesis: World.genesis, now: world.time).resolve(question) else { return nil }
+    let quote = node.market.ask { $0.quote(bid, isApart: false, now: world.time) }
+    guard var piece = document({ $0.quote(bid, quote, hasLimit: true) }).soonest.pieces.first,
+      let provider = NodeID(hex: piece.provider)
+    else { return nil }
+    piece.account = node.accounts.document(of: provider)
+    if piece.terms == nil { node.market.post(.fetchProfile(provider)) }
+    if piece.account?.credit == nil { node.ask(provider) }
+    piece.delivery = world.owner(of: provider)?.machine == nil ? .byHand : .worker
+    piece.deposit = node.payments?.deposit(with: provider, for: UnbilledTime(piece))
+    return PurchasePlan(piece, choice: 0, for: request, isUnattended: isUnattended, currency: World.genesis.currency)
+  }
+
+  // MARK: Purchases
+
+  func buy(
+    _ asked: PurchaseOrder, key: String, then useLease: @escaping (Deal) -> Void, reply: @escaping Reply = { _ in }
+  ) {
+    var order = asked
+    let isWithdrawn = order.isWithdrawn.take() == true
+    let core = PurchaseCore(order, isWithdrawn: isWithdrawn, slotMs: .slot)
+    replies.append(reply)
+    handle(.requested, of: Request(number: replies.count - 1, order: order, key: key, useLease: useLease, core: core))
+  }
+
+  private func reply(to number: Int, _ result: Result<PurchaseOutcome, CallFailure>) {
+    if let reply = replies[number].take() { world.after(1) { reply(result) } }
+  }
+
+  private func handle(_ event: PurchaseCore.Event, of pending: Request) {
+    var request = pending
+    switch request.core.handle(event, now: nowMs) {
+    case .findBid(let attempt): findBid(under: "\(request.key)-\(attempt)", for: request)
+    case .plan(let wanted): handle(.plans(plans(for: wanted)), of: request)
+    case .placeBid(let bid, _, let attempt): place(bid, under: "\(request.key)-\(attempt)", for: request)
+    case .reply(let outcome): reply(to: request.number, .success(outcome))
+    }
+  }
+
+  private func findBid(under key: String, for request: Request) {
+    guard !busyKeys.contains(key) else { return reply(to: request.number, .success(PurchaseOutcome(.waiting))) }
+    guard let earlier = owner.disk.keyedBids[key] else { return handle(.noBid, of: request) }
+    guard earlier.order == request.order else {
+      return reply(to: request.number, .failure(CallFailure(.refused(status: 422), "the key has been used")))
+    }
+    follow(earlier.bid, for: request)
+  }
+
+  private func place(_ wanted: OrderRequest, under key: String, for request: Request) {
+    guard case .bid(let bid)? = try? OrderResolver(genesis: World.genesis, now: world.time).resolve(wanted) else {
+      return handle(.invalidBid(reason: "its hours have passed"), of: request)
+    }
+    busyKeys.insert(key)
+    owner.prepare(for: bid) { [self] in
+      node.submit(.place(.bid(bid))) { [self] result in
+        busyKeys.remove(key)
+        guard case .success(let id) = result else {
+          guard case .failure(.notDurableYet) = result else {
+            return handle(.invalidBid(reason: "\(result)"), of: request)
+          }
+          return reply(to: request.number, .failure(CallFailure(.unavailable, "the bid is not on disk yet")))
+        }
+        let extended = request.order.request.extends.flatMap { TradeID(hex: $0) }
+        node.post(.extends(id, lease: extended, expiry: .maximum))
+        follow(id, for: request)
+      } whenSigned: { [self] id in
+        owner.disk.keyedBids[key] = KeyedBid(bid: id, order: request.order)
+        owner.plans[id] = { [world] deal in
+          let total = deal.terms.total.micros
+          world.require(total <= request.order.terms.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
+          request.useLease(deal)
+        }
+      }
+    }
+  }
+
+  private func follow(_ bid: OrderID, for request: Request) {
+    node.after(3000) { [self] in
+      guard let placed = document({ $0.ownOrder(bid) }) else {
+        return reply(to: request.number, .failure(CallFailure(.refused(status: 404), "the order is not known")))
+      }
+      let trades = node.market.ask { $0.ledger.trades(of: bid) }
+      var status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) })
+      status.wasProposed = !trades.isEmpty
+      handle(.bid(status), of: request)
+    }
+  }
+}
