@@ -63,15 +63,18 @@ struct LedgerSimulationTests {
     #expect(Feature.allCases.filter { coverage.meetings[[$0]] == nil } == [], "the runs are too easy")
   }
 
-  @Test("jobs keep to their budgets and limits, and report what the ledger bills")
+  @Test("jobs, services and workspaces keep the promises through kills, full disks, damage and restores")
   func jobs() {
     var coverage = Coverage()
-    for seed: UInt64 in [9, 40, 63] {
+    for seed: UInt64 in [1, 18, 900_238, 900_263] {
       let run = LedgerSimulation(seed: seed, scenario: .jobs)
       #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed)")
       coverage.add(run.coverage)
     }
-    let wanted: [Occurrence] = [.jobSucceeded, .jobTookOver, .jobCostChecked]
+    let wanted: [Occurrence] = [
+      .jobSucceeded, .jobTookOver, .jobCostChecked, .replicaReady, .workspaceResumed, .runnerKilled, .runnerDiskFull,
+      .runnerFileDamaged, .jobResumed,
+    ]
     #expect(wanted.filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
   }
 

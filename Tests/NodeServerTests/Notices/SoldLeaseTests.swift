@@ -32,7 +32,10 @@ struct SoldLeaseTests {
   func failures() {
     let broken = lease(.ended(ending(.notPrepared, fault: .provider)))
     #expect(broken.hasFailed && broken.failureNotice.message.hasSuffix("the provider could not deliver: the note."))
-    #expect(lease(.failed(.windowOver)).hasFailed)
+    var unused = lease(.failed(.windowOver))
+    #expect(unused.hasFailed)
+    unused.extendsUnfundedLease = true
+    #expect(!unused.hasFailed)
     #expect(!lease(.ended(ending(.givenUp, fault: .renter))).hasFailed)
   }
 

@@ -32,13 +32,6 @@ package enum JobCall: Hashable, Sendable {
   case report(lease: String, problem: String)
   /// Ends one lease, without its extensions.
   case end(lease: String)
-
-  package var isForNode: Bool {
-    switch self {
-    case .inbox, .otherJobs, .isServing, .claimMachine, .hasResults, .emptyOutbox: false
-    default: true
-    }
-  }
 }
 
 package enum JobAnswer: Sendable {

@@ -1,0 +1,156 @@
+import Jobs
+import NodeAPI
+import Testing
+
+@Suite("A job's core")
+struct JobCoreTests {
+  private func replica() -> JobRig { .running { $0.replica = ReplicaRole(service: "chat", version: 1, port: 80) } }
+
+  @Test("a quiet job calls the node once in ten seconds, however many machines it has", arguments: [1, 4])
+  func quiet(machines: Int) {
+    var rig = JobRig.running { $0.task.nodes = machines }
+    let before = rig.nodeCalls
+    rig.run(seconds: 600)
+    #expect(rig.stored.state == .running && rig.nodeCalls - before == 60)
+  }
+
+  @Test("it buys step after step, logs each, and stops its task before the budget runs out")
+  func budget() {
+    var rig = JobRig.running { $0.budgetMicros = 1_250_000 }
+    rig.run(seconds: 80 * 60)
+    #expect(rig.leases.map(\.totalMicros) == [500_000, 500_000, 250_000])
+    #expect(rig.log.count { $0.hasPrefix("bought") } == 3 && rig.log.contains { $0.contains("is running out") })
+    #expect(rig.phases == [0: .interrupted] && rig.stored.note.contains("is used up") && rig.core.isFinished)
+  }
+
+  @Test("it tries the next provider when one declines")
+  func declined() {
+    var rig = JobRig()
+    rig.decliningProviders = ["aaaa"]
+    rig.run(seconds: 30)
+    #expect(rig.stored.provider == "bbbb" && rig.stored.state == .running)
+  }
+
+  @Test("after a steep rise in price it moves at the end of its step, without a report")
+  func priceRise() {
+    var rig = JobRig.running()
+    rig.prices["aaaa"] = 1_300_000
+    rig.run(seconds: 31 * 60)
+    #expect(rig.leases.map(\.counterparty) == ["aaaa", "bbbb"] && rig.reports == [])
+  }
+
+  @Test("after two minutes of silence it reports the provider; a job then moves, and a replica ends")
+  func silence() {
+    for (var rig, state) in [(JobRig.running(), Job.State.running), (replica(), .failed)] {
+      rig.silentProviders = ["aaaa"]
+      rig.run(seconds: 115)
+      #expect(rig.reports == [])
+      rig.run(seconds: 40)
+      #expect(rig.reports == ["aaaa"] && rig.leases[0].isOver && rig.stored.state == state)
+    }
+  }
+
+  @Test("no provider is blamed for a sleeping laptop, a stopped node, a pause or resold hours")
+  func excuses() {
+    var rig = JobRig.running()
+    rig.silentProviders = ["aaaa"]
+    rig.run(seconds: 5)
+    rig.time += 5 * JobRig.minute
+    rig.run(seconds: 5)
+    rig.isNodeOff = true
+    rig.run(seconds: 200)
+    #expect(rig.stored.note.hasPrefix("waiting for the node"))
+    rig.isNodeOff = false
+    for state in [LeaseDocument.State.paused, .withheld] {
+      rig.leases[0].state = state
+      rig.run(seconds: 200)
+      #expect(rig.stored.state == .paused)
+    }
+    rig.leases[0].state = .ready
+    rig.silentProviders = []
+    rig.run(seconds: 5)
+    #expect(rig.reports == [] && rig.leases.count == 1 && rig.stored.note == "running")
+  }
+
+  @Test("on a full disk it buys nothing, a stop still ends its lease, and the log follows later")
+  func fullDisk() {
+    var rig = JobRig.running()
+    rig.isDiskFull = true
+    rig.run(seconds: 26 * 60)
+    rig.inbox.isStopRequested = true
+    rig.run(seconds: 20)
+    #expect(rig.leases.map(\.isOver) == [true] && !rig.core.isFinished)
+    rig.isDiskFull = false
+    rig.run(seconds: 5)
+    #expect(rig.stored.state == .stopped && rig.log.last == rig.stored.note && rig.core.isFinished)
+  }
+
+  @Test("a restored job keeps its machine, and buys again only once it is resumed")
+  func restore() {
+    var rig = JobRig.running()
+    rig.restoredMs = rig.time
+    rig.restart()
+    rig.run(seconds: 26 * 60)
+    #expect(rig.leases.map(\.isOver) == [false] && rig.stored.note.hasSuffix("p2pnode job job resume"))
+    rig.inbox.consentMs = rig.time
+    rig.run(seconds: 5)
+    #expect(rig.leases.count == 2 && rig.work.count { $0.lane == .start } == 1)
+  }
+
+  @Test("a queued job can be stopped while the node is off")
+  func stopWithoutNode() {
+    var rig = JobRig()
+    rig.isNodeOff = true
+    rig.run(seconds: 5)
+    rig.inbox.isStopRequested = true
+    rig.run(seconds: 5)
+    #expect(rig.stored.state == .stopped && rig.core.isFinished)
+  }
+
+  @Test("a stopped replica finishes its requests first, and buys nothing meanwhile")
+  func draining() {
+    var rig = replica()
+    rig.run(seconds: 14 * 60)
+    rig.isServing = true
+    rig.inbox.isStopRequested = true
+    rig.run(seconds: 120)
+    #expect(rig.phases == [0: .running])
+    rig.isServing = false
+    rig.run(seconds: 15)
+    #expect(rig.stored.state == .stopped && rig.leases.map(\.isOver) == [true])
+  }
+
+  @Test("a lease that is ended by hand stops the job, which ends its next step at that step's start")
+  func endedByHand() {
+    var rig = replica()
+    rig.run(seconds: 20 * 60)
+    rig.leases[1].earlyEnd = .used
+    rig.leases[1].costMicros = rig.leases[1].totalMicros
+    rig.leases[0].state = .ended
+    rig.leases[0].ending = .init(timeMs: rig.time, by: .renter, fault: .renter, reason: .givenUp)
+    rig.phases[0] = .early
+    rig.run(seconds: (rig.leases[1].startMs - rig.time) / 1000 - 1)
+    #expect(rig.stored.state == .stopped && !rig.leases[1].isOver)
+    rig.run(seconds: 1)
+    #expect(rig.leases[1].isOver)
+  }
+
+  @Test("revoking its token ends a job and its lease")
+  func revoked() {
+    var rig = JobRig.running()
+    rig.isTokenRevoked = true
+    rig.run(seconds: 15)
+    #expect(rig.stored.state == .failed && rig.leases.map(\.isOver) == [true])
+  }
+
+  @Test("a group starts again after one reboot, and stops when one rank fails")
+  func group() {
+    var rig = JobRig.running { $0.task.nodes = 2 }
+    rig.phases[1] = .lost(.rebooted)
+    rig.run(seconds: 20)
+    #expect(rig.work.count { $0.lane == .start } == 4 && rig.stored.state == .running)
+    rig.phases[1] = .ended(status: 3)
+    rig.run(seconds: 20)
+    #expect(rig.stored.note.hasPrefix("ended with status 3 on rank 1") && rig.phases[0] == .interrupted)
+  }
+}
