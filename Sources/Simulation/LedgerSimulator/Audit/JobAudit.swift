@@ -2,6 +2,7 @@ import Accounts
 import Jobs
 import Market
 import NodeAPI
+import Purchasing
 import Serving
 
 /// Checks promises 6 and 8 for one owner's jobs and replicas. Unlike their folders, it forgets nothing.
@@ -75,7 +76,7 @@ final class JobAudit {
     let jobs = host.files.allJobs.map(\.job)
     for job in jobs {
       world.require(
-        job.spentMicros <= job.budgetMicros, .jobBudget,
+        job.spentMicros - disputedMicros(of: job) <= job.budgetMicros, .jobBudget,
         "job \(job.id) has spent \(money(job.spentMicros)) of \(money(job.budgetMicros))")
     }
     // The others cannot count a job whose file is damaged.
@@ -92,6 +93,15 @@ final class JobAudit {
     }
   }
 
+  /// What providers charge for the time after the job has reported and left their machines. Its node does not sign that.
+  private func disputedMicros(of job: Job) -> Int64 {
+    job.machines.filter { $0.problem != nil }.flatMap(\.leases).sum { lease in
+      guard let costMicros = lease.costMicros, let endMs = lease.ending?.timeMs else { return 0 }
+      let usedMicros = Billing.micros(hourly: lease.priceMicros * lease.gpus, for: max(0, endMs - lease.startMs))
+      return max(0, costMicros - usedMicros)
+    }
+  }
+
   // MARK: Once all leases are over
 
   func checkEnd() {
@@ -102,10 +112,10 @@ final class JobAudit {
     for (id, deal) in purchases where host.files.jobs[id]?.isDone == true && renter.papers.cost(of: deal) > 0 {
       world.require(isListed(deal, by: id), .purchaseRecorded, "job \(id) does not list \(deal)")
     }
-    checkCosts()
   }
 
-  private func checkCosts() {
+  /// Once no provider can send another reading.
+  func checkCosts() {
     // Hours that the renter has resold or pledged are no job's, and a restored node forgets some bills.
     let unrelated: Set<Feature> = [.resale, .pledge, .restore, .rotation]
     let deals = purchases.map(\.deal)

@@ -21,6 +21,7 @@ struct Closing {
     // A wallet without tokens cannot pay out, and its node tells the owner so.
     for provider in world.providers { world.miner.refill(provider) }
     settle()
+    for owner in world.owners { owner.runners?.jobAudit.checkCosts() }
     invoice()
     if world.happens(oneIn: 4) { world.pick(world.honestOwners).map(restore) }
     world.run(for: 2 * .slot)

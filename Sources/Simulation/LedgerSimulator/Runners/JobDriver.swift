@@ -6,12 +6,19 @@ import NodeAPI
 import NodeCrypto
 
 /// Carries out a job's effects on its virtual folder, its node and its containers.
-struct JobDriver {
+final class JobDriver {
   private static let noNode = CallFailure(.unavailable, "no node is running")
   private static let unreachable = WorkFailure("the connection has failed")
 
-  let id: String
-  unowned let host: RunnerHost
+  private let id: String
+  private unowned let host: RunnerHost
+  /// Planning would take most of a run, so a job that keeps asking sees the market with a delay.
+  private var lastPlans: (request: PurchaseRequest, plans: PurchasePlans, expiry: Timestamp)?
+
+  init(id: String, host: RunnerHost) {
+    self.id = id
+    self.host = host
+  }
 
   private var owner: Owner { host.owner }
   private var world: World { host.world }
@@ -62,8 +69,17 @@ struct JobDriver {
 
   private func purchase(_ order: PurchaseOrder, key: String, reply: @escaping PurchaseDriver.Reply) {
     guard let node = owner.node else { return reply(.failure(Self.noNode)) }
+    lastPlans = nil
     host.jobAudit.checkRequest(order, by: id)
-    node.purchases.buy(order, key: key, then: { host.jobAudit.noteBought($0, by: id) }, reply: reply)
+    node.purchases.buy(order, key: key, then: { [self] in host.jobAudit.noteBought($0, by: id) }, reply: reply)
+  }
+
+  private func plans(for request: PurchaseRequest) throws(CallFailure) -> PurchasePlans {
+    let desk = try node().purchases
+    if let lastPlans, lastPlans.request == request, world.time < lastPlans.expiry { return lastPlans.plans }
+    let plans = desk.plans(for: request)
+    lastPlans = (request, plans, world.time + 2 * .minute)
+    return plans
   }
 
   private func answer(_ call: JobCall) throws(CallFailure) -> JobAnswer {
@@ -90,7 +106,7 @@ struct JobDriver {
       }
       return .done
     case .roundTrips(let providers): return .roundTrips(Dictionary(providers.map { ($0, 10) }) { $1 })
-    case .plans(let request): return .plans(try node().purchases.plans(for: request))
+    case .plans(let request): return .plans(try plans(for: request))
     case .setUp(let lease, let setup):
       var next: String? = lease
       while let id = next {
