@@ -135,11 +135,12 @@ struct JobCoreTests {
     #expect(rig.leases[1].isOver)
   }
 
-  @Test("revoking its token ends a job and its lease")
+  @Test("revoking its token ends a job and its lease, after the task has saved its work")
   func revoked() {
     var rig = JobRig.running()
     rig.isTokenRevoked = true
-    rig.run(seconds: 15)
+    rig.run(seconds: 25)
+    #expect(rig.phases == [0: .interrupted] && rig.work.last == .fetch(isLast: true))
     #expect(rig.stored.state == .failed && rig.leases.map(\.isOver) == [true])
   }
 

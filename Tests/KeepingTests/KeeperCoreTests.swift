@@ -82,6 +82,15 @@ struct KeeperCoreTests {
     #expect(ended.savedEpoch == 1001 && ended.stored.state == .stopped)
   }
 
+  @Test("files at risk are reported even after the status was lost", arguments: [LeaseDocument.State.paused, .ended])
+  func lostStatus(state: LeaseDocument.State) {
+    var keeper = SimulatedKeeper()
+    keeper.lease.readyMs = 0
+    keeper.lease.state = state
+    keeper.run(seconds: 1)
+    #expect(keeper.stored.trouble(now: keeper.time) != nil)
+  }
+
   @Test("a newer rental waits half a minute for the former machine, and keeps its own requests")
   func replaced() {
     var keeper = running()

@@ -146,6 +146,15 @@ extension ContainerTests {
         _ = try await rental.shell(lease, "cd /workspace; find . -mindepth 1 -delete; chmod 777 .; echo new > result")
         _ = try await rental.shell(lease, "mkdir ~/.ssh; echo key > ~/.ssh/deploy")
         #expect(try await renter.command("workspace", "thesis", "delete", "--yes").error.contains("is on a machine"))
+
+        // A folder in the way makes the keeper's writes fail, as a full disk does.
+        let obstacle = folder.file("status.json.new")
+        try FileManager.default.createDirectory(atPath: obstacle, withIntermediateDirectories: true)
+        #expect(try await renter.command("workspace", "thesis", "save").error.contains("cannot be written"))
+        #expect(folder.document.state == .unknown && folder.trouble(now: 0) != nil)
+        try FileManager.default.removeItem(atPath: obstacle)
+        try await eventually("the keeper can write again") { folder.document.state == .running }
+
         #expect(try await renter.command("workspace", "thesis", "stop").exit == .status(0))
         #expect(
           try FileManager.default.subpathsOfDirectory(atPath: folder.mirror.files).sorted() == [

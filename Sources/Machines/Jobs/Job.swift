@@ -68,7 +68,7 @@ package struct Job: Codable, Hashable, Sendable {
   package var spentMicros: Int64 { machines.map(\.costMicros).reduce(0, +) }
 
   /// Whether it has written down a purchase whose outcome is not known yet.
-  var isBuying: Bool { purchase != nil || bid != nil }
+  package var isBuying: Bool { purchase != nil || bid != nil }
 
   /// Where the files wait that the task has written to its buckets.
   package var outbox: String { results + ".buckets" }

@@ -7,7 +7,7 @@ extension JobDocument {
     self.init(id: job.id, name: name, state: State(name: job.state.rawValue), createdMs: job.createdMs)
     isQueued = job.isQueued == true && !job.state.isOver ? true : nil
     sweep = job.sweep
-    note = job.note
+    note = job.awaitsConsent == true && !job.state.isOver ? job.consentNote : job.note
     currency = job.currency
     results = job.results
     token = job.token

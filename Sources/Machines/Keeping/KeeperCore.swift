@@ -96,6 +96,10 @@ package struct KeeperCore: RunnerCore {
     }
     guard isUsable else {
       if status.isRestored { transferPause = Pause(from: now, for: Self.retryPauseMs) }
+      if !status.isRestored, lease.state == .paused || lease.state == .withheld {
+        status.problem = "lease \(lease.name) is \(lease.state.rawValue)"
+        status.failures = WorkspaceStatus.alarmingFailures
+      }
       guard requests.contains(.save) else { return }
       status.problem = "lease \(lease.name) is \(lease.state.rawValue)"
       return forget([.save], into: &effects)
@@ -114,7 +118,9 @@ package struct KeeperCore: RunnerCore {
     // Only the machine knows for certain whether a restore has finished, and released the start command.
     guard !lease.isOver || lease.fetchEndMs != nil else {
       let loss = "the provider no longer has the files of lease \(lease.name)"
-      return stop(problem: status.isRestored ? loss : nil, into: &effects)
+      // A damaged status has forgotten the restore.
+      let mayHaveWork = status.isRestored || lease.readyMs != nil
+      return stop(problem: mayHaveWork ? loss : nil, into: &effects)
     }
     guard status.state != .stopping || transferPause.isOver(now: now) || isLastChance(now: now) else { return }
     begin(.save, with: lease, into: &effects)

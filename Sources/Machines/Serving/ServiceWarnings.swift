@@ -45,6 +45,9 @@ struct ServiceWarnings {
 
   private var shortageWarning: String? {
     guard fleet.lacksMachine(now: now) else { return nil }
+    if let buyer = jobs.first(where: { $0.state == .buying && $0.isBuying }) {
+      return "A replica is waiting for its purchase. See why with: p2pnode job \(buyer.id)"
+    }
     let shortage = "A replica is waiting for a free machine, which costs nothing."
     let limits = fleet.target(of: service)?.limitedTask.resources.compactMap(\.hourlyMicros)
     guard let limit = limits?.max() else { return shortage }

@@ -23,7 +23,7 @@ package struct JobFolder: Sendable {
   }
 
   static let parent = "jobs"
-  package static let outdatedMarker = "unsaved"
+  package static let outdatedNote = "its folder cannot be written, so it buys nothing; check your disk"
 
   package let id: String
   package let directory: DataDirectory
@@ -66,16 +66,13 @@ package struct JobFolder: Sendable {
     return job
   }
 
-  /// Whether its runner cannot write `job.json`.
-  package var isOutdated: Bool { has(Self.outdatedMarker) }
-
   package func document() throws(FileError) -> JobDocument {
     let job = try job()
     var document = JobDocument(job)
-    guard isOutdated, !job.state.isOver else { return document }
+    guard record.isOutdated, !job.state.isOver else { return document }
     document.state = .unknown
     document.isQueued = nil
-    document.note = "its folder cannot be written, so it buys nothing; check the disk, and see: p2pnode leases"
+    document.note = Self.outdatedNote
     return document
   }
 

@@ -37,6 +37,14 @@ package struct OpenJobs: Sendable {
   /// Those that are not over, by id.
   package var unfinished: [Job] { entries.values.map(\.job).filter { !$0.state.isOver }.sorted { $0.id < $1.id } }
 
+  /// The jobs that need their owner, and why.
+  package var troubles: [(job: Job, reason: String)] {
+    unfinished.compactMap { job in
+      if entries[job.id]?.folder.record.isOutdated == true { return (job, JobFolder.outdatedNote) }
+      return job.awaitsConsent == true ? (job, job.consentNote) : nil
+    }
+  }
+
   package var queue: JobQueue {
     JobQueue(entries.values.map(\.job), stopping: Set(entries.filter(\.value.folder.isToStop).keys))
   }

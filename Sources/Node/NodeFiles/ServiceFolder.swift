@@ -58,7 +58,7 @@ package struct ServiceFolder: Sendable {
   /// Whether a state that was read from this folder still describes the service.
   package func isCurrent(_ state: ServiceState, now: Int64) -> Bool {
     guard !isDone, has("state.json") else { return true }
-    guard runner.isRunning, let startMs = runner.startMs else { return false }
+    guard !stateFile.isOutdated, runner.isRunning, let startMs = runner.startMs else { return false }
     return state.isCurrent(runnerStartMs: startMs, now: now)
   }
 }

@@ -21,6 +21,7 @@ package struct WorkspaceFolder: Sendable {
   /// What a backup needs of a workspace's folder.
   package static let lastingEntries = ["files", "history", "complete", "mirror.json", "rental.json", "status.json"]
   package static let allowedNames = "at most 64 letters, digits, dots, hyphens and underscores"
+  private static let outdatedProblem = "its folder cannot be written, probably because your disk is full"
 
   package let name: String
   package let directory: DataDirectory
@@ -117,9 +118,11 @@ package struct WorkspaceFolder: Sendable {
       // Read before the status, which the keeper writes before it removes the request.
       let isStopping = isAsked(to: .stop)
       guard let status = try status() else { return document }
-      document.state = isStopping && status.state != .stopped ? .stopping : status.state
+      let state = statusFile.isOutdated ? .unknown : status.state
+      document.state = isStopping && status.state != .stopped ? .stopping : state
       document.lease = status.lease
       document.problem = status.problem ?? status.trouble(now: Int64(Date().timeIntervalSince1970 * 1000))
+      if state == .unknown { document.problem = Self.outdatedProblem }
       let edits = try mirror.displacedEdits().map { "files were edited here while it ran, and are now only in \($0)" }
       let warnings = [status.warning, edits].compactMap { $0 }
       document.warning = warnings.isEmpty ? nil : warnings.joined(separator: "; ")
@@ -138,7 +141,9 @@ package struct WorkspaceFolder: Sendable {
   package func trouble(now: Int64) -> String? {
     let known: WorkspaceStatus?
     do { known = try status() } catch { return "Workspace \(name) may not be saved: \(error)" }
-    guard let known, let cause = known.trouble(now: now) else { return nil }
+    guard let known, let cause = statusFile.isOutdated ? Self.outdatedProblem : known.trouble(now: now) else {
+      return nil
+    }
     guard known.isRestored else { return "Workspace \(name) is not restored: \(cause)." }
     guard known.state != .stopped else { return "Workspace \(name) lacks its latest changes: \(cause)." }
     return "Workspace \(name) is not being saved: \(cause). Fix that, or copy /workspace from lease "

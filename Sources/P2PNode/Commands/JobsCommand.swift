@@ -37,8 +37,8 @@ struct JobsCommand: ReportingCommand {
     for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
     }
-    for job in OpenJobs(in: data.directory).unfinished where job.awaitsConsent == true {
-      Terminal.write("warning: job \(job.id): \(job.consentNote)", to: .error)
+    for (job, reason) in OpenJobs(in: data.directory).troubles {
+      Terminal.write("warning: job \(job.id): \(reason)", to: .error)
     }
     var jobs = try selected(listing)
     if jobs.contains(where: \.isUnfinished) { await warnIfNodeIsOff() }
@@ -91,6 +91,7 @@ struct JobsCommand: ReportingCommand {
       sweep == nil && token == nil ? OpenJobs(in: data.directory).folders.filter { (try? $0.job()) == nil } : []
     let results = (folders + damaged).map { folder in Result { try folder.requestStop() } }
     for result in results { try result.get() }
+    if !jobs.isEmpty { Terminal.write("Stopping \(jobs.map(\.id).joined(separator: ", ")).", to: .error) }
     for folder in folders { try await folder.waitUntilStopped() }
   }
 

@@ -105,6 +105,9 @@ struct JobCommand: ReportingCommand {
     case .stop:
       if folder.isServing { Terminal.write("It finishes its open requests, and its service replaces it.", to: .error) }
       try await folder.stop()
+      if folder.record.isOutdated {
+        Terminal.write("The job is stopping, but cannot record that. To see its leases end: p2pnode leases", to: .error)
+      }
     case .resume: try await resume(folder)
     case .budget: try await changeBudget(of: folder)
     case .unattended: try await leaveUnattended(folder)
@@ -114,7 +117,9 @@ struct JobCommand: ReportingCommand {
   }
 
   private func resume(_ folder: JobFolder) async throws {
-    _ = try runningJob(in: folder)
+    if let service = try runningJob(in: folder).replica?.service {
+      throw JobError("job \(folder.id) is a replica. To resume its service: p2pnode service \(service) resume")
+    }
     let now = try await data.tokenClient().call(API.status).timeMs
     try await folder.wish { $0.resumedMs = now }
     try await folder.wait(seconds: 20) { $0.awaitsConsent != true }
@@ -133,6 +138,7 @@ struct JobCommand: ReportingCommand {
 
   private func leaveUnattended(_ folder: JobFolder) async throws {
     let job = try runningJob(in: folder)
+    guard job.awaitsConsent != true else { throw JobError("job \(job.id): \(job.consentNote)") }
     guard job.machines.last?.canRunUnattended != false else {
       throw JobError("this job's provider does not support unattended leases, so keep your node running")
     }

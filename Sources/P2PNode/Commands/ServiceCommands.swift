@@ -74,7 +74,7 @@ struct ServiceCommand: ReportingCommand {
       return try show(status, asJSON: json, "The budget is now \(status.budgetText).")
     case .resume:
       try await resume(folder)
-      return try show(folder.document(), asJSON: json, "Service \(name) may buy machines again, within its budget.")
+      return try show(folder.document(), asJSON: json, "Service \(name) may buy machines within its budget.")
     case .stop: try await stop(folder)
     }
     let status = try folder.document()
@@ -111,8 +111,14 @@ struct ServiceCommand: ReportingCommand {
     }
     try folder.resume()
     let deadline = ContinuousClock.now + Self.stopPatience
-    while !folder.isDone, ContinuousClock.now < deadline { try await Task.sleep(for: .milliseconds(200)) }
+    while !folder.isDone, !folder.stateFile.isOutdated, ContinuousClock.now < deadline {
+      try await Task.sleep(for: .milliseconds(200))
+    }
     guard !folder.isDone else { return }
+    guard !folder.stateFile.isOutdated else {
+      throw JobError(
+        "\(assurance), but cannot write to its folder. Check your disk. To see its leases end: p2pnode leases")
+    }
     let known = try folder.state()
     let isDraining = folder.isCurrent(known) && known.fleet.replicas.contains { $0.phase == .draining }
     guard isDraining else {

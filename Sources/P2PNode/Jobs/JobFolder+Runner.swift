@@ -26,15 +26,6 @@ extension JobFolder {
     return inbox
   }
 
-  /// Saves the job, or else marks its file as outdated. An empty file still fits on a full disk.
-  func store(_ job: Job) throws {
-    do { try record.save(job) } catch {
-      if !isOutdated { try WholeFile.replace(file(Self.outdatedMarker), with: "") }
-      throw error
-    }
-    try WholeFile.remove(file(Self.outdatedMarker))
-  }
-
   func markDone() throws { try FileManager.default.removeItem(atPath: file("private")) }
 
   /// Takes the right to the machine that the job has kept.

@@ -69,7 +69,9 @@ extension JobFolder {
   }
 
   /// Waits a while for a job that has been told to stop.
-  func waitUntilStopped() async throws { try await wait(seconds: Self.stopSeconds + Int(job().task.graceMs / 1000)) }
+  func waitUntilStopped() async throws {
+    try await wait(seconds: Self.stopSeconds + Int(job().task.graceMs / 1000)) { $0.state.isOver || record.isOutdated }
+  }
 
   func wishes() throws -> Wishes { try wishesFile.load() ?? Wishes() }
 

@@ -59,7 +59,7 @@ actor JobRunner: Runner {
     case .cancel: break
     case .log(let entries): try folder.append(toLog: entries)
     case .store(let job):
-      try folder.store(job)
+      try folder.record.publish(job)
       try await machines.writeConfiguration()
       return .stored(job)
     case .advanceQueue:

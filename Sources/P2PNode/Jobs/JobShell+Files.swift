@@ -14,6 +14,8 @@ extension JobShell {
   private static let filesPerRemoval = 100
   /// rsync's statuses for files that cannot be read or written, as opposed to a connection that fails.
   private static let fileErrorStatuses: [Int32?] = [3, 11, 23]
+  /// Its status when it cannot write its progress. The node's disk may be full while that of the results is not.
+  private static let diagnosticsStatus: Int32 = 13
 
   /// The folder for this machine's outputs.
   private var results: String { rank == 0 ? job.results : "\(job.results)/\(Self.rankFolder)\(rank)" }
@@ -187,6 +189,8 @@ extension JobShell {
     let progress = showsProgress ? folder.file("progress") : "/dev/null"
     do {
       _ = try await BackgroundProgram.run(["sh", "-c", #"exec rsync "$@" > "$0""#, progress] + options + arguments)
+    } catch  where showsProgress && error.status == Self.diagnosticsStatus {
+      try await rsync(arguments, showsProgress: false)
     } catch {
       guard error.status == JobFolder.vanishedStatus else { throw error }
     }

@@ -43,7 +43,7 @@ actor ServiceRunner: Runner {
       if let lines = try await proxy?.takeRequestLog() { try folder.logRequests(lines) }
     case .measureRoundTrips(let providers): return .roundTrips(try await owner.roundTrips(to: providers))
     case .store(let state):
-      try folder.stateFile.save(state)
+      try folder.stateFile.publish(state)
       return .stored(state)
     case .launch(let id, let version, let service, let createdMs):
       try launch(service.job(id, of: version, results: folder.file("results/\(id)"), now: createdMs), version.number)

@@ -93,7 +93,7 @@ struct WorkspaceCommand: ReportingCommand {
     let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }
     guard let problem = workspace.problem else { return }
     let advice = " The lease is still running. To end it anyway: p2pnode end \(lease.name)"
-    throw JobError("\(problem).\(workspace.state == .stopped ? "" : advice)")
+    throw JobError("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
   }
 
   private func delete(_ folder: WorkspaceFolder) async throws {

@@ -37,9 +37,10 @@ actor WorkspaceKeeper: Runner {
       // The node reports a damaged file, and saving continues meanwhile.
       let latestRental = try? folder.latestRental()
       let requests = Set(KeeperRequest.allCases.filter(folder.isAsked))
-      return .folder(latestRental: latestRental, status: try? folder.statusFile.load(), requests: requests)
+      let status = folder.statusFile.isOutdated ? nil : try? folder.statusFile.load()
+      return .folder(latestRental: latestRental, status: status, requests: requests)
     case .readLease(let id): return try await readLease(id)
-    case .store(let status): try folder.statusFile.save(status)
+    case .store(let status): try folder.statusFile.publish(status)
     case .transfer(let transfer, let lease): return await run(transfer, with: lease)
     case .endLease(let id): return try await endLease(id)
     case .forget(let request): try folder.forget(request)

@@ -39,7 +39,7 @@ struct WorkspaceLogin: Sendable {
     let workspace = try await WorkspaceProgress.follow(folder) { workspace in
       workspace.state == .waiting ? workspace.problem != nil : workspace.state != .restoring
     }
-    if workspace.state == .waiting, let problem = workspace.problem {
+    if try folder.status()?.isAwaitingFiles == true, let problem = workspace.problem {
       throw JobError("workspace \(folder.name) is not restored yet: \(problem). Your node keeps trying")
     }
     if let warning = workspace.warning { warn("workspace \(folder.name): \(warning)") }

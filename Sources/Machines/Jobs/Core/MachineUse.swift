@@ -42,7 +42,10 @@ struct MachineUse: Sendable {
     case _ where try context.inbox.isStopRequested && lifeCycle.isReadyToStop(context):
       leave(.stopped, &context)
     case .working:
-      try work(&context)
+      do { try work(&context) } catch let failure as CallFailure where failure.isRefusal {
+        // Its token has been revoked, for example. The task still gets to save its work.
+        leave(.failed("\(failure). \(context.resumeAdvice)"), &context)
+      }
     case .inspecting(let inspection):
       switch try inspection.advance(signalInSeconds: leases.signalInSeconds(context), &contact, &context) {
       case .undecided: break

@@ -15,6 +15,7 @@ struct PendingPurchase: Sendable {
     // A fresh status also tells whether the job still has its owner's consent.
     let isNodeReady = try !context.calls.status().isRecovering
     let isWithdrawn = !context.mayBuy || context.machine.leftMs != nil
+    if !isNodeReady, !isWithdrawn { context.tell("waiting for your node to recover; see: p2pnode status") }
     let isStored = context.storedBids == context.job.bids
     guard isWithdrawn || (isStored && isNodeReady), let call = call(isWithdrawn: isWithdrawn, context) else { return }
 

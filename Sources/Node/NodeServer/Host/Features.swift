@@ -31,17 +31,20 @@ struct Features {
     let portfolio = Portfolio(leases: leases)
     let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex, gate: market.gate)
     let orders = OrderFeature(standing: standing, payments: payments, tokens: tokens, gate: market.gate)
+    let jobs = JobFeature(directory: context.directory, bills: await JobBills(leases: leases))
     let services = ServiceFeature(directory: context.directory)
     let workspaces = WorkspaceFeature(directory: context.directory)
     let claimNotices = await ClaimNotices(portfolio: portfolio)
-    await notices.follow([LeaseNotices(leases: leases), wallet, lightning, claimNotices, services, workspaces, market])
+    await notices.follow([
+      LeaseNotices(leases: leases), wallet, lightning, claimNotices, jobs, services, workspaces, market,
+    ])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
       market, orders,
       try await PurchaseFeature(orders: orders, payments: payments),
       EvidenceFeature(portfolio: portfolio),
       KeyFeature(node: context.node, ledger: ledger, wallet: wallet, lightning: lightning),
-      JobFeature(directory: context.directory, bills: await JobBills(leases: leases)),
+      jobs,
       workspaces,
       services,
       RunnerFeature(directory: context.directory, logger: context.logger),

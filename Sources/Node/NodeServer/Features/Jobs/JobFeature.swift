@@ -1,5 +1,6 @@
 import Hummingbird
 import Jobs
+import Market
 import NIOCore
 import NIOPosix
 import NodeAPI
@@ -7,19 +8,32 @@ import NodeFiles
 import Synchronization
 
 /// The jobs that were launched from this node's directory.
-final class JobFeature: NodeFeature {
+final class JobFeature: NodeFeature, NoticeSource {
   private let directory: DataDirectory
   private let bills: JobBills
   private let catalog: Mutex<JobCatalog>
+  private let openJobs: Mutex<OpenJobs>
 
   init(directory: DataDirectory, bills: JobBills) {
     self.directory = directory
     self.bills = bills
     catalog = Mutex(JobCatalog(in: directory))
+    openJobs = Mutex(OpenJobs(in: directory))
   }
 
   func run() async throws {
     await Periodic.run(every: .seconds(2)) { await self.bills.update() }
+  }
+
+  /// A service reports on its own replicas.
+  func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
+    try? await NIOThreadPool.singleton.runIfActive {
+      let troubles = self.openJobs.withLock { jobs in
+        jobs.refresh()
+        return jobs.troubles.filter { $0.job.replica == nil }
+      }
+      return Findings(problems: troubles.map { Notice(.job, subject: $0.job.id, "Job \($0.job.id): \($0.reason)") })
+    }
   }
 
   func addRoutes(to routes: inout Routes) {

@@ -31,6 +31,7 @@ struct Notice: Equatable, Sendable {
     case payoutDue = "payout_due"
     case service
     case workspace
+    case job
     case newKeys = "new_keys"
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.

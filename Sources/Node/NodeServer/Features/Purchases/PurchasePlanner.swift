@@ -73,7 +73,9 @@ struct PurchasePlanner: Sendable {
   private func unusedWorkspace(of request: PurchaseRequest) async throws -> WorkspaceDocument? {
     guard let name = request.workspace else { return nil }
     let workspace = WorkspaceFolder(name, in: leases.context.directory).document
-    guard workspace.state != .unknown else { throw Problem.notNow("The workspace is damaged", workspace.problem ?? "") }
+    guard workspace.state != .unknown else {
+      throw Problem.notNow("The workspace is damaged", "workspace \(name): \(workspace.problem ?? "")")
+    }
     if workspace.state != .stopped, let id = workspace.lease, let lease = await leases.leases(matching: id).first,
       !lease.isOver || (lease.extendedBy != nil && lease.ending == nil)
     {
