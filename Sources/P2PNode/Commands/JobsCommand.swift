@@ -91,7 +91,7 @@ struct JobsCommand: ReportingCommand {
       sweep == nil && token == nil ? OpenJobs(in: data.directory).folders.filter { (try? $0.job()) == nil } : []
     let results = (folders + damaged).map { folder in Result { try folder.requestStop() } }
     for result in results { try result.get() }
-    if !jobs.isEmpty { Terminal.write("Stopping \(jobs.map(\.id).joined(separator: ", ")).", to: .error) }
+    if !jobs.isEmpty, !json { Terminal.write("Stopping \(jobs.map(\.id).joined(separator: ", ")).", to: .error) }
     for folder in folders { try await folder.waitUntilStopped() }
   }
 
