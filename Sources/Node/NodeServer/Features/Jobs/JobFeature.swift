@@ -12,13 +12,13 @@ final class JobFeature: NodeFeature, NoticeSource {
   private let directory: DataDirectory
   private let bills: JobBills
   private let catalog: Mutex<JobCatalog>
-  private let openJobs: Mutex<OpenJobs>
+  /// Nil until it is needed, because the first reading visits every job's folder.
+  private let openJobs = Mutex<OpenJobs?>(nil)
 
   init(directory: DataDirectory, bills: JobBills) {
     self.directory = directory
     self.bills = bills
     catalog = Mutex(JobCatalog(in: directory))
-    openJobs = Mutex(OpenJobs(in: directory))
   }
 
   func run() async throws {
@@ -28,8 +28,10 @@ final class JobFeature: NodeFeature, NoticeSource {
   /// A service reports on its own replicas.
   func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
     try? await NIOThreadPool.singleton.runIfActive {
-      let troubles = self.openJobs.withLock { jobs in
-        jobs.refresh()
+      let troubles = self.openJobs.withLock { known in
+        known?.refresh()
+        let jobs = known ?? OpenJobs(in: self.directory)
+        known = jobs
         return jobs.troubles.filter { $0.job.replica == nil }
       }
       return Findings(problems: troubles.map { Notice(.job, subject: $0.job.id, "Job \($0.job.id): \($0.reason)") })
