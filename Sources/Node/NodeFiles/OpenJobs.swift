@@ -1,4 +1,5 @@
 import Jobs
+import NodeAPI
 
 /// The jobs that are queued, run or keep a machine. Reading them again costs little, since most files do not change.
 package struct OpenJobs: Sendable {
@@ -55,6 +56,18 @@ package struct OpenJobs: Sendable {
       $0.job.state.isOver && !$0.folder.isMachineClaimed && !$0.folder.isToRelease
     }
     return finished.map(\.job).sorted { $0.id < $1.id }
+  }
+
+  /// The running job that has bought a lease's extensions, if it is cheaper to leave their end to that job.
+  package static func job(
+    endingAtNoCost extensions: [LeaseDocument], in directory: DataDirectory, nowMs: Int64
+  ) -> String? {
+    let open = extensions.filter { !$0.isOver }
+    guard open.contains(where: { $0.isCheaperToEndAtItsStart(now: nowMs) }) else { return nil }
+    let holder = OpenJobs(in: directory).unfinished.first { job in
+      Set(open.map(\.id)).isSubset(of: JobDocument(job).leases) && JobFolder(job.id, in: directory).runner.isRunning
+    }
+    return holder?.id
   }
 
   /// Starts the runners of the jobs at the front of the queue.

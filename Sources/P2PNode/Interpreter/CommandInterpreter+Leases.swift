@@ -118,19 +118,15 @@ extension CommandInterpreter {
     let lease = try await client.call(API.lease, id)
     let resale = await resale(insteadOfEnding: lease)
     var extensions = lease.role == .renter ? try await client.extensions(of: lease).filter { !$0.isOver } : []
-    var request = LeaseNote(note: note)
     var warnings: [String] = []
-    if let job = job(endingAtNoCost: extensions) {
-      extensions = []
-      request.keepsExtensions = true
-      warnings.append(
-        "Job \(job) ends its next step as soon as that starts, which saves its price. Keep your node running.")
-    }
+    let stepNote = noteOnNextStep(among: extensions)
+    if stepNote != nil { extensions = [] }
+    if let stepNote, question == nil { warnings.append(stepNote) }
     if let question, !lease.isOver {
       let loss =
         "\(text.lease(lease, login: login(lease)))\nEverything on the machine will stop, "
         + "and the remaining time will be lost."
-        + lease.costOfEnding(with: extensions)
+        + lease.costOfEnding(with: extensions) + (stepNote.map { " \($0)" } ?? "")
       guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
       let proposal =
         "Hours stay on sale only as far as your credit and payments cover them.\n"
@@ -153,20 +149,16 @@ extension CommandInterpreter {
     warnings += try await stopWorkspace(on: lease)
     let current = try await client.call(API.lease, lease.id)
     let isEndedByKeeper = current.isOver && !lease.isOver
-    let ended = isEndedByKeeper ? current : try await client.call(API.endLease, lease.id, body: request)
+    let ended = isEndedByKeeper ? current : try await client.call(API.endLease, lease.id, body: LeaseNote(note: note))
     return show(ended, text).with(labelled(warnings))
   }
 
-  /// The running job that has bought some extensions, if it can end them more cheaply than this command.
-  private func job(endingAtNoCost extensions: [LeaseDocument]) -> String? {
-    guard extensions.contains(where: { $0.isCheaperToEndAtItsStart(now: now.milliseconds) }),
-      let directory = (client as? NodeClient).map({ DataDirectory(path: $0.dataDirectory) })
+  /// Says so if the node will leave the extensions to the job that has bought them.
+  private func noteOnNextStep(among extensions: [LeaseDocument]) -> String? {
+    guard let directory = (client as? NodeClient).map({ DataDirectory(path: $0.dataDirectory) }),
+      let job = OpenJobs.job(endingAtNoCost: extensions, in: directory, nowMs: now.milliseconds)
     else { return nil }
-    let holder = OpenJobs(in: directory).unfinished.first { job in
-      Set(extensions.map(\.id)).isSubset(of: JobDocument(job).leases)
-        && JobFolder(job.id, in: directory).runner.isRunning
-    }
-    return holder?.id
+    return "Job \(job) ends its next step as soon as that starts, which saves its price. Keep your node running."
   }
 
   /// Has the lease's workspace saved, after which its keeper ends the lease.

@@ -26,7 +26,8 @@ struct LeaseRoutes: Sendable {
     routes.add(API.endLease) { request in
       let lease = try await identifier(request)
       let body = try await checkedBody(of: request)
-      return try await desk.end(lease, note: body.note ?? "", keepsExtensions: body.keepsExtensions == true)
+      let keepsExtensions = body.keepsExtensions == true ? true : try await doesJobEndExtensions(of: lease)
+      return try await desk.end(lease, note: body.note ?? "", keepsExtensions: keepsExtensions)
     }
     routes.add(API.reportLease) { request in
       let lease = try await identifier(request)
@@ -41,6 +42,15 @@ struct LeaseRoutes: Sendable {
     routes.add(API.signLease) { try await desk.sign(identifier($0), upTo: $0.body().claimedMicros) }
     routes.add(API.leaseLoad) { try await desk.load(of: identifier($0)) }
     routes.addResponse(API.leaseLog) { try await .log(desk.log(of: identifier($0), limit: $0.logBytes())) }
+  }
+
+  private func doesJobEndExtensions(of lease: TradeID) async throws -> Bool {
+    var chain = await desk.leases(matching: lease.hex)
+    while let id = chain.last?.extendedBy, let next = await desk.leases(matching: id).first { chain.append(next) }
+    let extensions = Array(chain.dropFirst())
+    return try await NIOThreadPool.singleton.runIfActive {
+      OpenJobs.job(endingAtNoCost: extensions, in: directory, nowMs: clock.now.milliseconds) != nil
+    }
   }
 
   /// The tunnel is a process of its own, so that it outlives a restart of the node.
