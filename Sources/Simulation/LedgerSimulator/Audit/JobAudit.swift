@@ -118,14 +118,13 @@ final class JobAudit {
   func checkCosts() {
     // Hours that the renter has resold or pledged are no job's, and a restored node forgets some bills.
     let unrelated: Set<Feature> = [.resale, .pledge, .restore, .rotation]
-    let deals = purchases.map(\.deal)
+    let unreadable = jobsWithUnreadableCosts
+    let deals = purchases.filter { !unreadable.contains($0.job) }.map(\.deal)
     guard deals.allSatisfy({ $0.features.isDisjoint(with: unrelated) }), let accounts = renter.node?.accounts,
-      deals.allSatisfy({ accounts.journal(of: $0.provider.key).claimed.bought == 0 }),
-      // A job that cannot be read reports nothing.
-      !host.files.allJobs.contains(where: \.isDamaged)
+      deals.allSatisfy({ accounts.journal(of: $0.provider.key).claimed.bought == 0 })
     else { return }
     host.updateBills()
-    let jobs = host.files.allJobs.map(\.job)
+    let jobs = host.files.allJobs.map(\.job).filter { !unreadable.contains($0.id) }
     let billed = deals.sum { $0.provider.papers.cost(of: $0) }
     let reported = jobs.sum(\.spentMicros)
     if billed > 0 { world.count(.jobCostChecked) }
@@ -136,5 +135,16 @@ final class JobAudit {
     world.require(
       mayBeHigher ? reported >= billed : reported == billed, .jobCost,
       "the jobs of \(renter) report \(money(reported)), not \(money(billed))")
+  }
+
+  /// The damaged jobs, and those that have split a lease with one by handing a machine on.
+  private var jobsWithUnreadableCosts: Set<String> {
+    let folders = host.files.allJobs
+    let handovers = folders.compactMap { folder in folder.claimant.map { Set([folder.job.id, $0]) } }
+    var jobs = Set(folders.filter(\.isDamaged).map(\.job.id))
+    while let pair = handovers.first(where: { !$0.isDisjoint(with: jobs) && !$0.isSubset(of: jobs) }) {
+      jobs.formUnion(pair)
+    }
+    return jobs
   }
 }
