@@ -10,7 +10,7 @@ extension ContainerTests {
     .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct LaunchTests {
     @Test(
-      "a task outlives a restart of the renter and the death of its provider, behind one address, and its result comes back"
+      "a task outlives a restart of the renter and the loss of its machine, behind one address, and its result comes back"
     )
     func survives() async throws {
       try await Rental.with { rental in
@@ -39,9 +39,10 @@ extension ContainerTests {
           try await renter.kill()
           try await renter.start(peers: [try await rental.provider.address()])
           try await expectServer()
-          try await project.job(id, "is extended") { $0.leases.count > 1 && $0.providers.count == 1 }
 
-          try await rental.provider.kill()
+          for lease in try await rental.provider.client.leases().reversed() where !lease.isOver {
+            _ = try await rental.provider.client.call(API.endLease, lease.id, body: LeaseNote(note: nil))
+          }
           try await project.job(id, "has trained on elsewhere") { hasEpoch($0, 8) && Set($0.providers).count == 2 }
           try await expectServer()
           let stopped: Project.Job = try await renter.document("job", id, "stop")

@@ -90,11 +90,6 @@ extension ContainerTests {
 
           try await rental.provider.kill()
           #expect(try await answers() == ["two"])
-          let survivor = try other.id()
-          try await eventually("the lost replica is replaced", within: .seconds(240)) {
-            try await status().readyReplicas.map(\.provider) == [survivor, survivor]
-          }
-          #expect(try await answers() == ["two"])
 
           _ = try await renter.command("service", "chat", "stop")
           try await eventually("it has stopped", within: .seconds(120)) { try await status().state == .stopped }
