@@ -31,7 +31,8 @@ extension ServiceDocument {
       table.append((names + times + counts).map { .init($0) })
     }
     let rows = replicas.isEmpty ? [] : [table.render(colours: Terminal.showsColours(.output), width: Terminal.width)]
-    let totals = "\(requests) requests, \(errors) errors; \(money(spentMicros)) spent in all, at most \(budgetText)"
+    let traffic = "\(counted(requests, "request")), \(counted(errors, "error"))"
+    let totals = "\(traffic); \(money(spentMicros)) spent in all, at most \(budgetText)"
     let problems = replicas.compactMap { replica in replica.problem.map { "Replica \(replica.job): \($0)." } }
     return ([summary] + rows + [totals] + (problems + warnings).map(TerminalText.clean)).joined(separator: "\n")
   }

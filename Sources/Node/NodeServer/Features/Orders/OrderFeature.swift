@@ -126,14 +126,8 @@ struct OrderFeature: NodeFeature {
     // A token's bid must not take over one of the owner's machines by chance.
     if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases.extend(lease, by: id) }
     if let token { tokens.conclude(ticket, of: token, outcome) }
-    switch outcome {
-    case .placed(let id): return (id, found)
-    case .known(let id): return (id, nil)
-    case .refused(let refusal): throw Problem(refusal)
-    case .invalid(let problem): throw problem
-    case .otherRequest: throw Problem.keyReused
-    case .unreadable(let why): throw Problem(.storeFailing(why))
-    }
+    if case .known(let id) = outcome { return (id, nil) }
+    return (try outcome.order(), found)
   }
 
   /// Makes the deposits and prepayments that a bid needs.

@@ -36,7 +36,7 @@ struct PurchaseRun: Sendable {
   }
 
   private func findBid(under key: IdempotencyKey) async throws -> PurchaseCore.Event {
-    guard let earlier = try orders.keyedOrders.order(under: key) else { return .noBid }
+    guard let earlier = try orders.keyedOrders.earlierOutcome(under: key)?.order() else { return .noBid }
     return .bid(try await follow(earlier))
   }
 

@@ -28,6 +28,17 @@ final class KeyedOrders: Sendable {
     case otherRequest
     /// The store cannot be read.
     case unreadable(String)
+
+    /// - Throws: why there is none. An order that is not on disk yet may still trade.
+    func order() throws(Problem) -> OrderID {
+      switch self {
+      case .placed(let id), .known(let id): return id
+      case .refused(let refusal): throw Problem(refusal)
+      case .invalid(let problem): throw problem
+      case .otherRequest: throw Problem.keyReused
+      case .unreadable(let why): throw Problem(.storeFailing(why))
+      }
+    }
   }
 
   private let runtime: NodeRuntime
@@ -42,28 +53,19 @@ final class KeyedOrders: Sendable {
   ///
   /// - Parameter read: reads the order from the request; called when the key is new.
   func place(_ key: IdempotencyKey, _ read: () async -> Result<OrderCommand, Problem>) async -> Outcome {
-    if let outcome = stored(key) {
-      if case .known = outcome { unwritten.withLock { $0[key.digest] = nil } }
-      return outcome
-    }
-    if let earlier = unwritten.withLock({ $0[key.digest] }) {
-      return earlier.request == key.request ? earlier.outcome : .otherRequest
-    }
+    if let outcome = earlierOutcome(under: key) { return outcome }
     let outcome = await submit(under: key, read)
     if case .refused(.notDurableYet) = outcome { unwritten.withLock { $0[key.digest] = (key.request, outcome) } }
     return outcome
   }
 
-  /// The order that was placed under a key; nil if there is none.
-  ///
-  /// - Throws: while it is signed but not on disk, since it may still trade.
-  func order(under key: IdempotencyKey) throws -> OrderID? {
-    if let stored = try runtime.store.orderKey(key.digest) {
-      guard stored.request == key.request else { throw Problem.keyReused }
-      return stored.order
+  /// What has become of an earlier request with a key; nil if it has placed nothing.
+  func earlierOutcome(under key: IdempotencyKey) -> Outcome? {
+    if let outcome = stored(key) {
+      if case .known = outcome { unwritten.withLock { $0[key.digest] = nil } }
+      return outcome
     }
-    if case .refused(let refusal)? = unwritten.withLock({ $0[key.digest]?.outcome }) { throw Problem(refusal) }
-    return nil
+    return unwritten.withLock { $0[key.digest] }.map { $0.request == key.request ? $0.outcome : .otherRequest }
   }
 
   /// Places an order without a key.
