@@ -126,6 +126,17 @@ struct ReadingTests {
     #expect(pair.agreedMinutes == [50, 50])
   }
 
+  @Test("the time in a pause still counts against the budget for strangers when the provider ends the lease")
+  func endedInPause() throws {
+    var pair = try Pair()
+    let cover = Cover(extent: .partial(runsOut: start + 15 * minute), earlyEntryMilliseconds: 0)
+    pair.post(.covered(pair.sale.trade, cover), to: 0)
+    pair.run(to: 29)
+    pair.post(.givenUp(pair.sale.trade, note: ""), to: 0)
+    let booking = pair.desks[0].core.held[pair.sale.trade]?.booking(LeaseRules(), now: pair.now)
+    #expect(booking?.heldMicros == dollar)
+  }
+
   @Test("an older total, time that has not come, and more than was sold change nothing")
   func hostile() throws {
     var pair = try Pair()

@@ -110,8 +110,6 @@ extension Lease {
     var billed = record.reading?.gpuSeconds ?? 0
     var until = record.isAccepted && now < sale.terms.end ? meteredUntil ?? now : now
     if let stop = notes.stop {
-      guard record.ends.allSatisfy({ $0.end.reason != .givenUp || $0.end.fault == .renter }) || stop.cause != .provider
-      else { return 0 }
       // What is owed for the rest of the window does not make up for hours that cannot be resold.
       billed = min(billed, sale.gpuSeconds(from: start, to: stop.seen))
       let slots = max(0, stop.seen + rules.saleLeadMilliseconds - start + rules.slotMilliseconds - 1)
