@@ -19,6 +19,7 @@ struct Papers {
     var hours: Timetable { claim.hours?.timetable ?? Timetable() }
     /// Its hours up to the moment at which it was closed, or from which the provider has taken them back.
     var keptHours: Timetable {
+      guard status.outcome != .refused else { return Timetable() }
       let cutoff = claim.hours.flatMap { status.returns[$0.lease] } ?? .maximum
       return hours.part(to: min(cutoff, status.closedAt ?? .maximum))
     }

@@ -49,7 +49,9 @@ extension Owner {
   func end(_ deal: Deal) {
     guard let node, let lease = openLease(deal), node.ledger.pledge(blockingEndOf: lease) == nil else { return }
     world.did(.ending, by: self, on: deal, "ends")
-    if self === deal.renter { deal.givenBackAt = world.time }
+    // A restored renter may end a lease again, although its provider has the first end.
+    let isRepeated = deal.givenBackAt != nil && deal.provider.papers.endTime(of: deal) != nil
+    if self === deal.renter, !isRepeated { deal.givenBackAt = world.time }
     node.post(.lease(.givenUp(deal.trade, note: "")))
   }
 

@@ -40,7 +40,8 @@ struct PurchaseMoves {
 
   private func carryOut(_ order: PurchaseOrder, key: String, by renter: Owner, from provider: Owner) {
     guard let desk = renter.node?.purchases else { return }
-    let depositedBefore = world.miner.depositedMicros(by: renter, with: provider)
+    let sentBefore = renter.node?.wallets?.pendingDepositMicros(with: provider) ?? 0
+    let depositedBefore = world.miner.depositedMicros(by: renter, with: provider) + sentBefore
     let hadOtherBids = hasOpenBids(renter)
     let mayRepeatDeposit = world.time < world.miner.reorganisedAt + Self.repeatMilliseconds
     let dealsBefore = world.deals(from: provider, to: renter).count

@@ -95,6 +95,14 @@ final class RunningNode {
     if exchange(&wantedPeers, with: wanted) != wanted { market.post(.leasesOpen(with: wanted)) }
   }
 
+  /// A real node dials a counterparty that gossip has not found at the address in its profile.
+  private func dialMissingPeers() {
+    for other in world.owners where other !== owner && other.node != nil && wantedPeers.contains(other.key) {
+      guard market.ask({ $0.peer(other.key) == nil }) else { continue }
+      world.network.dial(VirtualNetwork.address(of: other.market.index), from: market)
+    }
+  }
+
   private func follow(_ effect: NodeEffect) {
     switch effect {
     case .persist(let entry, let operations):
@@ -204,6 +212,7 @@ final class RunningNode {
     post(market.ask { .outages(of: ledger.claimedLeases, in: $0) })
     post(.tick(connected: market.ask { Set($0.peers.map(\.node)) }))
     payments?.coverRestingBids()
+    dialMissingPeers()
     if market.ask({ $0.peer(world.witness.nodeID) == nil }) {
       market.post(.join(through: VirtualNetwork.address(of: world.witness.index)))
     }

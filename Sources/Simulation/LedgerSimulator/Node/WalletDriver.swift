@@ -30,6 +30,15 @@ final class WalletDriver {
   var typicalCostMicros: Int64 { cores[0].typicalCostMicros }
   var isWithdrawing: Bool { cores[0].destination != nil }
 
+  /// The deposits with a provider that have been sent and are not mined yet. A replacement repeats its nonce.
+  func pendingDepositMicros(with provider: Owner) -> Int64 {
+    let claimants = provider.addresses.map { Word($0) }
+    let pending = cores[0].memory.transactions.filter {
+      $0.state == .pending && $0.subject.kind == .deposit && claimants.contains($0.subject.target)
+    }
+    return Dictionary(pending.map { ($0.nonce, $0.micros) }, uniquingKeysWith: max).values.reduce(0, +)
+  }
+
   /// The wallets for which the node asks its owner for gas.
   var lowOnGas: [EVMAddress] {
     let demand = demand

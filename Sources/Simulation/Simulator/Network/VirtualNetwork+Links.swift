@@ -73,7 +73,7 @@ extension VirtualNetwork {
   // MARK: Opening
 
   /// Dials an address. The caller gets the same events as from the real transport.
-  func dial(_ address: PeerAddress, from caller: VirtualNode) {
+  package func dial(_ address: PeerAddress, from caller: VirtualNode) {
     note(.dial, caller.index)
     tell("\(caller.index) dials \(address)")
     guard let callee = index(of: address) else {
