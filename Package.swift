@@ -53,6 +53,9 @@ let systemLibraries = group(
     .target(name: "CVersion", cSettings: commit),
     .target(name: "CHTTP"),
     .target(name: "CAES", linkerSettings: [.linkedLibrary(":libcrypto.a")]),
+    // Linked statically, because the shared libraries' names differ between the systems that the package supports.
+    .target(
+      name: "CPortMapping", linkerSettings: [.linkedLibrary(":libminiupnpc.a"), .linkedLibrary(":libnatpmp.a")]),
     .target(name: "Files", dependencies: []),
     .target(name: "Programs", dependencies: ["CLinux"]),
   ])
@@ -167,7 +170,8 @@ let node = group(
     .target(
       name: "NodeServer",
       dependencies: [
-        "Accounts", "CQREncode", "ChainClient", "Channels", "Configuration", "Coordination", "Dashboard", "EVM",
+        "Accounts", "CPortMapping", "CQREncode", "ChainClient", "Channels", "Configuration", "Coordination",
+        "Dashboard", "EVM",
         "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Keeping", "Leases",
         "Lightning",
         "LightningClient", "Logging",
@@ -193,7 +197,8 @@ let simulation = group(
       dependencies: [
         "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Keeping", "Leases", "Lightning",
         "Market", "MarketData",
-        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records", "Running", "Serving",
+        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records", "Relaying", "Running",
+        "Serving",
         "Settlement", "Simulator", "Standing", "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
     .executableTarget(name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),

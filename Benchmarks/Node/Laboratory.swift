@@ -108,6 +108,8 @@ final class Subject {
   let name: String
   let identity: Identity
   let client: NodeClient
+  /// Where it runs from its next start on; nil for this machine.
+  var place: (lab: NATLab, host: NATLab.Host)?
   let directory: String
   private let binary: String
   private var process: NodeProcess?
@@ -140,14 +142,16 @@ final class Subject {
     let log = directory + ".log"
     try? FileManager.default.removeItem(atPath: log)
     let port = try LoopbackPort.findFree()
+    let listen = place == nil ? port.description : "0.0.0.0:\(port.port)"
+    let address = place.map { "\($0.lab.address(of: $0.host)):\(port.port)" } ?? listen
     process = try NodeProcess(
-      executable: binary, directory: directory, listen: port.description, peers: peers,
+      executable: binary, directory: directory, listen: listen, peers: peers,
       environment: ["P2PNODE_PASSPHRASE": Laboratory.passphrase, "HOME": directory, "PATH": "/usr/bin:/bin"],
-      log: log)
+      log: log, launcher: place.map { $0.lab.commandLine(on: $0.host, []) } ?? [])
     // Read from its log: asking for its status would make it compute the digest of the whole book first.
     return try await poll("it accepts peers", every: .milliseconds(2)) {
       let text = FileManager.default.contents(atPath: log).map { String(decoding: $0, as: UTF8.self) } ?? ""
-      return text.contains(port.description) ? port.description : nil
+      return text.contains(listen) ? address : nil
     }
   }
 

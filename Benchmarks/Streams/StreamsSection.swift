@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeProcesses
+import WorkerProtocol
 
 /// What a renter's `ssh` notices of the two nodes and the worker between it and a lease's container. The floor is the
 /// same `ssh` to the same server, started in the container's network.
@@ -9,7 +10,7 @@ struct StreamsSection: Section {
   let options: Options
 
   /// The times of one way into the container.
-  private struct Times {
+  struct Times {
     var (copy, keystroke, start) = (Series(), Series(), Series())
   }
 
@@ -28,13 +29,7 @@ struct StreamsSection: Section {
       let lease = try await trade(provider, renter)
       try time([options.nodeProgram, "ssh", "--data", renter.directory, lease], into: &nodes)
       let container = try await worker.containerProcesses(".State.Pid").first ?? 0
-      try time(
-        [
-          "nsenter", "--target", "\(container)", "--net", "ssh", "-p", "2222", "-i",
-          renter.directory + "/ssh/id_ed25519",
-        ]
-          + ["-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "-oLogLevel=ERROR", "root@127.0.0.1"],
-        into: &direct)
+      try time(["nsenter", "--target", "\(container)", "--net"] + plainSSH(of: renter, to: "127.0.0.1"), into: &direct)
       _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))
       try await waitForEnd(of: lease, provider, worker)
     }
@@ -45,6 +40,7 @@ struct StreamsSection: Section {
     for _ in 1...options.runs {
       launches.append(try await launch(provider, renter, worker, in: laboratory.path("project")))
     }
+    let punched = try await measurePunching(provider, renter, worker, in: laboratory)
     let relayed = try await timeThroughRelay(provider, renter, worker, in: laboratory)
     let deposit = try await measureDeposit(provider, worker, in: laboratory)
     return [
@@ -53,7 +49,14 @@ struct StreamsSection: Section {
       Row("\(name)/start", nodes.start, "ms", floor: direct.start, goal: .atMost(23)),
       Row("\(name)/launch", launches, "ms", floor: nodes.start),
       Row("\(name)/relayed", nodes.copy.minimum / relayed.copy.minimum, "of direct", floor: 1, goal: .atLeast(0.5)),
-    ] + workspace + deposit
+    ] + punched + workspace + deposit
+  }
+
+  func plainSSH(of renter: Subject, to host: String) -> [String] {
+    let options = ["-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "-oLogLevel=ERROR"]
+    return ["ssh", "-p", "\(WorkerStream.sshPort)", "-i", renter.directory + "/ssh/id_ed25519"] + options + [
+      "root@\(host)"
+    ]
   }
 
   /// Restarts the two nodes so that neither can dial the other, and times the same `ssh` through a third.
@@ -121,7 +124,7 @@ struct StreamsSection: Section {
   }
 
   /// Sells an hour, and returns its lease as soon as the trade has settled.
-  private func trade(_ provider: Subject, _ renter: Subject) async throws -> String {
+  func trade(_ provider: Subject, _ renter: Subject) async throws -> String {
     let known = Set(try await renter.client.leases().map(\.id))
     let offer = try await provider.client.place(Self.order(.offer, hours: 2))
     _ = try await renter.client.place(Self.order(.bid, hours: 1))
@@ -132,7 +135,7 @@ struct StreamsSection: Section {
     return lease
   }
 
-  private func time(_ ssh: [String], into times: inout Times) throws {
+  func time(_ ssh: [String], into times: inout Times) throws {
     let (keys, mebibytes) = (options.scale.keystrokes, options.scale.streamedMiB)
     var start = Stopwatch.now()
     let session = try SSHSession(ssh + ["echo; dd bs=1 count=\(keys) status=none; cat > /dev/null; echo"])

@@ -10,16 +10,19 @@ public final class NodeProcess: Sendable {
   ///   - listen: where it accepts peers.
   ///   - peers: addresses that it dials first.
   ///   - log: the log file, to which the output is appended; it is created when missing.
+  ///   - launcher: a command that becomes the node, such as one that enters a namespace.
   public init(
-    executable: String, directory: String, listen: String, peers: [String], environment: [String: String], log: String
+    executable: String, directory: String, listen: String, peers: [String], environment: [String: String], log: String,
+    launcher: [String] = []
   ) throws(ProcessError) {
     self.log = log
     let output = try ProcessLog(path: log).open()
     let arguments =
       ["run", "--data", directory, "--listen", listen, "--log-format", "human", "--stop-with-stdin"]
       + peers.flatMap { ["--peer", $0] }
+    let command = launcher + [executable] + arguments
     child = try ChildProcess(
-      executable: executable, arguments: arguments, environment: environment, output: output)
+      executable: command[0], arguments: Array(command.dropFirst()), environment: environment, output: output)
   }
 
   /// The process's id.

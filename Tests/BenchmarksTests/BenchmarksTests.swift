@@ -119,7 +119,9 @@ private func report(_ arguments: String...) async throws -> Report {
     .enabled(if: WorkerProcess.obstacle == nil, "no containers can run here"))
   func streams() async throws {
     let rows = try await report("--only", "streams").rows
-    let always = ["copy", "keystroke", "start", "launch", "relayed", "workspace-restore", "workspace-save"]
+    let punching = NATLab.obstacle == nil ? ["punched", "first-shell"] : []
+    let always =
+      ["copy", "keystroke", "start", "launch", "relayed"] + punching + ["workspace-restore", "workspace-save"]
     let names = always + (LocalChain.isInstalled ? ["deposit"] : [])
     #expect(rows.map(\.name) == names.map { "streams/\($0)" })
     #expect(rows.allSatisfy { ($0.ratio ?? $0.value) > 0 })

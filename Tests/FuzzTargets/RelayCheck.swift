@@ -56,6 +56,8 @@ public enum RelayCheck {
     switch action {
     case .dialBack(let target), .accept(_, _, let target):
       try require(target.address.host == address.host, "a stranger has named the host of a dial")
+    case .meet(let introduction):
+      try require(introduction.relay.address == address, "a stranger has named the address of a relay")
     case .join: try require(false, "a circuit was joined without a trade")
     case .publish(let addresses, _):
       try require(addresses.allSatisfy { PeerAddress($0.description) == $0 }, "an invalid address is published")

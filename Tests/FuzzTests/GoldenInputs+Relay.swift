@@ -1,4 +1,5 @@
 import FuzzTargets
+import Gossip
 import NodeCrypto
 import Records
 import Relaying
@@ -17,7 +18,17 @@ extension GoldenInputs {
       .ping(FuzzMarket.bystander.nodeID), .dialBack(host: "2001:db8::7"),
     ]
     let answers = [RelayAnswer(refusal: nil), RelayAnswer(refusal: .budgetSpent)]
+    let address = PeerAddress(host: "2001:db8::7", port: 47_110)
+    let terms = RelayTerms(refusal: .tooManyCircuits, transferBytes: 7, megabitsPerSecond: 100, ipv6: address)
+    let calls: [RelayMessage] = [
+      .available(true), .introduction(ticket: id, caller: provider, ipv6: address), .transferCut(with: provider),
+    ]
+    let questions = [CircuitPurpose.introduction, .lastSave].map {
+      RelayRequest.circuit(CircuitRequest(target: provider, purpose: $0, receipt: nil))
+    }
+    let replies = [RelayAnswer(address: address), RelayAnswer(terms: terms)]
     return [
+      "paths": input(.message, calls) + input(.request, questions + [.terms(provider)]) + input(.answer, replies),
       "messages": input(.message, messages), "requests": input(.request, requests), "answers": input(.answer, answers),
     ]
   }

@@ -95,7 +95,7 @@ private struct Moment: Hashable {
 
   private mutating func looked() {
     nodes[1].isLooking = false
-    post(.looked(sale.trade, answers: isRunning), to: 1)
+    post(.looked(sale.trade, isRunning ? .succeeded : .unreachable), to: 1)
   }
 
   private mutating func checked(_ result: CheckResult, by side: Int) {

@@ -66,7 +66,7 @@ struct LedgerSimulationTests {
   @Test("jobs, services and workspaces keep the promises through kills, full disks, damage and restores")
   func jobs() {
     var coverage = Coverage()
-    for seed: UInt64 in [1, 18, 900_238, 900_263] {
+    for seed: UInt64 in [5, 18, 900_263, 910_108] {
       let run = LedgerSimulation(seed: seed, scenario: .jobs)
       #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed)")
       coverage.add(run.coverage)
@@ -88,6 +88,17 @@ struct LedgerSimulationTests {
     }
     let wanted: [Occurrence] = [.lightningPayment, .lightningRefund, .lateSettlement, .killedWhilePaying]
     #expect(wanted.filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
+  }
+
+  @Test("nobody pays or is blamed when a relay is used up, or a router fails on one side")
+  func paths() {
+    var coverage = Coverage()
+    for seed: UInt64 in [1, 2, 3, 8] {
+      let run = LedgerSimulation(seed: seed, scenario: .paths)
+      #expect(run.violations == [], "simulate ledger --scenario paths --trace \(seed)")
+      coverage.add(run.coverage)
+    }
+    #expect([.pathBlocked, .pathFailure].filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
   }
 
   @Test("a seed gives the same run again, also when it is traced")

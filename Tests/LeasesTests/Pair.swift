@@ -12,6 +12,8 @@ struct Pair {
   var (isConnected, isProviderUp, machineAnswers) = (true, true, true)
   var (since, step, rentersLag) = (start, 10 * second, Int64(0))
   var isRenterUp = true
+  /// Whether streams get through, besides messages.
+  var hasPath = true
   /// Whether the renter has marked its work as done in the container.
   var isWorkDone = false
   /// What the provider finds when it checks a reported machine.
@@ -44,16 +46,22 @@ struct Pair {
       switch effect {
       case .send(let message, _):
         if isConnected { post(.received(message, from: side == 0 ? provider.nodeID : renter.nodeID), to: 1 - side) }
-      case .look(let trade): post(.looked(trade, answers: machineAnswers), to: 1)
+      case .look(let trade): post(.looked(trade, openStream(answers: machineAnswers)), to: 1)
       case .prepare(_, _, _, _, let isPaused): isFrozen = isPaused
       case .stop(let trade): post(.worker(trade, .stopped), to: 0)
       case .refuse(_, let error): Issue.record(error)
       case .check(let ready, _): post(.checked(ready, review), to: side)
-      case .probe(let trade): post(.entered(trade, isProviderUp && isConnected ? .succeeded : .unreachable), to: 1)
+      case .probe(let trade):
+        post(.entered(trade, isProviderUp && isConnected ? openStream(answers: !isFrozen) : .unreachable), to: 1)
       case .askWhetherDone(let trade): if isWorkDone { post(.done(trade), to: 0) }
       case .keep, .booked, .prefetch, .tell: break
       }
     }
+  }
+
+  private mutating func openStream(answers: Bool) -> EntryOutcome {
+    post(.path(to: renter.nodeID, hasPath ? .streamArrived : .callFailed), to: 0)
+    return !hasPath ? .noPath : answers ? .succeeded : .refused
   }
 
   mutating func run(to minutes: Int64) {
@@ -73,6 +81,6 @@ struct Pair {
     record.insert(SignedReading(reading, by: provider, as: .provider, network: networkID))
     return desks[1].post(
       .received(LeaseMessage(trade: sale.trade, record: record), from: provider.nodeID),
-      .looked(sale.trade, answers: true))
+      .looked(sale.trade, .succeeded))
   }
 }

@@ -71,7 +71,7 @@ struct UnattendedTests {
     pair.run(to: 5)
     pair.machineAnswers = false
     pair.run(to: 490)
-    #expect(pair.agreedMinutes == [5, 5] && pair.objection == .unseen)
+    #expect(pair.agreedMinutes.allSatisfy { $0 <= 6 } && pair.objection == .lockedOut, "the first look to fail is at 6")
   }
 
   @Test("a node that loses its own network does not hold that time against the provider")

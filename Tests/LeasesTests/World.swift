@@ -137,7 +137,8 @@ final class World {
     case .check(let ready, _): after(draw(20 * second), on: side) { $0.post(.checked(ready, $0.look(ready)), to: side) }
     case .look(let trade):
       after(draw(second), on: side) {
-        $0.post(.looked(trade, answers: $0.sides[0].isUp && $0.running[trade] != nil && !$0.fails(4)), to: side)
+        let answers = $0.sides[0].isUp && $0.running[trade] != nil && !$0.fails(4)
+        $0.post(.looked(trade, answers ? .succeeded : .unreachable), to: side)
       }
     case .probe, .prefetch, .booked, .askWhetherDone: break
     case .tell(_, let notice): notices.append(notice)

@@ -2,6 +2,7 @@ import Foundation
 import NodeAPI
 import NodeClient
 import NodeProcesses
+import TestLength
 import Testing
 
 extension ContainerTests {
@@ -9,40 +10,125 @@ extension ContainerTests {
     "Behind NAT", .serialized, .timeLimit(.minutes(10)),
     .enabled(if: NATLab.obstacle == nil, Comment(rawValue: NATLab.obstacle ?? "")))
   struct RelayTests {
+    private static let workspaceBytes = TestLength.isFull ? 1_000_000_000 : 20_000_000
+
+    @Test("a workspace is saved over a punched connection, then through the relay, and then through a mapped port")
+    func paths() async throws {
+      try await Homes.with(NATLab(servers: 1, homes: 2), format: .v3) { homes in
+        try homes.server.configure("relay: {mbit_per_second: 10000}\n")
+        try await homes.startAndOffer()
+        try await homes.plan(showing: .direct)
+        let lease = try await homes.rentWorkspace()
+        #expect(try await homes.relayedShare(ofSaving: Self.workspaceBytes, in: lease) < 0.01)
+
+        try homes.lab.setRouter(0, to: .randomising)
+        #expect(try await homes.relayedShare(ofSaving: Self.workspaceBytes, in: lease) > 1)
+        #expect(try await homes.plan(showing: .relayed).warnings.contains { $0.contains("10000 Mbit/s") })
+
+        try await mapPort(of: homes.provider, atHome: 0, by: .upnp, in: homes)
+        try await homes.plan(showing: .direct)
+        #expect(try await homes.relayedShare(ofSaving: Self.workspaceBytes, in: lease) < 0.01)
+        try homes.provider.configure("")
+        _ = try await homes.provider.client.call(API.reloadSettings)
+        try await eventually("the port is closed") { try !isPortMapped(atHome: 0, in: homes) }
+        try await eventually("the provider knows that") {
+          try await homes.provider.client.call(API.status).reachability?.state == .unreachable
+        }
+
+        try await mapPort(of: homes.renter, atHome: 1, by: .natPMP, in: homes)
+        #expect(try await homes.renter.stop() == .status(0))
+        #expect(try !isPortMapped(atHome: 1, in: homes))
+      }
+    }
+
+    private func mapPort(of node: TestNode, atHome index: Int, by method: PortMappingDocument.Method, in homes: Homes)
+      async throws
+    {
+      try homes.lab.startPortMapper(on: index, speaksNATPMP: method == .natPMP, in: homes.server.directory)
+      try await eventually("miniupnpd listens") { try !homes.lab.run(on: .router(index), "ss", "-Hlun").isEmpty }
+      try node.configure("port_mapping: true\n")
+      _ = try await node.client.call(API.reloadSettings)
+      try await eventually("\(node.name) is reachable by \(method)") {
+        let reachability = try await node.client.call(API.status).reachability
+        return reachability?.state == .reachable && reachability?.portMapping?.method == method
+      }
+      #expect(try isPortMapped(atHome: index, in: homes))
+    }
+
+    private func isPortMapped(atHome index: Int, in homes: Homes) throws -> Bool {
+      try homes.lab.run(on: .router(index), "nft", "list", "ruleset").contains("dnat")
+    }
+
+    @Test("a relay that is nearly used up refuses transfers with the cause, and keeps shells, last saves and outputs")
+    func limited() async throws {
+      try await Homes.with(NATLab(servers: 1, homes: 2, router: .randomising)) { homes in
+        try homes.limitServer(usedMegabytes: 745)
+        try await homes.startAndOffer()
+        #expect(try await homes.plan(showing: .relayed).quote.path?.transferBytes == 5_000_000)
+        let lease = try await homes.rentWorkspace()
+        let checksum = try await homes.write(20_000_000, in: lease)
+        let save = try await homes.renter.command("workspace", "work", "save")
+        #expect(!save.isSuccess, "\(save)")
+        for node in [homes.renter, homes.provider] {
+          try await eventually("\(node.name) is told") {
+            try await node.command("status").output.contains("--open-port")
+          }
+        }
+        #expect(try await homes.rental.shell(lease, "echo here") == "here\n")
+        let stop = try await homes.renter.command("workspace", "work", "stop")
+        #expect(try await homes.savedChecksum() == checksum, "\(stop)")
+
+        let project = try Project(homes.renter)
+        let task = "mkdir -p outputs; head -c 10000000 /dev/urandom > outputs/model"
+        let job = try await project.run([NodeBinary.path, "launch", "--yes", "--for", "10m", "--", task])
+        #expect(job.exit == .status(0) && (job.output + job.error).contains("the relay's reserve"), "\(job)")
+      }
+    }
+
+    @Test("without any path nothing is bought, and the routers decide whether there is a direct one")
+    func routers() async throws {
+      let lab = try NATLab(servers: 1, homes: 2, router: .randomising, delayMilliseconds: 30)
+      try await Homes.with(lab) { homes in
+        try homes.limitServer(usedMegabytes: 950)
+        try await homes.startAndOffer()
+        #expect(try await homes.plan(showing: .blocked).obstacle?.contains("allowance is used up") == true)
+
+        let table: [(LabRouter, LabRouter, PathDocument.Kind)] = [
+          (.dropping, .dropping, .direct), (.dropping, .rejecting, .direct), (.rejecting, .dropping, .direct),
+          (.rejecting, .rejecting, .direct), (.dropping, .randomising, .blocked), (.randomising, .dropping, .blocked),
+        ]
+        for (providers, renters, kind) in TestLength.isFull ? table : [] {
+          try lab.setRouter(0, to: providers)
+          try lab.setRouter(1, to: renters)
+          try await restart(homes.renter, on: .home(1), in: lab)
+          try await homes.plan(showing: kind)
+        }
+
+        try lab.addIPv6()
+        try await restart(homes.server, on: .server(0), in: lab)
+        try await homes.plan(showing: .direct)
+      }
+    }
+
+    private func restart(_ node: TestNode, on host: NATLab.Host, in lab: NATLab) async throws {
+      _ = try await node.stop()
+      try await node.start(on: host, in: lab, peers: [.server(0)].filter { $0 != host })
+    }
+
     @Test(
       "two strangers behind NAT pay first and get a shell through a relay, keep it when the relay is replaced, and pay after restarts"
     )
     func relayed() async throws {
-      let lab = try NATLab(servers: 2, homes: 2, delayMilliseconds: 10)
-      defer { lab.remove() }
-      try await TestMarket.with { market in
-        let provider = try market.node("provider")
-        try provider.configure("pay: {other: cash}\ncredit: {stranger: 0}\n")
-        let worker = try WorkerProcess(
-          executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
-          gpus: WorkerProcess.standIns(2))
-        let rental = Rental(
-          market: market, provider: provider, renter: try market.node("renter"), worker: worker, price: 2)
-        do {
-          try await run(rental, in: lab)
-        } catch {
-          Issue.record(error, "\(market.nodes.map { $0.logTail() }.joined(separator: "\n\n"))")
-        }
-        #expect(await worker.stop() == nil)
-      }
+      let lab = try NATLab(servers: 2, homes: 2, router: .randomising, delayMilliseconds: 10)
+      try await Homes.with(lab) { try await rentAndReplaceRelay(in: $0) }
     }
 
-    private func run(_ rental: Rental, in lab: NATLab) async throws {
-      let provider = rental.provider
-      let renter = rental.renter
-      let first = try rental.market.node("first")
-      let second = try rental.market.node("second")
-      try await rental.worker.start()
-      try await first.start(on: .server(0), in: lab)
-      try await startMembers(of: rental, in: lab)
-      let offer: OrderDocument = try await eventually("the provider offers") {
-        try await provider.document("offer", "2 h100-sxm-80g at 2 for 2h")
-      }
+    private func rentAndReplaceRelay(in homes: Homes) async throws {
+      let (lab, rental, provider, renter) = (homes.lab, homes.rental, homes.provider, homes.renter)
+      let (first, second) = (homes.server, try rental.market.node("second"))
+      let servers: [NATLab.Host] = [.server(0), .server(1)]
+      try provider.configure("pay: {other: cash}\ncredit: {stranger: 0}\n")
+      let offer = try await homes.startAndOffer(servers: servers)
       let bill: BillDocument = try await eventually("the renter knows how to pay") {
         let bill: BillDocument = try await renter.document("pay", provider.id(), "3")
         return bill.ways.isEmpty ? nil : bill
@@ -71,17 +157,9 @@ extension ContainerTests {
       try await first.start(on: .server(0), in: lab)
       #expect(
         try #require(try await first.client.call(API.status).relaying).monthBytes > 0, "the budget survives a restart")
-      try await startMembers(of: rental, in: lab)
+      try await homes.startMembers(servers: servers)
       try await renter.pay(renter.document("pay", provider.id(), "5", "by", "other", "to", "cash"), to: provider)
       try await renter.account("the payment is agreed") { $0.agreed.paidMicros == 8_000_000 }
-    }
-
-    private func startMembers(of rental: Rental, in lab: NATLab) async throws {
-      let servers: [NATLab.Host] = [.server(0), .server(1)]
-      try await rental.provider.start(
-        on: .home(0), in: lab, peers: servers, options: ["--worker", rental.worker.socket])
-      try await rental.renter.start(on: .home(1), in: lab, peers: servers)
-      try await eventually("the renter runs") { try await rental.renter.client.call(API.status).state == .running }
     }
 
     private func expectStatus(of rental: Rental, relay: TestNode, in lab: NATLab) async throws {

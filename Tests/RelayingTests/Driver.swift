@@ -99,7 +99,11 @@ struct Driver {
     var actions = handle(.requested(.circuit(request), sender))
     if actions == [.checkTrade(request, sender)] { actions = handle(.tradeChecked(request, sender, facts)) }
     if case .answer(sender.id, let refusal?)? = actions.first { return .failure(refusal) }
-    precondition(actions == [.send(.call(ticket: sender.id, caller: node(caller)), to: node(target))], "\(actions)")
+    let message: RelayMessage =
+      purpose == .introduction
+      ? .introduction(ticket: sender.id, caller: node(caller), ipv6: nil)
+      : .call(ticket: sender.id, caller: node(caller))
+    precondition(actions == [.send(message, to: node(target))], "\(actions)")
     return .success(sender.id)
   }
 

@@ -216,7 +216,7 @@ struct RelayNetwork {
     case .publish(_, let relays):
       // A profile's update may be late or lost.
       if Int.random(in: 0..<5, using: &generator) > 0 { hosts[actor]?.publishedRelays = relays }
-    case .answer, .close: break
+    case .answer, .close, .introduce, .state, .meet, .noteCut: break
     }
   }
 

@@ -114,19 +114,69 @@ struct RelayServiceTests {
 
   @Test("streams stop shortly before the monthly budget, links at it, and both return next month")
   func budget() throws {
-    var driver = relay(usage: 940_000_000) { $0.gigabytesPerMonth = 1 }
+    var driver = relay(usage: 949_999_000) { $0.gigabytesPerMonth = 1 }
     let trade = driver.trade(1, 2, endsIn: 29 * day)
     let stream = try driver.join(2, from: 1, trade)
     let link = try driver.join(2, from: 1, for: .link, trade)
-    #expect(driver.charge(10_000_000, to: stream) != nil)
+    #expect(driver.charge(1000, to: stream) != nil)
     #expect(driver.charge(1, to: stream) == nil)
     #expect(driver.call(2, from: 1, trade).refusal == .budgetSpent)
+    #expect(driver.call(2, from: 1, for: .lastSave, trade).refusal == nil)
     #expect(driver.charge(50_000_000, to: link) != nil)
     #expect(driver.charge(1, to: link) == nil)
     #expect(driver.wait(1000).contains(.send(.available(false), to: node(2))))
     #expect(!driver.wait(-31 * day).contains(.send(.available(true), to: node(2))), "a clock that is set back")
     #expect(driver.wait(51 * day).contains(.send(.available(true), to: node(2))))
     #expect(driver.core.usage.bytes == 0)
+  }
+
+  /// The megabytes that a circuit copies before it is cut.
+  private func copy(on circuit: RequestID, _ driver: inout Driver) -> Int {
+    var chunks = 0
+    while driver.charge(100_000, to: circuit) != nil { chunks += 1 }
+    return chunks / 10
+  }
+
+  @Test("a pair's transfers stop at its share, which leaves its shell, its link, its last save and all other pairs")
+  func shares() throws {
+    var driver = relay { $0.gigabytesPerMonth = 4 }
+    let trade = driver.trade(1, 2)
+    let shell = try driver.join(2, from: 1, trade)
+    let link = try driver.join(2, from: 1, for: .link, trade)
+    let transfer = try driver.join(2, from: 1, trade)
+    #expect(copy(on: transfer, &driver) == 751)
+    #expect(
+      driver.handle(.closed(transfer)) == [
+        .send(.transferCut(with: node(2)), to: node(1)), .send(.transferCut(with: node(1)), to: node(2)),
+      ])
+    #expect(copy(on: try driver.join(2, from: 1, trade), &driver) == 0, "trying again gains nothing")
+    #expect(copy(on: try driver.join(2, from: 1, for: .lastSave, trade), &driver) == 150)
+    #expect(driver.charge(100, to: shell) == 0 && driver.charge(100, to: link) == 0)
+    #expect(copy(on: try driver.join(2, from: 3, driver.trade(3, 2)), &driver) == 751)
+  }
+
+  @Test("fresh keys at one address get two shares together")
+  func sharesByAddress() throws {
+    var driver = relay { $0.gigabytesPerMonth = 4 }
+    let megabytes = try (10...12).map { caller in
+      let ticket = try driver.call(2, from: caller, origin: 1, driver.trade(caller, 2)).get()
+      driver.request(.accept(ticket), from: 2)
+      return copy(on: ticket, &driver)
+    }
+    #expect(megabytes == [751, 750, 1])
+  }
+
+  @Test("a relay that carries no shells says so, and still introduces nodes that have not traded")
+  func introduction() throws {
+    var driver = relay(usage: 950_000_000) { $0.gigabytesPerMonth = 1 }
+    let terms = RelayTerms(refusal: .budgetSpent, transferBytes: 0, megabitsPerSecond: 100, ipv6: nil)
+    #expect(driver.request(.terms(node(2)), from: 1) == [.state(terms, to: RequestID(1))])
+    let ticket = try driver.call(2, from: 1, for: .introduction, nil).get()
+    #expect(driver.request(.accept(ticket), from: 2) == [.introduce(caller: ticket, callee: RequestID(3))])
+    #expect(driver.charge(1, to: ticket) == nil)
+
+    #expect((10..<40).count { driver.call(2, from: $0, for: .introduction, nil).refusal == nil } == 11)
+    #expect(driver.call(2, from: 1, for: .introduction, driver.trade(1, 2)).refusal == nil)
   }
 
   @Test("busy circuits share the bandwidth, and a quiet one does not wait behind them")

@@ -144,7 +144,7 @@ actor LightRenter {
     case .lease(.look(let trade)):
       Task {
         let answers = try? await link.answers(.load, of: trade)
-        handle(.lease(.looked(trade, answers: answers == true)))
+        handle(.lease(.looked(trade, answers == true ? .succeeded : .refused)))
       }
     case .write, .lease, .sold, .publish, .wakeWallet, .callWallet, .limits: break
     }

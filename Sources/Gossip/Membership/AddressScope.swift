@@ -23,6 +23,12 @@ extension PeerAddress {
   /// Whether the host is an IP address, and not a name.
   public var isNumeric: Bool { host.utf8.contains(UInt8(ascii: ":")) || NetworkGroup.ipv4(host) != nil }
 
+  /// The /48 network of a global IPv6 unicast address, which is the most that one site gets. Nil for other addresses.
+  public var ipv6Site: [UInt16]? {
+    guard isNumeric, let words = NetworkGroup.ipv6(host), words[0] & 0xE000 == 0x2000 else { return nil }
+    return Array(words.prefix(3))
+  }
+
   private static func scope(ipv4: UInt32) -> AddressScope {
     switch (ipv4 >> 24, ipv4 >> 16 & 0xFF) {
     case (0, _), (127, _): .loopback

@@ -33,6 +33,7 @@ package enum MachineOutcome: Equatable, Sendable {
     let provider = IdentifierPrefix.short(lease.counterparty)
     self =
       switch (ending.fault, ending.by, ending.reason) {
+      case _ where ending.isPathFailure == true: .left(reason, .nobody)
       case (.provider, _, _): .left(reason, .provider)
       case (.renter, .renter, _): .stopped
       case (.renter, _, .renterAbsent): .left(reason, .absentRenter)
@@ -56,7 +57,7 @@ extension LeaseDocument {
     let stopMs = ending?.timeMs ?? endMs
     let wasAway = lastAnswerMs.map { stopMs - $0 > 2 * patienceMs } ?? true
     // That is how a provider ends an unattended lease whose task is done.
-    let mayBeDone = ending?.reason == .givenUp
+    let mayBeDone = ending?.reason == .givenUp && ending?.isPathFailure != true
     guard setup?.unattended == true, let keepMs = terms?.unattendedKeepMs, wasAway || mayBeDone else {
       return (now + patienceMs, false)
     }

@@ -101,7 +101,7 @@ package struct KeeperCore: RunnerCore {
         status.failures = WorkspaceStatus.alarmingFailures
       }
       guard requests.contains(.save) else { return }
-      status.problem = "lease \(lease.name) is \(lease.state.rawValue)"
+      status.problem = lease.path?.reason ?? "lease \(lease.name) is \(lease.state.rawValue)"
       return forget([.save], into: &effects)
     }
     let isEnding = lease.extendedBy == nil && now >= lease.endMs - Self.lastSaveLeadMs

@@ -40,7 +40,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
   /// - Parameters:
   ///   - expectedPeer: the only node to accept; nil accepts any.
-  ///   - goal: what an outbound connection is for; without one, a connection between peers.
+  ///   - goal: what the connection is for. Without one, the initiator decides.
   ///   - relay: the node at the other end of the socket, if the handshake runs through a circuit.
   init(
     id: ConnectionID, direction: ConnectionDirection, expectedPeer: NodeID? = nil, services: TransportServices,
@@ -125,7 +125,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     SecureHandshake(
       role: direction == .outbound ? .initiator : .responder, identity: services.identity, network: services.network,
       staticKey: services.noiseKey, ephemeralKey: .generate(), expectedPeer: expectedPeer,
-      purpose: goal?.purpose ?? .peer)
+      purpose: direction == .outbound ? goal?.purpose ?? .peer : .peer)
   }
 
   /// Asks for a turn for the next message, if it is whole.
@@ -191,9 +191,10 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
   ) throws(DisconnectReason) {
     guard let remote else { throw .closedByPeer }
     guard let peer = handshake.peer else { preconditionFailure("a complete handshake has a peer") }
+    let purpose = handshake.purpose
+    if let goal, goal.purpose != purpose { throw .handshakeRefused(.unknownPurpose(purpose.rawValue)) }
     isRunning = false
     deadline?.cancel()
-    let purpose = handshake.purpose
     let cipher = FrameCipher(session: handshake.finish(), allocator: context.channel.allocator)
     do throws(DisconnectReason) {
       switch purpose {

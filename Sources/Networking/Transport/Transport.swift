@@ -105,9 +105,11 @@ public final class Transport: Sendable {
 
   /// Connects to a node and waits for its handshake.
   ///
-  /// - Parameter makeHandler: makes the handler for the handshake, which tells the promise what it has led to.
+  /// - Parameters:
+  ///   - source: the local address of a punched connection.
+  ///   - makeHandler: makes the handler for the handshake, which tells the promise what it has led to.
   func connect<Result: Sendable>(
-    host: String, port: Int, on group: any EventLoopGroup,
+    host: String, port: Int, from source: SocketAddress? = nil, on group: any EventLoopGroup,
     _ makeHandler: @escaping @Sendable (ConnectionID, EventLoopPromise<Result>) -> HandshakeHandler
   ) async throws(TransportError) -> (result: Result, channel: any Channel) {
     let endpoint = Endpoint(host: host, port: port)
@@ -121,13 +123,21 @@ public final class Transport: Sendable {
     }
     let registry = services.registry
     // Reading starts with the handshake handler, which is added only to the address that answered first.
-    let connecting = ClientBootstrap(group: group)
-      .connectTimeout(services.configuration.dialTimeout)
+    let bootstrap = ClientBootstrap(group: group)
+      .connectTimeout(source == nil ? services.configuration.dialTimeout : services.configuration.punchTimeout)
+      // A punched connection shares its port with the leg to a relay.
+      .channelOption(.socketOption(.so_reuseaddr), value: 1)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
       .channelOption(.maxMessagesPerRead, value: 1)
       .channelOption(.recvAllocator, value: Self.readAllocator)
       .channelOption(.autoRead, value: false)
-      .connect(host: host, port: port)
+    let connecting =
+      if let source, let target = try? SocketAddress(ipAddress: host, port: port) {
+        // Without the resolver's thread, whose delay would upset the timing.
+        bootstrap.bind(to: source).connect(to: target)
+      } else {
+        bootstrap.connect(host: host, port: port)
+      }
     connecting.whenFailure { _ in registry.release(id) }
     // The other node's handshake deadline is already running. Staying on the event loop meets it even when this task
     // has to wait for a thread.

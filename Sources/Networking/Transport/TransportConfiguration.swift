@@ -4,6 +4,8 @@ import NIOCore
 public struct TransportConfiguration: Sendable {
   /// How long a name lookup and a TCP connection together may take.
   public var dialTimeout = TimeAmount.seconds(5)
+  /// How long a punched TCP connection may take. It leaves time to repeat a lost SYN.
+  public var punchTimeout = TimeAmount.seconds(2)
   /// How long the whole handshake may take, from the TCP connection on, however its bytes trickle in.
   public var handshakeTimeout = TimeAmount.seconds(5)
   /// After how long without a complete frame a connection is dropped. The layer above keeps it alive with pings.

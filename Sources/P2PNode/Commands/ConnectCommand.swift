@@ -70,6 +70,12 @@ struct ConnectCommand: AsyncParsableCommand {
     let id = LeaseDocument.digits(of: lease)
     let hosts = try SSHHosts(data.directory)
     return Task {
+      // Otherwise a copy would break without a reason.
+      if let path = try? await hosts.client.leaseWithMachine(of: id).path, path.carriesShells,
+        let problem = path.problem
+      {
+        Terminal.write("warning: \(TerminalText.clean(problem))\r", to: .error)
+      }
       var warning = EndWarning(command: hosts.typed)
       await warning.watch(id, hosts.client)
     }

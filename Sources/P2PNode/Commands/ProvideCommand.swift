@@ -32,6 +32,8 @@ struct ProvideCommand: ReportingCommand {
   var billing: EarlyEndDocument?
   @Option(help: ArgumentHelp("The fewest GPUs that you rent out in one lease (default: 1).", valueName: "count"))
   var minGpus: Int?
+  @Flag(inversion: .prefixedNo, help: "Ask your router to open the node's port, by UPnP or NAT-PMP (default: ask you).")
+  var openPort: Bool?
   @Flag(name: .shortAndLong, help: "Ask nothing: install missing packages, accept the suggested price, and sell.")
   var yes = false
   @Flag(help: "Stop selling, and stop the services once no lease needs them.") var undo = false
@@ -45,7 +47,8 @@ struct ProvideCommand: ReportingCommand {
 
   func validate() throws {
     let hasOffer = !price.isEmpty || region != nil || minGpus != nil
-    let hasSettings = hasOffer || credit != nil || billing != nil || payment.isGiven || !workerOptions.isEmpty
+    let hasTerms = credit != nil || billing != nil || payment.isGiven
+    let hasSettings = hasOffer || hasTerms || openPort != nil || !workerOptions.isEmpty
     if let minGpus, minGpus < 1 { throw ValidationError("--min-gpus must be at least 1.") }
     if undo, hasSettings { throw ValidationError("--undo cannot be combined with options that set the machine up.") }
   }
@@ -79,6 +82,7 @@ struct ProvideCommand: ReportingCommand {
     settings[BillingSetting.name] = (billing ?? (isNew ? .used : nil))?.rawValue
     settings.merge(StrangerCredit.settings(credit, besides: stated)) { $1 }
     settings[ConfigurationKey.worker.name] = worker.socket
+    settings[PortMappingSettings.name] = openPort.map { "\($0)" }
     try node.check(settings)
     var connection = payment.lightning ? try ConnectionPrompt.read() : nil
 
@@ -98,6 +102,7 @@ struct ProvideCommand: ReportingCommand {
 
     let sale = MachineSale(node: node, dialog: dialog)
     try await sale.start(prices: typedPrices, region: region, smallest: minGpus)
+    try await PortQuestion(node: node, dialog: dialog).run()
     try await ProviderSummary(node: node, services: services).show()
   }
 

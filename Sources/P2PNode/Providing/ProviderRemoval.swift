@@ -28,7 +28,7 @@ struct ProviderRemoval {
         """)
     }
     try await services.removeWorker()
-    let withoutWorker = [ConfigurationKey.worker.name: ""]
+    let withoutWorker = [ConfigurationKey.worker.name: "", PortMappingSettings.name: ""]
     let outcome: String
     if node.isServing {
       try await node.services(worker: nil).start(with: withoutWorker, passphrase: passphrase)

@@ -78,6 +78,7 @@ struct LastingConnection {
   /// - Returns: nil if the lease is over.
   private func waitUntilReady(_ lease: LeaseDocument, announces: Bool) async throws -> LeaseDocument? {
     var isTold = !announces
+    var toldProblem: String?
     while true {
       var state = "your node does not answer"
       do {
@@ -87,6 +88,9 @@ struct LastingConnection {
             network: try await hosts.client.call(API.network), now: CommandInterpreter.systemClock())
           Terminal.write(TerminalText.clean(EndWarning.afterEnd(of: current, time: words.time)), to: .error)
           return nil
+        }
+        if let problem = current.path?.problem, exchange(&toldProblem, with: problem) != problem {
+          Terminal.write(TerminalText.clean(problem), to: .error)
         }
         let isReady = current.state == .ready
         state = isReady ? "the machine does not answer" : "the lease is \(current.state.rawValue)"

@@ -26,6 +26,8 @@ enum LeaseEntry: Equatable {
     case .ended where lease.fetchEndMs != nil: self = .open
     case .ended: self = .closed("\(name) has ended\(reason)")
     case .failed: self = .closed("\(name) has failed\(reason)")
+    case .preparing where lease.path?.kind == .blocked, .paused where lease.path?.kind == .blocked:
+      self = .closed("\(name) cannot be used at the moment. \(lease.path?.problem ?? "")")
     case .withheld where lease.readyMs != nil: self = .open
     case .withheld: self = .closed("the hours of \(name) are resold or pledged at the moment")
     case .paused: self = .closed("\(name) is paused; run `p2pnode \(name)` to see how to resume it")

@@ -85,10 +85,16 @@ actor WorkspaceKeeper: Runner {
       case .rescue: try await folder.mirror.save(from: remote, requiresMarker: false, log: log)
       }
     } catch {
-      outcome = error as? MirrorError == .emptied ? .unmarked : .failed("\(error)")
+      outcome = error as? MirrorError == .emptied ? .unmarked : .failed(await cause(of: error, on: lease))
     }
     let durationMs = Int64(start.duration(to: .now) / .milliseconds(1))
     return .transferred(transfer, lease, outcome, durationMs: durationMs)
+  }
+
+  /// When the path fails, rsync sees only a closed connection.
+  private func cause(of error: any Error, on lease: LeaseDocument) async -> String {
+    let reason = try? await client.call(API.lease, lease.id).path?.reason
+    return reason ?? "\(error)"
   }
 
   private func remote(on lease: LeaseDocument) -> RemoteFolder {

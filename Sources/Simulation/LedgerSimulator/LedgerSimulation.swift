@@ -15,6 +15,8 @@ public struct LedgerSimulation: Sendable {
     case jobs
     /// Everybody has a Lightning wallet, and some also have one for USDC.
     case lightning
+    /// Streams depend on a relay whose allowance runs out, and on routers that fail on one side.
+    case paths
   }
 
   /// The first violation of each rule that the run has broken.

@@ -88,7 +88,7 @@ struct TwoNodes {
     let tickets = StreamTickets(eventLoop: eventLoop) { node, ticket in
       guard way == .isCalled, node == provider.id else { return false }
       let route = LeaseRoute(trade: Self.lease, node: renter.id, addresses: [renter.address])
-      Task { await server.call(renter.id, at: route, ticket: ticket, transport: provider.transport) }
+      Task { try await server.call(renter.id, at: route, ticket: ticket, transport: provider.transport) }
       return true
     }
     renter.serve(StreamServer(gate: gate, workerSocket: nil, tickets: tickets, logger: quietLogger))
@@ -102,6 +102,8 @@ struct TwoNodes {
   struct Gate: LeaseGate {
     let renter: NodeID
     let refusal: String?
+
+    func noteStream(from node: NodeID, to lease: TradeID) async {}
 
     func admit(_ lease: TradeID, _ service: WorkerStream.Service, for node: NodeID) async -> String? {
       node == renter && lease == TwoNodes.lease ? refusal : "there is no such lease of yours"

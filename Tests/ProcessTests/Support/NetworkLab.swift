@@ -97,13 +97,13 @@ final class NetworkLab: Sendable {
     try Self.run(["ip", "netns", "exec", hub] + command)
   }
 
-  static func path(of tool: String) -> String? {
+  private static func path(of tool: String) -> String? {
     ["/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/"].map { $0 + tool }.first {
       FileManager.default.isExecutableFile(atPath: $0)
     }
   }
 
-  static func run(_ command: [String]) throws(SetupError) {
+  private static func run(_ command: [String]) throws(SetupError) {
     let what = command.joined(separator: " ")
     guard let tool = path(of: command[0]) else { throw SetupError(description: "there is no \(command[0])") }
     let process = Process()

@@ -22,6 +22,7 @@ struct LeaseWatch: Sendable {
   /// When the provider has announced a pause that would kill the task.
   private var fatalPauseMs: Int64?
   private var downloadInterval: Int64?
+  private var pathProblem: String?
 
   var isAuthorizedToRunUnattended: Bool { known[0]?.setup?.unattended == true }
 
@@ -84,6 +85,11 @@ struct LeaseWatch: Sendable {
 
     let isPaused = try notePause(of: lease, contact, &context)
     if isPaused || context.timeMs < lease.startMs || lease.download != nil { contact.excuseSilence() }
+    if let path = lease.path, path.isNetworkAtFault {
+      // A path that is only limited does not explain a machine that has stopped answering.
+      if !path.carriesShells { contact.excuseSilence() }
+      if let problem = path.problem, exchange(&pathProblem, with: problem) != problem { context.tell(problem) }
+    }
     guard let download = lease.download else { return nil }
     guard !download.isOverdue else { return .stalled(download) }
     let interval = download.elapsedMs / Self.progressMs

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// The end of a job's time on a machine: stopping the task, and fetching what it has left.
 struct MachineDeparture: Sendable {
@@ -21,6 +22,7 @@ struct MachineDeparture: Sendable {
   private var conclusion: MachineConclusion
   private var failedLooks = 0
   private var hasAnnouncedSignal = false
+  private var hasExplainedPath = false
   private var nextFetchMs: Int64 = 0
 
   init(_ outcome: MachineOutcome, _ context: JobContext) {
@@ -94,8 +96,23 @@ struct MachineDeparture: Sendable {
     guard result.failure != nil else { return true }
     // While the node is off nothing can be fetched, and that must not end the job.
     try context.calls.make(.status)
+    try respondToPath(isRetrying: context.activeMs < deadlineMs, &context)
     nextFetchMs = context.activeMs + Self.fetchRetryMs
     return context.activeMs >= deadlineMs || context.inbox.isStopRequested
+  }
+
+  /// A relay that refuses transfers keeps a reserve for leases that have ended, and the task no longer needs these.
+  private mutating func respondToPath(isRetrying: Bool, _ context: inout JobContext) throws {
+    let leases = context.machine.members.compactMap { $0.lease(at: context.timeMs) }
+    guard !hasExplainedPath, let first = leases.first, let path = try context.calls.knownLease(first.id)?.path,
+      let problem = path.problem
+    else { return }
+    hasExplainedPath = true
+    context.tell(problem)
+    guard path.kind == .relayed, isRetrying else { return }
+    for held in leases where try context.calls.succeeds(.end(lease: held.id)) {
+      context.log("ended lease \(IdentifierPrefix.short(held.id)) to fetch the outputs from the relay's reserve")
+    }
   }
 
   /// - Returns: a sentence that says where the files are, once that is known.

@@ -51,7 +51,7 @@ public struct Booking: Hashable, Sendable {
   public let meteredUntil: Timestamp?
   /// Whether the renter could still be let in before the window.
   public let wantsEarlyEntry: Bool
-  /// The value of the free time before the window that the renter was given.
+  /// The value of the free time before the window, or before a late check, that the renter was given.
   public let earlyMicros: Int64
   /// The value of the time for which the lease kept GPUs off the market without being billed.
   public let heldMicros: Int64

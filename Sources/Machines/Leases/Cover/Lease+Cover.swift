@@ -89,12 +89,21 @@ extension Lease {
     // Without a worker there is never a final reading.
     let isClosed = notes.isClosed || now >= fetchEnd(rules)
     let earlyEnd = min(endTime ?? sale.terms.start, sale.terms.start)
+    let earlyMicros = notes.entered.map { sale.micros(from: $0, to: earlyEnd) } ?? 0
+    let unbilled = unbilledGPUSeconds(rules, now: now)
+    let unchecked = min(uncheckedGPUSeconds, unbilled)
     return Booking(
       sale: sale, phase: isClosed ? .closed : now < dueTime(rules) ? .future : .due, stopTime: stopTime,
       meteredUntil: meteredUntil, wantsEarlyEntry: notes.entered == nil && now < sale.terms.start && !record.hasEnd,
-      earlyMicros: notes.entered.map { sale.micros(from: $0, to: earlyEnd) } ?? 0,
-      heldMicros: sale.micros(gpuSeconds: waitedGPUSeconds(now: now) + unbilledGPUSeconds(rules, now: now)),
+      earlyMicros: earlyMicros + sale.micros(gpuSeconds: unchecked),
+      heldMicros: sale.micros(gpuSeconds: waitedGPUSeconds(now: now) + unbilled - unchecked),
       awaitsCover: notes.uncovered != nil)
+  }
+
+  /// The start command runs until a late check without being billed, as it does before the window.
+  private var uncheckedGPUSeconds: Int64 {
+    guard let ready = record.ready?.ready else { return 0 }
+    return sale.gpuSeconds(from: max(sale.terms.start, ready.time) + Self.checkMilliseconds, to: zeroReading.time)
   }
 
   /// An uncovered booking keeps others from buying its hours. That counts as if its GPUs were held for as long.

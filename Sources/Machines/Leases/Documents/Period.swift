@@ -17,6 +17,12 @@ public struct Period: Hashable, Sendable {
 
   /// Its length.
   var milliseconds: Int64 { max(0, until - since) }
+
+  /// Empty if there is no other period.
+  func intersection(_ other: Period?) -> Period {
+    guard let other else { return Period(since: since, until: since) }
+    return Period(since: max(since, other.since), until: min(until, other.until))
+  }
 }
 
 extension Period: WireCoded {

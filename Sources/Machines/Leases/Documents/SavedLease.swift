@@ -61,6 +61,8 @@ public struct LeaseNotes: Hashable, Sendable {
   var excusedGPUSeconds: Int64 = 0
   /// When the renter could not get in: as the renter saw it, or as the provider has accepted it.
   var lockout: Period?
+  /// Of a renter: the lockouts before that one which no signed reading has passed.
+  var earlierLockouts: [Period] = []
   /// Of a renter: whether the lockout still lasts.
   var isLockedOut = false
   /// The early end, as this node saw it happen.
@@ -84,6 +86,7 @@ extension LeaseNotes: WireCoded {
     if let downtime { wire.downtime = downtime.wire }
     wire.excusedGpuSeconds = UInt64(excusedGPUSeconds)
     if let lockout { wire.lockout = lockout.wire }
+    wire.earlierLockouts = earlierLockouts.map(\.wire)
     wire.isLockedOut = isLockedOut
     if let stop {
       wire.endSeenMs = stop.seen.wire
@@ -104,6 +107,7 @@ extension LeaseNotes: WireCoded {
     if wire.hasDowntime { downtime = try Period(wire: wire.downtime) }
     excusedGPUSeconds = try Field.number(wire.excusedGpuSeconds, "excused_gpu_seconds", 0...GPUTime.maximum.gpuSeconds)
     if wire.hasLockout { lockout = try Period(wire: wire.lockout) }
+    for period in wire.earlierLockouts { earlierLockouts.append(try Period(wire: period)) }
     isLockedOut = wire.isLockedOut
     if wire.endCause > 0 {
       stop = EarlyStop(

@@ -109,7 +109,7 @@ extension Lease {
 
   mutating func decideAsProvider(_ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
     if let end = patienceEnd(rules, now: now), end <= now {
-      return self.end(.renterAbsent, fault: .renter, signer, now: now)
+      return endForSilence(.renterAbsent, signer, now: now)
     }
     let isReadyOutdated = record.ready.map { !sale.isDescribed(by: $0.ready, at: now) } ?? true
     guard isReadyOutdated, !record.isAccepted, !hasOutdatedStage(now: now), case .running(let gpus) = work else {

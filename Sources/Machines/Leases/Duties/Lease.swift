@@ -66,6 +66,7 @@ struct Lease: Hashable, Sendable {
   /// Of a provider: how often a reported machine could not be reached.
   var failedReviews = 0
   var meter = Meter()
+  var path = PathWatch()
 
   /// Of a renter: what it has seen of the machine.
   var watch = Watch()

@@ -137,9 +137,11 @@ public struct LeaseCore: Sendable {
       let trades = Array(extensions.reversed())
       for trade in trades { held[trade]?.endBecauseDone(signer, now: now) }
       return trades
-    case .looked(let trade, let answers):
-      held[trade]?.looked(answers: answers, rules, now: now)
+    case .looked(let trade, let outcome):
+      held[trade]?.looked(outcome, rules, now: now)
       return [trade]
+    case .path(let renter, let news):
+      return inOrder(index.inUse[renter].filter { held[$0]?.note(news, now: now) == true })
     case .progressed(let trade, let progress):
       // A download does not get more time by continuing in an extension.
       if let lease = held[trade], lease.watch.progress == nil, lease.watch.downloadClock == nil {
@@ -306,6 +308,11 @@ extension LeaseCore {
 
   /// One of the leases with a node that can be used or fetched from.
   public func leaseInUse(with node: NodeID) -> LeaseView? { index.inUse[node].min().flatMap(lease) }
+
+  /// Whether one of those is not over.
+  public func hasOpenLease(with node: NodeID, now: Timestamp) -> Bool {
+    index.inUse[node].contains { lease($0)?.state(now: now).isOver == false }
+  }
 
   /// The rented leases that are being prepared or used, in the order of their starts. An extension is left out until the
   /// machine has passed to it.

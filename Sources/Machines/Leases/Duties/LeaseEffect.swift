@@ -20,7 +20,7 @@ public enum LeaseEffect: Equatable, Sendable {
   /// Look at the machine that the ready describes, as its renter or after a renter's report; always comes back as
   /// ``LeaseEvent/checked(_:_:)``.
   case check(Ready, at: NodeID)
-  /// See whether a rented machine answers; always comes back as ``LeaseEvent/looked(_:answers:)``.
+  /// See whether a rented machine answers; always comes back as ``LeaseEvent/looked(_:_:)``.
   case look(TradeID)
   /// Try to get into a rented machine; always comes back as ``LeaseEvent/entered(_:_:)``.
   case probe(TradeID)

@@ -39,13 +39,15 @@ public enum LeaseEvent: Sendable {
   /// The worker says that the renter of an unattended lease has marked its work as done.
   case done(TradeID)
   /// The look at a rented machine has ended.
-  case looked(TradeID, answers: Bool)
+  case looked(TradeID, EntryOutcome)
   /// The provider's worker has reported on a rented lease's container; nil when it was asked and did not.
   case progressed(TradeID, ContainerProgress?)
   /// The owner of this node, who rents the machine, signs this reading whatever the node has seen.
   case accepted(Reading)
   /// The renter has tried to get into the machine.
   case entered(TradeID, EntryOutcome)
+  /// This provider has learned something about the network path to a renter.
+  case path(to: NodeID, PathNews)
   /// The cover of a sold lease has changed.
   case covered(TradeID, Cover)
   /// The claims on a lease's hours have changed. The accounts keep them, and repeat this after a restart.
@@ -88,14 +90,16 @@ public enum CheckResult: Sendable {
   case unreachable
 }
 
-/// How a renter's attempt to reach the ssh server of its machine has ended.
+/// How a renter's attempt to reach its machine has ended.
 public enum EntryOutcome: Sendable {
   /// It got through.
   case succeeded
   /// The provider's node answered, and did not let it through.
   case refused
-  /// The provider's node did not answer.
+  /// The provider's node did not answer, and this node may be the one that is offline.
   case unreachable
+  /// No stream to the provider's node could be opened, although other nodes answer.
+  case noPath
 }
 
 /// The time for which a lease's machine has been there without a break.

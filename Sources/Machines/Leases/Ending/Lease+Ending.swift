@@ -54,6 +54,12 @@ extension Lease {
     notes.stop = EarlyStop(seen: now, time: now, cause: own == .provider ? .provider : rentersCause)
   }
 
+  /// Ends the lease of a renter that is absent or has not signed. It is not blamed if it could not get through.
+  mutating func endForSilence(_ reason: EndReason, note: String = "", _ signer: LeaseSigner, now: Timestamp) {
+    let isExcused = path.isFailing(now: now)
+    end(isExcused ? .givenUp : reason, fault: .renter, note: isExcused ? End.pathFailureNote : note, signer, now: now)
+  }
+
   /// Ends the lease for its owner. A renter that has reported a problem blames the provider.
   mutating func giveUp(_ note: String, _ signer: LeaseSigner, now: Timestamp) {
     if own == .renter, let problem = record.setup?.setup.problem, !problem.isEmpty {

@@ -32,6 +32,8 @@ extension Lease {
     /// The reading that waits for this node's clock, or for the look. A later one does not replace it, or with clocks
     /// that are far apart none would ever be signed.
     var waiting: SignedReading?
+    /// Whether a failed look has started the lockout, so that a look has to end it.
+    var isSilent = false
     var isProbing = false
     var nextProbe = Timestamp.zero
     /// When the renter last changed what the machine runs.
@@ -77,24 +79,26 @@ extension Lease {
 
   private func objection(to reading: Reading, adding added: Int64, _ rules: LeaseRules) -> Objection? {
     if reading.gpuSeconds > ceiling(at: reading.time, countingLockout: true) { return .tooMuch }
-    if reading.gpuSeconds > ceiling(at: reading.time) { return .lockedOut }
+    if reading.gpuSeconds > ceiling(at: reading.time) { return watch.isSilent ? .noAnswer : .lockedOut }
     if added > 0, isDownloadOverdue(at: min(reading.time, stopTime)) { return .overdueDownload }
     if signsUnseenTime { return nil }
     let unseenLimit = sale.gpuSeconds(from: .zero, to: .zero + rules.unseenMilliseconds)
     return added > 0 && watch.unseen + added > unseenLimit ? .unseen : nil
   }
 
-  private mutating func look(now: Timestamp, into effects: inout [LeaseEffect]) {
+  mutating func look(now: Timestamp, into effects: inout [LeaseEffect]) {
     guard !watch.isLooking, now >= nextTry else { return }
     watch.isLooking = true
     effects.append(.look(sale.trade))
   }
 
-  mutating func looked(answers: Bool, _ rules: LeaseRules, now: Timestamp) {
+  mutating func looked(_ outcome: EntryOutcome, _ rules: LeaseRules, now: Timestamp) {
+    let answers = outcome == .succeeded
     watch.isLooking = false
     watch.hasAnswered = answers
     watch.answerTime = answers ? now : nil
     noteAnswer(answers)
+    noteLook(outcome, rules, now: now)
     guard !answers else { return }
     watch.objection = .noAnswer
     nextTry = now + rules.retryMilliseconds

@@ -12,6 +12,10 @@ extension Lease {
     var goodwillMilliseconds: Int64 = 0
     /// The reading at which the worker was last asked whether the renter's work is done.
     var lastAskedReading: Int64?
+    /// The latest pause. It has no end while it lasts.
+    var pause: Period?
+    /// Whether a blocked path has caused it.
+    var isPausedForPath = false
   }
 
   /// So many readings without an answer bring the notice of a pause.
@@ -48,7 +52,15 @@ extension Lease {
     guard let next = isOver ? finalReading(after: last) : nextReading(after: last, signer, rules, now: now) else {
       return
     }
+    notePause(from: last, to: next, now: now)
     add(SignedReading(next, by: signer.identity, as: .provider, network: signer.network))
+  }
+
+  private mutating func notePause(from last: Reading, to next: Reading, now: Timestamp) {
+    guard last.isPaused || next.isPaused else { return }
+    let since = last.isPaused ? meter.pause?.since ?? last.time : next.time
+    meter.pause = Period(since: since, until: next.isPaused ? .maximum : next.time)
+    meter.isPausedForPath = next.isPaused && path.isBlocked(now: now)
   }
 
   /// The reading of a running lease; nil when none is due.
@@ -62,8 +74,10 @@ extension Lease {
     if let pause = next.pause, pause.hasBegun, !awaitsComparison,
       now >= max(pause.deadline, runsSince + rules.readingMilliseconds)
     {
-      let note = pause.reason == .credit ? "the credit was used up" : "the readings were not signed"
-      end(.unpaid, fault: .renter, note: note, signer, now: now)
+      switch pause.reason {
+      case .credit: end(.unpaid, fault: .renter, note: "the credit was used up", signer, now: now)
+      case .unsigned: endForSilence(.unpaid, note: "the readings were not signed", signer, now: now)
+      }
       return nil
     }
     // The meter starts again with the next stage, so the last one is read before that.
@@ -118,8 +132,10 @@ extension Lease {
       return Pause(reason: reason, hasBegun: true, deadline: deadline)
     }
     if isOutOfFunds(rules, now: now) { return begun(.credit) }
+    if path.isBlocked(now: now) { return begun(.unsigned) }
     let isUnsigned = isRenterAbsent && !record.isUnattended
-    if isUnsigned, let current, current.hasBegun || current.reason == .unsigned {
+    // A released renter signs again only once it has got in, so a pause for the path ends with a new notice.
+    if isUnsigned, !meter.isPausedForPath, let current, current.hasBegun || current.reason == .unsigned {
       return current.hasBegun || now >= current.deadline ? begun(.unsigned) : current
     }
     if let fundsEnd, fundsEnd <= now + rules.pauseAfterMilliseconds {

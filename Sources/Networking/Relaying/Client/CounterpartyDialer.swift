@@ -34,6 +34,8 @@ struct CounterpartyDialer: Sendable {
     targets = wanted
   }
 
+  func wants(_ node: NodeID) -> Bool { targets[node] != nil }
+
   mutating func disconnected(_ peer: RelayPeer, now: Timestamp) {
     noteFailure(of: peer.relay ?? peer.node, now: now)
     guard var target = targets[peer.node], now - peer.connectedAt >= Self.stableMilliseconds else { return }

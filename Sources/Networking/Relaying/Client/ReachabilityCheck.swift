@@ -55,6 +55,9 @@ struct ReachabilityCheck: Sendable {
 
   mutating func disconnected(_ node: NodeID) { witnesses[node] = nil }
 
+  /// Asks all witnesses again, including those whose dial-backs are under way.
+  mutating func restart() { witnesses = witnesses.mapValues { Witness(peer: $0.peer) } }
+
   /// A dial-back to `host` has arrived.
   mutating func reached(by node: NodeID, at host: String, now: Timestamp) {
     // Other nodes dial the advertised address, about which a dial-back to another one says nothing.

@@ -1,3 +1,4 @@
+import Gossip
 import Records
 import Wire
 
@@ -15,10 +16,13 @@ public enum RelayRefusal: UInt8, CaseIterable, Error, Sendable, CustomStringConv
   case tooManyCircuits
   /// The caller sends requests too quickly.
   case tooManyRequests
-  /// The relay's monthly traffic or the two nodes' daily allowance is used up.
+  /// The relay's monthly traffic or the two nodes' share of it is used up.
   case budgetSpent
   /// The target did not answer in time.
   case targetSilent
+
+  /// Whether the relay lacks the capacity, so that neither of the two nodes is at fault.
+  public var isShortage: Bool { self == .budgetSpent || self == .tooManyCircuits }
 
   /// The refusal for people.
   public var description: String {
@@ -29,32 +33,43 @@ public enum RelayRefusal: UInt8, CaseIterable, Error, Sendable, CustomStringConv
     case .tradeNotLive: "it knows of no active trade between the two nodes"
     case .tooManyCircuits: "it has reached its limit of relayed connections"
     case .tooManyRequests: "it has received too many requests"
-    case .budgetSpent: "its traffic budget is used up"
+    case .budgetSpent: "its traffic allowance is used up"
     case .targetSilent: "the other node is not responding to it"
     }
   }
 }
 
-/// A relay's answer to a request for a circuit or a ping.
+/// A relay's answer to a request for a circuit, a ping or its terms.
 public struct RelayAnswer: Hashable, Sendable, WireCoded {
   /// The longest encoding in bytes.
-  public static let maximumBytes = 8
+  public static let maximumBytes = 96
 
   /// Why the request is refused; nil if it is granted.
   public let refusal: RelayRefusal?
+  /// Of an introduction: where the other node's leg comes from.
+  public let address: PeerAddress?
+  public let terms: RelayTerms?
 
   /// An answer.
-  public init(refusal: RelayRefusal?) { self.refusal = refusal }
+  public init(refusal: RelayRefusal? = nil, address: PeerAddress? = nil, terms: RelayTerms? = nil) {
+    self.refusal = refusal
+    self.address = address
+    self.terms = terms
+  }
 
   /// The generated message.
   public var wire: WireRelayAnswer {
     var wire = WireRelayAnswer()
     wire.refusal = UInt32(refusal?.rawValue ?? 0)
+    wire.address = address?.description ?? ""
+    if let terms { wire.terms = terms.wire }
     return wire
   }
 
   /// Reads an answer.
   public init(wire: WireRelayAnswer) throws(DocumentError) {
+    address = try Field.address(wire.address, "address")
+    terms = wire.hasTerms ? try RelayTerms(wire: wire.terms) : nil
     guard wire.refusal != 0 else {
       refusal = nil
       return

@@ -1,3 +1,4 @@
+import Gossip
 import NodeCrypto
 import Records
 import Wire
@@ -28,9 +29,13 @@ public enum RelayMessage: Hashable, Sendable, WireCoded {
   case check(port: UInt16)
   /// The dial-back did not reach the receiver.
   case checkFailed
+  /// From a relay: `caller` wants to punch a connection. The receiver accepts with the ticket, at `ipv6` if that is given.
+  case introduction(ticket: RequestID, caller: NodeID, ipv6: PeerAddress?)
+  /// From a relay: it has cut a stream between the receiver and this node for lack of allowance.
+  case transferCut(with: NodeID)
 
   /// The longest encoding in bytes.
-  public static let maximumBytes = 64
+  public static let maximumBytes = 128
 
   /// The generated message.
   public var wire: WireRelayMessage {
@@ -44,6 +49,11 @@ public enum RelayMessage: Hashable, Sendable, WireCoded {
     case .echoReply(let id): wire.echoReply = id.rawValue
     case .check(let port): wire.checkPort = UInt32(port)
     case .checkFailed: wire.checkFailed = true
+    case .introduction(let ticket, let caller, let ipv6):
+      wire.introduction.ticket = ticket.rawValue
+      wire.introduction.caller = .init(caller.bytes)
+      wire.introduction.ipv6 = ipv6?.description ?? ""
+    case .transferCut(let node): wire.transferCut = .init(node.bytes)
     }
     return wire
   }
@@ -53,10 +63,15 @@ public enum RelayMessage: Hashable, Sendable, WireCoded {
     switch wire.kind {
     case .available(let isAvailable): self = .available(isAvailable)
     case .call(let call):
+      guard call.ipv6.isEmpty else { throw .field("ipv6", value: "given", allowed: "none in a call") }
       self = .call(ticket: RequestID(call.ticket), caller: try Field.identifier(call.caller, "caller"))
     case .echo(let id): self = .echo(RequestID(id))
     case .echoReply(let id): self = .echoReply(RequestID(id))
     case .checkPort(let port): self = .check(port: UInt16(try Field.number(port, "check_port", 1...65_535)))
+    case .introduction(let call):
+      let caller: NodeID = try Field.identifier(call.caller, "caller")
+      self = .introduction(ticket: RequestID(call.ticket), caller: caller, ipv6: try Field.address(call.ipv6, "ipv6"))
+    case .transferCut(let node): self = .transferCut(with: try Field.identifier(node, "transfer_cut"))
     case .checkFailed(true): self = .checkFailed
     case .checkFailed, nil: throw .field("kind", value: "missing", allowed: "one kind of message")
     }

@@ -10,6 +10,12 @@ public enum CircuitPurpose: Hashable, Sendable {
   case link
   /// A stream to a lease.
   case stream
+  /// A stream that fetches the files of a lease that is ending. It may use a reserve.
+  case lastSave
+  /// No circuit: the relay tells each node the other's address, so that they can punch a direct connection.
+  case introduction
+
+  var isStream: Bool { self == .stream || self == .lastSave }
 }
 
 /// Asks a relay for a circuit to the other party of a trade.
@@ -32,7 +38,9 @@ public struct CircuitRequest: Hashable, Sendable {
   fileprivate var wire: WireCircuitRequest {
     var wire = WireCircuitRequest()
     wire.target = .init(target.bytes)
-    wire.stream = purpose == .stream
+    wire.stream = purpose.isStream
+    wire.lastSave = purpose == .lastSave
+    wire.introduction = purpose == .introduction
     guard let receipt else { return wire }
     wire.terms = .init(receipt.termsBytes)
     wire.takerSignature = .init(receipt.takerSignature.bytes)
@@ -45,7 +53,13 @@ public struct CircuitRequest: Hashable, Sendable {
 
   fileprivate init(wire: WireCircuitRequest) throws(DocumentError) {
     target = try Field.identifier(wire.target, "target")
-    purpose = wire.stream ? .stream : .link
+    switch (wire.stream, wire.lastSave, wire.introduction) {
+    case (false, false, false): purpose = .link
+    case (true, false, false): purpose = .stream
+    case (true, true, false): purpose = .lastSave
+    case (false, false, true): purpose = .introduction
+    default: throw .field("stream", value: "\(wire.stream)", allowed: "true for a last save, false for an introduction")
+    }
     let hasReceipt = wire != self.wire
     guard hasReceipt else { return }
     var confirmation: SignedBytes?
@@ -70,6 +84,8 @@ public enum RelayRequest: Hashable, Sendable, WireCoded {
   case ping(NodeID)
   /// The connection is a dial-back to this host.
   case dialBack(host: String)
+  /// Asks what the relay would carry between the sender and a node.
+  case terms(NodeID)
 
   /// The longest encoding in bytes.
   public static let maximumBytes = 4000
@@ -82,6 +98,7 @@ public enum RelayRequest: Hashable, Sendable, WireCoded {
     case .accept(let ticket): wire.accept = ticket.rawValue
     case .ping(let node): wire.ping = .init(node.bytes)
     case .dialBack(let host): wire.dialBack = host
+    case .terms(let node): wire.terms = .init(node.bytes)
     }
     return wire
   }
@@ -99,6 +116,7 @@ public enum RelayRequest: Hashable, Sendable, WireCoded {
         throw .field("dial_back", value: "not a host", allowed: "an IP address or a DNS name")
       }
       self = .dialBack(host: host)
+    case .terms(let node): self = .terms(try Field.identifier(node, "terms"))
     case nil: throw .field("kind", value: "missing", allowed: "one kind of request")
     }
   }

@@ -10,6 +10,7 @@ public struct RelayCore: Sendable {
   private var selection: RelaySelection
   private var dialer: CounterpartyDialer
   private var peers: [NodeID: RelayPeer] = [:]
+  private var hasHadSeveralPeers = false
   private var dialBacksByHost = RateLimiter<String>(TokenRate(perThousandSeconds: 100, burst: 16))
   private var dialBacks: TokenBucket
   /// Each call costs a connection until its handshake ends, so one relay must not be able to use them all up.
@@ -51,10 +52,21 @@ public struct RelayCore: Sendable {
   public var limits: RelayLimits { service.limits }
 
   /// What this node has relayed this month.
-  public var usage: RelayUsage { service.meter.usage }
+  public var usage: RelayUsage { service.budget.usage }
 
   /// Whether this node relays and has budget left for streams.
   public var carriesStreams: Bool { service.carriesStreams }
+
+  /// Whether it has budget left for more than shells and last saves.
+  public var carriesTransfers: Bool { service.carriesTransfers }
+
+  public func peer(_ node: NodeID) -> RelayPeer? { peers[node] }
+
+  /// Whether a node has no way to reach this one. The loss of an only peer does not show whose network has failed.
+  public func isCutOff(from node: NodeID) -> Bool {
+    guard peers[node] == nil, hasHadSeveralPeers else { return false }
+    return peers.isEmpty || (reachability == .unreachable && relays.isEmpty)
+  }
 
   /// The circuits that this node carries or is setting up for others.
   public var circuitCount: Int { service.circuits.count }
@@ -101,11 +113,13 @@ public struct RelayCore: Sendable {
     case .requested(let request, let requester): return serve(request, from: requester, now: now, into: &actions)
     case .tradeChecked(let request, let requester, let facts):
       return call(request, from: requester, facts: facts, now: now, into: &actions)
-    case .closed(let id): return service.remove(id)
+    case .closed(let id): return service.remove(id, into: &actions)
     case .wanted(let nodes): dialer.want(nodes, now: now)
     case .attemptEnded(let node): dialer.attemptEnded(node, now: now)
     case .relayFailed(let relay): dialer.noteFailure(of: relay, now: now)
     case .limits(let limits): service.limits = limits
+    case .listeningOnIPv6(let address): service.ipv6 = address
+    case .portMappingChanged: check.restart()
     case .timer: break
     }
     plan(now: now, into: &actions)
@@ -119,6 +133,7 @@ public struct RelayCore: Sendable {
   private mutating func connected(_ peer: RelayPeer, now: Timestamp, into actions: inout [RelayAction]) {
     forget(peer.node, now: now)
     peers[peer.node] = peer
+    if peers.count > 1 { hasHadSeveralPeers = true }
     guard peer.relay == nil else { return }
     check.connected(peer)
     if isAvailable, takesOffers(peer) { actions.append(.send(.available(true), to: peer.node)) }
@@ -148,6 +163,16 @@ public struct RelayCore: Sendable {
       // The address is the one that this node has dialled itself, so a call cannot direct it anywhere else.
       guard let relay = selection.relay(peer.node), callsByRelay.allows(peer.node, now: now) else { return }
       actions.append(.accept(ticket: ticket, caller: caller, relay: relay))
+    case .introduction(let ticket, let caller, let ipv6):
+      guard let relay = selection.relay(peer.node), callsByRelay.allows(peer.node, now: now) else { return }
+      let introduction = Introduction(
+        ticket: ticket, caller: caller, relay: relay, ipv6: ipv6, isCounterparty: dialer.wants(caller))
+      actions.append(.meet(introduction))
+    case .transferCut(let other):
+      guard selection.relay(peer.node) != nil, dialer.wants(other) else { return }
+      // The next stream tries the other relays first.
+      dialer.noteFailure(of: peer.node, now: now)
+      actions.append(.noteCut(with: other, relay: peer.node))
     case .echo(let id): actions.append(.send(.echoReply(id), to: peer.node))
     case .echoReply(let id): if service.finishEcho(id, from: peer.node) { actions.append(.answer(id, nil)) }
     case .check(let port):
@@ -174,9 +199,10 @@ public struct RelayCore: Sendable {
         try service.screen(requester, isTargetConnected: canCall(target), now: now)
         try service.startEcho(requester.id, to: target, now: now)
         actions.append(.send(.echo(requester.id), to: target))
-      case .accept(let ticket):
-        let isCalled = service.accept(ticket, from: requester.node, now: now)
-        actions.append(isCalled ? .join(caller: ticket, callee: requester.id) : .close(requester.id))
+      case .terms(let target):
+        try service.screen(requester, isTargetConnected: canCall(target), now: now)
+        actions.append(.state(service.terms(for: requester, to: target), to: requester.id))
+      case .accept(let ticket): actions.append(service.accept(ticket, from: requester, now: now))
       case .dialBack(let host):
         check.reached(by: requester.node, at: host, now: now)
         actions.append(.close(requester.id))
@@ -193,7 +219,11 @@ public struct RelayCore: Sendable {
     do throws(RelayRefusal) {
       guard canCall(request.target) else { throw .targetNotConnected }
       try service.admit(request, from: requester, facts: facts, now: now)
-      actions.append(.send(.call(ticket: requester.id, caller: requester.node), to: request.target))
+      let message: RelayMessage =
+        request.purpose == .introduction
+        ? .introduction(ticket: requester.id, caller: requester.node, ipv6: requester.usesIPv6 ? service.ipv6 : nil)
+        : .call(ticket: requester.id, caller: requester.node)
+      actions.append(.send(message, to: request.target))
     } catch {
       actions.append(.answer(requester.id, error))
     }

@@ -5,7 +5,7 @@ import NodeCrypto
 /// The subscriber from which a request comes: an IPv4 address or an IPv6 /64 network. Keys are free and addresses are
 /// not, so limits apply to both.
 public struct Origin: Hashable, Sendable {
-  private let name: String
+  let name: String
 
   /// The origin with a name that no other one has.
   public init(_ name: String) { self.name = name }
@@ -19,9 +19,11 @@ public struct Requester: Hashable, Sendable {
   public let node: NodeID
   /// Where it connects from.
   public let origin: Origin
+  let usesIPv6: Bool
 
   /// The sender of a request.
-  public init(id: RequestID, node: NodeID, origin: Origin) {
+  public init(id: RequestID, node: NodeID, origin: Origin, usesIPv6: Bool = false) {
+    self.usesIPv6 = usesIPv6
     self.id = id
     self.node = node
     self.origin = origin
@@ -63,6 +65,18 @@ public struct RelayPeer: Hashable, Sendable {
   }
 }
 
+/// A relay's offer to punch a connection with a caller.
+public struct Introduction: Hashable, Sendable {
+  public let ticket: RequestID
+  public let caller: NodeID
+  /// At the address that this node has dialled.
+  public let relay: NodeAddress
+  /// Where the relay wants to be dialled instead. Nothing vouches for it.
+  public let ipv6: PeerAddress?
+  /// Whether this node has business with the caller.
+  let isCounterparty: Bool
+}
+
 /// An input of ``RelayCore``.
 public enum RelayEvent: Sendable {
   /// A peer has sent its hello. It replaces an earlier connection to the same node.
@@ -85,6 +99,10 @@ public enum RelayEvent: Sendable {
   case relayFailed(NodeID)
   /// The owner has changed the limits.
   case limits(RelayLimits)
+  /// The node now also takes requests at this IPv6 address.
+  case listeningOnIPv6(PeerAddress)
+  /// The router has opened or closed the port, so earlier dial-backs say nothing.
+  case portMappingChanged
   /// Time has passed. It is due about once a second.
   case timer
 }
@@ -99,6 +117,14 @@ public enum RelayAction: Hashable, Sendable {
   case answer(RequestID, RelayRefusal?)
   /// Join two connections into a circuit, whose bytes are charged to `caller`.
   case join(caller: RequestID, callee: RequestID)
+  /// Tell each of two connections the other's address, at the same moment.
+  case introduce(caller: RequestID, callee: RequestID)
+  /// Answer a request for the terms, and close its connection.
+  case state(RelayTerms, to: RequestID)
+  /// Consider an introduction that one of this node's relays offers.
+  case meet(Introduction)
+  /// A relay has cut a transfer between this node and another.
+  case noteCut(with: NodeID, relay: NodeID)
   /// Close the connection of a request.
   case close(RequestID)
   /// Open a connection to a relay, and accept the call with this ticket.

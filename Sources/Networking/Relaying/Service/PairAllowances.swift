@@ -10,6 +10,8 @@ struct NodePair: Hashable, Sendable {
     smaller = min(one, other)
     larger = max(one, other)
   }
+
+  var name: String { "\(smaller.short(24))-\(larger.short(24))" }
 }
 
 /// The daily traffic of pairs of nodes that have no live trade. It is enough for readings, payments and invoices.

@@ -15,10 +15,10 @@ struct RateLimiter<Key: Hashable & Sendable>: Sendable {
 
   var count: Int { buckets.count }
 
-  /// Takes a token; false if there is none.
-  mutating func allows(_ key: Key, now: Timestamp) -> Bool {
+  /// Takes tokens; false if there are too few.
+  mutating func allows(_ key: Key, count: Int = 1, now: Timestamp) -> Bool {
     if buckets[key] == nil { add(key, now: now) }
-    return buckets[key]?.spend(1, now: now) ?? false
+    return buckets[key]?.spend(count, now: now) ?? false
   }
 
   private mutating func add(_ key: Key, now: Timestamp) {

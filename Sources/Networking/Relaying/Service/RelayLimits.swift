@@ -10,6 +10,8 @@ public struct RelayLimits: Hashable, Sendable {
   public var megabitsPerSecond: Int64 = 100
   /// The traffic of all circuits in a calendar month (UTC), in units of 10^9 bytes.
   public var gigabytesPerMonth: Int64 = 200
+  /// How much of that one pair of nodes may use. The nodes at one address may use twice as much together.
+  public var percentPerPair: Int64 = 25
 
   /// The defaults, which suit a small rented server.
   public init() {}

@@ -10,7 +10,7 @@ import NodeCrypto
 /// | circuit | event | next |
 /// |---|---|---|
 /// | none | a request with an acceptable trade | calling |
-/// | calling | the target accepts with the ticket | joined |
+/// | calling | the target accepts with the ticket | joined, or none after an introduction |
 /// | calling | no answer in time | refused |
 /// | joined | its time or a budget runs out, or relaying is turned off | closed |
 /// | any | the caller's connection closes | none |
@@ -19,10 +19,12 @@ struct RelayService: Sendable {
     let requester: Requester
     let target: NodeID
     let purpose: CircuitPurpose
+    let user: RelayBudget.User
     /// Until when the two nodes have a live trade. After that, their daily allowance applies.
     var liveUntil: Timestamp
     var deadline: Timestamp
     var isJoined = false
+    var isOverBudget = false
     var pacer = Pacer()
 
     var pair: NodePair { NodePair(requester.node, target) }
@@ -35,7 +37,12 @@ struct RelayService: Sendable {
   static let maximumEchoes = 256
 
   var limits: RelayLimits
-  private(set) var meter: TrafficMeter
+  /// Where it introduces nodes over IPv6.
+  var ipv6: PeerAddress?
+  private(set) var budget: RelayBudget
+  private var meter = TrafficMeter()
+  /// The bytes beyond a quiet circuit's that still count as a shell's, such as a long listing.
+  private var shellBursts = RateLimiter<NodePair>(TokenRate(perThousandSeconds: 256_000, burst: 1 << 20))
   private(set) var circuits: [RequestID: Circuit] = [:]
   private(set) var echoes: [RequestID: (target: NodeID, deadline: Timestamp)] = [:]
   private(set) var allowances = PairAllowances()
@@ -46,14 +53,29 @@ struct RelayService: Sendable {
 
   init(limits: RelayLimits, usage: RelayUsage) {
     self.limits = limits
-    meter = TrafficMeter(usage: usage)
+    budget = RelayBudget(usage: usage)
   }
 
   /// Whether the node tells its peers that it relays.
-  var isAvailable: Bool { limits.isEnabled && meter.hasBudget(for: .link, limits) }
+  var isAvailable: Bool { limits.isEnabled && budget.remainingBytes(for: .link, limits) > 0 }
 
   /// Whether streams can still pass this month.
-  var carriesStreams: Bool { limits.isEnabled && meter.hasBudget(for: .stream, limits) }
+  var carriesStreams: Bool { limits.isEnabled && budget.remainingBytes(for: .shell, limits) > 0 }
+
+  var carriesTransfers: Bool { limits.isEnabled && budget.remainingBytes(for: .transfer, limits) > 0 }
+
+  func terms(for requester: Requester, to target: NodeID) -> RelayTerms {
+    let user = RelayBudget.User(caller: requester.node, target: target, origin: requester.origin)
+    let refusal: RelayRefusal? =
+      !hasBudget(for: .shell, of: user) ? .budgetSpent : hasRoom(for: requester) ? nil : .tooManyCircuits
+    return RelayTerms(
+      refusal: refusal, transferBytes: budget.remainingBytes(for: .transfer, of: user, limits),
+      megabitsPerSecond: limits.megabitsPerSecond, ipv6: ipv6)
+  }
+
+  private func hasBudget(for traffic: RelayBudget.Traffic, of user: RelayBudget.User) -> Bool {
+    budget.remainingBytes(for: traffic, of: user, limits) > 0
+  }
 
   // MARK: Requests
 
@@ -71,30 +93,46 @@ struct RelayService: Sendable {
     _ request: CircuitRequest, from requester: Requester, facts: TradeFacts?, now: Timestamp
   ) throws(RelayRefusal) {
     guard limits.isEnabled else { throw .disabled }
-    guard let facts, facts.isRecent(now: now), requester.node != request.target,
-      facts.parties == [requester.node, request.target]
-    else { throw .noTrade }
-    let pair = NodePair(requester.node, request.target)
-    let isLive = now < facts.liveUntil
-    guard isLive || request.purpose == .link else { throw .tradeNotLive }
-    guard meter.hasBudget(for: request.purpose, limits), isLive || allowances.hasAllowance(pair, now: now) else {
-      throw .budgetSpent
+    guard requester.node != request.target else { throw .noTrade }
+    let trade = facts.flatMap { $0.isRecent(now: now) && $0.parties == [requester.node, request.target] ? $0 : nil }
+    let circuit = Circuit(
+      requester: requester, target: request.target, purpose: request.purpose,
+      user: RelayBudget.User(caller: requester.node, target: request.target, origin: requester.origin),
+      liveUntil: trade?.liveUntil ?? .zero, deadline: now + Self.answerMilliseconds)
+    let isLive = now < circuit.liveUntil
+    if isLive { extend(circuit.pair, until: circuit.liveUntil) }
+    if request.purpose == .introduction {
+      // It carries no traffic, and a buyer needs one to learn of the path before it trades.
+      guard isLive || echoesByTarget.allows(request.target, now: now) else { throw .tooManyRequests }
+    } else {
+      guard trade != nil else { throw .noTrade }
+      try checkCapacity(for: circuit, isLive: isLive, now: now)
     }
-    if isLive { extend(pair, until: facts.liveUntil) }
-    guard hasRoom(for: requester) else { throw .tooManyCircuits }
-    guard callsByPair.allows(pair, now: now) else { throw .tooManyRequests }
-    circuits[requester.id] = Circuit(
-      requester: requester, target: request.target, purpose: request.purpose, liveUntil: facts.liveUntil,
-      deadline: now + Self.answerMilliseconds)
+    guard callsByPair.allows(circuit.pair, now: now) else { throw .tooManyRequests }
+    circuits[requester.id] = circuit
   }
 
-  /// Joins a circuit; false if `node` was not called with this ticket.
-  mutating func accept(_ ticket: RequestID, from node: NodeID, now: Timestamp) -> Bool {
-    guard var circuit = circuits[ticket], circuit.target == node, !circuit.isJoined else { return false }
+  private mutating func checkCapacity(for circuit: Circuit, isLive: Bool, now: Timestamp) throws(RelayRefusal) {
+    guard isLive || circuit.purpose == .link else { throw .tradeNotLive }
+    guard traffic(of: 0, isQuiet: true, on: circuit, now: now) != nil,
+      isLive || allowances.hasAllowance(circuit.pair, now: now)
+    else { throw .budgetSpent }
+    guard hasRoom(for: circuit.requester) else { throw .tooManyCircuits }
+  }
+
+  /// Joins a circuit or makes an introduction, if the sender was called with this ticket.
+  mutating func accept(_ ticket: RequestID, from callee: Requester, now: Timestamp) -> RelayAction {
+    guard var circuit = circuits[ticket], circuit.target == callee.node, !circuit.isJoined else {
+      return .close(callee.id)
+    }
+    guard circuit.purpose != .introduction else {
+      circuits[ticket] = nil
+      return .introduce(caller: ticket, callee: callee.id)
+    }
     circuit.isJoined = true
     circuit.deadline = now < circuit.liveUntil ? circuit.liveUntil : now + Self.briefMilliseconds
     circuits[ticket] = circuit
-    return true
+    return .join(caller: ticket, callee: callee.id)
   }
 
   mutating func startEcho(_ id: RequestID, to target: NodeID, now: Timestamp) throws(RelayRefusal) {
@@ -109,15 +147,19 @@ struct RelayService: Sendable {
     return true
   }
 
-  mutating func remove(_ id: RequestID) {
-    circuits[id] = nil
+  /// Both ends hear of a transfer that was cut, since they see only a closed connection.
+  mutating func remove(_ id: RequestID, into actions: inout [RelayAction]) {
     echoes[id] = nil
+    guard let circuit = circuits.removeValue(forKey: id), circuit.isOverBudget, circuit.purpose.isStream else { return }
+    actions.append(.send(.transferCut(with: circuit.target), to: circuit.requester.node))
+    actions.append(.send(.transferCut(with: circuit.requester.node), to: circuit.target))
   }
 
   private func hasRoom(for requester: Requester) -> Bool {
-    let ofNode = circuits.values.count { $0.requester.node == requester.node }
-    let ofOrigin = circuits.values.count { $0.requester.origin == requester.origin }
-    return circuits.count < limits.circuits && ofNode < limits.circuitsPerNode && ofOrigin < 2 * limits.circuitsPerNode
+    let carried = circuits.values.filter { $0.purpose != .introduction }
+    let ofNode = carried.count { $0.requester.node == requester.node }
+    let ofOrigin = carried.count { $0.requester.origin == requester.origin }
+    return carried.count < limits.circuits && ofNode < limits.circuitsPerNode && ofOrigin < 2 * limits.circuitsPerNode
   }
 
   /// A later trade keeps the pair's open circuits alive, so that a shell survives the extension of its lease.
@@ -132,21 +174,36 @@ struct RelayService: Sendable {
 
   /// Counts the bytes of a circuit. Returns for how many milliseconds it has to pause, or nil if it has to close.
   mutating func charge(_ byteCount: Int, to id: RequestID, now: Timestamp) -> Int64? {
-    guard var circuit = circuits[id], circuit.isJoined, meter.hasBudget(for: circuit.purpose, limits) else {
-      return nil
-    }
+    guard var circuit = circuits[id], circuit.isJoined, !circuit.isOverBudget else { return nil }
+    let isQuiet = TrafficMeter.staysQuiet(&circuit.pacer, with: byteCount, limits, now: now)
+    let traffic = traffic(of: byteCount, isQuiet: isQuiet, on: circuit, now: now)
+    circuit.isOverBudget = traffic == nil
+    circuits[id] = circuit
+    guard let traffic else { return nil }
     if now >= circuit.liveUntil {
       guard allowances.hasAllowance(circuit.pair, now: now) else { return nil }
       allowances.charge(byteCount, to: circuit.pair)
     }
-    let pause = meter.charge(byteCount, circuit: &circuit.pacer, limits, now: now)
-    circuits[id] = circuit
-    return pause
+    budget.charge(Int64(byteCount), of: traffic, to: circuit.user)
+    let pause = meter.charge(byteCount, limits, now: now)
+    return isQuiet ? 0 : pause
+  }
+
+  /// The kind of traffic whose budget covers some bytes; nil if there is none.
+  private mutating func traffic(of byteCount: Int, isQuiet: Bool, on circuit: Circuit, now: Timestamp) -> RelayBudget
+    .Traffic?
+  {
+    guard circuit.purpose.isStream else { return hasBudget(for: .link, of: circuit.user) ? .link : nil }
+    if hasBudget(for: .transfer, of: circuit.user) { return .transfer }
+    if circuit.purpose == .lastSave, hasBudget(for: .lastSave, of: circuit.user) { return .lastSave }
+    guard hasBudget(for: .shell, of: circuit.user) else { return nil }
+    // Streams are encrypted, so only their speed tells a shell from a transfer.
+    return isQuiet || shellBursts.allows(circuit.pair, count: byteCount, now: now) ? .shell : nil
   }
 
   /// Ends the circuits and echoes that are overdue, and all of them if relaying is off.
   mutating func expire(now: Timestamp, into actions: inout [RelayAction]) {
-    meter.advance(to: now)
+    budget.advance(to: now)
     let isEnabled = limits.isEnabled
     let refusal: RelayRefusal = isEnabled ? .targetSilent : .disabled
     for id in circuits.filter({ $0.value.deadline <= now || !isEnabled }).keys.sorted() {

@@ -25,6 +25,13 @@ public final class RelayLeg: Sendable {
   /// The subscriber that the other end probably belongs to: its IPv4 address or its IPv6 /64 network.
   public var origin: AddressGroup { AddressGroup(channel.remoteAddress) }
 
+  /// The other end's address and port, as this node sees them.
+  public var remote: Endpoint? {
+    guard let endpoint = channel.remoteAddress.flatMap(Endpoint.init) else { return nil }
+    // A socket that listens for both versions reports IPv4 addresses in this form.
+    return Endpoint(host: String(endpoint.host.trimmingPrefix("::ffff:")), port: endpoint.port)
+  }
+
   /// Waits for the other side's message.
   ///
   /// - Throws: why the connection ended before the message arrived.

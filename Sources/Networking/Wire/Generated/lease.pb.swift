@@ -223,78 +223,112 @@ public nonisolated struct WirePeriod: Sendable {
 }
 
 /// What a node has observed of a lease by itself. It is never sent.
-public nonisolated struct WireLeaseNotes: Sendable {
+public nonisolated struct WireLeaseNotes: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// of one GPU, as the offer stated it at the sale
-  public var memoryMib: UInt32 = 0
+  public var memoryMib: UInt32 {
+    get {_storage._memoryMib}
+    set {_uniqueStorage()._memoryMib = newValue}
+  }
 
   /// as in SalesTerms, at the sale; 0: not known
-  public var earlyEnd: UInt32 = 0
+  public var earlyEnd: UInt32 {
+    get {_storage._earlyEnd}
+    set {_uniqueStorage()._earlyEnd = newValue}
+  }
 
   /// it was sold under the rule that uncovered bookings lapse
-  public var mayLapse: Bool = false
+  public var mayLapse: Bool {
+    get {_storage._mayLapse}
+    set {_uniqueStorage()._mayLapse = newValue}
+  }
 
   /// since when it lacks cover, and its deadline
   public var uncovered: WirePeriod {
-    get {_uncovered ?? WirePeriod()}
-    set {_uncovered = newValue}
+    get {_storage._uncovered ?? WirePeriod()}
+    set {_uniqueStorage()._uncovered = newValue}
   }
   /// Returns true if `uncovered` has been explicitly set.
-  public var hasUncovered: Bool {self._uncovered != nil}
+  public var hasUncovered: Bool {_storage._uncovered != nil}
   /// Clears the value of `uncovered`. Subsequent reads from it will return its default value.
-  public mutating func clearUncovered() {self._uncovered = nil}
+  public mutating func clearUncovered() {_uniqueStorage()._uncovered = nil}
 
   /// when the renter was let in before the window
-  public var enteredMs: UInt64 = 0
+  public var enteredMs: UInt64 {
+    get {_storage._enteredMs}
+    set {_uniqueStorage()._enteredMs = newValue}
+  }
 
   /// the provider's latest outage
   public var downtime: WirePeriod {
-    get {_downtime ?? WirePeriod()}
-    set {_downtime = newValue}
+    get {_storage._downtime ?? WirePeriod()}
+    set {_uniqueStorage()._downtime = newValue}
   }
   /// Returns true if `downtime` has been explicitly set.
-  public var hasDowntime: Bool {self._downtime != nil}
+  public var hasDowntime: Bool {_storage._downtime != nil}
   /// Clears the value of `downtime`. Subsequent reads from it will return its default value.
-  public mutating func clearDowntime() {self._downtime = nil}
+  public mutating func clearDowntime() {_uniqueStorage()._downtime = nil}
 
   /// all of the provider's outages
-  public var excusedGpuSeconds: UInt64 = 0
+  public var excusedGpuSeconds: UInt64 {
+    get {_storage._excusedGpuSeconds}
+    set {_uniqueStorage()._excusedGpuSeconds = newValue}
+  }
 
   /// when the renter could not get in
   public var lockout: WirePeriod {
-    get {_lockout ?? WirePeriod()}
-    set {_lockout = newValue}
+    get {_storage._lockout ?? WirePeriod()}
+    set {_uniqueStorage()._lockout = newValue}
   }
   /// Returns true if `lockout` has been explicitly set.
-  public var hasLockout: Bool {self._lockout != nil}
+  public var hasLockout: Bool {_storage._lockout != nil}
   /// Clears the value of `lockout`. Subsequent reads from it will return its default value.
-  public mutating func clearLockout() {self._lockout = nil}
+  public mutating func clearLockout() {_uniqueStorage()._lockout = nil}
 
   /// the lockout still lasts
-  public var isLockedOut: Bool = false
+  public var isLockedOut: Bool {
+    get {_storage._isLockedOut}
+    set {_uniqueStorage()._isLockedOut = newValue}
+  }
 
   /// when this node first knew of an early end
-  public var endSeenMs: UInt64 = 0
+  public var endSeenMs: UInt64 {
+    get {_storage._endSeenMs}
+    set {_uniqueStorage()._endSeenMs = newValue}
+  }
 
   /// the time of that end, as this node accepts it
-  public var stoppedMs: UInt64 = 0
+  public var stoppedMs: UInt64 {
+    get {_storage._stoppedMs}
+    set {_uniqueStorage()._stoppedMs = newValue}
+  }
 
   /// 1: the provider; 2: the renter's choice; 3: a report under review; 4: a failure
-  public var endCause: UInt32 = 0
+  public var endCause: UInt32 {
+    get {_storage._endCause}
+    set {_uniqueStorage()._endCause = newValue}
+  }
 
   /// the final reading has been made
-  public var isClosed: Bool = false
+  public var isClosed: Bool {
+    get {_storage._isClosed}
+    set {_uniqueStorage()._isClosed = newValue}
+  }
+
+  /// before `lockout`, and since the last agreed reading
+  public var earlierLockouts: [WirePeriod] {
+    get {_storage._earlierLockouts}
+    set {_uniqueStorage()._earlierLockouts = newValue}
+  }
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
 
-  fileprivate var _uncovered: WirePeriod? = nil
-  fileprivate var _downtime: WirePeriod? = nil
-  fileprivate var _lockout: WirePeriod? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// What the renter wants to run, who may come in, and what is wrong with the machine.
@@ -756,93 +790,160 @@ nonisolated extension WirePeriod: SwiftProtobuf.Message, SwiftProtobuf._MessageI
 
 nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".LeaseNotes"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0")
+
+  fileprivate class _StorageClass {
+    var _memoryMib: UInt32 = 0
+    var _earlyEnd: UInt32 = 0
+    var _mayLapse: Bool = false
+    var _uncovered: WirePeriod? = nil
+    var _enteredMs: UInt64 = 0
+    var _downtime: WirePeriod? = nil
+    var _excusedGpuSeconds: UInt64 = 0
+    var _lockout: WirePeriod? = nil
+    var _isLockedOut: Bool = false
+    var _endSeenMs: UInt64 = 0
+    var _stoppedMs: UInt64 = 0
+    var _endCause: UInt32 = 0
+    var _isClosed: Bool = false
+    var _earlierLockouts: [WirePeriod] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _memoryMib = source._memoryMib
+      _earlyEnd = source._earlyEnd
+      _mayLapse = source._mayLapse
+      _uncovered = source._uncovered
+      _enteredMs = source._enteredMs
+      _downtime = source._downtime
+      _excusedGpuSeconds = source._excusedGpuSeconds
+      _lockout = source._lockout
+      _isLockedOut = source._isLockedOut
+      _endSeenMs = source._endSeenMs
+      _stoppedMs = source._stoppedMs
+      _endCause = source._endCause
+      _isClosed = source._isClosed
+      _earlierLockouts = source._earlierLockouts
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.memoryMib) }()
-      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.earlyEnd) }()
-      case 3: try { try decoder.decodeSingularBoolField(value: &self.mayLapse) }()
-      case 4: try { try decoder.decodeSingularMessageField(value: &self._uncovered) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.enteredMs) }()
-      case 6: try { try decoder.decodeSingularMessageField(value: &self._downtime) }()
-      case 7: try { try decoder.decodeSingularUInt64Field(value: &self.excusedGpuSeconds) }()
-      case 8: try { try decoder.decodeSingularMessageField(value: &self._lockout) }()
-      case 9: try { try decoder.decodeSingularBoolField(value: &self.isLockedOut) }()
-      case 10: try { try decoder.decodeSingularUInt64Field(value: &self.endSeenMs) }()
-      case 11: try { try decoder.decodeSingularUInt64Field(value: &self.stoppedMs) }()
-      case 12: try { try decoder.decodeSingularUInt32Field(value: &self.endCause) }()
-      case 13: try { try decoder.decodeSingularBoolField(value: &self.isClosed) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt32Field(value: &_storage._memoryMib) }()
+        case 2: try { try decoder.decodeSingularUInt32Field(value: &_storage._earlyEnd) }()
+        case 3: try { try decoder.decodeSingularBoolField(value: &_storage._mayLapse) }()
+        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._uncovered) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._enteredMs) }()
+        case 6: try { try decoder.decodeSingularMessageField(value: &_storage._downtime) }()
+        case 7: try { try decoder.decodeSingularUInt64Field(value: &_storage._excusedGpuSeconds) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._lockout) }()
+        case 9: try { try decoder.decodeSingularBoolField(value: &_storage._isLockedOut) }()
+        case 10: try { try decoder.decodeSingularUInt64Field(value: &_storage._endSeenMs) }()
+        case 11: try { try decoder.decodeSingularUInt64Field(value: &_storage._stoppedMs) }()
+        case 12: try { try decoder.decodeSingularUInt32Field(value: &_storage._endCause) }()
+        case 13: try { try decoder.decodeSingularBoolField(value: &_storage._isClosed) }()
+        case 14: try { try decoder.decodeRepeatedMessageField(value: &_storage._earlierLockouts) }()
+        default: break
+        }
       }
     }
   }
 
   public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.memoryMib != 0 {
-      try visitor.visitSingularUInt32Field(value: self.memoryMib, fieldNumber: 1)
-    }
-    if self.earlyEnd != 0 {
-      try visitor.visitSingularUInt32Field(value: self.earlyEnd, fieldNumber: 2)
-    }
-    if self.mayLapse != false {
-      try visitor.visitSingularBoolField(value: self.mayLapse, fieldNumber: 3)
-    }
-    try { if let v = self._uncovered {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    } }()
-    if self.enteredMs != 0 {
-      try visitor.visitSingularUInt64Field(value: self.enteredMs, fieldNumber: 5)
-    }
-    try { if let v = self._downtime {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-    } }()
-    if self.excusedGpuSeconds != 0 {
-      try visitor.visitSingularUInt64Field(value: self.excusedGpuSeconds, fieldNumber: 7)
-    }
-    try { if let v = self._lockout {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    } }()
-    if self.isLockedOut != false {
-      try visitor.visitSingularBoolField(value: self.isLockedOut, fieldNumber: 9)
-    }
-    if self.endSeenMs != 0 {
-      try visitor.visitSingularUInt64Field(value: self.endSeenMs, fieldNumber: 10)
-    }
-    if self.stoppedMs != 0 {
-      try visitor.visitSingularUInt64Field(value: self.stoppedMs, fieldNumber: 11)
-    }
-    if self.endCause != 0 {
-      try visitor.visitSingularUInt32Field(value: self.endCause, fieldNumber: 12)
-    }
-    if self.isClosed != false {
-      try visitor.visitSingularBoolField(value: self.isClosed, fieldNumber: 13)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._memoryMib != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._memoryMib, fieldNumber: 1)
+      }
+      if _storage._earlyEnd != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._earlyEnd, fieldNumber: 2)
+      }
+      if _storage._mayLapse != false {
+        try visitor.visitSingularBoolField(value: _storage._mayLapse, fieldNumber: 3)
+      }
+      try { if let v = _storage._uncovered {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      } }()
+      if _storage._enteredMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._enteredMs, fieldNumber: 5)
+      }
+      try { if let v = _storage._downtime {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      } }()
+      if _storage._excusedGpuSeconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._excusedGpuSeconds, fieldNumber: 7)
+      }
+      try { if let v = _storage._lockout {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
+      if _storage._isLockedOut != false {
+        try visitor.visitSingularBoolField(value: _storage._isLockedOut, fieldNumber: 9)
+      }
+      if _storage._endSeenMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._endSeenMs, fieldNumber: 10)
+      }
+      if _storage._stoppedMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._stoppedMs, fieldNumber: 11)
+      }
+      if _storage._endCause != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._endCause, fieldNumber: 12)
+      }
+      if _storage._isClosed != false {
+        try visitor.visitSingularBoolField(value: _storage._isClosed, fieldNumber: 13)
+      }
+      if !_storage._earlierLockouts.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._earlierLockouts, fieldNumber: 14)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireLeaseNotes, rhs: WireLeaseNotes) -> Bool {
-    if lhs.memoryMib != rhs.memoryMib {return false}
-    if lhs.earlyEnd != rhs.earlyEnd {return false}
-    if lhs.mayLapse != rhs.mayLapse {return false}
-    if lhs._uncovered != rhs._uncovered {return false}
-    if lhs.enteredMs != rhs.enteredMs {return false}
-    if lhs._downtime != rhs._downtime {return false}
-    if lhs.excusedGpuSeconds != rhs.excusedGpuSeconds {return false}
-    if lhs._lockout != rhs._lockout {return false}
-    if lhs.isLockedOut != rhs.isLockedOut {return false}
-    if lhs.endSeenMs != rhs.endSeenMs {return false}
-    if lhs.stoppedMs != rhs.stoppedMs {return false}
-    if lhs.endCause != rhs.endCause {return false}
-    if lhs.isClosed != rhs.isClosed {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._memoryMib != rhs_storage._memoryMib {return false}
+        if _storage._earlyEnd != rhs_storage._earlyEnd {return false}
+        if _storage._mayLapse != rhs_storage._mayLapse {return false}
+        if _storage._uncovered != rhs_storage._uncovered {return false}
+        if _storage._enteredMs != rhs_storage._enteredMs {return false}
+        if _storage._downtime != rhs_storage._downtime {return false}
+        if _storage._excusedGpuSeconds != rhs_storage._excusedGpuSeconds {return false}
+        if _storage._lockout != rhs_storage._lockout {return false}
+        if _storage._isLockedOut != rhs_storage._isLockedOut {return false}
+        if _storage._endSeenMs != rhs_storage._endSeenMs {return false}
+        if _storage._stoppedMs != rhs_storage._stoppedMs {return false}
+        if _storage._endCause != rhs_storage._endCause {return false}
+        if _storage._isClosed != rhs_storage._isClosed {return false}
+        if _storage._earlierLockouts != rhs_storage._earlierLockouts {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -88,6 +88,24 @@ public nonisolated struct WireRelayMessage: Sendable {
     set {kind = .checkFailed(newValue)}
   }
 
+  /// from a relay: a node wants to punch a connection to the receiver
+  public var introduction: WireRelayCall {
+    get {
+      if case .introduction(let v)? = kind {return v}
+      return WireRelayCall()
+    }
+    set {kind = .introduction(newValue)}
+  }
+
+  /// from a relay, 32 bytes: it has cut a stream with this node for lack of allowance
+  public var transferCut: Data {
+    get {
+      if case .transferCut(let v)? = kind {return v}
+      return Data()
+    }
+    set {kind = .transferCut(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -102,6 +120,10 @@ public nonisolated struct WireRelayMessage: Sendable {
     case checkPort(UInt32)
     /// true: the dial-back did not reach the receiver
     case checkFailed(Bool)
+    /// from a relay: a node wants to punch a connection to the receiver
+    case introduction(WireRelayCall)
+    /// from a relay, 32 bytes: it has cut a stream with this node for lack of allowance
+    case transferCut(Data)
 
   }
 
@@ -117,6 +139,9 @@ public nonisolated struct WireRelayCall: Sendable {
 
   /// 32 bytes
   public var caller: Data = Data()
+
+  /// in an introduction over IPv6: the relay's [host]:port
+  public var ipv6: String = String()
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -167,6 +192,15 @@ public nonisolated struct WireRelayRequest: Sendable {
     set {kind = .dialBack(newValue)}
   }
 
+  /// 32 bytes: asks what the relay would carry between the sender and this node
+  public var terms: Data {
+    get {
+      if case .terms(let v)? = kind {return v}
+      return Data()
+    }
+    set {kind = .terms(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -178,6 +212,8 @@ public nonisolated struct WireRelayRequest: Sendable {
     case ping(Data)
     /// this connection is a dial-back to this host
     case dialBack(String)
+    /// 32 bytes: asks what the relay would carry between the sender and this node
+    case terms(Data)
 
   }
 
@@ -208,12 +244,18 @@ public nonisolated struct WireCircuitRequest: Sendable {
 
   public var confirmationSignature: Data = Data()
 
+  /// with stream: it fetches the files of a lease that is ending
+  public var lastSave: Bool = false
+
+  /// without stream: asks for the target's address instead of a circuit
+  public var introduction: Bool = false
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
 }
 
-/// The relay's answer to a request for a circuit or a ping.
+/// The relay's answer to a request for a circuit, a ping or its terms.
 public nonisolated struct WireRelayAnswer: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -221,6 +263,42 @@ public nonisolated struct WireRelayAnswer: Sendable {
 
   /// 0: granted
   public var refusal: UInt32 = 0
+
+  /// of an introduction: the host:port from which the other node's leg comes
+  public var address: String = String()
+
+  public var terms: WireRelayTerms {
+    get {_terms ?? WireRelayTerms()}
+    set {_terms = newValue}
+  }
+  /// Returns true if `terms` has been explicitly set.
+  public var hasTerms: Bool {self._terms != nil}
+  /// Clears the value of `terms`. Subsequent reads from it will return its default value.
+  public mutating func clearTerms() {self._terms = nil}
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+
+  fileprivate var _terms: WireRelayTerms? = nil
+}
+
+public nonisolated struct WireRelayTerms: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// why it would refuse a stream; 0: it would not
+  public var streamRefusal: UInt32 = 0
+
+  /// what the two nodes can still transfer this month
+  public var transferBytes: UInt64 = 0
+
+  /// for all circuits together
+  public var mbitPerSecond: UInt64 = 0
+
+  /// the [host]:port at which it introduces nodes over IPv6
+  public var ipv6: String = String()
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -233,7 +311,7 @@ fileprivate nonisolated let _protobuf_package = "p2pnode.v1"
 
 nonisolated extension WireRelayMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".RelayMessage"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}available\0\u{1}call\0\u{1}echo\0\u{3}echo_reply\0\u{3}check_port\0\u{3}check_failed\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}available\0\u{1}call\0\u{1}echo\0\u{3}echo_reply\0\u{3}check_port\0\u{3}check_failed\0\u{1}introduction\0\u{3}transfer_cut\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -294,6 +372,27 @@ nonisolated extension WireRelayMessage: SwiftProtobuf.Message, SwiftProtobuf._Me
           self.kind = .checkFailed(v)
         }
       }()
+      case 7: try {
+        var v: WireRelayCall?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .introduction(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .introduction(v)
+        }
+      }()
+      case 8: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .transferCut(v)
+        }
+      }()
       default: break
       }
     }
@@ -329,6 +428,14 @@ nonisolated extension WireRelayMessage: SwiftProtobuf.Message, SwiftProtobuf._Me
       guard case .checkFailed(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularBoolField(value: v, fieldNumber: 6)
     }()
+    case .introduction?: try {
+      guard case .introduction(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    }()
+    case .transferCut?: try {
+      guard case .transferCut(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 8)
+    }()
     case nil: break
     }
     try unknownFields.traverse(visitor: &visitor)
@@ -343,7 +450,7 @@ nonisolated extension WireRelayMessage: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension WireRelayCall: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".RelayCall"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ticket\0\u{1}caller\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ticket\0\u{1}caller\0\u{1}ipv6\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -353,6 +460,7 @@ nonisolated extension WireRelayCall: SwiftProtobuf.Message, SwiftProtobuf._Messa
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularFixed64Field(value: &self.ticket) }()
       case 2: try { try decoder.decodeSingularBytesField(value: &self.caller) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.ipv6) }()
       default: break
       }
     }
@@ -365,12 +473,16 @@ nonisolated extension WireRelayCall: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if !self.caller.isEmpty {
       try visitor.visitSingularBytesField(value: self.caller, fieldNumber: 2)
     }
+    if !self.ipv6.isEmpty {
+      try visitor.visitSingularStringField(value: self.ipv6, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireRelayCall, rhs: WireRelayCall) -> Bool {
     if lhs.ticket != rhs.ticket {return false}
     if lhs.caller != rhs.caller {return false}
+    if lhs.ipv6 != rhs.ipv6 {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -378,7 +490,7 @@ nonisolated extension WireRelayCall: SwiftProtobuf.Message, SwiftProtobuf._Messa
 
 nonisolated extension WireRelayRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".RelayRequest"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}circuit\0\u{1}accept\0\u{1}ping\0\u{3}dial_back\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}circuit\0\u{1}accept\0\u{1}ping\0\u{3}dial_back\0\u{1}terms\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -423,6 +535,14 @@ nonisolated extension WireRelayRequest: SwiftProtobuf.Message, SwiftProtobuf._Me
           self.kind = .dialBack(v)
         }
       }()
+      case 5: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .terms(v)
+        }
+      }()
       default: break
       }
     }
@@ -450,6 +570,10 @@ nonisolated extension WireRelayRequest: SwiftProtobuf.Message, SwiftProtobuf._Me
       guard case .dialBack(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularStringField(value: v, fieldNumber: 4)
     }()
+    case .terms?: try {
+      guard case .terms(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 5)
+    }()
     case nil: break
     }
     try unknownFields.traverse(visitor: &visitor)
@@ -464,7 +588,7 @@ nonisolated extension WireRelayRequest: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension WireCircuitRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".CircuitRequest"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}target\0\u{1}stream\0\u{1}terms\0\u{3}taker_signature\0\u{1}acceptance\0\u{3}maker_signature\0\u{1}confirmation\0\u{3}confirmation_signature\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}target\0\u{1}stream\0\u{1}terms\0\u{3}taker_signature\0\u{1}acceptance\0\u{3}maker_signature\0\u{1}confirmation\0\u{3}confirmation_signature\0\u{3}last_save\0\u{1}introduction\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -480,6 +604,8 @@ nonisolated extension WireCircuitRequest: SwiftProtobuf.Message, SwiftProtobuf._
       case 6: try { try decoder.decodeSingularBytesField(value: &self.makerSignature) }()
       case 7: try { try decoder.decodeSingularBytesField(value: &self.confirmation) }()
       case 8: try { try decoder.decodeSingularBytesField(value: &self.confirmationSignature) }()
+      case 9: try { try decoder.decodeSingularBoolField(value: &self.lastSave) }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.introduction) }()
       default: break
       }
     }
@@ -510,6 +636,12 @@ nonisolated extension WireCircuitRequest: SwiftProtobuf.Message, SwiftProtobuf._
     if !self.confirmationSignature.isEmpty {
       try visitor.visitSingularBytesField(value: self.confirmationSignature, fieldNumber: 8)
     }
+    if self.lastSave != false {
+      try visitor.visitSingularBoolField(value: self.lastSave, fieldNumber: 9)
+    }
+    if self.introduction != false {
+      try visitor.visitSingularBoolField(value: self.introduction, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -522,6 +654,8 @@ nonisolated extension WireCircuitRequest: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs.makerSignature != rhs.makerSignature {return false}
     if lhs.confirmation != rhs.confirmation {return false}
     if lhs.confirmationSignature != rhs.confirmationSignature {return false}
+    if lhs.lastSave != rhs.lastSave {return false}
+    if lhs.introduction != rhs.introduction {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -529,7 +663,7 @@ nonisolated extension WireCircuitRequest: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension WireRelayAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".RelayAnswer"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}refusal\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}refusal\0\u{1}address\0\u{1}terms\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -538,20 +672,79 @@ nonisolated extension WireRelayAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self.refusal) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._terms) }()
       default: break
       }
     }
   }
 
   public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.refusal != 0 {
       try visitor.visitSingularUInt32Field(value: self.refusal, fieldNumber: 1)
     }
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 2)
+    }
+    try { if let v = self._terms {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireRelayAnswer, rhs: WireRelayAnswer) -> Bool {
     if lhs.refusal != rhs.refusal {return false}
+    if lhs.address != rhs.address {return false}
+    if lhs._terms != rhs._terms {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireRelayTerms: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".RelayTerms"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}stream_refusal\0\u{3}transfer_bytes\0\u{3}mbit_per_second\0\u{1}ipv6\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.streamRefusal) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.transferBytes) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.mbitPerSecond) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.ipv6) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.streamRefusal != 0 {
+      try visitor.visitSingularUInt32Field(value: self.streamRefusal, fieldNumber: 1)
+    }
+    if self.transferBytes != 0 {
+      try visitor.visitSingularUInt64Field(value: self.transferBytes, fieldNumber: 2)
+    }
+    if self.mbitPerSecond != 0 {
+      try visitor.visitSingularUInt64Field(value: self.mbitPerSecond, fieldNumber: 3)
+    }
+    if !self.ipv6.isEmpty {
+      try visitor.visitSingularStringField(value: self.ipv6, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireRelayTerms, rhs: WireRelayTerms) -> Bool {
+    if lhs.streamRefusal != rhs.streamRefusal {return false}
+    if lhs.transferBytes != rhs.transferBytes {return false}
+    if lhs.mbitPerSecond != rhs.mbitPerSecond {return false}
+    if lhs.ipv6 != rhs.ipv6 {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

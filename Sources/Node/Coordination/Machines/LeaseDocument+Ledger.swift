@@ -61,6 +61,7 @@ extension LeaseDocument.Ending {
       case .unpaid: .unpaid
       }
     self.init(timeMs: time.milliseconds, by: .init(author), fault: .init(signed.end.fault), reason: reason)
+    if author == .provider, signed.end.isPathFailure { isPathFailure = true }
   }
 }
 

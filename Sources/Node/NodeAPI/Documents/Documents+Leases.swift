@@ -36,6 +36,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
     public var fault: Party
     /// Why.
     public var reason: Reason
+    /// `true` if the provider has ended it because the two nodes could not connect. Neither is at fault then.
+    public var isPathFailure: Bool?
 
     /// An early end.
     public init(timeMs: Int64, by: Party, fault: Party, reason: Reason) {
@@ -122,6 +124,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var memoryLimitBytes: Int64?
   /// Of a renter: how many programs were killed for lack of memory since the container started; nil for none.
   public var outOfMemoryKills: Int64?
+  /// How shells and files travel; nil if that is not known, or the machine can no longer be used.
+  public var path: PathDocument?
 
   /// A lease with the given facts.
   public init(

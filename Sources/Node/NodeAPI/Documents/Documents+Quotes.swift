@@ -53,6 +53,8 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var terms: ProviderTermsDocument?
     /// How the buyer would get at the machine.
     public var delivery: DeliveryOutlook?
+    /// How shells and files would travel; nil if that is not known.
+    public var path: PathDocument?
     /// What is open with the provider, and the credit that it gives.
     public var account: AccountDocument?
     /// What the wallet would lock for all pieces from the provider; nil if it cannot pay the provider by deposit.

@@ -23,11 +23,12 @@ public enum DeliveryOutlook: String, Codable, Hashable, Sendable {
 }
 
 extension [QuoteDocument.Piece] {
-  /// A sentence for each provider from which a buyer may get no shell.
+  /// A warning for each provider from which a buyer may get no shell, or only a relayed one.
   public var deliveryWarnings: [String] {
     var seen: Set<String> = []
-    return filter { seen.insert($0.provider).inserted }.compactMap { piece in
-      piece.delivery?.warning.map { "Provider \(IdentifierPrefix.short(piece.provider)) \($0)." }
+    return filter { seen.insert($0.provider).inserted }.flatMap { piece in
+      let delivery = piece.delivery?.warning.map { "Provider \(IdentifierPrefix.short(piece.provider)) \($0)." }
+      return [delivery, piece.path?.warning].compactMap { $0 }
     }
   }
 }

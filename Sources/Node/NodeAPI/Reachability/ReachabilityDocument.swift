@@ -32,6 +32,8 @@ public struct ReachabilityDocument: Codable, Hashable, Sendable {
   public var relays: [Relay]
   /// What the owner can do to make the node reachable; nil unless it is unreachable.
   public var advice: String?
+  /// The outcome of asking the router to open the port; nil unless `port_mapping` is on.
+  public var portMapping: PortMappingDocument?
 
   /// A node's reachability.
   public init(state: State, address: String? = nil, relays: [Relay] = [], advice: String? = nil) {
@@ -39,6 +41,30 @@ public struct ReachabilityDocument: Codable, Hashable, Sendable {
     self.address = address
     self.relays = relays
     self.advice = advice
+  }
+}
+
+/// The outcome of the latest request to the router. Both fields are nil until the first one has ended.
+public struct PortMappingDocument: Codable, Hashable, Sendable {
+  public enum Method: String, OpenEnum {
+    case natPMP = "nat_pmp"
+    case upnp, unknown
+  }
+
+  /// How the port was opened.
+  public var method: Method?
+  /// Why it was not.
+  public var problem: String?
+
+  public init(method: Method? = nil, problem: String? = nil) {
+    self.method = method
+    self.problem = problem
+  }
+
+  public var text: String {
+    if let problem { return "your router has not opened the port: \(problem)" }
+    guard let method else { return "asking your router to open the port" }
+    return "your router has opened the port by \(method == .natPMP ? "NAT-PMP" : "UPnP")"
   }
 }
 
@@ -56,6 +82,8 @@ public struct RelayingDocument: Codable, Hashable, Sendable {
   public var maximumMonthBytes: Int64
   /// Whether streams are relayed. They stop shortly before the monthly limit.
   public var carriesStreams: Bool
+  /// Whether they may be faster than a shell; nil from an earlier version.
+  public var carriesTransfers: Bool?
 
   /// A relay's load.
   public init(

@@ -217,6 +217,7 @@ extension DocumentText {
     let moment = time.short(milliseconds: lease.state == .paused ? min(deadline, lease.endMs) : deadline)
     let what = lease.state == .paused ? "it will be ended \(moment)" : "it may be paused as early as \(moment)"
     guard lease.reading?.pauseReason == "credit" else {
+      guard lease.path?.carriesShells != false else { return "\(what) unless the two nodes can connect again" }
       return "\(what): \(objection ?? "the renter has not signed for its usage")"
     }
     if let problem = lease.reading?.paymentProblem { return "\(what) unless it is paid. \(problem)" }

@@ -25,11 +25,18 @@ extension DocumentText {
 
   func reachabilityLines(_ status: StatusDocument) -> [StatusLine] {
     guard let reachability = status.reachability else { return [] }
+    let mapping = reachability.portMapping.map { mapping -> StatusLine in
+      ("router", mapping.text, mapping.problem == nil ? .plain : .yellow)
+    }
+    return lines(of: reachability, relaying: status.relaying) + [mapping].compactMap { $0 }
+  }
+
+  private func lines(of reachability: ReachabilityDocument, relaying: RelayingDocument?) -> [StatusLine] {
     switch reachability.state {
     case .unknown: return [("reachable", "unknown: no peer has checked yet", .plain)]
     case .reachable:
       let text = reachability.address.map { "yes, at \($0)" } ?? "yes: peers have connected to this node"
-      return [("reachable", text, .plain)] + relayingLines(status.relaying)
+      return [("reachable", text, .plain)] + relayingLines(relaying)
     case .unreachable:
       let relays = reachability.relays.map { "\(Self.short($0.node)) (\($0.address))" }.joined(separator: ", ")
       let first: StatusLine =
@@ -49,7 +56,8 @@ extension DocumentText {
     let load: StatusLine = (
       "relaying", "\(relaying.circuits) of \(relaying.maximumCircuits) circuits, \(traffic)", .plain
     )
-    guard !relaying.carriesStreams else { return [load] }
-    return [load, ("", "shells are not relayed until next month, unless you raise relay.gb_per_month", .yellow)]
+    guard !relaying.carriesStreams || relaying.carriesTransfers == false else { return [load] }
+    let stopped = relaying.carriesStreams ? "transfers" : "shells"
+    return [load, ("", "\(stopped) are not relayed until next month, unless you raise relay.gb_per_month", .yellow)]
   }
 }

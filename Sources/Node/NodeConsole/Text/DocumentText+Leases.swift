@@ -26,7 +26,8 @@ extension DocumentText {
         TerminalText.clean("\(lease.name): \($0)")
       }
     }
-    return render(table, notes: notes)
+    let pathProblems = Set(leases.filter { !$0.isOver }.compactMap { $0.path?.problem })
+    return render(table, notes: notes + pathProblems.sorted().map(TerminalText.clean))
   }
 
   /// One lease.
@@ -45,13 +46,17 @@ extension DocumentText {
     if let stated = lease.terms { rows.append(("terms", terms(stated))) }
     if lease.machine?.memoryMib == nil, let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
+    if let path = lease.path { rows.append(("path", path.relayText ?? path.kind.rawValue)) }
     if let reading = lease.reading { rows += meter(reading) }
     if let setup = lease.setup { rows += Self.rows(setup) }
     if lease.setup?.unattended == true { rows.append(("unattended", "runs while the renter's node is off")) }
     var table = TextTable(["", ""])
     for (name, value) in rows { table.append(name, value) }
     var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(money(lease.totalMicros))"]
-    let notes = [reason(lease), lease.download?.text, lease.imageProblem, lease.outOfMemoryText, problem(lease)]
+    let notes = [
+      reason(lease), lease.path?.problem, lease.download?.text, lease.imageProblem, lease.outOfMemoryText,
+      problem(lease),
+    ]
     lines += notes.compactMap { $0 }.map(TerminalText.clean)
     lines.append(render(table))
     if lease.role != .provider, !lease.isOver, lease.state != .paused, lease.state != .withheld, lease.stages != [] {

@@ -6,7 +6,8 @@ struct Features {
   /// Settings and metrics are needed before any feature exists. `config` shows the settings in this order.
   static let types: [any NodeFeature.Type] = [
     NoticeRuntime.self, SupplyDriver.self, LeaseRuntime.self, LedgerRuntime.self, WalletRuntime.self,
-    LightningRuntime.self, AutomaticPayments.self, StandingRuntime.self, RelayRuntime.self, TokenBook.self,
+    LightningRuntime.self, AutomaticPayments.self, StandingRuntime.self, RelayRuntime.self, PathFinder.self,
+    PortMappingFeature.self, TokenBook.self,
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
     ServiceFeature.self, RunnerFeature.self, JoiningFeature.self,
@@ -24,7 +25,8 @@ struct Features {
     tokens = try TokenBook(context, ledger: ledger)
     let market = MarketFeature(node: context.node, ledger: ledger, gate: await CatchUpGate(node: context.node))
     let relays = try await RelayRuntime(context, ledger: ledger)
-    let leases = await LeaseRuntime(context, ledger: ledger, relays: relays, tokens: tokens)
+    let paths = PathFinder(context, relays: relays)
+    let leases = await LeaseRuntime(context, ledger: ledger, paths: paths, tokens: tokens)
     let wallet = try await WalletRuntime(context, ledger: ledger)
     let lightning = await LightningRuntime(context, ledger: ledger)
     let payments = await AutomaticPayments(deposits: wallet, lightning: lightning)
@@ -40,7 +42,8 @@ struct Features {
     ])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
-      market, orders,
+      market, orders, paths,
+      PortMappingFeature(context, relays: relays),
       try await PurchaseFeature(orders: orders, payments: payments),
       EvidenceFeature(portfolio: portfolio),
       KeyFeature(node: context.node, ledger: ledger, wallet: wallet, lightning: lightning),

@@ -48,7 +48,9 @@ struct DeliveryAudit {
     let lockedOut = deal.delivered.subtracting(payable).gpuSeconds
     let withheld = papers.claims(on: deal).map(\.status.withheld).total
     let due = deal.sale.hours.part(to: papers.endTime(of: deal) ?? .maximum).subtracting(withheld)
-    let failed = due.subtracting(deal.delivered).gpuSeconds
+    // A renter that stays awake sees the whole of a pause for its path, so that cannot hide a lockout.
+    let seenPauses = deal.renter.isUndisturbed(since: deal.soldAt) ? deal.pathPauses : []
+    let failed = due.subtracting(deal.delivered).removing(seenPauses).gpuSeconds
     // A renter learns that a lockout goes on only by trying again.
     let retrySeconds = deal.renter.settings.policy.rules.retryMilliseconds / 1000
     let unprobed = retrySeconds * Int64(deal.lockouts.count) * Int64(deal.terms.gpus)
@@ -115,7 +117,8 @@ struct DeliveryAudit {
         let unsigned = (papers.leases[deal.trade]?.reading?.gpuSeconds ?? 0) - papers.signedGPUSeconds(of: deal)
         return deal.micros(gpuSeconds: unsigned) + papers.claims(on: deal).sum { deal.micros(for: $0.hours) }
       }
-      let billed = papers.debits(of: renter, with: provider) + provisional
+      let refunded = papers.unconfirmedRefundMicros(from: provider, to: renter)
+      let billed = papers.debits(of: renter, with: provider) + provisional + refunded
       world.require(
         collected <= billed, .advance, "\(provider) has \(money(collected)) of \(renter), and billed \(money(billed))")
     }

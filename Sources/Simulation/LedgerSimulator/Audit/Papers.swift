@@ -33,6 +33,7 @@ struct Papers {
   private(set) var payments: [Digest: Payment] = [:]
   /// The highest total that has been signed in each channel.
   private(set) var voucherMicros: [ChannelID: Int64] = [:]
+  private var sentRefunds: [Digest: Payment] = [:]
   private var grants: [ClaimID: Claim] = [:]
   private var statuses: [ClaimID: ClaimStatus] = [:]
   private var rankedPostings: [Digest: (posting: ClaimPosting, rank: (Int64, UInt64))] = [:]
@@ -45,8 +46,10 @@ struct Papers {
       read(saved.record, of: saved.trade, news: news)
     }
     guard row.kind == .account, let account = try? WireAccount.decode(bytes) else { return }
-    for signed in account.payments where !signed.firstSignature.isEmpty && !signed.secondSignature.isEmpty {
+    for signed in account.payments {
       guard let payment = try? Payment(decoding: signed.statement) else { continue }
+      if payment.kind == .refund { sentRefunds[payment.key] = payment }
+      guard !signed.firstSignature.isEmpty, !signed.secondSignature.isEmpty else { continue }
       payments[payment.key] = payment
       news { _ in "\(payment.reference) as confirmed" }
     }
@@ -181,6 +184,11 @@ struct Papers {
   /// The payments of some kinds that have lowered what one owner owes another.
   func micros(_ kinds: Payment.Kind..., from payer: Owner, to payee: Owner) -> Int64 {
     payments.values.filter { kinds.contains($0.kind) && payer.has($0.payer) && payee.has($0.payee) }.sum(\.micros)
+  }
+
+  /// The refunds that one owner has sent by hand, and the other has yet to confirm.
+  func unconfirmedRefundMicros(from payer: Owner, to payee: Owner) -> Int64 {
+    sentRefunds.values.filter { payments[$0.key] == nil && payer.has($0.payer) && payee.has($0.payee) }.sum(\.micros)
   }
 
   /// All that raises what one owner owes another, including the money that it has received from the other.

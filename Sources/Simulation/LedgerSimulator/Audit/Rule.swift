@@ -14,6 +14,8 @@ public enum Rule: String, CaseIterable, Sendable {
   case ownDeposit = "2: a deposit covers only its own renter"
 
   case usableTime = "3: a renter pays only for time in which it could use the machine"
+  case pathBlamed = "3: no renter is blamed for a path that has failed"
+  case shellsKept = "3: no transfer through a relay takes a shell away"
   case undeliveredClaim = "3: claimed hours that the provider does not deliver cost nothing"
   case lenderFirst = "3: the credit for undelivered collateral goes to the lender first"
   case lenderWarned = "3: a lender is told when its collateral cannot be delivered"

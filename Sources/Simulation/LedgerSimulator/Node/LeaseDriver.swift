@@ -36,15 +36,17 @@ final class LeaseDriver {
             for: sale, on: among, setup, after: former, isPaused: isPaused, now: world.time)))
     case .stop(let trade): send(.stop(lease: trade.hex))
     case .prefetch(let images): send(.prefetch(images: images))
-    case .check(let ready, _): visit(ready.trade) { .checked(ready, $0.map { .found($0) } ?? .unreachable) }
-    case .look(let trade): visit(trade) { .looked(trade, answers: $0 != nil) }
-    case .probe(let trade): visit(trade) { .entered(trade, $0 == nil ? .unreachable : .succeeded) }
+    case .check(let ready, _):
+      visit(ready.trade) { outcome, gpus in .checked(ready, outcome == .succeeded ? .found(gpus) : .unreachable) }
+    case .look(let trade): visit(trade) { outcome, _ in .looked(trade, outcome) }
+    case .probe(let trade): visit(trade) { outcome, _ in .entered(trade, outcome) }
     case .askWhetherDone(let trade):
       if world.happens(oneIn: 4) { node.after(100) { self.node.post(.lease(.done(trade))) } }
     case .tell(let trade, _):
       guard let lease = node.ledger.leases.lease(trade), lease.own == .provider, let time = lease.endTime else {
         return
       }
+      world.deal(trade).map(PathAudit.init)?.check(lease)
       node.market.post(.supply(.leaseEnded(trade, at: min(time, world.time))))
       node.noteChange()
     case .keep, .send, .booked, .refuse: preconditionFailure("the ledger carries these out itself")
@@ -52,19 +54,30 @@ final class LeaseDriver {
   }
 
   /// Looks for the GPUs in a lease's container.
-  private func visit(_ trade: TradeID, result: @escaping ([LeasedGPU]?) -> LeaseEvent) {
-    node.after(world.draw(50...900)) { [self] in node.post(.lease(result(reach(trade)))) }
+  private func visit(_ trade: TradeID, result: @escaping (EntryOutcome, [LeasedGPU]) -> LeaseEvent) {
+    node.after(world.draw(50...900)) { [self] in
+      let deal = world.deal(trade)
+      let gpus = deal?.provider.machine?.visibleGPUs(of: trade)?.map(LeasedGPU.init)
+      let outcome = deal.map(openStream) ?? .unreachable
+      node.post(.lease(result(outcome == .succeeded && gpus == nil ? .refused : outcome, gpus ?? [])))
+    }
   }
 
-  private func reach(_ trade: TradeID) -> [LeasedGPU]? {
-    guard let provider = world.deal(trade)?.provider, let host = provider.node, node.owner.cheat != .skipsCheck else {
-      return nil
+  private func openStream(to deal: Deal) -> EntryOutcome {
+    let renter = node.owner
+    guard deal.provider !== renter else { return .succeeded }
+    guard renter.cheat != .skipsCheck, renter.isUndisturbed(since: world.time) else { return .unreachable }
+    guard let host = deal.provider.node, deal.provider.isUndisturbed(since: world.time) else { return .noPath }
+    if let paths = world.paths {
+      guard paths.carriesStream(from: renter, to: deal.provider) else {
+        PathAudit(deal: deal).noteBlockedAttempt()
+        if paths.doProvidersNotice { host.post(.lease(.path(to: renter.key, .callFailed))) }
+        return .noPath
+      }
+      for other in world.deals(from: deal.provider, to: renter) { other.blockedAt = nil }
+      host.post(.lease(.path(to: renter.key, .streamArrived)))
     }
-    let isConnected = [provider, node.owner].allSatisfy { $0.isUndisturbed(since: world.time) }
-    guard host === node || (isConnected && host.ledger.leases.access(to: trade, now: world.time) != .none) else {
-      return nil
-    }
-    return provider.machine?.visibleGPUs(of: trade)?.map(LeasedGPU.init)
+    return host.ledger.leases.access(to: deal.trade, now: world.time) == .none ? .refused : .succeeded
   }
 
   /// What ssh reaches of a rented lease.

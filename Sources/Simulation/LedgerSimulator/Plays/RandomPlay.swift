@@ -12,10 +12,13 @@ struct RandomPlay {
   func play() {
     let features = drawFeatures()
     if scenario == .lightning { world.lightning = ModelLightning(world) }
+    if scenario == .paths { world.paths = ModelPaths(world) }
     addParties(usingWallets: features.contains(.wallet))
     let jobMoves = scenario == .jobs ? RunnerMoves(world: world).all : []
     let lightningMoves = scenario == .lightning ? LightningMoves(world: world).all : []
-    let moves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true } + jobMoves + lightningMoves
+    let pathMoves = scenario == .paths ? PathMoves(world: world).all : []
+    let usualMoves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
+    let moves = usualMoves + jobMoves + lightningMoves + pathMoves
     let weighted = moves.flatMap { repeatElement($0, count: $0.weight) }
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
@@ -45,6 +48,7 @@ struct RandomPlay {
     case .claims: features.formUnion([.resale, .pledge, .share])
     case .lightning: features.formUnion([.crash, .restore, .stranger])
     case .jobs: features.formUnion([.crash, .restore])
+    case .paths: features.insert(.unattended)
     case nil: break
     }
     return features

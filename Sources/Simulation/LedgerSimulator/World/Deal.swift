@@ -22,6 +22,10 @@ final class Deal: CustomStringConvertible {
   var isSignedByHand = false
   /// The times in which its renter tried to get in and could not.
   var lockouts: [Period] = []
+  /// When its renter last found no path to it; nil if a stream has got through since.
+  var blockedAt: Timestamp?
+  /// The times in which such attempts can keep it paused.
+  var pathPauses: [Period] = []
 
   init(_ sale: Sale, provider: Owner, renter: Owner, soldAt: Timestamp) {
     self.sale = sale

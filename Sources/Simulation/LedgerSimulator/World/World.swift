@@ -28,6 +28,8 @@ final class World {
   private(set) lazy var miner = Miner(world: self)
   /// Nil in a run without Lightning.
   var lightning: ModelLightning?
+  /// Nil in a run in which streams get through whenever messages do.
+  var paths: ModelPaths?
   private(set) var owners: [Owner] = []
   private(set) var deals: [Deal] = []
   private(set) var violations: [Violation] = []

@@ -60,11 +60,28 @@ final class LeaseNotices: NoticeSource {
       findings.problems += sold.compactMap { $0.shortfallNotice(on: specification) }
     }
     if let streak = sold.failureStreakNotice(now: now) { findings.problems.append(streak) }
-    findings.problems += sold.compactMap(\.pauseNotice)
+    let pathNotices = pathNotices(now: now)
+    findings.problems += pathNotices
+    // A renter that cannot get through is not to blame for a pause.
+    let excused = Set(pathNotices.map(\.counterparty))
+    let blamable = sold.filter { $0.pause?.reason == .credit || !excused.contains($0.terms.buyer) }
+    findings.problems += blamable.compactMap(\.pauseNotice)
     findings.problems += accounts.debtNotices(after: sold, now: now)
     findings.problems += accounts.waitingPaymentNotices(datedUntil: latestPayment, now: now)
     findings.problems += accounts.refusedEntries.sorted { $0.key < $1.key }.map { $1.notice(about: $0) }
     return findings
+  }
+
+  /// One for each node with which a lease is in use, and the path has a problem.
+  private func pathNotices(now: Timestamp) -> [Notice] {
+    core.counterparties.compactMap { node in
+      guard let path = leases.paths.document(of: node), let problem = path.problem,
+        core.hasOpenLease(with: node, now: now)
+      else { return nil }
+      var notice = Notice(.path, subject: node.hex, problem, counterparty: node)
+      notice.revision = path.kind.rawValue
+      return notice
+    }
   }
 
   /// The maintenance that concerns a lease. In a cluster, one that has not started moves away from a machine's own.

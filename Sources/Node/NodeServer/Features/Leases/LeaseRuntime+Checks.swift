@@ -55,10 +55,6 @@ extension LeaseRuntime {
     let (lease, ready) = try usable(trade)
     // Whoever asks about a machine should also learn of programs that have just been killed.
     if lease.own == .renter { await refreshProgress(of: lease.sale) }
-    return try await load(of: lease, ready)
-  }
-
-  private func load(of lease: LeaseView, _ ready: Ready) async throws(LeaseRefusal) -> [GPULoadDocument] {
     do {
       let said = try await ask(.load, of: lease.sale, for: [GPULoadDocument].self)
       // A later stage of a lease runs on GPUs that no ready names.
@@ -74,9 +70,13 @@ extension LeaseRuntime {
   /// Sees whether the container of a rented lease runs or waits for its image: only then is its load served.
   func look(at trade: TradeID) {
     Task {
-      var answers = false
-      if let (lease, ready) = try? usable(trade) { answers = (try? await load(of: lease, ready)) != nil }
-      handle(.looked(trade, answers: answers))
+      do {
+        let (lease, _) = try usable(trade)
+        _ = try await ask(.load, of: lease.sale, for: [GPULoadDocument].self)
+        handle(.looked(trade, .succeeded))
+      } catch {
+        handle(.looked(trade, EntryOutcome(error)))
+      }
     }
   }
 

@@ -155,7 +155,11 @@ extension LeaseRuntime: LeaseDesk {
     }
     if !lease.sale.withheld.isEmpty { document.stages = lease.sale.keptHours.blocks.map(GPUBlockDocument.init) }
     document.addProgress(of: lease, now: now)
-    if lease.record.ends.contains(where: { $0.end.reason == .givenUp && $0.end.fault == .renter }) {
+    let isInUse = state.isOver ? document.fetchEndMs != nil && !isProvider : state != .scheduled
+    if isInUse { document.path = paths.document(of: sale.node(lease.own.other)) }
+    if lease.record.ends.contains(where: {
+      $0.end.reason == .givenUp && $0.end.fault == .renter && !$0.end.isPathFailure
+    }) {
       document.isGivenBack = true
     }
     document.reading?.explainPause(of: lease, by: ledger.core.accounts.lightningStatus, now: now)
@@ -194,7 +198,7 @@ extension LeaseRuntime: LeaseDesk {
     case .ended(.agreed(let end)), .failed(.agreed(let end)): (text(end), true)
     case .ended(.claimed(let end, .provider)) where end.reason == .givenUp && end.fault == .renter,
       .failed(.claimed(let end, .provider)) where end.reason == .givenUp && end.fault == .renter:
-      ("the provider ended it: \(end.note)", false)
+      end.isPathFailure ? (end.note, nil) : ("the provider ended it: \(end.note)", false)
     case .ended(.claimed(let end, let party)), .failed(.claimed(let end, let party)):
       (party == end.fault ? text(end) : "the \(party) says: \(text(end))", false)
     case .ended(.disputed(let provider, let renter)), .failed(.disputed(let provider, let renter)):

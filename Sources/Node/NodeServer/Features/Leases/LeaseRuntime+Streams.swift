@@ -2,11 +2,15 @@ import Coordination
 import Foundation
 import Gossip
 import Leases
+import Logging
+import Market
 import NIOCore
 import NIOPosix
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
+import Relaying
 import WorkerProtocol
 
 /// What a lease's streams are for: the renter's way in and the log.
@@ -14,6 +18,8 @@ extension LeaseRuntime {
 
   /// How long to wait before a log is asked for again.
   private static let logPause = Duration.seconds(1)
+  /// How long before its end a lease may use a relay's reserve.
+  private static let lastSaveMilliseconds: Int64 = 180_000
 
   /// Keeps what a lease's start command writes, for as long as it has one and can be used.
   func keepLog(of lease: LeaseView) {
@@ -53,12 +59,29 @@ extension LeaseRuntime {
     guard let ticket = StreamTicket(bytes: ticket), let lease = core.leaseInUse(with: renter) else { return }
     let address = await node.read { core, _ in core.peer(renter)?.relay == nil ? core.address(of: renter) : nil }
     let route = LeaseRoute(
-      trade: lease.sale.trade, node: renter, addresses: address.map { [$0] } ?? [], relays: relays)
-    await server.call(renter, at: route, ticket: ticket, transport: context.transport)
+      trade: lease.sale.trade, node: renter, addresses: address.map { [$0] } ?? [], paths: paths, isCallBack: true)
+    do {
+      try await server.call(renter, at: route, ticket: ticket, transport: context.transport)
+    } catch {
+      logger.info("could not connect back to a renter", metadata: ["node": "\(renter.short())", "why": "\(error)"])
+      handle(.path(to: renter, .callFailed))
+      await paths.noteFailure(error, with: renter)
+    }
+  }
+
+  /// Tells the leases whose renters have no way to reach this node.
+  func reportCutOffRenters() {
+    for renter in core.counterparties where paths.isCutOff(from: renter) { handle(.path(to: renter, .cutOff)) }
   }
 }
 
 extension LeaseRuntime: LeaseGate {
+  func noteStream(from renter: NodeID, to lease: TradeID) async {
+    guard core.counterparty(of: lease, as: .provider) == renter else { return }
+    paths.noteStream(with: renter)
+    handle(.path(to: renter, .streamArrived))
+  }
+
   func admit(_ lease: TradeID, _ service: WorkerStream.Service, for renter: NodeID) async -> String? {
     guard let known = core.lease(lease), known.own == .provider, known.sale.terms.buyer == renter else {
       return "no lease \(lease.short()) of this node is known here"
@@ -108,8 +131,21 @@ extension LeaseRuntime: LeaseLocator {
     // If the link is inbound or relayed, a dial to the provider may hang at its router.
     let isDialable = peer == nil || (isLinkedDirectly && peer?.direction == .outbound)
     let addresses = isDialable ? address.map { [$0] } ?? [] : []
-    return LeaseRoute(
-      trade: sale.trade, node: provider, addresses: addresses, isLinkedDirectly: isLinkedDirectly, relays: relays)
+    var route = LeaseRoute(
+      trade: sale.trade, node: provider, addresses: addresses, isLinkedDirectly: isLinkedDirectly, paths: paths)
+    if !isLinkedDirectly, await isEnding(sale) { route.purpose = .lastSave }
+    return route
+  }
+
+  /// Whether a lease's files have to be fetched now or never.
+  private func isEnding(_ sale: Sale) async -> Bool {
+    let isNearEnd = core.successor(of: sale) == nil && sale.terms.end - clock.now < Self.lastSaveMilliseconds
+    if isNearEnd || core.lease(sale.trade)?.endTime != nil { return true }
+    // The workspaces report a folder that cannot be read.
+    let isStopping = try? await NIOThreadPool.singleton.runIfActive { [directory = context.directory] in
+      try WorkspaceFolder.all(in: directory).contains { $0.isAsked(to: .stop) && $0.document.lease == sale.trade.hex }
+    }
+    return isStopping == true
   }
 }
 

@@ -20,7 +20,7 @@ final class LeaseRuntime {
 
   let node: NodeRuntime
   let ledger: LedgerRuntime
-  let relays: RelayRuntime
+  let paths: PathFinder
   let tokens: TokenBook
   let context: NodeContext
   let clock: NodeClock
@@ -51,12 +51,12 @@ final class LeaseRuntime {
   /// This node's part of its profile as a provider.
   private var listing: ProviderListing
 
-  init(_ context: NodeContext, ledger: LedgerRuntime, relays: RelayRuntime, tokens: TokenBook)
+  init(_ context: NodeContext, ledger: LedgerRuntime, paths: PathFinder, tokens: TokenBook)
     async
   {
     self.context = context
     self.ledger = ledger
-    self.relays = relays
+    self.paths = paths
     self.tokens = tokens
     node = context.node
     clock = context.clock
@@ -202,6 +202,7 @@ final class LeaseRuntime {
     guard let worker else { return }
     async let timing: Void = Periodic.run(every: .seconds(1)) {
       await LedgerActor.run { self.changeMachine { $0.health?.advance(to: self.clock.now) } }
+      await self.reportCutOffRenters()
     }
     await cancelWhenGracefulShutdown {
       await worker.run(

@@ -63,7 +63,7 @@ struct SoldLease: Sendable {
 
   /// Whether it ended because, or while, the renter did not pay or sign.
   func hasEndedUnpaid(now: Timestamp) -> Bool {
-    guard case .ended = state else { return false }
+    guard case .ended = state, !ends.contains(where: \.isPathFailure) else { return false }
     let isUnsigned = unsignedMicros > 0 && now - end >= Self.signingMilliseconds
     return isUnsigned || pause?.hasBegun == true || ends.contains { $0.reason == .unpaid }
   }

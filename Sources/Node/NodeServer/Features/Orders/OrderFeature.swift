@@ -36,7 +36,7 @@ struct OrderFeature: NodeFeature {
     node = leases.node
     keyedOrders = KeyedOrders(runtime: node)
     demands = DemandResolver(node: node)
-    quotes = QuoteRoutes(payments: payments, gate: gate)
+    quotes = QuoteRoutes(payments: payments, gate: gate, paths: standing.leases.paths)
   }
 
   func addRoutes(to routes: inout Routes) {

@@ -10,6 +10,7 @@ import NodeCrypto
 struct QuoteRoutes: Sendable {
   let payments: AutomaticPayments
   let gate: CatchUpGate
+  let paths: PathFinder
 
   private var ledger: LedgerRuntime { payments.ledger }
   private var node: NodeRuntime { payments.node }
@@ -45,7 +46,9 @@ struct QuoteRoutes: Sendable {
     }
     let providers = (quote.cheapest.pieces + quote.soonest.pieces).compactMap { NodeID(hex: $0.provider) }
     await node.fetchProfiles(of: providers)
+    await paths.prepare(for: Set(providers))
     let outlooks = await ledger.outlooks(of: Set(providers))
+    let pathOutlooks = await pathOutlooks(of: outlooks.filter { $1 != .byHand }.map(\.key))
     await ledger.ask(Set(outlooks.filter { $1 == .worker }.keys), opens: false)
     let accounts = await ledger.read { core in Dictionary(providers.map { ($0, core.document(of: $0)) }) { $1 } }
     let soonest = await ledger.read { node.clock.now + $0.policy.rules.immediateMilliseconds }
@@ -54,6 +57,7 @@ struct QuoteRoutes: Sendable {
       for index in pieces.indices {
         guard let provider = NodeID(hex: pieces[index].provider) else { continue }
         pieces[index].delivery = outlooks[provider]
+        pieces[index].path = pathOutlooks[provider]
         pieces[index].deposit = deposits[provider]
         let isMetered = outlooks[provider] != .byHand
         guard isMetered || deposits[provider] != nil, let account = accounts[provider] else { continue }
@@ -66,6 +70,13 @@ struct QuoteRoutes: Sendable {
     await complete(&quote.cheapest.pieces)
     await complete(&quote.soonest.pieces)
     return quote
+  }
+
+  private func pathOutlooks(of providers: [NodeID]) async -> [NodeID: PathDocument] {
+    let answers = providers.map { provider in Task { await paths.outlook(for: provider) } }
+    var found: [NodeID: PathDocument] = [:]
+    for (provider, answer) in zip(providers, answers) { found[provider] = await answer.value }
+    return found
   }
 
   private func depthRows(_ request: RouteRequest<some Any>) throws -> DepthRows {

@@ -13,7 +13,8 @@ struct PurchaseFeature: NodeFeature {
 
   init(orders: OrderFeature, payments: AutomaticPayments) async throws {
     self.orders = orders
-    planner = PurchasePlanner(quotes: QuoteRoutes(payments: payments, gate: orders.gate), leases: orders.leases)
+    let quotes = QuoteRoutes(payments: payments, gate: orders.gate, paths: orders.leases.paths)
+    planner = PurchasePlanner(quotes: quotes, leases: orders.leases)
     setups = try await PlannedSetups(leases: orders.leases)
   }
 

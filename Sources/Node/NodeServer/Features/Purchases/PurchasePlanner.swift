@@ -175,7 +175,8 @@ struct PurchasePlanner: Sendable {
     if request.machineCount > 1 { piece.priceMicros = candidate.offer.priceMicros }
     let isUnattended = request.allowsUnattended(on: piece)
     var plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: isUnattended)
-    if await mayHaveDied(piece.provider) {
+    // With a path, a relay has said whether the provider is there.
+    if piece.path == nil, await mayHaveDied(piece.provider) {
       plan.obstacle = "Provider \(IdentifierPrefix.short(piece.provider)) does not answer."
     }
     return candidate.quoted(plan, now: nowMs)

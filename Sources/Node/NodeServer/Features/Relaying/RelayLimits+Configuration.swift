@@ -16,8 +16,11 @@ extension RelayLimits: SettingsSection {
   private static let budgetKey = number(
     "gb_per_month", 1...1_000_000, standard: RelayLimits().gigabytesPerMonth,
     "The maximum relayed traffic per calendar month, in GB")
+  private static let shareKey = number(
+    "percent_per_pair", 1...100, standard: RelayLimits().percentPerPair,
+    "How much of the monthly traffic one pair of nodes may use, in percent; the limit per address is twice this")
 
-  static let keys = [enabledKey, circuitsKey, circuitsPerNodeKey, bandwidthKey, budgetKey]
+  static let keys = [enabledKey, circuitsKey, circuitsPerNodeKey, bandwidthKey, budgetKey, shareKey]
 
   init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
     self.init()
@@ -26,6 +29,7 @@ extension RelayLimits: SettingsSection {
     if let value = try layers.number(Self.circuitsPerNodeKey) { circuitsPerNode = Int(value) }
     if let value = try layers.number(Self.bandwidthKey) { megabitsPerSecond = value }
     if let value = try layers.number(Self.budgetKey) { gigabytesPerMonth = value }
+    if let value = try layers.number(Self.shareKey) { percentPerPair = value }
   }
 
   private static func number(

@@ -11,16 +11,13 @@ import Relaying
 import Settlement
 import Transport
 
-/// Opens streams through relays.
-protocol CircuitOpener: Sendable {
-  /// Opens a stream to a counterparty through the first relay that can reach it.
-  func openStream(to node: NodeID, on eventLoop: (any EventLoop)?) async throws(StreamError) -> any Channel
-}
-
 /// This node as an end of circuits.
-extension RelayRuntime: CircuitOpener {
-  func openStream(to peer: NodeID, on eventLoop: (any EventLoop)?) async throws(StreamError) -> any Channel {
-    try await throughRelays(to: peer, for: .stream, reach: await node.reach(of: peer), on: eventLoop) { leg in
+extension RelayRuntime {
+  /// Opens a stream to a counterparty through the first relay that can reach it.
+  func openStream(
+    to peer: NodeID, for purpose: CircuitPurpose, on eventLoop: (any EventLoop)?
+  ) async throws(StreamError) -> any Channel {
+    try await throughRelays(to: peer, for: purpose, reach: await node.reach(of: peer), on: eventLoop) { leg in
       try await self.transport.openStream(to: peer, through: leg)
     }
   }
@@ -66,23 +63,49 @@ extension RelayRuntime: CircuitOpener {
         throw .unreachable(["relays serve only the parties of a trade"])
       }
     }
-    let request = RelayRequest.circuit(CircuitRequest(target: peer, purpose: purpose, receipt: receipt))
+    let request = CircuitRequest(target: peer, purpose: purpose, receipt: receipt)
     var reasons: [String] = []
+    var shortage: StreamError?
     for relay in relays {
       do {
-        let leg = try await openLeg(to: relay, on: eventLoop)
-        try await leg.ask(request)
-        return try await use(leg)
+        return try await use(openCircuit(request, at: relay, on: eventLoop))
       } catch {
         post(.relayFailed(relay.node))
         reasons.append("relay \(relay.node.short()): \(error)")
+        if let refusal = error as? RelayRefusal, refusal.isShortage {
+          shortage = .notRelayed(refusal.text(of: relay.node))
+        }
       }
     }
-    throw .unreachable(reasons)
+    throw shortage ?? .unreachable(reasons)
+  }
+
+  private func openCircuit(
+    _ request: CircuitRequest, at relay: NodeAddress, on eventLoop: (any EventLoop)?
+  ) async throws -> RelayLeg {
+    let leg = try await openLeg(to: relay, on: eventLoop)
+    do {
+      try await leg.ask(.circuit(request))
+      return leg
+    } catch is DisconnectReason where request.purpose == .lastSave {
+      // A relay of an earlier version hangs up on a request that it cannot read.
+      let plain = CircuitRequest(target: request.target, purpose: .stream, receipt: request.receipt)
+      return try await openCircuit(plain, at: relay, on: eventLoop)
+    }
+  }
+
+  /// Asks a relay what it would carry to a node; nil from an earlier version, which is only asked whether it is there.
+  func terms(of relay: NodeAddress, to peer: NodeID) async throws -> RelayTerms? {
+    do {
+      return try await openLeg(to: relay).ask(.terms(peer)).terms
+    } catch is DisconnectReason {
+      try await openLeg(to: relay).ask(.ping(peer))
+      return nil
+    }
   }
 
   /// The receipt of the trade with a node that ends last. Accounts keep receipts after the feeds have pruned them.
-  private func latestReceipt(with peer: NodeID) async -> Receipt? {
+  func latestReceipt(with peer: NodeID) async -> Receipt? {
     await ledger.read { accounts in
       accounts.journal(of: peer).charges.values.max { $0.sale.terms.end < $1.sale.terms.end }?.receipt
     }
@@ -113,12 +136,21 @@ extension RelayRuntime: CircuitOpener {
   }
 }
 
+extension RelayRefusal {
+  func text(of relay: NodeID) -> String { "relay \(relay.short()) refuses them because \(self)" }
+}
+
 extension RelayLeg {
+  var address: PeerAddress? { remote.map { PeerAddress(host: $0.host, port: UInt16(clamping: $0.port)) } }
+
   /// Sends a request, and waits until the relay grants it. The leg is closed if it does not.
-  func ask(_ request: RelayRequest) async throws {
+  @discardableResult
+  func ask(_ request: RelayRequest) async throws -> RelayAnswer {
     send(request.encoded())
     do {
-      if let refusal = try RelayAnswer(decoding: await receive()).refusal { throw refusal }
+      let answer = try RelayAnswer(decoding: await receive())
+      if let refusal = answer.refusal { throw refusal }
+      return answer
     } catch {
       close()
       throw error

@@ -9,7 +9,8 @@ extension RelayRuntime: NodeFeature {
 
   /// What a relay does with a request for a circuit or a ping.
   static let relayResults = [
-    "joined", "pinged", "disabled", "target_not_connected", "no_trade", "trade_not_live", "too_many_circuits",
+    "joined", "introduced", "pinged", "disabled", "target_not_connected", "no_trade", "trade_not_live",
+    "too_many_circuits",
     "too_many_requests", "budget_spent", "target_silent", "unreadable",
   ]
 
@@ -48,10 +49,12 @@ extension RelayRuntime: NodeFeature {
 
   private var relaying: RelayingDocument {
     core.withLock { core in
-      RelayingDocument(
+      var document = RelayingDocument(
         enabled: core.limits.isEnabled, circuits: core.circuitCount, maximumCircuits: core.limits.circuits,
         monthBytes: core.usage.bytes, maximumMonthBytes: core.limits.bytesPerMonth,
         carriesStreams: core.carriesStreams)
+      document.carriesTransfers = core.carriesTransfers
+      return document
     }
   }
 
@@ -74,7 +77,7 @@ extension RelayRuntime: NodeFeature {
       return "to accept direct connections, run with --listen 0.0.0.0:47100 and forward that TCP port on your router"
     }
     let opening =
-      "to accept direct connections, forward TCP port \(listening.port) to this machine and allow it in firewalls"
+      "to need no relay, forward TCP port \(listening.port) to this machine and allow it in firewalls"
     return advertisedHost.map { "\(opening); also check that \($0) is this node's public address" } ?? opening
   }
 }

@@ -73,6 +73,23 @@ extension RelayRuntime {
     return samples.min().map { .measured($0, relay: latest.relay) }
   }
 
+  /// Whether a peer answers right now. A connection outlives a sleep or an outage for a while, and so proves nothing.
+  ///
+  /// - Parameter wanted: nil for any.
+  func isAnswered(by wanted: NodeID?) async -> Bool {
+    let peers = await node.read { core, _ in
+      core.peers.filter { wanted == nil || $0.node == wanted }.prefix(Self.sampleCount)
+    }
+    guard !peers.isEmpty else { return false }
+    for peer in peers { node.post(.ping(peer.node)) }
+    let answered = await node.changes.wait(atMost: Self.pongPatience) {
+      await node.read { core, _ in
+        peers.first { before in core.peer(before.node).map { $0.pongCount != before.pongCount } == true }
+      }
+    }
+    return answered != nil
+  }
+
   private func wait(for id: NodeID, atMost limit: Duration, until holds: (Peer) -> Bool) async -> Peer? {
     await node.changes.wait(atMost: limit) {
       guard let peer = await node.read({ core, _ in core.peer(id) }), holds(peer) else { return nil }

@@ -30,6 +30,8 @@ final class RelayRuntime: Sendable {
   let logger: Logger
   let core: Mutex<RelayCore>
   let results: CounterFamily
+  let onIntroduction = Callback<Introduction>()
+  let onCut = Callback<(peer: NodeID, relay: NodeID)>()
 
   private let usageFile: RelayUsageFile
   private let savedUsage: Mutex<RelayUsage>
@@ -95,7 +97,9 @@ final class RelayRuntime: Sendable {
         results["unreadable"].increment()
         return leg.close()
       }
-      let requester = Requester(id: RequestID(Sodium.randomNumber()), node: leg.node, origin: Origin("\(leg.origin)"))
+      let requester = Requester(
+        id: RequestID(Sodium.randomNumber()), node: leg.node, origin: Origin("\(leg.origin)"),
+        usesIPv6: leg.address?.ipv6Site != nil)
       queue.async { self.serve(request, from: requester, on: leg) }
     }
   }
@@ -137,6 +141,10 @@ final class RelayRuntime: Sendable {
       results[refusal?.metricLabel ?? "pinged"].increment()
       leg(id)?.finish(with: RelayAnswer(refusal: refusal).encoded())
     case .join(let caller, let callee): join(caller, callee)
+    case .introduce(let caller, let callee): introduce(caller, callee)
+    case .state(let terms, let id): leg(id)?.finish(with: RelayAnswer(terms: terms).encoded())
+    case .meet(let introduction): onIntroduction(introduction)
+    case .noteCut(let peer, let relay): onCut((peer, relay))
     case .close(let id): leg(id)?.close()
     case .accept(let ticket, let caller, let relay): Task { await acceptCall(ticket, from: caller, at: relay) }
     case .dialBack(let peer): Task { await dialBack(peer) }
@@ -152,6 +160,16 @@ final class RelayRuntime: Sendable {
   }
 
   func send(_ message: RelayMessage, to peer: NodeID) { node.post(.tell(peer, .relay(message.encoded()))) }
+
+  /// Both dial when their answer arrives. The difference between those moments is at most the time that a packet takes
+  /// from one to the other, so their SYNs cross. The legs stay open meanwhile, which keeps the routers' ports.
+  private func introduce(_ caller: RequestID, _ callee: RequestID) {
+    results["introduced"].increment()
+    let toCaller = RelayAnswer(address: leg(callee)?.address).encoded()
+    let toCallee = RelayAnswer(address: leg(caller)?.address).encoded()
+    leg(caller)?.send(toCaller)
+    leg(callee)?.send(toCallee)
+  }
 
   private func join(_ caller: RequestID, _ callee: RequestID) {
     guard let callerLeg = leg(caller), let calleeLeg = leg(callee) else {

@@ -9,6 +9,7 @@ struct RelayUsageFile: Sendable {
   private struct Content: Codable {
     var month: String
     var bytes: Int64
+    var shares: [String: Int64]?
   }
 
   private let file: StateFile<Content>
@@ -22,10 +23,14 @@ struct RelayUsageFile: Sendable {
   /// The stored usage; nil if there is no file.
   func load() throws -> RelayUsage? {
     try file.load { content -> RelayUsage? in
-      guard let month = Month(content.month), (0...Int64.max / 2).contains(content.bytes) else { return nil }
-      return RelayUsage(month: month, bytes: content.bytes)
+      let shares = content.shares ?? [:]
+      let counts = [content.bytes] + shares.values
+      guard let month = Month(content.month), counts.allSatisfy((0...Int64.max / 2).contains) else { return nil }
+      return RelayUsage(month: month, bytes: content.bytes, shares: shares)
     }
   }
 
-  func save(_ usage: RelayUsage) throws { try file.save(Content(month: usage.month.description, bytes: usage.bytes)) }
+  func save(_ usage: RelayUsage) throws {
+    try file.save(Content(month: usage.month.description, bytes: usage.bytes, shares: usage.shares))
+  }
 }

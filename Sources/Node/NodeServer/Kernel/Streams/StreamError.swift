@@ -12,6 +12,10 @@ enum StreamError: Error, Hashable, Sendable, CustomStringConvertible {
   case refused(String)
   /// No address of the provider's node answers.
   case unreachable([String])
+  /// A relay lacks the capacity for the stream.
+  case notRelayed(String)
+  /// No stream can be opened although this node is online. The text has the cause and what helps.
+  case noPath(String)
   /// The worker of this machine does not answer.
   case noWorker(String)
 
@@ -21,7 +25,7 @@ enum StreamError: Error, Hashable, Sendable, CustomStringConvertible {
     case .silent(let seconds): "the other side did not answer within \(seconds) s"
     case .tooLong(let maximum): "the other side sent more than \(maximum) bytes instead of a short message"
     case .unreadable(let why): "the other side sent an unreadable message: \(why)"
-    case .refused(let reason): reason
+    case .refused(let reason), .notRelayed(let reason), .noPath(let reason): reason
     case .unreachable(let reasons):
       reasons.isEmpty
         ? "no address of the other node is known" : "could not reach the other node: \(reasons.joined(separator: "; "))"

@@ -75,6 +75,7 @@ export function leaseNote(lease, now) {
   const left = Math.floor((lease.fetch_end_ms - now) / MINUTE) * MINUTE;
   return [
     pauseNote(lease, now),
+    lease.path?.problem?.replace(/\.$/, ""),
     lease.download && downloadNote(lease.download),
     lease.image_problem && `Your image is not running: ${lease.image_problem}`,
     lease.out_of_memory_kills && memoryNote(lease),
@@ -97,10 +98,11 @@ function memoryNote({ out_of_memory_kills: kills, memory_limit_bytes: limit }) {
   return `${plural(kills, "program was", "programs were")} killed because the lease ran out of ${memory}`;
 }
 
-function pauseNote({ state, role, reading, cover_deadline_ms: lapse }, now) {
+function pauseNote({ state, role, reading, path, cover_deadline_ms: lapse }, now) {
   if (lapse) return `Will be cancelled at ${moment(lapse, now)} unless ${role === "renter" ? "you pay under Money" : "the renter pays"}`;
   if (!reading?.deadline_ms) return "";
-  const remedy = reading.pause_reason !== "credit" ? "the renter's node signs the meter readings"
+  const remedy = path?.kind === "blocked" ? "the two nodes can connect again"
+    : reading.pause_reason !== "credit" ? "the renter's node signs the meter readings"
     : reading.payment_problem ? `it is paid. ${reading.payment_problem}`
     : role === "renter" ? "you pay under Money" : "the renter pays";
   return `${state === "paused" ? "Ends at" : "May be paused from"} ${moment(reading.deadline_ms, now)} unless ${remedy}`;

@@ -2,6 +2,7 @@ import Gossip
 import Leases
 import NIOCore
 import NodeCrypto
+import Relaying
 import WorkerProtocol
 
 /// Decides who may use a lease of this machine.
@@ -10,6 +11,9 @@ protocol LeaseGate: Sendable {
   ///
   /// - Returns: why not, for people; nil when it may.
   func admit(_ lease: TradeID, _ service: WorkerStream.Service, for node: NodeID) async -> String?
+
+  /// Notes that the path from a node works, whether or not that node is let in.
+  func noteStream(from node: NodeID, to lease: TradeID) async
 }
 
 /// Knows where the leases are that this node has rented.
@@ -35,5 +39,9 @@ struct LeaseRoute: Sendable {
   /// Whether the two nodes have a direct connection, so that one of them can dial the other.
   var isLinkedDirectly = false
   /// Reaches the node if no address does.
-  var relays: (any CircuitOpener)?
+  var paths: PathFinder?
+  /// What a relay is asked for.
+  var purpose = CircuitPurpose.stream
+  /// Whether a provider opens the stream for a renter that could not.
+  var isCallBack = false
 }

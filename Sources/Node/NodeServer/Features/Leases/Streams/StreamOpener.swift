@@ -1,6 +1,7 @@
 import Gossip
 import Leases
 import NIOCore
+import NodeCrypto
 import Records
 import Transport
 import WorkerProtocol
@@ -24,12 +25,22 @@ struct StreamOpener: Sendable {
   func open(
     _ service: WorkerStream.Service, of lease: String, on eventLoop: (any EventLoop)? = nil
   ) async throws -> any Channel {
-    let route = try await routes.route(to: lease)
+    var route = try await routes.route(to: lease)
+    // The check's products look like a transfer, and no lease starts without them.
+    if service == .check, route.paths?.carriesOnlyShells(to: route.node) == true { route.purpose = .link }
     var outcome = EntryOutcome.unreachable
     defer {
       if service == .ssh { routes.noteEntry(into: route.trade, outcome) }
     }
-    let stream = try await stream(along: route, on: eventLoop)
+    let stream: any Channel
+    do throws(StreamError) {
+      stream = try await self.stream(along: route, on: eventLoop)
+    } catch {
+      let explained = await route.paths?.noteFailure(error, with: route.node) ?? error
+      outcome = EntryOutcome(explained)
+      throw explained
+    }
+    route.paths?.noteStream(with: route.node)
     do {
       try await stream.writeMessage(StreamOpening.lease(route.trade, service: service.rawValue).encoded())
       let answer = try StreamAnswer(
@@ -45,14 +56,41 @@ struct StreamOpener: Sendable {
 
   /// Dials the provider, or asks it to open the stream. If the two have a direct link, relays are left to the provider,
   /// which tries them only after it has dialled this node.
-  private func stream(along route: LeaseRoute, on eventLoop: (any EventLoop)?) async throws -> any Channel {
+  private func stream(along route: LeaseRoute, on eventLoop: (any EventLoop)?) async throws(StreamError) -> any Channel
+  {
     var own = route
-    if route.isLinkedDirectly { own.relays = nil }
+    if route.isLinkedDirectly { own.paths = nil }
     do throws(StreamError) {
       return try await transport.openStream(to: own, on: eventLoop)
     } catch {
-      guard let called = try await tickets.request(from: route.node) else { throw error }
-      return called
+      return try await calledStream(from: route.node, after: error)
+    }
+  }
+
+  private func calledStream(from provider: NodeID, after failure: StreamError) async throws(StreamError) -> any Channel
+  {
+    if case .notRelayed = failure {
+      // The provider will be refused too. That is how it learns of the trouble, but nobody has to wait for it.
+      Task { try? await tickets.request(from: provider)?.close() }
+      throw failure
+    }
+    do {
+      if let called = try await tickets.request(from: provider) { return called }
+    } catch {
+      let reasons = if case .unreachable(let reasons) = failure { reasons } else { ["\(failure)"] }
+      throw .unreachable(reasons + ["when asked to connect back, \(error)"])
+    }
+    throw failure
+  }
+}
+
+extension EntryOutcome {
+  /// Any error but a failure to open a stream means that the provider's node was reached.
+  init(_ error: any Error) {
+    switch error as? StreamError {
+    case .noPath?, .notRelayed?: self = .noPath
+    case .unreachable?: self = .unreachable
+    default: self = .refused
     }
   }
 }
@@ -61,7 +99,7 @@ extension Transport {
   /// How many of a node's addresses are tried: each may take as long as a dial may.
   private static let triedAddresses = 4
 
-  /// Opens a stream to a node at the first of its addresses that answers, or else through a relay.
+  /// Opens a stream to a node at the first of its addresses that answers, or else with a relay's help.
   func openStream(to route: LeaseRoute, on eventLoop: (any EventLoop)? = nil) async throws(StreamError) -> any Channel {
     var reasons: [String] = []
     for address in route.addresses.prefix(Self.triedAddresses) {
@@ -72,9 +110,9 @@ extension Transport {
         reasons.append(error.description)
       }
     }
-    guard let relays = route.relays else { throw .unreachable(reasons) }
+    guard let paths = route.paths else { throw .unreachable(reasons) }
     do {
-      return try await relays.openStream(to: route.node, on: eventLoop)
+      return try await paths.openStream(to: route.node, for: route.purpose, punches: !route.isCallBack, on: eventLoop)
     } catch {
       guard case .unreachable(let further) = error else { throw error }
       throw .unreachable(reasons + further)

@@ -46,14 +46,10 @@ struct StreamServer: Sendable {
   /// Opens a stream that a renter has asked for because it cannot reach this node, and serves it.
   ///
   /// - Parameter route: where the renter's node listens.
-  func call(_ node: NodeID, at route: LeaseRoute, ticket: StreamTicket, transport: Transport) async {
-    let stream: any Channel
-    do {
-      stream = try await transport.openStream(to: route)
-    } catch {
-      return logger.info(
-        "could not connect back to a renter", metadata: ["node": "\(node.short())", "why": "\(error)"])
-    }
+  /// - Throws: if no stream could be opened.
+  func call(_ node: NodeID, at route: LeaseRoute, ticket: StreamTicket, transport: Transport) async throws(StreamError)
+  {
+    let stream = try await transport.openStream(to: route)
     do {
       try await stream.writeMessage(StreamOpening.ticket(ticket).encoded())
       guard case .lease(let trade, let service) = try await Self.opening(on: stream) else {
@@ -75,6 +71,7 @@ struct StreamServer: Sendable {
   }
 
   private func serve(_ name: String, of trade: TradeID, on stream: any Channel, to node: NodeID) async throws {
+    await gate.noteStream(from: node, to: trade)
     let worker = try await service(name, of: trade, for: node, on: stream.eventLoop)
     do {
       try await stream.writeMessage(StreamAnswer().encoded())
