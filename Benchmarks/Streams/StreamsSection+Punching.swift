@@ -45,7 +45,7 @@ extension StreamsSection {
       let document = try await renter.client.call(API.lease, lease)
       return document.state == .ready && document.path?.kind == .direct ? () : nil
     }
-    let container = try await worker.containerProcesses(".State.Pid").first ?? 0
+    let container = try await worker.containerProcesses(".State.Pid", of: lease).first ?? 0
     try lab.forward(port: WorkerStream.sshPort, ofRouter: 0, toProcess: container)
     var punched = Times()
     var forwarded = Times()

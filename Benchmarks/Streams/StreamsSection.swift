@@ -28,7 +28,7 @@ struct StreamsSection: Section {
       laboratory.tell("run \(run) of \(options.runs)")
       let lease = try await trade(provider, renter)
       try time([options.nodeProgram, "ssh", "--data", renter.directory, lease], into: &nodes)
-      let container = try await worker.containerProcesses(".State.Pid").first ?? 0
+      let container = try await worker.containerProcesses(".State.Pid", of: lease).first ?? 0
       try time(["nsenter", "--target", "\(container)", "--net"] + plainSSH(of: renter, to: "127.0.0.1"), into: &direct)
       _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))
       try await waitForEnd(of: lease, provider, worker)

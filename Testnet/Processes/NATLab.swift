@@ -120,6 +120,7 @@ public final class NATLab: Sendable {
       ip address add 192.168.200.2/24 dev forwarded
       ip link set forwarded up
       nft insert rule inet p2pnode entering iifname forwarded accept
+      nft insert rule inet p2pnode leaving oifname forwarded accept
       ip route add 203.0.113.0/24 via 192.168.200.1
       echo 1 > /proc/sys/net/ipv4/conf/forwarded/route_localnet
       nft '\(LabRouter.forwarding(port, to: "127.0.0.1"))'

@@ -137,8 +137,11 @@ public final class WorkerProcess: Sendable {
   }
 
   /// The processes that a field of the engine's names for each running container, such as `.State.Pid`.
-  public func containerProcesses(_ field: String) async throws(ProcessError) -> [Int32] {
-    let names = try await ChildProcess.run(["podman", "ps", "--quiet", "--filter", "label=p2pnode.storage=\(storage)"])
+  ///
+  /// - Parameter lease: leaves out the containers of other leases, which may still serve their files.
+  public func containerProcesses(_ field: String, of lease: String = "") async throws(ProcessError) -> [Int32] {
+    let filters = ["--filter", "label=p2pnode.storage=\(storage)", "--filter", "name=p2pnode-\(lease)"]
+    let names = try await ChildProcess.run(["podman", "ps", "--quiet"] + filters)
     var found: [Int32] = []
     for name in names.split(separator: "\n") {
       // It may be gone by now.
