@@ -4,9 +4,13 @@ import NodeCrypto
 
 /// Asks a node for a plan until it names the cheapest provider.
 struct PlanSearch: Sendable {
-  /// What `rent --dry-run` asks: one GPU for an hour.
-  static let request = PurchaseRequest(
-    machines: [MachineRequest(gpuClasses: [Laboratory.classes[0]], gpus: 1)], durationMs: Milliseconds.hour)
+  /// One GPU for an hour. Played providers are connected to no relay, so a plan that needs a shell would skip them all.
+  static var request: PurchaseRequest {
+    var request = PurchaseRequest(
+      machines: [MachineRequest(gpuClasses: [Laboratory.classes[0]], gpus: 1)], durationMs: Milliseconds.hour)
+    request.byHand = true
+    return request
+  }
   private static let pause = Duration.milliseconds(100)
 
   /// When the right plan came, or the search was given up.

@@ -47,12 +47,13 @@ extension PurchasePlan {
   }
 
   private func obstacle(for request: PurchaseRequest, isCovered: Bool) -> String? {
+    let needsShell = request.byHand != true
     let givesShell = quote.delivery != .byHand && quote.delivery != .unreachable
-    guard givesShell || request.byHand == true || request.extends != nil else { return [quote].deliveryWarnings.first }
+    guard givesShell || !needsShell || request.extends != nil else { return [quote].deliveryWarnings.first }
     let dataBytes = (request.machines?[terms.choice].dataBytes ?? 0) * request.machineCount
     // A provider that restarts must not cost a renter its machine.
     let mayReturn = request.extends != nil && quote.path?.kind == .unreachable
-    if !mayReturn, let obstacle = quote.path?.obstacle(toSending: dataBytes) { return obstacle }
+    if needsShell, !mayReturn, let obstacle = quote.path?.obstacle(toSending: dataBytes) { return obstacle }
     guard request.machineCount == 1 || quote.terms?.connectsLeases == true else {
       return "Provider \(providerName) does not connect its machines with each other."
     }
