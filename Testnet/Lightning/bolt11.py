@@ -1,16 +1,21 @@
 """Writes regtest invoices for the stand-in wallets. Their signature is zeros, which only a real wallet would notice."""
 
+import hashlib
+
 ALPHABET = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
 GENERATOR = (0x3B6A57B2, 0x26508E6D, 0x1EA119FA, 0x3D4233DD, 0x2A1462B3)
 SIGNATURE_LENGTH = 104
 
 
-def encode(millisatoshis: int, payment_hash: bytes, description: str, created_at: int, expiry: int) -> str:
+def encode(
+    millisatoshis: int, payment_hash: bytes, description: str, created_at: int, expiry: int, *, is_hashed: bool = False
+) -> str:
+    text = description.encode()
     prefix = f"lnbcrt{millisatoshis * 10}p"
     values = [
         *_number(created_at, 7),
         *_field("p", _values(payment_hash)),
-        *_field("d", _values(description.encode())),
+        *(_field("h", _values(hashlib.sha256(text).digest())) if is_hashed else _field("d", _values(text))),
         *_field("x", _number(expiry, 4)),
         *[0] * SIGNATURE_LENGTH,
     ]

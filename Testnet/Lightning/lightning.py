@@ -12,10 +12,10 @@ import sys
 from pathlib import Path
 from urllib.parse import parse_qs, urlencode, urlsplit
 
+from habits import RealisticWallets
 from network import Network
 from regtest import Regtest
 from relay import Relay
-from stand_ins import StandIns
 
 
 def behind_tls(connection: str, relay: Relay) -> str:
@@ -40,7 +40,7 @@ async def serve(folder: Path, electrum: Path | None) -> None:
     authority = folder / "authority.pem"
     relay = Relay(authority)
     await relay.start()
-    network: Network = Regtest(electrum, folder, relay.url) if electrum else StandIns(relay.url)
+    network: Network = Regtest(electrum, folder, relay.url) if electrum else RealisticWallets(relay.url)
     try:
         connections = {name: behind_tls(text, relay) for name, text in (await network.start()).items()}
         print(json.dumps({"authority": str(authority), **connections}), flush=True)

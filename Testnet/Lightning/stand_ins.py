@@ -40,6 +40,7 @@ class Invoice:
     preimage: bytes = field(default_factory=lambda: os.urandom(32))
     payer: str | None = None
     is_settled: bool = False
+    is_hashed: bool = False
 
     @property
     def hash(self) -> bytes:
@@ -47,10 +48,13 @@ class Invoice:
 
     @property
     def text(self) -> str:
-        return bolt11.encode(self.millisatoshis, self.hash, self.description, self.created_at, self.expiry)
+        return bolt11.encode(
+            self.millisatoshis, self.hash, self.description, self.created_at, self.expiry, is_hashed=self.is_hashed
+        )
 
     def document(self, viewer: str) -> Document:
-        return {
+        proof = {"preimage": self.preimage.hex(), "settled_at": self.created_at} if self.is_settled else {}
+        return proof | {
             "type": "incoming" if viewer == self.payee else "outgoing",
             "state": "settled" if self.is_settled else "pending",
             "invoice": self.text,
@@ -111,7 +115,8 @@ class StandIns:
                         return invoice.document(name)
                 raise WalletError("NOT_FOUND")
             case "list_transactions":
-                paid = [invoice for invoice in reversed(known) if invoice.payer == name and invoice.is_settled]
+                is_incoming = parameters["type"] == "incoming"
+                paid = [one for one in reversed(known) if one.is_settled and (one.payee == name) == is_incoming]
                 page = paid[parameters["offset"] :][: parameters["limit"]]
                 return {"transactions": [invoice.document(name) for invoice in page]}
         raise WalletError("NOT_IMPLEMENTED")

@@ -44,11 +44,11 @@ enum WalletConnectCheck {
     let reception = session.receive(input)
     if case .closed(let reason) = reception { texts.append(reason) }
     isAccepted = isAccepted || reception != .nothing
-    for request in [.describe, .balance, .lookUp(hash), .history(since: .zero, offset: 0)] as [WalletRequest] {
-      if case .failed(let reason) = WalletAnswer(to: request, json: input) {
-        texts.append(reason)
-      } else {
-        isAccepted = true
+    let history = WalletRequest.history(.outgoing, since: .zero, offset: 0)
+    for request in [.describe, .balance, .lookUp(hash), history] {
+      switch WalletAnswer(to: request, json: input) {
+      case .failed(let reason), .refused(let reason): texts.append(reason)
+      default: isAccepted = true
       }
     }
     try require(texts.allSatisfy { Field.isLine($0, atMost: .max) }, "a text has control characters")

@@ -63,22 +63,29 @@ struct WalletSessionTests {
     var session = WalletSession(try WalletConnection(uri))
     #expect(session.begin(request, nonce: nonce, now: now).text.contains(#"["expiration","1800000030"]"#))
     for preimage in ["", String(repeating: "00", count: 32)] {
-      #expect(WalletAnswer(to: request, json: Array(#"{"result":{"preimage":"\#(preimage)"}}"#.utf8)) != .paid)
+      let answer = WalletAnswer(to: request, json: Array(#"{"result":{"preimage":"\#(preimage)"}}"#.utf8))
+      #expect(answer == .failed("its answer is malformed"))
     }
   }
 
-  @Test("a payment without a state is neither settled nor failed")
+  @Test("a record proves only what it does with every wallet that writes it")
   func states() throws {
-    let hash: PaymentHash = Blake2b.hash([1] as [UInt8])
-    let states: [String: WalletTransfer.State] = [
-      #""preimage":"00""#: .unknown, #""state":"pending""#: .unknown, #""state":"expired""#: .failed,
-      #""state":"settled""#: .settled, #""settled_at":5"#: .settled, #""settled_at":null"#: .unknown,
+    let preimage = [UInt8](repeating: 1, count: 32)
+    let hash = try #require(PaymentHash(bytes: SHA256.hash(preimage)))
+    let proof = #""preimage":"\#(Hex.encode(preimage))""#
+    let zeros = #""preimage":"\#(String(repeating: "0", count: 64))""#
+    let cases: [(WalletTransfer.Direction, String, WalletTransfer.State)] = [
+      (.outgoing, proof, .settled), (.outgoing, #""state":"settled""#, .underWay),
+      (.outgoing, #""settled_at":5"#, .underWay), (.outgoing, #""state":"pending""#, .underWay),
+      (.outgoing, #""settled_at":5,\#(zeros)"#, .failed), (.outgoing, #""state":"failed""#, .failed),
+      (.outgoing, #""state":"expired""#, .unknown), (.outgoing, #""settled_at":null"#, .unknown),
+      (.incoming, #""state":"settled""#, .settled), (.incoming, #""settled_at":5,\#(proof)"#, .closed),
+      (.incoming, proof, .unknown), (.incoming, #""state":"failed""#, .unknown),
     ]
-    for (field, state) in states {
-      let body = #"{"result":{"type":"outgoing","payment_hash":"\#(hash.hex)",\#(field)}}"#
-      let expected = WalletTransfer(
-        hash: hash, isIncoming: false, state: state, time: .zero, millisatoshis: 0, description: "")
-      #expect(WalletAnswer(to: .lookUp(hash), json: Array(body.utf8)) == .transfer(expected))
+    for (direction, fields, state) in cases {
+      let body = #"{"result":{"type":"\#(direction)","payment_hash":"\#(hash.hex)",\#(fields)}}"#
+      let expected = WalletTransfer(hash: hash, direction, state: state, time: .zero, millisatoshis: 0, description: "")
+      #expect(WalletAnswer(to: .lookUp(hash), json: Array(body.utf8)) == .transfer(expected), "\(fields)")
     }
   }
 

@@ -120,6 +120,10 @@ extension NodeProcessTests {
         try await node.kill()
         try node.launch()
         try await eventually("it answers") { try await node.client.call(API.wallet).lightning?.canPay == true }
+        try await eventually("its history is compared") {
+          try await node.client.call(API.wallet).lightning?.differences == []
+        }
+        #expect(try await node.command("wallet", "resolve", "abcd", "failed").error.contains("no payment starts with"))
         #expect(try await node.command("wallet", "disconnect").output.contains("No wallet is set up"))
 
         try node.configure("lightning: {connection: '\(connection)'}\n")

@@ -73,6 +73,7 @@ extension LightningMessage: WireCoded {
     }
     wire.pending = .init(pending?.bytes ?? [])
     wire.invoice = invoice?.text ?? ""
+    wire.description_p = invoice?.separateDescription ?? ""
     wire.isSettled = isSettled
     return wire
   }
@@ -94,7 +95,7 @@ extension LightningMessage: WireCoded {
       request?.replaces = wire.request.replaces.isEmpty ? nil : try Field.identifier(wire.request.replaces, "replaces")
     }
     pending = wire.pending.isEmpty ? nil : try Field.identifier(wire.pending, "pending")
-    invoice = wire.invoice.isEmpty ? nil : try LightningInvoice(wire.invoice)
+    invoice = wire.invoice.isEmpty ? nil : try LightningInvoice(wire.invoice, separateDescription: wire.description_p)
     isSettled = wire.isSettled
   }
 }

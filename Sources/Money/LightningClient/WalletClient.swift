@@ -38,7 +38,7 @@ package actor WalletClient {
   package var relay: RelayAddress { connection.relays[linkCount % connection.relays.count] }
 
   package func ask(_ request: WalletRequest) async -> WalletAnswer {
-    guard !isClosed else { return .failed("the connection has been replaced") }
+    guard !isClosed else { return .unanswered("the connection has been replaced") }
     questionCount += 1
     let number = questionCount
     return await withCheckedContinuation { continuation in
@@ -62,8 +62,8 @@ package actor WalletClient {
     // A payment can take long. Any other silence may be a dead connection, or a relay that the wallet has left.
     if case .pay = question.request {} else { link?.cancel() }
     let relayHost = relay.host
-    resolve(
-      number, .failed(question.eventID == nil ? "\(relayHost) is not responding" : "no answer through \(relayHost)"))
+    let reason = question.eventID == nil ? "\(relayHost) is not responding" : "no answer through \(relayHost)"
+    resolve(number, .unanswered(reason))
   }
 
   private func resolve(_ number: Int, _ answer: WalletAnswer) {
@@ -85,7 +85,7 @@ package actor WalletClient {
     } catch {
       if socket == nil { reason = "no connection could be made" }
     }
-    let failure = WalletAnswer.failed("the relay \(relay.host) cannot be used: \(reason)")
+    let failure = WalletAnswer.unanswered("the relay \(relay.host) cannot be used: \(reason)")
     session = WalletSession(connection)
     socket = nil
     link = nil

@@ -12,9 +12,11 @@ public enum LedgerVersion: UInt32, Comparable, CaseIterable, Sendable {
   case sponsorship = 4
   /// An account's messages can also ask for Lightning invoices, and carry them.
   case lightning = 5
+  /// An invoice's description can travel beside it, and a prepayment counts whatever else the account holds.
+  case hashedInvoices = 6
 
   /// The version of this software.
-  public static let current = LedgerVersion.lightning
+  public static let current = LedgerVersion.hashedInvoices
 
   /// The version to use with a node that has announced this number.
   public init(announced number: UInt32) { self = LedgerVersion(rawValue: number) ?? .current }

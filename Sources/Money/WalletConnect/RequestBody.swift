@@ -51,12 +51,12 @@ struct RequestBody: Encodable {
     case .lookUp(let hash):
       method = .lookUpInvoice
       params.paymentHash = hash.hex
-    case .history(let since, let offset):
+    case .history(let direction, let since, let offset):
       method = .listTransactions
       params.from = since.milliseconds / 1000
       params.limit = Self.pageLength
       params.offset = offset
-      params.type = "outgoing"
+      params.type = direction.rawValue
     }
   }
 }

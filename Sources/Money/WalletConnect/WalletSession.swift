@@ -71,7 +71,7 @@ package struct WalletSession: Sendable {
     case .closed(_, let reason): return .closed(reason: reason.asReason)
     case .rejected(let id, let reason):
       guard requests.removeValue(forKey: id) != nil else { return .nothing }
-      return .answer(id: id, .failed("the relay has rejected the request (\(reason.asReason))"))
+      return .answer(id: id, .unanswered("the relay has rejected the request (\(reason.asReason))"))
     case .endOfStoredEvents, .other: return .nothing
     }
   }

@@ -9,7 +9,7 @@ public enum Occurrence: CaseIterable, Sendable {
   case lease, cheatAdmitted, pause, lockout, resale, shareProceeds, repayment, foreclosure
   case killedInRound, replacement, reorganisation, pausedToken, depositFound, refund, withdrawalAfterNotice
   case sponsoredDeposit, pathBlocked, pathFailure
-  case lightningPayment, lightningRefund, lateSettlement, killedWhilePaying
+  case lightningPayment, lightningRefund, lateSettlement, killedWhilePaying, resolvedByOwner
   case jobSucceeded, jobTookOver, jobCostChecked, jobResumed, replicaReady, workspaceResumed
   case runnerKilled, runnerDiskFull, runnerFileDamaged
 }

@@ -47,6 +47,8 @@ public struct LedgerSimulation: Sendable {
 
   /// The name of each move, with the routes and worker options that it stands for.
   public static var moves: [String: [String]] {
-    Dictionary(uniqueKeysWithValues: Move.all(in: World(seed: 0)).map { ($0.name, $0.commands) })
+    let world = World(seed: 0)
+    let moves = Move.all(in: world) + LightningMoves(world: world).all
+    return Dictionary(uniqueKeysWithValues: moves.map { ($0.name, $0.commands) })
   }
 }

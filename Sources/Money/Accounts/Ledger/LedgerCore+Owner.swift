@@ -1,5 +1,6 @@
 import Invoicing
 import Leases
+import Lightning
 import Market
 import NodeCrypto
 import Records
@@ -17,6 +18,8 @@ public enum AccountAction: Sendable {
   case issue([Invoice])
   /// Take an account that is in doubt as complete.
   case acceptBalance(NodeID)
+  /// Decide what has become of a Lightning payment whose outcome the wallet leaves open.
+  case resolvePayment(PaymentHash, wasPaid: Bool)
 }
 
 /// What a new key could not finish, because only the present one can sign for it.
@@ -54,6 +57,8 @@ extension LedgerCore {
     case .waive(let trade, let renter): try accounts.waive(trade, of: renter, now: now, into: &produced)
     case .issue(let invoices): accounts.issue(invoices, now: now, into: &produced)
     case .acceptBalance(let node): accounts.acceptBalance(with: node, now: now, into: &produced)
+    case .resolvePayment(let hash, let wasPaid):
+      try accounts.resolvePayment(hash, wasPaid: wasPaid, now: now, into: &produced)
     }
     forward(produced, now: now, into: &effects)
   }

@@ -64,7 +64,8 @@ public struct LedgerCore: Sendable {
     accounts.restore = stored.restore
     accounts.wallets.statuses = stored.channels
     accounts.registry.notes = stored.claimNotes
-    accounts.lightning.history.readAfter = stored.historyReadAfter
+    accounts.lightning.history = LightningHistory(readAfter: stored.historyReadAfter)
+    accounts.lightning.fees = stored.routingFees
     accounts.load(stored.accounts, now: now)
     for open in stored.openInvoices.sorted(by: { $0.deadline < $1.deadline }) {
       accounts.ensureAccount(with: open.node)

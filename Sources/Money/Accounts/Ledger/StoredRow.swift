@@ -32,6 +32,8 @@ public struct StoredRow: Hashable, Sendable {
     case openInvoice
     /// A note of the restore after which the Lightning wallet's history has been read.
     case lightningHistory
+    /// A note of a Lightning payment's fee, by its payment hash.
+    case routingFee
   }
 
   /// What it holds.
@@ -70,10 +72,16 @@ public struct StoredRow: Hashable, Sendable {
 
   init(_ open: OpenInvoice) { self.init(.openInvoice, key: open.hash.bytes, bytes: open.encoded()) }
 
-  init(historyReadAfter restore: Restore) {
+  init(historyReadAfter restoreTime: Timestamp) {
     var note = WireLedgerNote()
-    note.timeMs = restore.time.wire
+    note.timeMs = restoreTime.wire
     self.init(.lightningHistory, key: [0], bytes: note.encoded())
+  }
+
+  init(feeOf hash: PaymentHash, millisatoshis: Int64) {
+    var note = WireLedgerNote()
+    note.feeMsat = UInt64(millisatoshis)
+    self.init(.routingFee, key: hash.bytes, bytes: note.encoded())
   }
 
   init(_ bid: OrderID, purpose: BidExtension) {
@@ -103,6 +111,7 @@ struct StoredLedger {
   private(set) var claimNotes: [ClaimID: ClaimNotes] = [:]
   private(set) var openInvoices: [OpenInvoice] = []
   private(set) var historyReadAfter: Timestamp?
+  private(set) var routingFees: [PaymentHash: Int64] = [:]
   private var indexedProfiles: [TradeID: [(index: UInt8, signed: SignedProfile)]] = [:]
   /// Why rows could not be read.
   private(set) var faults: [DocumentError] = []
@@ -152,6 +161,8 @@ struct StoredLedger {
       openInvoices.append(try OpenInvoice(decoding: bytes))
     case .lightningHistory:
       historyReadAfter = try Field.time(WireLedgerNote(canonical: bytes).timeMs)
+    case .routingFee:
+      routingFees[try Field.identifier(row.key, "hash")] = Int64(clamping: try WireLedgerNote(canonical: bytes).feeMsat)
     case .extendingBid:
       let note = try WireLedgerNote(canonical: bytes)
       let lease: TradeID? = note.lease.isEmpty ? nil : try Field.identifier(note.lease, "lease")

@@ -1,5 +1,6 @@
 import Lightning
 import Market
+import NodeCrypto
 
 /// What an account's Lightning payments add up to, counting those that are not in its journal yet.
 extension Account {
@@ -22,10 +23,16 @@ extension Account {
     }
   }
 
-  func spentSatoshis(on purpose: InvoicePurpose, inDayBefore now: Timestamp) -> Int64 {
-    let paid = journal.lightning.payments(since: now - Self.dayMilliseconds)
-    return paid.filter { $0.kind == Payment.Kind(purpose) }.sum(\.sent)
-      + reserved.filter { $0.purpose == purpose }.sum(\.satoshis)
+  func hasPaidInvoice(_ hash: PaymentHash) -> Bool {
+    journal.lightning.entries[hash]?.isIncoming == false || lightning.payer.knows(hash)
+  }
+
+  /// - Parameter fees: in millisatoshis.
+  func spentSatoshis(on purpose: InvoicePurpose, fees: [PaymentHash: Int64], inDayBefore now: Timestamp) -> Int64 {
+    let recent = journal.lightning.payments(since: now - Self.dayMilliseconds)
+    let paid = recent.filter { $0.kind == Payment.Kind(purpose) }
+    let feeSatoshis = RoutingFee.satoshis(for: paid.compactMap { RoutingFee(of: $0, in: fees) })
+    return paid.sum(\.sent) + feeSatoshis + reserved.filter { $0.purpose == purpose }.sum(\.satoshis)
   }
 
   /// What is wrong with a payment that has begun; nil if nothing is.

@@ -14,6 +14,8 @@ extension AccountCore {
     switch event {
     case .wallet(let wallet):
       lightning.wallet = wallet
+      // Another wallet may have been connected.
+      if wallet?.abilities == nil { lightning.hashesDescriptions = false }
       affected = accounts.values.filter(\.lightning.isInUse).map(\.node)
     case .planned(let planned):
       affected = Array(Set(planned.keys).union(lightning.planned.keys))
@@ -25,6 +27,20 @@ extension AccountCore {
     }
     for node in affected.sorted() { proceed(node, restating: false, now: now, into: &effects) }
     readHistory(now: now, into: &effects)
+  }
+
+  /// Takes the owner's word for the outcome of a payment.
+  mutating func resolvePayment(_ hash: PaymentHash, wasPaid: Bool, now: Timestamp, into effects: inout [AccountEffect])
+    throws(DocumentError)
+  {
+    guard let open = lightningStatus.lapsedInvoices(now: now).first(where: { $0.hash == hash }),
+      var account = accounts.removeValue(forKey: presentKey(of: open.node))
+    else { throw .cannotSign("payment \(hash.short(16)) is not waiting for your decision") }
+    var steps: [LightningStep] = []
+    account.lightning.payer.resolve(hash, wasPaid: wasPaid, now: now, into: &steps)
+    carryOut(steps, in: &account, now: now, into: &effects)
+    accounts[account.node] = account
+    proceed(account.node, now: now, into: &effects)
   }
 
   mutating func hear(
@@ -41,8 +57,13 @@ extension AccountCore {
     message.terms =
       policy.admits(account.keys) || !account.isStranger || account.isWanted ? lightning.wallet?.terms : nil
     message.terms?.sellsAsPaid = credit.sellsAsPaid(to: account.node)
+    guard !readsHashedInvoices(account.node) else { return message }
+    if lightning.hashesDescriptions { message.terms?.canReceive = false }
+    if message.invoice?.separateDescription.isEmpty == false { message.invoice = nil }
     return message
   }
+
+  private func readsHashedInvoices(_ node: NodeID) -> Bool { versions[node] ?? .current >= .hashedInvoices }
 
   /// Takes the steps that are due in an account.
   mutating func reviewLightning(in account: inout Account, now: Timestamp, into effects: inout [AccountEffect]) {
@@ -64,10 +85,10 @@ extension AccountCore {
 
     let link = account.lightning
     let isWaiting = link.payer.request != nil || link.payer.pending != nil || link.obstacle != nil
-    let backoff = policy.rules.backoff
-    if account.lightning.takeTurn(isWaiting: isWaiting && account.replica.isShared, backoff: backoff, now: now) {
-      account.compareAgain()
-    }
+    let abilities = lightning.wallet?.terms == nil ? nil : lightning.wallet?.abilities
+    let hasTurn = account.lightning.takeTurn(
+      abilities: abilities, isWaiting: isWaiting && account.replica.isShared, backoff: policy.rules.backoff, now: now)
+    if hasTurn { account.compareAgain() }
     let awaitsRefund = link.refund?.isOwedByThisNode == false && link.heard?.terms?.canPay == true
     let isUnfinished = isWaiting || !account.journal.lightning.unconfirmed.isEmpty || awaitsRefund
     if isUnfinished, link.isWorthDialling(now: now) {
@@ -87,7 +108,7 @@ extension AccountCore {
     account.lightning.updateRefund(ofAdvance: advances?.outsideChannelsMicros ?? 0, in: journal, isReceived: net > 0)
   }
 
-  private func carryOut(
+  private mutating func carryOut(
     _ steps: [LightningStep], in account: inout Account, now: Timestamp, into effects: inout [AccountEffect]
   ) {
     for step in steps {
@@ -97,7 +118,9 @@ extension AccountCore {
       case .forget(let hash): account.store(StoredRow(.openInvoice, key: hash.bytes, bytes: nil))
       case .enter(let open):
         enter(open.hash, open.memo, to: account.node, at: min(now, open.invoice.creationTime), in: &account)
+        if lightning.fees[open.hash] == nil { lightning.history.search(.outgoing, around: open.invoice.creationTime) }
       case .confirm(let transfer): confirm(transfer, in: &account)
+      case .search(let direction, let time): lightning.history.search(direction, around: time)
       }
     }
   }
@@ -109,11 +132,43 @@ extension AccountCore {
   ) -> [NodeID] {
     guard var account = accounts.removeValue(forKey: node) else { return [] }
     var steps: [LightningStep] = []
-    account.lightning.payer.take(answer, to: call, now: now, into: &steps)
-    account.lightning.payee.take(answer, to: call, now: now, into: &steps)
+    switch (call.request, answer) {
+    case (.pay(let invoice, _), .paid(let fee?)): noteFee(fee, of: invoice.hash, into: &effects)
+    case (.lookUp, .transfer(let transfer)): noteFee(of: transfer, into: &effects)
+    case (.makeInvoice, .invoice(let invoice)): lightning.hashesDescriptions = !invoice.separateDescription.isEmpty
+    default: break
+    }
+    let book = account.journal.lightning
+    account.lightning.payer.take(
+      answer, to: call, earlierPayment: { lastPayment(before: $0, besides: book) }, now: now, into: &steps)
+    account.lightning.payee.take(readable(answer, by: node), to: call, now: now, into: &steps)
     carryOut(steps, in: &account, now: now, into: &effects)
     accounts[node] = account
     return [node]
+  }
+
+  private func readable(_ answer: WalletAnswer, by node: NodeID) -> WalletAnswer {
+    guard case .invoice = answer, lightning.hashesDescriptions, !readsHashedInvoices(node) else { return answer }
+    return .failed("node \(node.short()) has to be updated to pay the kind of invoice that it makes")
+  }
+
+  /// - Complexity: O(accounts + Lightning payments).
+  private func lastPayment(before time: Timestamp, besides book: LightningBook) -> PaymentHash? {
+    let books = accounts.values.map(\.journal.lightning) + [book]
+    let earlier = books.flatMap { $0.payments(since: .zero) }.filter { $0.time < time }
+    return earlier.max { ($0.time, $0.reference) < ($1.time, $1.reference) }?.paymentHash
+  }
+
+  private mutating func noteFee(of transfer: WalletTransfer, into effects: inout [AccountEffect]) {
+    guard transfer.direction == .outgoing, transfer.state == .settled, let fee = transfer.feeMillisatoshis else {
+      return
+    }
+    noteFee(fee, of: transfer.hash, into: &effects)
+  }
+
+  private mutating func noteFee(_ millisatoshis: Int64, of hash: PaymentHash, into effects: inout [AccountEffect]) {
+    guard lightning.fees.updateValue(millisatoshis, forKey: hash) != millisatoshis, millisatoshis > 0 else { return }
+    effects.append(.note([StoredRow(feeOf: hash, millisatoshis: millisatoshis)]))
   }
 
   // MARK: Paying
@@ -202,8 +257,8 @@ extension AccountCore {
   }
 
   private func confirm(_ transfer: WalletTransfer, in account: inout Account) {
-    let issued = account.lightning.payee.issued.flatMap { $0.hash == transfer.hash ? $0.memo : nil }
-    // The invoice may have been replaced, or forgotten in a restore.
+    let issued = account.lightning.payee.invoices.first { $0.hash == transfer.hash }?.memo
+    // The invoice may have been forgotten in a restore.
     let sealed = transfer.memo.flatMap { memo in
       account.keys.contains { memo.isSealed(by: identity, for: $0, network: network, at: transfer.time) } ? memo : nil
     }
@@ -223,35 +278,50 @@ extension AccountCore {
     if let claim { account.add(.payment(claim.confirmed(by: identity, network: network)), isOwn: true) }
   }
 
-  // MARK: After a restore
+  // MARK: The history
 
   mutating func readHistory(now: Timestamp, into effects: inout [AccountEffect]) {
-    guard let restore, lightning.wallet?.abilities?.canPay == true,
-      let request = lightning.history.nextRequest(after: restore, now: now)
+    guard let abilities = lightning.wallet?.abilities,
+      let request = lightning.history.nextRequest(after: abilities.canPay ? restore : nil, now: now)
     else { return }
     effects.append(.callWallet(LightningCall(request, about: nil, now: now)))
   }
 
-  /// Enters the payments in a page of the history. Those that the other node has confirmed still count once.
+  /// Enters and confirms the payments in a page of the history. Those that are in an account already still count once.
   ///
   /// - Returns: the accounts that have to be reviewed.
   private mutating func takeHistory(_ answer: WalletAnswer, now: Timestamp, into effects: inout [AccountEffect])
     -> [NodeID]
   {
-    guard let restore else { return [] }
+    let wasRead = lightning.history.isRead(after: restore)
     var changed: Set<NodeID> = []
-    for transfer in lightning.history.take(answer, after: restore, now: now) {
-      guard let memo = transfer.memo, !transfer.isIncoming, transfer.state == .settled,
-        memo.names(payer: own, in: network), !ownKeys.contains(memo.payee)
-      else { continue }
-      let node = presentKey(of: memo.payee)
+    for transfer in lightning.history.take(answer, now: now) where transfer.state == .settled {
+      guard let node = counterparty(of: transfer, isRestoring: !wasRead) else { continue }
       var account = accounts.removeValue(forKey: node) ?? Account(with: node, ownKeys: ownKeys)
-      enter(transfer.hash, memo, to: memo.payee, at: min(now, transfer.time), in: &account)
+      var steps: [LightningStep] = []
+      account.lightning.payee.take(transfer, into: &steps)
+      carryOut(steps, in: &account, now: now, into: &effects)
+      noteFee(of: transfer, into: &effects)
+      if !wasRead, transfer.direction == .outgoing, let memo = transfer.memo, memo.names(payer: own, in: network) {
+        enter(transfer.hash, memo, to: memo.payee, at: min(now, transfer.time), in: &account)
+      }
       accounts[node] = account
       changed.insert(node)
     }
-    guard lightning.history.isRead(after: restore) else { return Array(changed) }
-    effects.append(.note([StoredRow(historyReadAfter: restore)]))
-    return accounts.values.filter(\.lightning.isInUse).map(\.node)
+    guard let restore, !wasRead, lightning.history.isRead(after: restore) else { return Array(changed) }
+    effects.append(.note([StoredRow(historyReadAfter: restore.time)]))
+    return Array(changed.union(accounts.values.filter(\.lightning.isInUse).map(\.node)))
+  }
+
+  /// The other node of a payment in the history; nil if the accounts have no use for it.
+  private func counterparty(of transfer: WalletTransfer, isRestoring: Bool) -> NodeID? {
+    let hash = transfer.hash
+    guard transfer.direction == .outgoing else {
+      return accounts.values.filter { $0.lightning.payee.watches(hash) }.map(\.node).min()
+    }
+    if isRestoring, let memo = transfer.memo, memo.names(payer: own, in: network), !ownKeys.contains(memo.payee) {
+      return presentKey(of: memo.payee)
+    }
+    return accounts.values.filter { $0.hasPaidInvoice(hash) }.map(\.node).min()
   }
 }

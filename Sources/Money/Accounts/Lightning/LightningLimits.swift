@@ -63,7 +63,8 @@ struct LightningLimits {
   func room(for purpose: InvoicePurpose) -> Room {
     // The account may have been taken out of the core, to be changed.
     let all = core.accounts.values.filter { $0.node != account.node } + [account]
-    let allowed = max(0, maxPerDaySatoshis - all.sum { $0.spentSatoshis(on: purpose, inDayBefore: now) })
+    let spent = all.sum { $0.spentSatoshis(on: purpose, fees: core.lightning.fees, inDayBefore: now) }
+    let allowed = max(0, maxPerDaySatoshis - spent)
     let balance = wallet?.balanceSatoshis ?? .max
     return Room(satoshis: min(balance, allowed), isBalance: balance < allowed)
   }

@@ -12,6 +12,8 @@ enum LightningStep {
   case enter(OpenInvoice)
   /// Countersign the entry for a payment that has arrived, if there is one.
   case confirm(WalletTransfer)
+  /// Look for a payment in the wallet's history.
+  case search(WalletTransfer.Direction, around: Timestamp)
 }
 
 /// One account's Lightning payments in progress, and what its two nodes have told each other about them.
@@ -35,28 +37,32 @@ struct LightningLink: Sendable {
   private(set) var heard: LightningMessage?
   private var heardAt = Timestamp.zero
   private var said = LightningMessage()
+  private var saidAbilities: WalletAbilities?
   private var nextRepeat = Timestamp.zero
   private var repeatCount = 0
 
   /// Whether there is anything to review.
-  var isInUse: Bool { heard ?? LightningMessage() != LightningMessage() || !payer.isEmpty || payee.issued != nil }
+  var isInUse: Bool {
+    let hasHeard = heard.map { $0 != LightningMessage() } ?? false
+    return hasHeard || !payer.isEmpty || !payee.invoices.isEmpty
+  }
 
   /// What this node has to say, apart from its terms.
   var message: LightningMessage {
     var message = LightningMessage()
     message.request = payer.request
     message.pending = payer.pending?.hash
-    message.invoice = payee.issued?.invoice
+    message.invoice = payee.stated?.invoice
     message.isSettled = payee.isSettled
     return message
   }
 
-  mutating func load(_ open: OpenInvoice) { if open.stage == .issued { payee.load(open) } else { payer.load(open) } }
+  mutating func load(_ open: OpenInvoice) { if open.stage.isIncoming { payee.load(open) } else { payer.load(open) } }
 
   /// Continues what was begun before the other node changed its key.
   mutating func takeOver(from former: LightningLink) {
     payer.takeOver(from: former.payer)
-    if payee.issued == nil, let issued = former.payee.issued { payee.load(issued) }
+    for open in former.payee.invoices { payee.load(open) }
   }
 
   /// Derives the refund again if its basis has changed, since that takes a pass over the account's payments.
@@ -77,8 +83,12 @@ struct LightningLink: Sendable {
   func isWorthDialling(now: Timestamp) -> Bool { now < max(heardAt, busyAt ?? .zero) + Self.dialMilliseconds }
 
   /// Whether the other node has to be told now: because there is news, or because an answer may have been lost.
-  mutating func takeTurn(isWaiting: Bool, backoff: Backoff, now: Timestamp) -> Bool {
-    let isNews = exchange(&said, with: message) != said
+  ///
+  /// - Parameter abilities: nil while the node has no terms. A new rate alone is no news.
+  mutating func takeTurn(abilities: WalletAbilities?, isWaiting: Bool, backoff: Backoff, now: Timestamp) -> Bool {
+    let isNews = said != message || saidAbilities != abilities
+    said = message
+    saidAbilities = abilities
     if isNews || !isWaiting { repeatCount = 0 }
     guard isNews || (isWaiting && now >= nextRepeat) else { return false }
     nextRepeat = now + backoff.milliseconds(afterAttempts: repeatCount)

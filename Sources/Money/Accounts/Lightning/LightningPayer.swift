@@ -5,31 +5,10 @@ import Records
 
 /// Pays one other node's invoices, one at a time.
 ///
-/// | stage | ends when | next |
-/// |---|---|---|
-/// | `paying`, `adopted` | the wallet or the payee reports the payment | `paid` |
-/// | `paying`, `adopted` | the wallet knows no payment under way, after the last one could have begun | `abandoned` |
-/// | `abandoned` | the wallet or the payee reports the payment after all | `paid` |
-/// | `paid` | the payment is in the account | forgotten |
-///
-/// No error from the wallet ends an attempt: a relay may have repeated the request, and the first one may have paid.
+/// A paid attempt is forgotten once it is in the account. An abandoned one is kept, in case it is reported after all.
 struct LightningPayer: Sendable {
-  private struct Attempt: Sendable {
-    var open: OpenInvoice
-    var retry = WalletRetry()
-    /// Whether the next call pays, instead of asking what has become of the payment.
-    var shouldPay = false
-    /// What the wallet has answered instead of the preimage.
-    var error: String?
-
-    var isUndecided: Bool { open.stage == .paying || open.stage == .adopted }
-  }
-
-  /// How long after an invoice's deadline a wallet with a slow clock may still begin to pay it.
-  private static let skewMilliseconds: Int64 = 60_000
   /// An invoice that expires sooner is replaced.
   private static let shortestLifeMilliseconds: Int64 = 20_000
-  private static let repeatPauseMilliseconds: Int64 = 10_000
   private static let maximumAbandoned = 8
   /// After so many invoices in a row have failed, the payer rests between them.
   private static let eagerAttempts = 3
@@ -39,10 +18,10 @@ struct LightningPayer: Sendable {
 
   /// What the other node is asked for.
   private(set) var request: InvoiceRequest?
-  /// Why the last attempt has not succeeded, once the wallet has confirmed that.
-  private(set) var failure: String?
+  /// Why the last attempt was abandoned.
+  private var lastError: String?
   /// The oldest first.
-  private var attempts: [Attempt] = []
+  private var attempts: [PaymentAttempt] = []
   private var hasRequested = false
   private var hasAdopted = false
   private var failureCount = 0
@@ -50,18 +29,20 @@ struct LightningPayer: Sendable {
 
   /// The invoice whose payment may be under way.
   var pending: OpenInvoice? { attempts.first(where: \.isUndecided)?.open }
+  /// Why the wallet is not making that payment, once it has said so.
+  var failure: String? { attempts.first { $0.open.stage == .refused }?.error }
   var isEmpty: Bool { attempts.isEmpty }
   var isIdle: Bool { attempts.allSatisfy { $0.open.stage == .abandoned } }
 
   /// Why no new invoice is asked for yet; nil if one may be.
-  func reasonToRest(now: Timestamp) -> String? { now < restsUntil ? failure ?? "the payment was not made" : nil }
+  func reasonToRest(now: Timestamp) -> String? { now < restsUntil ? lastError ?? "the payment was not made" : nil }
 
   /// What is paid or may be, and is not in the account yet.
   func reserved(besides book: LightningBook) -> [InvoiceMemo] {
     attempts.map(\.open).filter { $0.stage != .abandoned && book.entries[$0.hash]?.isIncoming != false }.map(\.memo)
   }
 
-  mutating func load(_ open: OpenInvoice) { attempts.append(Attempt(open: open)) }
+  mutating func load(_ open: OpenInvoice) { attempts.append(PaymentAttempt(resuming: open)) }
 
   mutating func takeOver(from former: LightningPayer) { for attempt in former.attempts { load(attempt.open) } }
 
@@ -72,7 +53,7 @@ struct LightningPayer: Sendable {
   mutating func adopt(_ open: OpenInvoice, isSettled: Bool, isRestored: Bool, into steps: inout [LightningStep]) {
     guard !hasAdopted, !knows(open.hash), isSettled || (isRestored && !hasRequested) else { return }
     hasAdopted = true
-    attempts.append(Attempt(open: open))
+    load(open)
     steps.append(.store(open))
   }
 
@@ -100,12 +81,11 @@ struct LightningPayer: Sendable {
       return
     }
     request = nil
-    failure = nil
-    attempts.append(Attempt(open: payable, shouldPay: true))
+    attempts.append(PaymentAttempt(paying: payable))
     steps.append(.store(payable))
   }
 
-  private func knows(_ hash: PaymentHash) -> Bool { attempts.contains { $0.open.hash == hash } }
+  func knows(_ hash: PaymentHash) -> Bool { attempts.contains { $0.open.hash == hash } }
 
   // MARK: Finding out what has become of it
 
@@ -126,52 +106,57 @@ struct LightningPayer: Sendable {
     for index in attempts.indices {
       let open = attempts[index].open
       if open.hash == settled || open.stage == .paid {
-        notePaid(index, into: &steps)
-      } else if hasWallet, attempts[index].retry.begin(now: now) {
-        let pays = attempts[index].shouldPay && now < open.deadline
-        steps.append(.call(pays ? .pay(open.invoice, deadline: open.deadline) : .lookUp(open.hash)))
+        attempts[index].decide(wasPaid: true)
+      } else if hasWallet, let request = attempts[index].nextRequest(now: now) {
+        steps.append(.call(request))
       }
+      follow(attempts[index], from: open.stage, now: now, into: &steps)
     }
   }
 
-  mutating func take(_ answer: WalletAnswer, to call: LightningCall, now: Timestamp, into steps: inout [LightningStep])
-  {
-    guard let index = attempts.firstIndex(where: { $0.open.hash == call.request.paymentHash }) else { return }
-    attempts[index].shouldPay = false
-    attempts[index].retry.end(now: now, longest: attempts[index].isUndecided ? .minute : .day)
-    switch (call.request, answer) {
-    case (.pay, .paid): notePaid(index, into: &steps)
-    case (.pay, .failed(let reason)): attempts[index].error = reason
-    case (.lookUp, .transfer(let transfer)) where !transfer.isIncoming:
-      if transfer.state == .settled { notePaid(index, into: &steps) }
-      if transfer.state == .failed { noteUnpaid(index, at: call.time, now: now, into: &steps) }
-    case (.lookUp, .notFound): noteUnpaid(index, at: call.time, now: now, into: &steps)
-    default: break
-    }
+  /// - Parameter earlierPayment: finds the last payment that the node has made before a moment.
+  mutating func take(
+    _ answer: WalletAnswer, to call: LightningCall, earlierPayment: (Timestamp) -> PaymentHash?, now: Timestamp,
+    into steps: inout [LightningStep]
+  ) {
+    guard let hash = call.request.paymentHash, let index = attempts.firstIndex(where: { $0.awaitsAnswer(about: hash) })
+    else { return }
+    let stage = attempts[index].open.stage
+    attempts[index].take(answer, to: call, earlierPayment: earlierPayment, now: now)
+    follow(attempts[index], from: stage, now: now, into: &steps)
   }
 
-  private mutating func notePaid(_ index: Int, into steps: inout [LightningStep]) {
-    attempts[index].open.stage = .paid
-    failure = nil
-    failureCount = 0
-    steps.append(.enter(attempts[index].open))
+  /// The invoices on which the owner may decide: those that no wallet can begin to pay any more.
+  func lapsedInvoices(now: Timestamp) -> [OpenInvoice] {
+    attempts.filter { $0.hasLapsed(at: now) && $0.open.stage != .paid }.map(\.open)
   }
 
-  private mutating func noteUnpaid(_ index: Int, at time: Timestamp, now: Timestamp, into steps: inout [LightningStep])
-  {
-    guard attempts[index].isUndecided else { return }
-    let open = attempts[index].open
-    failure = attempts[index].error ?? failure
-    guard time <= open.deadline + Self.skewMilliseconds else {
-      attempts[index].open.stage = .abandoned
-      failureCount += 1
-      let rest = open.memo.purpose == .refund ? Self.refundRestMilliseconds : Self.restMilliseconds
-      if failureCount >= Self.eagerAttempts { restsUntil = now + rest }
-      return steps.append(.store(attempts[index].open))
+  /// Takes the owner's word for what the wallet has left open.
+  mutating func resolve(_ hash: PaymentHash, wasPaid: Bool, now: Timestamp, into steps: inout [LightningStep]) {
+    guard let index = attempts.firstIndex(where: { $0.open.hash == hash }) else { return }
+    let stage = attempts[index].open.stage
+    attempts[index].decide(wasPaid: wasPaid)
+    follow(attempts[index], from: stage, now: now, into: &steps)
+    restsUntil = .zero
+  }
+
+  /// Takes the steps that an attempt's new stage calls for.
+  private mutating func follow(
+    _ attempt: PaymentAttempt, from earlierStage: OpenInvoice.Stage, now: Timestamp, into steps: inout [LightningStep]
+  ) {
+    let open = attempt.open
+    if open.stage == .paid {
+      failureCount = 0
+      steps.append(.enter(open))
+      return
     }
-    // Paying the same invoice again is always safe.
-    attempts[index].shouldPay = open.stage == .paying
-    attempts[index].retry = WalletRetry(at: now + Self.repeatPauseMilliseconds)
+    guard open.stage != earlierStage else { return }
+    steps.append(.store(open))
+    guard open.stage == .abandoned else { return }
+    lastError = attempt.error
+    failureCount += 1
+    let rest = open.memo.purpose == .refund ? Self.refundRestMilliseconds : Self.restMilliseconds
+    if failureCount >= Self.eagerAttempts { restsUntil = now + rest }
   }
 }
 

@@ -36,10 +36,17 @@ public struct LightningStatus {
 
   /// How much of the daily limit is used. Payments and refunds each have that limit, so this is the larger of the two.
   public func spentSatoshis(now: Timestamp) -> Int64 {
-    let paid = core.accounts.values.sum { $0.spentSatoshis(on: .payment, inDayBefore: now) }
-    let refunded = core.accounts.values.sum { $0.spentSatoshis(on: .refund, inDayBefore: now) }
+    let fees = core.lightning.fees
+    let paid = core.accounts.values.sum { $0.spentSatoshis(on: .payment, fees: fees, inDayBefore: now) }
+    let refunded = core.accounts.values.sum { $0.spentSatoshis(on: .refund, fees: fees, inDayBefore: now) }
     return max(paid, refunded)
   }
+
+  /// The fees of all of this node's payments, in any order.
+  public var routingFees: [RoutingFee] { core.accounts.keys.flatMap(routingFees(with:)) }
+
+  /// Changes when a fee becomes known.
+  public var feeCount: Int { core.lightning.fees.count }
 
   /// What providers hold of this node's payments without having earned it, in micro-units.
   public var prepaidMicros: Int64 { core.accounts.values.sum(prepaidMicros(in:)) }
@@ -47,6 +54,16 @@ public struct LightningStatus {
   /// The invoices that this node is paying, by ascending payees.
   public var pendingInvoices: [OpenInvoice] {
     core.accounts.values.compactMap(\.lightning.payer.pending).sorted { $0.node < $1.node }
+  }
+
+  /// The invoices whose outcome the owner may decide, in any order.
+  public func lapsedInvoices(now: Timestamp) -> [OpenInvoice] {
+    core.accounts.values.flatMap { $0.lightning.payer.lapsedInvoices(now: now) }
+  }
+
+  /// Whether all that this node has decided about one of its payments is on disk.
+  public func isStored(outcomeOf hash: PaymentHash) -> Bool {
+    core.accounts.values.allSatisfy { !$0.hasPaidInvoice(hash) || $0.replica.isDurable }
   }
 
   /// Why payments that are due are not being made, by ascending payees.
@@ -68,6 +85,15 @@ public struct LightningStatus {
     let isExpected = obstacle == .reconciling || core.lightning.planned[account.node] != nil
     return account.paymentProblem(now: now) ?? (isExpected ? nil : obstacle)
   }
+
+  /// The fees of the payments to a node, in any order.
+  public func routingFees(with node: NodeID) -> [RoutingFee] {
+    let payments = account(node)?.journal.lightning.payments(since: .zero) ?? []
+    return payments.compactMap { RoutingFee(of: $0, in: core.lightning.fees) }
+  }
+
+  /// The fee of one of this node's payments, if the wallet has stated one.
+  public func routingFee(of payment: Payment) -> RoutingFee? { RoutingFee(of: payment, in: core.lightning.fees) }
 
   /// Whether a node has said that it issues invoices.
   public func isTaken(by node: NodeID) -> Bool { account(node)?.lightning.heard?.terms?.canReceive == true }

@@ -17,6 +17,8 @@ struct WalletRetry: Sendable {
 
   init(at time: Timestamp = .zero) { next = time }
 
+  var isUnderWay: Bool { next == nil }
+
   /// A clock that was set back must not put the call off.
   func isDue(now: Timestamp) -> Bool { next.map { $0 <= now || $0 > now + Limit.day.rawValue } ?? false }
 
@@ -31,6 +33,8 @@ struct WalletRetry: Sendable {
     next = now + pauseMilliseconds
     pauseMilliseconds = min(2 * pauseMilliseconds, longest.rawValue)
   }
+
+  mutating func skipPause() { next = .zero }
 }
 
 /// Limits the calls that strangers can cause, so that they cannot flood the owner's wallet or its relay.

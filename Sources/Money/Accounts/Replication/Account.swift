@@ -165,8 +165,8 @@ struct Account: Sendable {
   /// The deletion of all of the account's rows.
   func deletion(own: NodeID) -> [StoredRow] {
     let keys = record.entries.map(\.key.bytes) + [conditionsKey(own: own)]
-    let invoice = lightning.payee.issued.map { [StoredRow(.openInvoice, key: $0.hash.bytes, bytes: nil)] } ?? []
-    return keys.map { StoredRow(.account, key: $0, bytes: nil) } + invoice
+    let invoices = lightning.payee.invoices.map { StoredRow(.openInvoice, key: $0.hash.bytes, bytes: nil) }
+    return keys.map { StoredRow(.account, key: $0, bytes: nil) } + invoices
   }
 
   private func conditionsKey(own: NodeID) -> [UInt8] {

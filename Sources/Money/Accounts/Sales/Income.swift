@@ -16,6 +16,8 @@ public struct Income: Sendable {
       case interest
       /// What the wallet has spent on collecting and returning deposits.
       case gas
+      /// The routing fees of Lightning refunds. Those of the node's own rentals are no cost of selling.
+      case routing
     }
 
     /// Where it comes from.
@@ -53,6 +55,8 @@ public struct Income: Sendable {
       }
     }
     adjustments += accounts.gasCosts.map { Adjustment(kind: .gas, time: $0.time, micros: -$0.micros) }
+    let refundFees = accounts.lightningStatus.routingFees.filter(\.isForRefund)
+    adjustments += refundFees.map { Adjustment(kind: .routing, time: $0.time, micros: -$0.micros) }
   }
 
   /// What was earned in some times, in micro-units without tax.

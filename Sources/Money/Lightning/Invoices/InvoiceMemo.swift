@@ -45,6 +45,12 @@ public struct InvoiceMemo: Hashable, Sendable {
     seal = seal(for: payer, by: payee, network: network, at: now)
   }
 
+  /// A memo of the usual form, for an invoice that a node addresses to itself to try a wallet.
+  public static func trial(by node: Identity, network: NetworkID, now: Timestamp) -> InvoiceMemo {
+    guard let rate = BitcoinRate(micros: 100_000 * Decimal.microsPerUnit) else { preconditionFailure("a valid rate") }
+    return InvoiceMemo(.payment, satoshis: 100, rate: rate, payer: node.nodeID, payee: node, network: network, now: now)
+  }
+
   /// Reads a description; nil unless it is a memo for an amount that an account can hold.
   public init?(_ text: String) {
     let words = text.split(separator: " ", maxSplits: 8)

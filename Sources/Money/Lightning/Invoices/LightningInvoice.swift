@@ -13,6 +13,7 @@ public struct LightningInvoice: Hashable, Sendable {
     case paymentHash = 1
     case expiry = 6
     case description = 13
+    case descriptionHash = 23
   }
 
   /// The longest invoice in bytes, which leaves room for about a dozen route hints.
@@ -31,8 +32,9 @@ public struct LightningInvoice: Hashable, Sendable {
   public let millisatoshis: Int64?
   /// What identifies its payment.
   public let hash: PaymentHash
-  /// What it is for; empty if it has only the hash of a description.
-  public let description: String
+  /// What it is for. If it has only the hash of that, this is empty until ``described(as:)`` supplies the text.
+  public private(set) var description: String
+  private let descriptionHash: [UInt8]?
   /// When it was made.
   public let creationTime: Timestamp
   /// Until when a payment may begin.
@@ -58,8 +60,28 @@ public struct LightningInvoice: Hashable, Sendable {
     self.hash = hash
     millisatoshis = try Self.millisatoshis(encoded.prefix.dropFirst(name.count))
     description = String(decoding: Bech32.bytes(of: fields[.description] ?? []), as: UTF8.self)
+    descriptionHash = fields[.description] == nil ? fields[.descriptionHash].map { Bech32.bytes(of: $0) } : nil
     creationTime = Timestamp(milliseconds: seconds * 1000)
     expiry = creationTime + (fields[.expiry].map(Self.number) ?? Self.standardExpirySeconds) * 1000
+  }
+
+  /// Reads an invoice together with its ``separateDescription``.
+  public init(_ text: String, separateDescription: String) throws(DocumentError) {
+    self = try LightningInvoice(text).described(as: separateDescription)
+    guard self.separateDescription == separateDescription else {
+      throw Self.fault("description", allowed: "the text whose hash it has")
+    }
+  }
+
+  /// The description that has to travel beside the invoice; empty if the invoice holds it.
+  public var separateDescription: String { descriptionHash == nil ? "" : description }
+
+  /// The same invoice with its description, if it has the hash of this text.
+  public func described(as text: String) -> LightningInvoice {
+    guard let descriptionHash, SHA256.hash(Array(text.utf8)) == descriptionHash else { return self }
+    var described = self
+    described.description = text
+    return described
   }
 
   /// The known fields. A repeated one is refused, because the wallet might read another one than this node.
@@ -71,7 +93,9 @@ public struct LightningInvoice: Hashable, Sendable {
       guard rest.count >= 2 + length else { throw fault("last field", allowed: "as long as it says") }
       let data = rest.dropFirst(2).prefix(length)
       rest = rest.dropFirst(2 + length)
-      guard let tag = Tag(rawValue: type), tag != .paymentHash || length == hashLength else { continue }
+      guard let tag = Tag(rawValue: type) else { continue }
+      let isHash = tag == .paymentHash || tag == .descriptionHash
+      guard !isHash || length == hashLength else { continue }
       guard fields.updateValue(data, forKey: tag) == nil else { throw fault("\(tag)", allowed: "one such field") }
     }
     return fields

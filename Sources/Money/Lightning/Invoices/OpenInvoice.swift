@@ -13,10 +13,16 @@ public struct OpenInvoice: Hashable, Sendable {
     case paying
     /// This node may have paid it before it lost its disk.
     case adopted
-    /// The wallet has reported that the payment failed. It is still asked from time to time.
+    /// The payment can no longer arrive, or the owner has said so. The wallet is still asked from time to time.
     case abandoned
     /// It is paid.
     case paid
+    /// The wallet has refused or failed every request to pay it so far.
+    case refused
+    /// This node has issued it, and another one since. It may still be paid.
+    case replaced
+
+    public var isIncoming: Bool { self == .issued || self == .replaced }
   }
 
   /// How long a payment may take to begin, in milliseconds.
@@ -63,6 +69,7 @@ extension OpenInvoice: WireCoded {
   public var wire: WireOpenInvoice {
     var wire = WireOpenInvoice()
     wire.invoice = invoice.text
+    wire.description_p = invoice.separateDescription
     wire.node = .init(node.bytes)
     wire.stage = UInt32(stage.rawValue)
     wire.deadlineMs = deadline.wire
@@ -72,8 +79,9 @@ extension OpenInvoice: WireCoded {
   /// Reads a stored invoice.
   public init(wire: WireOpenInvoice) throws(DocumentError) {
     let open = try OpenInvoice(
-      LightningInvoice(wire.invoice), node: Field.identifier(wire.node, "node"),
-      stage: Field.choice(wire.stage, "stage"), deadline: Field.time(wire.deadlineMs, "deadline_ms"))
+      LightningInvoice(wire.invoice, separateDescription: wire.description_p),
+      node: Field.identifier(wire.node, "node"), stage: Field.choice(wire.stage, "stage"),
+      deadline: Field.time(wire.deadlineMs, "deadline_ms"))
     guard let open else { throw .field("invoice", value: "without a memo", allowed: "one between two nodes") }
     self = open
   }

@@ -13,8 +13,8 @@ public enum WalletRequest: Hashable, Sendable {
   case pay(LightningInvoice, deadline: Timestamp)
   /// What has become of a payment in either direction.
   case lookUp(PaymentHash)
-  /// A page of the payments that it has made, the newest first.
-  case history(since: Timestamp, offset: Int)
+  /// A page of the payments that it has completed in one direction, the newest first.
+  case history(WalletTransfer.Direction, since: Timestamp, offset: Int)
 }
 
 /// What a wallet has answered.
@@ -22,14 +22,42 @@ public enum WalletAnswer: Hashable, Sendable {
   case described(WalletAbilities)
   case balance(satoshis: Int64)
   case invoice(LightningInvoice)
-  /// The wallet has shown the preimage.
-  case paid
+  /// The wallet has shown the preimage. Not every wallet states the fee.
+  case paid(feeMillisatoshis: Int64?)
   case transfer(WalletTransfer)
   case transfers([WalletTransfer])
   /// The wallet does not know the payment.
   case notFound
-  /// Any other error, or no answer. A payment may still have been made.
+  /// The wallet says that the request has left no payment under way.
+  case refused(String)
+  /// Any other error from the wallet. A payment may still be under way.
   case failed(String)
+  /// The wallet may or may not have received the request, and may yet.
+  case unanswered(String)
+
+  /// The errors after which no payment is under way. Zeus has the last one.
+  private static let refusalCodes: Set = [
+    "PAYMENT_FAILED", "QUOTA_EXCEEDED", "INSUFFICIENT_BALANCE", "RATE_LIMITED", "RESTRICTED", "UNAUTHORIZED",
+    "NOT_IMPLEMENTED", "INVOICE_EXPIRED",
+  ]
+
+  /// An error of NIP-47.
+  package init(errorCode code: String, reason: String) {
+    if code == "NOT_FOUND" {
+      self = .notFound
+    } else {
+      self = Self.refusalCodes.contains(code) ? .refused(reason) : .failed(reason)
+    }
+  }
+
+  /// Why it is not the answer that was expected.
+  public var failure: String {
+    switch self {
+    case .refused(let reason), .failed(let reason), .unanswered(let reason): reason
+    case .notFound: "it does not know the payment"
+    case .described, .balance, .invoice, .paid, .transfer, .transfers: "its answer is malformed"
+    }
+  }
 }
 
 /// What a connection to a wallet may do.
@@ -49,44 +77,11 @@ public struct WalletAbilities: Hashable, Sendable {
   }
 }
 
-/// A payment as a wallet has recorded it.
-public struct WalletTransfer: Hashable, Sendable {
-  /// What has become of it.
-  public enum State: Sendable {
-    case settled
-    /// It has failed or expired. For the payee's wallet, that is not final.
-    case failed
-    case unknown
-  }
-
-  /// What identifies it.
-  public let hash: PaymentHash
-  /// Whether the wallet is the payee.
-  public let isIncoming: Bool
-  /// What has become of it.
-  public let state: State
-  /// When it, or its invoice, was made.
-  public let time: Timestamp
-  /// Nil unless it is between two nodes, and of the amount that the memo says.
-  public let memo: InvoiceMemo?
-
-  /// A wallet's record.
-  public init(
-    hash: PaymentHash, isIncoming: Bool, state: State, time: Timestamp, millisatoshis: Int64, description: String
-  ) {
-    self.hash = hash
-    self.isIncoming = isIncoming
-    self.state = state
-    self.time = time
-    memo = InvoiceMemo(description).flatMap { $0.isCovered(byMillisatoshis: millisatoshis) ? $0 : nil }
-  }
-}
-
 /// A request of the ledger, with what it needs to place the answer.
 public struct LightningCall: Hashable, Sendable {
   /// What is asked.
   public let request: WalletRequest
-  /// The other node of the account that it concerns; nil for the history.
+  /// The other node of the account that it concerns; nil for a page of the history.
   public let node: NodeID?
   /// When it was asked.
   public let time: Timestamp

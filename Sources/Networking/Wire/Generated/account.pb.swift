@@ -488,6 +488,9 @@ public nonisolated struct WireLedgerNote: Sendable {
   /// of a bid: the lease that it extends; none for a new machine
   public var lease: Data = Data()
 
+  /// of a Lightning payment: its routing fee
+  public var feeMsat: UInt64 = 0
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -1301,7 +1304,7 @@ nonisolated extension WirePayment: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireLedgerNote: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".LedgerNote"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{3}backup_ms\0\u{1}lease\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{3}backup_ms\0\u{1}lease\0\u{3}fee_msat\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1312,6 +1315,7 @@ nonisolated extension WireLedgerNote: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.timeMs) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.backupMs) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.lease) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.feeMsat) }()
       default: break
       }
     }
@@ -1327,6 +1331,9 @@ nonisolated extension WireLedgerNote: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if !self.lease.isEmpty {
       try visitor.visitSingularBytesField(value: self.lease, fieldNumber: 3)
     }
+    if self.feeMsat != 0 {
+      try visitor.visitSingularUInt64Field(value: self.feeMsat, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1334,6 +1341,7 @@ nonisolated extension WireLedgerNote: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if lhs.timeMs != rhs.timeMs {return false}
     if lhs.backupMs != rhs.backupMs {return false}
     if lhs.lease != rhs.lease {return false}
+    if lhs.feeMsat != rhs.feeMsat {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -62,6 +62,9 @@ public nonisolated struct WireLightning: Sendable {
   /// the sender's wallet has received the payment for that invoice
   public var isSettled: Bool = false
 
+  /// ledger version 6: the description of that invoice, if it has only the hash
+  public var description_p: String = String()
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -124,11 +127,14 @@ public nonisolated struct WireOpenInvoice: Sendable {
   /// the other party
   public var node: Data = Data()
 
-  /// 1: issued by this node; 2: being paid; 3: found after a restore; 4: given up; 5: paid
+  /// 1: issued; 2: being paid; 3: adopted; 4: given up; 5: paid; 6: refused; 7: replaced
   public var stage: UInt32 = 0
 
   /// after this time, the wallet begins no payment of it
   public var deadlineMs: UInt64 = 0
+
+  /// if the invoice has only its hash
+  public var description_p: String = String()
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -141,7 +147,7 @@ fileprivate nonisolated let _protobuf_package = "p2pnode.v1"
 
 nonisolated extension WireLightning: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Lightning"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}terms\0\u{1}request\0\u{1}pending\0\u{1}invoice\0\u{3}is_settled\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}terms\0\u{1}request\0\u{1}pending\0\u{1}invoice\0\u{3}is_settled\0\u{1}description\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -154,6 +160,7 @@ nonisolated extension WireLightning: SwiftProtobuf.Message, SwiftProtobuf._Messa
       case 3: try { try decoder.decodeSingularBytesField(value: &self.pending) }()
       case 4: try { try decoder.decodeSingularStringField(value: &self.invoice) }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.isSettled) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self.description_p) }()
       default: break
       }
     }
@@ -179,6 +186,9 @@ nonisolated extension WireLightning: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if self.isSettled != false {
       try visitor.visitSingularBoolField(value: self.isSettled, fieldNumber: 5)
     }
+    if !self.description_p.isEmpty {
+      try visitor.visitSingularStringField(value: self.description_p, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -188,6 +198,7 @@ nonisolated extension WireLightning: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if lhs.pending != rhs.pending {return false}
     if lhs.invoice != rhs.invoice {return false}
     if lhs.isSettled != rhs.isSettled {return false}
+    if lhs.description_p != rhs.description_p {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -285,7 +296,7 @@ nonisolated extension WireInvoiceRequest: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension WireOpenInvoice: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".OpenInvoice"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}invoice\0\u{1}node\0\u{1}stage\0\u{3}deadline_ms\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}invoice\0\u{1}node\0\u{1}stage\0\u{3}deadline_ms\0\u{1}description\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -297,6 +308,7 @@ nonisolated extension WireOpenInvoice: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 2: try { try decoder.decodeSingularBytesField(value: &self.node) }()
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.stage) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.deadlineMs) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self.description_p) }()
       default: break
       }
     }
@@ -315,6 +327,9 @@ nonisolated extension WireOpenInvoice: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if self.deadlineMs != 0 {
       try visitor.visitSingularUInt64Field(value: self.deadlineMs, fieldNumber: 4)
     }
+    if !self.description_p.isEmpty {
+      try visitor.visitSingularStringField(value: self.description_p, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -323,6 +338,7 @@ nonisolated extension WireOpenInvoice: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.node != rhs.node {return false}
     if lhs.stage != rhs.stage {return false}
     if lhs.deadlineMs != rhs.deadlineMs {return false}
+    if lhs.description_p != rhs.description_p {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -276,6 +276,8 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
     case interest
     /// What the wallet has spent on collecting and returning deposits, at `wallet.gas_rate`.
     case gas
+    /// The routing fees of the Lightning refunds that this node has made.
+    case routing
 
     /// In the order of the cases.
     public static func < (left: Self, right: Self) -> Bool { allCases.prefix { $0 != right }.contains(left) }

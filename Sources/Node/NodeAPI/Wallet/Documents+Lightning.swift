@@ -28,6 +28,10 @@ public struct LightningDocument: Codable, Hashable, Sendable {
   public var aheadMs: Int64 = 0
   /// The latest payments, the newest first.
   public var payments: [LightningPaymentDocument] = []
+  /// How many of the wallet's latest payments the accounts have too; nil if its history has not been read.
+  public var matchedPayments: Int?
+  /// The latest payments that only one of the two has, the newest first.
+  public var differences: [LightningDifferenceDocument]?
 
   /// A wallet about which nothing else is known.
   public init(state: WalletDocument.State) { self.state = state }
@@ -56,6 +60,8 @@ public struct LightningPaymentDocument: Codable, Hashable, Sendable {
   public var amountMicros: Int64 = 0
   /// Its amount, without routing fees.
   public var satoshis: Int64 = 0
+  /// The routing fee of an outgoing payment, if there was one and the wallet has stated it.
+  public var feeMillisatoshis: Int64?
 
   /// A pending payment without an amount.
   public init(hash: String, node: String, kind: Kind, isIncoming: Bool) {
@@ -64,6 +70,37 @@ public struct LightningPaymentDocument: Codable, Hashable, Sendable {
     self.kind = kind
     self.isIncoming = isIncoming
   }
+}
+
+/// A payment about which the wallet's history and the accounts disagree.
+public struct LightningDifferenceDocument: Codable, Hashable, Sendable {
+  public enum Side: String, OpenEnum {
+    case wallet, accounts, unknown
+  }
+
+  public var hash: String
+  /// Whether this node is the payee.
+  public var isIncoming: Bool
+  public var satoshis: Int64
+  public var onlyIn: Side
+
+  public init(hash: String, isIncoming: Bool, satoshis: Int64, onlyIn: Side) {
+    self.hash = hash
+    self.isIncoming = isIncoming
+    self.satoshis = satoshis
+    self.onlyIn = onlyIn
+  }
+}
+
+/// The body of `POST /v1/wallet/lightning/payments/{id}/resolve`.
+public struct LightningResolution: Codable, Hashable, Sendable {
+  public enum Outcome: String, Codable, CaseIterable, Sendable {
+    case paid, failed
+  }
+
+  public var outcome: Outcome
+
+  public init(outcome: Outcome) { self.outcome = outcome }
 }
 
 /// How a purchase would be paid by Lightning: `lightning` in a quote's `deposit`.
@@ -98,6 +135,9 @@ extension API {
   /// Tries a connection to a Lightning wallet, and saves it in encrypted form.
   public static let connectLightning = APIRoute<LightningSetupRequest, WalletDocument>(
     .put, "wallet/lightning", repetition: .restartable)
+  /// Decides the outcome of a payment that the wallet leaves open.
+  public static let resolveLightningPayment = APIRoute<LightningResolution, WalletDocument>(
+    .post, "wallet/lightning/payments/:id/resolve", repetition: .restartable)
   /// Forgets that connection.
   public static let disconnectLightning = APIRoute<NoBody, WalletDocument>(
     .post, "wallet/lightning/disconnect", repetition: .restartable)

@@ -2,7 +2,7 @@ import NodeAPI
 
 struct WalletDeclaration: CommandDeclaration {
   let name = "wallet"
-  let usage = "wallet [connect [rate RATE] | disconnect | withdraw ADDRESS|cancel]"
+  let usage = "wallet [connect [rate RATE] | disconnect | resolve … | withdraw …]"
   let summary = "Show your wallets, connect one, or withdraw funds."
   let details = """
     Shows the wallets that pay your providers and collect from your renters
@@ -13,6 +13,9 @@ struct WalletDeclaration: CommandDeclaration {
                         Connect string, or reads that from standard input
       connect rate RATE the same, and set lightning.rate
       disconnect        forget the Lightning connection
+      resolve HASH paid|failed
+                        decide a Lightning payment whose outcome the wallet does
+                        not report; check in your wallet app that it is over
       withdraw ADDRESS  send all tokens and gas to ADDRESS, including deposits as
                         they are returned; leases you have bought stay covered
       withdraw cancel   stop withdrawing
@@ -26,12 +29,21 @@ struct WalletDeclaration: CommandDeclaration {
     if reader.accept("connect") {
       return .money(.connectLightning(rate: reader.accept("rate") ? try reader.next("a rate") : nil))
     }
-    _ = try reader.expect("withdraw")
+    if try reader.expect("resolve", "withdraw") == "resolve" {
+      let hash = try reader.next("a payment hash")
+      let resolution = LightningResolution(outcome: try reader.choice("an outcome"))
+      return .call(API.resolveLightningPayment, hash, body: resolution) { $0.wallet($1) }
+    }
     if reader.accept("cancel") { return .call(API.cancelWithdrawal) { $0.wallet($1) } }
     return .money(.withdraw(to: try reader.next("an address")))
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? ["connect", "disconnect", "withdraw"] : arguments == ["withdraw"] ? ["cancel"] : []
+    switch (arguments.first, arguments.count) {
+    case (nil, _): ["connect", "disconnect", "resolve", "withdraw"]
+    case ("resolve", 2): LightningResolution.Outcome.allCases.map(\.rawValue)
+    case ("withdraw", 1): ["cancel"]
+    default: []
+    }
   }
 }

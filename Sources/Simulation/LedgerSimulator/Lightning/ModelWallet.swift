@@ -11,9 +11,14 @@ final class ModelWallet {
 
   let policy: LightningPolicy
   let canPay: Bool
+  let dialect: WalletDialect
   var rateMicros: Int64 = 100_000 * .dollar
   /// A revoked connection is silent.
   var isRevoked = false
+  /// Until then it refuses to pay, and keeps no record of that.
+  var budgetReturnsAt = Timestamp.zero
+  /// The owner has connected another wallet at this moment, which knows none of the earlier payments.
+  var replacedAt = Timestamp.zero
   /// Runs when the wallet next begins a payment.
   var duringNextPayment: (() -> Void)?
   /// What its node was about to buy, and when.
@@ -21,9 +26,10 @@ final class ModelWallet {
   private unowned let owner: Owner
   private unowned let network: ModelLightning
 
-  init(of owner: Owner, on network: ModelLightning, policy: LightningPolicy, canPay: Bool) {
+  init(of owner: Owner, on network: ModelLightning, dialect: WalletDialect, policy: LightningPolicy, canPay: Bool) {
     self.owner = owner
     self.network = network
+    self.dialect = dialect
     self.policy = policy
     self.canPay = canPay
   }
@@ -45,10 +51,11 @@ final class ModelWallet {
   /// Answers once: with the first response that gets through, or when the time is up.
   func ask(_ request: WalletRequest, then reply: @escaping (WalletAnswer) -> Void) {
     var isAnswered = false
+    var wasReceived = false
     func answer(_ answer: WalletAnswer) { if !exchange(&isAnswered, with: true) { reply(answer) } }
-    world.after(Self.patienceMilliseconds) { answer(.failed("no answer")) }
+    world.after(Self.patienceMilliseconds) { answer(.unanswered("no answer")) }
     relay { [self] in
-      guard !isRevoked else { return }
+      guard !isRevoked, !(exchange(&wasReceived, with: true) && dialect.ignoresRepeatedRequests) else { return }
       carryOut(request) { [self] response in relay { answer(response) } }
     }
   }
@@ -61,31 +68,54 @@ final class ModelWallet {
   private func carryOut(_ request: WalletRequest, respond: @escaping (WalletAnswer) -> Void) {
     switch request {
     case .describe, .balance: preconditionFailure("the ledger does not ask for that")
-    case .makeInvoice(let memo): respond(.invoice(network.issue(memo, by: owner)))
+    case .makeInvoice(let memo):
+      respond(answer(to: request, about: network.issue(memo, by: owner, isHashed: dialect.hashesDescriptions)))
     case .pay(let invoice, let deadline):
-      guard world.time < deadline else { return }
-      network.pay(invoice.hash, by: owner, report: respond)
-      duringNextPayment.take()?()
+      guard world.time < deadline, let known = network[invoice.hash] else { return }
+      pay(known, for: request, respond: respond)
     case .lookUp(let hash):
-      // Some wallets do not find a payment for a moment.
-      guard let invoice = network[hash], invoice.payee === owner || invoice.payer === owner,
-        invoice.state != .settled || world.time > invoice.encoded.expiry || !isFaultDue
-      else { return respond(.notFound) }
-      respond(.transfer(transfer(invoice)))
-    case .history(let since, let offset):
-      let paid = network.payments(from: owner).filter { $0.state == .settled && $0.encoded.creationTime >= since }
-      respond(.transfers(paid.reversed().dropFirst(offset).prefix(Self.historyPageLength).map(transfer)))
+      guard let invoice = network[hash], finds(invoice) else { return respond(error(dialect.unknownPaymentCode)) }
+      respond(answer(to: request, about: invoice))
+    case .history(let direction, let since, let offset):
+      let listed = network.invoices.reversed().filter { invoice in
+        let isOwn = direction == .incoming ? invoice.payee === owner : hasTried(invoice)
+        return isOwn && invoice.state == .settled && invoice.encoded.creationTime >= since
+      }
+      let page = listed.dropFirst(offset).prefix(Self.historyPageLength)
+      respond(.transfers(page.compactMap { record(of: $0).transfer(isListed: true) }))
     }
   }
 
-  private func transfer(_ invoice: ModelLightning.Invoice) -> WalletTransfer {
-    let isIncoming = invoice.payee === owner
-    let encoded = invoice.encoded
-    // The payee's wallet calls an invoice expired although its payment is still held.
-    let hasFailed = isIncoming ? world.time > encoded.expiry : invoice.state == .failed
-    return WalletTransfer(
-      hash: encoded.hash, isIncoming: isIncoming,
-      state: invoice.state == .settled ? .settled : hasFailed ? .failed : .unknown,
-      time: encoded.creationTime, millisatoshis: encoded.millisatoshis ?? 0, description: encoded.description)
+  private func pay(_ invoice: ModelLightning.Invoice, for request: WalletRequest, respond: @escaping (WalletAnswer) -> Void)
+  {
+    guard world.time >= budgetReturnsAt else { return respond(error("QUOTA_EXCEEDED")) }
+    let hasBegun = network.pay(invoice, by: owner) { [self] in
+      guard invoice.state == .settled else { return respond(error(dialect.errorCode(hasFailed: true))) }
+      var record = record(of: invoice)
+      if !dialect.statesFeeWhenPaying { record.feesPaid = nil }
+      respond(record.answer(to: request) ?? error("OTHER"))
+    }
+    if !hasBegun { respond(error(dialect.errorCode(hasFailed: false))) }
+    duringNextPayment.take()?()
   }
+
+  private func hasTried(_ invoice: ModelLightning.Invoice) -> Bool {
+    invoice.payer === owner && invoice.triedAt >= replacedAt
+  }
+
+  private func finds(_ invoice: ModelLightning.Invoice) -> Bool {
+    guard invoice.payee === owner || (hasTried(invoice) && dialect.looksUpPayments) else { return false }
+    // Some wallets do not find a payment for a moment.
+    return invoice.state != .settled || world.time > invoice.encoded.expiry || !isFaultDue
+  }
+
+  private func record(of invoice: ModelLightning.Invoice) -> WalletRecord {
+    dialect.record(of: invoice, isIncoming: invoice.payee === owner, now: world.time)
+  }
+
+  private func answer(to request: WalletRequest, about invoice: ModelLightning.Invoice) -> WalletAnswer {
+    record(of: invoice).answer(to: request) ?? error("OTHER")
+  }
+
+  private func error(_ code: String) -> WalletAnswer { WalletAnswer(errorCode: code, reason: code) }
 }

@@ -43,6 +43,7 @@ struct Closing {
       owner.confirmPayments()
     }
     for _ in 0..<3 {
+      for owner in world.honestOwners { owner.resolveLightningPayments() }
       world.run(for: .minute)
       payDebts()
     }

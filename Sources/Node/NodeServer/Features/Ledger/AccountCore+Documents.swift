@@ -40,7 +40,7 @@ extension AccountCore {
       + journal.payments.values.filter { $0.state != .agreed || $0.payment.paymentHash == nil }.map {
         line($0, now: now)
       }
-      + Self.lines(of: journal.lightning)
+      + lightningLines(of: journal.lightning)
       + journal.channels.channels.values.flatMap(Self.lines(of:)) + Self.postingLines(in: journal)
     return AccountHistoryDocument(
       account: document(of: node),
@@ -89,7 +89,7 @@ extension AccountCore {
   }
 
   /// A line for each month's confirmed Lightning payments in one direction, since there are hundreds a day.
-  private static func lines(of book: LightningBook) -> [AccountLineDocument] {
+  private func lightningLines(of book: LightningBook) -> [AccountLineDocument] {
     struct Group: Hashable {
       let month: Month
       let kind: Payment.Kind
@@ -104,10 +104,12 @@ extension AccountCore {
       guard let first = payments.first, let last = payments.last else { return nil }
       let micros = payments.sum(\.micros)
       let invoices = payments.count == 1 ? "1 invoice" : "\(payments.count) invoices"
+      let fees = group.isIncoming ? 0 : RoutingFee.satoshis(for: payments.compactMap(lightningStatus.routingFee(of:)))
+      let feeNote = fees > 0 ? ", and \(fees) sat in routing fees" : ""
       return AccountLineDocument(
         id: first.id.hex, kind: "\(group.kind)", state: .agreed, timeMs: last.time.milliseconds,
         amountMicros: group.isIncoming ? -micros : micros,
-        text: "\(payments.sum(\.sent)) sat by Lightning in \(group.month), \(invoices)")
+        text: "\(payments.sum(\.sent)) sat by Lightning in \(group.month), \(invoices)\(feeNote)")
     }
   }
 

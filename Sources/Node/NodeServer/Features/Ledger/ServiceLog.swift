@@ -148,6 +148,7 @@ extension EarningsDocument.Source {
       case .share: .shares
       case .interest: .interest
       case .gas: .gas
+      case .routing: .routing
       }
   }
 }

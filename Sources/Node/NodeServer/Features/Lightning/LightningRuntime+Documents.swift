@@ -53,6 +53,7 @@ extension LightningRuntime: NoticeSource {
   }
 
   func describe(in document: inout WalletDocument) async {
+    await readRecentHistory()
     let relay = await watch?.client.relay
     let now = ledger.clock.now
     document.problems += notices(now: now).map(\.message)
@@ -75,11 +76,16 @@ extension LightningRuntime: NoticeSource {
     lightning.maxPerDaySatoshis = policy.maxPerDaySatoshis
     lightning.aheadMs = policy.aheadMilliseconds
     let entered = accounts.counterparties.flatMap { node in
-      accounts.journal(of: node).lightning.entries.values.map { LightningPaymentDocument($0, with: node) }
+      accounts.journal(of: node).lightning.entries.values.map { LightningPaymentDocument($0, with: node, status) }
     }
     let payments = status.pendingInvoices.map(LightningPaymentDocument.init) + entered
     lightning.payments = Array(
       payments.sorted { ($0.timeMs, $0.hash) > ($1.timeMs, $1.hash) }.prefix(Self.shownPayments))
+    if let listings = watch?.history.listings {
+      let comparison = HistoryComparison(listings, with: accounts)
+      lightning.matchedPayments = comparison.matchCount
+      lightning.differences = comparison.differences.map(LightningDifferenceDocument.init)
+    }
     document.lightning = lightning
   }
 }
@@ -93,18 +99,27 @@ extension LightningPaymentDocument {
     satoshis = open.memo.satoshis
   }
 
-  fileprivate init(_ entry: LightningBook.Entry, with node: NodeID) {
+  fileprivate init(_ entry: LightningBook.Entry, with node: NodeID, _ status: LightningStatus) {
     let payment = entry.signed.payment
     let kind: Kind = payment.kind == .refund ? .refund : .payment
     self.init(hash: payment.reference, node: node.hex, kind: kind, isIncoming: entry.isIncoming)
     timeMs = payment.time.milliseconds
     amountMicros = payment.micros
     satoshis = payment.sent
+    feeMillisatoshis = entry.isIncoming ? nil : status.routingFee(of: payment)?.millisatoshis
     state =
       switch entry.signed.state {
       case .claimed: .pending
       case .declined: .failed
       case .agreed: .confirmed
       }
+  }
+}
+
+extension LightningDifferenceDocument {
+  fileprivate init(_ difference: HistoryComparison.Difference) {
+    self.init(
+      hash: difference.hash.hex, isIncoming: difference.direction == .incoming, satoshis: difference.satoshis,
+      onlyIn: difference.side == .wallet ? .wallet : .accounts)
   }
 }

@@ -48,6 +48,14 @@ final class LightningRuntime {
 
   func refresh() async { if watch?.isFresh == false { await pollAndWait() } }
 
+  /// Reads the wallet's latest payments, and waits a moment for them.
+  func readRecentHistory() async {
+    guard let watch, watch.failure == nil, isRunning else { return }
+    let history = watch.history
+    history.refresh { [ledger] in ledger.changes.signal() }
+    await ledger.changes.waitUntil(atMost: Self.refreshPatience) { @Sendable in await !history.isReading }
+  }
+
   private func pollAndWait() async {
     guard watch != nil, isRunning else { return }
     let before = finishedPolls
@@ -105,7 +113,7 @@ final class LightningRuntime {
 
   private func make(_ call: LightningCall) {
     Task { [client = watch?.client] in
-      let answer = await client?.ask(call.request) ?? .failed("no wallet is connected")
+      let answer = await client?.ask(call.request) ?? .unanswered("no wallet is connected")
       guard isRunning else { return }
       ledger.handle(.lightning(.answered(call, answer)))
       guard case .pay(let invoice, _) = call.request else { return }
@@ -119,7 +127,7 @@ final class LightningRuntime {
       "node": "\(node?.short() ?? "")", "hash": "\(invoice.hash.hex)",
       "satoshis": "\((invoice.millisatoshis ?? 0) / 1000)",
     ]
-    guard answer != .paid else { return ledger.logger.info("paid a Lightning invoice", metadata: metadata) }
+    if case .paid = answer { return ledger.logger.info("paid a Lightning invoice", metadata: metadata) }
     metadata["why"] = "\(answer.failure)"
     ledger.logger.warning("a Lightning payment has not succeeded yet; checking its outcome", metadata: metadata)
   }

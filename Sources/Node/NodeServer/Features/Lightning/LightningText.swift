@@ -26,8 +26,8 @@ struct LightningText: Sendable {
       "The provider would count your prepayment against time that you have not signed for; see `p2pnode accounts`."
     case .failed(let reason): "Your Lightning wallet reports: \(reason). The node keeps trying."
     case .undecided(let hash):
-      "Your wallet has not reported the outcome of payment \(hash.short(16)). The node pays nothing in its place until "
-        + "it does. If you have revoked the connection, connect the same wallet again."
+      "Your wallet has not reported the outcome of payment \(hash.short(16)), so the node pays nothing in its place. If "
+        + "your wallet app shows that it is over, run `p2pnode wallet resolve \(hash.short(16)) failed`, or `paid`."
     case .unconfirmed(let hash):
       "That node has not confirmed payment \(hash.short(16)), which your wallet has made. It gets no further payment "
         + "until it does."

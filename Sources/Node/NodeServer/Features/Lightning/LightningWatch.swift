@@ -15,6 +15,7 @@ final class LightningWatch {
   private static let rateLifeMilliseconds: Int64 = 3_600_000
 
   let client: WalletClient
+  let history: RecentHistory
   /// The source in the settings; nil for the standard one.
   var statedRateSource: RateSource?
   /// Why the wallet did not answer last time.
@@ -35,6 +36,7 @@ final class LightningWatch {
 
   init(_ connection: WalletConnection, clock: NodeClock, currency: String) {
     client = WalletClient(connection) { clock.now }
+    history = RecentHistory(client, clock: clock)
     self.clock = clock
     self.currency = currency
     answeredAt = clock.now
@@ -102,9 +104,4 @@ final class LightningWatch {
     case .failure(let error): rateFailure = error.description
     }
   }
-}
-
-extension WalletAnswer {
-  /// Why it is not the answer that was expected.
-  var failure: String { if case .failed(let reason) = self { reason } else { "its answer is malformed" } }
 }

@@ -1,10 +1,13 @@
+import Accounts
 import Hummingbird
 import Lightning
 import LightningClient
+import Market
 import NodeAPI
+import NodeCrypto
 import WalletConnect
 
-/// Connecting and disconnecting the Lightning wallet.
+/// Connecting and disconnecting the Lightning wallet, and deciding what it leaves open.
 struct LightningRoutes: Sendable {
   let lightning: LightningRuntime
   let payments: AutomaticPayments
@@ -13,7 +16,13 @@ struct LightningRoutes: Sendable {
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.connectLightning) { request in
-      try await connect(request.body())
+      let limitations = try await connect(request.body())
+      var document = await payments.document()
+      document.problems += limitations
+      return document
+    }
+    routes.add(API.resolveLightningPayment) { request in
+      try await resolve(IdentifierQuery("payment", request.parameter("id")), as: request.body().outcome)
       return await payments.document()
     }
     routes.add(API.disconnectLightning) { _ in
@@ -22,28 +31,30 @@ struct LightningRoutes: Sendable {
     }
   }
 
-  private func connect(_ wanted: LightningSetupRequest) async throws {
+  /// - Returns: what will not work with the wallet.
+  private func connect(_ wanted: LightningSetupRequest) async throws -> [String] {
     let connection: WalletConnection
     do { connection = try WalletConnection(wanted.connection) } catch { throw Problem.badRequest("\(error)") }
     var values = [LightningSettings.connection.name: SealedConnection(wanted.connection, for: ledger.node.own).text]
     values[LightningSettings.rate.name] = wanted.rate
     do { _ = try ledger.configuration.edited(values) } catch { throw Problem.badRequest("\(error)") }
     // A connection that does not work must not replace one that does.
-    try await check(connection)
+    let client = WalletClient(connection) { [clock = ledger.clock] in clock.now }
+    defer { Task { await client.close() } }
+    let memo = InvoiceMemo.trial(by: ledger.identity, network: ledger.node.genesis.networkID, now: ledger.clock.now)
+    let trial = try await WalletTrial(client, memo: memo)
     try await lightning.save(values)
+    return trial.limitations
   }
 
-  private func check(_ connection: WalletConnection) async throws(Problem) {
-    let client = WalletClient(connection) { [clock = ledger.clock] in clock.now }
-    let answer = await client.ask(.describe)
-    await client.close()
-    let title = "The wallet was not connected"
-    guard case .described(let abilities) = answer else {
-      throw .notNow(
-        title, "\(answer.failure). Check that the wallet is running, and that the connection is not revoked")
+  private func resolve(_ query: IdentifierQuery, as outcome: LightningResolution.Outcome) async throws {
+    let now = ledger.clock.now
+    let hash = try await ledger.perform { accounts in
+      let hash = try query.only(
+        among: accounts.lightningStatus.lapsedInvoices(now: now).map(\.hash),
+        hint: "only a payment that `wallet` has shown as pending for three minutes can be resolved")
+      return ([.resolvePayment(hash, wasPaid: outcome == .paid)], hash)
     }
-    guard abilities.canPay || abilities.canReceive else {
-      throw .notNow(title, "the connection needs the permission lookup_invoice, and pay_invoice or make_invoice")
-    }
+    try await ledger.whenStored("Your decision") { $0.lightningStatus.isStored(outcomeOf: hash) ? true : nil }
   }
 }

@@ -10,6 +10,7 @@ struct DailyEarnings {
     let policy: MoneyPolicy
     let conditions: [Conditions?]
     let gasCosts: [GasCost]
+    let feeCount: Int
   }
 
   private static let dayMilliseconds: Int64 = 86_400_000
@@ -20,7 +21,8 @@ struct DailyEarnings {
   mutating func micros(in accounts: AccountCore, since midnight: Timestamp) -> Int64 {
     let present = Inputs(
       midnight: midnight, journalVersion: accounts.journalVersion, policy: accounts.policy,
-      conditions: accounts.counterparties.map(accounts.conditions(of:)), gasCosts: accounts.gasCosts)
+      conditions: accounts.counterparties.map(accounts.conditions(of:)), gasCosts: accounts.gasCosts,
+      feeCount: accounts.lightningStatus.feeCount)
     if present != inputs { total = Income(of: accounts).netMicros(in: midnight..<midnight + Self.dayMilliseconds) }
     inputs = present
     return total

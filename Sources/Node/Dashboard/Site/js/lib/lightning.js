@@ -29,6 +29,7 @@ export function lightningFacts(wallet, currency) {
     ["Prepaid", `${amount(wallet.prepaid_micros)}; leases are paid up to ${duration(wallet.ahead_ms)} ahead`],
     ["Spent in 24 hours", `${wallet.spent_satoshis} of ${wallet.max_per_day_satoshis} sat`],
     wallet.rate_micros !== undefined && ["One bitcoin", `${amount(wallet.rate_micros)}, from ${wallet.rate_source}`],
+    wallet.differences?.length > 0 && ["History", `${wallet.differences.length} differences; see p2pnode wallet`],
     ["Status", statusText(wallet)],
     wallet.network && ["Network", `${wallet.network}, through ${wallet.relay}`],
   ].filter(Boolean);

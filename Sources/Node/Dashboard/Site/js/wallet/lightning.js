@@ -24,9 +24,13 @@ function connect() {
       field("Value of one bitcoin", rate, "Optional: an amount, or the URL of your own source."),
     ],
     run: async () => {
-      await put("wallet/lightning", { connection: connection.value.trim(), rate: rate.value.trim() || undefined });
+      const request = { connection: connection.value.trim(), rate: rate.value.trim() || undefined };
+      const wallet = await put("wallet/lightning", request);
       await refresh("wallet");
+      return wallet;
     },
+    // Only this answer says what the trial of the wallet has found.
+    done: ({ problems }) => ["The wallet is connected.", ...problems].map((text) => h("p", { text })),
   });
 }
 

@@ -1,0 +1,134 @@
+import Lightning
+import Market
+import NodeCrypto
+
+/// The payment of one invoice, and the evidence of what has become of it.
+///
+/// It is paid only with its preimage, or when the payee says that it has the money. It is abandoned only when it can no
+/// longer arrive. For that, its deadline must have passed, and the wallet has to give one of three proofs:
+///
+/// - It has refused every request to pay.
+/// - It reports the payment as failed.
+/// - It does not know the payment, but knows the one before. Otherwise it might be another wallet, or one that looks up
+///   only what it receives.
+///
+/// Without any of these, the attempt stays undecided until the owner decides.
+struct PaymentAttempt: Sendable {
+  private enum Question {
+    case pay
+    case lookUp
+    case lookUpEarlier(PaymentHash)
+  }
+
+  /// How long after an invoice's deadline a wallet with a slow clock may still begin to pay it.
+  private static let skewMilliseconds: Int64 = 60_000
+  private static let repeatPauseMilliseconds: Int64 = 10_000
+
+  /// The payer stores it whenever its stage changes.
+  private(set) var open: OpenInvoice
+  /// What the wallet has answered instead of the preimage.
+  private(set) var error: String?
+  private var question: Question
+  private var retry = WalletRetry()
+  /// Whether a request to pay may have reached the wallet without an answer, or may yet.
+  private var hasLostRequest: Bool
+  /// Whether the wallet's last word leaves room for a payment that is under way.
+  private var mayBeUnderWay = false
+
+  init(paying open: OpenInvoice) {
+    self.open = open
+    question = .pay
+    hasLostRequest = false
+  }
+
+  /// An attempt from before a restart or a restore.
+  init(resuming open: OpenInvoice) {
+    self.open = open
+    question = .lookUp
+    hasLostRequest = open.stage != .refused
+  }
+
+  var isUndecided: Bool { [.paying, .adopted, .refused].contains(open.stage) }
+  private var isInDoubt: Bool { hasLostRequest || mayBeUnderWay }
+
+  /// Whether no wallet can begin the payment any more.
+  func hasLapsed(at time: Timestamp) -> Bool { time > open.deadline + Self.skewMilliseconds }
+
+  mutating func decide(wasPaid: Bool) { open.stage = wasPaid ? .paid : .abandoned }
+
+  /// The call to make now. There is none if the stage changes instead, because that has to be on disk first.
+  mutating func nextRequest(now: Timestamp) -> WalletRequest? {
+    guard retry.isDue(now: now) else { return nil }
+    if case .pay = question, now >= open.deadline || !isUndecided { question = .lookUp }
+    if case .pay = question, open.stage == .refused {
+      open.stage = .paying
+      return nil
+    }
+    _ = retry.begin(now: now)
+    switch question {
+    case .pay: return .pay(open.invoice, deadline: open.deadline)
+    case .lookUp: return .lookUp(open.hash)
+    case .lookUpEarlier(let hash): return .lookUp(hash)
+    }
+  }
+
+  func awaitsAnswer(about hash: PaymentHash) -> Bool {
+    guard retry.isUnderWay else { return false }
+    if case .lookUpEarlier(let earlier) = question { return hash == earlier }
+    return hash == open.hash
+  }
+
+  /// - Parameter earlierPayment: finds the last payment that the node has made before a moment.
+  mutating func take(
+    _ answer: WalletAnswer, to call: LightningCall, earlierPayment: (Timestamp) -> PaymentHash?, now: Timestamp
+  ) {
+    retry.end(now: now, longest: isUndecided ? .minute : .day)
+    let record = answer.outgoingState
+    switch exchange(&question, with: .lookUp) {
+    case .pay: takeOutcome(answer)
+    case .lookUp where record == .settled: open.stage = .paid
+    case .lookUp where isUndecided: weigh(answer, askedAt: call.time, earlierPayment: earlierPayment, now: now)
+    case .lookUpEarlier where record != nil && isUndecided: open.stage = .abandoned
+    case .lookUp, .lookUpEarlier: break
+    }
+    if open.stage == .paying || open.stage == .refused { open.stage = isInDoubt ? .paying : .refused }
+  }
+
+  private mutating func takeOutcome(_ answer: WalletAnswer) {
+    switch answer {
+    case .paid: return open.stage = .paid
+    case .refused: break
+    case .unanswered: hasLostRequest = true
+    default: mayBeUnderWay = true
+    }
+    error = answer.failure
+  }
+
+  private mutating func weigh(
+    _ answer: WalletAnswer, askedAt time: Timestamp, earlierPayment: (Timestamp) -> PaymentHash?, now: Timestamp
+  ) {
+    if case .unanswered = answer { return }
+    let record = answer.outgoingState
+    guard record != .underWay else { return mayBeUnderWay = true }
+    if record == .failed { mayBeUnderWay = false }
+    if !hasLapsed(at: time) {
+      // An invoice can be paid only once, but a wallet may count a repeated request against its budget.
+      guard record != .unknown || !isInDoubt else { return }
+      if open.stage != .adopted { question = .pay }
+      retry = WalletRetry(at: now + Self.repeatPauseMilliseconds)
+    } else if record == .failed || !isInDoubt {
+      open.stage = .abandoned
+    } else if answer == .notFound, let earlier = earlierPayment(open.invoice.creationTime) {
+      question = .lookUpEarlier(earlier)
+      retry.skipPause()
+    }
+  }
+}
+
+extension WalletAnswer {
+  /// Nil unless it is the record of an outgoing payment.
+  fileprivate var outgoingState: WalletTransfer.State? {
+    guard case .transfer(let transfer) = self, transfer.direction == .outgoing else { return nil }
+    return transfer.state
+  }
+}

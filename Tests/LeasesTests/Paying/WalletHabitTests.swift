@@ -1,0 +1,142 @@
+import Leases
+import LedgerSimulator
+import Lightning
+import Market
+import NodeCrypto
+import Records
+import Settlement
+import Testing
+
+@testable import Accounts
+
+@Suite("The evidence for a Lightning payment")
+struct WalletHabitTests {
+  private static func record(_ hash: PaymentHash, _ direction: WalletTransfer.Direction, _ state: WalletTransfer.State)
+    -> WalletAnswer
+  {
+    .transfer(WalletTransfer(hash: hash, direction, state: state, time: .zero, millisatoshis: 0, description: ""))
+  }
+
+  /// The renter's wallet gives `answer` to the first invoice, and `lookUp` to every question about it.
+  private func till(answering answer: WalletAnswer, lookUp: @escaping (PaymentHash) -> WalletAnswer) -> Till {
+    var till = Till()
+    let first: PaymentHash = Blake2b.hash([0] as [UInt8])
+    till.habit = { request, side in
+      guard side == 1, request.paymentHash == first else { return nil }
+      if case .pay = request { return answer }
+      return lookUp(first)
+    }
+    till.buy()
+    for _ in 0..<3 { till.wait() }
+    return till
+  }
+
+  @Test("a payment is made again once it can no longer arrive")
+  func givenUp() {
+    let refused = till(answering: .refused("QUOTA_EXCEEDED")) { _ in .failed("INTERNAL") }
+    let failed = till(answering: .unanswered("")) { Self.record($0, .outgoing, .failed) }
+    let expired = till(answering: .refused("PAYMENT_FAILED")) { Self.record($0, .outgoing, .unknown) }
+    for till in [refused, failed, expired] { #expect(till.satoshis == [1000] && till.invoices.count == 2) }
+  }
+
+  @Test("while it may still arrive, nothing is paid in its place until the owner decides")
+  func undecided() throws {
+    let stuck = till(answering: .unanswered("")) { Self.record($0, .outgoing, .unknown) }
+    let otherWallet = till(answering: .unanswered("")) { _ in .notFound }
+    let repeated = till(answering: .refused("PAYMENT_FAILED")) { Self.record($0, .outgoing, .underWay) }
+    for var till in [stuck, otherWallet, repeated] {
+      let hash = till.invoices[0].hash
+      #expect(till.paid.isEmpty && till.plan.problem == .undecided(hash))
+      try till.books.perform(.resolvePayment(hash, wasPaid: false), by: 1)
+      till.wait()
+      #expect(till.satoshis == [1000])
+    }
+  }
+
+  @Test("a wallet that knows the payment before proves that it has not made one that it does not know")
+  func knownWallet() {
+    var till = Till()
+    till.buy()
+    till.wait()
+    let lost: PaymentHash = Blake2b.hash([1] as [UInt8])
+    till.habit = { request, _ in
+      if case .pay(let invoice, _) = request, invoice.hash == lost { .unanswered("") } else { nil }
+    }
+    till.books.post(.lightning(.planned([provider.nodeID: till.hours + till.hours + till.hours])), to: 1)
+    for _ in 0..<3 { till.wait() }
+    #expect(till.satoshis == [1000, 2000] && till.invoices.count == 3)
+  }
+
+  @Test("a replaced invoice that is paid after all is credited, also after a restart")
+  func latePayment() {
+    var till = till(answering: .refused("PAYMENT_FAILED")) { _ in .notFound }
+    _ = till.answer(.pay(till.invoices[0], deadline: .maximum), for: 1)
+    till.books.restart(0)
+    till.connect()
+    till.wait()
+    #expect(till.books.accounts(0).journal(of: renter.nodeID).lightning.receivedMicros == 2_000_000)
+  }
+
+  @Test("an invoice that is only reported as closed is confirmed if the history has it, and not otherwise")
+  func closedInvoice() {
+    for isListed in [true, false] {
+      var till = Till()
+      till.habit = { request, side in
+        switch request {
+        case .lookUp(let hash) where side == 0: Self.record(hash, .incoming, .closed)
+        case .history where !isListed: .transfers([])
+        default: nil
+        }
+      }
+      till.buy()
+      till.wait()
+      #expect(till.books.balances[0] == (isListed ? -1_000_000 : 0))
+    }
+  }
+
+  @Test("an invoice with the hash of its description is paid, and is never sent to a node that cannot read it")
+  func hashedDescription() {
+    for version in [LedgerVersion.current, .lightning] {
+      var till = Till(version: version)
+      till.hashesDescriptions = true
+      till.buy()
+      till.wait()
+      let isTaken = till.books.accounts(1).lightningStatus.isTaken(by: provider.nodeID)
+      #expect(till.satoshis == (version == .current ? [1000] : []) && isTaken == (version == .current))
+    }
+  }
+
+  @Test("a fee that only the history states counts towards the daily limit and the earnings, also after a restart")
+  func fees() {
+    var till = Till()
+    till.feeMillisatoshis = 40_500
+    till.buy()
+    till.books.post(.lightning(.planned([:])), to: 1)
+    till.wait()
+    for side in 0...1 { till.books.restart(side) }
+    #expect(till.books.accounts(1).lightningStatus.spentSatoshis(now: till.books.now) == 1041)
+    #expect(Income(of: till.books.accounts(0)).adjustments.map(\.micros) == [-40_500])
+  }
+
+  @Test("the comparison with the wallet's history names what only one side has")
+  func comparison() throws {
+    var till = Till()
+    let start = till.books.now
+    till.buy()
+    let rate = try #require(till.wallets[0].rate)
+    let memo = InvoiceMemo(
+      .payment, satoshis: 7, rate: rate, payer: renter.nodeID, payee: provider, network: networkID, now: start)
+    _ = till.answer(.pay(till.issue(memo), deadline: .maximum), for: 1)
+    guard case .transfers(let listed) = till.answer(.history(.incoming, since: .zero, offset: 0), for: 0) else {
+      throw LightningProblem.notAnswering
+    }
+    func differences(_ transfers: [WalletTransfer]) -> [String] {
+      let listing = HistoryComparison.Listing(
+        .incoming, transfers, isWhole: true, since: .zero, readAt: start + 60 * minute)
+      return HistoryComparison([listing], with: till.books.accounts(0)).differences.map { "\($0.side) \($0.satoshis)" }
+    }
+    #expect(differences([listed[0]]) == [])
+    #expect(differences(listed) == ["wallet 7"])
+    #expect(differences([]) == ["accounts 1000"])
+  }
+}
