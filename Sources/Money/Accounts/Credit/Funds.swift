@@ -39,12 +39,14 @@ struct Funds: Sendable {
   }
 
   /// Counts a refund as soon as it may have left the wallet, or a renter could keep its cover by not signing for it.
+  /// This node's own prepayment is no debt of the other: two nodes that rent from each other would never have cover.
   mutating func countLightning(in account: Account, hasWallet: Bool) {
-    let refunded = Int128(account.unconfirmedLightningMicros)
-    debt += refunded
-    paid = max(0, paid - refunded)
+    let refunded = account.unconfirmedMicros(for: .refund)
+    let sent = refunded + account.unconfirmedMicros(for: .payment)
+    debt += Int128(sent - account.ownPrepaymentMicros)
+    paid = max(0, paid - Int128(sent))
     paidForLeases = min(paid, paidForLeases)
-    hasPrepaid = debt < 0 && Int128(account.journal.lightning.netReceivedMicros) > refunded
+    hasPrepaid = debt < 0 && account.journal.lightning.rentReceivedMicros > refunded
     topsUp = hasPrepaid || (hasWallet && account.lightning.heard?.terms?.canPay == true)
   }
 

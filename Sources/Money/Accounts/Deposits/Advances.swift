@@ -57,26 +57,6 @@ extension AccountCore {
   /// Whether a provider's node has said that it collects only what it has earned.
   public func returnsAdvances(_ provider: NodeID) -> Bool { versions[provider] ?? .payments >= .returnedAdvances }
 
-  func paidAdvances(in account: Account) -> Advances {
-    .paid(in: account.journal, unknownMicros: unknownCostMicros(in: account))
-  }
-
-  /// What a restored node may owe a provider that has not returned the account yet. Lost vouchers may have paid it.
-  func possibleDebtMicros(in account: Account) -> Int64 {
-    guard doubt(about: account) == .notCompared else { return 0 }
-    return max(0, account.journal.creditTaken + unknownCostMicros(in: account))
-  }
-
-  /// The most that the readings which a restore has lost can add. The own feed still lists the trades.
-  private func unknownCostMicros(in account: Account) -> Int64 {
-    guard let restore, doubt(about: account) == .notCompared else { return 0 }
-    let journal = account.journal
-    let affected = journal.charges.values.filter { charge in
-      !journal.isSold(charge) && charge.stopTime > restore.backupTime && charge.sale.terms.start < restore.time
-    }
-    return affected.sum { max(0, $0.sale.terms.total.micros - journal.cost(of: $0) - journal.claim(for: $0)) }
-  }
-
   /// A renter can withdraw an uncollected advance, so for its credit that is a deposit and not a payment.
   func countAdvancesAsDeposits(in funds: inout Funds, of journal: Journal, now: Timestamp) {
     for (id, micros) in Advances.received(in: journal).byChannel {
@@ -85,5 +65,6 @@ extension AccountCore {
       funds.paid = max(0, funds.paid - Int128(micros))
       if !ledger.isClosing, wallets.isWatched(ledger.channel, now: now) { funds.deposit += Int128(micros) }
     }
+    funds.paidForLeases = min(funds.paid, funds.paidForLeases)
   }
 }

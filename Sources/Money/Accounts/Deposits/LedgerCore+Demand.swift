@@ -25,8 +25,9 @@ extension LedgerCore {
       if let rental = accounts.rental(in: account) { demand.rentals.append(rental) }
       guard !account.journal.channels.channels.isEmpty else { continue }
       let received = Advances.received(in: account.journal)
-      let paid = accounts.paidAdvances(in: account)
-      let possibleDebt = accounts.possibleDebtMicros(in: account)
+      let dues = accounts.dues(in: account)
+      let paid = dues.paidAdvances
+      let possibleDebt = dues.possibleDebtMicros
       for (id, ledger) in account.journal.channels.channels where accounts.needsWatching(ledger, now: now) {
         var use = ChannelUse(voucher: ledger.highest, node: node, isIncoming: ledger.isIncoming)
         use.acknowledgedMicros = ledger.acknowledgedMicros
@@ -90,9 +91,10 @@ extension AccountCore {
     let agreed = journal.agreed
     var rental = Rental(provider: account.node, keys: account.keys)
     rental.providerPaysGas = paysGas(account.node)
-    let debt = payableDebt(in: account)
-    let paidAhead = max(0, agreed.net - paidAdvances(in: account).returningMicros)
-    rental.owedMicros = debt > 0 ? min(debt, allowanceOfNewChannels(in: account)) : -paidAhead
+    let dues = dues(in: account)
+    let debt = dues.payableMicros
+    let paidAhead = max(0, agreed.net - dues.paidAdvances.returningMicros)
+    rental.owedMicros = debt > 0 ? min(debt, dues.allowanceOfNewChannels) : -paidAhead
     rental.claimedMicros = journal.claimed.bought
     rental.bookedMicros = lightningStatus.isPaying(account.node) ? 0 : journal.bookedMicros
     if account.hasClaims {

@@ -57,7 +57,7 @@ extension LedgerCore {
   private func owedAdvance(in account: Account, as own: Party) -> UnusedAdvance? {
     let journal = account.journal
     let isProvider = own == .provider
-    let advances = isProvider ? Advances.received(in: journal) : accounts.paidAdvances(in: account)
+    let advances = isProvider ? Advances.received(in: journal) : accounts.dues(in: account).paidAdvances
     let outside = advances.outsideChannelsMicros
     let micros = outside - accounts.lightningStatus.selfReturningMicros(ofAdvance: outside, in: account)
     guard micros > 0 else { return nil }

@@ -12,8 +12,16 @@ extension Account {
   var reservedMicros: Int64 { reserved.sum(\.micros) + journal.lightning.declinedMicros }
 
   /// What has left the wallet or may have, without the other node's signature, in micro-units.
-  var unconfirmedLightningMicros: Int64 {
-    reserved.sum(\.micros) + journal.lightning.unconfirmed.values.sum(\.payment.micros)
+  func unconfirmedMicros(for purpose: InvoicePurpose) -> Int64 {
+    let entered = journal.lightning.unconfirmed.values.map(\.payment).filter { $0.kind == Payment.Kind(purpose) }
+    return reserved.filter { $0.purpose == purpose }.sum(\.micros) + entered.sum(\.micros)
+  }
+
+  /// What this node has paid by Lightning for its own leases, and they have not used, in micro-units.
+  var ownPrepaymentMicros: Int64 {
+    let unconfirmed = unconfirmedMicros(for: .payment)
+    let sent = journal.lightning.rentPaidMicros + unconfirmed
+    return sent > 0 ? max(0, min(sent, unconfirmed - journal.unpaidRentMicros)) : 0
   }
 
   /// The other node's payments that wait for this one's wallet to report them.

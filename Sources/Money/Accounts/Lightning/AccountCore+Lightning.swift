@@ -102,10 +102,9 @@ extension AccountCore {
     let journal = account.journal
     let hasLeases = journal.bookedMicros > 0 || journal.soldAheadMicros > 0 || lightning.planned[account.node] != nil
     if hasLeases || account.lightning.busyAt == nil { account.lightning.busyAt = now }
-    let net = journal.lightning.netReceivedMicros
-    let mayRefund = !hasLeases && net != 0 && doubt(about: account) == nil
-    let advances = !mayRefund ? nil : net > 0 ? Advances.received(in: journal) : paidAdvances(in: account)
-    account.lightning.updateRefund(ofAdvance: advances?.outsideChannelsMicros ?? 0, in: journal, isReceived: net > 0)
+    let mayRefund = !hasLeases && !journal.lightning.entries.isEmpty
+    let advance = mayRefund ? dues(in: account).refundableAdvance : (micros: 0, isReceived: false)
+    account.lightning.updateRefund(ofAdvance: advance.micros, in: journal, isReceived: advance.isReceived)
   }
 
   private mutating func carryOut(

@@ -18,12 +18,17 @@ public struct LightningBook: Sendable {
   private(set) var unconfirmed: [PaymentHash: SignedPayment] = [:]
   private var received: Int128 = 0
   private var paid: Int128 = 0
+  private var rentReceived: Int128 = 0
+  private var rentPaid: Int128 = 0
 
   /// What both have signed as received, in micro-units.
   public var receivedMicros: Int64 { Int64(jsonClamping: received) }
   /// What both have signed as paid, in micro-units.
   public var paidMicros: Int64 { Int64(jsonClamping: paid) }
-  var netReceivedMicros: Int64 { Int64(jsonClamping: received - paid) }
+  /// What the other node has paid for its leases, less the refunds to it. Two nodes can each rent from the other.
+  var rentReceivedMicros: Int64 { Int64(jsonClamping: rentReceived) }
+  /// The same for this node's leases.
+  var rentPaidMicros: Int64 { Int64(jsonClamping: rentPaid) }
 
   /// The part of ``unconfirmed`` that the balances leave out.
   var declinedMicros: Int64 { unconfirmed.values.filter { $0.state == .declined }.sum(\.payment.micros) }
@@ -56,6 +61,13 @@ public struct LightningBook: Sendable {
     entries[hash] = Entry(signed: signed, isIncoming: isIncoming)
     unconfirmed[hash] = isIncoming || signed.state == .agreed ? nil : signed
     guard signed.state == .agreed else { return }
-    if isIncoming { received += Int128(signed.payment.micros) } else { paid += Int128(signed.payment.micros) }
+    let micros = Int128(signed.payment.micros)
+    if isIncoming { received += micros } else { paid += micros }
+    switch (isIncoming, isRefund: signed.payment.kind == .refund) {
+    case (true, isRefund: false): rentReceived += micros
+    case (true, isRefund: true): rentPaid -= micros
+    case (false, isRefund: false): rentPaid += micros
+    case (false, isRefund: true): rentReceived -= micros
+    }
   }
 }

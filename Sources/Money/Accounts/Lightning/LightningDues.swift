@@ -25,7 +25,7 @@ struct LightningDues {
   var payment: DuePayment? {
     let isPossible = account.lightning.heard?.terms?.canReceive == true && wallet?.abilities?.canPay != false
     // If the account has been paid this way before, the owner is told why that has stopped.
-    guard wallet != nil, isPossible || journal.lightning.netReceivedMicros < 0 else { return nil }
+    guard wallet != nil, isPossible || journal.lightning.rentPaidMicros > 0 else { return nil }
     let micros = micros(adding: core.lightning.planned[account.node] ?? [])
     if micros > 0 { return DuePayment(request: InvoiceRequest(.payment, micros: micros)) }
     guard let refund = account.lightning.refund, refund.isOwedByThisNode, isIdle else { return nil }
@@ -55,34 +55,23 @@ struct LightningDues {
     let needsPrepayment = !planned.isEmpty && conditions?.terms?.admission == .coveredOnly
     let limitMicros = needsPrepayment ? 0 : conditions?.limitMicros ?? 0
     let creditMicros = limitMicros + journal.channels.active.filter { !$0.isIncoming }.sum(\.coverMicros)
-    let debt = debtMicros
-    let due = prepayment.dueMicros(debtMicros: debt, creditMicros: creditMicros)
-    guard due > 0, let unpaid = core.unpaidSinceRestoreMicros(in: account), unpaid < debt else { return due }
-    return prepayment.dueMicros(debtMicros: unpaid, creditMicros: creditMicros)
+    let dues = core.dues(in: account)
+    var debt = withoutRounding(dues.rentMicros)
+    var due = prepayment.dueMicros(debtMicros: debt, creditMicros: creditMicros)
+    if due > 0, let unpaid = dues.unpaidSinceRestoreMicros, unpaid < debt {
+      debt = unpaid
+      due = prepayment.dueMicros(debtMicros: unpaid, creditMicros: creditMicros)
+    }
+    // A deposit that covers the next minutes, but not the whole purchase, does not make that provider sell.
+    let isCoveredInFull = creditMicros - debt >= journal.bookedMicros + planned.sum(\.micros)
+    guard needsPrepayment, !isCoveredInFull, debt >= 0 || account.ownPrepaymentMicros == 0 else { return due }
+    return max(due, max(0, debt) + prepayment.trustedMicros)
   }
 
-  /// What this node owes for leases, counting all payments that are under way; negative if it has paid ahead.
-  private var debtMicros: Int64 {
-    let onItsWay = journal.claimed.paid + account.reservedMicros
-    let paidAhead = journal.agreed.net + onItsWay - core.paidAdvances(in: account).returningMicros
-    let debt = min(paidAhead > 0 ? -paidAhead : core.payableDebt(in: account), unpaidRentMicros - onItsWay)
-    // Two nodes that rent from each other would send the rounding of each payment back and forth.
+  /// Two nodes that rent from each other would send the rounding of each payment back and forth.
+  private func withoutRounding(_ debtMicros: Int64) -> Int64 {
     let isMutual = journal.lightning.receivedMicros > journal.refunds.received
     let roundingMicros = wallet?.rate?.worth(ofSatoshis: 2) ?? 0
-    return isMutual && debt <= roundingMicros ? min(0, debt) : debt
-  }
-
-  /// What this node's leases have cost beyond its payments for them. Lightning pays no more: what the other node has paid
-  /// ahead is not a debt, and the owner decides how claims and discounts are paid out.
-  private var unpaidRentMicros: Int64 {
-    let agreed = journal.agreed
-    let refunds = journal.refunds
-    let admitted = max(0, -agreed.corrected)
-    // A renter admits what hours without a meter have cost, whereas a provider grants a discount.
-    let admittedRent = agreed.sold == 0 ? admitted : 0
-    let otherDebts = agreed.payable + admitted - admittedRent + refunds.paid
-    let paidForOthers = max(refunds.paid, min(otherDebts, agreed.paid - journal.lightning.paidMicros))
-    let paidForRent = agreed.paid - paidForOthers - refunds.received
-    return agreed.bought + admittedRent - paidForRent
+    return isMutual && debtMicros <= roundingMicros ? min(0, debtMicros) : debtMicros
   }
 }

@@ -32,7 +32,7 @@ public struct LightningPlan: Sendable {
     isBooking = prepayment.hasPlannedBooking
     do throws(LightningProblem) {
       try checkWallet(LightningLimits(core: core, account: account, now: now), now: now)
-      try checkAdmission(in: account, totalMicros: planned.sum(\.micros))
+      try checkAdmission(in: account, of: core, totalMicros: planned.sum(\.micros))
     } catch {
       problem = error
     }
@@ -56,11 +56,16 @@ public struct LightningPlan: Sendable {
   }
 
   /// Checks that a provider without credit would sell once it has the prepayment.
-  private func checkAdmission(in account: Account, totalMicros: Int64) throws(LightningProblem) {
+  private func checkAdmission(in account: Account, of core: AccountCore, totalMicros: Int64) throws(LightningProblem) {
     guard account.record.conditions[account.node]?.statement.terms?.admission == .coveredOnly else { return }
     let sellsAsPaid = account.lightning.heard?.terms?.sellsAsPaid ?? true
-    guard sellsAsPaid || trustedMicros >= totalMicros else { throw .wholePriceFirst }
     let journal = account.journal
+    // An earlier version overlooks a prepayment behind its own payments, and behind an advance in a channel.
+    let isHidden =
+      core.versions[account.node] ?? .current < .hashedInvoices
+      && (journal.lightning.receivedMicros > journal.lightning.paidMicros
+        || core.dues(in: account).paidAdvances.inChannelsMicros > 0)
+    guard (sellsAsPaid && !isHidden) || trustedMicros >= totalMicros else { throw .wholePriceFirst }
     let unsigned = journal.openClaims.filter { !journal.isSold($0) && !journal.openPurchases.contains($0.sale.trade) }
     // A prepayment is topped up when half of it is left, so the provider may take some of that half.
     guard unsigned.sum(journal.claim(for:)) <= trustedMicros / 4 else { throw .unconfirmedTime }

@@ -22,7 +22,7 @@ struct LightningRefund: Hashable, Sendable {
     for payment in payments.map(\.payment).sorted(by: { ($0.time, $0.key) > ($1.time, $1.key) }) where unexplained > 0 {
       let isByInvoice = payment.paymentHash != nil
       guard journal.isIncoming(payment) == isReceived else {
-        if isByInvoice { refunded += payment.micros }
+        if isByInvoice, payment.kind == .refund { refunded += payment.micros }
         continue
       }
       let returned = isByInvoice ? min(refunded, payment.micros) : 0

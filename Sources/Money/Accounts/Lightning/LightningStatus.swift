@@ -95,6 +95,12 @@ public struct LightningStatus {
   /// The fee of one of this node's payments, if the wallet has stated one.
   public func routingFee(of payment: Payment) -> RoutingFee? { RoutingFee(of: payment, in: core.lightning.fees) }
 
+  /// Why a renter probably does not pay: this node's rate is further below the renter's than is usually tolerated.
+  public func rateProblem(with renter: NodeID) -> LightningProblem? {
+    guard let own = wallet?.rate, let terms = account(renter)?.lightning.heard?.terms, terms.canPay else { return nil }
+    return LightningPolicy().tolerates(own, below: terms.rate) ? nil : .lowRate(own: own, theirs: terms.rate)
+  }
+
   /// Whether a node has said that it issues invoices.
   public func isTaken(by node: NodeID) -> Bool { account(node)?.lightning.heard?.terms?.canReceive == true }
 
@@ -108,7 +114,8 @@ public struct LightningStatus {
   public func hasPrepaid(_ planned: [UnbilledTime], at provider: NodeID, now: Timestamp) -> Bool {
     guard let account = account(provider), account.lightning.heard != nil else { return false }
     let dues = LightningDues(core: core, account: account, now: now)
-    return account.unconfirmedLightningMicros == 0 && dues.micros(adding: planned) == 0
+    let isConfirmed = InvoicePurpose.allCases.allSatisfy { account.unconfirmedMicros(for: $0) == 0 }
+    return isConfirmed && dues.micros(adding: planned) == 0
   }
 
   /// Whether a payment is expected in time to prevent a pause that the provider has announced.
@@ -117,7 +124,8 @@ public struct LightningStatus {
       return false
     }
     let isInOrder = account.lightning.obstacle == nil && account.paymentProblem(now: now) == nil
-    let paysThisWay = account.journal.lightning.netReceivedMicros != 0 || account.reservedMicros > 0
+    let book = account.journal.lightning
+    let paysThisWay = book.rentPaidMicros > 0 || book.rentReceivedMicros > 0 || account.reservedMicros > 0
     return paysThisWay && account.lightning.heard?.terms != nil && isInOrder
   }
 
@@ -145,11 +153,17 @@ public struct LightningStatus {
     return payer?.canPay != false && payee?.canReceive != false ? refund.micros : 0
   }
 
+  /// What this node is going to send back by itself.
+  func automaticRefundMicros(to account: Account) -> Int64 {
+    guard let refund = account.lightning.refund, refund.isOwedByThisNode else { return 0 }
+    return selfReturningMicros(ofAdvance: refund.micros, in: account)
+  }
+
   private func account(_ node: NodeID) -> Account? { core.accounts[core.presentKey(of: node)] }
 
   private func prepaidMicros(in account: Account) -> Int64 {
-    let paid = -account.journal.lightning.netReceivedMicros
-    return paid > 0 ? min(paid, core.paidAdvances(in: account).outsideChannelsMicros) : 0
+    let paid = account.journal.lightning.rentPaidMicros
+    return paid > 0 ? min(paid, core.dues(in: account).paidAdvances.outsideChannelsMicros) : 0
   }
 }
 

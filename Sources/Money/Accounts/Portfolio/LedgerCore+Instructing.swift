@@ -68,7 +68,8 @@ extension AccountCore {
         return nil
       }
       let asset = account.record.conditions[node]?.statement.deposits?.asset
-      let micros = payableDebt(in: account)
+      let refundMicros = lightningStatus.automaticRefundMicros(to: account)
+      let micros = dues(in: account).payableMicros - refundMicros
       guard micros > 0, !wallets.reports.values.contains(where: { $0.asset == asset }) else { return nil }
       return claims.contains(with: node) { provides($0.claim) } ? (node, micros) : nil
     }

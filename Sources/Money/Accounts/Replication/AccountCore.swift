@@ -125,9 +125,8 @@ public struct AccountCore: Sendable {
     }
     fileClaims(among: entries)
     let hasDeposit = noteVouchers(among: entries, in: node, now: now)
-    if hasDeposit || (!changedClaims.isEmpty && accounts[node].map(payableDebt) ?? 0 > 0) {
-      effects.append(.wakeWallet)
-    }
+    let hasPayout = !changedClaims.isEmpty && accounts[node].map { dues(in: $0).payableMicros > 0 } == true
+    if hasDeposit || hasPayout { effects.append(.wakeWallet) }
     // A refund that is about to be paid no longer covers anything.
     if !entries.isEmpty || accounts[node]?.lightning.payer.isEmpty == false {
       reviewCredit(of: node, now: now, into: &effects)
@@ -241,8 +240,9 @@ public struct AccountCore: Sendable {
     var funds = Funds(journal, keys: account.keys, depositMicros: account.coverMicros, mayBuy: mayBuy)
     funds.debt -= Int128(pending.incoming)
     funds.discount(passedOnMicros: resalePurchaseMicros(of: node), in: journal)
-    countAdvancesAsDeposits(in: &funds, of: journal, now: now)
+    // An advance in a channel still shows that the renter is ahead, so Lightning can take over from a deposit.
     funds.countLightning(in: account, hasWallet: lightning.wallet != nil)
+    countAdvancesAsDeposits(in: &funds, of: journal, now: now)
     credit.note(funds, of: node)
   }
 
@@ -252,6 +252,10 @@ public struct AccountCore: Sendable {
   }
 
   // MARK: What follows
+
+  func dues(in account: Account) -> AccountDues {
+    AccountDues(account: account, restore: restore, doubt: doubt(about: account))
+  }
 
   /// Writes, sends and dials what is due for an account.
   mutating func proceed(_ node: NodeID, restating: Bool = true, now: Timestamp, into effects: inout [AccountEffect]) {

@@ -9,6 +9,10 @@ public struct LightningPolicy: Hashable, Sendable {
 
   /// The usual limits.
   public init() {}
+
+  public func tolerates(_ payeeRate: BitcoinRate, below payerRate: BitcoinRate) -> Bool {
+    Int128(payeeRate.micros) >= Int128(payerRate.micros) * Int128(10_000 - toleranceBasisPoints) / 10_000
+  }
 }
 
 /// What a node knows of its owner's Lightning wallet.
@@ -37,12 +41,11 @@ public struct LightningWallet: Hashable, Sendable {
   /// Why paying at a payee's rate would cost too much; nil if it would not.
   public func objection(to theirs: BitcoinRate) -> LightningProblem? {
     guard let rate else { return .noRate }
-    let lowest = Int128(rate.micros) * Int128(10_000 - policy.toleranceBasisPoints) / 10_000
-    return Int128(theirs.micros) < lowest ? .rate(theirs: theirs, own: rate) : nil
+    return policy.tolerates(theirs, below: rate) ? nil : .rate(theirs: theirs, own: rate)
   }
 }
 
-/// Why a node is not paying another by Lightning.
+/// Why a Lightning payment between two nodes is not being made.
 public enum LightningProblem: Error, Hashable, Sendable {
   /// The own wallet is not answering.
   case notAnswering
@@ -58,6 +61,8 @@ public enum LightningProblem: Error, Hashable, Sendable {
   case otherNetwork(BitcoinNetwork)
   /// The other node values bitcoin too low.
   case rate(theirs: BitcoinRate, own: BitcoinRate)
+  /// This node values bitcoin too low for its renter.
+  case lowRate(own: BitcoinRate, theirs: BitcoinRate)
   /// The wallet does not have this amount.
   case balance(satoshis: Int64)
   /// This amount would exceed the daily limit.

@@ -162,8 +162,9 @@ extension LeaseRuntime: LeaseDesk {
     }) {
       document.isGivenBack = true
     }
-    document.reading?.explainPause(of: lease, by: ledger.core.accounts.lightningStatus, now: now)
-    document.coverDeadlineMs = state.isOver ? nil : lease.coverDeadline?.milliseconds
+    let lightning = ledger.core.accounts.lightningStatus
+    document.reading?.explainPause(of: lease, by: lightning, now: now)
+    document.coverDeadlineMs = state.isOver ? nil : lease.manualCoverDeadline(lightning, now: now)?.milliseconds
     document.devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     if !isProvider, let command = document.setup?.command { document.setup?.command = RestoreMarker.ungated(command) }
     if let problem = lease.record.setup?.setup.problem, !problem.isEmpty { document.problem = problem }

@@ -18,6 +18,9 @@ struct LightningText: Sendable {
     case .rate(let theirs, let own):
       "That node values a bitcoin at \(money(theirs)), and yours at \(money(own)). The difference exceeds "
         + "lightning.tolerance."
+    case .lowRate(let own, let theirs):
+      "Your node values a bitcoin at \(money(own)), and the renter's at \(money(theirs)), so it probably refuses your "
+        + "invoices. Check lightning.rate."
     case .balance(let satoshis): "Your Lightning wallet does not have the \(satoshis) sat for the payment."
     case .dailyLimit(let satoshis): "A payment of \(satoshis) sat would exceed lightning.max_per_day."
     case .wholePriceFirst:

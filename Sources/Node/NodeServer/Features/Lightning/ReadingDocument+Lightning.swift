@@ -8,13 +8,21 @@ extension ReadingDocument {
   mutating func explainPause(of lease: LeaseView, by lightning: LightningStatus, now: Timestamp) {
     guard let pause = lease.record.reading?.pause, pause.reason == .credit, pauseReason != nil else { return }
     let counterparty = lease.sale.node(lease.own.other)
-    if !pause.hasBegun, lightning.expectsTopUp(with: counterparty, before: pause.deadline, now: now) {
+    let problem =
+      lease.own == .renter ? lightning.problem(with: counterparty, now: now) : lightning.rateProblem(with: counterparty)
+    if problem == nil, !pause.hasBegun, lightning.expectsTopUp(with: counterparty, before: pause.deadline, now: now) {
       // Funds that last for a few minutes are always within the notice period.
       pauseReason = nil
       deadlineMs = nil
-    } else if lease.own == .renter {
-      let text = LightningText(currency: lease.sale.terms.currency)
-      paymentProblem = lightning.problem(with: counterparty, now: now).map(text.sentence)
     }
+    paymentProblem = problem.map(LightningText(currency: lease.sale.terms.currency).sentence)
+  }
+}
+
+extension LeaseView {
+  /// When a booking lapses unless the owner pays. Lightning pays for an extension as it goes, like the lease before it.
+  func manualCoverDeadline(_ lightning: LightningStatus, now: Timestamp) -> Timestamp? {
+    guard let coverDeadline, record.setup?.setup.continues != nil else { return coverDeadline }
+    return lightning.expectsTopUp(with: sale.node(own.other), before: coverDeadline, now: now) ? nil : coverDeadline
   }
 }

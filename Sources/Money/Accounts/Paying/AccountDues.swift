@@ -1,0 +1,131 @@
+import Channels
+import Leases
+import Market
+import NodeCrypto
+import Settlement
+
+/// What one account owes and is owed, in micro-units. Vouchers, deposits, Lightning payments, refunds and plans all
+/// follow from it.
+///
+/// It holds a copy of the account, so it must be gone before that changes, or the account would copy its history.
+struct AccountDues {
+  /// Leases that ended up to this long before a restore are still paid with new money.
+  private static let restoreMarginMilliseconds: Int64 = 86_400_000
+
+  let account: Account
+  let restore: Restore?
+  let doubt: Doubt?
+
+  private var journal: Journal { account.journal }
+  /// The payments that one of the two nodes has not signed yet.
+  private var onItsWayMicros: Int64 { journal.claimed.paid + account.reservedMicros }
+
+  // MARK: Debts
+
+  /// What this node owes by both nodes' signatures, less the payments that are on their way.
+  var payableMicros: Int64 { payableMicros(adding: 0) }
+
+  /// The same with the advances for unattended leases.
+  var voucherMicros: Int64 { payableMicros(adding: advanceMicros) }
+
+  private func payableMicros(adding advanceMicros: Int64) -> Int64 {
+    guard doubt != .notCompared else { return 0 }
+    let agreed = journal.agreed
+    // An uncollected advance goes back through its own channel.
+    let held = Advances.received(in: journal).inChannelsMicros
+    // Readings that the other node has yet to sign have used up part of what it has paid ahead.
+    let used = min(journal.claimed.sold, max(0, agreed.received - agreed.sold - agreed.receivable))
+    let onItsWay = onItsWayMicros
+    let owed = advanceMicros - agreed.net - onItsWay - held - used
+    guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
+    // Claimed hours are charged ahead, so the wallet may have collected for some that were later lost and credited.
+    let collected = journal.channels.receivedMicros - held
+    let billed = agreed.sold + agreed.receivable + max(0, agreed.corrected) + journal.claimed.sold
+    let overcollected = max(0, collected - billed)
+    // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
+    let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
+    let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - onItsWay
+    return max(0, min(owed - needed, incurred + overcollected + advanceMicros))
+  }
+
+  /// What this node owes for its own leases; negative if it has paid ahead. Lightning pays no more: what the other node
+  /// has paid ahead is not a debt, and the owner decides how claims and discounts are paid out.
+  var rentMicros: Int64 {
+    let paidAhead = journal.agreed.net + onItsWayMicros - paidAdvances.returningMicros
+    return min(paidAhead > 0 ? -paidAhead : payableMicros, journal.unpaidRentMicros - onItsWayMicros)
+  }
+
+  /// What the unattended leases will still cost beyond the provider's credit. A deposit counts as cover only while
+  /// vouchers keep coming, so a node that may go offline signs for this amount beforehand.
+  private var advanceMicros: Int64 {
+    let remaining = account.unattendedLeases.sum { trade, lease in
+      lease.micros - (journal.charges[trade]?.agreedMicros ?? 0)
+    }
+    let credit = account.record.conditions[account.node]?.statement.limitMicros ?? 0
+    return max(0, remaining - credit)
+  }
+
+  // MARK: Advances
+
+  var paidAdvances: Advances { .paid(in: journal, unknownMicros: unknownCostMicros) }
+
+  /// The advance that no channel can return, and whether this node holds it.
+  var refundableAdvance: (micros: Int64, isReceived: Bool) {
+    guard doubt == nil else { return (0, false) }
+    let received = Advances.received(in: journal).outsideChannelsMicros
+    return received > 0 ? (received, true) : (paidAdvances.outsideChannelsMicros, false)
+  }
+
+  // MARK: After a restore
+
+  /// What a restored node may owe a provider that has not returned the account yet. Lost vouchers may have paid it.
+  var possibleDebtMicros: Int64 { doubt == .notCompared ? max(0, journal.creditTaken + unknownCostMicros) : 0 }
+
+  /// The most that the readings which a restore has lost can add. The own feed still lists the trades.
+  private var unknownCostMicros: Int64 {
+    guard let restore, doubt == .notCompared else { return 0 }
+    let affected = journal.charges.values.filter { charge in
+      !journal.isSold(charge) && charge.stopTime > restore.backupTime && charge.sale.terms.start < restore.time
+    }
+    return affected.sum { max(0, $0.sale.terms.total.micros - journal.cost(of: $0) - journal.claim(for: $0)) }
+  }
+
+  func isFromBeforeRestore(_ channel: Channel) -> Bool { restore.map { channel.salt.openedAt < $0.time } ?? false }
+
+  /// What channels that were opened after a restore may still pay.
+  var allowanceOfNewChannels: Int64 { unpaidSinceRestoreMicros.map { max(0, $0 + advanceMicros) } ?? .max }
+
+  /// What the wallets may still pay after a restore; negative if they have paid ahead, and nil without a limit.
+  ///
+  /// A provider can return a restored node's leases and keep the payments for them. So new money pays only for recent
+  /// leases, including the advances for unattended ones, and an older debt is left to the owner.
+  ///
+  /// - Complexity: O(the account's entries) after a restore.
+  var unpaidSinceRestoreMicros: Int64? {
+    guard let restore, account.recovery.stage != .accepted else { return nil }
+    let since = restore.time - Self.restoreMarginMilliseconds
+    let recent = journal.charges.values.filter { $0.sale.terms.end > since }
+    let rent = recent.filter { !journal.isSold($0) }.sum(\.agreedMicros)
+    let claimed = recent.filter { journal.isSold($0) && journal.withheldMicros[$0.sale.trade] != nil }
+    let creditedHours = claimed.sum { $0.sale.terms.total.micros - journal.cost(of: $0) }
+    let channels = journal.channels.channels.values.filter { !$0.isIncoming && !isFromBeforeRestore($0.channel) }
+    let postings = journal.claimPostings.values.map(\.statement).filter { !journal.isIncoming($0) && $0.time > since }
+    let recentMicros = rent + creditedHours + postings.sum(\.micros)
+    return recentMicros - channels.sum(\.spentMicros) - journal.lightning.netPaidMicros(since: restore.time)
+  }
+}
+
+extension Journal {
+  /// What this node's leases have cost beyond the payments for them that both have signed.
+  var unpaidRentMicros: Int64 {
+    let agreed = agreed
+    let refunds = refunds
+    let admitted = max(0, -agreed.corrected)
+    // A renter admits what hours without a meter have cost, whereas a provider grants a discount.
+    let admittedRent = agreed.sold == 0 ? admitted : 0
+    let otherDebts = agreed.payable + admitted - admittedRent + refunds.paid
+    let paidForOthers = max(refunds.paid, min(otherDebts, agreed.paid - lightning.paidMicros))
+    let paidForRent = agreed.paid - paidForOthers - refunds.received
+    return agreed.bought + admittedRent - paidForRent
+  }
+}
