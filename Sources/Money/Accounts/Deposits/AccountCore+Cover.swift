@@ -10,15 +10,15 @@ extension AccountCore {
 
   /// Takes what a wallet has read.
   mutating func take(_ report: WalletReport, now: Timestamp, into effects: inout [AccountEffect]) {
-    let earlier = wallets.reports.updateValue(report, forKey: report.address)
+    let earlier = payer.wallets.take(report, now: now)
     credit.note(unearnedGasMicros: wallets.reports.values.sum(\.unearnedGasMicros), now: now, into: &effects)
     sendRequests(of: report, after: earlier, now: now, into: &effects)
     guard let channels = report.channels else { return }
-    wallets.observed[report.address] = Set(channels.map(\.channel.id))
-    wallets.expireAnnouncements(now: now)
     let ledgers = accounts.values.flatMap(\.journal.channels.active)
     let acknowledged = Set(ledgers.filter { $0.acknowledgedMicros > 0 }.map(\.channel.id))
-    let changed = channels.compactMap { wallets.merge($0.status, isAcknowledged: acknowledged.contains($0.status.id)) }
+    let changed = channels.compactMap {
+      payer.wallets.merge($0.status, isAcknowledged: acknowledged.contains($0.status.id))
+    }
     if !changed.isEmpty { effects.append(.note(changed.map { StoredRow($0) })) }
 
     let changedIDs = Set(changed.map(\.id))
@@ -46,7 +46,7 @@ extension AccountCore {
     guard !own.isEmpty, var account = accounts.removeValue(forKey: node) else { return false }
     for (channel, status) in own {
       let state = status.state
-      signVoucher(
+      VoucherSigner(wallets: wallets, context: payerContext).signVoucher(
         for: channel, totalMicros: state.claimedMicros, balanceMicros: state.balanceMicros, time: now, in: &account)
     }
     accounts[node] = account
@@ -67,20 +67,8 @@ extension AccountCore {
     noteStatuses(of: ids, in: node)
     let ledgers = ids.compactMap { accounts[node]?.journal.channels.channels[$0] }
     let announced = ledgers.filter { $0.isIncoming && $0.isAwaited }
-    for ledger in announced { wallets.noteAnnouncement(of: ledger.channel.id, now: now) }
+    for ledger in announced { payer.wallets.noteAnnouncement(of: ledger.channel.id, now: now) }
     return !announced.isEmpty
-  }
-
-  /// Keeps the node connected to a provider until that has acknowledged its deposits, and done what it was asked to.
-  mutating func noteAwaitedReceipts(in account: Account) {
-    let isWaiting = account.journal.channels.active.contains {
-      !$0.isIncoming && $0.isAwaited && $0.status?.isRetired == false
-    }
-    if isWaiting || (wallets.hasRequests && sponsorship(for: account).hasRequests) {
-      wallets.awaitedProviders.insert(account.node)
-    } else {
-      wallets.awaitedProviders.remove(account.node)
-    }
   }
 
   /// The unspent part of this node's deposits that a provider has acknowledged, in micro-units.

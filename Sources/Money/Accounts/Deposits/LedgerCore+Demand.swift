@@ -18,7 +18,7 @@ extension LedgerCore {
 
     var demand = WalletDemand(node: own)
     demand.restoredAt = accounts.restoreTime ?? .zero
-    demand.requestedDeposits = accounts.requestedDeposits
+    demand.requestedDeposits = accounts.sponsor.requestedDeposits
     demand.awaitsHandover = accounts.wallets.reports.values.contains(where: \.isHandingOver)
     demand.budgetStart = now - MoneyPolicy.strangerMemoryMilliseconds
     for (node, account) in accounts.accounts.sorted(by: { $0.key < $1.key }) {
@@ -84,6 +84,17 @@ extension LedgerCore {
 extension AccountCore {
   /// How long after a restore the wallet also reads the incoming channels that seem finished.
   private static let rereadingMilliseconds: Int64 = 7 * 86_400_000
+  /// How many creditors of claims the node stays connected with at a time.
+  private static let maximumCreditors = 32
+
+  /// The nodes to which the wallet has to pay something for a claim, ascending. It deposits only with nodes that it reaches.
+  var claimCreditors: [NodeID] {
+    guard !wallets.reports.isEmpty else { return [] }
+    let creditors = claims.accounts.compactMap { accounts[$0] }.filter { account in
+      account.record.conditions[account.node]?.statement.deposits != nil && dues(in: account).payableMicros > 0
+    }
+    return Array(creditors.map(\.node).sorted().prefix(Self.maximumCreditors))
+  }
 
   /// What this node has to pay the other node of an account; nil if it has never bought from it.
   fileprivate func rental(in account: Account) -> Rental? {

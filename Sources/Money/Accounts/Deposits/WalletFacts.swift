@@ -11,15 +11,17 @@ struct WalletFacts: Sendable {
   private static let maximumAnnounced = 100
 
   /// The latest report of each wallet.
-  var reports: [EVMAddress: WalletReport] = [:]
+  private(set) var reports: [EVMAddress: WalletReport] = [:]
   /// What has last been read of each channel that was ever funded.
-  var statuses: [ChannelID: ChannelStatus] = [:]
+  private(set) var statuses: [ChannelID: ChannelStatus]
   /// The channels that each wallet has last read. A wallet that has read none since the start is missing.
-  var observed: [EVMAddress: Set<ChannelID>] = [:]
+  private var observed: [EVMAddress: Set<ChannelID>] = [:]
   /// When each deposit was announced that this node has not acknowledged.
   private(set) var announced: [ChannelID: Timestamp] = [:]
   /// The providers that have not acknowledged a deposit of this node.
-  var awaitedProviders: Set<NodeID> = []
+  private(set) var awaitedProviders: Set<NodeID> = []
+
+  init(statuses: [ChannelID: ChannelStatus] = [:]) { self.statuses = statuses }
 
   /// Whether a wallet waits for a provider to pay its gas.
   var hasRequests: Bool { reports.values.contains { !$0.authorizations.isEmpty || !$0.requestedRefunds.isEmpty } }
@@ -42,16 +44,27 @@ struct WalletFacts: Sendable {
   /// Whether the node takes deposits on a channel's terms.
   func accepts(_ channel: Channel) -> Bool { reports[channel.terms.claimant]?.terms == channel.terms }
 
+  /// - Returns: the same wallet's report before.
+  mutating func take(_ report: WalletReport, now: Timestamp) -> WalletReport? {
+    if let channels = report.channels {
+      observed[report.address] = Set(channels.map(\.channel.id))
+      // The chain was just read, and has not shown the older deposits in time.
+      announced = announced.filter { now < $0.value + Self.searchMilliseconds }
+    }
+    return reports.updateValue(report, forKey: report.address)
+  }
+
+  mutating func closeAll() { reports = [:] }
+
+  mutating func setAwaited(_ provider: NodeID, _ isAwaited: Bool) {
+    if isAwaited { awaitedProviders.insert(provider) } else { awaitedProviders.remove(provider) }
+  }
+
   mutating func noteAnnouncement(of id: ChannelID, now: Timestamp) {
     announced[id] = now
     guard announced.count > Self.maximumAnnounced else { return }
     let oldest = announced.min { ($0.value, $0.key) < ($1.value, $1.key) }
     if let oldest { announced[oldest.key] = nil }
-  }
-
-  /// Stops looking for the deposits that the chain, which was just read, has not shown in time.
-  mutating func expireAnnouncements(now: Timestamp) {
-    announced = announced.filter { now < $0.value + Self.searchMilliseconds }
   }
 
   /// Merges a status with what is known.

@@ -62,10 +62,9 @@ public struct LedgerCore: Sendable {
     for (bid, purpose) in extensions { extensionExpiries.set(bid, to: purpose.expiry) }
 
     accounts.restore = stored.restore
-    accounts.wallets.statuses = stored.channels
+    accounts.payer.wallets = WalletFacts(statuses: stored.channels)
     accounts.registry.notes = stored.claimNotes
-    accounts.lightning.history = LightningHistory(readAfter: stored.historyReadAfter)
-    accounts.lightning.fees = stored.routingFees
+    accounts.payer.lightning = LightningPayments(historyReadAfter: stored.historyReadAfter, fees: stored.routingFees)
     accounts.load(stored.accounts, now: now)
     for open in stored.openInvoices.sorted(by: { $0.deadline < $1.deadline }) {
       accounts.ensureAccount(with: open.node)
@@ -139,7 +138,7 @@ public struct LedgerCore: Sendable {
     case .wallet(let report):
       post(.wallet(report), now: now, into: &effects)
     case .walletsClosed:
-      accounts.wallets.reports = [:]
+      accounts.payer.wallets.closeAll()
     case .lightning(let event):
       post(.lightning(event), now: now, into: &effects)
     case .restored:
@@ -164,8 +163,7 @@ public struct LedgerCore: Sendable {
 
   /// The nodes with which this one has to be connected, the most important first.
   public var wantedPeers: [NodeID] {
-    let parties = Set(leases.counterparties).union(ungreeted.keys).union(accounts.wallets.awaitedProviders)
-      .union(accounts.lightning.awaited)
+    let parties = Set(leases.counterparties).union(ungreeted.keys).union(accounts.payer.awaitedNodes)
     return parties.sorted() + leases.uninformed + accounts.callees + accounts.claimCreditors
   }
 

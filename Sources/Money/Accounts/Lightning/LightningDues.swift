@@ -14,33 +14,28 @@ struct DuePayment {
 ///
 /// It holds copies, so it must be gone before the accounts change, or they would copy their history.
 struct LightningDues {
-  let core: AccountCore
+  let payments: LightningPayments
+  let context: PayerContext
   let account: Account
   let now: Timestamp
 
   private var journal: Journal { account.journal }
-  private var wallet: LightningWallet? { core.lightning.wallet }
+  private var wallet: LightningWallet? { payments.wallet }
 
   /// What has to be paid next.
   var payment: DuePayment? {
     let isPossible = account.lightning.heard?.terms?.canReceive == true && wallet?.abilities?.canPay != false
     // If the account has been paid this way before, the owner is told why that has stopped.
     guard wallet != nil, isPossible || journal.lightning.rentPaidMicros > 0 else { return nil }
-    let micros = micros(adding: core.lightning.planned[account.node] ?? [])
+    let micros = micros(adding: payments.planned[account.node] ?? [])
     if micros > 0 { return DuePayment(request: InvoiceRequest(.payment, micros: micros)) }
+    let isIdle = account.lightning.isIdle(context.policy.rules, now: now)
     guard let refund = account.lightning.refund, refund.isOwedByThisNode, isIdle else { return nil }
     return DuePayment(request: InvoiceRequest(.refund, micros: refund.micros), fixedRate: refund.rate)
   }
 
-  /// Whether the last reading has had time to arrive, and the next purchase to be made.
-  var isIdle: Bool {
-    let rules = core.policy.rules
-    return account.lightning.busyAt.map { now >= $0 + 2 * (rules.readingMilliseconds + rules.saleLeadMilliseconds) }
-      ?? false
-  }
-
   func prepayment(adding planned: [UnbilledTime]) -> Prepayment {
-    let rules = core.policy.rules
+    let rules = context.policy.rules
     let charges = journal.openPurchases.sorted().compactMap { journal.charges[$0] }
     let open = charges.map { UnbilledTime(restOf: $0, rules, now: now) }.filter { $0.micros > 0 }
     let policy = wallet?.policy ?? LightningPolicy()
@@ -55,7 +50,7 @@ struct LightningDues {
     let needsPrepayment = !planned.isEmpty && conditions?.terms?.admission == .coveredOnly
     let limitMicros = needsPrepayment ? 0 : conditions?.limitMicros ?? 0
     let creditMicros = limitMicros + journal.channels.active.filter { !$0.isIncoming }.sum(\.coverMicros)
-    let dues = core.dues(in: account)
+    let dues = context.dues(in: account)
     var debt = withoutRounding(dues.rentMicros)
     var due = prepayment.dueMicros(debtMicros: debt, creditMicros: creditMicros)
     if due > 0, let unpaid = dues.unpaidSinceRestoreMicros, unpaid < debt {

@@ -18,11 +18,12 @@ struct LightningLimits {
   /// A smaller part of a payment is not worth its routing fee.
   private static let smallestPartSatoshis: Int64 = 100
 
-  let core: AccountCore
+  let payments: LightningPayments
+  let context: PayerContext
   let account: Account
   let now: Timestamp
 
-  private var wallet: LightningWallet? { core.lightning.wallet }
+  private var wallet: LightningWallet? { payments.wallet }
   private var maxPerDaySatoshis: Int64 { wallet?.policy.maxPerDaySatoshis ?? 0 }
 
   /// This node's terms, if its wallet can pay.
@@ -36,8 +37,8 @@ struct LightningLimits {
   /// The other node's terms, if this one can pay on them.
   func usableTerms() throws(LightningProblem) -> LightningTerms {
     let ownTerms = try ownTerms()
-    let isReconciled = core.lightning.history.isRead(after: core.restore) || account.recovery.stage == .accepted
-    guard isReconciled, core.doubt(about: account) != .notCompared else { throw .reconciling }
+    let isReconciled = payments.history.isRead(after: context.restore) || account.recovery.stage == .accepted
+    guard isReconciled, context.dues(in: account).doubt != .notCompared else { throw .reconciling }
     guard let terms = account.lightning.heard?.terms, terms.canReceive else { throw .notTaken }
     guard terms.network == ownTerms.network else { throw .otherNetwork(terms.network) }
     return terms
@@ -55,15 +56,14 @@ struct LightningLimits {
     guard satoshis > room.satoshis else { return due.request }
     let micros = rate.worth(ofSatoshis: room.satoshis)
     let isWorthPaying = micros > 0 && room.satoshis >= Self.smallestPartSatoshis
-    guard isWorthPaying, core.lightning.planned[account.node] == nil else { throw room.problem(paying: satoshis) }
+    guard isWorthPaying, payments.planned[account.node] == nil else { throw room.problem(paying: satoshis) }
     return InvoiceRequest(purpose, micros: micros)
   }
 
   /// - Complexity: O(accounts + Lightning payments).
   func room(for purpose: InvoicePurpose) -> Room {
-    // The account may have been taken out of the core, to be changed.
-    let all = core.accounts.values.filter { $0.node != account.node } + [account]
-    let spent = all.sum { $0.spentSatoshis(on: purpose, fees: core.lightning.fees, inDayBefore: now) }
+    let all = context.accounts(with: account)
+    let spent = all.sum { $0.spentSatoshis(on: purpose, fees: payments.fees, inDayBefore: now) }
     let allowed = max(0, maxPerDaySatoshis - spent)
     let balance = wallet?.balanceSatoshis ?? .max
     return Room(satoshis: min(balance, allowed), isBalance: balance < allowed)

@@ -1,3 +1,4 @@
+import Leases
 import Lightning
 import Market
 import NodeCrypto
@@ -79,6 +80,11 @@ struct LightningLink: Sendable {
 
   /// The other node's message, if that is recent enough to act on its requests.
   func recentMessage(now: Timestamp) -> LightningMessage? { now < heardAt + Self.requestMilliseconds ? heard : nil }
+
+  /// Whether the last reading has had time to arrive, and the next purchase to be made.
+  func isIdle(_ rules: LeaseRules, now: Timestamp) -> Bool {
+    busyAt.map { now >= $0 + 2 * (rules.readingMilliseconds + rules.saleLeadMilliseconds) } ?? false
+  }
 
   func isWorthDialling(now: Timestamp) -> Bool { now < max(heardAt, busyAt ?? .zero) + Self.dialMilliseconds }
 

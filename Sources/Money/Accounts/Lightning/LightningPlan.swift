@@ -24,14 +24,16 @@ public struct LightningPlan: Sendable {
   /// The plan for buying some time from a provider.
   public init(for planned: [UnbilledTime], from provider: NodeID, in core: AccountCore, now: Timestamp) {
     let account = core.accounts[provider] ?? Account(with: provider, ownKeys: core.ownKeys)
-    let dues = LightningDues(core: core, account: account, now: now)
+    let dues = LightningDues(payments: core.payer.lightning, context: core.payerContext, account: account, now: now)
     let prepayment = dues.prepayment(adding: planned)
     dueMicros = dues.micros(adding: planned)
     trustedMicros = prepayment.trustedMicros
     aheadMilliseconds = prepayment.spanMilliseconds
     isBooking = prepayment.hasPlannedBooking
     do throws(LightningProblem) {
-      try checkWallet(LightningLimits(core: core, account: account, now: now), now: now)
+      try checkWallet(
+        LightningLimits(payments: core.payer.lightning, context: core.payerContext, account: account, now: now),
+        now: now)
       try checkAdmission(in: account, of: core, totalMicros: planned.sum(\.micros))
     } catch {
       problem = error
@@ -48,7 +50,7 @@ public struct LightningPlan: Sendable {
     rate = terms.rate
     availableMicros = terms.rate.worth(ofSatoshis: room.satoshis)
     isRefundable = isAsked && terms.canPay && ownTerms.canReceive
-    if let objection = limits.core.lightning.wallet?.objection(to: terms.rate) { throw objection }
+    if let objection = limits.payments.wallet?.objection(to: terms.rate) { throw objection }
     if let problem = account.paymentProblem(now: now) { throw problem }
     if let failure = account.lightning.payer.reasonToRest(now: now) { throw .failed(failure) }
     let satoshis = terms.rate.satoshis(for: dueMicros, as: .payment)
@@ -62,7 +64,7 @@ public struct LightningPlan: Sendable {
     let journal = account.journal
     // An earlier version overlooks a prepayment behind its own payments, and behind an advance in a channel.
     let isHidden =
-      core.versions[account.node] ?? .current < .hashedInvoices
+      core.payerContext.version(of: account.node) < .hashedInvoices
       && (journal.lightning.receivedMicros > journal.lightning.paidMicros
         || core.dues(in: account).paidAdvances.inChannelsMicros > 0)
     guard (sellsAsPaid && !isHidden) || trustedMicros >= totalMicros else { throw .wholePriceFirst }

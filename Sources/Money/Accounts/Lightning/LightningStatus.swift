@@ -12,21 +12,23 @@ public struct LightningStatus {
 
   fileprivate init(_ core: AccountCore) { self.core = core }
 
+  private var payments: LightningPayments { core.payer.lightning }
+
   // MARK: The wallet
 
   /// What is known of the wallet; nil without one.
-  public var wallet: LightningWallet? { core.lightning.wallet }
+  public var wallet: LightningWallet? { payments.wallet }
 
   /// Whether the node can be paid by Lightning now.
   public var issuesInvoices: Bool { wallet?.terms?.canReceive == true }
 
   /// Whether the node still has to read the wallet's history after a restore.
   public var isReadingHistory: Bool {
-    wallet?.abilities?.canPay == true && !core.lightning.history.isRead(after: core.restore)
+    wallet?.abilities?.canPay == true && !payments.history.isRead(after: core.restore)
   }
 
   /// Why the wallet has not returned its history.
-  public var historyFailure: String? { core.lightning.history.failure }
+  public var historyFailure: String? { payments.history.failure }
 
   /// Why the wallet has made no invoice for a node that is waiting for one.
   public func invoicingFailure(now: Timestamp) -> String? {
@@ -36,7 +38,7 @@ public struct LightningStatus {
 
   /// How much of the daily limit is used. Payments and refunds each have that limit, so this is the larger of the two.
   public func spentSatoshis(now: Timestamp) -> Int64 {
-    let fees = core.lightning.fees
+    let fees = payments.fees
     let paid = core.accounts.values.sum { $0.spentSatoshis(on: .payment, fees: fees, inDayBefore: now) }
     let refunded = core.accounts.values.sum { $0.spentSatoshis(on: .refund, fees: fees, inDayBefore: now) }
     return max(paid, refunded)
@@ -46,7 +48,7 @@ public struct LightningStatus {
   public var routingFees: [RoutingFee] { core.accounts.keys.flatMap(routingFees(with:)) }
 
   /// Changes when a fee becomes known.
-  public var feeCount: Int { core.lightning.fees.count }
+  public var feeCount: Int { payments.fees.count }
 
   /// What providers hold of this node's payments without having earned it, in micro-units.
   public var prepaidMicros: Int64 { core.accounts.values.sum(prepaidMicros(in:)) }
@@ -82,18 +84,18 @@ public struct LightningStatus {
     guard let account = account(node), core.doubt(about: account) != .notCompared else { return nil }
     let obstacle = account.lightning.obstacle
     // The command that makes a purchase reports why it cannot be paid.
-    let isExpected = obstacle == .reconciling || core.lightning.planned[account.node] != nil
+    let isExpected = obstacle == .reconciling || payments.planned[account.node] != nil
     return account.paymentProblem(now: now) ?? (isExpected ? nil : obstacle)
   }
 
   /// The fees of the payments to a node, in any order.
   public func routingFees(with node: NodeID) -> [RoutingFee] {
-    let payments = account(node)?.journal.lightning.payments(since: .zero) ?? []
-    return payments.compactMap { RoutingFee(of: $0, in: core.lightning.fees) }
+    let paid = account(node)?.journal.lightning.payments(since: .zero) ?? []
+    return paid.compactMap { RoutingFee(of: $0, in: payments.fees) }
   }
 
   /// The fee of one of this node's payments, if the wallet has stated one.
-  public func routingFee(of payment: Payment) -> RoutingFee? { RoutingFee(of: payment, in: core.lightning.fees) }
+  public func routingFee(of payment: Payment) -> RoutingFee? { RoutingFee(of: payment, in: payments.fees) }
 
   /// Why a renter probably does not pay: this node's rate is further below the renter's than is usually tolerated.
   public func rateProblem(with renter: NodeID) -> LightningProblem? {
@@ -113,7 +115,7 @@ public struct LightningStatus {
   /// Whether a provider has confirmed all that has to be paid before the node buys some time from it.
   public func hasPrepaid(_ planned: [UnbilledTime], at provider: NodeID, now: Timestamp) -> Bool {
     guard let account = account(provider), account.lightning.heard != nil else { return false }
-    let dues = LightningDues(core: core, account: account, now: now)
+    let dues = LightningDues(payments: payments, context: core.payerContext, account: account, now: now)
     let isConfirmed = InvoicePurpose.allCases.allSatisfy { account.unconfirmedMicros(for: $0) == 0 }
     return isConfirmed && dues.micros(adding: planned) == 0
   }

@@ -1,3 +1,4 @@
+import Channels
 import Invoicing
 import Leases
 import Market
@@ -17,6 +18,9 @@ extension AccountCore {
   private static let baseInvoiceBytes = 64_000
   /// The further room for each trade and correction: enough to bill it alone, cancel that, and bill it again.
   private static let invoiceBytesPerEntry = 2000
+  /// The vouchers that any account may hold. Each lease and each acknowledged channel makes room for more.
+  private static let baseVouchers = 32
+  private static let vouchersPerCharge = 4
   /// How far back a payment may be dated and still be signed without the owner. Its date decides its month.
   public static let paymentAgeMilliseconds: Int64 = 7 * 86_400_000
 
@@ -115,6 +119,23 @@ extension AccountCore {
       let waiting = account.record.waitingPayments.values.count { !ownKeys.contains($0.author) }
       return !isNew || waiting < Self.maximumWaitingPayments
     }
+  }
+
+  private func accepts(_ signed: Signed<Voucher>, isNew: Bool, in account: Account, now: Timestamp) -> Bool {
+    let isOwn = ownKeys.contains(signed.signer)
+    let renterKeys = isOwn ? Set(ownKeys) : account.keys
+    let providerKeys = isOwn ? account.keys : Set(ownKeys)
+    let salt = signed.statement.channel.salt
+    guard salt.hasRenter(among: renterKeys), salt.hasProvider(among: providerKeys) else { return false }
+    guard !isOwn else { return true }
+    let record = account.record
+    let room = Self.baseVouchers + Self.vouchersPerCharge * record.chargeCount + record.receiptCount
+    return signed.statement.time <= now + policy.rules.skewMilliseconds && (!isNew || record.voucherCount < room)
+  }
+
+  private func accepts(_ signed: Signed<DepositReceipt>, in account: Account) -> Bool {
+    guard !ownKeys.contains(signed.signer) else { return true }
+    return account.record.channels[signed.statement.channel]?.salt.hasRenter(among: ownKeys) == true
   }
 
   /// The other node signs its invoices alone, so the room for them grows only with what there is to bill.

@@ -88,20 +88,6 @@ extension AccountCore {
   public func doubt(about node: NodeID) -> Doubt? { accounts[presentKey(of: node)].flatMap(doubt(about:)) }
 
   func doubt(about account: Account) -> Doubt? {
-    guard let restore, account.recovery.stage != .accepted else { return nil }
-    guard let stage = account.recovery.stage else { return account.replica.isShared ? nil : .notCompared }
-    let hasMetered = account.record.conditions[own]?.statement.terms?.isMetered ?? true
-    let missing = account.recovery.unproven.filter { trade in
-      guard let charge = account.journal.charges[trade] else { return false }
-      // Hours that were resold or pledged have no readings.
-      guard account.journal.withheldMicros[trade, default: 0] == 0 else { return false }
-      // A provider gains nothing by leaving out what it is owed.
-      guard account.journal.isSold(charge) else { return stage == .paymentsCompared }
-      return charge.isLease || hasMetered
-    }
-    if !missing.isEmpty { return .missingReadings(missing.sorted()) }
-    let hasOtherKeys = ownKeys.count > 1 || account.keys.count > 1
-    let mayLackHistory = restore.backupTime == .zero && (isFeedPartial || hasOtherKeys)
-    return stage == .paymentsCompared && mayLackHistory ? .olderSoftware : nil
+    restore.flatMap { account.doubt(after: $0, isFeedPartial: isFeedPartial, ownKeys: ownKeys) }
   }
 }

@@ -32,8 +32,7 @@ public struct AccountCore: Sendable {
   public internal(set) var claims = ClaimBook()
   var registry = Registry()
   var credit = CreditCore()
-  var wallets = WalletFacts()
-  var lightning = LightningFacts()
+  var payer = AccountPayer()
   var restore: Restore?
   /// Whether the own feed lacks its beginning, and with it the oldest trades.
   var isFeedPartial = false
@@ -105,7 +104,7 @@ public struct AccountCore: Sendable {
     case .lightning(let event):
       handle(event, now: now, into: &effects)
     case .timer:
-      readHistory(now: now, into: &effects)
+      payer.lightning.readHistory(after: restore, now: now, into: &effects)
       credit.expire(now: now, into: &effects)
       // The accounts that have waited longest get the free calls.
       for (_, node) in accounts.values.map({ ($0.nextCall, $0.node) }).sorted(by: <) {
@@ -174,8 +173,7 @@ public struct AccountCore: Sendable {
     successors = successors.mapValues { $0 == old ? new : $0 }
     successors[old] = new
     calls[old] = nil
-    wallets.awaitedProviders.remove(old)
-    lightning.awaited.remove(old)
+    payer.forget(old)
     ensureAccount(with: new)
     accounts[new]?.keys.insert(old)
     credit.rename(old, to: new)
@@ -241,7 +239,7 @@ public struct AccountCore: Sendable {
     funds.debt -= Int128(pending.incoming)
     funds.discount(passedOnMicros: resalePurchaseMicros(of: node), in: journal)
     // An advance in a channel still shows that the renter is ahead, so Lightning can take over from a deposit.
-    funds.countLightning(in: account, hasWallet: lightning.wallet != nil)
+    funds.countLightning(in: account, hasWallet: payer.lightning.wallet != nil)
     countAdvancesAsDeposits(in: &funds, of: journal, now: now)
     credit.note(funds, of: node)
   }
@@ -253,19 +251,13 @@ public struct AccountCore: Sendable {
 
   // MARK: What follows
 
-  func dues(in account: Account) -> AccountDues {
-    AccountDues(account: account, restore: restore, doubt: doubt(about: account))
-  }
-
   /// Writes, sends and dials what is due for an account.
   mutating func proceed(_ node: NodeID, restating: Bool = true, now: Timestamp, into effects: inout [AccountEffect]) {
     // Taken out, so that changing it copies none of its history.
     guard var account = accounts.removeValue(forKey: node) else { return }
     defer { accounts[node] = account }
     readdressPayments(in: &account)
-    reviewLightning(in: &account, now: now, into: &effects)
-    signChannelEntries(in: &account, now: now)
-    noteAwaitedReceipts(in: account)
+    payer.review(&account, in: payerContext, now: now, into: &effects)
     if restating { stateConditions(in: &account, now: now) }
     if let write = account.takeWrite(own: own) {
       effects.append(.write(write.rows, of: node, revision: write.revision))
@@ -273,8 +265,7 @@ public struct AccountCore: Sendable {
     if let version = versions[node] {
       noteComparison(of: &account, version: version, into: &effects)
       if var message = account.takeMessage(in: scope(with: node), backoff: policy.rules.backoff, now: now) {
-        if version >= .sponsorship { message.sponsorship = sponsorship(for: account) }
-        if version >= .lightning { message.lightning = lightningMessage(for: account) }
+        payer.complete(&message, for: account, in: payerContext)
         effects.append(.send(message, to: node))
       }
     }

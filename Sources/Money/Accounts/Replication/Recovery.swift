@@ -68,3 +68,24 @@ struct Recovery: Sendable {
     return reading.isPaused || reading.time >= charge.stopTime - 2 * rules.readingMilliseconds
   }
 }
+
+extension Account {
+  /// - Parameter ownKeys: this node's key, followed by those before it.
+  func doubt(after restore: Restore, isFeedPartial: Bool, ownKeys: [NodeID]) -> Doubt? {
+    guard recovery.stage != .accepted else { return nil }
+    guard let stage = recovery.stage else { return replica.isShared ? nil : .notCompared }
+    let hasMetered = record.conditions[ownKeys[0]]?.statement.terms?.isMetered ?? true
+    let missing = recovery.unproven.filter { trade in
+      guard let charge = journal.charges[trade] else { return false }
+      // Hours that were resold or pledged have no readings.
+      guard journal.withheldMicros[trade, default: 0] == 0 else { return false }
+      // A provider gains nothing by leaving out what it is owed.
+      guard journal.isSold(charge) else { return stage == .paymentsCompared }
+      return charge.isLease || hasMetered
+    }
+    if !missing.isEmpty { return .missingReadings(missing.sorted()) }
+    let hasOtherKeys = ownKeys.count > 1 || keys.count > 1
+    let mayLackHistory = restore.backupTime == .zero && (isFeedPartial || hasOtherKeys)
+    return stage == .paymentsCompared && mayLackHistory ? .olderSoftware : nil
+  }
+}

@@ -1,0 +1,34 @@
+import Leases
+import Market
+import NodeCrypto
+import Records
+
+/// What ``AccountPayer`` may read of a node's accounts.
+///
+/// It holds copies, so it must be gone before the accounts change, or they would copy their history.
+struct PayerContext {
+  let identity: Identity
+  let network: NetworkID
+  let currency: String
+  let ownKeys: [NodeID]
+  let policy: MoneyPolicy
+  let credit: CreditCore
+  let restore: Restore?
+  let isFeedPartial: Bool
+  let versions: [NodeID: LedgerVersion]
+  /// The account that is being changed may be missing.
+  let accounts: [NodeID: Account]
+
+  var own: NodeID { identity.nodeID }
+
+  /// A node that has not been met yet is expected to be up to date.
+  func version(of node: NodeID) -> LedgerVersion { versions[node] ?? .current }
+
+  /// All accounts, with the one that is being changed.
+  func accounts(with account: Account) -> [Account] { accounts.values.filter { $0.node != account.node } + [account] }
+
+  func dues(in account: Account) -> AccountDues {
+    let doubt = restore.flatMap { account.doubt(after: $0, isFeedPartial: isFeedPartial, ownKeys: ownKeys) }
+    return AccountDues(account: account, restore: restore, doubt: doubt)
+  }
+}
