@@ -95,7 +95,7 @@ struct ShareTests {
     file.insert(.instruction(transfer.signed(by: renter, network: networkID)))
     file.insert(.instruction(refusal.signed(by: newKey, network: networkID)))
 
-    let facts = books.sides[0].core.facts(about: file, now: books.now + 3)
+    let facts = books.sides[0].core.claimOutlook.observer.facts(about: file, now: books.now + 3)
     let status = try #require(file.status)
     #expect(status.stage == .active)
     #expect(file.advanced(status, by: facts).transferee == nil)

@@ -18,7 +18,7 @@ extension LedgerCore {
     expireSales(now: now, into: &effects)
     forgetProfilesWithoutSale(into: &effects)
     hasStarted = true
-    countDowntime(now: now, into: &effects)
+    registry.countDowntime(leases, accounts, now: now, into: &effects)
     reviewLiveClaims(now: now, into: &effects)
     // A crash may have come between signing and publishing.
     let entries = accounts.accounts.sorted { $0.key < $1.key }.flatMap(\.value.record.entries)
@@ -106,7 +106,7 @@ extension LedgerCore {
     }
     let promised = notes.memoryMiB > 0 ? Sale(sale.terms, memoryMiB: notes.memoryMiB) : sale
     let record = saved?.record ?? LeaseRecord()
-    let encumbrance = encumbrance(of: sale, now: now)
+    let encumbrance = claimOutlook.encumbrance(of: sale, now: now)
     post(
       .settled(promised, kept: record, notes: notes, origin: origin, cover: nil, encumbrance: encumbrance), now: now,
       into: &effects)

@@ -38,6 +38,7 @@ public struct LedgerCore: Sendable {
   var ungreeted: [NodeID: Timestamp] = [:]
   /// Whether the stored leases have been taken up. Until then nothing is decided about claims on them.
   var hasStarted = false
+  var registry: ClaimRegistry
   var activity = Activity<TradeID>()
   var profiles: TradeProfiles
   var extensions: [OrderID: BidExtension]
@@ -55,6 +56,7 @@ public struct LedgerCore: Sendable {
     leases = LeaseCore(identity: identity, network: network, rules: policy.rules)
     accounts = AccountCore(
       identity: identity, formerKeys: formerKeys, network: network, currency: currency, policy: policy)
+    registry = ClaimRegistry(notes: stored.claimNotes)
     storeFaults = stored.faults
     savedLeases = stored.leases
     profiles = TradeProfiles(stored: stored.profiles)
@@ -63,7 +65,6 @@ public struct LedgerCore: Sendable {
 
     accounts.restore = stored.restore
     accounts.payer.wallets = WalletFacts(statuses: stored.channels)
-    accounts.registry.notes = stored.claimNotes
     accounts.payer.lightning = LightningPayments(historyReadAfter: stored.historyReadAfter, fees: stored.routingFees)
     accounts.load(stored.accounts, now: now)
     for open in stored.openInvoices.sorted(by: { $0.deadline < $1.deadline }) {
@@ -131,7 +132,7 @@ public struct LedgerCore: Sendable {
     case .listed(let offer, let claim):
       noteListed(offer, for: claim, now: now, into: &effects)
     case .delisted(let claim, let sales):
-      accounts.registry.delisted[claim] = sales
+      registry.noteDelisted(claim, salesCount: sales)
       review(claims: [claim], now: now, into: &effects)
     case .outages(let outages):
       noteOutages(outages, now: now, into: &effects)

@@ -69,7 +69,8 @@ extension LedgerCore {
         basisPoints: basisPoints, capMicros: capMicros, priceMicros: priceMicros)
     }
     do { try claim.check() } catch { throw ClaimRefusal(error.description) }
-    if let obstacle = obstacle(to: claim, terms: providerTerms, now: now) { throw ClaimRefusal(obstacle) }
+    let admission = ClaimAdmission(leases: leases, accounts: accounts)
+    if let obstacle = admission.obstacle(to: claim, terms: providerTerms, now: now) { throw ClaimRefusal(obstacle) }
     let other = claim.kind == .share ? claim.beneficiary : claim.provider
     if let version = accounts.versions[other], version < .claims {
       throw ClaimRefusal("node \(other.short()) runs an older version that does not support this")

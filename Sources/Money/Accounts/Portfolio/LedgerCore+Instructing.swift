@@ -46,7 +46,7 @@ extension AccountCore {
     let journal = journal(of: provider)
     let limit = conditions(of: provider)?.limitMicros ?? 0
     let owed = -journal.agreed.net
-    let risk = journal.creditTaken + ResaleRisk(of: own, at: provider, in: self, now: now).undiscountedMicros
+    let risk = journal.creditTaken + ResaleRisk(of: own, at: provider, in: self, nil, now: now).undiscountedMicros
     guard max(owed, risk - limit) > journal.claimed.paid else { return nil }
 
     let advance = (journal.claimPostings[key]?.statement.micros ?? 0) - owed

@@ -52,12 +52,12 @@ extension AccountCore {
       claimsVersion: claims.version, mayShare: mayShare,
       comparedAccounts: Set(accounts.keys.filter { !awaitsComparison(with: $0) }),
       statementMonth: Month(of: now - Self.statementDelayMilliseconds))
-    let hasNewBasis = basis != registry.distribution.basis
-    let marks = hasNewBasis ? claimsInForce(mayShare: mayShare) : registry.distribution.claims
-    if marks != registry.distribution.claims || provisional != registry.distribution.provisionalLeases {
-      registry.distribution = Distribution(claims: marks, provisionalLeases: provisional)
+    let hasNewBasis = basis != distribution.basis
+    let marks = hasNewBasis ? claimsInForce(mayShare: mayShare) : distribution.claims
+    if marks != distribution.claims || provisional != distribution.provisionalLeases {
+      distribution = Distribution(claims: marks, provisionalLeases: provisional)
     }
-    registry.distribution.basis = basis
+    distribution.basis = basis
     guard !marks.isEmpty else { return [] }
     var credited: Set<ClaimID> = []
     var changed: Set<NodeID> = []
@@ -103,7 +103,7 @@ extension AccountCore {
   private func hasChangedSinceDistribution(_ buyer: NodeID, now: Timestamp) -> Bool {
     // What is being written may be a payout, or a charge that comes before the leases.
     guard let account = accounts[buyer], account.record.chargeCount > 0, account.replica.isDurable else { return false }
-    guard let last = registry.distribution.accounts[buyer] else { return true }
+    guard let last = distribution.accounts[buyer] else { return true }
     return now >= last.until || last.mark != mark(of: buyer)
   }
 
@@ -137,8 +137,8 @@ extension AccountCore {
       let reports = files.map { $0.reports(of: charge.sale) }
       let resales = files.map(\.claim).filter { $0.kind != .share }
       let passedOn = resales.map(\.basisPoints) + reports.joined().map(\.passedOnBasisPoints)
-      let isFinal = now >= overAt && !mark.awaitsComparison && !registry.distribution.provisionalLeases.contains(trade)
-      for (file, earlier) in zip(files, reports) where registry.distribution.claims[file.id] != nil {
+      let isFinal = now >= overAt && !mark.awaitsComparison && !distribution.provisionalLeases.contains(trade)
+      for (file, earlier) in zip(files, reports) where distribution.claims[file.id] != nil {
         let isShare = file.claim.kind == .share
         let isNews = !isShare && (earlier.isEmpty || charge.record.hasEnd)
         // After a restore the buyer may have returned less than was reported before.
@@ -152,7 +152,7 @@ extension AccountCore {
         if paidMicros < reportedMicros { refunded.append((file.id, sale)) } else { others.append((file.id, sale)) }
       }
     }
-    registry.distribution.accounts[buyer] = (mark, until)
+    distribution.accounts[buyer] = (mark, until)
     return refunded + others
   }
 
@@ -160,9 +160,9 @@ extension AccountCore {
   private mutating func signStatements(of id: ClaimID, now: Timestamp) -> [NodeID] {
     guard let file = claims[id], file.claim.kind == .share else { return [] }
     let time = now - Self.statementDelayMilliseconds
-    let last = registry.distribution.statements[id]
+    let last = distribution.statements[id]
     guard last?.fileVersion != file.version || last?.month != Month(of: time) else { return [] }
-    registry.distribution.statements[id] = (file.version, Month(of: time))
+    distribution.statements[id] = (file.version, Month(of: time))
     let due = file.missingStatements(before: time).filter { !awaitsComparison(with: $0.party) }
     return due.compactMap { statement in
       record([.statement(statement.signed(by: identity, network: network))], of: file.claim, with: statement.party)

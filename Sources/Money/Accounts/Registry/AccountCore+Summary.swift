@@ -3,19 +3,12 @@ import Market
 import NodeCrypto
 import Profiles
 
-/// What a provider remembers about its claims besides their documents. A restart forgets all but the notes.
-struct Registry: Sendable {
-  var notes: [ClaimID: ClaimNotes] = [:]
-  var watches: [ClaimID: ClaimWatch] = [:]
-  /// The hours of claimed leases that their machines cannot deliver.
-  var outages: [TradeID: Timetable] = [:]
+/// The summaries of a provider's claims that it keeps at hand.
+struct ClaimSummaries: Sendable {
   /// The summary in the node's latest profile, which after a restore comes from a peer.
-  var published: (summary: ClaimSummary, time: Timestamp)?
-  /// The closing claims whose offers have left the book, and how many trades those have made.
-  var delisted: [ClaimID: Int] = [:]
+  fileprivate var published: (summary: ClaimSummary, time: Timestamp)?
   /// The summary of one version of the claims.
-  var cached: (version: Int, summary: ClaimSummary?) = (0, nil)
-  var distribution = Distribution()
+  fileprivate var cached: (version: Int, summary: ClaimSummary?) = (0, nil)
 }
 
 /// What a provider has promised, and whether it still knows all of that.
@@ -48,14 +41,14 @@ extension AccountCore {
   ///
   /// - Complexity: O(claims) if one has changed since the last tick, and in the week after a restore; otherwise O(1).
   public func claimSummary(now: Timestamp) -> ClaimSummary? {
-    guard hasAllClaims(now: now) else { return registry.published?.summary }
+    guard hasAllClaims(now: now) else { return summaries.published?.summary }
     return presentSummary
   }
 
-  mutating func cacheClaimSummary() { registry.cached = (claims.version, presentSummary) }
+  mutating func cacheClaimSummary() { summaries.cached = (claims.version, presentSummary) }
 
   private var presentSummary: ClaimSummary? {
-    guard registry.cached.version != claims.version else { return registry.cached.summary }
+    guard summaries.cached.version != claims.version else { return summaries.cached.summary }
     let registered = registeredClaims
     let times = registered.flatMap { [$0.status.registeredAt, $0.status.closedAt ?? .zero] }
     return times.max().map { summary(of: registered, at: $0) }
@@ -64,14 +57,14 @@ extension AccountCore {
   /// Whether this node knows every claim that its profile listed when it was restored.
   public func hasAllClaims(now: Timestamp) -> Bool {
     guard let restore, now < restore.time + Self.claimRecoveryMilliseconds else { return true }
-    guard let published = registry.published?.summary else { return true }
+    guard let published = summaries.published?.summary else { return true }
     return summary(of: registeredClaims, at: published.time).digest == published.digest
   }
 
   /// Notes one of this node's own profiles.
   mutating func notePublished(_ profile: Profile) {
-    guard let summary = profile.claims, profile.time >= registry.published?.time ?? .zero else { return }
-    registry.published = (summary, profile.time)
+    guard let summary = profile.claims, profile.time >= summaries.published?.time ?? .zero else { return }
+    summaries.published = (summary, profile.time)
   }
 
   private var registeredClaims: [(file: ClaimFile, status: ClaimStatus)] {

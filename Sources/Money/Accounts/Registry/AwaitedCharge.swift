@@ -30,7 +30,7 @@ struct AwaitedCharge {
   private let limitMicros: Int64
 
   /// Nil unless the charge is on disk, and the provider knows the party's whole account.
-  init?(of file: ClaimFile, in accounts: AccountCore, now: Timestamp) {
+  init?(of file: ClaimFile, in accounts: AccountCore, _ registry: ClaimRegistry, now: Timestamp) {
     guard let (key, time) = file.awaitedPosting, let account = accounts.accounts[accounts.presentKey(of: key.party)],
       let posting = account.journal.claimPostings[key]?.statement, !accounts.awaitsComparison(with: key.party)
     else { return nil }
@@ -41,7 +41,7 @@ struct AwaitedCharge {
       else { return 0 }
       return journal.claimPostings[awaited.key]?.statement.micros ?? 0
     }
-    let resales = ResaleRisk(of: key.party, at: file.claim.provider, in: accounts, now: now)
+    let resales = ResaleRisk(of: key.party, at: file.claim.provider, in: accounts, registry, now: now)
     kind = key.kind
     micros = posting.micros
     billedMicros = journal.agreed.sold + journal.agreed.corrected

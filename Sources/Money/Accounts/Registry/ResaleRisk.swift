@@ -18,7 +18,8 @@ struct ResaleRisk {
   private var unwrittenMicros: Int64 = 0
 
   /// - Complexity: O(the account's claims and their sales).
-  init(of holder: NodeID, at provider: NodeID, in accounts: AccountCore, now: Timestamp) {
+  /// - Parameter registry: nil on the holder's node.
+  init(of holder: NodeID, at provider: NodeID, in accounts: AccountCore, _ registry: ClaimRegistry?, now: Timestamp) {
     guard let node = accounts.counterparty(of: (provider, holder)) else { return }
     let journal = accounts.journal(of: node)
     let holderKeys = accounts.keys(of: holder)
@@ -34,7 +35,7 @@ struct ResaleRisk {
       guard file.isOpen else { continue }
 
       let unsold = file.unsoldHours.part(from: now)
-      let ask = min(status.ask ?? hours.ask, accounts.registry.watches[file.id]?.formerAsk(now: now) ?? terms.price)
+      let ask = min(status.ask ?? hours.ask, registry?.watch(of: file.id)?.formerAsk(now: now) ?? terms.price)
       discountMicros += Price(micros: max(0, terms.price.micros - ask.micros)).cost(gpuSeconds: unsold.gpuSeconds)
       unsoldMicros += terms.price.cost(gpuSeconds: unsold.intersection(charged).gpuSeconds)
     }

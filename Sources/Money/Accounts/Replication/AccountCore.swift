@@ -30,7 +30,8 @@ public struct AccountCore: Sendable {
   var accounts: [NodeID: Account] = [:]
   /// The claims on proceeds in all accounts.
   public internal(set) var claims = ClaimBook()
-  var registry = Registry()
+  var summaries = ClaimSummaries()
+  var distribution = Distribution()
   var credit = CreditCore()
   var payer = AccountPayer()
   var restore: Restore?

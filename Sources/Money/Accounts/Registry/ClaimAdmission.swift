@@ -4,12 +4,17 @@ import Profiles
 import Settlement
 
 /// Which claims a provider records. A grantor's node applies the same rules first, so that it can refuse at once.
-extension LedgerCore {
+struct ClaimAdmission {
   /// The most claims that are open on one lease, and the most shares of one provider.
   private static let maximumLeaseClaims = 8
   private static let maximumShares = 64
   /// How often the same hours can be resold. Deciding a claim visits all that follow from it.
   private static let maximumResaleDepth = 16
+
+  let leases: LeaseCore
+  let accounts: AccountCore
+
+  private var rules: LeaseRules { leases.rules }
 
   /// Why a new claim cannot be recorded, for people; nil if it can.
   ///
