@@ -24,6 +24,10 @@ public struct LedgerStatusDocument: Codable, Hashable, Sendable {
   public var strangerLimitMicros: Int64
   /// When the node was last restored from a backup, a copy or its key; nil if it never was.
   public var restoredMs: Int64?
+  /// The setting `max_spend_per_month`; nil without one.
+  public var monthLimitMicros: Int64?
+  /// What counts against it in this month.
+  public var monthSpentMicros: Int64?
   /// What the owner should correct, such as a rate that is out of date; nil when there is nothing.
   public var warnings: [String]?
 

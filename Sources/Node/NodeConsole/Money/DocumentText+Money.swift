@@ -31,6 +31,9 @@ extension DocumentText {
       lines.append(
         "Strangers are using \(money(ledger.strangerCostMicros)) of their shared \(limit) credit for 30 days.")
     }
+    if let limit = ledger.monthLimitMicros, let spent = ledger.monthSpentMicros {
+      lines.append("You have spent or committed \(money(spent)) of this month's \(money(limit)).")
+    }
     if let restored = ledger.restoredMs {
       lines.append(
         "This node was restored \(time.short(milliseconds: restored)). An account is missing here if its trades are "

@@ -7,7 +7,7 @@ struct Features {
   static let types: [any NodeFeature.Type] = [
     NoticeRuntime.self, SupplyDriver.self, LeaseRuntime.self, LedgerRuntime.self, WalletRuntime.self,
     LightningRuntime.self, AutomaticPayments.self, StandingRuntime.self, RelayRuntime.self, PathFinder.self,
-    PortMappingFeature.self, TokenBook.self,
+    PortMappingFeature.self, SpendingLimit.self, TokenBook.self,
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
     ServiceFeature.self, RunnerFeature.self, JoiningFeature.self,
@@ -32,7 +32,9 @@ struct Features {
     let payments = await AutomaticPayments(deposits: wallet, lightning: lightning)
     let portfolio = Portfolio(leases: leases)
     let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex, gate: market.gate)
-    let orders = OrderFeature(standing: standing, payments: payments, tokens: tokens, gate: market.gate)
+    let spending = SpendingLimit(context, ledger: ledger)
+    let orders = OrderFeature(
+      standing: standing, payments: payments, tokens: tokens, spending: spending, gate: market.gate)
     let jobs = JobFeature(directory: context.directory, bills: await JobBills(leases: leases))
     let services = ServiceFeature(directory: context.directory)
     let workspaces = WorkspaceFeature(directory: context.directory)
@@ -42,7 +44,7 @@ struct Features {
     ])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
-      market, orders, paths,
+      market, orders, paths, spending,
       PortMappingFeature(context, relays: relays),
       try await PurchaseFeature(orders: orders, payments: payments),
       EvidenceFeature(portfolio: portfolio),

@@ -23,15 +23,20 @@ struct OrderFeature: NodeFeature {
   private let standing: StandingRuntime
   private let payments: AutomaticPayments
   private let tokens: TokenBook
+  let spending: SpendingLimit
   let keyedOrders: KeyedOrders
   private let demands: DemandResolver
   private let quotes: QuoteRoutes
 
-  init(standing: StandingRuntime, payments: AutomaticPayments, tokens: TokenBook, gate: CatchUpGate) {
+  init(
+    standing: StandingRuntime, payments: AutomaticPayments, tokens: TokenBook, spending: SpendingLimit,
+    gate: CatchUpGate
+  ) {
     self.gate = gate
     self.standing = standing
     self.payments = payments
     self.tokens = tokens
+    self.spending = spending
     leases = standing.leases
     node = leases.node
     keyedOrders = KeyedOrders(runtime: node)
@@ -108,10 +113,12 @@ struct OrderFeature: NodeFeature {
   ) {
     let (lease, token) = (try await extendedLease(of: asked), Caller.token)
     let ticket = key?.digest.hex ?? Hex.encode(Sodium.randomBytes(count: 16))
+    defer { spending.release(ticket) }
     var found = DocumentBuilder.Doubts()
     func read() async -> Result<OrderCommand, Problem> {
       do throws(Problem) {
         var command = try await placing(asked)
+        if case .place(let body, _, _) = command { try await spending.reserve(body, ticket: ticket) }
         if let token { try await tokens.reserve(command, ticket: ticket, for: token) }
         let prepayment = try await prepay(for: command)
         // Times that count from now have moved on. What the bid can cost has not.
@@ -296,6 +303,9 @@ struct OrderFeature: NodeFeature {
   /// Amends an own order; the answer says whether it kept its priority.
   private func amend(_ id: OrderID, by request: AmendRequest) async throws -> OrderDocument {
     let (before, body, warnings) = try await amended(id, by: request)
+    let ticket = Hex.encode(Sodium.randomBytes(count: 16))
+    defer { spending.release(ticket) }
+    if !body.isReduction(of: before.body) { try await spending.reserve(body, replacing: id, ticket: ticket) }
     _ = try await node.submit(.amend(id, body, isApart: request.apart)).get()
     var answer = try await document(of: id).repeatingFigures(of: request.requirements)
     let priority = await node.read { core, _ in core.book.order(id)?.priority }

@@ -14,7 +14,7 @@ struct PurchaseFeature: NodeFeature {
   init(orders: OrderFeature, payments: AutomaticPayments) async throws {
     self.orders = orders
     let quotes = QuoteRoutes(payments: payments, gate: orders.gate, paths: orders.leases.paths)
-    planner = PurchasePlanner(quotes: quotes, leases: orders.leases)
+    planner = PurchasePlanner(quotes: quotes, leases: orders.leases, spending: orders.spending)
     setups = try await PlannedSetups(leases: orders.leases)
   }
 

@@ -15,6 +15,7 @@ struct PurchasePlanner: Sendable {
 
   let quotes: QuoteRoutes
   let leases: LeaseRuntime
+  let spending: SpendingLimit
 
   private var node: NodeRuntime { leases.node }
   private var genesis: Genesis { node.genesis }
@@ -96,7 +97,9 @@ struct PurchasePlanner: Sendable {
       all.totalMicros = Int64(clamping: Int128(each) * Int128(request.machineCount))
       all.deposit = await quotes.payments.deposits(for: [all]).first?.value
     }
-    return PurchasePlan(all, choice: choice, for: request, isUnattended: isUnattended, currency: genesis.currency)
+    var plan = PurchasePlan(all, choice: choice, for: request, isUnattended: isUnattended, currency: genesis.currency)
+    if let obstacle = await spending.obstacle(toSpending: all.totalMicros) { plan.obstacle = obstacle }
+    return plan
   }
 
   // MARK: New machines

@@ -1,4 +1,5 @@
 import Accounts
+import Coordination
 import HTTPTypes
 import Logging
 import Market
@@ -161,17 +162,12 @@ final class TokenBook: TokenAuthority {
   /// Takes the most that a bid can cost out of a token's budget.
   func reserve(_ command: OrderCommand, ticket: String, for name: String) async throws(Problem) {
     // A bid that waits in the book would outlive its token and its period.
-    guard case .place(let body, _, _) = command, case .bid(let bid) = body, body.timeInForce.isImmediate else {
+    guard case .place(let body, _, _) = command, case .bid = body, body.timeInForce.isImmediate else {
       throw .token(name, "can only place bids whose time_in_force is fok or ioc")
     }
     let genesis = runtime.genesis
     let classes = Set(body.gpuClasses.map { genesis.gpuClass(at: $0).id })
-    // Each piece of a split bid is rounded up by itself.
-    let rounding = body.isSplit ? Int64(bid.gpus) : 0
-    let most =
-      genesis.total(bid.price, gpus: bid.gpus, slots: bid.durationSlots).map {
-        Int64(clamping: Int128($0.micros) + Int128(rounding))
-      } ?? .max
+    let most = body.maximumCostMicros(in: genesis)
     await countDecided()
     try change { store in
       guard let rules = store.tokens[name]?.rules else { throw Problem.unauthorized }
