@@ -140,7 +140,7 @@ extension ContainerTests {
         try await provider.account("a reading is agreed") { $0.agreed.soldMicros > 0 }
         try await renter.kill()
         let paused = try await rental.lease(at: provider, "paused") { $0.state == .paused }
-        #expect(paused.reading?.pauseReason == "unsigned" && paused.reading?.claimedMicros != 0)
+        #expect(paused.reading?.pauseReason == .unsigned && paused.reading?.claimedMicros != 0)
         try await eventually("the pause is trouble") {
           try await provider.client.call(API.status).trouble?.contains("is not signing") == true
         }

@@ -118,7 +118,7 @@ struct LeaseWatch: Sendable {
     let isPaused = lease.state == .paused || lease.state == .withheld || isFrozen
     if isPaused || lease.stages != nil { context.machine.wasSuspended = true }
     fatalPauseMs = lease.terms?.pauseRestarts == true && !isPaused ? lease.reading?.deadlineMs : nil
-    let lacksCredit = isFrozen || lease.reading?.pauseReason == "credit"
+    let lacksCredit = isFrozen || lease.reading?.pauseReason == .credit
     if isPaused || lacksCredit {
       let needsPayment = lacksCredit && lease.reading?.paymentProblem == nil
       context.tell(lease.pauseNote(hasBegun: isPaused, needsPayment: needsPayment), isPaused ? .paused : nil)

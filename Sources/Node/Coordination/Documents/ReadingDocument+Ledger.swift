@@ -17,7 +17,11 @@ extension ReadingDocument {
       case nil: nil
       }
     if let pause = reading.pause, !isOver {
-      pauseReason = "\(pause.reason)"
+      pauseReason =
+        switch pause.reason {
+        case .credit: .credit
+        case .unsigned: .unsigned
+        }
       deadlineMs = pause.deadline.milliseconds
     }
     if let found = reading.evidence {

@@ -223,6 +223,14 @@ public struct BillDocument: Codable, Hashable, Sendable {
 
 /// Where the meter of a lease stands.
 public struct ReadingDocument: Codable, Hashable, Sendable {
+  public enum PauseReason: String, OpenEnum {
+    /// The renter's credit and funds are used up.
+    case credit
+    /// The renter has not signed its readings.
+    case unsigned
+    case unknown
+  }
+
   /// What both have signed.
   public var agreedMicros: Int64
   /// What only the provider has signed, on top of that.
@@ -231,8 +239,8 @@ public struct ReadingDocument: Codable, Hashable, Sendable {
   public var gpuSeconds: Int64
   /// Why the renter's node does not sign the claim, for people.
   public var objection: String?
-  /// Why a pause is announced or has begun: `credit` or `unsigned`.
-  public var pauseReason: String?
+  /// Why a pause is announced or has begun.
+  public var pauseReason: PauseReason?
   /// Why this node's Lightning wallet does not prevent or end a pause for credit, for people.
   public var paymentProblem: String?
   /// When the pause begins at the earliest; of a paused lease, when it is ended.

@@ -219,7 +219,7 @@ extension DocumentText {
     guard let deadline = lease.reading?.deadlineMs else { return objection }
     let moment = time.short(milliseconds: lease.state == .paused ? min(deadline, lease.endMs) : deadline)
     let what = lease.state == .paused ? "it will be ended \(moment)" : "it may be paused as early as \(moment)"
-    guard lease.reading?.pauseReason == "credit" else {
+    guard lease.reading?.pauseReason == .credit else {
       guard lease.path?.carriesShells != false else { return "\(what) unless the two nodes can connect again" }
       return "\(what): \(objection ?? "the renter has not signed for its usage")"
     }
