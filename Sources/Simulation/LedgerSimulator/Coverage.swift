@@ -20,6 +20,8 @@ public struct Coverage: Sendable {
   public internal(set) var moves: [String: Int] = [:]
   /// How often each result came about.
   public internal(set) var occurrences: [Occurrence: Int] = [:]
+  /// How often the audit has needed each allowance.
+  public internal(set) var allowances: [Allowance: Int] = [:]
   /// For each pair of features, the number of leases that both have touched.
   public private(set) var meetings: [Set<Feature>: Int] = [:]
 
@@ -30,6 +32,7 @@ public struct Coverage: Sendable {
   public mutating func add(_ other: Coverage) {
     moves.merge(other.moves, uniquingKeysWith: +)
     occurrences.merge(other.occurrences, uniquingKeysWith: +)
+    allowances.merge(other.allowances, uniquingKeysWith: +)
     meetings.merge(other.meetings, uniquingKeysWith: +)
   }
 

@@ -35,6 +35,7 @@ struct LedgerReport {
   var coverageText: String {
     let moves = LedgerSimulation.moves.keys.sorted().map { "\($0) \(coverage.moves[$0] ?? 0)" }
     let results = Occurrence.allCases.map { "\($0) \(coverage.occurrences[$0] ?? 0)" }
+    let allowances = Allowance.allCases.map { "\($0) \(coverage.allowances[$0] ?? 0)" }
     let features = Feature.allCases
     let header = [[""] + features.map(\.rawValue), Array(repeating: "---", count: features.count + 1)]
     let rows = features.map { one in [one.rawValue] + features.map { "\(coverage.meetings[[one, $0]] ?? 0)" } }
@@ -42,6 +43,7 @@ struct LedgerReport {
     return """
       Moves: \(moves.joined(separator: ", "))
       Results: \(results.joined(separator: ", "))
+      Allowances: \(allowances.joined(separator: ", "))
       Leases that two features have touched:
       \(table.joined(separator: "\n"))
       """

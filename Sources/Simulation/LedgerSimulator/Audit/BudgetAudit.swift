@@ -7,38 +7,80 @@ struct BudgetAudit {
   let world: World
 
   func check(_ provider: Owner) {
-    // A restored provider has forgotten what strangers who stay away have used.
-    guard provider.machine != nil, provider.restoredAt == nil else { return }
+    guard provider.machine != nil else { return }
     var total: Int64 = 0
+    var allowed: [(Allowance, Int64)] = []
     for stranger in world.owners where stranger.cheat != nil {
       let deals = world.deals(from: provider, to: stranger)
       let collectible = world.miner.collectibleMicros(from: stranger, by: provider)
-      let paid = provider.papers.debits(of: provider, with: stranger) + collectible + tolerance(for: deals)
-      // A lease that lacks a GPU is free, so it uses no credit for the ones that it still has.
-      let degraded = provider.machine?.degradedTimes ?? []
-      let unmetered = blindTimes(of: provider) + degraded
-      let used = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.end).removing(unmetered)) }
-      // A pause follows the worker's last report, and a renter gets a minute for its check. The same delay
-      // applies each time that a lost GPU returns.
-      let lag = deals.sum { deal in
-        let recoveries = degraded.count { deal.soldAt < $0.until && $0.until < deal.terms.end }
-        return deal.micros(gpuSeconds: 70 * Int64(1 + recoveries) * Int64(deal.terms.gpus))
+      let paid = provider.papers.debits(of: provider, with: stranger) + collectible
+      checkCredit(of: stranger, at: provider, paid: paid)
+      var unpaid = max(0, deals.sum { $0.micros(for: keptHours(of: $0)) } - paid)
+      total += unpaid
+      // An allowance for one stranger does not cover another.
+      for (allowance, bound) in budgetAllowances(for: stranger, at: provider) {
+        let taken = min(unpaid, bound)
+        allowed.append((allowance, taken))
+        unpaid -= taken
       }
-      // A stranger's credit grows by what it has paid, and the budget also sets that against the hours that it has held.
-      let sent = provider.papers.micros(.payment, from: stranger, to: provider)
-      let strangerMicros = provider.settings.policy.strangerMicros
-      let earnedCredit = strangerMicros > 0 ? sent : 0
-      let credit = strangerMicros + earnedCredit
-      // Early entry stops counting against the credit once the stranger has paid as much.
-      let earlyEntry = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.start)) }
-      let allowed = credit + paid + lag + min(earlyEntry, sent)
-      world.require(
-        used <= allowed, .credit, "\(stranger) has used \(money(used)) with a credit of \(money(credit))")
-      total += max(0, deals.sum(loss) - paid - earnedCredit - sent)
       deals.forEach(checkBill)
     }
     let budget = provider.settings.policy.strangersMicros
-    world.require(total <= budget, .budget, "\(provider) has lost \(money(total)) of \(money(budget))")
+    if provider.restoredAt != nil { allowed.append((.forgottenStrangers, budget)) }
+    world.require(
+      total, atMost: budget, allowing: allowed, .budget, "\(provider) has lost \(money(total)) of \(money(budget))")
+  }
+
+  private func checkCredit(of stranger: Owner, at provider: Owner, paid: Int64) {
+    let deals = world.deals(from: provider, to: stranger)
+    func usedMicros(outside periods: [Period]) -> Int64 {
+      deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.end).removing(periods)) }
+    }
+    // A lease that lacks a GPU is free, so it uses no credit for the ones that it still has.
+    let degraded = provider.machine?.degradedTimes ?? []
+    let blind = blindTimes(of: provider)
+    let used = usedMicros(outside: [])
+    // A pause follows the worker's last report, and a renter gets a minute for its check. The same delay
+    // applies each time that a lost GPU returns.
+    let lag = deals.sum { deal in
+      let recoveries = degraded.count { deal.soldAt < $0.until && $0.until < deal.terms.end }
+      return deal.micros(gpuSeconds: 70 * Int64(1 + recoveries) * Int64(deal.terms.gpus))
+    }
+    // A stranger's credit grows by what it has paid, and early entry stops counting once it has paid as much.
+    let sent = provider.papers.micros(.payment, from: stranger, to: provider)
+    let credit = provider.settings.policy.strangerMicros
+    let earlyEntry = deals.sum { $0.micros(for: $0.computed.part(to: $0.terms.start)) }
+    let earned = (credit > 0 ? sent : 0) + min(earlyEntry, sent)
+    let forgotten = provider.restoredAt == nil ? 0 : credit + earned + forgottenMicros(of: deals, hours: \.computed)
+    let allowances: [(Allowance, Int64)] = [
+      (.earnedCredit, earned), (.pauseLag, lag), (.depositGrace, tolerance(for: deals)),
+      (.outage, used - usedMicros(outside: blind)),
+      (.lostGPU, usedMicros(outside: blind) - usedMicros(outside: blind + degraded)), (.forgottenStrangers, forgotten),
+    ]
+    world.require(
+      used, atMost: credit + paid, allowing: allowances, .credit,
+      "\(stranger) has used \(money(used)) with a credit of \(money(credit))")
+  }
+
+  private func budgetAllowances(for stranger: Owner, at provider: Owner) -> [(Allowance, Int64)] {
+    let deals = world.deals(from: provider, to: stranger)
+    let blind = blindTimes(of: provider)
+    let outages = deals.sum { $0.micros(for: keptHours(of: $0)) - $0.micros(for: keptHours(of: $0).removing(blind)) }
+    // What a stranger has paid raises its credit, and is also set against the hours that it has held.
+    let sent = provider.papers.micros(.payment, from: stranger, to: provider)
+    let earned = sent + (provider.settings.policy.strangerMicros > 0 ? sent : 0)
+    return [
+      (.earnedCredit, earned), (.depositGrace, tolerance(for: deals)), (.outage, outages),
+      (.forgottenStrangers, forgottenMicros(of: deals, hours: keptHours)),
+    ]
+  }
+
+  /// A restored provider keeps the leases that it had sold until their renters reconnect.
+  private func forgottenMicros(of deals: [Deal], hours: (Deal) -> Timetable) -> Int64 {
+    deals.sum { deal in
+      guard let restoredAt = deal.provider.restoredAt, deal.soldAt < restoredAt else { return 0 }
+      return deal.micros(for: hours(deal).part(from: restoredAt))
+    }
   }
 
   /// The times in which a provider could neither pause a lease nor sell its hours. A machine that loses power also loses
@@ -60,29 +102,40 @@ struct BudgetAudit {
     }
   }
 
-  /// The value of the provider's own hours that a lease has used or kept off the market.
-  private func loss(from deal: Deal) -> Int64 {
+  /// The provider's own hours that a lease has used or kept off the market.
+  private func keptHours(of deal: Deal) -> Timetable {
     let papers = deal.provider.papers
-    guard papers.claim(behind: deal) == nil else { return 0 }
+    guard papers.claim(behind: deal) == nil else { return Timetable() }
     // A lease that still runs on its credit has not cost the hours ahead.
     let horizon = papers.endTime(of: deal) == nil ? world.time : .maximum
-    let kept = papers.heldHours(of: deal).part(to: horizon).union(deal.computed.part(to: deal.terms.end))
-    return deal.micros(for: kept.removing(blindTimes(of: deal.provider)))
+    return papers.heldHours(of: deal).part(to: horizon).union(deal.computed.part(to: deal.terms.end))
   }
 
   private func checkBill(of deal: Deal) {
-    // After a fault or a change of terms, a lower bill may be right.
     let provider = deal.provider
-    guard deal.features.isDisjoint(with: [.machine, .settings, .resale]), provider.isUndisturbed(since: deal.soldAt),
-      let record = provider.papers.leases[deal.trade], record.isAccepted, !record.isPaused
-    else { return }
-    var owed = deal.delivered
-    if let end = deal.givenBackAt, deal.earlyEnd == .wholeWindow { owed = owed.union(deal.sale.hours.part(from: end)) }
+    let papers = provider.papers
+    guard let record = papers.leases[deal.trade], record.isAccepted, !record.isPaused else { return }
+    let restStart = deal.earlyEnd == .wholeWindow ? deal.givenBackAt : nil
+    // A claim charges for its hours itself.
+    let withheld = papers.claims(on: deal).map(\.status.withheld).total
+    let rest = restStart.map { deal.sale.hours.subtracting(withheld).part(from: $0) } ?? Timetable()
+    let owed = deal.delivered.union(rest)
+    func gpuSeconds(in periods: [Period]) -> Int64 { owed.gpuSeconds - owed.removing(periods).gpuSeconds }
     let rules = provider.settings.policy.rules
-    let tolerated = (rules.readingMilliseconds + 2 * rules.skewMilliseconds) / 1000 * Int64(deal.terms.gpus)
+    let reading = (rules.readingMilliseconds + 2 * rules.skewMilliseconds) / 1000 * Int64(deal.terms.gpus)
+    // After a fault or a change of terms, the rest of the window may rightly be free.
+    let mayWaive =
+      !deal.features.isDisjoint(with: [.machine, .settings]) || !provider.isUndisturbed(since: deal.soldAt)
+    let restored = provider.restoredAt.flatMap { deal.soldAt < $0 ? [Period(since: .zero, until: .maximum)] : nil }
+    let allowances: [(Allowance, Int64)] = [
+      (.unbilledReading, reading), (.outage, gpuSeconds(in: blindTimes(of: provider))),
+      (.lostGPU, gpuSeconds(in: provider.machine?.degradedTimes ?? [])), (.waivedRest, mayWaive ? rest.gpuSeconds : 0),
+      (.forgottenStrangers, gpuSeconds(in: restored ?? [])),
+    ]
     let billed = record.reading?.gpuSeconds ?? 0
     world.require(
-      billed >= owed.gpuSeconds - tolerated, .ending, "\(deal): \(billed) of \(owed.gpuSeconds) GPU-seconds")
+      owed.gpuSeconds, atMost: billed, allowing: allowances, .ending,
+      "\(deal): \(billed) of \(owed.gpuSeconds) GPU-seconds")
   }
 
   /// A forged end counts no earlier than the last reading before it, and no later than now.

@@ -22,7 +22,7 @@ struct DeliveryAudit {
       let dust =
         papers.claims.contains { renter.has($0.claim.grantor) } ? provider.node?.wallets?.typicalCostMicros ?? 0 : 0
       world.require(
-        collected <= earned + dust, .advanceReturned,
+        collected, atMost: earned, allowing: [(.payoutDust, dust)], .advanceReturned,
         "\(provider) has \(money(collected)) of \(renter), and earned \(money(earned))")
     }
     world.honestOwners.filter { $0.settings.wallet != nil }.forEach(checkWithdrawal)
@@ -54,11 +54,13 @@ struct DeliveryAudit {
     // A renter learns that a lockout goes on only by trying again.
     let retrySeconds = deal.renter.settings.policy.rules.retryMilliseconds / 1000
     let unprobed = retrySeconds * Int64(deal.lockouts.count) * Int64(deal.terms.gpus)
-    let tolerance = rounding + unprobed + min(lockedOut, failed)
+    let allowances: [(Allowance, Int64)] = [
+      (.rounding, rounding), (.lockoutRetry, unprobed), (.hiddenLockout, min(lockedOut, failed)),
+    ]
     let signed = papers.signedGPUSeconds(of: deal)
     world.require(
-      signed <= payable.gpuSeconds + tolerance, .usableTime, "\(deal): \(signed) GPU-seconds for \(world.text(payable))"
-    )
+      signed, atMost: payable.gpuSeconds, allowing: allowances, .usableTime,
+      "\(deal): \(signed) GPU-seconds for \(world.text(payable))")
   }
 
   private func checkClaimedHours(of deal: Deal, _ papers: Papers) {
@@ -75,7 +77,7 @@ struct DeliveryAudit {
       // After a forced rotation, the containers run for the few seconds until the new key has started.
       let restart = deal.abandonedAt == nil ? 0 : deal.micros(gpuSeconds: 3 * Int64(deal.terms.gpus))
       world.require(
-        kept <= deal.micros(for: payable) + restart + 1, .undeliveredClaim,
+        kept, atMost: deal.micros(for: payable), allowing: [(.rounding, restart + 1)], .undeliveredClaim,
         "claim \(recorded.id.short()) on \(deal) costs \(money(kept)) for \(world.text(payable))")
     }
   }
@@ -83,15 +85,22 @@ struct DeliveryAudit {
   /// Pledged hours that no buyer has are lost with their lease, and during maintenance.
   private func checkCollateral(of deal: Deal, _ papers: Papers) {
     let provider = deal.provider
-    guard let machine = provider.machine, provider.restoredAt == nil, papers.resales(of: deal).isEmpty else { return }
+    guard let machine = provider.machine else { return }
+    let resold = papers.resales(of: deal).map(\.sale.hours).total
     for pledge in papers.claims(on: deal) where pledge.claim.kind == .pledge && pledge.isOpen {
       let failed = papers.failureTime(of: deal).map { [Period(since: $0, until: .maximum)] } ?? []
-      let lost = pledge.hours.subtracting(pledge.hours.removing(machine.maintenance + failed))
-      // The provider counts outages once for each reading.
-      let due = min(deal.micros(for: lost.part(from: lost.start + .slot)), pledge.claim.capMicros ?? 0)
-      let credited = papers.micros(.refund, of: pledge.id, to: pledge.claim.beneficiary)
+      let unsold = pledge.hours.subtracting(resold)
+      let lost = unsold.subtracting(unsold.removing(machine.maintenance + failed))
+      // The provider counts outages once for each reading, and a restore loses that count.
+      let uncounted = lost.part(to: max(lost.start, provider.restoredAt ?? .zero) + .slot)
+      let cap = pledge.claim.capMicros ?? 0
+      let due = min(deal.micros(for: lost), cap)
+      let counted = min(deal.micros(for: lost.subtracting(uncounted)), cap)
+      // A lender that has been paid by a buyer needs no credit for the same part of its debt.
+      let credited = papers.micros(.refund, .proceeds, of: pledge.id, to: pledge.claim.beneficiary)
       world.require(
-        credited >= due, .lenderFirst, "claim \(pledge.id.short()) has \(money(credited)) for \(world.text(lost))")
+        due, atMost: credited, allowing: [(.uncountedCollateral, due - counted)], .lenderFirst,
+        "claim \(pledge.id.short()) has \(money(credited)) for \(world.text(lost))")
     }
   }
 
@@ -127,8 +136,7 @@ struct DeliveryAudit {
   /// A lender's node shows something new within minutes after the collateral's machine has become unavailable.
   func checkLenders() {
     let since = world.time - .slot
-    // A provider cannot warn about a claim that it has lost.
-    for provider in world.providers where provider.isUndisturbed(since: since) && !provider.hasAbandonedClaims {
+    for provider in world.providers where provider.isUndisturbed(since: since) {
       for pledge in provider.recordedClaims where pledge.claim.kind == .pledge && pledge.status.stage == .active {
         guard let deal = (pledge.claim.hours?.lease).flatMap(world.deal), let machine = provider.machine,
           machine.changedAt < since, machine.isRunning,
@@ -139,7 +147,9 @@ struct DeliveryAudit {
         let ahead = pledge.hours.part(from: world.time)
         let hasFailed = provider.papers.failureTime(of: deal).map { $0 < since } ?? false
         guard !ahead.isEmpty, hasFailed || ahead.removing(machine.maintenance) != ahead else { continue }
-        world.require(shown.note != nil, .lenderWarned, "claim \(pledge.id.short()) shows \(shown.warnings)")
+        world.require(
+          shown.note != nil, allowing: .abandonedClaim, if: provider.hasAbandoned(pledge), .lenderWarned,
+          "claim \(pledge.id.short()) shows \(shown.warnings)")
       }
     }
   }

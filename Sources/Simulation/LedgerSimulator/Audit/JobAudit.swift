@@ -76,7 +76,7 @@ final class JobAudit {
     let jobs = host.files.allJobs.map(\.job)
     for job in jobs {
       world.require(
-        job.spentMicros - disputedMicros(of: job) <= job.budgetMicros, .jobBudget,
+        job.spentMicros, atMost: job.budgetMicros, allowing: [(.disputedCharge, disputedMicros(of: job))], .jobBudget,
         "job \(job.id) has spent \(money(job.spentMicros)) of \(money(job.budgetMicros))")
     }
     // The others cannot count a job whose file is damaged.
@@ -116,24 +116,27 @@ final class JobAudit {
 
   /// Once no provider can send another reading.
   func checkCosts() {
-    // Hours that the renter has resold or pledged are no job's, and a restored node forgets some bills.
-    let unrelated: Set<Feature> = [.resale, .pledge, .restore, .rotation]
+    guard let accounts = renter.node?.accounts else { return }
     let unreadable = jobsWithUnreadableCosts
     let deals = purchases.filter { !unreadable.contains($0.job) }.map(\.deal)
-    guard deals.allSatisfy({ $0.features.isDisjoint(with: unrelated) }), let accounts = renter.node?.accounts,
-      deals.allSatisfy({ accounts.journal(of: $0.provider.key).claimed.bought == 0 })
-    else { return }
     host.updateBills()
     let jobs = host.files.allJobs.map(\.job).filter { !unreadable.contains($0.id) }
     let billed = deals.sum { $0.provider.papers.cost(of: $0) }
     let reported = jobs.sum(\.spentMicros)
     if billed > 0 { world.count(.jobCostChecked) }
+    // Hours that the renter has resold or pledged are no job's, and a restored node forgets some bills.
+    let unrelated: Set<Feature> = [.resale, .pledge, .restore, .rotation]
     // A lease counts with the most that it can cost if its provider was never reached, or if the renter replaced its
-    // key before the bill was final.
-    let isUnbilled = jobs.flatMap(\.machines).flatMap(\.leases).contains { $0.costMicros == nil }
-    let mayBeHigher = isUnbilled || renter.rotationTime > .zero
+    // key before the bill was final. Time that the renter has not signed counts too.
+    let unbilled = Set(jobs.flatMap(\.machines).flatMap(\.leases).filter { $0.costMicros == nil }.map(\.id))
+    let uncertain = deals.filter { deal in
+      guard deal.features.isDisjoint(with: unrelated) else { return true }
+      let journal = accounts.journal(of: deal.provider.key)
+      let isDisputed = journal.charges[deal.trade].map { journal.claim(for: $0) > 0 } ?? false
+      return reported > billed && (isDisputed || unbilled.contains(deal.trade.hex) || deal.soldAt < renter.rotationTime)
+    }
     world.require(
-      mayBeHigher ? reported >= billed : reported == billed, .jobCost,
+      abs(reported - billed), atMost: 0, allowing: [(.uncertainJobCost, uncertain.sum(\.terms.total.micros))], .jobCost,
       "the jobs of \(renter) report \(money(reported)), not \(money(billed))")
   }
 

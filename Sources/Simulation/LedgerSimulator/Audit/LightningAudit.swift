@@ -21,16 +21,27 @@ struct LightningAudit {
       payment.memo.purpose == .payment && payment.encoded.creationTime > world.time - .day + .hour
     }
     let spent = today.sum(\.memo.satoshis)
-    // A restored node learns of a payment that is still held only from its payee.
     let limit = wallet.policy.maxPerDaySatoshis
-    world.require(spent <= limit || payer.restoredAt != nil, .dailyLimit, "\(payer) has paid \(spent) of \(limit) sat")
+    let forgotten = today.filter { isForgotten($0, by: payer) }.sum(\.memo.satoshis)
+    world.require(
+      spent, atMost: limit, allowing: [(.forgottenPayments, forgotten)], .dailyLimit,
+      "\(payer) has paid \(spent) of \(limit) sat")
 
     let payee = invoice.payee
     guard payer.cheat == nil, !payee.cheatedRenters.contains(where: payer.has) else { return }
     let paid = paidMicros(from: payer, to: payee) + world.miner.collectedMicros(from: payer, by: payee)
     let due = payer.papers.debits(of: payer, with: payee) + aheadMicros(of: payer, at: payee)
     world.require(
-      paid <= due + Self.roundingMicros, .paidOnce, "\(payer) has paid \(payee) \(money(paid)) for \(money(due))")
+      paid, atMost: due, allowing: [(.rounding, Self.roundingMicros)], .paidOnce,
+      "\(payer) has paid \(payee) \(money(paid)) for \(money(due))")
+  }
+
+  /// Whether a restored node learns of a payment only from its payee, because its wallet's history does not describe it.
+  private func isForgotten(_ payment: ModelLightning.Invoice, by payer: Owner) -> Bool {
+    guard let restoredAt = payer.restoredAt, payment.encoded.creationTime < restoredAt else { return false }
+    let wasHeld = payment.settledAt.map { $0 > restoredAt } ?? true
+    let isOfFormerWallet = payment.triedAt < payer.lightning?.replacedAt ?? .zero
+    return wasHeld || isOfFormerWallet || payment.payee.lightning?.dialect.hashesDescriptions == true
   }
 
   /// What a renter may have paid for time that is not billed yet.
@@ -57,7 +68,7 @@ struct LightningAudit {
       let earned = papers.debits(of: renter, with: provider) + unsigned
       let paid = paidMicros(from: renter, to: provider)
       world.require(
-        paid <= earned + Self.roundingMicros, .prepaymentReturned,
+        paid, atMost: earned, allowing: [(.rounding, Self.roundingMicros)], .prepaymentReturned,
         "\(provider) has \(money(paid)) of \(renter), and earned \(money(earned))")
     }
   }

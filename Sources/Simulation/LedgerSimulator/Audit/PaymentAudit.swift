@@ -30,8 +30,8 @@ struct PaymentAudit {
       let hasRefusal = [(owner, provider), (provider, owner)].contains {
         $0.invoices(to: $1) != $0.timelyInvoices(to: $1)
       }
-      let isFinished = (isShared || hasRefusal) && !doubts.contains(.notCompared)
-      world.require(!isConnected || isFinished, .compared, names)
+      world.require(!isConnected || !doubts.contains(.notCompared), .compared, names)
+      world.require(!isConnected || isShared, allowing: .futureInvoice, if: hasRefusal, .compared, names)
     }
     for provider in world.providers {
       for stranger in world.owners where stranger.cheat != nil { checkAccount(of: stranger, with: provider) }
@@ -40,24 +40,24 @@ struct PaymentAudit {
 
   /// A cheat returns nothing after a restore, so its balance is right or in doubt.
   private func checkAccount(of stranger: Owner, with provider: Owner) {
-    guard let accounts = provider.node?.accounts, accounts.doubt(about: stranger.key) == nil,
-      !world.deals(from: provider, to: stranger).isEmpty
-    else { return }
+    guard let accounts = provider.node?.accounts, !world.deals(from: provider, to: stranger).isEmpty else { return }
     let expected = provider.papers.balance(of: stranger, with: provider)
     let shown = accounts.journal(of: stranger.key).agreed.net
     world.require(
-      shown == expected, .balance, "\(provider) shows \(money(shown)) for \(stranger), not \(money(expected))")
+      shown == expected, allowing: .doubtfulBalance, if: accounts.doubt(about: stranger.key) != nil, .balance,
+      "\(provider) shows \(money(shown)) for \(stranger), not \(money(expected))")
   }
 
   func check(_ invoices: [Invoice], by seller: Owner, to customer: Owner) {
     // A discount stays due on its invoice, and has a credit note of its own.
     let papers = seller.papers
-    guard world.time > world.horizon, papers.balance(of: customer, with: seller) <= 0,
-      papers.micros(.correction, from: customer, to: seller) == 0
-    else { return }
+    guard world.time > world.horizon, papers.balance(of: customer, with: seller) <= 0 else { return }
+    let hasDiscount = papers.micros(.correction, from: customer, to: seller) > 0
     // The cancellation of a credit note only mirrors it.
     for invoice in invoices where invoice.kind == .invoice && !invoice.isCancellation {
-      world.require(invoice.due.count == 0, .paidInvoice, "\(seller) asks \(customer) for \(invoice.due)")
+      world.require(
+        invoice.due.count == 0, allowing: .discountOnInvoice, if: hasDiscount, .paidInvoice,
+        "\(seller) asks \(customer) for \(invoice.due)")
     }
   }
 
@@ -66,11 +66,15 @@ struct PaymentAudit {
     let papers = provider.papers
     guard provider.isUndisturbed(since: payment.time - .slot),
       world.owner(of: payment.payer)?.isUndisturbed(since: payment.time - .slot) == true,
-      provider.restoredAt == nil, papers.payments[payment.key] != nil,
-      let status = papers.claims.first(where: { $0.id == id })?.status
+      papers.payments[payment.key] != nil,
+      let recorded = papers.claims.first(where: { $0.id == id })
     else { return }
+    let status = recorded.status
+    // For up to a day, a restored provider waits to hear what the parties know of an earlier claim.
+    let awaitsParties = provider.restoredAt.map { recorded.claim.time < $0 && world.time < $0 + .day } ?? false
     let isWaiting = action == .accept ? status.stage == .accepted : status.stage < .closing
     world.require(
-      !isWaiting, .purpose, "claim \(id.short()) is \(status.stage) after \(payment.reference) to \(action) it")
+      !isWaiting, allowing: .unconfirmedClaim, if: awaitsParties, .purpose,
+      "claim \(id.short()) is \(status.stage) after \(payment.reference) to \(action) it")
   }
 }

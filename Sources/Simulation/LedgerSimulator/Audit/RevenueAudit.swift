@@ -12,9 +12,13 @@ struct RevenueAudit {
     for recorded in papers.claims {
       guard let provider = world.owner(of: recorded.claim.provider) else { continue }
       // A cheat returns none of its documents to a restored provider.
-      guard world.owner(of: recorded.claim.grantor)?.cheat == nil || provider.restoredAt == nil else { continue }
+      let predatesRestore = provider.restoredAt.map { recorded.claim.time < $0 } ?? false
+      if predatesRestore, world.owner(of: recorded.claim.grantor)?.cheat != nil {
+        world.allow(.lostClaim)
+        continue
+      }
       checkProceeds(of: recorded, at: provider)
-      if !awaitsBorrower(recorded, at: provider) { checkEscrow(of: recorded) }
+      checkEscrow(of: recorded, at: provider)
       if recorded.claim.kind == .pledge { checkLoan(recorded) }
       if recorded.claim.kind == .share { checkShare(recorded, of: provider) }
     }
@@ -77,6 +81,7 @@ struct RevenueAudit {
       least <= credited && credited <= most, .proceeds,
       "\(recorded.claim.kind) \(recorded.id.short()) of \(provider) has \(money(credited)), not \(money(least)) to \(money(most))"
     )
+    if least < most, credited != most { world.allow(.unattributedPayment) }
     guard credited > 0 else { return }
     switch recorded.claim.kind {
     case .resale: world.count(.resale)
@@ -91,8 +96,10 @@ struct RevenueAudit {
       $0.claim.kind == .share && provider.has($0.claim.provider) && $0.status.registeredAt <= time
         && time < min($0.claim.end, $0.status.closedAt ?? .maximum)
     }
-    let isOverpromised = promised.sum(\.claim.basisPoints) > Claim.whole
-    world.require(!isOverpromised || provider.hasAbandonedClaims, .overpromised, "with share \(share.id.short())")
+    let abandoned = promised.filter(provider.hasAbandoned).sum(\.claim.basisPoints)
+    world.require(
+      promised.sum(\.claim.basisPoints), atMost: Claim.whole, allowing: [(.abandonedClaim, abandoned)], .overpromised,
+      "with share \(share.id.short())")
     // A share that has reached its cap hears nothing more.
     guard share.claim.capMicros == nil else { return }
     let reports = papers.postings.filter { $0.claim == share.id }.compactMap(\.sale)
@@ -138,12 +145,15 @@ struct RevenueAudit {
   }
 
   /// A price, a loan or a repayment takes effect or comes back, and the provider keeps none of it.
-  private func checkEscrow(of recorded: Papers.RecordedClaim) {
+  private func checkEscrow(of recorded: Papers.RecordedClaim, at provider: Owner) {
     let priceOfShare =
       recorded.claim.kind == .share && recorded.status.activatedAt != nil ? recorded.claim.priceMicros : 0
     let taken = papers.micros(.price, .repayment, of: recorded.id)
     let given = papers.micros(.loan, .repaid, .refund, of: recorded.id) + priceOfShare - compensation(recorded)
-    world.require(taken == given, .escrow, "claim \(recorded.id.short()): \(money(given)) of \(money(taken))")
+    let waiting = awaitsBorrower(recorded, at: provider) ? recorded.status.repaymentMicros : 0
+    world.require(
+      abs(taken - given), atMost: 0, allowing: [(.waitingRepayment, waiting)], .escrow,
+      "claim \(recorded.id.short()): \(money(given)) of \(money(taken))")
   }
 
   // MARK: What owners are shown
@@ -168,15 +178,15 @@ struct RevenueAudit {
   }
 
   private func checkTax(of provider: Owner) {
+    guard let accounts = provider.node?.accounts else { return }
     // A stranger may have left before it stated its rate.
-    guard let accounts = provider.node?.accounts,
-      papers.claims.allSatisfy({ world.owner(of: $0.claim.grantor)?.cheat == nil })
-    else { return }
+    let ofStrangers = papers.claims.filter { world.owner(of: $0.claim.grantor)?.cheat != nil }
+    let untaxedMicros = ofStrangers.sum { papers.micros(.proceeds, of: $0.id) }
     let rate = provider.settings.policy.invoicing.taxBasisPoints
     for amount in Income(of: accounts).adjustments where amount.kind == .passedOn {
       let tax = amount.micros * rate / (Claim.whole + rate)
       world.require(
-        abs(amount.taxMicros - tax) <= 1, .tax,
+        abs(amount.taxMicros - tax) <= 1, allowing: .unknownTaxRate, if: abs(amount.micros) <= untaxedMicros, .tax,
         "\(provider) deducts \(money(amount.micros)) with \(money(amount.taxMicros))")
     }
   }

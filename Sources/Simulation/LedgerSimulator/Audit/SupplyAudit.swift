@@ -63,7 +63,10 @@ struct SupplyAudit {
       let hasHeard = earlier.allSatisfy { $0.renter.isUndisturbed(since: restoredAt) && hasReached($0.renter) }
       // An end that never reached its renter was lost with the disk.
       let hasLostEnd = earlier.contains { papers.endTime(of: $0) != nil && $0.renter.papers.endTime(of: $0) == nil }
-      guard hasHeard, !hasLostEnd else { return false }
+      guard hasHeard, !hasLostEnd else {
+        world.allow(.unheardRenter)
+        return false
+      }
     }
     return provider.hasPublishedItsFeed
   }
@@ -119,13 +122,14 @@ struct SupplyAudit {
 
   /// The prices of the offers placed by hand whose unsold hours cannot be rented at that price.
   private func unavailableManualOffers(on machine: Machine) -> [Int64] {
-    // A restored node has lost which offers it had withdrawn, and a new key starts without offers.
-    guard provider.restoredAt == nil, machine.workingGPUs == machine.gpus.count else { return [] }
+    guard machine.workingGPUs == machine.gpus.count else { return [] }
     let unavailable = provider.manualOffers.filter { offer in
       let hours = Timetable(offer.hours)
       let overlapping = provider.manualOffers.count { !hours.intersection(Timetable($0.hours)).isEmpty }
-      // Others may have bought its hours while the machine or another offer kept them from it.
-      let lastDisturbance = max(machine.changedAt, provider.shedUntil, provider.rotationTime)
+      // Others may have bought its hours while the machine or another offer kept them from it. A restored node has
+      // lost which offers it had withdrawn, and a new key starts without offers.
+      let lastDisturbance = max(
+        machine.changedAt, provider.shedUntil, provider.rotationTime, provider.restoredAt ?? .zero)
       guard offer.isInForce, overlapping == 1, lastDisturbance < offer.requestedAt else { return false }
       let sold = ownSales.filter { offerPrice(of: $0) == offer.priceMicros }.map(papers.heldHours).total
       // An offer expires a slot before its end.
@@ -175,9 +179,9 @@ struct SupplyAudit {
   func checkDeliveries() {
     for deal in sales {
       // One container takes a moment to make way for the next, and none is stopped while the worker is down.
-      let excess = deliveredWithResales(deal).subtracting(deal.sale.hours).removing(provider.machine?.outages ?? [])
-      world.require(
-        excess.blocks.allSatisfy { $0.end - $0.start < 5000 }, .deliveredOnce, "\(deal): \(world.text(excess))")
+      let excess = deliveredWithResales(deal).subtracting(deal.sale.hours)
+      let isBrief = excess.removing(provider.machine?.outages ?? []).blocks.allSatisfy { $0.end - $0.start < 5000 }
+      world.require(excess.isEmpty, allowing: .handover, if: isBrief, .deliveredOnce, "\(deal): \(world.text(excess))")
     }
   }
 

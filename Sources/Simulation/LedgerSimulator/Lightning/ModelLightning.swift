@@ -17,6 +17,7 @@ final class ModelLightning {
     unowned var payer: Owner?
     /// When that last happened.
     var triedAt = Timestamp.zero
+    var settledAt: Timestamp?
     var state = State.unpaid
     var feeMillisatoshis: Int64 = 0
 
@@ -77,6 +78,7 @@ final class ModelLightning {
     let succeeds = !world.isFaulty || !world.happens(oneIn: 6)
     world.after(isHeld ? world.draw(.minute...20 * .minute) : world.draw(200...2000)) { [self] in
       invoice.state = succeeds ? .settled : .failed
+      if succeeds { invoice.settledAt = world.time }
       if succeeds { invoice.feeMillisatoshis = world.draw(0...5 * invoice.memo.satoshis) }
       report()
       guard succeeds else { return }

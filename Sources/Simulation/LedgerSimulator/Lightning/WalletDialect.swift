@@ -41,7 +41,7 @@ enum WalletDialect: CaseIterable {
     }
     let hasState = self != .lnbits && (self != .coinos || isIncoming)
     record.state = hasState ? "settled" : nil
-    record.settledAt = now.milliseconds / 1000
+    record.settledAt = invoice.settledAt.map { $0.milliseconds / 1000 }
     record.preimage = Hex.encode(invoice.preimage)
     record.feesPaid = isIncoming ? 0 : invoice.feeMillisatoshis
     return record

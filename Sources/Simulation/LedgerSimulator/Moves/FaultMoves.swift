@@ -103,7 +103,7 @@ struct FaultMoves {
     else { return }
     world.did(.rotation, by: owner, isForced ? "rotates its key by force" : "rotates its key")
     owner.rotationTime = world.time
-    if !node.accounts.hasAllClaims(now: world.time) { owner.hasAbandonedClaims = true }
+    owner.abandonedClaims.formUnion(owner.recordedClaims.map(\.id).filter { node.accounts.claims[$0]?.status == nil })
     let successor = world.newIdentity()
     owner.market.successor = successor
     owner.backup = nil

@@ -113,7 +113,8 @@ struct Closing {
 
   /// - Parameter absent: those who stay away until the notices have run out.
   private func withdraw(_ owners: [Owner], without absent: [Owner] = []) {
-    let debts = world.honestAccounts.map { $0.owner.debt(to: $0.provider) }
+    let accounts = world.honestAccounts.filter { $0.owner.node?.accounts.doubt(about: $0.provider.key) == nil }
+    let debts = accounts.map { $0.owner.debt(to: $0.provider) }
     for owner in absent { owner.stop() }
     for owner in owners { world.miner.refill(owner) }
     world.run(for: 20_000)
@@ -123,7 +124,7 @@ struct Closing {
     }
     world.run(for: 3 * .slot)
     skip(days: 1, without: absent)
-    for ((owner, provider), before) in zip(world.honestAccounts, debts) where owner.restoredAt == nil {
+    for ((owner, provider), before) in zip(accounts, debts) {
       let debt = owner.debt(to: provider)
       world.require(debt <= before, .paidStaysPaid, "\(owner) owes \(provider) \(money(debt)) after its withdrawal")
     }

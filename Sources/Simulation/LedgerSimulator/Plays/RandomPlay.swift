@@ -11,18 +11,20 @@ struct RandomPlay {
 
   func play() {
     let features = drawFeatures()
-    if scenario == .lightning { world.lightning = ModelLightning(world) }
+    let hasJobs = scenario.map { $0 == .jobs } ?? world.happens(oneIn: 2)
+    let hasLightning = scenario.map { $0 == .lightning } ?? world.happens(oneIn: 2)
+    if hasLightning { world.lightning = ModelLightning(world) }
     if scenario == .paths { world.paths = ModelPaths(world) }
     addParties(usingWallets: features.contains(.wallet))
-    let jobMoves = scenario == .jobs ? RunnerMoves(world: world).all : []
-    let lightningMoves = scenario == .lightning ? LightningMoves(world: world).all : []
+    let jobMoves = hasJobs ? RunnerMoves(world: world).all : []
+    let lightningMoves = hasLightning ? LightningMoves(world: world).all : []
     let pathMoves = scenario == .paths ? PathMoves(world: world).all : []
     let usualMoves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
     let moves = usualMoves + jobMoves + lightningMoves + pathMoves
     let weighted = moves.flatMap { repeatElement($0, count: $0.weight) }
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
-    world.killsRunners = scenario == .jobs && !world.happens(oneIn: 4)
+    world.killsRunners = hasJobs && !world.happens(oneIn: 4)
     Audit(world: world).watch()
     while world.time < world.start + Self.length, let move = world.pick(weighted) {
       let before = world.actionCount
@@ -58,7 +60,7 @@ struct RandomPlay {
     var wallet = WalletPolicy()
     wallet.gasRateMicros = (world.happens(oneIn: 2) ? 4000 : 40_000) * .dollar
     wallet.pollMilliseconds = .slot
-    let usesLightning = scenario == .lightning
+    let usesLightning = world.lightning != nil
     let paysFirst = (usingWallets || usesLightning) && (scenario == .deposits || world.happens(oneIn: 2))
     for _ in 0..<3 {
       var settings = Settings()

@@ -47,8 +47,8 @@ final class Owner: CustomStringConvertible {
   var outages: [Period] = []
   /// When it last asked for a new key. Its node refuses that while a trade is undecided.
   var rotationTime = Timestamp.zero
-  /// Whether it has forced a rotation while claims were still missing after a restore.
-  var hasAbandonedClaims = false
+  /// The claims that were still missing after a restore when it forced a rotation.
+  var abandonedClaims: Set<ClaimID> = []
   private(set) var restoredAt: Timestamp?
   /// What the leases that it has sold cost when it was restored, in micro-units.
   private(set) var costsAtRestore: [TradeID: Int64] = [:]
@@ -103,6 +103,8 @@ final class Owner: CustomStringConvertible {
 
   /// The claims that it has recorded as their provider.
   var recordedClaims: [Papers.RecordedClaim] { papers.claims.filter { has($0.claim.provider) } }
+
+  func hasAbandoned(_ claim: Papers.RecordedClaim) -> Bool { abandonedClaims.contains(claim.id) }
 
   func store(_ rows: [StoredRow]) {
     disk.write(rows)
