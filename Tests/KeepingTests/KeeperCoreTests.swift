@@ -47,6 +47,16 @@ struct KeeperCoreTests {
     #expect(keeper.lease.isOver && keeper.savedEpoch == 1001 && keeper.stored.state == .stopped)
   }
 
+  @Test("a stop leaves a lease that is paused for its path, whose files could not be fetched afterwards")
+  func stopWithoutPath() {
+    var keeper = running()
+    keeper.lease.state = .paused
+    keeper.lease.path = PathDocument(.blocked, problem: "The relay is used up.")
+    keeper.requests = [.stop]
+    keeper.run(seconds: 1)
+    #expect(!keeper.lease.isOver && keeper.requests.isEmpty && keeper.stored.problem == "The relay is used up")
+  }
+
   @Test("a second failed save is trouble, and so is silence when not even the status can be stored")
   func trouble() {
     var failing = running()

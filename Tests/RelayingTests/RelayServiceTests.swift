@@ -149,6 +149,7 @@ struct RelayServiceTests {
       driver.handle(.closed(transfer)) == [
         .send(.transferCut(with: node(2)), to: node(1)), .send(.transferCut(with: node(1)), to: node(2)),
       ])
+    #expect(driver.core.limitedPairCount == 1)
     #expect(copy(on: try driver.join(2, from: 1, trade), &driver) == 0, "trying again gains nothing")
     #expect(copy(on: try driver.join(2, from: 1, for: .lastSave, trade), &driver) == 150)
     #expect(driver.charge(100, to: shell) == 0 && driver.charge(100, to: link) == 0)

@@ -90,6 +90,11 @@ package struct KeeperCore: RunnerCore {
   private mutating func tend(_ lease: LeaseDocument, now: Int64, into effects: inout [KeeperEffect]) {
     let isUsable = lease.state == .ready && lease.download == nil
     if requests.contains(.stop) {
+      // Without a path, the files could not be fetched after the end either.
+      if !isUsable, status.isRestored, let path = lease.path, !path.carriesShells {
+        status.problem = path.reason
+        return forget([.stop], into: &effects)
+      }
       // A paused machine can be read only after its end.
       guard isUsable, status.isRestored else { return effects.append(.endLease(lease.id)) }
       return begin(.save, with: lease, into: &effects)

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Records how a job's time on a machine has ended, and tells the user.
@@ -70,13 +71,23 @@ struct MachineConclusion: Sendable {
     return FailureAdvice(image: machine.resources.image, lease: lease, isDiskFull: machine.isDiskFull == true)
   }
 
+  /// When the path fails, rsync sees only a closed connection.
+  private func rescueAdvice(after failure: String, _ context: JobContext) throws -> String {
+    let held = context.machine.members.first?.lease(at: context.timeMs)
+    let lease = try held.flatMap { try context.calls.knownLease($0.id) }
+    let folder = TaskPlaces(attempt: context.job.attempt(on: context.machine)).workdir
+    let remainingMs = lease?.fetchEndMs.map { max(0, $0 - context.timeMs) }
+    let deadline = remainingMs.map { "within \(DurationText.brief(milliseconds: $0))" } ?? "within an hour"
+    return "The latest outputs could not be downloaded: \(lease?.path?.reason ?? failure). "
+      + "Copy them from \(folder) on \(context.hosts) \(deadline)."
+  }
+
   private func finish(_ what: String, _ state: Job.State, advice: String?, _ context: inout JobContext) throws {
     let task = context.job.task
     let hasResults = try context.calls.flag(.hasResults)
     var sentences = advice.map { [$0] } ?? []
     if let fetchFailure {
-      sentences.append(
-        "Some outputs could not be downloaded: \(fetchFailure). Copy the rest from \(context.hosts) within an hour.")
+      sentences.append(try rescueAdvice(after: fetchFailure.description, context))
       if task.buckets?.isEmpty == false { sentences.append("Files for buckets are kept in \(context.job.outbox).") }
     } else {
       if try !context.calls.succeeds(.emptyOutbox) { sentences.append("You can delete \(context.job.outbox).") }

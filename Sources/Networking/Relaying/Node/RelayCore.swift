@@ -59,6 +59,8 @@ public struct RelayCore: Sendable {
 
   /// Whether it has budget left for more than shells and last saves.
   public var carriesTransfers: Bool { service.carriesTransfers }
+  /// How many pairs of nodes have used up their share for transfers.
+  public var limitedPairCount: Int { service.limitedPairCount }
 
   public func peer(_ node: NodeID) -> RelayPeer? { peers[node] }
 

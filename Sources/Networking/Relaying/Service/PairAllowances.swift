@@ -12,6 +12,8 @@ struct NodePair: Hashable, Sendable {
   }
 
   var name: String { "\(smaller.short(24))-\(larger.short(24))" }
+
+  static func isName(_ text: String) -> Bool { text.contains("-") && text.allSatisfy { $0 == "-" || $0.isHexDigit } }
 }
 
 /// The daily traffic of pairs of nodes that have no live trade. It is enough for readings, payments and invoices.

@@ -58,11 +58,20 @@ package struct RelayBudget: Sendable {
   /// - Parameter user: nil for one that has used nothing.
   package func remainingBytes(for traffic: Traffic, of user: User? = nil, _ limits: RelayLimits) -> Int64 {
     let total = limits.bytesPerMonth / 100 * traffic.rawValue
-    let share = total / 100 * limits.percentPerPair
+    let share = pairShare(of: traffic, limits)
     let byPair = user.flatMap { usage.shares[$0.pair] } ?? 0
     let byOrigin = user.flatMap { usage.shares[$0.origin] } ?? 0
     let reserve = traffic == .lastSave ? remainingReserve(of: user, limits) : .max
     return max(0, min(total - usage.bytes, share - byPair, 2 * share - byOrigin, reserve))
+  }
+
+  /// How many pairs have used up their share for transfers.
+  func limitedPairCount(_ limits: RelayLimits) -> Int {
+    usage.shares.count { name, bytes in bytes >= pairShare(of: .transfer, limits) && NodePair.isName(name) }
+  }
+
+  private func pairShare(of traffic: Traffic, _ limits: RelayLimits) -> Int64 {
+    limits.bytesPerMonth / 100 * traffic.rawValue / 100 * limits.percentPerPair
   }
 
   private func remainingReserve(of user: User?, _ limits: RelayLimits) -> Int64 {

@@ -62,6 +62,7 @@ struct RelayService: Sendable {
   /// Whether streams can still pass this month.
   var carriesStreams: Bool { limits.isEnabled && budget.remainingBytes(for: .shell, limits) > 0 }
 
+  var limitedPairCount: Int { budget.limitedPairCount(limits) }
   var carriesTransfers: Bool { limits.isEnabled && budget.remainingBytes(for: .transfer, limits) > 0 }
 
   func terms(for requester: Requester, to target: NodeID) -> RelayTerms {

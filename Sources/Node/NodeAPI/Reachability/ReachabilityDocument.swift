@@ -84,6 +84,8 @@ public struct RelayingDocument: Codable, Hashable, Sendable {
   public var carriesStreams: Bool
   /// Whether they may be faster than a shell; nil from an earlier version.
   public var carriesTransfers: Bool?
+  /// How many pairs of nodes have used up their share for transfers; nil from an earlier version.
+  public var limitedPairs: Int?
 
   /// A relay's load.
   public init(

@@ -56,7 +56,11 @@ extension DocumentText {
     let load: StatusLine = (
       "relaying", "\(relaying.circuits) of \(relaying.maximumCircuits) circuits, \(traffic)", .plain
     )
-    guard !relaying.carriesStreams || relaying.carriesTransfers == false else { return [load] }
+    guard !relaying.carriesStreams || relaying.carriesTransfers == false else {
+      guard let count = relaying.limitedPairs, count > 0 else { return [load] }
+      let pairs = count == 1 ? "1 pair of nodes has used up its" : "\(count) pairs of nodes have used up their"
+      return [load, ("", "\(pairs) share; to allow more, raise relay.percent_per_pair", .yellow)]
+    }
     let stopped = relaying.carriesStreams ? "transfers" : "shells"
     return [load, ("", "\(stopped) are not relayed until next month, unless you raise relay.gb_per_month", .yellow)]
   }

@@ -28,8 +28,8 @@ extension PathDocument {
     transferBytes = 0
     problem =
       "Large transfers with node \(peer.short()) fail: there is no direct connection, and the allowance for them at "
-      + "relay \(relay.short()) is used up for this month. Shells still work, and a reserve is kept for fetching files "
-      + "when a lease ends or a workspace is stopped. \(remedy)"
+      + "relay \(relay.short()) is used up for this month. Shells still work. When a lease ends or a workspace is "
+      + "stopped, its files use what is left of a smaller reserve, which may not be enough. \(remedy)"
   }
 
   /// A path whose relay has just stated its terms.

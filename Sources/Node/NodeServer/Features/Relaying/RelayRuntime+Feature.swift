@@ -54,6 +54,7 @@ extension RelayRuntime: NodeFeature {
         monthBytes: core.usage.bytes, maximumMonthBytes: core.limits.bytesPerMonth,
         carriesStreams: core.carriesStreams)
       document.carriesTransfers = core.carriesTransfers
+      document.limitedPairs = core.limitedPairCount
       return document
     }
   }
