@@ -6,10 +6,13 @@ import WalletConnect
 /// Asks a Lightning wallet through its relays. It connects when it is first asked, and after each failure tries the next
 /// relay. It repeats no request: its caller knows which ones may be repeated.
 package actor WalletClient {
+  package typealias LateAnswer = @Sendable (WalletAnswer) -> Void
+
   private struct Question {
     let request: WalletRequest
     let continuation: CheckedContinuation<WalletAnswer, Never>
     let timeout: Task<Void, any Error>
+    let lateAnswer: LateAnswer?
     /// Nil until the request has been sent.
     var eventID: String?
   }
@@ -27,6 +30,8 @@ package actor WalletClient {
   private var linkCount = 0
   private var questions: [Int: Question] = [:]
   private var questionCount = 0
+  /// By the ids of the requests whose time is up.
+  private var lateAnswers: [String: LateAnswer] = [:]
 
   package init(_ connection: WalletConnection, clock: @escaping @Sendable () -> Timestamp) {
     self.connection = connection
@@ -37,7 +42,8 @@ package actor WalletClient {
   /// The relay that is in use, or is tried next.
   package var relay: RelayAddress { connection.relays[linkCount % connection.relays.count] }
 
-  package func ask(_ request: WalletRequest) async -> WalletAnswer {
+  /// - Parameter lateAnswer: called if the wallet answers after the time for that is up.
+  package func ask(_ request: WalletRequest, lateAnswer: LateAnswer? = nil) async -> WalletAnswer {
     guard !isClosed else { return .unanswered("the connection has been replaced") }
     questionCount += 1
     let number = questionCount
@@ -46,7 +52,8 @@ package actor WalletClient {
         try await Task.sleep(for: Self.patience)
         giveUp(on: number)
       }
-      questions[number] = Question(request: request, continuation: continuation, timeout: timeout)
+      questions[number] = Question(
+        request: request, continuation: continuation, timeout: timeout, lateAnswer: lateAnswer)
       if link == nil { link = Task { await runLink() } }
       Task { await sendQuestions() }
     }
@@ -61,6 +68,7 @@ package actor WalletClient {
     guard let question = questions[number] else { return }
     // A payment can take long. Any other silence may be a dead connection, or a relay that the wallet has left.
     if case .pay = question.request {} else { link?.cancel() }
+    if let id = question.eventID { lateAnswers[id] = question.lateAnswer }
     let relayHost = relay.host
     let reason = question.eventID == nil ? "\(relayHost) is not responding" : "no answer through \(relayHost)"
     resolve(number, .unanswered(reason))
@@ -69,7 +77,7 @@ package actor WalletClient {
   private func resolve(_ number: Int, _ answer: WalletAnswer) {
     guard let question = questions.removeValue(forKey: number) else { return }
     question.timeout.cancel()
-    if let id = question.eventID { session.forget(id) }
+    if let id = question.eventID, lateAnswers[id] == nil { session.forget(id) }
     question.continuation.resume(returning: answer)
   }
 
@@ -87,6 +95,7 @@ package actor WalletClient {
     }
     let failure = WalletAnswer.unanswered("the relay \(relay.host) cannot be used: \(reason)")
     session = WalletSession(connection)
+    lateAnswers = [:]
     socket = nil
     link = nil
     isReady = false
@@ -106,6 +115,7 @@ package actor WalletClient {
       await sendQuestions()
     case .answer(let id, let answer):
       if let number = questions.first(where: { $0.value.eventID == id })?.key { resolve(number, answer) }
+      lateAnswers.removeValue(forKey: id)?(answer)
     case .closed(let reason): throw RelaySocket.Failure(description: "it has ended the subscription (\(reason))")
     case .nothing: break
     }

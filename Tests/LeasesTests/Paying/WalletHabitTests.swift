@@ -22,9 +22,11 @@ struct WalletHabitTests {
     var till = Till()
     let first: PaymentHash = Blake2b.hash([0] as [UInt8])
     till.habit = { request, side in
-      guard side == 1, request.paymentHash == first else { return nil }
-      if case .pay = request { return answer }
-      return lookUp(first)
+      switch request {
+      case .pay(let invoice, _) where invoice.hash == first: answer
+      case .lookUp(first) where side == 1: lookUp(first)
+      default: nil
+      }
     }
     till.buy()
     for _ in 0..<3 { till.wait() }
@@ -51,6 +53,16 @@ struct WalletHabitTests {
       till.wait()
       #expect(till.satoshis == [1000])
     }
+  }
+
+  @Test("a failure that the wallet reports long after the request ends the doubt")
+  func lateFailure() {
+    let askedAt = Till().books.now
+    var till = till(answering: .unanswered("")) { Self.record($0, .outgoing, .unknown) }
+    let call = LightningCall(.pay(till.invoices[0], deadline: .zero), about: provider.nodeID, now: askedAt)
+    till.books.post(.lightning(.answered(call, .refused("PAYMENT_FAILED"))), to: 1)
+    till.wait()
+    #expect(till.satoshis == [1000])
   }
 
   @Test("a wallet that knows the payment before proves that it has not made one that it does not know")

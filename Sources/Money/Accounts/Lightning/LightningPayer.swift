@@ -119,8 +119,7 @@ struct LightningPayer: Sendable {
     _ answer: WalletAnswer, to call: LightningCall, earlierPayment: (Timestamp) -> PaymentHash?, now: Timestamp,
     into steps: inout [LightningStep]
   ) {
-    guard let hash = call.request.paymentHash, let index = attempts.firstIndex(where: { $0.awaitsAnswer(about: hash) })
-    else { return }
+    guard let index = attempts.firstIndex(where: { $0.awaitsAnswer(to: call) }) else { return }
     let stage = attempts[index].open.stage
     attempts[index].take(answer, to: call, earlierPayment: earlierPayment, now: now)
     follow(attempts[index], from: stage, now: now, into: &steps)
@@ -157,15 +156,5 @@ struct LightningPayer: Sendable {
     failureCount += 1
     let rest = open.memo.purpose == .refund ? Self.refundRestMilliseconds : Self.restMilliseconds
     if failureCount >= Self.eagerAttempts { restsUntil = now + rest }
-  }
-}
-
-extension WalletRequest {
-  var paymentHash: PaymentHash? {
-    switch self {
-    case .pay(let invoice, _): invoice.hash
-    case .lookUp(let hash): hash
-    case .describe, .balance, .makeInvoice, .history: nil
-    }
   }
 }

@@ -182,7 +182,10 @@ struct LightningPayments: Sendable {
   }
 
   private mutating func noteFee(_ millisatoshis: Int64, of hash: PaymentHash, into effects: inout [AccountEffect]) {
-    guard fees.updateValue(millisatoshis, forKey: hash) != millisatoshis, millisatoshis > 0 else { return }
+    // Some wallets state 0 where they do not know.
+    guard millisatoshis > fees[hash] ?? -1 else { return }
+    fees[hash] = millisatoshis
+    guard millisatoshis > 0 else { return }
     effects.append(.note([StoredRow(feeOf: hash, millisatoshis: millisatoshis)]))
   }
 

@@ -14,7 +14,7 @@ import NodeCrypto
 ///
 /// Without any of these, the attempt stays undecided until the owner decides.
 struct PaymentAttempt: Sendable {
-  private enum Question {
+  private enum Question: Equatable {
     case pay
     case lookUp
     case lookUpEarlier(PaymentHash)
@@ -30,26 +30,25 @@ struct PaymentAttempt: Sendable {
   private(set) var error: String?
   private var question: Question
   private var retry = WalletRetry()
-  /// Whether a request to pay may have reached the wallet without an answer, or may yet.
-  private var hasLostRequest: Bool
+  /// When the requests to pay were made that the wallet has not answered. It may have received them, or may yet.
+  private var lostRequests: Set<Timestamp> = []
   /// Whether the wallet's last word leaves room for a payment that is under way.
   private var mayBeUnderWay = false
 
   init(paying open: OpenInvoice) {
     self.open = open
     question = .pay
-    hasLostRequest = false
   }
 
   /// An attempt from before a restart or a restore.
   init(resuming open: OpenInvoice) {
     self.open = open
     question = .lookUp
-    hasLostRequest = open.stage != .refused
+    if open.stage != .refused { lostRequests = [.zero] }
   }
 
   var isUndecided: Bool { [.paying, .adopted, .refused].contains(open.stage) }
-  private var isInDoubt: Bool { hasLostRequest || mayBeUnderWay }
+  private var isInDoubt: Bool { !lostRequests.isEmpty || mayBeUnderWay || (question == .pay && retry.isUnderWay) }
 
   /// Whether no wallet can begin the payment any more.
   func hasLapsed(at time: Timestamp) -> Bool { time > open.deadline + Self.skewMilliseconds }
@@ -59,8 +58,8 @@ struct PaymentAttempt: Sendable {
   /// The call to make now. There is none if the stage changes instead, because that has to be on disk first.
   mutating func nextRequest(now: Timestamp) -> WalletRequest? {
     guard retry.isDue(now: now) else { return nil }
-    if case .pay = question, now >= open.deadline || !isUndecided { question = .lookUp }
-    if case .pay = question, open.stage == .refused {
+    if question == .pay, now >= open.deadline || !isUndecided { question = .lookUp }
+    if question == .pay, open.stage == .refused {
       open.stage = .paying
       return nil
     }
@@ -72,33 +71,46 @@ struct PaymentAttempt: Sendable {
     }
   }
 
-  func awaitsAnswer(about hash: PaymentHash) -> Bool {
+  func awaitsAnswer(to call: LightningCall) -> Bool {
+    guard !isLate(call) else { return true }
     guard retry.isUnderWay else { return false }
-    if case .lookUpEarlier(let earlier) = question { return hash == earlier }
-    return hash == open.hash
+    switch (question, call.request) {
+    case (.pay, .pay(let invoice, _)): return invoice.hash == open.hash
+    case (.lookUp, .lookUp(let hash)): return hash == open.hash
+    case (.lookUpEarlier(let earlier), .lookUp(let hash)): return hash == earlier
+    default: return false
+    }
+  }
+
+  private func isLate(_ call: LightningCall) -> Bool {
+    guard case .pay(let invoice, _) = call.request else { return false }
+    return invoice.hash == open.hash && lostRequests.contains(call.time)
   }
 
   /// - Parameter earlierPayment: finds the last payment that the node has made before a moment.
   mutating func take(
     _ answer: WalletAnswer, to call: LightningCall, earlierPayment: (Timestamp) -> PaymentHash?, now: Timestamp
   ) {
+    defer { if open.stage == .paying || open.stage == .refused { open.stage = isInDoubt ? .paying : .refused } }
+    guard !isLate(call) else { return takeOutcome(answer, of: call) }
     retry.end(now: now, longest: isUndecided ? .minute : .day)
     let record = answer.outgoingState
     switch exchange(&question, with: .lookUp) {
-    case .pay: takeOutcome(answer)
+    case .pay: takeOutcome(answer, of: call)
     case .lookUp where record == .settled: open.stage = .paid
     case .lookUp where isUndecided: weigh(answer, askedAt: call.time, earlierPayment: earlierPayment, now: now)
     case .lookUpEarlier where record != nil && isUndecided: open.stage = .abandoned
     case .lookUp, .lookUpEarlier: break
     }
-    if open.stage == .paying || open.stage == .refused { open.stage = isInDoubt ? .paying : .refused }
   }
 
-  private mutating func takeOutcome(_ answer: WalletAnswer) {
+  private mutating func takeOutcome(_ answer: WalletAnswer, of call: LightningCall) {
+    let wasLate = lostRequests.remove(call.time) != nil
     switch answer {
     case .paid: return open.stage = .paid
-    case .refused: break
-    case .unanswered: hasLostRequest = true
+    // With no other request open, this is about the payment that the wallet had under way.
+    case .refused: if lostRequests.isEmpty, wasLate { mayBeUnderWay = false }
+    case .unanswered: lostRequests.insert(call.time)
     default: mayBeUnderWay = true
     }
     error = answer.failure

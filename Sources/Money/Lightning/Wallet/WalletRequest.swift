@@ -1,7 +1,8 @@
 import Market
 import NodeCrypto
 
-/// What a node asks of its owner's Lightning wallet. Each request gets exactly one ``WalletAnswer``.
+/// What a node asks of its owner's Lightning wallet. Each request gets one ``WalletAnswer``. A request to
+/// pay that was left unanswered may get a second one later.
 public enum WalletRequest: Hashable, Sendable {
   /// Its network, and what the connection may do.
   case describe

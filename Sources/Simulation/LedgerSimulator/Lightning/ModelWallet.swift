@@ -48,12 +48,16 @@ final class ModelWallet {
     owner.node?.leases.publishListing()
   }
 
-  /// Answers once: with the first response that gets through, or when the time is up.
+  /// Answers with the first response that gets through, or when the time is up. A payment's response can follow that.
   func ask(_ request: WalletRequest, then reply: @escaping (WalletAnswer) -> Void) {
     var isAnswered = false
     var wasReceived = false
     func answer(_ answer: WalletAnswer) { if !exchange(&isAnswered, with: true) { reply(answer) } }
-    world.after(Self.patienceMilliseconds) { answer(.unanswered("no answer")) }
+    world.after(Self.patienceMilliseconds) {
+      guard !isAnswered else { return }
+      if case .pay = request {} else { isAnswered = true }
+      reply(.unanswered("no answer"))
+    }
     relay { [self] in
       guard !isRevoked, !(exchange(&wasReceived, with: true) && dialect.ignoresRepeatedRequests) else { return }
       carryOut(request) { [self] response in relay { answer(response) } }
@@ -86,8 +90,9 @@ final class ModelWallet {
     }
   }
 
-  private func pay(_ invoice: ModelLightning.Invoice, for request: WalletRequest, respond: @escaping (WalletAnswer) -> Void)
-  {
+  private func pay(
+    _ invoice: ModelLightning.Invoice, for request: WalletRequest, respond: @escaping (WalletAnswer) -> Void
+  ) {
     guard world.time >= budgetReturnsAt else { return respond(error("QUOTA_EXCEEDED")) }
     let hasBegun = network.pay(invoice, by: owner) { [self] in
       guard invoice.state == .settled else { return respond(error(dialect.errorCode(hasFailed: true))) }

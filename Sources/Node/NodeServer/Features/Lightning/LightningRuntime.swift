@@ -112,14 +112,21 @@ final class LightningRuntime {
   }
 
   private func make(_ call: LightningCall) {
-    Task { [client = watch?.client] in
-      let answer = await client?.ask(call.request) ?? .unanswered("no wallet is connected")
-      guard isRunning else { return }
-      ledger.handle(.lightning(.answered(call, answer)))
-      guard case .pay(let invoice, _) = call.request else { return }
-      log(answer, paying: invoice, to: call.node)
-      poll()
+    // How a slow payment has ended is often known only from its answer.
+    var lateAnswer: WalletClient.LateAnswer?
+    if case .pay = call.request { lateAnswer = { answer in LedgerActor.post { self.take(answer, to: call) } } }
+    Task { [client = watch?.client, lateAnswer] in
+      let answer = await client?.ask(call.request, lateAnswer: lateAnswer)
+      take(answer ?? .unanswered("no wallet is connected"), to: call)
     }
+  }
+
+  private func take(_ answer: WalletAnswer, to call: LightningCall) {
+    guard isRunning else { return }
+    ledger.handle(.lightning(.answered(call, answer)))
+    guard case .pay(let invoice, _) = call.request else { return }
+    log(answer, paying: invoice, to: call.node)
+    poll()
   }
 
   private func log(_ answer: WalletAnswer, paying invoice: LightningInvoice, to node: NodeID?) {
