@@ -131,6 +131,8 @@ final class JobAudit {
     let unbilled = Set(jobs.flatMap(\.machines).flatMap(\.leases).filter { $0.costMicros == nil }.map(\.id))
     let uncertain = deals.filter { deal in
       guard deal.features.isDisjoint(with: unrelated) else { return true }
+      // A new key no longer shows the lease, so the job misses what was signed after it had left.
+      if deal.isSignedByHand, deal.soldAt < renter.rotationTime { return true }
       let journal = accounts.journal(of: deal.provider.key)
       let isDisputed = journal.charges[deal.trade].map { journal.claim(for: $0) > 0 } ?? false
       return reported > billed && (isDisputed || unbilled.contains(deal.trade.hex) || deal.soldAt < renter.rotationTime)

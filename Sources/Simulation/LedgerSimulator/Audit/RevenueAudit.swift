@@ -64,7 +64,8 @@ struct RevenueAudit {
 
   /// What a claim gets of a payment for a trade, before its cap.
   private func part(of micros: Int64, paidFor deal: Deal, for recorded: Papers.RecordedClaim) -> Int64 {
-    let resale = papers.claim(behind: deal)
+    // A restored provider may have lost a stranger's resale since it passed on the proceeds.
+    let resale = papers.claim(behind: deal) ?? deal.provider.papers.claim(behind: deal)
     let passedOn = micros * (resale?.claim.basisPoints ?? 0) / Claim.whole
     guard let period = recorded.claim.earnings?.period else { return resale?.id == recorded.id ? passedOn : 0 }
     let overlap = max(0, min(deal.terms.end, period.until) - max(deal.terms.start, period.since))
