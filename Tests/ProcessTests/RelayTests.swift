@@ -7,7 +7,7 @@ import Testing
 
 extension ContainerTests {
   @Suite(
-    "Behind NAT", .serialized, .timeLimit(.minutes(10)),
+    "Behind NAT", .serialized, .timeLimit(.minutes(TestLength.isFull ? 30 : 10)),
     .enabled(if: NATLab.obstacle == nil, Comment(rawValue: NATLab.obstacle ?? "")))
   struct RelayTests {
     private static let workspaceBytes = TestLength.isFull ? 1_000_000_000 : 20_000_000
