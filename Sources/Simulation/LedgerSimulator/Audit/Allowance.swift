@@ -32,6 +32,7 @@ public enum Allowance: CaseIterable, Sendable {
   // Promise 6
   case forgottenPayments
   case disputedCharge
+  case admittedCharge
 }
 
 extension World {

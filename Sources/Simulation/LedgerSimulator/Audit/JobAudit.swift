@@ -76,7 +76,8 @@ final class JobAudit {
     let jobs = host.files.allJobs.map(\.job)
     for job in jobs {
       world.require(
-        job.spentMicros, atMost: job.budgetMicros, allowing: [(.disputedCharge, disputedMicros(of: job))], .jobBudget,
+        job.spentMicros, atMost: job.budgetMicros,
+        allowing: [(.disputedCharge, disputedMicros(of: job)), (.admittedCharge, admittedMicros(of: job))], .jobBudget,
         "job \(job.id) has spent \(money(job.spentMicros)) of \(money(job.budgetMicros))")
     }
     // The others cannot count a job whose file is damaged.
@@ -100,6 +101,13 @@ final class JobAudit {
       let usedMicros = Billing.micros(hourly: lease.priceMicros * lease.gpus, for: max(0, endMs - lease.startMs))
       return max(0, costMicros - usedMicros)
     }
+  }
+
+  /// The bills that the owner has signed by hand for machines that the job had reported and left.
+  private func admittedMicros(of job: Job) -> Int64 {
+    let signed = Set(purchases.filter { $0.job == job.id && $0.deal.isSignedByHand }.map(\.deal.trade.hex))
+    let reported = job.machines.filter { $0.problem != nil }.flatMap(\.leases)
+    return reported.filter { signed.contains($0.id) }.sum { $0.costMicros ?? 0 }
   }
 
   // MARK: Once all leases are over
