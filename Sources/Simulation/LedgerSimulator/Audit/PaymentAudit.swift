@@ -1,8 +1,6 @@
 import Accounts
 import Invoicing
 import Market
-import NodeCore
-import Settlement
 
 /// Promise 4, for accounts: what is paid stays paid, and both sides see the same.
 struct PaymentAudit {
@@ -45,14 +43,8 @@ struct PaymentAudit {
     guard let accounts = provider.node?.accounts, !world.deals(from: provider, to: stranger).isEmpty else { return }
     let expected = provider.papers.balance(of: stranger, with: provider)
     let shown = accounts.journal(of: stranger.key).agreed.net
-    // The feed that it gets back can begin after the trades. `accounts` then warns that an account may be missing.
-    let hasTrade = world.deals(from: provider, to: stranger).contains { deal in
-      provider.market.ask { $0.ledger[deal.trade] != nil }
-    }
-    let isMissing = provider.restoredAt != nil && !hasTrade && !accounts.counterparties.contains(stranger.key)
     world.require(
-      shown == expected, allowing: .doubtfulBalance, if: isMissing || accounts.doubt(about: stranger.key) != nil,
-      .balance,
+      shown == expected, allowing: .doubtfulBalance, if: accounts.doubt(about: stranger.key) != nil, .balance,
       "\(provider) shows \(money(shown)) for \(stranger), not \(money(expected))")
   }
 
