@@ -65,11 +65,17 @@ package struct SettlingTrades {
     proposalProfiles.removeValue(forKey: terms) ?? olderProposalProfiles.removeValue(forKey: terms)
   }
 
-  /// Notes a trade that may have settled.
-  package mutating func note(trade: TradeID) { candidates.append(trade) }
+  /// Notes the trades that an effect of the market's core may have settled.
+  package mutating func note(_ effect: NodeEffect) {
+    switch effect {
+    case .persist(_, let operations): note(operations)
+    // A receipt from a peer settles a trade without any entry.
+    case .changeHistory(.keepTrade(let price, let receipt?)) where receipt.isRecovered: candidates.append(price.id)
+    default: break
+    }
+  }
 
-  /// Notes the trades that the operations of an entry can settle.
-  package mutating func note(_ operations: [Operation]) {
+  private mutating func note(_ operations: [Operation]) {
     for operation in operations {
       switch operation {
       case .accept(_, let acceptance), .receipt(let acceptance): candidates.append(acceptance.statement.trade)

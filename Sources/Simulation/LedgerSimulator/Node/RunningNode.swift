@@ -104,9 +104,9 @@ final class RunningNode {
   }
 
   private func follow(_ effect: NodeEffect) {
+    settling.note(effect)
     switch effect {
     case .persist(let entry, let operations):
-      settling.note(operations)
       guard entry.author == owner.key else { return }
       if let act = duringNextEntry.take() { after(0, act) }
       market.ask { settling.noteProposals(in: operations, board: $0.board) }

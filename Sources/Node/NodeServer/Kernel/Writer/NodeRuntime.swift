@@ -306,6 +306,7 @@ final class NodeRuntime {
   }
 
   private func perform(_ effect: NodeEffect) {
+    settling.note(effect)
     switch effect {
     case .send(let connection, let message, let priority):
       guard connections[connection]?.send(message, priority: priority.transport) == .shed else { return }
@@ -328,7 +329,6 @@ final class NodeRuntime {
     case .lieApart(let bid, let isApart): toWrite.note(StoredPieces(order: bid, mayLieApart: isApart))
     case .persist(let entry, let operations):
       note(entry, operations)
-      settling.note(operations)
       if entry.author == own {
         settling.noteProposals(in: operations, board: core.board)
         if operations.contains(where: \.placesOffer) { announce(.offered) }
@@ -346,10 +346,7 @@ final class NodeRuntime {
         metadata: ["author": "\(proof.author)", "kind": "\(proof.kind.name)", "sequence": "\(proof.sequence)"])
       keepEntries()
       writer.keep(proof)
-    case .changeHistory(let change):
-      // A receipt from a peer settles a trade without any entry.
-      if case .keepTrade(let price, let receipt?) = change, receipt.isRecovered { settling.note(trade: price.id) }
-      toWrite.append(history.rows(for: change))
+    case .changeHistory(let change): toWrite.append(history.rows(for: change))
     case .queryHistory(let query):
       keepEntries()
       ask(query)
