@@ -129,7 +129,7 @@ struct LockoutTests {
     pair.run(to: 10)
     pair.post(.setUp(pair.sale.setup(image: image).setup), to: 1)
     pair.post(.entered(pair.sale.trade, .refused), to: 1)
-    #expect(pair.desks[1].notes.isLockedOut == image.isEmpty)
+    #expect(pair.desks[1].notes.lockouts.isOngoing == image.isEmpty)
   }
 
   @Test("a renter's node that falls asleep after a failed attempt signs when it wakes up")

@@ -140,7 +140,7 @@ struct RenterDownloadTests {
   func advancing() throws {
     var pair = try Pair(minutes: 600)
     download(&pair, minutes: 1...200) { $0 * 100_000_000 }
-    #expect(pair.state == .ready && pair.agreedMinutes == [200, 200] && !pair.desks[1].notes.isLockedOut)
+    #expect(pair.state == .ready && pair.agreedMinutes == [200, 200] && !pair.desks[1].notes.lockouts.isOngoing)
   }
 
   @Test("one that stands still is paid for half an hour, also when the lease is then paused and ended")

@@ -111,7 +111,7 @@ struct PathTests {
       pair.run(to: minutes + 1)
       pair.post(.entered(pair.sale.trade, .succeeded), to: 1)
     }
-    #expect(try LeaseNotes(decoding: pair.desks[1].notes.encoded()).earlierLockouts.count == 1)
+    #expect(try LeaseNotes(decoding: pair.desks[1].notes.encoded()).lockouts.earlier.count == 1)
     pair.isConnected = true
     pair.post(.met(provider.nodeID), to: 1)
     pair.run(to: 61)

@@ -59,12 +59,7 @@ public struct LeaseNotes: Hashable, Sendable {
   var downtime: Period?
   /// Of a provider: the GPU time in all its outages, which is not held against the renter.
   var excusedGPUSeconds: Int64 = 0
-  /// When the renter could not get in: as the renter saw it, or as the provider has accepted it.
-  var lockout: Period?
-  /// Of a renter: the lockouts before that one which no signed reading has passed.
-  var earlierLockouts: [Period] = []
-  /// Of a renter: whether the lockout still lasts.
-  var isLockedOut = false
+  var lockouts = Lockouts()
   /// The early end, as this node saw it happen.
   var stop: EarlyStop?
   /// Of a provider: whether it has made the final reading.
@@ -85,9 +80,7 @@ extension LeaseNotes: WireCoded {
     wire.enteredMs = entered?.wire ?? 0
     if let downtime { wire.downtime = downtime.wire }
     wire.excusedGpuSeconds = UInt64(excusedGPUSeconds)
-    if let lockout { wire.lockout = lockout.wire }
-    wire.earlierLockouts = earlierLockouts.map(\.wire)
-    wire.isLockedOut = isLockedOut
+    lockouts.write(to: &wire)
     if let stop {
       wire.endSeenMs = stop.seen.wire
       wire.stoppedMs = stop.time.wire
@@ -106,9 +99,7 @@ extension LeaseNotes: WireCoded {
     entered = try Field.optionalTime(wire.enteredMs, "entered_ms")
     if wire.hasDowntime { downtime = try Period(wire: wire.downtime) }
     excusedGPUSeconds = try Field.number(wire.excusedGpuSeconds, "excused_gpu_seconds", 0...GPUTime.maximum.gpuSeconds)
-    if wire.hasLockout { lockout = try Period(wire: wire.lockout) }
-    for period in wire.earlierLockouts { earlierLockouts.append(try Period(wire: period)) }
-    isLockedOut = wire.isLockedOut
+    lockouts = try Lockouts(notes: wire)
     if wire.endCause > 0 {
       stop = EarlyStop(
         seen: try Field.time(wire.endSeenMs, "end_seen_ms"), time: try Field.time(wire.stoppedMs, "stopped_ms"),

@@ -270,7 +270,7 @@ struct Lease: Hashable, Sendable {
       opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, fetchEnd(rules),
       end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, patienceEnd(rules, now: now),
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
-      notes.isLockedOut ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
+      notes.lockouts.isOngoing ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
       sale.stage(at: now).end,
     ]
     return (times + coverWakes(rules, now: now)).compactMap { $0 }.filter { $0 > now }.min()

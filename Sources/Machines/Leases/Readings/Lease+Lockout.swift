@@ -7,38 +7,24 @@ import Market
 extension Lease {
   /// How long after a provider's outage a renter may need to reconnect, in milliseconds.
   private static let reconnectMilliseconds: Int64 = 300_000
-  /// The longest time between two failed attempts that still counts as trying, in milliseconds.
-  private static let longestGapMilliseconds: Int64 = 120_000
   /// The most time that a provider takes off a lease on the renter's word alone, in milliseconds.
   private static let maximumGoodwillMilliseconds: Int64 = 600_000
   /// What it adds for the time until it pauses a lease whose path is blocked.
   private static let pathGoodwillMilliseconds: Int64 = 120_000
   /// An outage that lasts is written to disk in steps of this length.
   private static let downtimeStepMilliseconds: Int64 = 30_000
-  private static let maximumEarlierLockouts = 16
 
   /// The GPU-seconds of the lockouts between two moments.
   func lockedOutGPUSeconds(from start: Timestamp, to end: Timestamp) -> Int64 {
-    guard let lockout = notes.lockout else { return 0 }
-    let latest = Period(since: lockout.since, until: notes.isLockedOut ? end : lockout.until)
-    return (notes.earlierLockouts + [latest]).reduce(0) { total, period in
-      total + sale.gpuSeconds(from: max(start, period.since), to: min(end, period.until))
-    }
+    let parts = notes.lockouts.parts(within: Period(since: start, until: end))
+    return parts.reduce(0) { $0 + sale.gpuSeconds(from: $1.since, to: $1.until) }
   }
 
   private var signedUntil: Timestamp { (record.agreedReading?.reading ?? zeroReading).time }
 
   // MARK: The renter
 
-  /// The lockout of which the provider has to know: one that is over and that no signed reading has passed.
-  var reportedLockout: Period? {
-    guard own == .renter, !notes.isLockedOut, let lockout = notes.lockout else { return nil }
-    guard lockout.until > signedUntil else { return nil }
-    // A message has one period, so it is lengthened by the earlier ones, each with a second for its rounding.
-    let unsigned = Period(since: signedUntil, until: .maximum)
-    let lengths = notes.earlierLockouts.map { $0.intersection(unsigned).milliseconds }.filter { $0 > 0 }
-    return Period(since: lockout.since - lengths.reduce(0) { $0 + $1 + 1000 }, until: lockout.until)
-  }
+  var reportedLockout: Period? { own == .renter ? notes.lockouts.report(signedUntil: signedUntil) : nil }
 
   /// Notes an attempt to get into the machine.
   mutating func triedToEnter(_ outcome: EntryOutcome, _ rules: LeaseRules, now: Timestamp) {
@@ -56,7 +42,7 @@ extension Lease {
       return
     }
     extendLockout(rules, now: now)
-    watch.isSilent = notes.isLockedOut
+    watch.isSilent = notes.lockouts.isOngoing
   }
 
   private func isLockout(_ outcome: EntryOutcome, _ rules: LeaseRules, now: Timestamp) -> Bool {
@@ -75,31 +61,19 @@ extension Lease {
 
   private mutating func extendLockout(_ rules: LeaseRules, now: Timestamp) {
     watch.nextProbe = now + rules.retryMilliseconds
-    let hasSlept = notes.lockout.map { now - $0.until > Self.longestGapMilliseconds } ?? false
-    if hasSlept, record.isUnattended { endLockout(at: now) }
+    if record.isUnattended, notes.lockouts.hasStoppedTrying(at: now) { endLockout(at: now) }
     let state = LeaseState(of: sale, record: record, now: now)
-    if notes.isLockedOut, state == .ready || state == .paused {
-      notes.lockout?.until = now
+    if notes.lockouts.isOngoing, state == .ready || state == .paused {
+      notes.lockouts.extend(to: now)
     } else if state == .ready {
-      startLockout(now: now)
+      let signedUntil = signedUntil
+      notes.lockouts.start(now: now, signedUntil: signedUntil)
     }
-  }
-
-  private mutating func startLockout(now: Timestamp) {
-    let signedUntil = signedUntil
-    var earlier = (notes.earlierLockouts + [notes.lockout].compactMap { $0 }).filter { $0.until > signedUntil }
-    if earlier.count > Self.maximumEarlierLockouts {
-      let oldest = earlier.removeFirst()
-      earlier[0].since = oldest.since
-    }
-    notes.earlierLockouts = earlier
-    notes.lockout = Period(since: now, until: now)
-    notes.isLockedOut = true
   }
 
   /// Keeps trying to get in while the renter is locked out, so that the lockout ends when the machine is back.
   mutating func probe(now: Timestamp, into effects: inout [LeaseEffect]) {
-    guard notes.isLockedOut else { return }
+    guard notes.lockouts.isOngoing else { return }
     let state = LeaseState(of: sale, record: record, now: now)
     if state.isOver { endLockout(at: stopTime) }
     // Nobody tries to get in while the GPUs are resold, and a lockout that is left open would lose its last part.
@@ -112,11 +86,8 @@ extension Lease {
   }
 
   private mutating func endLockout(at time: Timestamp) {
-    guard notes.isLockedOut, let lastAttempt = notes.lockout?.until else { return }
-    notes.isLockedOut = false
+    notes.lockouts.end(at: time)
     watch.isSilent = false
-    // A node that was asleep has not tried to get in meanwhile.
-    if time - lastAttempt <= Self.longestGapMilliseconds { notes.lockout?.until = time }
   }
 
   // MARK: The provider
@@ -155,13 +126,14 @@ extension Lease {
       lockout.since >= $0.since - rules.skewMilliseconds && lockout.until <= $0.until + Self.reconnectMilliseconds
     }
     if wasDown != true {
-      let added = unpausedMilliseconds(in: lockout) - unpausedMilliseconds(in: lockout.intersection(notes.lockout))
+      let known = lockout.intersection(notes.lockouts.latest)
+      let added = unpausedMilliseconds(in: lockout) - unpausedMilliseconds(in: known)
       let goodwill = meter.goodwillMilliseconds + added
       let limit = max(2 * rules.retryMilliseconds, min(Self.maximumGoodwillMilliseconds, sale.milliseconds / 20))
       guard goodwill <= limit + (path.hasEverFailed ? Self.pathGoodwillMilliseconds : 0) else { return }
       meter.goodwillMilliseconds = goodwill
     }
-    notes.lockout = lockout
+    notes.lockouts = Lockouts(accepted: lockout)
   }
 
   private func unpausedMilliseconds(in period: Period) -> Int64 {

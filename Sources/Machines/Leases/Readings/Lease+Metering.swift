@@ -83,7 +83,7 @@ extension Lease {
     // The meter starts again with the next stage, so the last one is read before that.
     let hasStageEnded = work == .nothing && next.gpuSeconds > last.gpuSeconds && !sale.withheld.isEmpty
     let isDue = hasStageEnded || (!last.isPaused && next.time - last.time >= rules.readingMilliseconds)
-    let isCorrected = notes.lockout != nil && next.gpuSeconds < last.gpuSeconds
+    let isCorrected = notes.lockouts.latest != nil && next.gpuSeconds < last.gpuSeconds
     guard isDue || isCorrected || next.pause != last.pause else { return nil }
     if last.isPaused { next.time = max(next.time, now) }
     return next
