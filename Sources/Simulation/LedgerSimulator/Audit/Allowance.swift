@@ -16,6 +16,7 @@ public enum Allowance: CaseIterable, Sendable {
   case rounding
   case lockoutRetry
   case hiddenLockout
+  case forgottenLockout
   case payoutDust
   case uncountedCollateral
   case abandonedClaim

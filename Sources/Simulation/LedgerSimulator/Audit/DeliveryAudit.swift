@@ -54,8 +54,10 @@ struct DeliveryAudit {
     // A renter learns that a lockout goes on only by trying again.
     let retrySeconds = deal.renter.settings.policy.rules.retryMilliseconds / 1000
     let unprobed = retrySeconds * Int64(deal.lockouts.count) * Int64(deal.terms.gpus)
+    let forgotten = deal.delivered.subtracting(payable).part(to: deal.renter.restoredAt ?? .zero).gpuSeconds
     let allowances: [(Allowance, Int64)] = [
       (.rounding, rounding), (.lockoutRetry, unprobed), (.hiddenLockout, min(lockedOut, failed)),
+      (.forgottenLockout, forgotten),
     ]
     let signed = papers.signedGPUSeconds(of: deal)
     world.require(

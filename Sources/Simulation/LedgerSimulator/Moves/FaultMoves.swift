@@ -73,7 +73,6 @@ struct FaultMoves {
     world.did(.restore, by: owner, "is restored from \(owner.backup == nil ? "its key" : "its backup")")
     owner.crash(for: world.draw(5000...2 * .minute))
     owner.restore()
-    for deal in world.deals where deal.renter === owner { deal.lockouts = [] }
     world.after(.slot) { resume(owner) }
   }
 

@@ -115,6 +115,7 @@ struct Closing {
   private func withdraw(_ owners: [Owner], without absent: [Owner] = []) {
     let accounts = world.honestAccounts.filter { $0.owner.node?.accounts.doubt(about: $0.provider.key) == nil }
     let debts = accounts.map { $0.owner.debt(to: $0.provider) }
+    let refused = accounts.map { refusedMicros(by: $0.owner, to: $0.provider) }
     for owner in absent { owner.stop() }
     for owner in owners { world.miner.refill(owner) }
     world.run(for: 20_000)
@@ -124,9 +125,22 @@ struct Closing {
     }
     world.run(for: 3 * .slot)
     skip(days: 1, without: absent)
-    for ((owner, provider), before) in zip(accounts, debts) {
+    for (index, (owner, provider)) in accounts.enumerated() {
       let debt = owner.debt(to: provider)
-      world.require(debt <= before, .paidStaysPaid, "\(owner) owes \(provider) \(money(debt)) after its withdrawal")
+      let signedSince = refused[index] - refusedMicros(by: owner, to: provider)
+      world.require(
+        debt, atMost: debts[index], allowing: [(.forgottenLockout, signedSince)], .paidStaysPaid,
+        "\(owner) owes \(provider) \(money(debt)) after its withdrawal")
+    }
+  }
+
+  /// What a renter has not signed of the leases that it had before a restore. It no longer knows why.
+  private func refusedMicros(by renter: Owner, to provider: Owner) -> Int64 {
+    let papers = provider.papers
+    let earlier = world.deals(from: provider, to: renter).filter { $0.soldAt < renter.restoredAt ?? .zero }
+    return earlier.sum { deal in
+      let billed = papers.leases[deal.trade]?.reading?.gpuSeconds ?? 0
+      return deal.micros(gpuSeconds: billed) - deal.micros(gpuSeconds: papers.signedGPUSeconds(of: deal))
     }
   }
 
