@@ -23,6 +23,17 @@ struct JobCoreTests {
     #expect(rig.phases == [0: .interrupted] && rig.stored.note.contains("is used up") && rig.core.isFinished)
   }
 
+  @Test("a bill that grows after the job has left its machine counts against the budget")
+  func lateBill() {
+    var rig = JobRig.running { $0.budgetMicros = 1_600_000 }
+    rig.leases[0].costMicros = 50_000
+    rig.silentProviders = ["aaaa"]
+    rig.run(seconds: 5 * 60)
+    rig.leases[0].costMicros = 500_000
+    rig.run(seconds: 100 * 60)
+    #expect(rig.leases.map(\.totalMicros) == [500_000, 550_000, 550_000])
+  }
+
   @Test("it tries the next provider when one declines")
   func declined() {
     var rig = JobRig()

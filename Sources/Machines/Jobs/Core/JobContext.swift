@@ -44,6 +44,13 @@ struct JobContext: Sendable {
     !inbox.isStopRequested && inbox.damage == nil && job.awaitsConsent != true && !job.state.isOver
   }
 
+  /// The budget has to count what machines have been billed since the job released them.
+  mutating func updateBillsOfReleasedMachines() throws {
+    let held = job.machines.filter(\.isReleased).flatMap(\.members).flatMap(\.leases)
+    let leases = try held.filter { $0.isCostFinal != true }.compactMap { try calls.knownLease($0.id) }
+    job.updateBills(from: leases, wasTakenOver: false)
+  }
+
   /// - Returns: nil until the work has finished.
   mutating func run(_ next: MachineWork) -> WorkResult? { work.run(next, for: job) }
 

@@ -77,6 +77,7 @@ struct LeaseExtender: Sendable {
 
   private mutating func buy(_ spanMs: Int64, _ context: inout JobContext) throws -> Bool {
     guard let plan = try plan(spanMs, context) else { return false }
+    try context.updateBillsOfReleasedMachines()
     refusedPriceMicros = context.job.acceptsPrice(of: plan, on: context.machine) ? nil : plan.hourlyMicros
     guard let order = context.job.order(for: plan, on: context.machine, slotMs: context.slotMs) else { return false }
     context.machine.walletMicros = plan.walletMicros

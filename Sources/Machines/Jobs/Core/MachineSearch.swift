@@ -131,6 +131,7 @@ struct MachineSearch: Sendable {
   }
 
   private mutating func buy(among steps: [PurchasePlan], _ context: inout JobContext) throws -> Bool {
+    if !steps.isEmpty { try context.updateBillsOfReleasedMachines() }
     let job = context.job
     for step in steps {
       let machine = job.newMachine(for: step)
