@@ -89,6 +89,24 @@ struct WalletHabitTests {
     #expect(till.books.accounts(0).journal(of: renter.nodeID).lightning.receivedMicros == 2_000_000)
   }
 
+  @Test("a payment that is stuck for minutes is credited within twenty seconds of its arrival", arguments: [26, 30, 34])
+  func promptCredit(stuckTicks: Int) {
+    var till = Till()
+    func tick(_ count: Int) {
+      for _ in 0..<count {
+        till.books.now = till.books.now + 5000
+        for side in [1, 0] { till.books.post(.tick(connected: []), to: side) }
+        till.settle()
+      }
+    }
+    till.habit = { _, side in side == 1 ? .unanswered("") : nil }
+    till.buy()
+    tick(stuckTicks)
+    _ = till.answer(.pay(till.invoices[0], deadline: .maximum), for: 1)
+    tick(4)
+    #expect(till.books.journal(0).lightning.receivedMicros == 1_000_000)
+  }
+
   @Test("an invoice that is only reported as closed is confirmed if the history has it, and not otherwise")
   func closedInvoice() {
     for isListed in [true, false] {

@@ -11,6 +11,8 @@ struct LightningPayee: Sendable {
   private static let maximumReplaced = 16
   /// The payer's own wallet usually tells it within a second or two.
   private static let pendingPauseMilliseconds: Int64 = 5000
+  /// For how long a late payment can still keep a lease from being paused.
+  private static let urgentMilliseconds: Int64 = 600_000
 
   /// The oldest first. At most one is not replaced.
   private(set) var invoices: [OpenInvoice] = []
@@ -85,9 +87,14 @@ struct LightningPayee: Sendable {
       takeInvoice(answer, for: memo, to: node, now: now, into: &steps)
     }
     guard case .lookUp(let hash) = call.request, watches(hash) else { return }
-    let longestPause: WalletRetry.Limit = hash == stated?.hash ? .minute : claimed.contains(hash) ? .hour : .day
+    let longestPause = longestPause(for: hash, now: now)
     lookUps[hash]?.end(now: now, longest: longestPause)
     if case .transfer(let transfer) = answer { take(transfer, into: &steps) }
+  }
+
+  private func longestPause(for hash: PaymentHash, now: Timestamp) -> WalletRetry.Limit {
+    guard let stated, stated.hash == hash else { return claimed.contains(hash) ? .hour : .day }
+    return now < stated.deadline + Self.urgentMilliseconds ? .seconds : .minute
   }
 
   /// Takes the wallet's record of a payment that it ``watches(_:)``.

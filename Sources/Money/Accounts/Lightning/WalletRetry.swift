@@ -4,6 +4,7 @@ import Market
 struct WalletRetry: Sendable {
   /// The longest pause, in milliseconds.
   enum Limit: Int64 {
+    case seconds = 15_000
     case minute = 60_000
     case hour = 3_600_000
     case day = 86_400_000
