@@ -200,6 +200,18 @@ struct AccountTests {
     #expect(books.accounts(0).waitingPayments.isEmpty)
   }
 
+  @Test("a renter's new key still shows a machine that is delivered by hand, but no lease of a worker")
+  func purchasesAfterRotation() {
+    let charge = Charge.lease(makeSale(minutes: 6000), agreed: 1)
+    for isByHand in [true, false] {
+      var books = Books()
+      books.restart(1, with: isByHand ? [] : [charge.row], trades: [charge])
+      books.rotate(1, to: Identity(seed: [UInt8](repeating: 3, count: 32)))
+      books.restart(1, trades: [charge])
+      #expect(books.sides[1].core.sales.trades == (isByHand ? [charge.sale.trade] : []))
+    }
+  }
+
   @Test("the debt reaches the latest key when two handovers are followed in reverse order")
   func handoversInReverse() {
     var books = charged(agreed: 300)

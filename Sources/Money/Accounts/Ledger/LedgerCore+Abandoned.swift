@@ -16,6 +16,12 @@ extension LedgerCore {
 
   func hasReplacedKey(_ node: NodeID) -> Bool { accounts.presentKey(of: node) != node }
 
+  /// Whether a former key has bought a machine that is delivered by hand, which its renter therefore still has.
+  func survivesRotation(_ sale: Sale, now: Timestamp) -> Bool {
+    guard accounts.ownKeys.contains(sale.terms.buyer), now < sale.terms.end else { return false }
+    return accounts.journal(of: sale.terms.provider).charges[sale.trade]?.isLease == false
+  }
+
   mutating func endAbandonedRentals(now: Timestamp, into effects: inout [LedgerEffect]) {
     for lease in rentalsFromFormerKeys where !lease.state(now: now).isOver {
       let terms = lease.sale.terms

@@ -46,12 +46,12 @@ extension LedgerCore {
     let terms = sale.terms
     guard terms.provider == own || terms.buyer == own, now < terms.end + rules.memoryMilliseconds else {
       countPastLease(sale, now: now, into: &effects)
+      if survivesRotation(sale, now: now) { show(sale) }
       return
     }
     guard receipts.updateValue(receipt, forKey: sale.trade) == nil else { return }
     receiptExpiries.set(sale.trade, to: terms.end + rules.memoryMilliseconds)
-    sales.add(sale)
-    activity.noteChange(of: [sale.trade] + sales.neighbours(of: sale.trade))
+    show(sale)
     profiles.expect(sale)
     let isProvider = terms.provider == own
     if isProvider { effects.append(.sold(sale)) }
@@ -67,6 +67,11 @@ extension LedgerCore {
         ungreeted[terms.provider] = max(ungreeted[terms.provider] ?? .zero, terms.end)
       }
     }
+  }
+
+  private mutating func show(_ sale: Sale) {
+    sales.add(sale)
+    activity.noteChange(of: [sale.trade] + sales.neighbours(of: sale.trade))
   }
 
   /// Begins the leases that waited for their provider's hello.

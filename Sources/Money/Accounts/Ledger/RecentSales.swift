@@ -4,7 +4,7 @@ import NodeCrypto
 import Records
 import Settlement
 
-/// The trades of this node's present key that are shown as leases.
+/// The trades that are shown as leases.
 public struct RecentSales: Sendable {
   /// Of more leases than this, those that have been over the longest are no longer shown.
   static let maximum = 2000
