@@ -17,6 +17,7 @@ final class JobAudit {
   private var finishedTasks: Set<String> = []
   private var lastAnswers: [String: Timestamp] = [:]
   private var purchases: [(job: String, deal: Deal)] = []
+  private var forgottenPurchases: [(job: String, deal: Deal)] = []
 
   init(host: RunnerHost) { self.host = host }
 
@@ -30,7 +31,10 @@ final class JobAudit {
   func noteAnswer(of replica: String) { lastAnswers[replica] = world.time }
 
   /// A backup lacks the leases that were bought after it.
-  func noteRestore() { purchases.removeAll { !isListed($0.deal, by: $0.job) } }
+  func noteRestore() {
+    forgottenPurchases = purchases.filter { !isListed($0.deal, by: $0.job) }
+    purchases.removeAll { !isListed($0.deal, by: $0.job) }
+  }
 
   private func isListed(_ deal: Deal, by id: String) -> Bool {
     host.files.jobs[id]?.job.machines.flatMap(\.leases).contains { $0.id == deal.trade.hex } == true
@@ -126,7 +130,11 @@ final class JobAudit {
   func checkCosts() {
     guard let accounts = renter.node?.accounts else { return }
     let unreadable = jobsWithUnreadableCosts
-    let deals = purchases.filter { !unreadable.contains($0.job) }.map(\.deal)
+    // A job finds a lease again if its purchase was under way at the backup.
+    let recovered = forgottenPurchases.filter { forgotten in
+      isListed(forgotten.deal, by: forgotten.job) && !purchases.contains { $0.deal === forgotten.deal }
+    }
+    let deals = (purchases + recovered).filter { !unreadable.contains($0.job) }.map(\.deal)
     host.updateBills()
     let jobs = host.files.allJobs.map(\.job).filter { !unreadable.contains($0.id) }
     let billed = deals.sum { $0.provider.papers.cost(of: $0) }
