@@ -296,8 +296,8 @@ let tests: [Target] = [
   .testTarget(
     name: "NodeCoreTests",
     dependencies: [
-      "Accounts", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Records",
-      "Settlement", "Simulator", "Standing", "Supplying", "TestLength", "Wire",
+      "Accounts", "Coordination", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook",
+      "Profiles", "Records", "Settlement", "Simulator", "Standing", "Supplying", "TestLength", "Wire",
     ]),
   .testTarget(
     name: "SimulatorTests",

@@ -1,3 +1,4 @@
+import Coordination
 import Gossip
 import Market
 import NodeCrypto
@@ -108,8 +109,12 @@ struct CheckpointCrashTests {
     network.run(for: 900_000)
     #expect(nodes[2].core?.feeds.feed(of: nodes[0].nodeID)?.base ?? 0 > 4)
     nodes[1].start()
+    var settling = SettlingTrades()
+    nodes[1].ask { settling.noteStart(of: $0) }
+    nodes[1].onEffect = { settling.note($0) }
     network.run(for: 30_000)
     network.runUntilQuiet()
+    #expect(nodes[1].ask { settling.take(from: $0) }.count == 1, "the ledger has to open its lease")
     for problem in network.disagreements { Issue.record("\(problem)") }
     #expect(nodes[1].settled.count == 1 && nodes[1].settled[0].isAcknowledged)
     if case .success(let order)? = nodes[1].replies[bid] { #expect(nodes[1].settled[0].terms.bid == order) }

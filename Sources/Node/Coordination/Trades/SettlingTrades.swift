@@ -29,12 +29,14 @@ package struct NewTrade: Sendable {
   }
 }
 
-/// The trades that an entry may have settled, until it is known.
+/// The trades that have settled, until those of this node can be relied on.
 package struct SettlingTrades {
   /// At least this many proposals are remembered. Failed ones are not removed one by one.
   private static let rememberedProposals = 4096
 
   private var candidates: [TradeID] = []
+  /// The trades from before the start, which the core stores once more.
+  private var known: Set<TradeID> = []
   /// The provider's profile at each own proposal. A provider could lower it before it accepts.
   private var proposalProfiles: [Terms: Bulletin] = [:]
   private var olderProposalProfiles: [Terms: Bulletin] = [:]
@@ -65,27 +67,17 @@ package struct SettlingTrades {
     proposalProfiles.removeValue(forKey: terms) ?? olderProposalProfiles.removeValue(forKey: terms)
   }
 
-  /// Notes the trades that an effect of the market's core may have settled.
-  package mutating func note(_ effect: NodeEffect) {
-    switch effect {
-    case .persist(_, let operations): note(operations)
-    // A receipt from a peer settles a trade without any entry.
-    case .changeHistory(.keepTrade(let price, let receipt?)) where receipt.isRecovered: candidates.append(price.id)
-    default: break
+  /// Notes the trades of a core that has just started. The ledger reads the published ones itself.
+  package mutating func noteStart(of core: NodeCore) {
+    for trade in core.settledOwnTrades {
+      if core.isPublished(trade) { known.insert(trade.id) } else { candidates.append(trade.id) }
     }
   }
 
-  private mutating func note(_ operations: [Operation]) {
-    for operation in operations {
-      switch operation {
-      case .accept(_, let acceptance), .receipt(let acceptance): candidates.append(acceptance.statement.trade)
-      case .confirm(_, let acceptances): candidates += acceptances.map(\.statement.trade)
-      case .settle(let trade, _): candidates.append(trade)
-      case .place, .cancel, .amend, .propose, .reject, .release, .purchase, .withdraw, .free, .rotate, .checkpoint,
-        .unknown:
-        break
-      }
-    }
+  /// The core stores every trade that settles, whether by an entry, by a checkpoint or by a peer's receipt.
+  package mutating func note(_ effect: NodeEffect) {
+    guard case .changeHistory(.keepTrade(let price, _)) = effect, known.remove(price.id) == nil else { return }
+    candidates.append(price.id)
   }
 
   /// The trades of this node among them that can be relied on. Those whose own entry is not on disk yet stay.
@@ -133,11 +125,13 @@ extension NodeCore {
     return trade.receipt.map { (Sale(terms, memoryMiB: memory), $0) }
   }
 
+  fileprivate var settledOwnTrades: [Trade] {
+    let keys = ownKeys
+    return ledger.latest(.max, before: nil) { $0.isSettled(withOneOf: keys) }
+  }
+
   /// All settled trades of this node's keys.
   ///
   /// - Complexity: O(trades).
-  package var ownTrades: [OwnTrade] {
-    let keys = ownKeys
-    return ledger.latest(.max, before: nil) { $0.isSettled(withOneOf: keys) && isPublished($0) }.compactMap(ownTrade)
-  }
+  package var ownTrades: [OwnTrade] { settledOwnTrades.filter(isPublished).compactMap(ownTrade) }
 }

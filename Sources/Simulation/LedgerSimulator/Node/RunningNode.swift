@@ -50,6 +50,7 @@ final class RunningNode {
 
   func start() {
     world.require(ledger.storeFaults.isEmpty, .readable, "\(owner): \(ledger.storeFaults)")
+    market.ask { settling.noteStart(of: $0) }
     market.onEffect = { [unowned self] in follow($0) }
     market.onBatch = { [unowned self] in takeTrades() }
     market.post(.delivering(owner.machine == nil ? .byHand : .worker, ledgerVersion: LedgerVersion.current.rawValue))

@@ -66,7 +66,6 @@ final class NodeRuntime {
   private var addresses = AddressKeeper()
   /// Credits that are kept back because the store is behind.
   private(set) var parked: [Credit] = []
-  /// Trades of which it is not known yet whether they are settled.
   private var settling = SettlingTrades()
   /// The own entry on its way to the disk, and when it was signed.
   var signedEntry: (sequence: UInt64, nanoseconds: Int64)?
@@ -142,6 +141,7 @@ final class NodeRuntime {
   func restore() throws {
     try restoreBulletins()
     try store.restore(into: &core, now: clock.now, logger: logger)
+    settling.noteStart(of: core)
   }
 
   /// Gives the core the stored bulletins, and deletes those that are damaged or obsolete. Peers have them too.
