@@ -22,6 +22,18 @@ struct KeeperCoreTests {
     #expect(keeper.transfers.count == 26 && keeper.stored.state == .stopped && keeper.stored.problem == nil)
   }
 
+  @Test("a keeper that starts with a damaged status saves the work on the machine at once")
+  func damagedStatus() {
+    var keeper = running()
+    keeper.lease.readyMs = 0
+    keeper.run(seconds: 4 * 60)
+    keeper.machineEpoch = 1001
+    keeper.loseStatus()
+    keeper.effectsUntilCrash = 1
+    keeper.run(seconds: 2)
+    #expect(keeper.transfers == [.restore, .restore, .save] && keeper.savedEpoch == 1001)
+  }
+
   @Test("logins wait for as long as the restore fails")
   func failingRestore() {
     var keeper = SimulatedKeeper()

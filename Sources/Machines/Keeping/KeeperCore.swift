@@ -23,6 +23,8 @@ package struct KeeperCore: RunnerCore {
   private static let overduePauses: Int64 = 4
   /// How long before the end of a lease the files are saved once more, in case they cannot be fetched afterwards.
   private static let lastSaveLeadMs: Int64 = 120_000
+  /// A keeper that is running begins its restore within this time after the lease is ready.
+  private static let promptRestoreMs: Int64 = 30_000
   /// How long a newer rental waits for the former machine. A node that has just started has yet to reach its provider.
   private static let formerMachineTimeoutMs: Int64 = 30_000
 
@@ -171,6 +173,7 @@ package struct KeeperCore: RunnerCore {
       return begin(.save, with: lease, into: &effects)
     case (_, .done):
       noteSuccess(durationMs: durationMs, now: now)
+      if transfer == .restore, mayHaveRun(lease, before: now - durationMs) { transferPause = Pause() }
     case (_, .unmarked):
       noteFailure(of: transfer, "the machine has lost the restored files", now: now)
     case (_, .failed(let reason)):
@@ -186,6 +189,12 @@ package struct KeeperCore: RunnerCore {
     let endsLease = outcome == .done && requests.contains(.stop)
     forget(KeeperRequest.allCases.filter { requests.contains($0) && !(endsLease && $0 == .stop) }, into: &effects)
     if endsLease { effects.append(.endLease(lease.id)) }
+  }
+
+  /// A keeper whose status was damaged repeats the restore, which leaves the work on the machine as it is: unsaved.
+  private func mayHaveRun(_ lease: LeaseDocument, before timeMs: Int64) -> Bool {
+    let isExtension = lease.id != status.rental
+    return isExtension || lease.readyMs.map { timeMs - $0 > Self.promptRestoreMs } == true
   }
 
   private mutating func noteSuccess(durationMs: Int64, now: Int64) {
