@@ -89,7 +89,7 @@ struct WalletHabitTests {
     #expect(till.books.accounts(0).journal(of: renter.nodeID).lightning.receivedMicros == 2_000_000)
   }
 
-  @Test("a payment that is stuck for minutes is credited within twenty seconds of its arrival", arguments: [26, 30, 34])
+  @Test("a stuck payment is credited within twenty seconds of its arrival", arguments: [26, 30, 34])
   func promptCredit(stuckTicks: Int) {
     var till = Till()
     func tick(_ count: Int) {
