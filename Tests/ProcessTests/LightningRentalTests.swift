@@ -124,7 +124,8 @@ extension NodeProcessTests {
           try await node.client.call(API.wallet).lightning?.differences == []
         }
         #expect(try await node.command("wallet", "resolve", "abcd", "failed").error.contains("no payment starts with"))
-        #expect(try await node.command("wallet", "disconnect").output.contains("No wallet is set up"))
+        let farewell = try await node.command("wallet", "disconnect").output
+        #expect(farewell.hasPrefix("The Lightning wallet is disconnected") && farewell.contains("No wallet is set up"))
 
         try node.configure("lightning: {connection: '\(connection)'}\n")
         let refusal = try await node.command("config").error

@@ -25,14 +25,20 @@ struct WalletDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     guard !reader.isAtEnd else { return .call(API.wallet) { $0.wallet($1) } }
-    if reader.accept("disconnect") { return .call(API.disconnectLightning) { $0.wallet($1) } }
+    if reader.accept("disconnect") {
+      return .call(API.disconnectLightning) { "The Lightning wallet is disconnected.\n\($0.wallet($1))" }
+    }
     if reader.accept("connect") {
       return .money(.connectLightning(rate: reader.accept("rate") ? try reader.next("a rate") : nil))
     }
     if try reader.expect("resolve", "withdraw") == "resolve" {
       let hash = try reader.next("a payment hash")
       let resolution = LightningResolution(outcome: try reader.choice("an outcome"))
-      return .call(API.resolveLightningPayment, hash, body: resolution) { $0.wallet($1) }
+      let result =
+        resolution.outcome == .paid
+        ? "The payment counts as made. It stays pending until its payee confirms it."
+        : "The payment counts as failed. Your node pays again if the amount is still due."
+      return .call(API.resolveLightningPayment, hash, body: resolution) { "\(result)\n\($0.wallet($1))" }
     }
     if reader.accept("cancel") { return .call(API.cancelWithdrawal) { $0.wallet($1) } }
     return .money(.withdraw(to: try reader.next("an address")))

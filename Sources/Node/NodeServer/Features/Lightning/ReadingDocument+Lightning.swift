@@ -16,6 +16,10 @@ extension ReadingDocument {
       deadlineMs = nil
     }
     paymentProblem = problem.map(LightningText(currency: lease.sale.terms.currency).sentence)
+    guard problem == nil, pause.hasBegun, lease.own == .renter,
+      let pending = lightning.pendingInvoices.first(where: { $0.node == counterparty })
+    else { return }
+    paymentProblem = "Lightning payment \(pending.hash.short(16)) is still under way, so do not pay again."
   }
 }
 

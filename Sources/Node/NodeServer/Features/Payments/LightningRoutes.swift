@@ -26,8 +26,14 @@ struct LightningRoutes: Sendable {
       return await payments.document()
     }
     routes.add(API.disconnectLightning) { _ in
+      let pending = await LedgerActor.run { ledger.core.accounts.lightningStatus.pendingInvoices }
       try await lightning.save([LightningSettings.connection.name: ""])
-      return await payments.document()
+      var document = await payments.document()
+      document.problems += pending.map { open in
+        "Payment \(open.hash.short(16)) is still under way. Your node pays \(open.node.short()) nothing in its place "
+          + "until that node reports it, or you run `p2pnode wallet resolve`."
+      }
+      return document
     }
   }
 
@@ -50,9 +56,14 @@ struct LightningRoutes: Sendable {
   private func resolve(_ query: IdentifierQuery, as outcome: LightningResolution.Outcome) async throws {
     let now = ledger.clock.now
     let hash = try await ledger.perform { accounts in
+      let lapsed = accounts.lightningStatus.lapsedInvoices(now: now).map(\.hash)
       let hash = try query.only(
-        among: accounts.lightningStatus.lapsedInvoices(now: now).map(\.hash),
-        hint: "only a payment that `wallet` has shown as pending for three minutes can be resolved")
+        among: lapsed + accounts.lightningStatus.pendingInvoices.map(\.hash),
+        hint: "only a pending payment can be resolved")
+      guard lapsed.contains(hash) else {
+        let detail = "your wallet may still begin payment \(hash.short(16)); try again once it is three minutes old"
+        throw Problem.notNow("The payment cannot be resolved yet", detail)
+      }
       return ([.resolvePayment(hash, wasPaid: outcome == .paid)], hash)
     }
     try await ledger.whenStored("Your decision") { $0.lightningStatus.isStored(outcomeOf: hash) ? true : nil }
