@@ -45,7 +45,7 @@ struct DeliveryAudit {
     let rounding = 3 * Int64(payable.blocks.count + 1) * Int64(deal.terms.gpus)
     // A reading is one total. If a lease had both a lockout and downtime, its renter cannot tell which one the provider
     // has deducted, so the audit accepts either.
-    let lockedOut = deal.delivered.subtracting(payable).gpuSeconds
+    let lockedOut = deal.lockedOut.gpuSeconds
     let withheld = papers.claims(on: deal).map(\.status.withheld).total
     let due = deal.sale.hours.part(to: papers.endTime(of: deal) ?? .maximum).subtracting(withheld)
     // A renter that stays awake sees the whole of a pause for its path, so that cannot hide a lockout.
@@ -54,10 +54,9 @@ struct DeliveryAudit {
     // A renter learns that a lockout goes on only by trying again.
     let retrySeconds = deal.renter.settings.policy.rules.retryMilliseconds / 1000
     let unprobed = retrySeconds * Int64(deal.lockouts.count) * Int64(deal.terms.gpus)
-    let forgotten = deal.delivered.subtracting(payable).part(to: deal.renter.restoredAt ?? .zero).gpuSeconds
     let allowances: [(Allowance, Int64)] = [
       (.rounding, rounding), (.lockoutRetry, unprobed), (.hiddenLockout, min(lockedOut, failed)),
-      (.forgottenLockout, forgotten),
+      (.forgottenLockout, deal.forgottenLockouts.gpuSeconds),
     ]
     let signed = papers.signedGPUSeconds(of: deal)
     world.require(
@@ -125,8 +124,7 @@ struct DeliveryAudit {
       guard collected > 0 else { continue }
       let papers = provider.papers
       let provisional = world.deals(from: provider, to: renter).sum { deal in
-        let unsigned = (papers.leases[deal.trade]?.reading?.gpuSeconds ?? 0) - papers.signedGPUSeconds(of: deal)
-        return deal.micros(gpuSeconds: unsigned) + papers.claims(on: deal).sum { deal.micros(for: $0.hours) }
+        papers.unsignedMicros(of: deal) + papers.claims(on: deal).sum { deal.micros(for: $0.hours) }
       }
       let refunded = papers.unconfirmedRefundMicros(from: provider, to: renter)
       let billed = papers.debits(of: renter, with: provider) + provisional + refunded

@@ -174,6 +174,12 @@ struct Papers {
 
   func signedGPUSeconds(of deal: Deal) -> Int64 { leases[deal.trade]?.agreedReading?.reading.gpuSeconds ?? 0 }
 
+  /// What the provider has billed for a lease beyond the reading that both have signed.
+  func unsignedMicros(of deal: Deal) -> Int64 {
+    let billed = leases[deal.trade]?.reading?.gpuSeconds ?? 0
+    return deal.micros(gpuSeconds: billed) - deal.micros(gpuSeconds: signedGPUSeconds(of: deal))
+  }
+
   /// What a lease costs its renter: its reading, and the hours that claims have taken out of it.
   func cost(of deal: Deal) -> Int64 {
     deal.micros(gpuSeconds: signedGPUSeconds(of: deal)) + postings.filter { $0.lease == deal.trade }.sum(\.micros)

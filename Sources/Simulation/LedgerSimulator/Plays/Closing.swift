@@ -134,14 +134,10 @@ struct Closing {
     }
   }
 
-  /// What a renter has not signed of the leases that it had before a restore. It no longer knows why.
+  /// What a renter has not signed of the leases with a lockout before its restore. It no longer knows why.
   private func refusedMicros(by renter: Owner, to provider: Owner) -> Int64 {
-    let papers = provider.papers
-    let earlier = world.deals(from: provider, to: renter).filter { $0.soldAt < renter.restoredAt ?? .zero }
-    return earlier.sum { deal in
-      let billed = papers.leases[deal.trade]?.reading?.gpuSeconds ?? 0
-      return deal.micros(gpuSeconds: billed) - deal.micros(gpuSeconds: papers.signedGPUSeconds(of: deal))
-    }
+    let affected = world.deals(from: provider, to: renter).filter { !$0.forgottenLockouts.isEmpty }
+    return affected.sum(provider.papers.unsignedMicros(of:))
   }
 
   /// Everything is switched off. A day is longer than a withdrawal notice.

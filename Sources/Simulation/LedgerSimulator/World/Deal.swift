@@ -48,6 +48,12 @@ final class Deal: CustomStringConvertible {
     return delivered.removing(lockouts).union(givenBack)
   }
 
+  /// The hours that ran while the renter could not get in.
+  var lockedOut: Timetable { delivered.subtracting(payable) }
+
+  /// Those of them from before the renter's last restore.
+  var forgottenLockouts: Timetable { lockedOut.part(to: renter.restoredAt ?? .zero) }
+
   func involves(_ owner: Owner) -> Bool { provider === owner || renter === owner }
   func micros(gpuSeconds: Int64) -> Int64 { terms.price.total(gpus: 1, seconds: gpuSeconds)?.micros ?? 0 }
   func micros(for hours: Timetable) -> Int64 { micros(gpuSeconds: hours.gpuSeconds) }
