@@ -60,6 +60,7 @@ public struct CommandParser: Sendable {
   /// The command in `words`, which are not empty.
   public func parse(_ words: [String]) throws(CommandError) -> Command {
     precondition(!words.isEmpty, "an empty line is not a command")
+    try Self.rejectWalletSecret(in: words)
     guard let declaration = CommandCatalog.command(for: words[0]) else {
       throw CommandError(reason: .unknownCommand(words[0]), words: words, position: 0)
     }
@@ -67,6 +68,13 @@ public struct CommandParser: Sendable {
     let command = try declaration.parse(&reader, with: self)
     try reader.finish(usage: declaration.usage)
     return command
+  }
+
+  /// Any other error would repeat the word, and a connection string can spend money.
+  private static func rejectWalletSecret(in words: [String]) throws(CommandError) {
+    guard let position = words.firstIndex(where: { $0.lowercased().contains("walletconnect:") }) else { return }
+    let advice = "a connection string is secret; run `wallet connect` alone, and paste it when it asks"
+    throw CommandError(reason: .invalid(advice), words: words.prefix(position) + ["…"], position: position)
   }
 
   /// Reads the optional `all` or `mine` of a list.
