@@ -56,7 +56,7 @@ extension LaunchPlan {
   private var attendanceReason: String {
     guard document.terms?.unattendedKeepMs != nil else { return " (this provider does not support it)" }
     let isOneStep = job.task.unattendedMs.map { $0 <= job.task.stepMs } ?? false
-    guard isOneStep, isPaidByWallet, document.terms?.earlyEnd == .timeUsed else { return "" }
+    guard isOneStep, isPaidByDeposit, document.terms?.earlyEnd == .timeUsed else { return "" }
     return " (your wallet prepays only if --for is longer than a step of \(span(job.task.stepMs)))"
   }
 
@@ -74,7 +74,7 @@ extension LaunchPlan {
     let advance =
       "; your wallet prepays what your credit does not cover. What is not billed comes back, but a dishonest or "
       + "outdated provider can take the whole advance"
-    let payment = isPaidByWallet ? advance : ""
+    let payment = isPaidByDeposit ? advance : ""
     return [
       ("runs", "for \(span(plan.unattendedMs)) without your node\(trial)" + (isShort ? "; \(advice)" : "")),
       ("risks", "\(words.money(plan.entrustedMicros)) for time that your node cannot check\(payment)"),

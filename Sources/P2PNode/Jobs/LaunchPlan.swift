@@ -64,8 +64,8 @@ struct LaunchPlan {
   private(set) var document: Document
   private(set) var job: Job
   let network: NetworkDocument
-  /// Whether the wallet pays for the machine.
-  private(set) var isPaidByWallet = false
+  /// Whether a deposit pays for the machine. A Lightning prepayment has a warning of its own.
+  private(set) var isPaidByDeposit = false
   private let variables: [String: String]
   private let client: NodeClient
   /// The folder with the outputs from which the job starts.
@@ -111,10 +111,10 @@ struct LaunchPlan {
       if let request = reusing.extending(by: machine.stepMs) {
         nextStep = try await client.call(API.planPurchase, body: request).plans.first
       }
-      isPaidByWallet = nextStep?.quote.isPaidByWallet == true
+      isPaidByDeposit = nextStep?.quote.isPaidByDeposit == true
       document = Document(reusing: machine, of: earlier, for: reusing, nextStep: nextStep, now: now)
       let missingMs = now + document.unattendedMs - machine.endMs
-      if isPaidByWallet, missingMs > 0, let request = reusing.extending(by: missingMs) {
+      if isPaidByDeposit, missingMs > 0, let request = reusing.extending(by: missingMs) {
         document.lockedMicros = try await client.call(API.planPurchase, body: request).lockedMicros ?? 0
       }
     } else {
@@ -131,10 +131,10 @@ struct LaunchPlan {
       let usualMicros = max(plannedMicros, Int64(clamping: 2 * Int128(best.expectedMicros)))
       if atMost == nil { job.budgetMicros = min(limit, usualMicros) }
       job.firstProvider = best.terms.provider
-      isPaidByWallet = best.quote.isPaidByWallet
+      isPaidByDeposit = best.quote.isPaidByDeposit
       document = Document(buying: best, for: job)
       document.isQueued = !isFree || obstacle != nil
-      if isPaidByWallet, job.coveredPlannedMs(on: best) > best.terms.durationMs {
+      if isPaidByDeposit, job.coveredPlannedMs(on: best) > best.terms.durationMs {
         var planned = job.request(like: best, for: job.coveredPlannedMs(on: best))
         planned.startsNow = request.startsNow
         document.lockedMicros = try await client.call(API.planPurchase, body: planned).lockedMicros ?? 0
