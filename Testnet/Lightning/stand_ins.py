@@ -21,6 +21,7 @@ INFO_KIND = 13194
 REQUEST_KIND = 23194
 RESPONSE_KIND = 23195
 STARTING_SATOSHIS = 1_000_000
+BUDGET_SATOSHIS = 5000
 METHODS = ["get_info", "get_balance", "make_invoice", "pay_invoice", "lookup_invoice", "list_transactions"]
 
 Document = dict[str, Any]
@@ -125,6 +126,8 @@ class StandIns:
         invoice = next((invoice for invoice in self._invoices if invoice.text == text), None)
         if invoice is None or invoice.payer is not None:
             raise WalletError("PAYMENT_FAILED")
+        if invoice.millisatoshis > BUDGET_SATOSHIS * 1000:
+            raise WalletError("QUOTA_EXCEEDED")
         invoice.payer = name
         await self._released.wait()
         invoice.is_settled = True

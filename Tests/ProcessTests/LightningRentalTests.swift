@@ -63,6 +63,29 @@ extension ContainerTests {
       }
     }
 
+    @Test(
+      "a purchase that exceeds the wallet's budget names the wallet",
+      .enabled(if: TestLightning.electrum == nil, "only the stand-ins have a budget"))
+    func refusal() async throws {
+      let wallets = try await TestLightning()
+      let trust = ["SSL_CERT_FILE": wallets.greeting.authority]
+      let settings = "lightning: {rate: 100000, ahead: 30m}\n"
+      let noCredit = settings + "credit: {stranger: 0}\n"
+      try await Rental.with(price: 18, settings: noCredit, renterSettings: settings, environment: trust) { rental in
+        let renter = rental.renter
+        try await connect(rental.provider, to: wallets.greeting.provider)
+        try await connect(renter, to: wallets.greeting.renter)
+        let refusal: String = try await eventually("the wallet refuses") {
+          let error = try await renter.command("rent", "h100", "--for", "30m", "--yes").error
+          return error.contains("QUOTA_EXCEEDED") ? error : nil
+        }
+        #expect(refusal.contains("needs payment in advance"))
+        try await eventually("the payment is listed as failed") {
+          try await renter.client.call(API.wallet).lightning?.payments.map(\.state) == [.failed]
+        }
+      }
+    }
+
     private func connect(_ node: TestNode, to connection: String) async throws {
       // A wallet needs a moment to listen for a new connection.
       try await eventually("\(node.name) is connected", within: .seconds(120)) {
@@ -108,6 +131,8 @@ extension NodeProcessTests {
         try await node.start()
         #expect(try await node.command("wallet", "connect", input: connection).error.contains("certificate"))
         #expect(try await node.command("wallet", "connect", input: "lnbc1").error.contains("nostr+walletconnect://"))
+        let misplaced = try await node.command("wallet", "connect", connection).error
+        #expect(misplaced.contains("when it asks") && !misplaced.contains("walletconnect:"))
         _ = try await node.stop()
 
         node.setEnvironment(["SSL_CERT_FILE": wallets.greeting.authority])

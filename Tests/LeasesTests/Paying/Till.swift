@@ -67,6 +67,15 @@ struct Till {
     }
   }
 
+  /// Lets five seconds pass each time.
+  mutating func tick(times: Int) {
+    for _ in 0..<times {
+      books.now = books.now + 5000
+      for side in [1, 0] { books.post(.tick(connected: []), to: side) }
+      settle()
+    }
+  }
+
   mutating func issue(_ memo: InvoiceMemo) -> LightningInvoice {
     let hash: PaymentHash = Blake2b.hash([UInt8(invoices.count)])
     let invoice = LightningInvoice(memo, hash: hash, isHashed: hashesDescriptions, now: books.now)

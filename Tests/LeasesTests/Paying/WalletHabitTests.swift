@@ -41,6 +41,26 @@ struct WalletHabitTests {
     for till in [refused, failed, expired] { #expect(till.satoshis == [1000] && till.invoices.count == 2) }
   }
 
+  @Test("a refused payment is repeated only for a purchase that is still wanted", arguments: [true, false])
+  func refusedPurchase(isWantedAgain: Bool) {
+    var till = Till()
+    till.habit = { request, _ in
+      if case .pay = request { .refused("QUOTA_EXCEEDED") } else { nil }
+    }
+    till.buy()
+    #expect(till.plan.problem == .failed("QUOTA_EXCEEDED"))
+    #expect(till.books.accounts(1).lightningStatus.paymentUnderWay(to: provider.nodeID) == nil)
+
+    till.books.post(.lightning(.planned([:])), to: 1)
+    till.habit = { _, _ in nil }
+    till.tick(times: 6)
+    #expect(till.paid.isEmpty && till.plan.problem == nil)
+
+    if isWantedAgain { till.buy() }
+    for _ in 0..<3 { till.wait() }
+    #expect(till.satoshis == (isWantedAgain ? [1000] : []))
+  }
+
   @Test("while it may still arrive, nothing is paid in its place until the owner decides")
   func undecided() throws {
     let stuck = till(answering: .unanswered("")) { Self.record($0, .outgoing, .unknown) }
@@ -92,18 +112,12 @@ struct WalletHabitTests {
   @Test("a stuck payment is credited within twenty seconds of its arrival", arguments: [26, 30, 34])
   func promptCredit(stuckTicks: Int) {
     var till = Till()
-    func tick(_ count: Int) {
-      for _ in 0..<count {
-        till.books.now = till.books.now + 5000
-        for side in [1, 0] { till.books.post(.tick(connected: []), to: side) }
-        till.settle()
-      }
-    }
     till.habit = { _, side in side == 1 ? .unanswered("") : nil }
     till.buy()
-    tick(stuckTicks)
+    till.tick(times: stuckTicks)
+    #expect(till.books.accounts(1).lightningStatus.paymentUnderWay(to: provider.nodeID)?.memo.satoshis == 1000)
     _ = till.answer(.pay(till.invoices[0], deadline: .maximum), for: 1)
-    tick(4)
+    till.tick(times: 4)
     #expect(till.books.journal(0).lightning.receivedMicros == 1_000_000)
   }
 

@@ -13,13 +13,16 @@ final class TestLightning: Sendable {
     case inFlight = "in-flight"
   }
 
+  /// The folder with Electrum's programs; nil for the stand-ins.
+  static let electrum = ProcessInfo.processInfo.environment["P2PNODE_ELECTRUM"]
+
   let greeting: Greeting
   private let directory: TemporaryDirectory
   private let process: ChildProcess
 
   init() async throws {
     let directory = try TemporaryDirectory()
-    let electrum = ProcessInfo.processInfo.environment["P2PNODE_ELECTRUM"].map { ["--electrum", $0] } ?? []
+    let electrum = Self.electrum.map { ["--electrum", $0] } ?? []
     let process = try ChildProcess(
       executable: TestPython.path,
       arguments: [TestPython.root + "/Testnet/Lightning/lightning.py", directory.path] + electrum,

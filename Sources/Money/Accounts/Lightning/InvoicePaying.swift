@@ -21,8 +21,9 @@ struct InvoicePaying {
     let book = account.journal.lightning
     let heard = account.lightning.heard
     let settled = heard?.isSettled == true ? heard?.invoice?.hash : nil
+    let isRentDue = payments.isRenting(in: account) || account.journal.unpaidRentMicros > 0
     account.lightning.payer.followUp(
-      book, settled: settled, hasWallet: wallet?.abilities != nil, now: now, into: &steps)
+      book, settled: settled, hasWallet: wallet?.abilities != nil, isRentDue: isRentDue, now: now, into: &steps)
     account.lightning.obstacle = nil
     let mayBegin = account.lightning.payer.isIdle && book.unconfirmed.isEmpty
     guard mayBegin, let due = LightningDues(payments: payments, context: context, account: account, now: now).payment

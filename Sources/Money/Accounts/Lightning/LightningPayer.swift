@@ -30,7 +30,7 @@ struct LightningPayer: Sendable {
   /// The invoice whose payment may be under way.
   var pending: OpenInvoice? { attempts.first(where: \.isUndecided)?.open }
   /// Why the wallet is not making that payment, once it has said so.
-  var failure: String? { attempts.first { $0.open.stage == .refused }?.error }
+  var failure: String? { attempts.compactMap(\.refusal).first }
   var isEmpty: Bool { attempts.isEmpty }
   var isIdle: Bool { attempts.allSatisfy { $0.open.stage == .abandoned } }
 
@@ -93,7 +93,8 @@ struct LightningPayer: Sendable {
   ///
   /// - Parameter settled: the invoice that the payee says is paid.
   mutating func followUp(
-    _ book: LightningBook, settled: PaymentHash?, hasWallet: Bool, now: Timestamp, into steps: inout [LightningStep]
+    _ book: LightningBook, settled: PaymentHash?, hasWallet: Bool, isRentDue: Bool, now: Timestamp,
+    into steps: inout [LightningStep]
   ) {
     let surplus = Set(attempts.map(\.open).filter { $0.stage == .abandoned }.dropLast(Self.maximumAbandoned))
     attempts.removeAll { attempt in
@@ -107,7 +108,7 @@ struct LightningPayer: Sendable {
       let open = attempts[index].open
       if open.hash == settled || open.stage == .paid {
         attempts[index].decide(wasPaid: true)
-      } else if hasWallet, let request = attempts[index].nextRequest(now: now) {
+      } else if hasWallet, let request = attempts[index].nextRequest(isRentDue: isRentDue, now: now) {
         steps.append(.call(request))
       }
       follow(attempts[index], from: open.stage, now: now, into: &steps)

@@ -35,6 +35,9 @@ struct LightningPayments: Sendable {
 
   mutating func forget(_ node: NodeID) { awaited.remove(node) }
 
+  /// Whether this node has leases from the other node of an account, or is about to buy one.
+  func isRenting(in account: Account) -> Bool { account.journal.bookedMicros > 0 || planned[account.node] != nil }
+
   /// What this node has to say to the other node of an account.
   func message(for account: Account, in context: PayerContext) -> LightningMessage {
     var message = account.lightning.message
@@ -69,7 +72,7 @@ struct LightningPayments: Sendable {
 
   private func noteActivity(in account: inout Account, _ context: PayerContext, now: Timestamp) {
     let journal = account.journal
-    let hasLeases = journal.bookedMicros > 0 || journal.soldAheadMicros > 0 || planned[account.node] != nil
+    let hasLeases = isRenting(in: account) || journal.soldAheadMicros > 0
     if hasLeases || account.lightning.busyAt == nil { account.lightning.busyAt = now }
     let mayRefund = !hasLeases && !journal.lightning.entries.isEmpty
     let advance = mayRefund ? context.dues(in: account).refundableAdvance : (micros: 0, isReceived: false)

@@ -88,6 +88,12 @@ public struct LightningStatus {
     return account.paymentProblem(now: now) ?? (isExpected ? nil : obstacle)
   }
 
+  /// The invoice of a node that the wallet may be paying, as it has not refused to.
+  public func paymentUnderWay(to node: NodeID) -> OpenInvoice? {
+    guard let pending = account(node)?.lightning.payer.pending, pending.stage != .refused else { return nil }
+    return pending
+  }
+
   /// The fees of the payments to a node, in any order.
   public func routingFees(with node: NodeID) -> [RoutingFee] {
     let paid = account(node)?.journal.lightning.payments(since: .zero) ?? []

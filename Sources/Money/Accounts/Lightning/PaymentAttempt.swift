@@ -34,6 +34,8 @@ struct PaymentAttempt: Sendable {
   private var lostRequests: Set<Timestamp> = []
   /// Whether the wallet's last word leaves room for a payment that is under way.
   private var mayBeUnderWay = false
+  /// Whether the need for a refused payment has passed since. The refusal then says nothing about the next request.
+  private var isShelved = false
 
   init(paying open: OpenInvoice) {
     self.open = open
@@ -48,6 +50,8 @@ struct PaymentAttempt: Sendable {
   }
 
   var isUndecided: Bool { [.paying, .adopted, .refused].contains(open.stage) }
+  /// Why the wallet is not making the payment, once it has said so.
+  var refusal: String? { open.stage == .refused && !isShelved ? error : nil }
   private var isInDoubt: Bool { !lostRequests.isEmpty || mayBeUnderWay || (question == .pay && retry.isUnderWay) }
 
   /// Whether no wallet can begin the payment any more.
@@ -56,11 +60,17 @@ struct PaymentAttempt: Sendable {
   mutating func decide(wasPaid: Bool) { open.stage = wasPaid ? .paid : .abandoned }
 
   /// The call to make now. There is none if the stage changes instead, because that has to be on disk first.
-  mutating func nextRequest(now: Timestamp) -> WalletRequest? {
+  ///
+  /// - Parameter isRentDue: a refused payment of rent is repeated only then. Otherwise it would come back as a refund,
+  ///   at the cost of two routing fees.
+  mutating func nextRequest(isRentDue: Bool, now: Timestamp) -> WalletRequest? {
+    let isNeedless = open.stage == .refused && open.memo.purpose == .payment && !isRentDue
+    if isNeedless { isShelved = true }
     guard retry.isDue(now: now) else { return nil }
-    if question == .pay, now >= open.deadline || !isUndecided { question = .lookUp }
+    if question == .pay, now >= open.deadline || !isUndecided || isNeedless { question = .lookUp }
     if question == .pay, open.stage == .refused {
       open.stage = .paying
+      isShelved = false
       return nil
     }
     _ = retry.begin(now: now)

@@ -22,6 +22,7 @@ extension AccountCore {
       let arriving = lightningStatus.arrivingMicros(from: node)
       document.arrivingMicros = arriving > 0 ? arriving : nil
     }
+    document.sendingMicros = lightningStatus.paymentUnderWay(to: node)?.memo.micros
     document.invoiceCount = journal.invoices.count
     document.doubt = doubt(about: node)?.text(about: node)
     guard let stated = conditions(of: node) else { return document }

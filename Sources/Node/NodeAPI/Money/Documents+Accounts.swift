@@ -36,6 +36,8 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var lightningMicros: Int64?
   /// The part of the claimed received money that the node is about to confirm by itself; nil without any.
   public var arrivingMicros: Int64?
+  /// What this node's Lightning wallet is paying the other node, with no outcome yet; nil without such a payment.
+  public var sendingMicros: Int64?
   /// Why the balance may be incomplete after a restore, for people; nil when it is complete.
   public var doubt: String?
   /// How many invoices and credit notes the two nodes have issued to each other.

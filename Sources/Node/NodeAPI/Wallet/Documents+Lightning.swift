@@ -52,7 +52,7 @@ public struct LightningPaymentDocument: Codable, Hashable, Sendable {
   public var kind: Kind
   /// Whether this node is the payee.
   public var isIncoming: Bool
-  /// `pending` until both nodes have signed it, and `failed` if the payee has declined it.
+  /// `pending` until both nodes have signed it, and `failed` if the wallet has refused it or the payee has declined it.
   public var state = TransactionDocument.State.pending
   /// When its invoice was made.
   public var timeMs: Int64 = 0

@@ -50,12 +50,16 @@ extension DocumentText {
   public func tasks(_ account: AccountDocument) -> [String] {
     let node = Self.short(account.node)
     let claimed = account.claimed.receivedMicros - (account.arrivingMicros ?? 0)
+    let hasRented = account.agreed.soldMicros + account.claimed.soldMicros > 0
+    // A renter that gets no credit and owes nothing pays ahead again with its next purchase.
+    let paysAhead = account.limitMicros == 0 && account.agreed.netMicros + account.claimed.netMicros <= 0
+    let remedy = account.sendingMicros.map { "A Lightning payment of \(money($0)) is under way, so do not pay again." }
     return [
       account.doubt.map { "\(node): \($0). To accept the balance as it is: accept \(node)" },
       claimed > 0 ? "\(node) says it has paid \(money(claimed)). To review the payment: accounts \(node)" : nil,
-      account.sells || account.agreed.soldMicros + account.claimed.soldMicros == 0
+      account.sells || !hasRented || paysAhead
         ? nil : "\(node) has no credit left or is not allowed to rent. To buy more, it has to pay first or be allowed.",
-      account.buys ? nil : "You have used up your credit with \(node). To pay: pay \(node)",
+      account.buys ? nil : "You have used up your credit with \(node). \(remedy ?? "To pay: pay \(node)")",
     ].compactMap { $0 }
   }
 

@@ -97,6 +97,7 @@ extension LightningPaymentDocument {
     timeMs = open.invoice.creationTime.milliseconds
     amountMicros = open.memo.micros
     satoshis = open.memo.satoshis
+    state = open.stage == .refused ? .failed : .pending
   }
 
   fileprivate init(_ entry: LightningBook.Entry, with node: NodeID, _ status: LightningStatus) {

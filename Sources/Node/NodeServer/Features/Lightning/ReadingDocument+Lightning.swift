@@ -17,7 +17,7 @@ extension ReadingDocument {
     }
     paymentProblem = problem.map(LightningText(currency: lease.sale.terms.currency).sentence)
     guard problem == nil, pause.hasBegun, lease.own == .renter,
-      let pending = lightning.pendingInvoices.first(where: { $0.node == counterparty })
+      let pending = lightning.paymentUnderWay(to: counterparty)
     else { return }
     paymentProblem = "Lightning payment \(pending.hash.short(16)) is still under way, so do not pay again."
   }

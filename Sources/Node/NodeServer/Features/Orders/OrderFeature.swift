@@ -152,7 +152,12 @@ struct OrderFeature: NodeFeature {
     switch await payments.prepay(for: bid, isApart: isApart) {
     case .notNeeded: return ([], false)
     case .made: return ([], true)
-    case .refused(let reason): return (["The best offer needs payment in advance. \(reason)"], false)
+    case .failed(let provider, let reason)
+    where bid.timeInForce.isImmediate && bid.requirements.demands.providers == [provider]:
+      // The provider would ignore the bid, and its public record would get the blame.
+      throw .badOrder("provider \(provider.short()) needs payment in advance. \(reason)")
+    case .refused(let reason), .failed(_, let reason):
+      return (["The best offer needs payment in advance. \(reason)"], false)
     case .pending(let purchase):
       let money = if case .deposit = purchase { "deposit with" } else { "Lightning payment to" }
       let waiting = "The \(money) \(purchase.provider.short()) is not confirmed yet"

@@ -18,6 +18,8 @@ final class AutomaticPayments: NodeFeature {
     case pending(PlannedPurchase)
     /// No wallet can pay for the best offer.
     case refused(String)
+    /// The payment to a provider has failed.
+    case failed(NodeID, String)
   }
 
   /// How long a bid waits for its payments. Clients give up on a request after 30 s.
@@ -100,7 +102,7 @@ final class AutomaticPayments: NodeFeature {
     guard let waiting = await uncovered(choice.purchases).first else { return .made }
     let provider = waiting.provider
     if let problem = await documents(for: choice.time.filter { $0.key == provider })[provider]?.problem {
-      return .refused(problem)
+      return .failed(provider, problem)
     }
     purchases.withLock { $0.patience.noteWaiting(for: provider, now: now) }
     return .pending(waiting)
