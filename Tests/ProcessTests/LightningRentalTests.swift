@@ -113,6 +113,12 @@ extension ContainerTests {
       let month = Month(of: .zero + line.timeMs).description
       let statement = try await rental.provider.client.call(API.statementDocument, month)
       #expect(try await NodeBinary.run(["verify", "-"], input: NodeJSON.text(statement)).isSuccess)
+
+      // Electrum's payments go through a direct channel, without a fee.
+      let plain = try await rental.renter.command("statement", "--month", month).output
+      let withFees = try await rental.renter.command("statement", "--month", month, "--fees").output
+      #expect(!plain.contains("routing_fee") && withFees.contains(",-0.0015,") == (TestLightning.electrum == nil))
+      #expect(try await NodeBinary.run(["verify", "-"], input: withFees).isSuccess)
     }
   }
 }

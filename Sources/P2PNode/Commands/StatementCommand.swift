@@ -22,14 +22,17 @@ struct StatementCommand: ReportingCommand {
   var node: String?
   @Option(help: "The output format.")
   var format = InvoiceFormat.csv
+  @Flag(help: "Add the Lightning routing fees that you have paid, which the other node has not signed.")
+  var fees = false
 
   func perform() async throws {
     guard let wanted = month.map({ Month($0) }) ?? Month(of: CommandInterpreter.systemClock()) else {
       throw ValidationError("--month is \"\(month ?? "")\"; allowed: \(Month.allowed)")
     }
     let client = data.client
-    var result = CommandResult(
-      output: try format.text(await client.call(API.statementDocument, wanted.description, query: ["node": node])))
+    let statement = try await client.call(
+      API.statementDocument, wanted.description, query: ["node": node, "include": fees ? "fees" : nil])
+    var result = CommandResult(output: try format.text(statement))
     let accounts =
       if let node { [try await client.call(API.account, node).account] } else { try await client.call(API.accounts) }
     result.warnings = accounts.compactMap(\.doubt).map { "warning: \($0)" }

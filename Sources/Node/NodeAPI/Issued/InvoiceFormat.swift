@@ -15,6 +15,8 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
   public static let extendedName = "p2pnode-invoice-v2"
   /// The name of the same format when a line sets off a part of a posting against a loan.
   public static let setOffName = "p2pnode-invoice-v3"
+  /// The name of the same format when a line is a routing fee.
+  public static let routingFeeName = "p2pnode-invoice-v4"
   /// Stands before each part of the document, which follows as JSON in Base64 at the end of a line.
   private static let mark = name + ":"
 
@@ -35,7 +37,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
       let format = (try? NodeJSON.decode(Head.self, from: bytes))?.format
-      guard [name, extendedName, setOffName].contains(format) else { return nil }
+      guard [name, extendedName, setOffName, routingFeeName].contains(format) else { return nil }
       return (try NodeJSON.decode(from: bytes), true)
     }
     guard bytes.starts(with: "month".utf8) || bytes.starts(with: "<!doctype".utf8) else { return nil }

@@ -1,7 +1,7 @@
 /// The statement of account: what both sides have signed in a month, with the proofs. `GET /v1/invoices/{month}`.
 public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// `p2pnode-invoice-v1`, or `p2pnode-invoice-v2` if a line is a voucher or a claim, or has a tax rate of its own.
-  /// With a `set_off` line it is `p2pnode-invoice-v3`.
+  /// With a `set_off` line it is `p2pnode-invoice-v3`, and with a `routing_fee` line `p2pnode-invoice-v4`.
   public var format: String
   /// The network's id.
   public var network: String
@@ -70,7 +70,7 @@ public struct InvoicePartyDocument: Codable, Hashable, Sendable {
 public struct InvoiceLineDocument: Codable, Hashable, Sendable {
   /// The lease's id, or the payment's.
   public var id: String
-  /// `lease`, `payment`, `voucher`, `refund`, `correction`, `claim` or `set_off`.
+  /// `lease`, `payment`, `voucher`, `refund`, `correction`, `claim`, `set_off` or `routing_fee`.
   public var kind: String
   /// The last moment of a lease's window, or when a payment was noted.
   public var timeMs: Int64
@@ -90,7 +90,7 @@ public struct InvoiceLineDocument: Codable, Hashable, Sendable {
   public var paidMicros: Int64
   /// The receipt of a lease.
   public var receipt: ReceiptDocument?
-  /// In Base64: a `Lease` with the reading and the ends, or a `SignedPayment`.
+  /// In Base64: a `Lease` with the reading and the ends, or a `SignedPayment`. Empty for a routing fee.
   public var proof: String
 
   /// One with the fields that are always there.
@@ -138,7 +138,7 @@ public struct InvoiceSumDocument: Codable, Hashable, Sendable {
 }
 
 extension API {
-  /// A month's statement, with all nodes or one `node`, in any `format`.
+  /// A month's statement, with all nodes or one `node`, in any `format`. `include=fees` adds routing fees.
   public static let statement = APIRoute<NoBody, RawContent>(.get, "invoices/:month")
   /// The statement as JSON.
   public static let statementDocument = statement.answering(InvoiceDocument.self)

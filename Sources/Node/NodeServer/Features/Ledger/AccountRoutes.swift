@@ -61,11 +61,13 @@ struct AccountRoutes: Sendable {
       throw Problem.badRequest(
         "format is \"\(name.excerpt)\"; allowed: \(InvoiceFormat.allCases.map(\.rawValue).joined(separator: ", "))")
     }
+    let includesFees = try request.words("include", among: ["fees"]) != nil
     var other: NodeID?
     if let digits = request.query("node") { other = try await ledger.counterparty(digits) }
     let accounts = await ledger.snapshot
     let statement = try InvoiceDocument(
-      month, with: other, of: accounts, by: ledger.identity, network: ledger.node.genesis.networkID)
+      month, with: other, includingFees: includesFees, of: accounts, by: ledger.identity,
+      network: ledger.node.genesis.networkID)
     var response = format == .json ? try Response.json(statement) : try file(of: statement, as: format)
     // The format has no field for it, and a new one would not verify with the first release.
     let doubtful = (other.map { [$0] } ?? accounts.counterparties).count { accounts.doubt(about: $0) != nil }

@@ -20,7 +20,7 @@ struct InvoiceError: Error, CustomStringConvertible {
 extension InvoiceDocument {
   /// The statement for a month, with all nodes or with one.
   init(
-    _ month: Month, with node: NodeID?, of core: AccountCore, by identity: Identity,
+    _ month: Month, with node: NodeID?, includingFees: Bool = false, of core: AccountCore, by identity: Identity,
     network: NetworkID
   ) throws {
     self.init(
@@ -55,7 +55,12 @@ extension InvoiceDocument {
         let receipt = try ReceiptDocument(charge.receipt, network: network)
         lines.append(try line(charge, receipt, taxBasisPoints: rates.leases[charge.sale.trade]))
       }
-      lines += try payments.map { try line($0, taxBasisPoints: rates.corrections[$0.payment.key]) }
+      for signed in payments {
+        let paid = try line(signed, taxBasisPoints: rates.corrections[signed.payment.key])
+        lines.append(paid)
+        let feeMicros = core.lightningStatus.routingFee(of: signed.payment)?.micros ?? 0
+        if includingFees, paid.paidMicros < 0, feeMicros > 0 { lines.append(paid.routingFeeLine(micros: feeMicros)) }
+      }
       lines += try vouchers.map(line)
       lines += try postings.flatMap {
         try postingLines($0, lenderMicros: lenderMicros($0), taxBasisPoints: rates.postings[$0.statement.id])
@@ -76,6 +81,10 @@ extension InvoiceDocument {
     var seen: Set<String> = []
     for (index, shown) in lines.enumerated() where setOff(after: index - 1) == nil {
       do {
+        guard shown.kind != RoutingFee.lineKind else {
+          try verifyRoutingFee(at: index)
+          continue
+        }
         let (proven, key) = try proven(shown, setOff: setOff(after: index), network: network)
         guard proven == shown else {
           throw InvoiceError(
@@ -140,6 +149,7 @@ extension InvoiceDocument {
 
   /// The oldest format that can hold the lines.
   private var requiredFormat: String {
+    if lines.contains(where: { $0.kind == RoutingFee.lineKind }) { return InvoiceFormat.routingFeeName }
     if lines.contains(where: { $0.kind == ClaimPosting.setOffKind }) { return InvoiceFormat.setOffName }
     let isExtended = lines.contains {
       $0.taxBasisPoints != nil || [ChannelPayment.kind, ClaimPosting.lineKind].contains($0.kind)

@@ -52,7 +52,7 @@ extension PaymentMethod {
 }
 
 extension ClaimPosting {
-  /// The kind of its lines in accounts and statements.
+  /// The kind of its lines in statements.
   static let lineKind = "claim"
   /// The kind of the line for what a borrower repays through it.
   static let setOffKind = "set_off"
@@ -74,8 +74,13 @@ extension ClaimPosting {
   }
 }
 
+extension RoutingFee {
+  static let lineKind = "routing_fee"
+  static let lineText = "Lightning routing fee, as the issuer states it"
+}
+
 extension ChannelPayment {
-  /// The kind of its lines in accounts and statements.
+  /// The kind of its lines in statements.
   static let kind = "voucher"
 
   var text: String {

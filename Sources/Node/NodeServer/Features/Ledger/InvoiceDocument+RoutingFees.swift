@@ -1,0 +1,22 @@
+import Accounts
+import NodeAPI
+
+/// The lines of a statement for routing fees. They have no proof, because only the issuer's wallet knows of them.
+extension InvoiceLineDocument {
+  /// The line that follows this payment's. A fee is both bought and paid, so it leaves the balance as it is.
+  func routingFeeLine(micros: Int64) -> InvoiceLineDocument {
+    InvoiceLineDocument(
+      id: id, kind: RoutingFee.lineKind, timeMs: timeMs, counterparty: counterparty, text: RoutingFee.lineText,
+      gpuSeconds: 0, grossMicros: -micros, taxMicros: 0, paidMicros: -micros, proof: "")
+  }
+}
+
+extension InvoiceDocument {
+  /// Checks that the fee at `index` belongs to the line before it, and that this is a payment by the issuer.
+  func verifyRoutingFee(at index: Int) throws {
+    let micros = Int64(clamping: lines[index].paidMicros.magnitude)
+    guard let payment = lines[..<index].last, payment.kind != RoutingFee.lineKind, payment.paidMicros < 0,
+      Payment.amounts.contains(micros), lines[index] == payment.routingFeeLine(micros: micros)
+    else { throw InvoiceError("it is not the fee of a payment that the issuer has made") }
+  }
+}
