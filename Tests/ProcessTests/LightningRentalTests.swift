@@ -108,7 +108,7 @@ extension ContainerTests {
     /// The payments are in the account, and in a statement that a stranger can verify.
     private func expectRecords(_ rental: Rental) async throws {
       let history = try await rental.provider.client.call(API.account, rental.renter.id())
-      let line = try #require(history.lines.first { $0.kind == "payment" })
+      let line = try #require(history.lines.first { $0.kind == .payment })
       #expect(line.text.contains("sat by Lightning") && line.text.hasSuffix(" invoices"))
       let month = Month(of: .zero + line.timeMs).description
       let statement = try await rental.provider.client.call(API.statementDocument, month)

@@ -62,7 +62,7 @@ extension ContainerTests {
     private func expectRecords(of bill: Int64, _ rental: Rental) async throws {
       let renter = try rental.renter.id()
       let lines: [AccountLineDocument] = try await eventually("the claim is in the account") {
-        let lines = try await rental.provider.client.call(API.account, renter).lines.filter { $0.kind == "voucher" }
+        let lines = try await rental.provider.client.call(API.account, renter).lines.filter { $0.kind == .voucher }
         let claimed = Set(lines.flatMap { $0.claims ?? [] }).reduce(0) { $0 + $1.amountMicros }
         return claimed == bill ? lines : nil
       }

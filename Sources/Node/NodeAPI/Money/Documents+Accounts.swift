@@ -131,6 +131,10 @@ public struct AccountHistoryDocument: Codable, Hashable, Sendable {
 
 /// A lease or a payment in an account. A lease has a second line for what is only claimed.
 public struct AccountLineDocument: Codable, Hashable, Sendable {
+  public enum Kind: String, OpenEnum {
+    case lease, payment, voucher, refund, correction, claim, unknown
+  }
+
   /// Whether both parties have signed a line.
   public enum State: String, OpenEnum {
     case agreed, claimed, declined, unknown
@@ -138,8 +142,7 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
 
   /// The lease's id, or the payment's.
   public var id: String
-  /// `lease`, `payment`, `voucher`, `refund`, `correction` or `claim`.
-  public var kind: String
+  public var kind: Kind
   /// Its current state.
   public var state: State
   /// When it was read or noted.
@@ -158,7 +161,7 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   public var claims: [TransactionDocument]?
 
   /// One with the fields that are always there.
-  public init(id: String, kind: String, state: State, timeMs: Int64, amountMicros: Int64, text: String) {
+  public init(id: String, kind: Kind, state: State, timeMs: Int64, amountMicros: Int64, text: String) {
     self.id = id
     self.kind = kind
     self.state = state

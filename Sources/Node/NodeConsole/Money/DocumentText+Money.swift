@@ -79,7 +79,7 @@ extension DocumentText {
       lines.append("To waive the unconfirmed amount: waive \(Self.short(account.node))")
     }
     for line in history.lines
-    where line.state == .claimed && line.amountMicros < 0 && ["payment", "refund"].contains(line.kind) {
+    where line.state == .claimed && line.amountMicros < 0 && [.payment, .refund].contains(line.kind) {
       lines.append("Once you have received \(line.reference ?? ""): confirm \(Self.short(line.id))")
     }
     return lines.joined(separator: "\n")
@@ -88,7 +88,7 @@ extension DocumentText {
   /// A lease or a payment, in two lines, and its warnings.
   public func line(_ line: AccountLineDocument) -> String {
     let state = line.state == .claimed ? "unconfirmed" : line.state.rawValue
-    let name = "\(line.kind) \(style(Self.short(line.id), .cyan))"
+    let name = "\(line.kind.rawValue) \(style(Self.short(line.id), .cyan))"
     return "\(time.short(milliseconds: line.timeMs))  \(name)  \(money(line.amountMicros))  "
       + "\(style(state, line.state == .agreed ? .green : .yellow))\n  \(style(line.text, .dim))"
       + warningLines(line.warnings).map { "\n  " + $0 }.joined()

@@ -50,7 +50,7 @@ extension AccountCore {
   private func lines(_ charge: Charge, in journal: Journal, unpaid: Int64) -> [AccountLineDocument] {
     let sign: Int64 = journal.isSold(charge) ? 1 : -1
     var agreed = AccountLineDocument(
-      id: charge.sale.trade.hex, kind: "lease", state: .agreed,
+      id: charge.sale.trade.hex, kind: .lease, state: .agreed,
       timeMs: (charge.reading?.time ?? charge.sale.terms.start).milliseconds,
       amountMicros: sign * charge.agreedMicros, text: charge.text)
     var claimed = agreed
@@ -64,7 +64,7 @@ extension AccountCore {
   private static func postingLines(in journal: Journal) -> [AccountLineDocument] {
     journal.postingsOfClaims.map(\.statement).filter { $0.micros > 0 }.map { posting in
       AccountLineDocument(
-        id: posting.id.hex, kind: ClaimPosting.lineKind, state: .agreed, timeMs: posting.time.milliseconds,
+        id: posting.id.hex, kind: .claim, state: .agreed, timeMs: posting.time.milliseconds,
         amountMicros: journal.isIncoming(posting) ? posting.micros : -posting.micros, text: posting.text)
     }
   }
@@ -77,7 +77,7 @@ extension AccountCore {
       let before = total
       total += payment.micros
       var line = AccountLineDocument(
-        id: payment.id.hex, kind: ChannelPayment.kind, state: .agreed,
+        id: payment.id.hex, kind: .voucher, state: .agreed,
         timeMs: payment.voucher.statement.time.milliseconds,
         amountMicros: ledger.isIncoming ? -payment.micros : payment.micros, text: payment.text)
       let claims = (ledger.status?.claims ?? []).filter {
@@ -107,7 +107,7 @@ extension AccountCore {
       let fees = group.isIncoming ? 0 : RoutingFee.satoshis(for: payments.compactMap(lightningStatus.routingFee(of:)))
       let feeNote = fees > 0 ? ", and \(fees) sat in routing fees" : ""
       return AccountLineDocument(
-        id: first.id.hex, kind: "\(group.kind)", state: .agreed, timeMs: last.time.milliseconds,
+        id: first.id.hex, kind: .init(group.kind), state: .agreed, timeMs: last.time.milliseconds,
         amountMicros: group.isIncoming ? -micros : micros,
         text: "\(payments.sum(\.sent)) sat by Lightning in \(group.month), \(invoices)\(feeNote)")
     }
@@ -116,7 +116,7 @@ extension AccountCore {
   func line(_ signed: SignedPayment, now: Timestamp) -> AccountLineDocument {
     let payment = signed.payment
     var line = AccountLineDocument(
-      id: payment.id.hex, kind: "\(payment.kind)", state: .init(name: "\(signed.state)"),
+      id: payment.id.hex, kind: .init(payment.kind), state: .init(name: "\(signed.state)"),
       timeMs: payment.time.milliseconds,
       amountMicros: ownKeys.contains(payment.payer) ? payment.micros : -payment.micros, text: payment.text)
     line.reference = payment.reference
@@ -139,6 +139,16 @@ extension AccountCore {
       ]
     }
     return line
+  }
+}
+
+extension AccountLineDocument.Kind {
+  fileprivate init(_ kind: Payment.Kind) {
+    switch kind {
+    case .payment: self = .payment
+    case .refund: self = .refund
+    case .correction: self = .correction
+    }
   }
 }
 
