@@ -66,10 +66,10 @@ extension DocumentText {
   /// An account with its lines.
   public func history(_ history: AccountHistoryDocument) -> String {
     let account = history.account
-    var lines =
-      [balance(account), "Its credit limit with you is \(money(account.limitMicros))."] + credit(account) + [
-        conduct(account), "",
-      ]
+    // A customer's own terms would read like those that it has with this node.
+    let isCustomer = account.agreed.soldMicros > 0 && account.agreed.boughtMicros == 0
+    var lines = [balance(account), "Its credit limit with you is \(money(account.limitMicros))."]
+    lines += (isCustomer ? [] : credit(account)) + [conduct(account), ""]
     if let deposit = account.depositMicros, deposit > 0 {
       lines.insert("A deposit of \(money(deposit)) covers further leases.", at: 1)
     }

@@ -23,7 +23,7 @@ extension DocumentText {
       let span = DurationText.format(milliseconds: wallet.aheadMs)
       rows.append("prepaid   \(money(wallet.prepaidMicros)); leases are paid up to \(span) ahead")
       rows.append(
-        "spent     \(wallet.spentSatoshis) of \(wallet.maxPerDaySatoshis) sat in the last 24 hours, with fees")
+        "limit     \(wallet.spentSatoshis) of your node's \(wallet.maxPerDaySatoshis) sat a day are spent or reserved")
     }
     if wallet.state == .searching { rows.append("Reading the wallet's history for payments from before the restore.") }
     return rows

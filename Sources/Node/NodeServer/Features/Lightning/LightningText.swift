@@ -1,3 +1,4 @@
+import Foundation
 import Lightning
 import Market
 import NodeCrypto
@@ -27,7 +28,9 @@ struct LightningText: Sendable {
       "The provider wants the whole price first. Buy less time, or raise lightning.ahead if you trust it with more."
     case .unconfirmedTime:
       "The provider would count your prepayment against time that you have not signed for; see `p2pnode accounts`."
-    case .failed(let reason): "Your Lightning wallet reports: \(reason)."
+    case .failed(let reason):
+      "Your Lightning wallet reports: \(reason.trimmingCharacters(in: ["."])). Check its balance and the connection's "
+        + "budget in your wallet app."
     case .undecided(let hash):
       "Your wallet has not reported the outcome of payment \(hash.short(16)), so the node pays nothing in its place. If "
         + "your wallet app shows that it is over, run `p2pnode wallet resolve \(hash.short(16)) failed`, or `paid`."
