@@ -44,7 +44,9 @@ struct BudgetAudit {
     // applies each time that a lost GPU returns.
     let lag = deals.sum { deal in
       let recoveries = degraded.count { deal.soldAt < $0.until && $0.until < deal.terms.end }
-      return deal.micros(gpuSeconds: 70 * Int64(1 + recoveries) * Int64(deal.terms.gpus))
+      // Each further pause also follows a report. The simulated worker makes one a minute.
+      let seconds = 70 * Int64(1 + recoveries) + 60 * deal.resumptions
+      return deal.micros(gpuSeconds: seconds * Int64(deal.terms.gpus))
     }
     // A stranger's credit grows by what it has paid, and early entry stops counting once it has paid as much.
     let sent = provider.papers.micros(.payment, from: stranger, to: provider)

@@ -26,6 +26,8 @@ final class Deal: CustomStringConvertible {
   var blockedAt: Timestamp?
   /// The times in which such attempts can keep it paused.
   var pathPauses: [Period] = []
+  /// How often its container has continued after a pause.
+  var resumptions: Int64 = 0
 
   init(_ sale: Sale, provider: Owner, renter: Owner, soldAt: Timestamp) {
     self.sale = sale

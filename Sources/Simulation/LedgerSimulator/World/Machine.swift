@@ -177,6 +177,8 @@ final class Machine {
       return handle(.startFailed(held, .other("the engine fails")))
     }
     account()
+    let isResumed = containers[held.id]?.lease.isPaused == true && held.lease.isPaused != true
+    if isResumed { TradeID(hex: held.lease.lease).flatMap(world.deal)?.resumptions += 1 }
     containers[held.id] = held
     contents[held.id] = contents[held.id] ?? ModelContainer()
     contents[held.id]?.start(command: held.lease.setup.command, isPaused: held.lease.isPaused == true)
