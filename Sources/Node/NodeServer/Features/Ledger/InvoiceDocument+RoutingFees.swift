@@ -6,7 +6,7 @@ extension InvoiceLineDocument {
   /// The line that follows this payment's. A fee is both bought and paid, so it leaves the balance as it is.
   func routingFeeLine(micros: Int64) -> InvoiceLineDocument {
     InvoiceLineDocument(
-      id: id, kind: RoutingFee.lineKind, timeMs: timeMs, counterparty: counterparty, text: RoutingFee.lineText,
+      id: id, kind: RoutingFee.lineKind, timeMs: timeMs, counterparty: counterparty, text: RoutingFee.wording,
       gpuSeconds: 0, grossMicros: -micros, taxMicros: 0, paidMicros: -micros, proof: "")
   }
 }

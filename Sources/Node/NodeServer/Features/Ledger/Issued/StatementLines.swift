@@ -76,7 +76,7 @@ extension ClaimPosting {
 
 extension RoutingFee {
   static let lineKind = "routing_fee"
-  static let lineText = "Lightning routing fee, as the issuer states it"
+  static let wording = "Lightning routing fee, as the issuer states it"
 }
 
 extension ChannelPayment {
