@@ -116,6 +116,30 @@ extension JobTests {
     #expect([first.spentMicros, second.spentMicros] == [2_000_000, 2_100_000])
   }
 
+  @Test("an inherited extension that turns out to be free does not lower the share of the lease before it")
+  func waivedExtension() throws {
+    func next(_ state: LeaseDocument.State, costMicros: Int64) -> LeaseDocument {
+      FakeNode.lease(state) {
+        $0.id = "extension"
+        $0.startMs += hour
+        $0.endMs += hour
+        $0.costMicros = costMicros
+      }
+    }
+    var first = running(earlyEnd: .used)
+    first.machines[0].leases[0].costMicros = 2_000_000
+    first.machines[0].leases.append(next(.scheduled, costMicros: 8_400_000))
+    first.machines[0].leftMs = start + hour / 4
+    first.machines[0].keptUntilMs = start + hour
+    var second = running(id: "b")
+    second.budgetMicros = 100_000_000
+    second.machines = [try #require(second.inheritedMachine(from: first, now: start + hour / 4))]
+
+    let bills = [FakeNode.lease(.ended) { $0.costMicros = 4_100_000 }, next(.failed, costMicros: 0)]
+    second.updateBills(from: bills, wasTakenOver: false)
+    #expect(second.spentMicros == 2_100_000)
+  }
+
   @Test("a booking that is stopped before its start costs its window, unless it is billed by use")
   func stoppedBooking() {
     let costs = [EarlyEndDocument.window, .used].map { earlyEnd in

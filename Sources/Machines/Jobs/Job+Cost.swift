@@ -17,12 +17,16 @@ extension Job.Machine {
   }
 
   private var listedLeasesMicros: Int64 {
-    let isStatedByLedger = allLeases.allSatisfy { $0.costMicros != nil }
-    guard isStatedByLedger, inheritance == nil || inheritance?.paidMicros != nil else { return estimatedMicros }
-    let inheritedCount = inheritance?.leaseCount ?? 0
-    let inherited = members.flatMap { $0.leases.prefix(inheritedCount) }
-    let bought = members.flatMap { $0.leases.dropFirst(inheritedCount) }
-    return max(0, cost(of: inherited) - (inheritance?.paidMicros ?? 0)) + cost(of: bought)
+    guard allLeases.allSatisfy({ $0.costMicros != nil }) else { return estimatedMicros }
+    guard let inheritance else { return cost(of: allLeases) }
+    if let paid = inheritance.paidMicrosByLease {
+      // A bill that turns out lower than what an earlier job has paid is that job's gain, not this one's.
+      return allLeases.map { max(0, cost(of: $0) - paid[$0.id, default: 0]) }.reduce(0, +)
+    }
+    guard let paidMicros = inheritance.paidMicros else { return estimatedMicros }
+    let inherited = members.flatMap { $0.leases.prefix(inheritance.leaseCount) }
+    let bought = members.flatMap { $0.leases.dropFirst(inheritance.leaseCount) }
+    return max(0, cost(of: inherited) - paidMicros) + cost(of: bought)
   }
 
   /// What some of its leases have cost up to the moment when it was left.

@@ -14,8 +14,10 @@ extension Job {
     package let sinceMs: Int64
     /// How many of each member's leases the earlier job had bought.
     let leaseCount: Int
-    /// What earlier jobs have paid for those leases; nil if the ledger has not stated it.
-    let paidMicros: Int64?
+    /// What earlier jobs have paid for each of those leases, by its id; nil if the ledger has not stated it.
+    let paidMicrosByLease: [String: Int64]?
+    /// Earlier versions stored only the sum.
+    private(set) var paidMicros: Int64?
     /// What to delete first, relative to the working directory. An old checkpoint must not pass for this job's.
     package let stalePaths: [String]
     /// How many programs of earlier tasks the kernel has killed in the container for lack of memory.
@@ -91,13 +93,14 @@ extension Job {
     }
     machine.hasStatedDisk = true
     let leases = machine.members.flatMap(\.leases)
+    let paid = Dictionary(leases.map { ($0.id, kept.cost(of: [$0])) }, uniquingKeysWith: max)
     // Only a launch that is meant as another try may find what an earlier task has written.
     let isRetry = sweep == nil && predecessor == earlier.id
     let keepsWorkdir = isRetry && earlier.task.workdirSource == task.workdirSource && kept.isDiskFull != true
     machine.inheritance = Inheritance(
       job: earlier.id, image: kept.resources.image, mark: earlier.mark(on: kept), group: earlier.groupName,
       sinceMs: now, leaseCount: machine.leases.count,
-      paidMicros: leases.allSatisfy { $0.costMicros != nil } ? kept.cost(of: leases) : nil,
+      paidMicrosByLease: leases.allSatisfy { $0.costMicros != nil } ? paid : nil,
       stalePaths: keepsWorkdir ? Set(earlier.task.outputs + task.outputs).sorted() : ["."])
     if let unattendedMs = task.unattendedMs, unattendedMs > task.stepMs || kept.plannedMs != nil {
       let plannedMs = plannedMs(stepMs: kept.stepMs, preparationMs: 0)
