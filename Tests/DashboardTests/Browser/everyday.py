@@ -53,6 +53,8 @@ def daily(stage):
     place(stage.renter, "bid", 1_071_500)
     expect(page).to_have_title(re.compile(rf"^\(1\) {name}"))
     assert page.evaluate("told") == f"Bought 1 × {CLASS}"
+    # The title changes before the list is drawn, when the first row is still an earlier scenario's trade.
+    expect(panel(page, "My trades").locator("tbody tr").first).to_contain_text("1.0715")
     panel(page, "My trades").get_by_role("button").first.press("Enter")
     dialog.get_by_role("button", name=offer[:8]).press("Enter")
     expect(dialog.get_by_role("button", name=f"Copy {offer}")).to_be_visible()
