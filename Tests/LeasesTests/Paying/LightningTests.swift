@@ -30,6 +30,14 @@ struct LightningTests {
     #expect(till.books.sides.allSatisfy { StoredLedger(Array($0.disk.values)).openInvoices.isEmpty })
   }
 
+  @Test("a top-up costs the same at any moment within a second", arguments: [0, 999] as [Int64])
+  func topUp(milliseconds: Int64) {
+    let now = start + 10 * minute + milliseconds
+    let rest = UnbilledTime(restOf: .lease(makeSale(), agreed: 0), LeaseRules(), now: now)
+    let prepayment = Prepayment([rest], aheadMilliseconds: 15 * minute, LeaseRules(), now: now)
+    #expect(prepayment.dueMicros(debtMicros: 0, creditMicros: 0) == dollar)
+  }
+
   @Test("an advance that was paid by hand is not returned in bitcoin")
   func manualAdvance() throws {
     var till = Till()

@@ -21,7 +21,9 @@ public struct UnbilledTime: Hashable, Sendable {
   /// The rest of an open lease. Time without readings is not assumed to be owed, or a provider could wait to be paid.
   init(restOf charge: Charge, _ rules: LeaseRules, now: Timestamp) {
     let terms = charge.sale.terms
-    start = max(terms.start, charge.reading?.time ?? .zero, now - 2 * rules.readingMilliseconds)
+    let unread = max(terms.start, charge.reading?.time ?? .zero, now - 2 * rules.readingMilliseconds)
+    // Time is billed in whole seconds, so a start within one would make the rest look more expensive than it is.
+    start = Timestamp(milliseconds: unread.milliseconds / 1000 * 1000)
     end = terms.end
     micros = charge.sale.micros(from: start, to: end)
     isPlanned = false
