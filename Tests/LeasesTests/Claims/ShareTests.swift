@@ -115,6 +115,31 @@ struct ShareTests {
     #expect(books.accounts(1).suggestedPaymentMicros(to: provider.nodeID, now: books.now) == expected * dollar)
   }
 
+  @Test("one payment settles two claims, whatever a lease has cost in the meantime", arguments: [false, true])
+  mutating func twoClaims(isReversed: Bool) throws {
+    books.policies[0].strangerMicros = 0
+    let sale = makeSale()
+    let lease = Charge.lease(sale, agreed: 0)
+    for side in 0...1 { books.restart(side, with: [lease.row], trades: [lease]) }
+    books.settle()
+    let advance = books.payment(5 * dollar)
+    try books.note(advance)
+    try books.answer(advance)
+    let claims = [try offer(1000, price: 10 * dollar), try offer(1000, price: 10 * dollar)]
+    for claim in isReversed ? claims.reversed() : claims {
+      books.now = books.now + 1
+      try perform(.accept, on: claim)
+    }
+    books.now = start + 15 * minute
+    books.receive(.charge(.lease(sale, agreed: 15)))
+    let payment = books.payment(15 * dollar)
+    try books.note(payment)
+    try books.answer(payment)
+    books.heal()
+    #expect(books.balances[0] == dollar)
+    #expect(try claims.map { try file($0).status?.stage } == [.active, .active])
+  }
+
   @Test("a node takes no charge that it has not signed for")
   mutating func unauthorisedCharges() throws {
     let claim = try offer(1000, price: 40 * dollar)
