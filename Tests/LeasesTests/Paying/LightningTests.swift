@@ -51,6 +51,23 @@ struct LightningTests {
     #expect(till.satoshis == [1000, -1000] && till.books.balances == [-50_000_000, 50_000_000])
   }
 
+  @Test("while a refund is stuck, the renter neither relies on that money nor pays again")
+  func stuckRefund() {
+    var till = Till()
+    till.buy()
+    till.habit = { request, side in
+      if case .pay = request, side == 0 { .unanswered("") } else { nil }
+    }
+    till.books.post(.lightning(.planned([:])), to: 1)
+    till.wait()
+    #expect(till.books.accounts(1).lightningStatus.returningMicros(from: provider.nodeID) == 1_000_000)
+    #expect(till.plan.problem == .refundUnderWay)
+
+    _ = till.answer(.pay(till.invoices[1], deadline: .maximum), for: 0)
+    till.wait()
+    #expect(till.plan.problem == nil && till.books.balances == [0, 0])
+  }
+
   @Test("a refund that the renter does not sign for covers nothing")
   func unsignedRefund() {
     var till = Till()

@@ -59,7 +59,10 @@ public struct LightningPlan: Sendable {
 
   /// Checks that a provider without credit would sell once it has the prepayment.
   private func checkAdmission(in account: Account, of core: AccountCore, totalMicros: Int64) throws(LightningProblem) {
-    guard account.record.conditions[account.node]?.statement.terms?.admission == .coveredOnly else { return }
+    let conditions = account.record.conditions[account.node]?.statement
+    // Paying again would put a second prepayment at risk.
+    if conditions?.limitMicros == 0, account.returningMicros > 0 { throw .refundUnderWay }
+    guard conditions?.terms?.admission == .coveredOnly else { return }
     let sellsAsPaid = account.lightning.heard?.terms?.sellsAsPaid ?? true
     let journal = account.journal
     // An earlier version overlooks a prepayment behind its own payments, and behind an advance in a channel.

@@ -142,6 +142,9 @@ public struct LightningStatus {
     issuesInvoices ? account(node)?.lightningClaims.sum(\.micros) ?? 0 : 0
   }
 
+  /// The part of this node's advance that a node is sending back, in micro-units.
+  public func returningMicros(from node: NodeID) -> Int64 { account(node)?.returningMicros ?? 0 }
+
   /// Whether a waiting payment is one that this node will probably confirm by itself in a moment.
   public func isArriving(_ payment: Payment, now: Timestamp) -> Bool {
     payment.paymentHash != nil && abs(now - payment.time) < Self.patienceMilliseconds

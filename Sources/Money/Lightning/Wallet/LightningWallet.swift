@@ -71,6 +71,8 @@ public enum LightningProblem: Error, Hashable, Sendable {
   case wholePriceFirst
   /// The provider would set the prepayment against time that this node has not signed for.
   case unconfirmedTime
+  /// The provider is returning the last prepayment, which therefore covers nothing.
+  case refundUnderWay
   /// The wallet has reported this error.
   case failed(String)
   /// The outcome of a payment is overdue.

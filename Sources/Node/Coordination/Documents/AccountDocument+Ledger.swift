@@ -23,6 +23,8 @@ extension AccountCore {
       document.arrivingMicros = arriving > 0 ? arriving : nil
     }
     document.sendingMicros = lightningStatus.paymentUnderWay(to: node)?.memo.micros
+    let returning = lightningStatus.returningMicros(from: node)
+    document.returningMicros = returning > 0 ? returning : nil
     document.invoiceCount = journal.invoices.count
     document.doubt = doubt(about: node)?.text(about: node)
     guard let stated = conditions(of: node) else { return document }

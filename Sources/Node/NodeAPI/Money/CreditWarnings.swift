@@ -65,7 +65,7 @@ extension AccountDocument {
   public var unusedCoverMicros: Int64 { coverBalanceMicros + (bookedMicros ?? 0) }
 
   private var coverBalanceMicros: Int64 {
-    let committed = claimed.boughtMicros + (bookedMicros ?? 0)
+    let committed = claimed.boughtMicros + (bookedMicros ?? 0) + (returningMicros ?? 0)
     return (credit?.limitMicros ?? 0) + (depositMicros ?? 0) + agreed.netMicros - committed
   }
 }

@@ -28,6 +28,7 @@ struct LightningText: Sendable {
       "The provider wants the whole price first. Buy less time, or raise lightning.ahead if you trust it with more."
     case .unconfirmedTime:
       "The provider would count your prepayment against time that you have not signed for; see `p2pnode accounts`."
+    case .refundUnderWay: "The provider is still returning your last prepayment. Try again once that has arrived."
     case .failed(let reason):
       "Your Lightning wallet reports: \(reason.trimmingCharacters(in: ["."])). Check its balance and the connection's "
         + "budget in your wallet app."
