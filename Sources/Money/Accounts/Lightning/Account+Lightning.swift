@@ -24,12 +24,6 @@ extension Account {
     return sent > 0 ? max(0, min(sent, unconfirmed - journal.unpaidRentMicros)) : 0
   }
 
-  /// The refund that the other node says it is paying, in micro-units. It has stopped counting that as cover.
-  var returningMicros: Int64 {
-    guard let hash = lightning.heard?.pending, journal.lightning.entries[hash] == nil else { return 0 }
-    return lightning.payee.invoices.first { $0.hash == hash && $0.memo.purpose == .refund }?.memo.micros ?? 0
-  }
-
   /// The other node's payments that wait for this one's wallet to report them.
   var lightningClaims: [Payment] {
     record.waitingPayments.values.filter { payment in

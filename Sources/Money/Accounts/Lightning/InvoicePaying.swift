@@ -21,13 +21,12 @@ struct InvoicePaying {
     let book = account.journal.lightning
     let heard = account.lightning.heard
     let settled = heard?.isSettled == true ? heard?.invoice?.hash : nil
-    let isRentDue = payments.isRenting(in: account) || account.journal.unpaidRentMicros > 0
+    let isRentDue = dues(in: account).hasRentToPay
     account.lightning.payer.followUp(
       book, settled: settled, hasWallet: wallet?.abilities != nil, isRentDue: isRentDue, now: now, into: &steps)
     account.lightning.obstacle = nil
     let mayBegin = account.lightning.payer.isIdle && book.unconfirmed.isEmpty
-    guard mayBegin, let due = LightningDues(payments: payments, context: context, account: account, now: now).payment
-    else { return account.lightning.payer.withdrawRequest() }
+    guard mayBegin, let due = dues(in: account).payment else { return account.lightning.payer.withdrawRequest() }
     do throws(LightningProblem) {
       let affordable = try LightningLimits(payments: payments, context: context, account: account, now: now)
         .affordablePart(of: due)
@@ -37,6 +36,10 @@ struct InvoicePaying {
       account.lightning.obstacle = error
       account.lightning.payer.withdrawRequest()
     }
+  }
+
+  private func dues(in account: Account) -> LightningDues {
+    LightningDues(payments: payments, context: context, account: account, now: now)
   }
 
   /// The other node's invoice, if it is addressed to this one and is not in the account.

@@ -34,6 +34,9 @@ struct LightningDues {
     return DuePayment(request: InvoiceRequest(.refund, micros: refund.micros), fixedRate: refund.rate)
   }
 
+  /// Whether a payment that has begun is still needed. ``payment`` cannot tell, because it counts that one as made.
+  var hasRentToPay: Bool { payments.isRenting(in: account) || journal.unpaidRentMicros > 0 }
+
   func prepayment(adding planned: [UnbilledTime]) -> Prepayment {
     let rules = context.policy.rules
     let charges = journal.openPurchases.sorted().compactMap { journal.charges[$0] }

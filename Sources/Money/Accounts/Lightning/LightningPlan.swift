@@ -60,16 +60,15 @@ public struct LightningPlan: Sendable {
   /// Checks that a provider without credit would sell once it has the prepayment.
   private func checkAdmission(in account: Account, of core: AccountCore, totalMicros: Int64) throws(LightningProblem) {
     let conditions = account.record.conditions[account.node]?.statement
-    // Paying again would put a second prepayment at risk.
-    if conditions?.limitMicros == 0, account.returningMicros > 0 { throw .refundUnderWay }
+    let dues = core.dues(in: account)
+    if conditions?.limitMicros == 0, dues.refundUnderWayMicros > 0 { throw .refundUnderWay }
     guard conditions?.terms?.admission == .coveredOnly else { return }
     let sellsAsPaid = account.lightning.heard?.terms?.sellsAsPaid ?? true
     let journal = account.journal
     // An earlier version overlooks a prepayment behind its own payments, and behind an advance in a channel.
     let isHidden =
       core.payerContext.version(of: account.node) < .hashedInvoices
-      && (journal.lightning.receivedMicros > journal.lightning.paidMicros
-        || core.dues(in: account).paidAdvances.inChannelsMicros > 0)
+      && (journal.lightning.receivedMicros > journal.lightning.paidMicros || dues.paidAdvances.inChannelsMicros > 0)
     guard (sellsAsPaid && !isHidden) || trustedMicros >= totalMicros else { throw .wholePriceFirst }
     let unsigned = journal.openClaims.filter { !journal.isSold($0) && !journal.openPurchases.contains($0.sale.trade) }
     // A prepayment is topped up when half of it is left, so the provider may take some of that half.

@@ -143,7 +143,9 @@ public struct LightningStatus {
   }
 
   /// The part of this node's advance that a node is sending back, in micro-units.
-  public func returningMicros(from node: NodeID) -> Int64 { account(node)?.returningMicros ?? 0 }
+  public func returningMicros(from node: NodeID) -> Int64 {
+    account(node).map { core.dues(in: $0).refundUnderWayMicros } ?? 0
+  }
 
   /// Whether a waiting payment is one that this node will probably confirm by itself in a moment.
   public func isArriving(_ payment: Payment, now: Timestamp) -> Bool {

@@ -76,6 +76,14 @@ struct AccountDues {
     return received > 0 ? (received, true) : (paidAdvances.outsideChannelsMicros, false)
   }
 
+  /// The refund that the other node says it is paying. It covers no lease any more, but ``rentMicros`` still counts it
+  /// as paid, because paying again would put a second prepayment at risk.
+  var refundUnderWayMicros: Int64 {
+    guard let hash = account.lightning.heard?.pending, journal.lightning.entries[hash] == nil else { return 0 }
+    let invoice = account.lightning.payee.invoices.first { $0.hash == hash && $0.memo.purpose == .refund }
+    return invoice?.memo.micros ?? 0
+  }
+
   // MARK: After a restore
 
   /// What a restored node may owe a provider that has not returned the account yet. Lost vouchers may have paid it.
