@@ -14,9 +14,7 @@ extension LedgerCore {
   /// Brings some claims up to date.
   mutating func review(claims ids: [ClaimID], now: Timestamp, into effects: inout [LedgerEffect]) {
     guard hasStarted else { return }
-    // A payment settles the oldest charge first. If a later one took effect before it, the money might not suffice.
-    let queue = ids.map { (id: $0, chargedAt: accounts.claims[$0]?.awaitedPosting?.time ?? .zero) }
-    for (id, _) in queue.sorted(by: { $0.chargedAt < $1.chargedAt }) {
+    for id in accounts.inOrderOfCharges(ids) {
       guard let file = accounts.claims[id] else { continue }
       if accounts.provides(file.claim) {
         if accounts.awaitsParties(of: file, now: now) {

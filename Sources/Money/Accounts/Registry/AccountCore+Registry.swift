@@ -50,6 +50,18 @@ extension AccountCore {
     return (charge.sale.terms, max(0, charge.maximumWithheldMicros - charged))
   }
 
+  /// Some claims, and those that wait for the same payers, with the oldest charge first.
+  ///
+  /// A payment settles charges in this order. If a later one took effect first, the money might not suffice.
+  func inOrderOfCharges(_ ids: [ClaimID]) -> [ClaimID] {
+    let payers = Set(ids.compactMap { claims[$0]?.awaitedPosting?.key.party })
+    guard !payers.isEmpty else { return ids }
+    let open = payers.sorted().flatMap { claims.openClaims(with: presentKey(of: $0)) }
+    let rivals = Set(open.filter { $0.awaitedPosting != nil }.map(\.id)).subtracting(ids)
+    let queue = (ids + rivals.sorted()).map { (id: $0, chargedAt: claims[$0]?.awaitedPosting?.time ?? .zero) }
+    return queue.sorted { $0.chargedAt < $1.chargedAt }.map(\.id)
+  }
+
   /// Whether the account with a party has a claim.
   func holds(_ file: ClaimFile, with party: NodeID) -> Bool {
     let entry = ClaimEntry(provider: file.claim.provider, party: party, document: .claim(file.signedClaim))
