@@ -1,4 +1,5 @@
 import Accounts
+import Foundation
 import NodeAPI
 
 /// The lines of a statement for routing fees. They have no proof, because only the issuer's wallet knows of them.
@@ -9,14 +10,22 @@ extension InvoiceLineDocument {
       id: id, kind: RoutingFee.lineKind, timeMs: timeMs, counterparty: counterparty, text: RoutingFee.wording,
       gpuSeconds: 0, grossMicros: -micros, taxMicros: 0, paidMicros: -micros, proof: "")
   }
+
+  /// Whether the line's proof is a payment of a Lightning invoice.
+  fileprivate var isLightningPayment: Bool {
+    guard let proof = Data(base64Encoded: proof), let signed = try? SignedPayment(decoding: Array(proof)) else {
+      return false
+    }
+    return signed.payment.lineKind == kind && signed.payment.paymentHash != nil
+  }
 }
 
 extension InvoiceDocument {
-  /// Checks that the fee at `index` belongs to the line before it, and that this is a payment by the issuer.
+  /// Checks that the fee at `index` belongs to the line before it, and that this is the issuer's Lightning payment.
   func verifyRoutingFee(at index: Int) throws {
     let micros = Int64(clamping: lines[index].paidMicros.magnitude)
-    guard let payment = lines[..<index].last, payment.kind != RoutingFee.lineKind, payment.paidMicros < 0,
+    guard let payment = lines[..<index].last, payment.isLightningPayment, payment.paidMicros < 0,
       Payment.amounts.contains(micros), lines[index] == payment.routingFeeLine(micros: micros)
-    else { throw InvoiceError("it is not the fee of a payment that the issuer has made") }
+    else { throw InvoiceError("it is not the fee of a Lightning payment that the issuer has made") }
   }
 }
