@@ -59,6 +59,15 @@ test("an account shows its deposit and vouchers, which leave nothing to do", () 
   equal([accountDepositText(account), taskText(paid)], ["", ""]);
 });
 
+test("an account asks nobody to pay who pays ahead, or whose payment is under way", () => {
+  const claimed = { received_micros: 0, net_micros: 0 };
+  const prepaying = { ...account, sells: false, limit_micros: 0, agreed: { net_micros: 0, sold_micros: 5 }, claimed };
+  equal(taskText(prepaying), "");
+  equal(taskText({ ...prepaying, agreed: { net_micros: 1, sold_micros: 5 } }), "It has reached its credit limit");
+  const paying = taskText({ ...account, buys: false, sending_micros: 7 });
+  equal(paying, "You have reached your credit limit. A Lightning payment is under way, so do not pay again");
+});
+
 test("a provider's terms name the chain on which it takes deposits", () => {
   const terms = { requires_cover: false, credit_micros: 0, payments: [], deposit_chain: "chain 31337" };
   equal(providerTermsText(terms, "USD"), "no credit; takes deposits on chain 31337");

@@ -26,7 +26,10 @@ struct LightningRoutes: Sendable {
       return await payments.document()
     }
     routes.add(API.disconnectLightning) { _ in
-      let pending = await LedgerActor.run { ledger.core.accounts.lightningStatus.pendingInvoices }
+      let pending = await LedgerActor.run {
+        let status = ledger.core.accounts.lightningStatus
+        return status.pendingInvoices.compactMap { status.paymentUnderWay(to: $0.node) }
+      }
       try await lightning.save([LightningSettings.connection.name: ""])
       var document = await payments.document()
       document.problems += pending.map { open in

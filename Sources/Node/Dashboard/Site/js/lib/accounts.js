@@ -18,13 +18,21 @@ export const conductText = ({ leases_kept: kept, leases_broken: broken, leases_a
 /** Whether the owner has a payment to confirm. The node confirms Lightning payments by itself. */
 export const awaitsConfirmation = ({ claimed, arriving_micros: arriving = 0 }) => claimed.received_micros > arriving;
 
+/** A renter that gets no credit and owes nothing pays ahead again with its next purchase. */
+const paysAhead = ({ agreed, claimed, limit_micros: limit }) => limit === 0 && agreed.net_micros + claimed.net_micros <= 0;
+
 /** What an account waits for; "" for nothing. */
-export const taskText = ({ agreed, claimed, sells, buys, doubt, arriving_micros }) => [
-  doubt && `Caution: ${doubt}`,
-  awaitsConfirmation({ claimed, arriving_micros }) && "Confirm its payment under History",
-  !sells && (agreed.sold_micros > 0 || claimed.sold_micros > 0) && "It has reached its credit limit",
-  !buys && "You have reached your credit limit",
-].filter(Boolean).join(". ");
+export function taskText(account) {
+  const { agreed, claimed, sells, buys, doubt, sending_micros: sending } = account;
+  const hasRented = agreed.sold_micros > 0 || claimed.sold_micros > 0;
+  return [
+    doubt && `Caution: ${doubt}`,
+    awaitsConfirmation(account) && "Confirm its payment under History",
+    !sells && hasRented && !paysAhead(account) && "It has reached its credit limit",
+    !buys && "You have reached your credit limit",
+    !buys && sending && "A Lightning payment is under way, so do not pay again",
+  ].filter(Boolean).join(". ");
+}
 
 const earlyEnds = {
   window: "If you end the lease early, you still pay for all of it.",
