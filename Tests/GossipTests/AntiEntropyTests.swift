@@ -241,6 +241,32 @@ struct AntiEntropyTests {
     #expect(antiEntropy.sizes == (claims: 0, queued: 0, deferred: 0, jumps: 0))
   }
 
+  @Test("the end of one request for the own feed does not undo the jump of another")
+  mutating func concurrentJump() throws {
+    connect(1, 2)
+    claim(1, 99, 74)
+    claim(2, 99, 74)
+    let requests = plan()
+    try #require(requests.map(\.peer) == [node(1), node(2)])
+    antiEntropy.note(base: 24, of: node(99), peer: node(1))
+    antiEntropy.note(base: 23, of: node(99), peer: node(2))
+    finish(requests[1])
+    try #require(plan().first?.ranges.first?.from == 23)
+    finish(requests[0])
+    #expect(antiEntropy.jump(of: node(99)) == 23)
+  }
+
+  @Test("a peer that names an earlier checkpoint and does not send it keeps nobody from being asked")
+  mutating func undeliveredBase() throws {
+    connect(1, 2)
+    claim(1, 99, 74)
+    claim(2, 99, 74)
+    antiEntropy.note(base: 24, of: node(99), peer: node(1))
+    antiEntropy.note(base: 23, of: node(99), peer: node(2))
+    finish(try #require(plan().first { $0.peer == node(2) }))
+    #expect(plan().first { $0.peer == node(1) }?.ranges.first?.from == 24)
+  }
+
   @Test("when a connection ends, another peer is asked for the missing part of the answer")
   mutating func disconnection() throws {
     connect(1, 2)

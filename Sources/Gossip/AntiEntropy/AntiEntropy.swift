@@ -214,8 +214,10 @@ struct AntiEntropy: Sendable {
   private mutating func lower(_ peer: NodeID, below range: Range) {
     guard let claimed = claims[peer]?[range.author] else { return }
     let left = min(claimed, range.from - 1)
-    claims[peer]?[range.author] = left > 0 ? left : nil
-    if left == 0 { bases[peer]?[range.author] = nil }
+    // A claim below the peer's own base would keep others from being asked for their later checkpoints.
+    let holdsNothing = left < bases[peer]?[range.author] ?? 1
+    claims[peer]?[range.author] = holdsNothing ? nil : left
+    if holdsNothing { bases[peer]?[range.author] = nil }
   }
 
   /// The requests to send now.
@@ -324,7 +326,9 @@ struct AntiEntropy: Sendable {
     guard let ended = outstanding.removeValue(forKey: id) else { return [] }
     for range in ended.ranges {
       fetching.remove(range.author)
-      jumps[range.author] = nil
+      // Several peers can be asked for one feed at once, and the jump may belong to another request.
+      let isItsJump = jumps[range.author] == range.from || ended.skippable.contains(range.author)
+      if isItsJump { jumps[range.author] = nil }
       recheck(range.author)
     }
     return ended.ranges
