@@ -138,6 +138,21 @@ struct AgedMarketTests {
     checkNobodyIsAccused()
   }
 
+  @Test("a new key keeps the feeds of those who traded with the old one")
+  func rotatedKey() throws {
+    let visitor = try network.visit(provider)
+    let successor = identity(77)
+    provider.successor = successor
+    _ = provider.rotate(try provider.running().nextHandover.signed(by: successor, network: network.genesis.networkID))
+    network.run(for: 2000)
+    for _ in 0..<2 {
+      try network.skip(3 * day)
+      #expect(witness.core?.feeds.feed(of: visitor.nodeID) == nil)
+      #expect(provider.nodeID == successor.nodeID)
+      #expect(provider.core?.feeds.feed(of: visitor.nodeID) != nil)
+    }
+  }
+
   @Test("a member on an old disk learns where its feed ends from a peer that joined after it had left")
   func restoreThroughNewcomer() throws {
     let member = network.addNode()

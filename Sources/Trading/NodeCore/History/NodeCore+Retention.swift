@@ -130,7 +130,7 @@ extension NodeCore {
   private mutating func reviewTrade(_ id: TradeID, now: Timestamp, into effects: inout [NodeEffect]) {
     guard let trade = exchange.ledger[id] else { return exchange.ledger.forget(id) }
     let terms = trade.terms
-    guard !isOwn(terms.taker), !(isOwn(terms.maker) && trade.isAccepted) else { return }
+    guard !isOwn(trade) else { return }
     // Which buyers of a fraud come first depends on all of its sales.
     let hasFrozenParty = exchange.frozen.contains(terms.provider) || exchange.frozen.contains(terms.buyer)
     let longest = hasFrozenParty ? genesis.limits.horizonMilliseconds : Retention.longestTradeMilliseconds
@@ -145,11 +145,21 @@ extension NodeCore {
     review(id)
   }
 
-  /// Notes the other party of an own trade, unless it has merely proposed: anybody can do that.
+  /// Whether one of this node's keys has agreed to a trade. A proposal does not count, because anybody can make one.
+  private func isOwn(_ trade: Trade) -> Bool {
+    isOwn(trade.terms.taker) || (isOwn(trade.terms.maker) && trade.isAccepted)
+  }
+
+  /// After a restore, a former key's trades can arrive before the handover that makes them this node's.
+  mutating func noteCounterparties(afterHandoverTo successor: NodeID) {
+    guard isOwn(successor) else { return }
+    for trade in exchange.ledger.sorted { noteCounterparty(of: trade) }
+  }
+
+  /// Keeps the feed of an own trade's other party, because the trade may be stated only there.
   mutating func noteCounterparty(of trade: Trade) {
-    let terms = trade.terms
-    guard terms.taker == own || (terms.maker == own && trade.isAccepted) else { return }
-    let other = terms.taker == own ? terms.maker : terms.taker
+    guard isOwn(trade) else { return }
+    let other = isOwn(trade.terms.taker) ? trade.terms.maker : trade.terms.taker
     retention.counterparties.insert(other)
     gossip.favour(other)
   }

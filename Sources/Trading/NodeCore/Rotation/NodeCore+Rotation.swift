@@ -32,7 +32,10 @@ extension NodeCore {
   public var ownKeys: [NodeID] { exchange.predecessors.names(of: own) }
 
   /// Whether `key` is this node's own, or one from which it took over.
-  public func isOwn(_ key: NodeID) -> Bool { key == own || ownKeys.contains(key) }
+  public func isOwn(_ key: NodeID) -> Bool {
+    // Every trade is checked, and most nodes have no former key.
+    key == own || (exchange.predecessors[own] != nil && ownKeys.contains(key))
+  }
 
   /// Takes a handover: refuses it at once, or keeps it for the next entry.
   mutating func take(_ signed: Signed<Handover>, id: CommandID, into effects: inout [NodeEffect]) {

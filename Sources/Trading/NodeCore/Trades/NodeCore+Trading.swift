@@ -29,6 +29,7 @@ extension NodeCore {
       case .trade(let id): review(id)
       case .record(let node): rematch(aroundRecordOf: node)
       case .handedOver(let successor):
+        noteCounterparties(afterHandoverTo: successor)
         for order in exchange.book.orders(ownedBy: successor) { rematch(around: order.id, owner: successor) }
       case .checkpoint(let author):
         checkpoints.prunable.append(author)
