@@ -45,6 +45,20 @@ struct KeeperCoreTests {
     #expect(!keeper.stored.isAwaitingFiles && keeper.stored.trouble(now: keeper.time) == nil)
   }
 
+  @Test("logins wait for the files when an extension gets an empty machine")
+  func lateExtension() {
+    var keeper = running()
+    keeper.lease.state = .preparing
+    keeper.hasMarker = false
+    keeper.machineEpoch = 0
+    keeper.run(seconds: 11)
+    #expect(keeper.stored.isAwaitingFiles)
+    keeper.lease.state = .ready
+    keeper.run(seconds: 11)
+    #expect(keeper.transfers == [.restore, .save, .refill, .save])
+    #expect(keeper.stored.state == .running && keeper.machineEpoch == 1000)
+  }
+
   @Test("a stop ends the lease only after a save")
   func stop() {
     var keeper = running()

@@ -10,6 +10,7 @@ import Running
 /// | waiting | the lease is ready | restoring |
 /// | restoring | the transfer ends | running, or waiting if the first restore has failed |
 /// | running | a save is due or requested | saving |
+/// | running | an extension has to prepare its machine anew | waiting |
 /// | saving | the transfer ends | running, or restoring if the machine has lost the files |
 /// | any | the lease is over, or the workspace has a newer rental | stopping |
 /// | stopping | the files are saved, can no longer be, or were never restored | stopped |
@@ -103,6 +104,8 @@ package struct KeeperCore: RunnerCore {
     }
     guard isUsable else {
       if status.isRestored { transferPause = Pause(from: now, for: Self.retryPauseMs) }
+      // An extension that starts late gets an empty machine. Logins wait until a save has looked for the marker.
+      if lease.state == .scheduled || lease.state == .preparing { status.state = .waiting }
       if !status.isRestored, lease.state == .paused || lease.state == .withheld {
         status.problem = "lease \(lease.name) is \(lease.state.rawValue)"
         status.failures = WorkspaceStatus.alarmingFailures
@@ -113,7 +116,8 @@ package struct KeeperCore: RunnerCore {
     }
     let isEnding = lease.extendedBy == nil && now >= lease.endMs - Self.lastSaveLeadMs
     let needsLastSave = isEnding && savedBeforeEndMs != lease.endMs
-    guard requests.contains(.save) || needsLastSave || transferPause.isOver(now: now) else { return }
+    let needsCheck = status.isRestored && status.state == .waiting
+    guard requests.contains(.save) || needsLastSave || needsCheck || transferPause.isOver(now: now) else { return }
     if isEnding { savedBeforeEndMs = lease.endMs }
     begin(status.isRestored ? .save : .restore, with: lease, into: &effects)
   }
@@ -152,6 +156,7 @@ package struct KeeperCore: RunnerCore {
   ) {
     switch transfer {
     case .restore, .refill: status.state = .restoring
+    case .save where status.state == .waiting && !hasLeft(lease): status.state = .restoring
     case .save, .rescue: status.state = hasLeft(lease) ? .stopping : .saving
     }
     storeStatus(into: &effects)
