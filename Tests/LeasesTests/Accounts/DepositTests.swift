@@ -356,6 +356,27 @@ struct DepositTests {
     #expect(books.balances == [0, 0])
   }
 
+  @Test("a restored renter takes back a voucher for which its provider will never sign a receipt")
+  mutating func uncollectibleVoucher() throws {
+    let channel = channel()
+    observe(channel, ChannelState(balanceMicros: 10 * dollar), on: [1])
+    books.now = books.now + minute
+    books.restart(1, with: Array(books.sides[1].disk.values), isRestored: true)
+    observe(channel, ChannelState(balanceMicros: 10 * dollar), on: [1])
+    rentAnHour()
+    try #require(books.balances == [4 * dollar, 0])
+    #expect(books.sides[1].core.walletDemand(now: books.now).channels[channel.id]?.advanceMicros == 0)
+
+    let changed = terms(payout: EVMAddress(of: keys[0]))
+    let report = WalletReport(key: keys[0], asset: asset, terms: changed, coverValidUntil: .maximum, channels: [])
+    books.post(.wallet(report), to: 0)
+    books.post(.asked(renter.nodeID, opens: false), to: 0)
+    books.settle()
+    #expect(books.sides[1].core.walletDemand(now: books.now).channels[channel.id]?.advanceMicros == 4 * dollar)
+    observe(channel, ChannelState(balanceMicros: 0), on: [1])
+    #expect(books.balances == [4 * dollar, -4 * dollar])
+  }
+
   @Test("a renter that stays away delays the emptying of a restored provider's wallet for a day")
   mutating func absentAfterRestore() {
     let channel = funded()

@@ -41,7 +41,7 @@ extension LedgerCore {
           use.advanceMicros = received.byChannel[id] ?? 0
         } else {
           use.hasOpenLease = providers.contains(node)
-          use.advanceMicros = paid.byChannel[id] ?? 0
+          use.advanceMicros = max(paid.byChannel[id] ?? 0, dues.uncollectibleMicros(in: ledger))
           use.possibleDebtMicros = possibleDebt
         }
         demand.channels[id] = use

@@ -67,7 +67,7 @@ extension Account {
   }
 
   /// Whether the other node still takes deposits into a channel. If not, it never collects beyond its last receipt.
-  fileprivate func providerAccepts(_ channel: Channel) -> Bool {
+  func providerAccepts(_ channel: Channel) -> Bool {
     let presentTerms = record.conditions[node]?.statement.deposits ?? channel.terms
     return channel.salt.hasProvider(among: [node]) && channel.terms == presentTerms
   }

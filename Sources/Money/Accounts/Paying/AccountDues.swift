@@ -98,6 +98,15 @@ struct AccountDues {
     return affected.sum { max(0, $0.sale.terms.total.micros - journal.cost(of: $0) - journal.claim(for: $0)) }
   }
 
+  /// The part of a voucher that a restored node has signed without a receipt, and that will get none any more.
+  ///
+  /// The wallet takes it back like an advance. The voucher then counts for that much less, and the debt is paid anew.
+  func uncollectibleMicros(in ledger: ChannelLedger) -> Int64 {
+    guard doubt != .notCompared, !account.providerAccepts(ledger.channel) else { return 0 }
+    let collectible = max(ledger.acknowledgedMicros, ledger.status?.state.claimedMicros ?? 0)
+    return max(0, ledger.spentMicros - collectible)
+  }
+
   func isFromBeforeRestore(_ channel: Channel) -> Bool { restore.map { channel.salt.openedAt < $0.time } ?? false }
 
   /// What channels that were opened after a restore may still pay.
