@@ -23,17 +23,20 @@ public enum Allowance: CaseIterable, Sendable {
   // Promise 4
   case futureInvoice
   case doubtfulBalance
+  case lostAccount
   case discountOnInvoice
   case unconfirmedClaim
   case lostClaim
   case unattributedPayment
   case waitingRepayment
+  case newKey
   case unknownTaxRate
   case uncertainJobCost
   // Promise 6
   case forgottenPayments
   case disputedCharge
   case admittedCharge
+  case forgottenPurchase
 }
 
 extension World {

@@ -32,8 +32,13 @@ final class JobAudit {
 
   /// A backup lacks the leases that were bought after it.
   func noteRestore() {
-    forgottenPurchases = purchases.filter { !isListed($0.deal, by: $0.job) }
+    for (job, deal) in purchases where !isListed(deal, by: job) { forget(deal, of: job) }
     purchases.removeAll { !isListed($0.deal, by: $0.job) }
+  }
+
+  private func forget(_ deal: Deal, of job: String) {
+    forgottenPurchases.append((job, deal))
+    if deal.terms.end > world.time { world.allow(.forgottenPurchase) }
   }
 
   private func isListed(_ deal: Deal, by id: String) -> Bool {
@@ -48,8 +53,9 @@ final class JobAudit {
     world.require(job.purchase?.terms == order.terms, .purchaseRecorded, "job \(id) buys what is not in its file")
   }
 
-  func noteBought(_ deal: Deal, by id: String) {
+  func noteBought(_ deal: Deal, by id: String, requestedAt: Timestamp) {
     guard let job = host.files.jobs[id]?.job else { return }
+    if let restoredAt = renter.restoredAt, requestedAt <= restoredAt { return forget(deal, of: id) }
     purchases.append((id, deal))
     guard job.replica != nil, let confirmedMicros = host.files.service?.service.versions[0].hourlyMicros else { return }
     let priceMicros = deal.terms.price.micros

@@ -33,6 +33,8 @@ struct Papers {
   private(set) var payments: [Digest: Payment] = [:]
   /// The highest total that has been signed in each channel.
   private(set) var voucherMicros: [ChannelID: Int64] = [:]
+  /// The charges that a later version has lowered, the oldest first.
+  private(set) var reductions: [(posting: ClaimPosting, micros: Int64)] = []
   private var sentRefunds: [Digest: Payment] = [:]
   private var grants: [ClaimID: Claim] = [:]
   private var statuses: [ClaimID: ClaimStatus] = [:]
@@ -94,7 +96,8 @@ struct Papers {
       let posting = signed.statement
       let rank = (posting.kind == .hours ? 0 : posting.micros, posting.wire.revision)
       if let known = rankedPostings[posting.id], known.rank >= rank { return }
-      rankedPostings[posting.id] = (posting, rank)
+      let former = rankedPostings.updateValue((posting, rank), forKey: posting.id)?.posting
+      if let former, former.micros > posting.micros { reductions.append((posting, former.micros - posting.micros)) }
       news { world in
         let sale = posting.sale.map { ", lease \($0.trade.short()) paid \(money($0.paidMicros))" } ?? ""
         return

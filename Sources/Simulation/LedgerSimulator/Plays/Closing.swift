@@ -61,6 +61,18 @@ struct Closing {
     }
   }
 
+  /// A restored node leaves what it may owe in its channel, until its owner says that the other node is gone for good.
+  private func releaseDepositsWithStrangers(of owner: Owner) {
+    let channels = owner.node?.ledger.walletDemand(now: world.time).channels ?? [:]
+    let creditors = Set(channels.values.filter { $0.possibleDebtMicros > 0 }.map(\.node))
+    let strangers = creditors.filter { world.owner(of: $0)?.cheat != nil }
+    guard !strangers.isEmpty else { return }
+    for stranger in strangers.sorted() { owner.perform(.acceptBalance(stranger)) }
+    owner.acceptedStrangers.formUnion(strangers)
+    world.run(for: .minute)
+    collectPayoutsOfStrangers()
+  }
+
   /// Providers pay only what their nodes ask them to. An advance has to come back by itself.
   func payDebts() {
     for provider in world.providers {
@@ -119,6 +131,7 @@ struct Closing {
     for owner in absent { owner.stop() }
     for owner in owners { world.miner.refill(owner) }
     world.run(for: 20_000)
+    for owner in owners { releaseDepositsWithStrangers(of: owner) }
     for owner in owners {
       world.log("\(owner) withdraws")
       owner.node?.wallets?.withdraw(to: owner.savings)

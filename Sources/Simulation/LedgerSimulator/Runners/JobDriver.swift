@@ -71,7 +71,9 @@ final class JobDriver {
     guard let node = owner.node else { return reply(.failure(Self.noNode)) }
     lastPlans = nil
     host.jobAudit.checkRequest(order, by: id)
-    node.purchases.buy(order, key: key, then: { [self] in host.jobAudit.noteBought($0, by: id) }, reply: reply)
+    let requestedAt = world.time
+    let noteBought = { [self] (deal: Deal) in host.jobAudit.noteBought(deal, by: id, requestedAt: requestedAt) }
+    node.purchases.buy(order, key: key, then: noteBought, reply: reply)
   }
 
   private func plans(for request: PurchaseRequest) throws(CallFailure) -> PurchasePlans {

@@ -49,11 +49,15 @@ final class Owner: CustomStringConvertible {
   var rotationTime = Timestamp.zero
   /// The claims that were still missing after a restore when it forced a rotation.
   var abandonedClaims: Set<ClaimID> = []
+  /// The strangers whose doubtful balances it has accepted after a restore.
+  var acceptedStrangers: Set<NodeID> = []
   private(set) var restoredAt: Timestamp?
   /// What the leases that it has sold cost when it was restored, in micro-units.
   private(set) var costsAtRestore: [TradeID: Int64] = [:]
   private var readPapers = Papers()
   private var unread = Disk()
+  /// When it has read each of its papers' reductions.
+  private var reductionTimes: [Timestamp] = []
 
   init(_ role: Role, _ settings: Settings, gpus: Int, in world: World) {
     self.world = world
@@ -98,7 +102,16 @@ final class Owner: CustomStringConvertible {
     for row in exchange(&unread, with: Disk()).rows {
       readPapers.read(row) { line in if role == .provider { world.log("  \(self) stores \(line(world))") } }
     }
+    reductionTimes += repeatElement(world.time, count: readPapers.reductions.count - reductionTimes.count)
     return readPapers
+  }
+
+  /// By how much a provider has lowered its charges since a moment, as far as this owner's node has heard.
+  func reductionMicros(by provider: Owner, since: Timestamp) -> Int64 {
+    let papers = papers
+    let granted = Set(papers.claims.filter { provider.has($0.claim.provider) }.map(\.id))
+    let recent = zip(papers.reductions, reductionTimes).filter { $1 > since }.map(\.0)
+    return recent.filter { has($0.posting.party) && granted.contains($0.posting.claim) }.sum(\.micros)
   }
 
   /// The claims that it has recorded as their provider.
@@ -109,7 +122,8 @@ final class Owner: CustomStringConvertible {
   func store(_ rows: [StoredRow]) {
     disk.write(rows)
     unread.write(rows.filter { $0.bytes != nil })
-    if world.isTracing { _ = papers }
+    // The trace and the audit of Lightning payments need to know when a document has arrived.
+    if world.isTracing || lightning != nil { _ = papers }
   }
 
   /// Replaces the disk of a stopped node with the backup, or with an empty one.
