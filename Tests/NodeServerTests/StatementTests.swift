@@ -19,13 +19,13 @@ struct StatementTests {
     #expect(try statement.verify().grossMicros == 1_500_000)
   }
 
-  @Test("a routing fee needs a payment by the issuer before it", arguments: [0, 1])
+  @Test("a routing fee needs a Lightning payment by the issuer before it", arguments: [0, 1])
   func strayFee(index: Int) {
     var changed = statement
     changed.lines.insert(statement.lines[0].routingFeeLine(micros: 1500), at: index)
     changed.format = InvoiceFormat.routingFeeName
     let error = #expect(throws: InvoiceError.self) { try changed.verify() }
-    #expect(error?.description.contains("not the fee of a payment") == true)
+    #expect(error?.description.contains("not the fee of a Lightning payment") == true)
   }
 
   @Test("a line's own tax rate needs the second format, and is at most 100%")
