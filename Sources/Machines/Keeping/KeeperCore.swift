@@ -10,7 +10,7 @@ import Running
 /// | waiting | the lease is ready | restoring |
 /// | restoring | the transfer ends | running, or waiting if the first restore has failed |
 /// | running | a save is due or requested | saving |
-/// | running | an extension has to prepare its machine anew | waiting |
+/// | running | an extension is waiting for a new container | waiting |
 /// | saving | the transfer ends | running, or restoring if the machine has lost the files |
 /// | any | the lease is over, or the workspace has a newer rental | stopping |
 /// | stopping | the files are saved, can no longer be, or were never restored | stopped |

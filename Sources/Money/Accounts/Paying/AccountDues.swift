@@ -98,9 +98,9 @@ struct AccountDues {
     return affected.sum { max(0, $0.sale.terms.total.micros - journal.cost(of: $0) - journal.claim(for: $0)) }
   }
 
-  /// The part of a voucher that a restored node has signed without a receipt, and that will get none any more.
+  /// The part of a voucher that a restored node has signed without a receipt, and that the provider will never accept.
   ///
-  /// The wallet takes it back like an advance. The voucher then counts for that much less, and the debt is paid anew.
+  /// The wallet withdraws it like an advance. That lowers what the voucher has paid, so the debt is open again.
   func uncollectibleMicros(in ledger: ChannelLedger) -> Int64 {
     guard doubt != .notCompared, !account.providerAccepts(ledger.channel) else { return 0 }
     let collectible = max(ledger.acknowledgedMicros, ledger.status?.state.claimedMicros ?? 0)
