@@ -29,6 +29,7 @@ public enum Allowance: CaseIterable, Sendable {
   case lostClaim
   case unattributedPayment
   case waitingRepayment
+  case loweredCharge
   case newKey
   case unknownTaxRate
   case uncertainJobCost

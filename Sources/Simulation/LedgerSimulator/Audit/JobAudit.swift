@@ -55,8 +55,11 @@ final class JobAudit {
 
   func noteBought(_ deal: Deal, by id: String, requestedAt: Timestamp) {
     guard let job = host.files.jobs[id]?.job else { return }
-    if let restoredAt = renter.restoredAt, requestedAt <= restoredAt { return forget(deal, of: id) }
-    purchases.append((id, deal))
+    if let restoredAt = renter.restoredAt, requestedAt <= restoredAt {
+      forget(deal, of: id)
+    } else {
+      purchases.append((id, deal))
+    }
     guard job.replica != nil, let confirmedMicros = host.files.service?.service.versions[0].hourlyMicros else { return }
     let priceMicros = deal.terms.price.micros
     world.require(4 * priceMicros <= 5 * confirmedMicros, .replicaPrice, "\(deal) costs \(money(priceMicros)) an hour")

@@ -34,9 +34,11 @@ struct LightningAudit {
     let paid = paidMicros(from: payer, to: payee) + world.miner.collectedMicros(from: payer, by: payee)
     // A charge may have been lowered since the node decided to pay it.
     let lowered = payer.reductionMicros(by: payee, since: world.time - Self.delayMilliseconds)
-    let due = payer.papers.debits(of: payer, with: payee) + lowered + aheadMicros(of: payer, at: payee)
+    let due = payer.papers.debits(of: payer, with: payee) + aheadMicros(of: payer, at: payee)
+    let overlooked = overlookedMicros(invoice, by: payer)
     world.require(
-      paid, atMost: due, allowing: [(.rounding, Self.roundingMicros), (.newKey, overlookedMicros(invoice, by: payer))],
+      paid, atMost: due,
+      allowing: [(.rounding, Self.roundingMicros), (.loweredCharge, lowered), (.newKey, overlooked)],
       .paidOnce, "\(payer) has paid \(payee) \(money(paid)) for \(money(due))")
   }
 
