@@ -12,7 +12,7 @@ struct Advances {
   /// The uncollected advance in each channel that has one, in micro-units.
   private(set) var byChannel: [ChannelID: Int64] = [:]
   /// The part of those that is in closing channels, and so covers no lease.
-  private(set) var returningMicros: Int64 = 0
+  private(set) var inClosingChannelsMicros: Int64 = 0
   /// The part that was paid by hand or has been collected. No channel can return it.
   private(set) var outsideChannelsMicros: Int64
 
@@ -45,7 +45,7 @@ struct Advances {
       guard advance > 0 else { continue }
       byChannel[ledger.channel.id] = advance
       outsideChannelsMicros -= advance
-      if ledger.isClosing { returningMicros += advance }
+      if ledger.isClosing { inClosingChannelsMicros += advance }
     }
   }
 

@@ -104,7 +104,7 @@ extension AccountCore {
     rental.providerPaysGas = paysGas(account.node)
     let dues = dues(in: account)
     let debt = dues.payableMicros
-    let paidAhead = max(0, agreed.net - dues.paidAdvances.returningMicros)
+    let paidAhead = max(0, agreed.net - dues.paidAdvances.inClosingChannelsMicros)
     rental.owedMicros = debt > 0 ? min(debt, dues.allowanceOfNewChannels) : -paidAhead
     rental.claimedMicros = journal.claimed.bought
     rental.bookedMicros = lightningStatus.isPaying(account.node) ? 0 : journal.bookedMicros

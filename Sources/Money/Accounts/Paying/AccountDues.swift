@@ -51,7 +51,7 @@ struct AccountDues {
   /// What this node owes for its own leases; negative if it has paid ahead. Lightning pays no more: what the other node
   /// has paid ahead is not a debt, and the owner decides how claims and discounts are paid out.
   var rentMicros: Int64 {
-    let paidAhead = journal.agreed.net + onItsWayMicros - paidAdvances.returningMicros
+    let paidAhead = journal.agreed.net + onItsWayMicros - paidAdvances.inClosingChannelsMicros
     return min(paidAhead > 0 ? -paidAhead : payableMicros, journal.unpaidRentMicros - onItsWayMicros)
   }
 

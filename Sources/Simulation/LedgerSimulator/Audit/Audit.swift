@@ -29,7 +29,7 @@ struct Audit {
   /// Checks the money, once honest owners have paid and withdrawn everything.
   func checkAccounts() {
     var papers = Papers()
-    for row in world.honestOwners.flatMap(\.disk.rows) { papers.read(row) { _ in } }
+    for row in world.honestOwners.flatMap(\.disk.rows) { papers.read(row, now: world.time) { _ in } }
     DeliveryAudit(world: world).check(papers)
     PaymentAudit(world: world).check(papers)
     world.lightning.map(LightningAudit.init)?.check(papers)

@@ -34,7 +34,7 @@ struct Papers {
   /// The highest total that has been signed in each channel.
   private(set) var voucherMicros: [ChannelID: Int64] = [:]
   /// The charges that a later version has lowered, the oldest first.
-  private(set) var reductions: [(posting: ClaimPosting, micros: Int64)] = []
+  private(set) var reductions: [(posting: ClaimPosting, micros: Int64, readAt: Timestamp)] = []
   private var sentRefunds: [Digest: Payment] = [:]
   private var grants: [ClaimID: Claim] = [:]
   private var statuses: [ClaimID: ClaimStatus] = [:]
@@ -42,7 +42,7 @@ struct Papers {
 
   // MARK: Reading
 
-  mutating func read(_ row: StoredRow, news: News) {
+  mutating func read(_ row: StoredRow, now: Timestamp, news: News) {
     guard let bytes = row.bytes else { return }
     if row.kind == .lease, let saved = try? SavedLease(decoding: bytes) {
       read(saved.record, of: saved.trade, news: news)
@@ -59,7 +59,7 @@ struct Papers {
       switch entry.entry {
       case .charge(let charge)?:
         if let lease = try? LeaseMessage(decoding: charge.lease) { read(lease.record, of: lease.trade, news: news) }
-      case .claim(let claim)?: if let document = try? ClaimRecord(wire: claim) { read(document, news: news) }
+      case .claim(let claim)?: if let document = try? ClaimRecord(wire: claim) { read(document, now: now, news: news) }
       case .voucher(let wire)?:
         guard let voucher = try? Signed<Voucher>(wire: wire).statement else { continue }
         voucherMicros[voucher.channel.id] = max(voucher.totalMicros, voucherMicros[voucher.channel.id] ?? 0)
@@ -81,7 +81,7 @@ struct Papers {
     }
   }
 
-  private mutating func read(_ document: ClaimRecord, news: News) {
+  private mutating func read(_ document: ClaimRecord, now: Timestamp, news: News) {
     let id = document.claim
     switch document {
     case .claim(let signed): grants[id] = signed.statement
@@ -97,7 +97,9 @@ struct Papers {
       let rank = (posting.kind == .hours ? 0 : posting.micros, posting.wire.revision)
       if let known = rankedPostings[posting.id], known.rank >= rank { return }
       let former = rankedPostings.updateValue((posting, rank), forKey: posting.id)?.posting
-      if let former, former.micros > posting.micros { reductions.append((posting, former.micros - posting.micros)) }
+      if let former, former.micros > posting.micros {
+        reductions.append((posting, former.micros - posting.micros, now))
+      }
       news { world in
         let sale = posting.sale.map { ", lease \($0.trade.short()) paid \(money($0.paidMicros))" } ?? ""
         return

@@ -56,8 +56,6 @@ final class Owner: CustomStringConvertible {
   private(set) var costsAtRestore: [TradeID: Int64] = [:]
   private var readPapers = Papers()
   private var unread = Disk()
-  /// When it has read each of its papers' reductions.
-  private var reductionTimes: [Timestamp] = []
 
   init(_ role: Role, _ settings: Settings, gpus: Int, in world: World) {
     self.world = world
@@ -100,9 +98,10 @@ final class Owner: CustomStringConvertible {
   /// The signed documents that its node has ever stored.
   var papers: Papers {
     for row in exchange(&unread, with: Disk()).rows {
-      readPapers.read(row) { line in if role == .provider { world.log("  \(self) stores \(line(world))") } }
+      readPapers.read(row, now: world.time) { line in
+        if role == .provider { world.log("  \(self) stores \(line(world))") }
+      }
     }
-    reductionTimes += repeatElement(world.time, count: readPapers.reductions.count - reductionTimes.count)
     return readPapers
   }
 
@@ -110,7 +109,7 @@ final class Owner: CustomStringConvertible {
   func reductionMicros(by provider: Owner, since: Timestamp) -> Int64 {
     let papers = papers
     let granted = Set(papers.claims.filter { provider.has($0.claim.provider) }.map(\.id))
-    let recent = zip(papers.reductions, reductionTimes).filter { $1 > since }.map(\.0)
+    let recent = papers.reductions.filter { $0.readAt > since }
     return recent.filter { has($0.posting.party) && granted.contains($0.posting.claim) }.sum(\.micros)
   }
 
