@@ -127,6 +127,15 @@ struct WalletTests {
     #expect(core.withdrawals(demand, chainTime: now) == [.notice(channel, micros: 6 * dollar)])
   }
 
+  @Test("a renter does not complete a withdrawal of money that it has spent since its notice")
+  func spentUnderNotice() throws {
+    var (core, demand, channel) = try closing(isIncoming: false, claimed: 0)
+    core.memory.channels[0].state?.withdrawal = ChannelState.Withdrawal(micros: 4 * dollar, time: now)
+    #expect(core.withdrawals(demand, chainTime: now + 25 * hour) == [.withdrawal(channel, micros: 4 * dollar)])
+    core.memory.channels[0].state?.balanceMicros = 4 * dollar
+    #expect(core.withdrawals(demand, chainTime: now + 25 * hour) == [])
+  }
+
   @Test("a restored renter also leaves what its lost vouchers may have paid")
   func noticeAfterRestore() throws {
     let (core, known, channel) = try closing(isIncoming: false, claimed: 0)

@@ -226,7 +226,8 @@ extension WalletCore {
       let channel = record.channel
       if let withdrawal = record.state?.withdrawal, let deadline = record.withdrawalDeadline {
         let isOver = chainTime >= deadline
-        return isOver && record.state?.isEmpty == false ? .withdrawal(channel, micros: withdrawal.micros) : nil
+        // A restored node may have spent all that it gave notice for.
+        return isOver && record.returnableMicros(demand) > 0 ? .withdrawal(channel, micros: withdrawal.micros) : nil
       }
       let use = demand.channels[channel.id]
       let micros = record.returnableMicros(demand) - (use?.possibleDebtMicros ?? 0)
