@@ -55,7 +55,7 @@ struct LedgerSimulationTests {
   @Test("the promises hold for any mix of commands, faults and cheats")
   func seeds() {
     var coverage = Coverage()
-    for seed: UInt64 in 1...14 {
+    for seed: UInt64 in Array(1...14) + [1_020_165] {
       let run = LedgerSimulation(seed: seed)
       #expect(run.violations == [], "simulate ledger --trace \(seed)")
       coverage.add(run.coverage)

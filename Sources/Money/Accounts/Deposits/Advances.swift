@@ -21,7 +21,8 @@ struct Advances {
     let agreed = journal.agreed
     let onItsWay = journal.claimed.paid
     // Purchases and proceeds are paid out. They do not undo what the other node has paid.
-    let ownDebt = max(0, agreed.bought + agreed.payable - agreed.paid - onItsWay)
+    // A refund only returns this node's own money.
+    let ownDebt = max(0, agreed.bought + agreed.payable + journal.refunds.received - agreed.paid - onItsWay)
     let surplus = -journal.creditGiven - onItsWay - ownDebt
     return Advances(min(surplus, agreed.received), in: journal.channels, isIncoming: true)
   }
@@ -31,7 +32,7 @@ struct Advances {
   /// - Parameter unknownMicros: what the other node may have earned beyond what the journal shows.
   static func paid(in journal: Journal, unknownMicros: Int64) -> Advances {
     let agreed = journal.agreed
-    let theirDebt = max(0, agreed.sold + agreed.receivable - agreed.received)
+    let theirDebt = max(0, agreed.sold + agreed.receivable + journal.refunds.paid - agreed.received)
     let surplus = -journal.creditTaken - unknownMicros - theirDebt
     return Advances(min(surplus, agreed.paid), in: journal.channels, isIncoming: false)
   }

@@ -45,7 +45,8 @@ extension AccountCore {
     let provider = file.claim.provider
     let journal = journal(of: provider)
     let limit = conditions(of: provider)?.limitMicros ?? 0
-    let owed = -journal.agreed.net
+    // A refund that is under way will not be there to pay the charge.
+    let owed = lightningStatus.returningMicros(from: provider) - journal.agreed.net
     let risk = journal.creditTaken + ResaleRisk(of: own, at: provider, in: self, nil, now: now).undiscountedMicros
     guard max(owed, risk - limit) > journal.claimed.paid else { return nil }
 
