@@ -35,6 +35,7 @@ public enum Allowance: CaseIterable, Sendable {
   case uncertainJobCost
   // Promise 6
   case forgottenPayments
+  case resumedDeposits
   case disputedCharge
   case admittedCharge
   case forgottenPurchase
