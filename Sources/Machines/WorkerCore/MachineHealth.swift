@@ -101,7 +101,7 @@ package struct MachineHealth: Sendable {
     running = nil
     nextPrerequisites = now + Self.prerequisitesInterval
     noteWarnings(in: result, isTrial: isTrial)
-    if let failure = result.findings.first(where: { $0.verdict == .failed }) {
+    if let failure = result.findings.firstFailure {
       condition = .broken(cause: "\(failure.name): \(failure.detail)", fix: failure.fix ?? "p2pnode worker --check")
       if result.triedGPUs?.isEmpty == false { failedWithGPUs = true }
       scheduleRetry(now: now)
@@ -134,7 +134,7 @@ package struct MachineHealth: Sendable {
   private mutating func noteWarnings(in result: MachineCheckResult, isTrial: Bool) {
     let found = result.findings.filter { $0.verdict == .warning }
     // A trial that failed did not look for warnings.
-    let isComplete = isTrial && !result.findings.contains { $0.verdict == .failed }
+    let isComplete = isTrial && result.findings.firstFailure == nil
     if isComplete { trialWarnings = found.filter(\.isOfTrial).map(\.sentence) }
     warnings = found.filter { !$0.isOfTrial }.map(\.sentence) + trialWarnings
   }

@@ -123,3 +123,8 @@ public struct CheckFinding: Codable, Hashable, Sendable {
     self.fix = fix
   }
 }
+
+extension [CheckFinding] {
+  /// The first reason why the machine cannot sell.
+  public var firstFailure: CheckFinding? { first { $0.verdict == .failed } }
+}

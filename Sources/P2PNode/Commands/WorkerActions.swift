@@ -127,7 +127,7 @@ extension WorkerCommand {
   private func check(hasOwnOptions: Bool) async throws {
     let findings = try await findings(hasOwnOptions: hasOwnOptions)
     try Self.show(findings)
-    if findings.contains(where: { $0.verdict == .failed }) { throw ExitCode.failure }
+    if findings.firstFailure != nil { throw ExitCode.failure }
   }
 
   /// Runs a trial lease: on the running worker, unless the options differ from its own.

@@ -48,7 +48,7 @@ struct ProviderWorker {
     let findings = try await command.findings(hasOwnOptions: hasNewOptions)
     let problems = findings.filter { $0.verdict != .ok }
     if !problems.isEmpty { try WorkerCommand.show(problems) }
-    guard !problems.contains(where: { $0.verdict == .failed }) else {
+    guard problems.firstFailure == nil else {
       throw JobError("this machine cannot sell yet. Fix the lines marked \"missing\", and run this command again.")
     }
     dialog.say("The machine has passed.\n")

@@ -15,14 +15,14 @@ public enum MachineCheck {
     let surroundings = try Surroundings(own, log: log)
     let inventory = surroundings.machine.look()
     let findings = Prerequisites(settings).all(inventory)
-    if findings.contains(where: { $0.verdict == .failed }) {
+    if findings.firstFailure != nil {
       try CDICopies(storage: own.storage).removeAll()
       return findings
     }
 
     let held = try heldGPUs(in: settings.storage, among: inventory.gpus.map(\.id))
     let free = inventory.gpus.filter { $0.observed.isForRent && $0.observed.use == nil && !held.contains($0.id) }
-    let trial = TrialLease(surroundings).run(on: free.map(\.id))
+    let trial = IsolationTrial(surroundings: surroundings, gpus: free.map(\.id)).run()
     try surroundings.clear()
     try Program.remove(own.storage)
     return findings + inUse(inventory.gpus.filter { !held.contains($0.id) }) + trial
@@ -64,21 +64,15 @@ public enum MachineCheck {
     let inventory = scope == .prerequisites ? surroundings.machine.inventory : surroundings.machine.look()
     var result = MachineCheckResult(
       findings: prerequisites.all(inventory), fingerprint: prerequisites.fingerprint(inventory))
-    guard !result.findings.contains(where: { $0.verdict == .failed }) else { return result }
+    guard result.findings.firstFailure == nil else { return result }
     if case .trial(let gpus) = scope {
-      result.findings += trial(on: gpus, in: surroundings)
+      surroundings.tools.refresh()
+      result.findings += IsolationTrial(surroundings: surroundings, gpus: gpus).run()
       result.triedGPUs = gpus
     }
     // After the trial, which may have downloaded the default image.
     result.specification = MachineSpecification(inventory, in: surroundings)
     return result
-  }
-
-  private static func trial(on gpus: [String], in surroundings: Surroundings) -> [CheckFinding] {
-    surroundings.tools.refresh()
-    let findings = TrialLease(surroundings).run(on: gpus)
-    // One killed process or one restart of the engine is no reason to stop selling.
-    return findings.contains { $0.verdict == .failed } ? TrialLease(surroundings).run(on: gpus) : findings
   }
 
   /// The Debian packages that this machine lacks for running leases.

@@ -21,9 +21,12 @@ struct TrialLease {
 
   private let surroundings: Surroundings
   private let runner: LeaseRunner
+  private let isMapped: Bool
   private let cancellation = Program.Cancellation()
 
-  init(_ surroundings: Surroundings) {
+  /// - Parameter isMapped: whether it runs in a user namespace.
+  init(_ surroundings: Surroundings, isMapped: Bool) {
+    self.isMapped = isMapped
     self.surroundings = surroundings
     runner = LeaseRunner(Self.idPrefix + String(UInt32.random(in: .min ... .max), radix: 16), surroundings)
   }
@@ -32,7 +35,7 @@ struct TrialLease {
   /// The renter's side of the trial: its key, ssh configuration and files.
   private var client: String { runner.folder.path + "/client" }
 
-  /// Runs the steps up to the first that fails, and wipes the lease.
+  /// Runs the steps up to the first that fails, and wipes the lease. The caller releases the ``TrialClaim``.
   func run(on ids: [String]) -> [CheckFinding] {
     let gpus = surroundings.machine.gpus.filter { $0.observed.isForRent && ids.contains($0.id) }
     let steps: [(Step, () throws -> String)] = [
@@ -45,7 +48,6 @@ struct TrialLease {
     }
     if findings.last?.verdict != .failed, settings.standIns == nil { findings += warnings(tried: gpus) }
     do { try wipeTrials() } catch { findings.append(failure(.cleanup, error)) }
-    surroundings.trialClaim.set([])
     return findings
   }
 
@@ -78,6 +80,7 @@ struct TrialLease {
       poll(nil, 0, 100)
     }
     let container = MadeContainer(setup: LeaseSetupDocument(keys: [key]), image: settings.images[0])
+    try surroundings.namespaces.assignIDs(to: runner.folder, isMapped: isMapped)
     try runner.launch(container, for: .trial, on: gpus, cancellation)
     return "it runs with its disk, limits and firewall"
   }

@@ -141,8 +141,11 @@ extension ContainerEngine {
   func removeImage(_ image: String) -> Bool { (try? run(["image", "rm", image])) != nil }
 
   /// Lets a container that never runs hold an image, so that nobody removes it.
-  func hold(_ image: String, as name: String) throws(Program.Failure) {
-    do { try run(["create", "--name", name, "--network", "none", "--pull", "never", image, "true"]) } catch {
+  ///
+  /// - Parameter ids: the range to which the image's files should belong.
+  func hold(_ image: String, as name: String, ids: IDRange?) throws(Program.Failure) {
+    let options = ["--name", name, "--network", "none", "--pull", "never"] + (ids?.podmanOptions ?? [])
+    do { try run(["create"] + options + [image, "true"]) } catch {
       guard try containers(matching: ["name=\(name)"]).contains(name) else { throw error }
     }
   }

@@ -7,6 +7,13 @@ struct ContainerPlan: Equatable {
     var isReadOnly = true
   }
 
+  /// A second file for a device of the machine.
+  struct DeviceCopy: Equatable {
+    var path: String
+    /// As `major:minor`.
+    var numbers: String
+  }
+
   /// The lease's id.
   var lease: String
   /// The worker's storage, by which it finds its own containers.
@@ -21,6 +28,10 @@ struct ContainerPlan: Equatable {
   var network: String
   /// ``ProcessLimits/options``.
   var processLimits: [String]
+  /// The ids of its user namespace; nil for the host's own.
+  var ids: IDRange?
+  /// What it gets in the place of ``deviceFiles``.
+  var deviceCopies: [String: DeviceCopy] = [:]
 
   /// The label with the storage of a container's worker.
   static let storageLabel = "p2pnode.storage"
@@ -44,6 +55,9 @@ struct ContainerPlan: Equatable {
   var name: String { Self.name(of: lease) }
   var hostname: String { Self.hostname(of: lease) }
 
+  /// The devices that it gets by their paths.
+  var deviceFiles: [String] { Self.devices(of: gpus).filter { $0.hasPrefix("/") } }
+
   /// The options that both engines take.
   var options: [String] {
     var arguments =
@@ -60,23 +74,25 @@ struct ContainerPlan: Equatable {
     for mount in [Mount(source: tools, target: ContainerFiles.tools)] + mounts {
       arguments += ["--volume", "\(mount.source):\(mount.target)\(mount.isReadOnly ? ":ro" : "")"]
     }
-    return arguments + Self.options(for: gpus)
+    return arguments + Self.options(for: gpus, copies: deviceCopies)
   }
 
   /// The options that give a container these GPUs and no others.
-  static func options(for gpus: [MachineGPU]) -> [String] {
-    var devices: Set<String> = []
-    var ids: [String] = []
-    for gpu in gpus {
-      switch gpu.access {
-      case .devices(let names): devices.formUnion(names)
-      case .dockerOption: ids.append(gpu.document.id)
-      case .standIn, .unavailable: break
-      }
-    }
+  static func options(for gpus: [MachineGPU], copies: [String: DeviceCopy] = [:]) -> [String] {
+    let ids = gpus.filter { $0.access == .dockerOption }.map(\.document.id)
     // NVIDIA's own runtime would add whatever GPUs the variable names. Docker reads its option as a line of CSV.
     let nvidia =
       ids.isEmpty ? ["--env", "NVIDIA_VISIBLE_DEVICES=void"] : ["--gpus", "\"device=\(ids.joined(separator: ","))\""]
-    return nvidia + devices.sorted().flatMap { ["--device", $0] }
+    let deviceOptions = devices(of: gpus).flatMap { device -> [String] in
+      guard let copy = copies[device] else { return ["--device", device] }
+      return ["--volume", "\(copy.path):\(device):dev", "--device-cgroup-rule", "c \(copy.numbers) rw"]
+    }
+    return nvidia + deviceOptions
+  }
+
+  private static func devices(of gpus: [MachineGPU]) -> [String] {
+    var devices: Set<String> = []
+    for case .devices(let names) in gpus.map(\.access) { devices.formUnion(names) }
+    return devices.sorted()
   }
 }

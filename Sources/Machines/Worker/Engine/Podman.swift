@@ -35,11 +35,13 @@ struct Podman: ContainerEngine {
   /// The files go with their holder.
   func removeUnusedFiles() {}
 
-  func start(_ plan: ContainerPlan, secure: (pid_t) throws -> Void) throws {
+  func start(_ wanted: ContainerPlan, secure: (pid_t) throws -> Void) throws {
+    let plan = try wanted.ids.map { try MountStage(of: wanted.name).prepare(for: wanted, ids: $0) } ?? wanted
     var own = [
       "--hostname", plan.hostname, "--network", plan.network, "--no-hosts", "--http-proxy=false",
       "--log-driver", "k8s-file",
     ]
+    own += plan.ids?.podmanOptions ?? []
     if plan.network != "none" { own += ["--dns", "none"] }
     // Under AppArmor this option stacks the container's profile with the runtime's, which is reported to block networking
     // and signals on Ubuntu 24.04. The root and /workspace are mounted nosuid in any case.
@@ -47,9 +49,15 @@ struct Podman: ContainerEngine {
     if !hasAppArmor { own += ContainerPlan.noNewPrivileges }
     try run(["create"] + own + plan.options + ["--rootfs", plan.root] + ContainerPlan.firstProcess)
     try run(["init", plan.name])
-    try secure(try process(of: plan.name))
+    let process = try process(of: plan.name)
+    // The pipes of the log belong to the host's root, so the container could not open /dev/stdout.
+    for output in [STDOUT_FILENO, STDERR_FILENO] { try plan.ids?.own("/proc/\(process)/fd/\(output)") }
+    try secure(process)
     try run(["start", plan.name])
   }
 
-  func remove(_ name: String) throws { try run(["rm", "--force", "--time", "0", "--volumes", "--ignore", name]) }
+  func remove(_ name: String) throws {
+    try run(["rm", "--force", "--time", "0", "--volumes", "--ignore", name])
+    try MountStage(of: name).remove()
+  }
 }

@@ -12,12 +12,15 @@ enum DeviceLinks {
     for file in files {
       var status = stat()
       guard stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFCHR else { continue }
-      // The layout of a device number, as in makedev(3).
-      let number = UInt64(status.st_rdev)
-      let major = (number >> 8 & 0xFFF) | (number >> 32 & 0xFFFF_F000)
-      let minor = (number & 0xFF) | (number >> 12 & 0xFFFF_FF00)
-      let link = "\(folder)/\(major):\(minor)"
+      let link = "\(folder)/\(name(of: status.st_rdev))"
       guard symlink(file, link) == 0 || errno == EEXIST else { throw StorageError(errno: errno, link) }
     }
+  }
+
+  /// A device number as `major:minor`, by the layout in makedev(3).
+  static func name(of number: dev_t) -> String {
+    let major = (number >> 8 & 0xFFF) | (number >> 32 & 0xFFFF_F000)
+    let minor = (number & 0xFF) | (number >> 12 & 0xFFFF_FF00)
+    return "\(major):\(minor)"
   }
 }

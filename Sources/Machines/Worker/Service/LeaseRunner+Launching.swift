@@ -58,7 +58,8 @@ extension LeaseRunner {
       lease: lease, storage: settings.storage, root: folder.root, tools: try surroundings.tools.path(), share: share,
       mounts: try workspaceMounts(home: container.home, isReadOnly: purpose == .fetching)
         + systemFiles(share: share, nameServers: nameServers) + descriptions(of: gpus),
-      gpus: gpus, network: purpose == .fetching ? "none" : settings.network, processLimits: ProcessLimits.options)
+      gpus: gpus, network: purpose == .fetching ? "none" : settings.network, processLimits: ProcessLimits.options,
+      ids: folder.ids)
     try DeviceLinks.ensure(for: gpus.flatMap(\.files))
     try engine.start(plan) { process in
       guard plan.network != "none" else { return }
@@ -80,7 +81,7 @@ extension LeaseRunner {
     noteAwaited(image: image)
     defer { noteAwaited(image: nil) }
     return try surroundings.images.fetch(image, login: login, isKnown: isKnown, cancellation) { name in
-      try engine.hold(name, as: imageHolder)
+      try engine.hold(name, as: imageHolder, ids: folder.ids)
       return try engine.files(heldBy: imageHolder, cancellation)
     }
   }
@@ -151,10 +152,14 @@ extension LeaseRunner {
     if surroundings.settings.engine == .docker {
       imageVariables.merge(["NCCL_CUMEM_HOST_ENABLE": "0"]) { own, _ in own }
     }
+    // As root, tar restores an archive's owners, and fails for one whose id is outside of the namespace.
+    if folder.ids != nil { imageVariables.merge(["TAR_OPTIONS": "--no-same-owner"]) { own, _ in own } }
     let environment = ContainerFiles.environment(
       image: imageVariables, setup: variables, home: container.home ?? "/workspace")
 
     try Folder.create(folder.files)
+    // The worker writes here as root, so the folder itself must not belong to the lease.
+    chmod(folder.files, 0o755)
     let scripts = ContainerFiles.scripts(
       for: setup, environment: environment, directory: ContainerFiles.directory(image.workingDirectory),
       memoryBytes: share.memoryBytes, notice: container.notice, logsConnections: logsConnections)
@@ -163,6 +168,7 @@ extension LeaseRunner {
     }
     let key = folder.files + "/host-key"
     if access(key, F_OK) != 0 { try Program.run("dropbearkey", ["-t", "ed25519", "-f", key]) }
+    try folder.ids?.own(key)
   }
 
   /// The home directory shows the same files as `/workspace`, so it lasts as long, and `~/data` and `data` are one file.

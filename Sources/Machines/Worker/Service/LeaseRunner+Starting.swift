@@ -63,6 +63,11 @@ extension LeaseRunner {
     if isFirst { try requireUnused(gpus) }
     let own = surroundings.settings.images[0]
     let hasFiles = LeaseDisk(folder: folder).bytes != nil
+    // The files belong to the lease's ids, so those never change.
+    if !hasFiles {
+      let isMapped = surroundings.settings.supportsUserNamespaces && surroundings.namespaces.areProven
+      try surroundings.namespaces.assignIDs(to: folder, isMapped: isMapped)
+    }
     func start(_ container: MadeContainer) throws {
       try launch(container, for: .lease, on: gpus, minimumDiskBytes: held.lease.minimumDiskBytes, cancellation)
     }

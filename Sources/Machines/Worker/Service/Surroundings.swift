@@ -5,6 +5,7 @@ struct Surroundings: Sendable {
   let tools: ContainerTools
   let machine: MachineGPUs
   let idle: IdleWork
+  let namespaces: UserNamespaces
   let trialClaim = TrialClaim()
   let log: @Sendable (String) -> Void
   private let lock: StorageLock
@@ -28,6 +29,7 @@ struct Surroundings: Sendable {
     tools = ContainerTools(in: settings.storage, program: settings.program)
     machine = MachineGPUs(settings)
     idle = IdleWork(settings, log: log)
+    namespaces = UserNamespaces(storage: settings.storage)
   }
 
   /// Kills and wipes all leases, and removes what was fetched for them.

@@ -66,6 +66,8 @@ public struct WorkerSettings: Sendable {
     !["runc", "crun", "nvidia"].contains(URL(fileURLWithPath: runtime ?? "runc").lastPathComponent)
   }
 
+  var supportsUserNamespaces: Bool { engine == .podman && !isSandbox }
+
   /// The DNS servers for a container that starts now.
   var currentNameServers: [String] { nameServers.isEmpty ? NameServers.ofMachine() : nameServers }
 }

@@ -20,6 +20,7 @@ struct LeaseDisk: Sendable {
       guard mount(device, folder.disk, "ext4", Self.flags, nil) == 0 else { throw StorageError(errno: errno, device) }
     }
     try Folder.create(folder.workspaceChanges)
+    try folder.ids?.own(folder.workspaceChanges)
   }
 
   /// The size of the file that holds the file system; nil when there is none.
@@ -94,6 +95,7 @@ struct LeaseDisk: Sendable {
 
     for path in [folder.root, folder.changes + "/upper", folder.changes + "/work"] { try Folder.create(path) }
     chmod(folder.changes + "/upper", 0o755)
+    try folder.ids?.own(folder.changes + "/upper")
     let options = "lowerdir=\(image),upperdir=\(folder.changes)/upper,workdir=\(folder.changes)/work"
     guard mount("overlay", folder.root, "overlay", Self.flags, options) == 0 else {
       throw StorageError(errno: errno, "the container's root")

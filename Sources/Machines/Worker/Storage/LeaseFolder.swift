@@ -49,6 +49,19 @@ struct LeaseFolder: Sendable {
 
   var exists: Bool { access(path, F_OK) == 0 }
 
+  /// The ids of the lease's user namespace; nil if it has none. They are stored as the folder's group, which has no
+  /// rights to it, so no damaged file can separate a lease from the ids that own its disk.
+  var ids: IDRange? {
+    var status = stat()
+    guard stat(path, &status) == 0 else { return nil }
+    return IDRange.all.first { $0.root == status.st_gid }
+  }
+
+  func setIDs(_ ids: IDRange?) throws {
+    try Folder.create(path)
+    guard chown(path, 0, ids?.root ?? 0) == 0 else { throw StorageError(errno: errno, path) }
+  }
+
   var contents: Contents {
     if id.hasPrefix(TrialLease.idPrefix) || access(discardMark, F_OK) == 0 { return .leftover }
     do {
@@ -85,5 +98,6 @@ struct LeaseFolder: Sendable {
     let path = "\(files)/\(name)"
     guard let text else { return try WholeFile.remove(path) }
     try WholeFile.replace(path, with: text, mode: mode)
+    try ids?.own(path)
   }
 }

@@ -1,0 +1,70 @@
+import WorkerCore
+import WorkerProtocol
+
+/// Runs trial leases to find the best isolation in which the machine works. New leases then get that.
+///
+/// Only a trial decides this. If a lease fell back by itself, a renter could become root by making its start fail.
+struct IsolationTrial {
+  /// One killed process or one restart of the engine is no reason to stop selling, or to give up user namespaces.
+  private static let attempts = 2
+
+  let surroundings: Surroundings
+  let gpus: [String]
+
+  private var namespaces: UserNamespaces { surroundings.namespaces }
+
+  func run() -> [CheckFinding] {
+    // Leases wait for their GPUs until the result is known.
+    defer { surroundings.trialClaim.set([]) }
+    let untried = findingWithoutTrial
+    var isolation = untried
+    var unmapped: [CheckFinding] = []
+    for _ in 0..<Self.attempts {
+      if untried == nil {
+        let mapped = TrialLease(surroundings, isMapped: true).run(on: gpus)
+        guard let failure = mapped.firstFailure else { return mapped + [record(Self.mapped, isProven: true)] }
+        isolation = Self.unmapped(
+          because: "the trial fails in a user namespace (\(failure.detail))",
+          fix: "update podman, its runtime and NVIDIA's container toolkit, or try --runtime crun")
+      }
+      let hasPassed = !unmapped.isEmpty && unmapped.firstFailure == nil
+      if !hasPassed { unmapped = TrialLease(surroundings, isMapped: false).run(on: gpus) }
+    }
+    guard unmapped.firstFailure == nil, let isolation else { return unmapped }
+    return unmapped + [record(isolation, isProven: false)]
+  }
+
+  /// The isolation of a machine on which there is no point in trying a user namespace.
+  private var findingWithoutTrial: CheckFinding? {
+    let settings = surroundings.settings
+    if settings.isSandbox {
+      return CheckFinding(CheckFinding.isolation, .ok, "leases rely on the sandbox of the runtime that you have chosen")
+    }
+    guard settings.supportsUserNamespaces else {
+      return Self.unmapped(because: "docker cannot give each container a user namespace", fix: "use --engine podman")
+    }
+    guard gpus.isEmpty, !namespaces.areProven else { return nil }
+    return Self.unmapped(
+      because: "no GPU has passed a trial in a user namespace", fix: "check again when a GPU is free")
+  }
+
+  private func record(_ finding: CheckFinding, isProven: Bool) -> CheckFinding {
+    do { try namespaces.setProven(isProven) } catch {
+      return CheckFinding(finding.name, .failed, "\(error)", fix: "check the disk of \(surroundings.settings.storage)")
+    }
+    return finding
+  }
+
+  private static let mapped = CheckFinding(
+    CheckFinding.isolation, .ok, "root in a lease is a user without any rights on this machine")
+
+  private static func unmapped(because reason: String, fix: String) -> CheckFinding {
+    let detail = "a renter who breaks out of its container is root on this machine, because \(reason)"
+    return CheckFinding(CheckFinding.isolation, .warning, detail, fix: fix)
+  }
+}
+
+extension CheckFinding {
+  /// The name of the finding that says how leases are separated from the machine.
+  public static let isolation = trialPrefix + "isolation"
+}
