@@ -8,6 +8,8 @@ public enum WorkerCommand: Hashable, Sendable {
   case allowIdleWork(gpus: [String])
   /// Download these images for leases that start later, in this order, and keep them. Replaces the previous list.
   case prefetch(images: [String])
+  /// Keep leases away from these public addresses of the machine's router. Replaces the previous list.
+  case router(addresses: [String])
   /// A command from a newer node.
   case unknown
 }
@@ -28,7 +30,7 @@ public struct TimedCommand: Hashable, Sendable {
 
 extension TimedCommand: Codable {
   private enum CodingKeys: CodingKey {
-    case prepare, stop, idle, prefetch, nowMs
+    case prepare, stop, idle, prefetch, router, nowMs
   }
 
   /// Tells the kind of message by the fields that it has.
@@ -43,6 +45,8 @@ extension TimedCommand: Codable {
       command = .allowIdleWork(gpus: gpus)
     } else if let images = try fields.decodeIfPresent([String].self, forKey: .prefetch) {
       command = .prefetch(images: images)
+    } else if let addresses = try fields.decodeIfPresent([String].self, forKey: .router) {
+      command = .router(addresses: addresses)
     } else {
       command = .unknown
     }
@@ -57,6 +61,7 @@ extension TimedCommand: Codable {
     case .stop(let lease): try fields.encode(lease, forKey: .stop)
     case .allowIdleWork(let gpus): try fields.encode(gpus, forKey: .idle)
     case .prefetch(let images): try fields.encode(images, forKey: .prefetch)
+    case .router(let addresses): try fields.encode(addresses, forKey: .router)
     case .unknown: break
     }
   }

@@ -60,7 +60,7 @@ extension WorkerOptions {
     let local = [
       "--gpu": !gpu.isEmpty, "--image-space": imageSpace != nil, "--stand-in": standIn != nil,
       "--idle-gpu": !idleGpu.isEmpty,
-    ]
+    ].merging(guards.given) { $1 }
     if let name = local.filter(\.value).keys.min() {
       throw ValidationError("\(name) only applies to a single machine, and cannot be used with --engine kubernetes")
     }

@@ -8,7 +8,7 @@ import WorkerProtocol
 /// The flags with which `p2pnode worker` does one thing and exits.
 struct WorkerActions: ParsableArguments {
   enum Action {
-    case check, status, resume, cancelMaintenance, forgetNode, clear
+    case check, status, resume, cancelMaintenance, forgetNode, clear, enableGuards
     case drain(reason: String)
     case maintenance(start: String, duration: String?)
     case discard(lease: String)
@@ -37,6 +37,9 @@ struct WorkerActions: ParsableArguments {
   @Flag(help: "Cancel all planned maintenance.")
   var cancelMaintenance = false
 
+  @Flag(help: "Turn the default guards on, on a machine that has sold without them.")
+  var enableGuards = false
+
   @Flag(help: "Forget the current node, and serve the next one that connects.")
   var forgetNode = false
 
@@ -52,7 +55,7 @@ struct WorkerActions: ParsableArguments {
   var chosen: [Action] {
     let flags: [(Bool, Action)] = [
       (check, .check), (status, .status), (resume, .resume), (cancelMaintenance, .cancelMaintenance),
-      (forgetNode, .forgetNode), (clear, .clear),
+      (forgetNode, .forgetNode), (clear, .clear), (enableGuards, .enableGuards),
     ]
     let options: [Action?] = [
       drain.map { .drain(reason: $0) }, maintenance.map { .maintenance(start: $0, duration: duration) },
@@ -86,6 +89,7 @@ extension WorkerCommand {
       let result = "The maintenance is planned. Leases that are already sold are kept. To see them: p2pnode status"
       try confirm(result) { try $0.planMaintenance(window, nowMs: nowMs) }
     case .cancelMaintenance: try confirm("No maintenance is planned.") { try $0.cancelMaintenance() }
+    case .enableGuards: try confirm("The guards are on for all new leases.") { try $0.enableGuards() }
     case .forgetNode: try confirm("The worker serves the next node that connects.") { try $0.forgetNode() }
     case .discard(let lease): try confirm("The lease is being wiped.") { try $0.discard(lease) }
     case .clear:

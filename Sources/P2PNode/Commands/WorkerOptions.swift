@@ -80,12 +80,13 @@ struct WorkerOptions: ParsableArguments {
   @Option(help: ArgumentHelp("A GPU that does idle work (default: all that are for rent).", valueName: "id"))
   var idleGpu: [String] = []
 
+  @OptionGroup(title: "Guards") var guards: GuardOptions
   @OptionGroup(title: "With --engine kubernetes") var cluster: ClusterOptions
 
   /// Whether any option is given that changes the result of a check.
   var affectsCheck: Bool {
     let single: [Any?] = [engine, runtime, network, keepCpus, keepMemory, disk, imageSpace, standIn]
-    return single.contains { $0 != nil } || !(image + dns + gpu).isEmpty
+    return single.contains { $0 != nil } || !(image + dns + gpu).isEmpty || guards.settings != GuardSettings()
   }
 
   func validate() throws {
@@ -94,6 +95,7 @@ struct WorkerOptions: ParsableArguments {
       guard let size, !(1...1_000_000).contains(size) else { continue }
       throw ValidationError("\(name) is \(size); allowed: 1 to 1000000")
     }
+    if network == "none", !guards.onlyTo.isEmpty { throw ValidationError("--only-to contradicts --network none") }
     if let keepCpus, keepCpus < 0 { throw ValidationError("--keep-cpus is \(keepCpus); allowed: 0 or more") }
     if let server = dns.first(where: { !NameServers.isUsable($0) }) {
       throw ValidationError("--dns is \"\(server)\"; allowed: an IP address that is not on loopback")
@@ -109,6 +111,7 @@ struct WorkerOptions: ParsableArguments {
     if !image.isEmpty { settings.images = image }
     if let network { settings.network = network }
     settings.nameServers = dns
+    settings.guards = guards.settings
     settings.gpus = gpu
     settings.keptCPUs = keepCpus ?? 0
     settings.keptMemoryGB = keepMemory

@@ -63,8 +63,3 @@ struct IsolationTrial {
     return CheckFinding(CheckFinding.isolation, .warning, detail, fix: fix)
   }
 }
-
-extension CheckFinding {
-  /// The name of the finding that says how leases are separated from the machine.
-  public static let isolation = trialPrefix + "isolation"
-}

@@ -14,7 +14,7 @@ public enum MachineCheck {
     let own = scratchSettings(settings)
     let surroundings = try Surroundings(own, log: log)
     let inventory = surroundings.machine.look()
-    let findings = Prerequisites(settings).all(inventory)
+    let findings = Prerequisites(settings).all(inventory, router: [])
     if findings.firstFailure != nil {
       try CDICopies(storage: own.storage).removeAll()
       return findings
@@ -63,7 +63,8 @@ public enum MachineCheck {
     let prerequisites = Prerequisites(surroundings.settings)
     let inventory = scope == .prerequisites ? surroundings.machine.inventory : surroundings.machine.look()
     var result = MachineCheckResult(
-      findings: prerequisites.all(inventory), fingerprint: prerequisites.fingerprint(inventory))
+      findings: prerequisites.all(inventory, router: surroundings.router.current),
+      fingerprint: prerequisites.fingerprint(inventory))
     guard result.findings.firstFailure == nil else { return result }
     if case .trial(let gpus) = scope {
       surroundings.tools.refresh()
@@ -86,6 +87,11 @@ public enum MachineCheck {
 }
 
 extension CheckFinding {
+  /// The name of the finding that says how leases are separated from the machine.
+  public static let isolation = trialPrefix + "isolation"
+  /// The name of the finding that says what leases are kept from doing.
+  public static let guards = "guards"
+
   /// The warning about a GPU that is not offered for now.
   public static func inUse(gpu: String, reason: String) -> CheckFinding {
     CheckFinding(gpu, .warning, reason, fix: "stop that program, or use --gpu to select only the other GPUs")

@@ -37,7 +37,8 @@ struct Prerequisites {
 
   func all(_ inventory: MachineGPUs.Inventory) -> [CheckFinding] {
     let forRent = inventory.gpus.count(where: \.observed.isForRent)
-    return rightsAndPrograms + [engine, disk(gpus: max(forRent, 1)), share(gpus: max(forRent, 1))] + gpus(inventory)
+    return rightsAndPrograms + [engine, disk(gpus: max(forRent, 1)), share(gpus: max(forRent, 1)), guards]
+      + gpus(inventory)
   }
 
   /// Changes when something is replaced that a trial has relied on.
@@ -125,6 +126,16 @@ struct Prerequisites {
       return CheckFinding("engine", .failed, "\(error)", fix: fix)
     }
     return CheckFinding("engine", .ok, "\(settings.engine) is responding")
+  }
+
+  private var guards: CheckFinding {
+    guard settings.ownerFiles.areGuardsOn else {
+      let detail = "the default guards are off, so leases may send mail, reach your router and create namespaces"
+      return CheckFinding(CheckFinding.guards, .warning, detail, fix: "sudo p2pnode worker --enable-guards")
+    }
+    let router = settings.forbids(.router) ? "no access to your router's public address" : nil
+    let limits = [settings.currentLimits.summary, router].compactMap(\.self)
+    return CheckFinding(CheckFinding.guards, .ok, limits.isEmpty ? "none" : limits.joined(separator: "; "))
   }
 
   // MARK: Disk, processors and memory

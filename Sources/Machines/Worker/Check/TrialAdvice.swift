@@ -23,6 +23,7 @@ enum TrialAdvice {
       (
         ["could not select device driver"], "install NVIDIA's container toolkit, then run sudo systemctl restart docker"
       ),
+      (["seccomp"], "sudo apt install --reinstall golang-github-containers-common, or use --allow namespaces"),
       (["losetup"], "sudo modprobe loop"),
       (["cgroups in hybrid mode"], "sudo apt install runc, and start the worker with --runtime runc"),
       (["netavark", "iptables"], "sudo apt install --reinstall netavark iptables; after a kernel update, sudo reboot"),

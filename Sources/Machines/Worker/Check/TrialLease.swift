@@ -165,20 +165,35 @@ struct TrialLease {
       let fix = "put --image \(WorkerSettings.defaultImage) first"
       warnings.append(CheckFinding(Step.image.name, .warning, detail, fix: fix))
     }
-    // The registry's name is one that this machine looks up anyway.
-    if settings.network != "none", ImageName.isPublic(image) {
-      do { try runner.engine.run(runner.inside("--resolve", ImageName.registryHost(of: image))) } catch {
-        let detail =
-          "containers cannot resolve host names through \(settings.currentNameServers.joined(separator: ", "))"
-        let fix = "set a working DNS server with --dns, or allow forwarding for containers in the machine's firewall"
-        warnings.append(CheckFinding(CheckFinding.trialPrefix + "DNS", .warning, detail, fix: fix))
-      }
-    }
+    warnings += networkWarnings()
     if gpus.contains(where: { $0.access == .dockerOption }) {
       let detail = "with docker's --gpus, a reload of systemd can take the GPUs away from running leases"
       let fix = "use docker 28.2 or later, and run " + CDIDevices.generateCommand()
       warnings.append(CheckFinding(Step.gpus.name, .warning, detail, fix: fix))
     }
     return warnings
+  }
+
+  private func networkWarnings() -> [CheckFinding] {
+    func warning(_ name: String, _ detail: String, fix: String) -> CheckFinding {
+      CheckFinding(CheckFinding.trialPrefix + name, .warning, detail, fix: fix)
+    }
+    let limits = settings.currentLimits
+    guard limits.internet == .open else {
+      let unknown = Destination.resolve(limits.destinations).filter(\.value.isEmpty).keys.sorted()
+      return unknown.map { warning("DNS", "\($0) has no IPv4 address", fix: "check the names after --only-to") }
+    }
+    // The registry is a host that this machine contacts anyway.
+    guard ImageName.isPublic(settings.images[0]) else { return [] }
+    let registry = ImageName.registryHost(of: settings.images[0])
+    let forwarding = "allow forwarding for containers in the machine's firewall"
+    do { try runner.engine.run(runner.inside("--resolve", registry)) } catch {
+      let detail = "containers cannot resolve host names through \(settings.currentNameServers.joined(separator: ", "))"
+      return [warning("DNS", detail, fix: "set a working DNS server with --dns, or \(forwarding)")]
+    }
+    let port = settings.images[0].prefixMatch(of: /[^\/:]+:([0-9]+)\//)?.1 ?? "443"
+    let answer = try? runner.engine.run(runner.inside("--connect", registry, "--port", String(port)))
+    guard answer != InsideNetwork.Probe.open.rawValue else { return [] }
+    return [warning("internet", "containers cannot connect to \(registry)", fix: forwarding)]
   }
 }

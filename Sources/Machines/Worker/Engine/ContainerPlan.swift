@@ -30,6 +30,7 @@ struct ContainerPlan: Equatable {
   var processLimits: [String]
   /// The ids of its user namespace; nil for the host's own.
   var ids: IDRange?
+  var blocksNamespaces = false
   /// What it gets in the place of ``deviceFiles``.
   var deviceCopies: [String: DeviceCopy] = [:]
 

@@ -42,6 +42,11 @@ struct Podman: ContainerEngine {
       "--log-driver", "k8s-file",
     ]
     own += plan.ids?.podmanOptions ?? []
+    if plan.blocksNamespaces {
+      let profile = LeaseFolder(of: plan.lease, in: storage).path + "/seccomp.json"
+      try SeccompProfile.write(to: profile)
+      own += ["--security-opt", "seccomp=\(profile)"]
+    }
     if plan.network != "none" { own += ["--dns", "none"] }
     // Under AppArmor this option stacks the container's profile with the runtime's, which is reported to block networking
     // and signals on Ubuntu 24.04. The root and /workspace are mounted nosuid in any case.

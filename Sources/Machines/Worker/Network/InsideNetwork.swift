@@ -10,7 +10,7 @@ public enum InsideNetwork {
   /// A firewall may drop packets without an answer.
   private static let patienceSeconds = 2
 
-  /// Tries a TCP connection to an IP address.
+  /// Tries a TCP connection to an IP address or a host name.
   public static func probe(_ address: String, port: UInt16) throws -> Probe {
     try withSocket(for: address, port: port) { socket, target in
       var limit = timeval(tv_sec: patienceSeconds, tv_usec: 0)
@@ -33,11 +33,10 @@ public enum InsideNetwork {
     for address: String, port: UInt16, _ body: (Int32, addrinfo) throws -> Value
   ) throws -> Value {
     var hints = addrinfo()
-    hints.ai_flags = AI_NUMERICHOST
     hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
     var found: UnsafeMutablePointer<addrinfo>?
     guard getaddrinfo(address, "\(port)", &hints, &found) == 0, let target = found?.pointee else {
-      throw StorageError("\(address) is not an IP address")
+      throw StorageError("\(address) cannot be resolved")
     }
     defer { freeaddrinfo(found) }
     let descriptor = socket(target.ai_family, target.ai_socktype, 0)

@@ -21,7 +21,7 @@ enum MachineNetworks {
     return networks.sorted()
   }
 
-  private static func bytes(of address: UnsafeMutablePointer<sockaddr>, as family: sa_family_t? = nil) -> [UInt8]? {
+  static func bytes(of address: UnsafeMutablePointer<sockaddr>, as family: sa_family_t? = nil) -> [UInt8]? {
     switch Int32(family ?? address.pointee.sa_family) {
     case AF_INET:
       address.withMemoryRebound(to: sockaddr_in.self, capacity: 1) { pointer in
@@ -35,7 +35,7 @@ enum MachineNetworks {
     }
   }
 
-  private static func text(_ bytes: [UInt8]) -> String {
+  static func text(_ bytes: [UInt8]) -> String {
     var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
     inet_ntop(bytes.count == 4 ? AF_INET : AF_INET6, bytes, &text, socklen_t(text.count))
     return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)

@@ -60,8 +60,7 @@ final class NetworkNamespace: Sendable {
   /// Puts rules for packets in place in the network of a process.
   ///
   /// - Parameter isSandbox: whether a kernel of its own will write to the network's devices.
-  static func apply(_ rules: FirewallRules, to process: pid_t, isSandbox: Bool) throws {
-    guard NetworkNamespace(of: process) != nil else { throw StorageError("the container has no network of its own") }
+  static func apply(_ rules: FirewallRules, _ addresses: ChangingAddresses, to process: pid_t, isSandbox: Bool) throws {
     var text = rules.text
     if isSandbox {
       // Two lines of headings, then `  eth0: 1296 16 …`.
@@ -70,6 +69,20 @@ final class NetworkNamespace: Sendable {
       guard !devices.isEmpty else { throw StorageError("the runtime hides its network from the firewall") }
       text += rules.text(forDevices: devices)
     }
+    try runFirewall(text + commands(for: addresses, isSandbox: isSandbox), in: process)
+  }
+
+  /// Changes the addresses in rules that are in place.
+  static func update(_ addresses: ChangingAddresses, of process: pid_t, isSandbox: Bool) throws {
+    try runFirewall(commands(for: addresses, isSandbox: isSandbox), in: process)
+  }
+
+  private static func commands(for addresses: ChangingAddresses, isSandbox: Bool) -> String {
+    (isSandbox ? ["inet", "netdev"] : ["inet"]).map(addresses.commands).joined()
+  }
+
+  private static func runFirewall(_ text: String, in process: pid_t) throws {
+    guard NetworkNamespace(of: process) != nil else { throw StorageError("the container has no network of its own") }
     try Program.run("nsenter", ["--net=/proc/\(process)/ns/net", "nft", "--file", "-"], input: text)
   }
 }

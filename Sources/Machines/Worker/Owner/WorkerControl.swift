@@ -90,6 +90,15 @@ public struct WorkerControl {
     return try deliver()
   }
 
+  /// Turns the default guards on for the leases that start from now on.
+  public func enableGuards() throws -> Delivery {
+    try requireSingleMachine()
+    try files.enableGuards()
+    // The trial shows that the machine works with them, and its result updates the profile.
+    if isReachable { _ = try check() }
+    return try deliver()
+  }
+
   /// Lets the worker serve the next node that connects.
   public func forgetNode() throws -> Delivery {
     try files.bind(to: nil)
@@ -134,6 +143,11 @@ public struct WorkerControl {
     let count = try surroundings.clear()
     try OwnerFiles(storage: own.storage).bind(to: nil)
     return count
+  }
+
+  private func requireSingleMachine() throws {
+    guard isReachable, try summary().cluster != nil else { return }
+    throw StorageError("this command only applies to a single machine, and the worker runs a cluster")
   }
 
   private func requireCurrentWorker() throws {

@@ -52,19 +52,23 @@ extension LeaseRunner {
 
     let share = share(for: gpus, among: forRent)
     container.allocation = allocation(of: share, disk: disk)
-    let nameServers = settings.currentNameServers
+    let limits = container.limits ?? settings.currentLimits
+    container.limits = limits
+    let addresses = ChangingAddresses(for: limits, in: surroundings)
+    // DNS would be a way around a list of destinations.
+    let nameServers = limits.internet == .listed ? [] : settings.currentNameServers
     try writeScripts(for: container, image: image, share: share, logsConnections: purpose == .trial)
     let plan = ContainerPlan(
       lease: lease, storage: settings.storage, root: folder.root, tools: try surroundings.tools.path(), share: share,
       mounts: try workspaceMounts(home: container.home, isReadOnly: purpose == .fetching)
-        + systemFiles(share: share, nameServers: nameServers) + descriptions(of: gpus),
+        + systemFiles(share: share, nameServers: nameServers, addresses: addresses) + descriptions(of: gpus),
       gpus: gpus, network: purpose == .fetching ? "none" : settings.network, processLimits: ProcessLimits.options,
-      ids: folder.ids)
+      ids: folder.ids, blocksNamespaces: limits.blocksNamespaces)
     try DeviceLinks.ensure(for: gpus.flatMap(\.files))
     try engine.start(plan) { process in
-      guard plan.network != "none" else { return }
-      let firewall = FirewallRules(nameServers: nameServers, machineNetworks: MachineNetworks.all())
-      try NetworkNamespace.apply(firewall, to: process, isSandbox: settings.isSandbox)
+      let firewall = FirewallRules(nameServers: nameServers, machineNetworks: MachineNetworks.all(), limits: limits)
+      try NetworkNamespace.apply(
+        firewall, addresses, to: process, isSandbox: settings.isSandbox && plan.network != "none")
     }
     let live = try waitForServer(cancellation)
     if purpose == .lease { try folder.madeWith.save(container) }
@@ -178,12 +182,14 @@ extension LeaseRunner {
     return [own] + targets.map { ContainerPlan.Mount(source: folder.workspace, target: $0, isReadOnly: isReadOnly) }
   }
 
-  private func systemFiles(share: ResourceShare, nameServers: [String]) throws -> [ContainerPlan.Mount] {
+  private func systemFiles(share: ResourceShare, nameServers: [String], addresses: ChangingAddresses) throws
+    -> [ContainerPlan.Mount]
+  {
     let host = ContainerPlan.hostname(of: lease)
     // The engine would let the container write these on the machine's disk, without a limit.
     var files: [(name: String, target: String, text: String)] = [
       ("hostname", "/etc/hostname", host + "\n"),
-      ("hosts", "/etc/hosts", "127.0.0.1 localhost \(host)\n::1 localhost \(host)\n"),
+      ("hosts", "/etc/hosts", addresses.hostsFile(hostname: host)),
       ("resolv.conf", "/etc/resolv.conf", nameServers.map { "nameserver \($0)\n" }.joined()),
       ("containerenv", "/run/.containerenv", ""),
     ]

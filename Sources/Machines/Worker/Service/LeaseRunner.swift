@@ -88,7 +88,8 @@ final class LeaseRunner: Sendable {
   /// Updates the memory figures that the container sees, and explains new kills for lack of memory to the renter.
   func watchMemory() {
     guard let live, let memory = ContainerMemory(of: live.process) else { return }
-    overwriteMemoryInfo(with: memory)
+    // A sandbox has no such file.
+    try? folder.overwrite("meminfo", with: memory.memoryInfo(basedOn: WholeFile.kernelText("/proc/meminfo") ?? ""))
     let shouldAnnounce = state.withLock { state in
       let hasNewKills = memory.outOfMemoryKills > state.memory?.outOfMemoryKills ?? 0
       state.memory = memory
@@ -105,13 +106,13 @@ final class LeaseRunner: Sendable {
     }
   }
 
-  /// The file is mounted into the container, which would not see a replacement.
-  private func overwriteMemoryInfo(with memory: ContainerMemory) {
-    let file = open(folder.files + "/meminfo", O_WRONLY | O_CLOEXEC)
-    guard file >= 0 else { return }
-    defer { close(file) }
-    let text = memory.memoryInfo(basedOn: WholeFile.kernelText("/proc/meminfo") ?? "")
-    _ = pwrite(file, text, text.utf8.count, 0)
+  /// Follows changes of the router's address and of the listed hosts. It blocks while names are looked up.
+  func refreshFirewall() throws {
+    guard live != nil, let limits = try folder.madeWith.load()?.limits, limits.internet != .closed else { return }
+    let addresses = ChangingAddresses(for: limits, in: surroundings)
+    guard let live, live.network.has(live.process) else { return }
+    try NetworkNamespace.update(addresses, of: live.process, isSandbox: surroundings.settings.isSandbox)
+    try folder.overwrite("hosts", with: addresses.hostsFile(hostname: ContainerPlan.hostname(of: lease)))
   }
 
   /// Makes the container run with the lease's setup.

@@ -6,6 +6,7 @@ struct Surroundings: Sendable {
   let machine: MachineGPUs
   let idle: IdleWork
   let namespaces: UserNamespaces
+  let router: RouterAddresses
   let trialClaim = TrialClaim()
   let log: @Sendable (String) -> Void
   private let lock: StorageLock
@@ -14,6 +15,7 @@ struct Surroundings: Sendable {
   ///
   /// - Throws: when another worker uses it.
   init(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws {
+    if try StorageLock.holder(of: settings.ownerFiles.storage) == .neverUsed { try settings.ownerFiles.enableGuards() }
     lock = try StorageLock(settings.storage, socket: settings.socket)
     if let used = WorkerSettings.engineInUse(in: settings.storage), used != settings.engine {
       throw StorageError(
@@ -29,6 +31,7 @@ struct Surroundings: Sendable {
     tools = ContainerTools(in: settings.storage, program: settings.program)
     machine = MachineGPUs(settings)
     idle = IdleWork(settings, log: log)
+    router = try RouterAddresses(in: settings.storage, log: log)
     namespaces = UserNamespaces(storage: settings.storage)
   }
 

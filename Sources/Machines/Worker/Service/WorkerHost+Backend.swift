@@ -5,7 +5,10 @@ import WorkerProtocol
 extension WorkerHost: WorkerBackend {
   func nodeConnected(readsStatus: Bool) { handle(.nodeConnected(readsStatus: readsStatus)) }
 
-  func obey(_ command: WorkerCommand) { handle(.command(command)) }
+  func obey(_ command: WorkerCommand) {
+    if case .router(let addresses) = command { noteRouter(at: addresses) }
+    handle(.command(command))
+  }
 
   func serve(_ stream: WorkerStream, on connection: NodeConnection) {
     serveWhenPossible(stream, on: connection)

@@ -21,6 +21,8 @@ public final class WorkerHost: Sendable {
   let surroundings: Surroundings
   let state: Mutex<State>
   private let gateway: NodeGateway
+  /// Looking up names can take a while, and must not hold up the core.
+  private let firewallQueue = DispatchQueue(label: "p2pnode.worker.firewalls")
 
   var queue: DispatchQueue { gateway.queue }
   var settings: WorkerSettings { surroundings.settings }
@@ -49,6 +51,7 @@ public final class WorkerHost: Sendable {
     Thread.detachNewThread { self.watchGPUs() }
     gateway.serve(socket, with: self)
     queue.async { self.tick() }
+    firewallQueue.async { self.keepFirewallsCurrent() }
     _ = hasTried.wait(timeout: .now() + 30)
   }
 
@@ -93,6 +96,28 @@ public final class WorkerHost: Sendable {
   }
 
   private var gpusWithIdleWork: [String] { surroundings.machine.gpus.map(\.id).filter(surroundings.idle.runs) }
+
+  // MARK: Firewalls
+
+  func noteRouter(at addresses: [String]) {
+    do { try surroundings.router.replace(with: addresses) } catch {
+      log("the router's address cannot be saved: \(error)")
+    }
+    firewallQueue.async { self.refreshFirewalls() }
+  }
+
+  private func keepFirewallsCurrent() {
+    refreshFirewalls()
+    firewallQueue.asyncAfter(deadline: .now() + 60) { self.keepFirewallsCurrent() }
+  }
+
+  private func refreshFirewalls() {
+    for (lease, runner) in state.withLock({ $0.runners }) {
+      do { try runner.refreshFirewall() } catch {
+        log("the firewall of lease \(lease.prefix(8)) cannot be updated: \(error)")
+      }
+    }
+  }
 
   // MARK: The core
 

@@ -18,6 +18,8 @@ public struct WorkerSettings: Sendable {
   public var network = "bridge"
   /// The DNS servers of containers; empty for the machine's own.
   public var nameServers: [String] = []
+  /// What leases may do with the network and the kernel.
+  public var guards = GuardSettings()
   /// The disk of a lease for each GPU in GB; nil for an equal share of what is free.
   public var diskGB: Int64?
   /// The disk space that leases leave for images in GB; nil to derive it from what is free.
@@ -38,6 +40,8 @@ public struct WorkerSettings: Sendable {
   public var idleGPUs: [String] = []
   /// The path of this program.
   public var program: String
+  /// The owner's decisions, which also apply to a check in a storage of its own.
+  let ownerFiles: OwnerFiles
 
   /// The image when the provider names none. It has Python, pip, git and a compiler.
   public static let defaultImage = "docker.io/library/python:3.12-bookworm"
@@ -50,6 +54,7 @@ public struct WorkerSettings: Sendable {
     // Containers have to find it from wherever their engine runs.
     self.storage = URL(fileURLWithPath: storage).standardizedFileURL.path
     self.program = program
+    ownerFiles = OwnerFiles(storage: self.storage)
     self.engine = engine ?? Self.engineInUse(in: self.storage) ?? .installed
   }
 

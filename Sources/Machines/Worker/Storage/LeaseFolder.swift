@@ -93,6 +93,16 @@ struct LeaseFolder: Sendable {
     if exists { try WholeFile.replace(discardMark, with: []) }
   }
 
+  /// Changes a file that is mounted by itself. The container would not see a replacement.
+  func overwrite(_ name: String, with text: String) throws {
+    let path = "\(files)/\(name)"
+    let file = open(path, O_WRONLY | O_CLOEXEC)
+    guard file >= 0 else { throw StorageError(errno: errno, path) }
+    defer { close(file) }
+    if let problem = WholeFile.write(text.utf8, to: file) { throw StorageError(errno: problem, path) }
+    guard ftruncate(file, off_t(text.utf8.count)) == 0 else { throw StorageError(errno: errno, path) }
+  }
+
   /// Writes a file that the container reads, or with nil removes it.
   func put(_ text: String?, as name: String, mode: mode_t = 0o600) throws {
     let path = "\(files)/\(name)"

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// What a lease's container was made of, so that a restarted worker can adopt it or start it again.
@@ -15,6 +16,8 @@ struct MadeContainer: Codable, Equatable {
   var home: String?
   /// What it was given at its last start; nil in older files.
   var allocation: ResourcesDocument?
+  /// The limits with which it was created; nil in older files, whose containers have none.
+  var limits: LeaseLimits?
   /// Tells this start, and so its log, from the other starts of the lease.
   var start = UInt32.random(in: .min ... .max)
 }

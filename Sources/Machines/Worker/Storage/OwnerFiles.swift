@@ -1,4 +1,5 @@
 import Files
+import Glibc
 import WorkerCore
 import WorkerProtocol
 
@@ -15,6 +16,7 @@ struct OwnerFiles: Sendable {
   let storage: String
 
   private var drainPath: String { storage + "/drained" }
+  private var guardsPath: String { storage + "/guarded" }
   private var maintenanceFile: StateFile<Maintenance> {
     StateFile(storage + "/maintenance.json", version: 1, onDamage: .refuse())
   }
@@ -35,6 +37,14 @@ struct OwnerFiles: Sendable {
   func setDrainReason(_ reason: String?) throws {
     guard let reason else { return try WholeFile.remove(drainPath) }
     try WholeFile.replace(drainPath, with: reason)
+  }
+
+  /// The default guards can break a renter's program, so a machine that has sold without them waits for its owner.
+  var areGuardsOn: Bool { access(guardsPath, F_OK) == 0 }
+
+  func enableGuards() throws {
+    try Folder.create(storage)
+    try WholeFile.replace(guardsPath, with: [])
   }
 
   func maintenance() throws -> [MaintenanceWindow] { try maintenanceFile.load()?.windows ?? [] }

@@ -242,7 +242,7 @@ struct ClusterCore: Sendable {
         tell(name, .command(.allowIdleWork(gpus: byMachine[name] ?? [])), now: now, into: &effects)
       }
     // Kubernetes downloads an image only for a pod.
-    case .prefetch, .unknown: break
+    case .prefetch, .router, .unknown: break
     }
   }
 
